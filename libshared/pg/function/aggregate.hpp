@@ -1,8 +1,6 @@
 // How PostgreSQL's aggregates are written as window functions of SQLite.
 #pragma once
 
-#include <memory>
-#include <span>
 #include <utility>
 
 #include "pg/function/call.hpp"
@@ -53,12 +51,8 @@ class AggregateOf {
 };
 
 /// By the file that has them.
-std::span<const Aggregate> sorted_aggregates();
-std::span<const Aggregate> json_aggregates();
-std::span<const Aggregate> numeric_aggregates();
-std::span<const Aggregate> real_aggregates();
-std::span<const Aggregate> statistics_aggregates();
-std::span<const Aggregate> money_aggregates();
-std::span<const Aggregate> query_aggregates();
+using AggregateList = std::initializer_list<Aggregate>;
+extern const AggregateList sorted_aggregates, json_aggregates, numeric_aggregates, real_aggregates, statistics_aggregates,
+    query_aggregates;
 
 }  // namespace ddb::pg

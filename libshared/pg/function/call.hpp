@@ -1,15 +1,25 @@
 // How PostgreSQL's functions are written as functions of SQLite.
+//
+// The body of a function is an ordinary one: SqlResult<std::string> repeat(std::string_view text, int64_t times). Each parameter takes the
+// next argument by read_argument(), and Call::give() takes the result. A body that needs more has a first parameter `const Call&`.
 #pragma once
 
 #include <sqlite3.h>
 
 #include <cmath>
+#include <concepts>
+#include <initializer_list>
 #include <span>
 #include <string>
 #include <string_view>
-#include <vector>
+#include <tuple>
 
 #include "pg/catalog/environment.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/datetime.hpp"
+#include "pg/type/hstore.hpp"
+#include "pg/type/interval.hpp"
+#include "pg/type/json.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
@@ -19,55 +29,152 @@ using codec::ValueView;
 
 constexpr size_t result_bytes_max = size_t{16} << 20;  // of functions that make texts longer
 
-/// A call's arguments and where its result goes.
+/// A call's arguments and where its result goes. An argument that is left out counts as NULL, and NULL reads as 0 or as an empty text.
 class Call {
  public:
+  Call() = default;
   Call(sqlite3_context* context, int count, sqlite3_value** values) : context_{context}, count_{count}, values_{values} {}
 
   Environment& environment() const { return *static_cast<Environment*>(sqlite3_user_data(context_)); }
-  /// In microseconds since 1970: when the transaction began, or now, where no PostgreSQL client has one.
+  auto schema() const { return environment().schema(); }
+  const Zone& zone() const { return environment().settings->zone(); }
+  /// In microseconds since 2000: when the transaction began, or now, where no PostgreSQL client has one.
   int64_t beginning() const {
     const Environment& known = environment();
-    return known.transaction_microseconds != 0 || !known.unix_microseconds ? known.transaction_microseconds
-                                                                           : known.unix_microseconds();
+    const bool begun = known.transaction_microseconds != 0 || !known.unix_microseconds;
+    return (begun ? known.transaction_microseconds : known.unix_microseconds()) - unix_microseconds_at_2000;
   }
+  sqlite3_context* context() const { return context_; }
+  sqlite3* db() const { return sqlite3_context_db_handle(context_); }
+
   int count() const { return count_; }
   bool null(int i) const { return i >= count_ || sqlite3_value_type(values_[i]) == SQLITE_NULL; }
+  bool has_null() const {
+    for (int i = 0; i < count_; ++i)
+      if (null(i)) return true;
+    return false;
+  }
   int type(int i) const { return sqlite3_value_type(values_[i]); }
   sqlite3_value* value(int i) const { return values_[i]; }
   ValueView view(int i) const { return sql::view_of(values_[i]); }
   int64_t integer(int i) const { return i < count_ ? sqlite3_value_int64(values_[i]) : 0; }
   double real(int i) const { return i < count_ ? sqlite3_value_double(values_[i]) : 0; }
   /// SQLite has no NaN, so that is a text.
-  double real_or_nan(int i) const { return !null(i) && type(i) == SQLITE_TEXT && text(i) == "NaN" ? NAN : real(i); }
-  std::string text(int i) const {
-    if (null(i)) return {};
+  double real_or_nan(int i) const { return i < count_ && type(i) == SQLITE_TEXT && bytes(i) == "NaN" ? NAN : real(i); }
+  /// Borrowed until the call ends.
+  std::string_view bytes(int i) const {
+    if (null(i)) return "";
     const bool blob = type(i) == SQLITE_BLOB;  // which asking for its text may turn into one
-    const auto* bytes = static_cast<const char*>(blob ? sqlite3_value_blob(values_[i]) : sqlite3_value_text(values_[i]));
-    return bytes == nullptr ? std::string{} : std::string{bytes, static_cast<size_t>(sqlite3_value_bytes(values_[i]))};
+    const auto* first = static_cast<const char*>(blob ? sqlite3_value_blob(values_[i]) : sqlite3_value_text(values_[i]));
+    return first == nullptr ? "" : std::string_view{first, static_cast<size_t>(sqlite3_value_bytes(values_[i]))};
   }
-  void give(std::string_view text) const { sql::set_result(context_, text); }
-  void give(int64_t number) const { sql::set_result(context_, number); }
-  void give_real(double number) const { std::isnan(number) ? give("NaN") : give_value(number); }
+  std::string text(int i) const { return std::string{bytes(i)}; }
+  std::optional<std::string> text_or_null(int i) const { return null(i) ? std::nullopt : std::optional{text(i)}; }
+  /// All arguments from this one on.
+  Array texts(int first) const {
+    Array out;
+    for (int i = first; i < count_; ++i) out.push_back(text_or_null(i));
+    return out;
+  }
+
   void give_value(const ValueView& value) const { sql::set_result(context_, value); }
+  void give(std::string_view text) const { give_value(text); }
+  void give(std::integral auto number) const { give_value(static_cast<int64_t>(number)); }
+  void give(double number) const { std::isnan(number) ? give("NaN") : give_value(number); }
+  void give(const codec::Blob& blob) const { give_value(codec::BlobView{blob.bytes}); }
+  void give(const std::same_as<codec::Value> auto& value) const { give_value(codec::to_view(value)); }
+  void give(const Array& array) const { give(array_text(array)); }
+  void give(const Hstore& pairs) const { give(hstore_text(pairs)); }
+  void give(const Interval& interval) const { give(interval_text(interval)); }
+  void give(const Json& json) const { give(json_text(json)); }
+  template <class Value>
+    requires requires(const Value& value) { value.text(); }
+  void give(const Value& value) const {
+    give(value.text());
+  }
+  /// nullopt is NULL.
+  template <class Value>
+  void give(const std::optional<Value>& value) const {
+    if (value) give(*value);
+  }
+  /// PostgreSQL's void is an empty text.
+  template <class Value, class Failure>
+  void give(const std::expected<Value, Failure>& result) const {
+    if (!result) fail(result.error());
+    else if constexpr (std::is_void_v<Value>) give("");
+    else give(*result);
+  }
+
+  /// sqlstate_of() finds the SQLSTATE of these two.
   void fail(const std::string& message) const { sqlite3_result_error(context_, message.c_str(), -1); }
-  /// With its SQLSTATE.
-  void fail(const SqlError& error) const { environment().raised = error.sqlstate, fail(error.error.message); }
-  sqlite3_context* context() const { return context_; }
+  void fail(const Error& error) const { fail(error.message); }
+  void fail(const SqlError& error) const {
+    if (error.sqlstate != "HY000" && sqlite3_user_data(context_) != nullptr) environment().raised = error.sqlstate;
+    fail(error.error);
+  }
+  void fail(const std::unexpected<SqlError>& refusal) const { fail(refusal.error()); }
+  /// For read_argument(). False: the call has failed.
+  template <class Value>
+  bool take(SqlResult<Value> result, Value& out) const {
+    if (!result) return fail(result.error()), false;
+    return out = *std::move(result), true;
+  }
 
  private:
-  sqlite3_context* context_;
-  int count_;
-  sqlite3_value** values_;
+  sqlite3_context* context_ = nullptr;
+  int count_ = 0;
+  sqlite3_value** values_ = nullptr;
 };
 
-using Body = void (*)(const Call&);
+// Argument i as a parameter's type. False: the call has its result, or has failed. Files add overloads for their own types.
+
+inline bool read_argument(const Call& call, int i, std::string_view& out) { return out = call.bytes(i), true; }
+inline bool read_argument(const Call& call, int i, std::string& out) { return out = call.bytes(i), true; }
+inline bool read_argument(const Call& call, int i, double& out) { return out = call.real_or_nan(i), true; }
+inline bool read_argument(const Call& call, int i, Array& out) { return out = array_of(call.bytes(i)), true; }
+inline bool read_argument(const Call& call, int i, Hstore& out) { return call.take(hstore_of(call.bytes(i)), out); }
+inline bool read_argument(const Call& call, int i, Interval& out) {
+  const auto interval = interval_of(call.bytes(i));
+  return call.take(interval ? SqlResult<Interval>{*interval} : invalid_input("interval", call.bytes(i)), out);
+}
+inline bool read_argument(const Call& call, int i, Json& out) {
+  auto json = parse_json(call.bytes(i));
+  return call.take(json ? SqlResult<Json>{*std::move(json)} : invalid_input("json", call.bytes(i)), out);
+}
+template <std::integral Number>
+bool read_argument(const Call& call, int i, Number& out) {
+  return out = static_cast<Number>(call.integer(i)), true;
+}
+
+/// NULL for a parameter that is no optional makes the result NULL.
+template <class Value>
+bool read_parameter(const Call& call, int& next, Value& out) {
+  const int i = next++;
+  return (i >= call.count() || !call.null(i)) && read_argument(call, i, out);
+}
+template <class Value>
+bool read_parameter(const Call& call, int& next, std::optional<Value>& out) {
+  const int i = next++;
+  return call.null(i) || read_argument(call, i, out.emplace());
+}
+inline bool read_parameter(const Call& call, int&, Call& out) { return out = call, true; }
+
+template <class Returned, class... Parameters>
+void call_body(Returned (*body)(Parameters...), const Call& call) {
+  [&](std::decay_t<Parameters>... arguments) {
+    if ([[maybe_unused]] int next = 0; !(read_parameter(call, next, arguments) && ...)) return;
+    if constexpr (std::is_void_v<Returned>) body(std::move(arguments)...);
+    else call.give(body(std::move(arguments)...));
+  }(std::decay_t<Parameters>{}...);
+}
+inline void call_body(void (*body)(const Call&), const Call& call) { body(call); }
 
 /// SQLite, whose code is C's, must not see an exception.
-template <Body body>
-void run(const Call& call) {
+template <auto body>
+void entry(sqlite3_context* context, int count, sqlite3_value** values) {
+  const Call call{context, count, values};
   try {
-    body(call);
+    call_body(body, call);
   } catch (const sql::MissingLibrary& error) {
     call.fail(error.what());
   } catch (const std::exception& error) {
@@ -75,18 +182,16 @@ void run(const Call& call) {
   }
 }
 
-template <Body body>
-void entry(sqlite3_context* context, int count, sqlite3_value** values) {
-  run<body>(Call{context, count, values});
+/// NULL when any argument is.
+template <auto body>
+void strict(sqlite3_context* context, int count, sqlite3_value** values) {
+  if (!Call{context, count, values}.has_null()) entry<body>(context, count, values);
 }
 
-/// NULL when an argument is.
-template <Body body>
-void strict(sqlite3_context* context, int count, sqlite3_value** values) {
-  const Call call{context, count, values};
-  for (int i = 0; i < count; ++i)
-    if (call.null(i)) return;
-  run<body>(call);
+inline void always_null() {}
+template <int64_t number>
+int64_t always() {
+  return number;
 }
 
 /// What the result of a function depends on, besides its arguments.
@@ -120,9 +225,15 @@ struct Function {
   int arguments;  // -1: any number
   Entry entry;
   Needs needs = Needs::nothing;
-  bool steady =
-      false;  // within a statement it makes the same of the same arguments: a constant's is computed once, and not for each row
+  bool steady = false;  // equal arguments give equal results within a statement, so a constant's is computed once
 };
+
+/// By the file that has them.
+using FunctionList = std::initializer_list<Function>;
+extern const FunctionList text_functions, pattern_functions, array_functions, made_json_functions, json_path_functions,
+    json_operator_functions, format_functions, byte_functions, time_functions, numeric_functions, real_functions,
+    answer_functions, client_functions, range_functions, composite_functions, search_functions, catalog_functions,
+    query_functions, hstore_functions, ltree_functions, geometry_functions;
 
 /// All of them, once for each number of arguments. Made once; any thread.
 std::span<const Function> scalar_functions();
@@ -130,45 +241,15 @@ std::span<const Function> scalar_functions();
 int add_function(sqlite3* db, const Function& function, Environment* environment, void (*forget)(void*) = nullptr);
 /// Aggregates and collations, except those that are made on demand. They need no environment. SQLite's code.
 int add_aggregates_and_orders(sqlite3* db);
+/// Only those collations.
+int add_orders(sqlite3* db);
+/// Has SQLite ask for the collations of enumerations and languages. SQLite's code.
+int add_orders_on_demand(sqlite3* db, Environment* environment);
 /// The collation with this name, if it is that of a language: de-x-icu.
 void add_language_order(sqlite3* db, const char* name);
 
 /// Whether a part of the text is as a regular expression says, by flags of a JSON path: i, s, m and q. nullopt: the call has failed.
 std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern,
                                     std::string_view flags);
-
-/// What a clock in the session's time zone shows at a moment, or the text alone, if it has no zone. nullopt: it is no moment.
-std::optional<int64_t> wall_time(const Call& call, std::string_view moment);
-
-/// Of text and numbers, of regular expressions, of arrays and JSON, and of dates and times.
-std::span<const Function> text_functions();
-std::span<const Function> pattern_functions();
-std::span<const Function> array_functions();
-std::span<const Function> made_json_functions();
-std::span<const Function> json_path_functions();
-std::span<const Function> json_operator_functions();
-std::span<const Function> format_functions();
-std::span<const Function> byte_functions();
-std::span<const Function> bit_functions();
-std::span<const Function> time_functions();
-/// Of numeric, and those in whose place SQLite has others.
-std::span<const Function> numeric_functions();
-std::span<const Function> real_functions();
-std::span<const Function> answer_functions();
-std::span<const Function> client_functions();
-std::span<const Function> range_functions();
-std::span<const Function> composite_functions();
-std::span<const Function> enumeration_functions();
-std::span<const Function> search_functions();
-std::span<const Function> catalog_functions();
-std::span<const Function> query_functions();
-std::span<const Function> hstore_functions();
-std::span<const Function> ltree_functions();
-std::span<const Function> money_functions();
-std::span<const Function> geometry_functions();
-/// SQLite's code.
-int add_enumerations(sqlite3* db, Environment* environment);
-int add_numeric_collations(sqlite3* db);
-int add_range_collation(sqlite3* db);
 
 }  // namespace ddb::pg

@@ -2,8 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <cmath>
 
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
@@ -19,42 +17,25 @@ namespace ddb::pg {
 
 namespace {
 
-void to_lower(const Call& call) { call.give(lower_letters(call.text(0))); }
-void to_upper(const Call& call) { call.give(upper_letters(call.text(0))); }
-void to_capitals(const Call& call) { call.give(capital_letters(call.text(0))); }
-
 /// From 1 on, or before it; a length that is negative is an error.
-void substring_of(const Call& call) {
-  const std::string text = call.text(0);
-  const int64_t start = std::clamp<int64_t>(call.integer(1), -INT32_MAX, INT32_MAX);
-  const int64_t length = call.count() > 2 ? std::clamp<int64_t>(call.integer(2), -1, INT32_MAX) : INT32_MAX;
-  if (length < 0) return call.fail("negative substring length not allowed");
-  std::string_view rest = text;
-  for (int64_t at = 1; at < start && !rest.empty(); ++at) (void)take_utf8(rest);
-  const char* const begin = rest.data();
-  for (int64_t at = std::max<int64_t>(start, 1); at < start + length && !rest.empty(); ++at) (void)take_utf8(rest);
-  call.give(std::string_view{begin, static_cast<size_t>(rest.data() - begin)});
+SqlResult<std::string_view> substring_of(std::string_view text, int64_t from, std::optional<int64_t> wanted) {
+  const int64_t start = std::clamp<int64_t>(from, -INT32_MAX, INT32_MAX);
+  const int64_t length = std::min<int64_t>(wanted.value_or(INT32_MAX), INT32_MAX);
+  if (length < 0) return refuse("negative substring length not allowed");
+  (void)take_characters(text, start - 1);
+  return take_characters(text, start + length - std::max<int64_t>(start, 1));
 }
 
 /// overlay(text PLACING other FROM start [FOR length])
-void overlay(const Call& call) {
-  const std::string text = call.text(0);
-  const std::string other = call.text(1);
-  const int64_t start = call.integer(2);
+void overlay(const Call& call, std::string_view text, std::string_view other, int64_t start, std::optional<int64_t> length) {
   if (start < 1) return call.fail("negative substring length not allowed");
   if (call.type(0) == SQLITE_BLOB) {
-    const size_t before = std::min(static_cast<size_t>(start - 1), text.size());
-    const int64_t gone = std::max<int64_t>(call.count() > 3 ? call.integer(3) : static_cast<int64_t>(other.size()), 0);
-    const std::string rest = text.substr(std::min(before + static_cast<size_t>(gone), text.size()));
-    return call.give_value(codec::BlobView{text.substr(0, before) + other + rest});
+    const auto gone = static_cast<size_t>(std::max<int64_t>(length.value_or(std::ssize(other)), 0));
+    return call.give(codec::Blob{Bytes{text}.replace(std::min(static_cast<size_t>(start - 1), text.size()), gone, other)});
   }
-  const auto letters = [](std::string_view of) { return std::ranges::count_if(of, [](char c) { return (c & 0xc0) != 0x80; }); };
-  const int64_t length = call.count() > 3 ? call.integer(3) : letters(other);
-  std::string_view rest = text;
-  for (int64_t at = 1; at < start && !rest.empty(); ++at) (void)take_utf8(rest);
-  const std::string before = text.substr(0, text.size() - rest.size());
-  for (int64_t at = 0; at < length && !rest.empty(); ++at) (void)take_utf8(rest);
-  call.give(before + other + std::string{rest});
+  std::string out{take_characters(text, start - 1)};
+  (void)take_characters(text, length.value_or(characters_in(other)));
+  call.give(out.append(other).append(text));
 }
 
 // LIKE.
@@ -88,69 +69,52 @@ Likeness matches(std::string_view text, std::string_view pattern, std::string_vi
   return text.empty() ? Likeness::yes : Likeness::no;
 }
 
-void like(const Call& call, std::string text, std::string pattern) {
-  const std::string escape = call.count() > 2 ? call.text(2) : "\\";
-  std::string_view one = escape;
-  if (!one.empty()) (void)take_utf8(one);
-  if (!one.empty()) return call.fail("invalid escape string: it must be empty or one character");
+SqlResult<bool> like_case(std::string_view text, std::string_view pattern, std::optional<std::string_view> given) {
+  const std::string_view escape = given.value_or("\\");
+  if (characters_in(escape) > 1) return refuse("invalid escape string: it must be empty or one character");
   size_t escapes = 0;
-  for (size_t end = pattern.size();
-       !escape.empty() && end >= escape.size() && std::string_view{pattern}.substr(0, end).ends_with(escape);
-       end -= escape.size())
-    ++escapes;
-  if (escapes % 2 == 1) return call.fail("LIKE pattern must not end with escape character");
-  call.give(int64_t{matches(text, pattern, escape) == Likeness::yes});
+  for (std::string_view rest = pattern; !escape.empty() && rest.ends_with(escape); rest.remove_suffix(escape.size())) ++escapes;
+  if (escapes % 2 == 1) return refuse("LIKE pattern must not end with escape character");
+  return matches(text, pattern, escape) == Likeness::yes;
 }
-void like_case(const Call& call) { like(call, call.text(0), call.text(1)); }
-void like_nocase(const Call& call) { like(call, lower_letters(call.text(0)), lower_letters(call.text(1))); }
+SqlResult<bool> like_nocase(std::string_view text, std::string_view pattern, std::optional<std::string_view> escape) {
+  return like_case(lower_letters(text), lower_letters(pattern), escape);
+}
 
 // Values as text.
 
 void truth(const Call& call) { call.give(call.integer(0) != 0 ? "true" : "false"); }
 void letter(const Call& call) { call.give(call.integer(0) != 0 ? "t" : "f"); }
 template <uint32_t type>
-void real_text(const Call& call) {
-  Bytes out;
-  put_text(out, type, call.view(0));
-  call.give(out);
+std::string real_text(const Call& call) {
+  return text_of_value(type, call.view(0));
 }
 /// As numeric takes a double: with the digits that are sure, 15, or 6 of a float4.
 template <int count>
 void digits(const Call& call) {
   if (call.type(0) != SQLITE_FLOAT) return call.give_value(call.view(0));
   const auto number = Decimal::of(std::string_view{fmt::format("{:.{}g}", call.real(0), count)});
-  if (!number) return call.give(infinity_text(call.real(0)));
-  call.give(number->text());
+  number ? call.give(*number) : call.give(infinity_text(call.real(0)));
 }
 /// pg_local(x[, type]): a moment as clocks in the session's time zone show it, or those of an array or a range.
-void local(const Call& call) {
-  Bytes out;
-  put_text(out, call.count() > 1 ? static_cast<uint32_t>(call.integer(1)) : uint32_t{oid::timestamptz}, call.view(0),
-           call.environment().settings->zone());
-  call.give(out);
+std::string local(const Call& call, std::string_view, std::optional<uint32_t> type) {
+  return text_of_value(type.value_or(oid::timestamptz), call.view(0), call.zone());
 }
 /// A jsonb whose elements are asked for by number: a value that has none is its own first one.
-void json_list(const Call& call) {
-  const std::string text = call.text(0);
-  const size_t first = text.find_first_not_of(" \t\r\n");
-  const bool nested = first != text.npos && (text[first] == '[' || text[first] == '{');
-  call.give(nested ? text : "[" + text + "]");
+std::string json_list(const std::string& text) {
+  return trimmed(text).starts_with('[') || trimmed(text).starts_with('{') ? text : "[" + text + "]";
 }
 
-void json_text(const Call& call) {
-  if (const auto text = text_of_json(call.text(0))) call.give(*text);
-}
 /// As json_build_object() and its like write it.
-void json_spaced(const Call& call) {
+std::string json_spaced(std::string_view json) {
   std::string out;
   bool inside = false;  // a string
-  const std::string json = call.text(0);
   for (size_t i = 0; i < json.size(); ++i) {
     if (json[i] == '"') inside = !inside;
     if (inside && json[i] == '\\') out += json[i++];
     out += !inside && json[i] == ':' ? " : " : !inside && json[i] == ',' ? ", " : std::string(1, json[i]);
   }
-  call.give(out);
+  return out;
 }
 /// 2 = ANY (a)
 void any(const Call& call) {
@@ -162,33 +126,23 @@ void any(const Call& call) {
     nulls = nulls || !element;
     const bool same =
         element && (*element == wanted || (real && std::strtod(element->c_str(), nullptr) == call.real(0)));  // 9.50
-    if (same) return call.give(int64_t{1});
+    if (same) return call.give(1);
   }
-  if (!nulls) call.give(int64_t{0});
+  if (!nulls) call.give(0);
 }
-void jsonb(const Call& call) {
-  const auto text = jsonb_text(call.text(0));
-  if (!text) return call.fail("invalid input syntax for type json: \"" + call.text(0) + "\"");
-  call.give(*text);
-}
-void json(const Call& call) {
-  const std::string text = call.text(0);
-  if (!jsonb_text(text)) return call.fail("invalid input syntax for type json: \"" + text + "\"");
-  call.give(text);
-}
-void varchar(const Call& call) {
-  auto value = fitted(call.text(0), {.oid = oid::varchar, .modifier = static_cast<int32_t>(call.integer(1)) + 4});
-  if (!value) return call.fail(value.error().error.message);
-  call.give(std::get<std::string>(*value));
+Json jsonb(Json parsed) { return parsed; }
+void json(const Call& call, const Json&) { call.give(call.bytes(0)); }
+SqlResult<codec::Value> varchar(std::string text, int32_t length) {
+  return fitted(std::move(text), {.oid = oid::varchar, .modifier = length + 4});
 }
 
-// Doubles.
+}  // namespace
 
-constexpr std::array of_answers{
-    Function{"pg_lower", strict<to_lower>},
-    Function{"pg_upper", strict<to_upper>},
-    Function{"pg_initcap", strict<to_capitals>},
-    Function{"initcap", 1, strict<to_capitals>},
+constinit const FunctionList answer_functions{
+    Function{"pg_lower", strict<lower_letters>},
+    Function{"pg_upper", strict<upper_letters>},
+    Function{"pg_initcap", strict<capital_letters>},
+    Function{"initcap", 1, strict<capital_letters>},
     Function{"pg_substr", strict<substring_of>},
     Function{"pg_overlay", strict<overlay>},
     Function{"pg_like", 2, strict<like_case>},
@@ -203,7 +157,7 @@ constexpr std::array of_answers{
     Function{"pg_digits4", 1, strict<digits<6>>},
     Function{"pg_local", 1, strict<local>}.needing(Needs::moment),
     Function{"pg_local", 2, strict<local>}.needing(Needs::moment),
-    Function{"pg_json_text", 1, strict<json_text>},
+    Function{"pg_json_text", 1, strict<text_of_json>},
     Function{"pg_json_as_list", 1, strict<json_list>},
     Function{"pg_jsonb", 1, strict<jsonb>},
     Function{"pg_json", 1, strict<json>},
@@ -211,9 +165,5 @@ constexpr std::array of_answers{
     Function{"pg_any", 2, entry<any>},
     Function{"pg_varchar", 2, strict<varchar>},
 };
-
-}  // namespace
-
-std::span<const Function> answer_functions() { return of_answers; }
 
 }  // namespace ddb::pg

@@ -3,9 +3,8 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdlib>
-#include <utility>
+#include <ranges>
 
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
@@ -15,6 +14,7 @@
 #include "pg/type/interval.hpp"
 #include "pg/type/json.hpp"
 #include "pg/type/letters.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/utf8.hpp"
 
 namespace ddb::pg {
@@ -46,15 +46,14 @@ void array_join(const Call& call) {
   call.fail("cannot concatenate incompatible arrays");
 }
 
-void array_of_one(const Call& call) { call.give(array_text({call.text(0)})); }
+Array array_of_one(const std::string& element) { return {element}; }
 
 /// NULL is an element, too.
 template <bool in_front>
 void array_add(const Call& call) {
   const int whole = in_front ? 1 : 0;
-  Array all = call.null(whole) ? Array{} : array_of(call.text(whole));
-  const int one = 1 - whole;
-  all.insert(in_front ? all.begin() : all.end(), call.null(one) ? std::nullopt : std::optional{call.text(one)});
+  Array all = array_of(call.bytes(whole));
+  all.insert(in_front ? all.begin() : all.end(), call.text_or_null(1 - whole));
   call.give(placed_as(call.text(whole), array_text(all)));
 }
 
@@ -69,7 +68,7 @@ class Comparing {
         type_{typed ? static_cast<uint32_t>(call.integer(count_)) : oid::text} {}
 
   int count() const { return count_; }
-  Element element(int i) const { return call_.null(i) ? std::nullopt : std::optional{call_.text(i)}; }
+  Element element(int i) const { return call_.text_or_null(i); }
   /// NULL is the same as NULL.
   bool same(const Element& a, const Element& b) const {
     if (a == b || !a || !b) return a == b;
@@ -96,178 +95,129 @@ template <int whole, bool typed = false>
 void array_contains(const Call& call) {
   const Comparing given{call, typed};
   const Array all = leaves_of(call.text(whole));
-  call.give(int64_t{std::ranges::all_of(leaves_of(call.text(1 - whole)), [&](const auto& one) { return given.has(all, one); })});
+  call.give(std::ranges::all_of(leaves_of(call.text(1 - whole)), [&](const auto& one) { return given.has(all, one); }));
 }
 template <bool typed>
 void array_overlaps(const Call& call) {
   const Comparing given{call, typed};
   const Array all = leaves_of(call.text(0));
-  call.give(int64_t{std::ranges::any_of(leaves_of(call.text(1)), [&](const auto& one) { return given.has(all, one); })});
+  call.give(std::ranges::any_of(leaves_of(call.text(1)), [&](const auto& one) { return given.has(all, one); }));
 }
 
 /// string_to_array(text, separator[, null]); without a separator each character is an element.
-void string_to_array(const Call& call) {
-  if (call.null(0)) return;
-  const std::string text = call.text(0);
-  const std::string separator = call.text(1);
+Array string_to_array(std::string_view text, std::optional<std::string_view> separator, std::optional<std::string_view> null) {
+  std::vector<std::string_view> parts;
+  if (separator && !text.empty()) parts = split_at(text, *separator);
+  while (!separator && !text.empty()) parts.push_back(take_characters(text, 1));
   Array out;
-  const auto add = [&](std::string_view part) {
-    out.push_back(!call.null(2) && part == call.text(2) ? std::nullopt : std::optional<std::string>{part});
-  };
-  std::string_view rest = text;
-  if (call.null(1)) {
-    while (!rest.empty()) {
-      const std::string_view before = rest;
-      (void)take_utf8(rest);
-      add(before.substr(0, before.size() - rest.size()));
-    }
-  } else if (!rest.empty()) {
-    for (size_t at = separator.empty() ? rest.npos : rest.find(separator); at != rest.npos; at = rest.find(separator)) {
-      add(rest.substr(0, at));
-      rest.remove_prefix(at + separator.size());
-    }
-    add(rest);
-  }
-  call.give(array_text(out));
-}
-void cardinality(const Call& call) {
-  if (!call.null(0)) call.give(static_cast<int64_t>(leaves_of(call.text(0)).size()));
-}
-template <bool typed>
-void array_remove(const Call& call) {
-  if (call.null(0)) return;
-  if (holds_arrays(call.text(0)))
-    return call.fail(refuse("0A000", "removing elements from multidimensional arrays is not supported").error());
-  const Comparing given{call, typed};
-  Array all = array_of(call.text(0));
-  std::erase_if(all, [&, wanted = given.element(1)](const auto& one) { return given.same(one, wanted); });
-  call.give(placed_as(call.text(0), array_text(all)));
-}
-
-std::string with_replaced(const std::string& array, const Comparing& given, size_t dimensions) {
-  Array all = array_of(array);
-  if (dimensions <= 1) {
-    std::ranges::replace_if(all, [&, old = given.element(1)](const auto& one) { return given.same(one, old); }, given.element(2));
-    return array_text(all);
-  }
-  std::string inner;
-  for (const auto& one : all) (inner += inner.empty() ? "" : ",") += with_replaced(one.value_or(""), given, dimensions - 1);
-  return "{" + inner + "}";
-}
-template <bool typed>
-void array_replace(const Call& call) {
-  const std::string array = call.text(0);
-  if (!call.null(0)) call.give(placed_as(array, with_replaced(array, {call, typed}, sizes_of(array).size())));
-}
-
-/// Where an element is, from the place on that a third argument may give; nullopt: the result is NULL, or the call has failed.
-std::optional<std::vector<int64_t>> places_of(const Call& call, bool typed) {
-  const std::string text = call.text(0);
-  if (holds_arrays(text))
-    call.fail(refuse("0A000", "searching for elements in multidimensional arrays is not supported").error());
-  if (call.null(0) || holds_arrays(text)) return std::nullopt;
-  const Comparing given{call, typed};
-  const Comparing::Element wanted = given.element(1);
-  std::vector<int64_t> out;
-  for (int64_t place = text.contains('{') ? first_place(text) : 1; const auto& one : array_of(text)) {
-    if ((given.count() < 3 || place >= call.integer(2)) && given.same(one, wanted)) out.push_back(place);
-    ++place;
-  }
+  for (const std::string_view part : parts) out.push_back(part == null ? std::nullopt : std::optional<std::string>{part});
   return out;
 }
+size_t cardinality(std::string_view text) { return leaves_of(text).size(); }
 template <bool typed>
-void array_position(const Call& call) {
-  if (const auto places = places_of(call, typed); places && !places->empty()) call.give(places->front());
+SqlResult<std::string> array_remove(const Call& call, std::string_view text) {
+  if (holds_arrays(text)) return refuse("0A000", "removing elements from multidimensional arrays is not supported");
+  const Comparing given{call, typed};
+  Array all = array_of(text);
+  std::erase_if(all, [&, wanted = given.element(1)](const auto& one) { return given.same(one, wanted); });
+  return placed_as(text, array_text(all));
+}
+
+std::string with_replaced(std::string_view array, const Comparing& given, size_t dimensions) {
+  Array all = array_of(array);
+  for (const Comparing::Element old = given.element(1); auto& one : all) {
+    if (dimensions > 1) one = with_replaced(one.value_or(""), given, dimensions - 1);
+    else if (given.same(one, old)) one = given.element(2);
+  }
+  return dimensions > 1 ? nested_array_text(all) : array_text(all);
 }
 template <bool typed>
-void array_positions(const Call& call) {
-  if (const auto places = places_of(call, typed)) call.give(fmt::format("{{{}}}", fmt::join(*places, ",")));
+std::string array_replace(const Call& call, std::string_view array) {
+  return placed_as(array, with_replaced(array, {call, typed}, sizes_of(array).size()));
+}
+
+/// Where an element is, from the place on that a third argument may give: all such places, or the first.
+template <bool typed, bool all>
+void array_positions(const Call& call, std::string_view text) {
+  if (holds_arrays(text)) return call.fail(refuse("0A000", "searching for elements in multidimensional arrays is not supported"));
+  const Comparing given{call, typed};
+  const Comparing::Element wanted = given.element(1);
+  std::vector<int64_t> places;
+  for (int64_t place = text.contains('{') ? first_place(text) : 1; const auto& one : array_of(text)) {
+    if ((given.count() < 3 || place >= call.integer(2)) && given.same(one, wanted)) places.push_back(place);
+    ++place;
+  }
+  if (all) call.give(fmt::format("{{{}}}", fmt::join(places, ",")));
+  else if (!places.empty()) call.give(places.front());
 }
 /// a[first:last], of which either may be NULL: from the beginning, to the end.
-void array_slice(const Call& call) {
-  if (call.null(0)) return;
-  const Array all = array_of(call.text(0));
-  const auto size = static_cast<int64_t>(all.size());
-  const int64_t first = call.null(1) ? 1 : std::max<int64_t>(call.integer(1), 1);
-  const int64_t last = call.null(2) ? size : std::min(call.integer(2), size);
-  call.give(first > last ? "{}" : array_text({all.begin() + first - 1, all.begin() + last}));
+Array array_slice(const Array& all, std::optional<int64_t> from, std::optional<int64_t> to) {
+  const int64_t first = std::max<int64_t>(from.value_or(1), 1), last = std::min(to.value_or(INT64_MAX), std::ssize(all));
+  return first > last ? Array{} : Array{all.begin() + first - 1, all.begin() + last};
 }
 /// array_fill(x, '{2,3}'): two arrays of three each.
-void array_fill(const Call& call) {
-  if (call.null(1) || (call.count() > 2 && call.null(2))) return call.fail("dimension array or low bound array cannot be null");
+SqlResult<std::string> array_fill(const Call& call) {
+  if (call.null(1) || (call.count() > 2 && call.null(2))) return refuse("dimension array or low bound array cannot be null");
   const Array sizes = array_of(call.text(1));
   std::vector<int64_t> places;
   for (const auto& bound : array_of(call.text(2))) {
-    if (!bound) return call.fail("dimension values cannot be null");
+    if (!bound) return refuse("dimension values cannot be null");
     places.push_back(std::strtoll(bound->c_str(), nullptr, 10));
   }
-  if (call.count() > 2 && places.size() != sizes.size())
-    return call.fail(refuse("2202E", "wrong number of array subscripts").error());
+  if (call.count() > 2 && places.size() != sizes.size()) return refuse("2202E", "wrong number of array subscripts");
   std::string out;
-  for (size_t i = sizes.size(); i-- > 0;) {
-    if (!sizes[i]) return call.fail("dimension values cannot be null");
-    const int64_t size = std::strtoll(sizes[i]->c_str(), nullptr, 10);
-    const size_t each = std::max<size_t>(out.empty() ? call.text(0).size() : out.size(), 1);
-    if (size < 0 || static_cast<size_t>(size) > result_bytes_max / each)
-      return call.fail("array size exceeds the maximum allowed: not supported");
-    if (size == 0) return call.give("{}");
-    if (out.empty()) {
-      out = array_text(Array(static_cast<size_t>(size), call.null(0) ? std::nullopt : std::optional{call.text(0)}));
-      continue;
-    }
-    const std::string inner = std::exchange(out, "{");
-    for (int64_t one = 0; one < size; ++one) (out += one > 0 ? "," : "") += inner;
-    out += "}";
+  for (const auto& written : sizes | std::views::reverse) {
+    if (!written) return refuse("dimension values cannot be null");
+    const auto size = static_cast<size_t>(std::strtoll(written->c_str(), nullptr, 10));
+    const size_t each = std::max<size_t>(out.empty() ? call.bytes(0).size() : out.size(), 1);
+    if (size > result_bytes_max / each) return refuse("array size exceeds the maximum allowed: not supported");
+    if (size == 0) return "{}";
+    out = out.empty() ? array_text(Array(size, call.text_or_null(0))) : nested_array_text(Array(size, out));
   }
-  call.give(out.empty() ? "{}" : placed_at(places, out));
+  return out.empty() ? "{}" : placed_at(places, out);
 }
 /// Without so many at its end.
-void trim_array(const Call& call) {
-  Array all = array_of(call.text(0));
-  const auto size = static_cast<int64_t>(all.size());
-  if (holds_arrays(call.text(0))) return call.fail("trim_array() of arrays of arrays is not supported");
-  if (call.integer(1) < 0 || call.integer(1) > size)
-    return call.fail("number of elements to trim must be between 0 and " + std::to_string(size));
-  all.resize(static_cast<size_t>(size - call.integer(1)));
-  call.give(array_text(all));
+SqlResult<Array> trim_array(std::string_view text, size_t count) {
+  Array all = array_of(text);
+  if (holds_arrays(text)) return refuse("trim_array() of arrays of arrays is not supported");
+  if (count > all.size()) return refuse("number of elements to trim must be between 0 and " + std::to_string(all.size()));
+  all.resize(all.size() - count);
+  return all;
 }
 /// width_bucket(x, bounds): how many of these, which are sorted, are not above it.
-void bucket_in(const Call& call) {
-  const std::string text = call.text(0);
+SqlResult<int64_t> bucket_in(std::string_view text, const Array& bounds) {
   const auto number = Decimal::of(text);
   const auto moment = timestamp_number(text);
-  const auto is_above = [&](const std::string& bound) {
-    const auto other = number ? Decimal::of(bound) : std::nullopt;
-    const auto then = moment ? timestamp_number(bound) : std::nullopt;
-    return other ? *other > *number : then ? *then > *moment : bound > text;
-  };
   int64_t count = 0;
-  for (const auto& bound : array_of(call.text(1))) {
-    if (!bound) return call.fail("thresholds array must not contain NULLs");
-    if (is_above(*bound)) break;
+  for (const auto& bound : bounds) {
+    if (!bound) return refuse("thresholds array must not contain NULLs");
+    const auto other = number ? Decimal::of(*bound) : std::nullopt;
+    const auto then = moment ? timestamp_number(*bound) : std::nullopt;
+    if (other ? *other > *number : then ? *then > *moment : *bound > text) break;
     ++count;
   }
-  call.give(count);
+  return count;
 }
 
 /// Of a stored value, and its type's number.
 void formed(const Call& call) {
   const auto type = static_cast<uint32_t>(call.integer(1));
-  const std::string json = type == oid::jsonb ? call.text(0) : "";  // 1 is stored as a number
-  call.give_value(codec::to_view(in_canonical_form(type == oid::jsonb ? ValueView{std::string_view{json}} : call.view(0), type)));
+  call.give(in_canonical_form(type == oid::jsonb ? ValueView{call.bytes(0)} : call.view(0), type));  // 1 is stored as a number
 }
 
 void real(const Call& call) { call.give_value(written_real(call.real(0))); }
 
-constexpr std::array of_arrays{
+}  // namespace
+
+constinit const FunctionList array_functions{
     Function{"pg_formed", 2, strict<formed>},
     Function{"pg_real", 1, strict<real>},
     Function{"array_fill", entry<array_fill>},
     Function{"trim_array", strict<trim_array>},
     Function{"width_bucket", 2, strict<bucket_in>},
     Function{"array_replace", entry<array_replace<false>>},
-    Function{"array_position", entry<array_position<false>>},
-    Function{"array_positions", entry<array_positions<false>>},
+    Function{"array_position", entry<array_positions<false, false>>},
+    Function{"array_positions", entry<array_positions<false, true>>},
     Function{"pg_slice", 3, entry<array_slice>},
     Function{"string_to_array", entry<string_to_array>},
     Function{"cardinality", entry<cardinality>},
@@ -288,13 +238,9 @@ constexpr std::array of_arrays{
     Function{"pg_array_overlaps_as", 3, strict<array_overlaps<true>>},
     Function{"array_remove_as", 3, entry<array_remove<true>>},
     Function{"array_replace_as", 4, entry<array_replace<true>>},
-    Function{"array_position_as", 3, entry<array_position<true>>},
-    Function{"array_position_as", 4, entry<array_position<true>>},
-    Function{"array_positions_as", 3, entry<array_positions<true>>},
+    Function{"array_position_as", 3, entry<array_positions<true, false>>},
+    Function{"array_position_as", 4, entry<array_positions<true, false>>},
+    Function{"array_positions_as", 3, entry<array_positions<true, true>>},
 };
-
-}  // namespace
-
-std::span<const Function> array_functions() { return of_arrays; }
 
 }  // namespace ddb::pg

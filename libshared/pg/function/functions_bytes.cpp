@@ -1,23 +1,33 @@
-// Functions of bytea: encode() and decode(), and single bytes.
-#include <md5.h>
-#include <openssl/sha.h>
-#include <sha1.h>
-#include <sha2.h>
+// Strings of bytes and of bits: encode() and decode(), digests, and single places.
+#include <fmt/format.h>
+#include <openssl/evp.h>
 
+#include <algorithm>
 #include <array>
 #include <bit>
 
 #include "pg/function/call.hpp"
+#include "pg/type/bits.hpp"
 #include "pg/type/encoding.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 
+/// An argument of type bytea, which is a text if it is a literal.
+struct Bytea : Bytes {};
+static bool read_argument(const Call& call, int i, Bytea& out) {
+  return call.take<Bytes>(call.type(i) == SQLITE_TEXT ? bytea_of(call.bytes(i)) : call.text(i), out);
+}
+static bool read_argument(const Call& call, int i, Encoding& out) {
+  const auto named = Encoding::named(call.bytes(i));
+  return call.take(named ? SqlResult<Encoding>{*named} : refuse("invalid encoding name \"" + call.text(i) + "\""), out);
+}
+
 namespace {
 
 constexpr std::string_view base64_letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-constexpr std::string_view hex_letters = "0123456789abcdef";
 
 /// Lines have 76 letters.
 std::string to_base64(std::string_view bytes) {
@@ -55,183 +65,103 @@ std::string escaped_bytes(std::string_view bytes) {
   for (const char c : bytes) {
     const auto byte = static_cast<uint8_t>(c);
     if (c == '\\') out += "\\\\";
-    else if (byte == 0 || byte > 0x7f)
-      (((out += '\\') += static_cast<char>('0' + (byte >> 6))) += static_cast<char>('0' + (byte >> 3 & 7))) +=
-          static_cast<char>('0' + (byte & 7));
+    else if (byte == 0 || byte > 0x7f) out += fmt::format("\\{:03o}", byte);
     else out += c;
   }
   return out;
 }
 
-void encode(const Call& call) {
-  const std::string format = sql::to_lower(call.text(1));
-  std::string bytes = call.text(0);
-  if (call.type(0) == SQLITE_TEXT) {  // a literal, which is bytea's text
-    auto read = bytea_of(bytes);
-    if (!read) return call.fail(read.error().error.message);
-    bytes = *std::move(read);
-  }
-  if (format == "base64") return call.give(to_base64(bytes));
-  if (format == "escape") return call.give(escaped_bytes(bytes));
-  if (format != "hex") return call.fail("unrecognized encoding: \"" + format + "\"");
-  std::string out;
-  for (const char c : bytes) (out += hex_letters[static_cast<uint8_t>(c) >> 4]) += hex_letters[c & 15];
-  call.give(out);
+SqlResult<std::string> encode(const Bytea& bytes, std::string_view name) {
+  const std::string format = sql::to_lower(name);
+  if (format == "base64") return to_base64(bytes);
+  if (format == "escape") return escaped_bytes(bytes);
+  if (format == "hex") return to_hex(bytes);
+  return refuse("unrecognized encoding: \"" + format + "\"");
 }
 
-void decode(const Call& call) {
-  const std::string format = sql::to_lower(call.text(1));
-  const std::string text = call.text(0);
-  std::optional<std::string> out;
-  if (format == "base64") out = of_base64(text);
-  else if (format == "hex" || format == "escape") {
-    auto read = bytea_of(format == "hex" ? "\\x" + text : text);
-    if (read) out = *std::move(read);
-  } else {
-    return call.fail("unrecognized encoding: \"" + format + "\"");
+SqlResult<codec::Blob> decode(const std::string& text, std::string_view name) {
+  const std::string format = sql::to_lower(name);
+  if (format == "base64") {
+    if (auto bytes = of_base64(text)) return codec::Blob{*std::move(bytes)};
+  } else if (format != "hex" && format != "escape") {
+    return refuse("unrecognized encoding: \"" + format + "\"");
+  } else if (auto bytes = bytea_of(format == "hex" ? "\\x" + text : text)) {
+    return codec::Blob{*std::move(bytes)};
   }
-  if (!out) return call.fail("invalid " + format + " data");
-  call.give_value(codec::BlobView{*out});
+  return refuse("invalid " + format + " data");
 }
 
-/// a || b, of which one may be a literal.
-void join_bytes(const Call& call) {
-  std::string out;
-  for (int i = 0; i < 2; ++i) {
-    auto bytes = call.type(i) == SQLITE_TEXT ? bytea_of(call.text(i)) : SqlResult<Bytes>{call.text(i)};
-    if (!bytes) return call.fail(bytes.error().error.message);
-    out += *bytes;
-  }
-  call.give_value(codec::BlobView{out});
+codec::Blob join_bytes(const Bytea& a, const Bytea& b) { return {a + b}; }
+
+std::unexpected<SqlError> beyond_bytes(size_t at, size_t size) {
+  return refuse(fmt::format("index {} out of valid range, 0..{}", static_cast<int64_t>(at), static_cast<int64_t>(size) - 1));
 }
-/// Argument i, which may be a literal; nullopt: it is no bytea, which has been told.
-std::optional<Bytes> bytes_at(const Call& call, int i) {
-  auto read = call.type(i) == SQLITE_TEXT ? bytea_of(call.text(i)) : SqlResult<Bytes>{call.text(i)};
-  if (read) return *std::move(read);
-  return call.fail(read.error().error.message), std::nullopt;
+SqlResult<int> get_byte(const Bytea& bytes, size_t at) {
+  if (at >= bytes.size()) return beyond_bytes(at, bytes.size());
+  return static_cast<uint8_t>(bytes[at]);
 }
-/// Argument 1, if it is a place below `size`; else that has been told.
-std::optional<size_t> place_below(const Call& call, size_t size) {
-  const int64_t at = call.integer(1);
-  if (at >= 0 && at < static_cast<int64_t>(size)) return static_cast<size_t>(at);
-  call.fail("index " + std::to_string(at) + " out of valid range, 0.." + std::to_string(static_cast<int64_t>(size) - 1));
-  return std::nullopt;
+SqlResult<codec::Blob> set_byte(Bytea bytes, size_t at, char byte) {
+  if (at >= bytes.size()) return beyond_bytes(at, bytes.size());
+  bytes[at] = byte;
+  return codec::Blob{std::move(bytes)};
 }
-void get_byte(const Call& call) {
-  const auto bytes = bytes_at(call, 0);
-  if (const auto at = bytes ? place_below(call, bytes->size()) : std::nullopt)
-    call.give(int64_t{static_cast<uint8_t>((*bytes)[*at])});
+SqlResult<int> get_bit(const Bytea& bytes, size_t at) {  // of each byte the lowest comes first
+  if (at >= bytes.size() * 8) return beyond_bytes(at, bytes.size() * 8);
+  return bytes[at / 8] >> at % 8 & 1;
 }
-void set_byte(const Call& call) {
-  auto bytes = bytes_at(call, 0);
-  const auto at = bytes ? place_below(call, bytes->size()) : std::nullopt;
-  if (!at) return;
-  (*bytes)[*at] = static_cast<char>(call.integer(2));
-  call.give_value(codec::BlobView{*bytes});
+SqlResult<codec::Blob> set_bit(Bytea bytes, size_t at, uint64_t bit) {
+  if (at >= bytes.size() * 8) return beyond_bytes(at, bytes.size() * 8);
+  if (bit > 1) return refuse("new bit must be 0 or 1");
+  bytes[at / 8] = static_cast<char>((bytes[at / 8] & ~(1 << at % 8)) | static_cast<int>(bit) << at % 8);
+  return codec::Blob{std::move(bytes)};
 }
-void get_bit(const Call& call) {  // of each byte the lowest comes first
-  const auto bytes = bytes_at(call, 0);
-  if (const auto at = bytes ? place_below(call, bytes->size() * 8) : std::nullopt)
-    call.give(int64_t{static_cast<uint8_t>((*bytes)[*at / 8]) >> (*at % 8) & 1});
-}
-void set_bit(const Call& call) {
-  auto bytes = bytes_at(call, 0);
-  const auto at = bytes ? place_below(call, bytes->size() * 8) : std::nullopt;
-  if (!at) return;
-  const int64_t bit = call.integer(2);
-  if (bit != 0 && bit != 1) return call.fail("new bit must be 0 or 1");
-  const uint32_t mask = uint32_t{1} << (*at % 8), was = static_cast<uint8_t>((*bytes)[*at / 8]);
-  (*bytes)[*at / 8] = static_cast<char>(bit == 1 ? was | mask : was & ~mask);
-  call.give_value(codec::BlobView{*bytes});
-}
-void bit_count(const Call& call) {
+int64_t bit_count(const Bytea& bytes) {
   int64_t out = 0;
-  const auto bytes = bytes_at(call, 0);
-  for (const char c : bytes.value_or(Bytes{})) out += std::popcount(static_cast<uint8_t>(c));
-  if (bytes) call.give(out);
+  for (const char c : bytes) out += std::popcount(static_cast<uint8_t>(c));
+  return out;
 }
-/// pg_btrim_bytes(value, bytes) and its like: without those of them that it begins, or ends, with.
 template <bool start, bool end>
-void trim_bytes(const Call& call) {
-  const auto value = bytes_at(call, 0), gone = value ? bytes_at(call, 1) : std::nullopt;
-  if (!gone) return;
-  std::string_view left = *value;
-  while (start && !left.empty() && gone->contains(left.front())) left.remove_prefix(1);
-  while (end && !left.empty() && gone->contains(left.back())) left.remove_suffix(1);
-  call.give_value(codec::BlobView{left});
+codec::Blob trim_bytes(const Bytea& value, const Bytea& gone) {
+  return {Bytes{trimmed_of(value, gone, start, end)}};
 }
-/// libmd's, which returns digits.
-using Digest = char* (*)(const uint8_t*, size_t, char*);
-constexpr std::array<std::pair<std::string_view, Digest>, 5> digests{
-    {{"md5", MD5Data}, {"sha1", SHA1Data}, {"sha256", SHA256Data}, {"sha384", SHA384Data}, {"sha512", SHA512Data}}};
 
-void give_digest(const Call& call, Digest digest, const std::string& data) {
-  std::array<char, SHA512_DIGEST_STRING_LENGTH> digits{};
-  digest(reinterpret_cast<const uint8_t*>(data.data()), data.size(), digits.data());
-  call.give_value(codec::BlobView{*bytea_of(std::string{"\\x"} + digits.data())});
+SqlResult<codec::Blob> digest(std::string_view data, std::string_view name) {
+  const std::string wanted = sql::to_lower(name);
+  static constexpr std::array<std::string_view, 6> known{"md5", "sha1", "sha224", "sha256", "sha384", "sha512"};
+  std::array<uint8_t, EVP_MAX_MD_SIZE> out{};
+  size_t size = 0;
+  if (std::ranges::count(known, wanted) == 0 ||
+      EVP_Q_digest(nullptr, wanted.c_str(), nullptr, data.data(), data.size(), out.data(), &size) != 1)
+    return refuse("Cannot use \"" + wanted + "\": No such hash algorithm");
+  return codec::Blob{{out.begin(), out.begin() + size}};
 }
-/// OpenSSL's: libmd has none of this length.
-void give_sha224(const Call& call, const std::string& data) {
-  Bytes out(SHA224_DIGEST_LENGTH, '\0');
-  SHA224(reinterpret_cast<const uint8_t*>(data.data()), data.size(), reinterpret_cast<uint8_t*>(out.data()));
-  call.give_value(codec::BlobView{out});
+template <int bits>
+SqlResult<codec::Blob> sha(const Bytea& bytes) {
+  return digest(bytes, "sha" + std::to_string(bits));
 }
-void sha224(const Call& call) {
-  const auto bytes = call.type(0) == SQLITE_TEXT ? bytea_of(call.text(0)) : SqlResult<Bytes>{call.text(0)};
-  bytes ? give_sha224(call, *bytes) : call.fail(bytes.error().error.message);
+
+SqlResult<std::string> convert_from(const Bytea& bytes, const Encoding& encoding) {
+  const auto text = encoding.to_utf8(bytes);
+  const auto sound = check_utf8(text.value_or(""));
+  return sound ? text : std::unexpected(sound.error());
 }
-/// digest('text', 'sha256')
-void digest(const Call& call) {
-  const std::string wanted = sql::to_lower(call.text(1));
-  if (wanted == "sha224") return give_sha224(call, call.text(0));
-  const auto* const found = std::ranges::find(digests, wanted, &std::pair<std::string_view, Digest>::first);
-  found == digests.end() ? call.fail("Cannot use \"" + wanted + "\": No such hash algorithm")
-                         : give_digest(call, found->second, call.text(0));
+void convert_to(const Call& call, std::string_view text, const Encoding& encoding) {
+  const auto bytes = encoding.from_utf8(text);
+  bytes ? call.give(codec::Blob{*bytes}) : call.fail(bytes.error());
 }
-/// sha256('\\xdeadbeef')
-template <Digest digest>
-void digest_of_bytes(const Call& call) {
-  const auto bytes = call.type(0) == SQLITE_TEXT ? bytea_of(call.text(0)) : SqlResult<Bytes>{call.text(0)};
-  bytes ? give_digest(call, digest, *bytes) : call.fail(bytes.error().error.message);
-}
-std::optional<Encoding> encoding_of(const Call& call) {
-  const auto encoding = Encoding::named(call.text(1));
-  if (!encoding) call.fail("invalid encoding name \"" + call.text(1) + "\"");
-  return encoding;
-}
-/// convert_from('\\xc3a9', 'UTF8')
-void convert_from(const Call& call) {
-  const auto encoding = encoding_of(call);
-  if (!encoding) return;
-  const auto bytes = call.type(0) == SQLITE_TEXT ? bytea_of(call.text(0)) : SqlResult<Bytes>{call.text(0)};
-  if (!bytes) return call.fail(bytes.error().error.message);
-  const auto text = encoding->to_utf8(*bytes);
-  if (!text) return call.fail(text.error().error.message);
-  const auto sound = check_utf8(*text);
-  sound ? call.give(*text) : call.fail(sound.error().error.message);
-}
-void convert_to(const Call& call) {
-  const auto encoding = encoding_of(call);
-  if (!encoding) return;
-  const auto bytes = encoding->from_utf8(call.text(0));
-  bytes ? call.give_value(codec::BlobView{*bytes}) : call.fail(bytes.error().error.message);
-}
-void bit_length(const Call& call) { call.give(static_cast<int64_t>(call.text(0).size()) * 8); }
+size_t bit_length(std::string_view bytes) { return bytes.size() * 8; }
 
 /// From a place that counts from 1, so many; SQLite's makes NULL of nothing.
-void part_of_bytes(const Call& call) {
-  const std::string bytes = call.text(0);
-  const int64_t size = std::ssize(bytes);
-  if (call.count() > 2 && call.integer(2) < 0) return call.fail("negative substring length not allowed");
-  const auto place = [&](int i) { return std::clamp<int64_t>(call.integer(i), INT32_MIN, INT32_MAX); };
-  const int64_t first = std::clamp<int64_t>(place(1) - 1, 0, size);
-  const int64_t end = call.count() > 2 ? std::clamp<int64_t>(place(1) - 1 + place(2), first, size) : size;
-  call.give_value(codec::BlobView{std::string_view{bytes}.substr(static_cast<size_t>(first), static_cast<size_t>(end - first))});
+SqlResult<codec::Blob> part_of_bytes(std::string_view bytes, int64_t from, std::optional<int64_t> count) {
+  if (count && *count < 0) return refuse("negative substring length not allowed");
+  const int64_t start = std::clamp<int64_t>(from, INT32_MIN, INT32_MAX) - 1, size = std::ssize(bytes);
+  const int64_t first = std::clamp<int64_t>(start, 0, size);
+  const int64_t end = count ? std::clamp<int64_t>(start + std::min<int64_t>(*count, INT32_MAX), first, size) : size;
+  return codec::Blob{{bytes.begin() + first, bytes.begin() + end}};
 }
 
 /// PostgreSQL's variant of Bob Jenkins's lookup3, as on little-endian machines. Programs make numbers for advisory locks with it.
-void hash_text(const Call& call) {
-  std::string text = call.text(0);
+int32_t hash_text(std::string text) {
   const size_t whole = text.size() / 12 * 12;
   std::array<uint32_t, 3> state{};
   state.fill(0x9e3779b9 + static_cast<uint32_t>(text.size()) + 3923095);
@@ -251,10 +181,53 @@ void hash_text(const Call& call) {
     word(i) = (word(i) ^ word(i + 2)) - std::rotl(word(i + 2), turn);
     ++i;
   }
-  call.give(int64_t{static_cast<int32_t>(state[2])});
+  return static_cast<int32_t>(state[2]);
 }
 
-constexpr std::array of_bytes{
+// Bit strings, which are texts of 0 and 1.
+
+/// Earlier releases declared a column so that SQLite stores numbers in it.
+void bits_as_number(const Call& call, std::string_view bits) {
+  constexpr size_t digits_max = 18;
+  if (call.type(0) == SQLITE_TEXT && (bits.size() > digits_max || (bits.size() > 1 && bits.front() == '0')))
+    return call.fail(refuse("0A000", "this column would keep these bits as a number, and change them: create it again"));
+  call.give_value(call.view(0));
+}
+
+/// `size`: how many bits the integer has.
+SqlResult<int64_t> number_of_bits(const std::string& bits, int64_t size) {
+  if (std::ssize(bits) > size) return refuse(size == 64 ? "bigint out of range" : "integer out of range");
+  const uint64_t number = std::strtoull(bits.c_str(), nullptr, 2);
+  return size == 64 ? static_cast<int64_t>(number) : int64_t{static_cast<int32_t>(number)};
+}
+
+/// So many of its last bits.
+SqlResult<std::string> bits_of_number(int64_t number, size_t count) {
+  if (count > result_bytes_max) return refuse("requested length too large");
+  std::string out;
+  while (count-- > 0) out += (number >> std::min<size_t>(count, 63) & 1) != 0 ? '1' : '0';
+  return out;
+}
+
+/// `how`: AND, OR or XOR.
+SqlResult<std::string> combined_bits(std::string bits, std::string_view other, const std::string& how) {
+  if (bits.size() != other.size()) return refuse("22026", "cannot " + how + " bit strings of different sizes");
+  for (size_t i = 0; i < bits.size(); ++i) {
+    const int set = (bits[i] == '1' ? 1 : 0) + (other[i] == '1' ? 1 : 0);
+    bits[i] = (how == "AND" ? set == 2 : how == "OR" ? set > 0 : set == 1) ? '1' : '0';
+  }
+  return bits;
+}
+
+std::string shifted_bits(const std::string& bits, int64_t to_the_left) {
+  const size_t places = std::min(static_cast<size_t>(std::abs(to_the_left)), bits.size());
+  const std::string zeros(places, '0');
+  return to_the_left > 0 ? bits.substr(places) + zeros : zeros + bits.substr(0, bits.size() - places);
+}
+
+}  // namespace
+
+constinit const FunctionList byte_functions{
     Function{"hashtext", strict<hash_text>},
     Function{"pg_substr_bytes", strict<part_of_bytes>},
     Function{"encode", strict<encode>},
@@ -271,15 +244,18 @@ constexpr std::array of_bytes{
     Function{"bit_length", strict<bit_length>},
     Function{"convert_from", strict<convert_from>},
     Function{"convert_to", strict<convert_to>},
+    Function{"pg_bits", 1, strict<bits_of>},
+    Function{"pg_fitted_bits", 3, strict<fitted_bits>},
+    Function{"pg_stored_bits", 1, entry<bits_as_number>},
+    Function{"pg_bits_number", 2, strict<number_of_bits>},
+    Function{"pg_number_bits", 2, strict<bits_of_number>},
+    Function{"pg_combined_bits", 3, strict<combined_bits>},
+    Function{"pg_shifted_bits", strict<shifted_bits>},
     Function{"digest", strict<digest>}.steadily(),
-    Function{"sha224", strict<sha224>}.steadily(),
-    Function{"sha256", strict<digest_of_bytes<SHA256Data>>}.steadily(),
-    Function{"sha384", strict<digest_of_bytes<SHA384Data>>}.steadily(),
-    Function{"sha512", strict<digest_of_bytes<SHA512Data>>}.steadily(),
+    Function{"sha224", strict<sha<224>>}.steadily(),
+    Function{"sha256", strict<sha<256>>}.steadily(),
+    Function{"sha384", strict<sha<384>>}.steadily(),
+    Function{"sha512", strict<sha<512>>}.steadily(),
 };
-
-}  // namespace
-
-std::span<const Function> byte_functions() { return of_bytes; }
 
 }  // namespace ddb::pg

@@ -1,6 +1,5 @@
 // Functions with which tools read the catalogs, and that information_schema is built on.
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <optional>
 
@@ -16,19 +15,14 @@ namespace ddb::pg {
 
 namespace {
 
-/// Of kinds of objects that lie only in pg_catalog here.
-void always_visible(const Call& call) { call.give(int64_t{1}); }
-
 /// Of a type's number and a modifier.
 template <std::optional<int64_t> TypeSizes::* size>
-void size_of_type(const Call& call) {
-  const auto found =
-      pg::sizes_of(DeclaredType{static_cast<uint32_t>(call.integer(0)), static_cast<int32_t>(call.integer(1))}).*size;
-  if (found) call.give(*found);
+std::optional<int64_t> size_of_type(uint32_t type, int32_t modifier) {
+  return pg::sizes_of(DeclaredType{type, modifier}).*size;
 }
 
 void partition_key_words(const Call& call) {
-  const auto schema = call.environment().schema();
+  const auto schema = call.schema();
   for (const auto& [id, table] : schema->tables)
     if (const auto key = oid_of(id) == call.integer(0) ? PartitionKey::of(table) : std::nullopt) call.give(key->words());
 }
@@ -63,30 +57,31 @@ void has_role(const Call& call) {
   const bool has_all = user == environment.user && is_superuser(environment);
   const sql::Access& all = roles_of(environment);
   const sql::Role* const role = all.find(user);
-  call.give(int64_t{has_all || (role != nullptr && role->superuser) ||
-                    is_member(all, role, all.find(group), !right.contains("member"))});
+  call.give(has_all || (role != nullptr && role->superuser) || is_member(all, role, all.find(group), !right.contains("member")));
 }
 
 /// The bits of UPDATE, INSERT and DELETE: views are not updatable by themselves.
 void relation_changes(const Call& call) {
-  const auto schema = call.environment().schema();
+  const auto schema = call.schema();
   const auto is_it = [&](const auto& entry) { return oid_of(entry.first) == call.integer(0); };
-  call.give(int64_t{std::ranges::any_of(schema->tables, is_it) ? 4 + 8 + 16 : 0});
+  call.give(std::ranges::any_of(schema->tables, is_it) ? 4 + 8 + 16 : 0);
 }
 
 /// Monitoring names these in queries of views that have no rows here.
 void log_position(const Call& call) {
   call.fail("positions in the write-ahead log are not supported: each range has a log of its own");
 }
-void no_log_position(const Call&) {}
 
-constexpr std::array catalog_function_table{
-    Function{"pg_collation_is_visible", strict<always_visible>},
-    Function{"pg_conversion_is_visible", strict<always_visible>},
-    Function{"pg_opclass_is_visible", strict<always_visible>},
-    Function{"pg_operator_is_visible", strict<always_visible>},
-    Function{"pg_opfamily_is_visible", strict<always_visible>},
-    Function{"pg_ts_config_is_visible", strict<always_visible>},
+}  // namespace
+
+constinit const FunctionList catalog_functions{
+    // These kinds of objects lie only in pg_catalog here.
+    Function{"pg_collation_is_visible", strict<always<1>>},
+    Function{"pg_conversion_is_visible", strict<always<1>>},
+    Function{"pg_opclass_is_visible", strict<always<1>>},
+    Function{"pg_operator_is_visible", strict<always<1>>},
+    Function{"pg_opfamily_is_visible", strict<always<1>>},
+    Function{"pg_ts_config_is_visible", strict<always<1>>},
     Function{"_pg_char_max_length", strict<size_of_type<&TypeSizes::characters>>},
     Function{"_pg_char_octet_length", strict<size_of_type<&TypeSizes::octets>>},
     Function{"_pg_numeric_precision", strict<size_of_type<&TypeSizes::precision>>},
@@ -100,13 +95,9 @@ constexpr std::array catalog_function_table{
     Function{"pg_current_wal_lsn", entry<log_position>},
     Function{"pg_lsn", 1, strict<log_position>},
     Function{"pg_wal_lsn_diff", strict<log_position>},
-    Function{"pg_last_wal_receive_lsn", entry<no_log_position>},
-    Function{"pg_last_wal_replay_lsn", entry<no_log_position>},
-    Function{"pg_last_xact_replay_timestamp", entry<no_log_position>},
+    Function{"pg_last_wal_receive_lsn", entry<always_null>},
+    Function{"pg_last_wal_replay_lsn", entry<always_null>},
+    Function{"pg_last_xact_replay_timestamp", entry<always_null>},
 };
-
-}  // namespace
-
-std::span<const Function> catalog_functions() { return catalog_function_table; }
 
 }  // namespace ddb::pg

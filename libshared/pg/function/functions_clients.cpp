@@ -1,6 +1,7 @@
 // What clients ask about the server: who else is there, and what takes how much room.
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <array>
 
 #include "keeper/space.hpp"
 #include "pg/catalog/catalog.hpp"
@@ -13,47 +14,42 @@ namespace ddb::pg {
 
 namespace {
 
-void signal_client(const Call& call, bool ends) {
+template <bool ends>
+void signal_client(const Call& call, int64_t process) {
   const Environment& environment = call.environment();
-  const int64_t process = call.integer(0);
   for (const Activity& one : environment.activity ? environment.activity() : std::vector<Activity>{}) {
     if (one.process != process) continue;
     if (!may_signal(environment, one))
       return call.fail(std::string{"permission denied: must be a member of the role whose "} +
                        (ends ? "process is being terminated" : "query is being canceled"));
     environment.note_effect();
-    return call.give(int64_t{environment.signal(one.process, ends)});
+    return call.give(environment.signal(one.process, ends));
   }
-  call.give(int64_t{0});
+  call.give(0);
 }
-void cancel(const Call& call) { signal_client(call, false); }
-void terminate(const Call& call) { signal_client(call, true); }
 
 void reset_statements(const Call& call) {
   if (!is_superuser(call.environment())) return call.fail("permission denied for function pg_stat_statements_reset");
   call.environment().note_effect();
   call.environment().reset_statements();
-  call.give(std::string_view{""});
+  call.give("");
 }
 
-void blocking_pids(const Call& call) {
-  Array processes;
-  for (const int64_t process : blocking(call.environment(), call.integer(0))) processes.emplace_back(std::to_string(process));
-  call.give(std::string_view{array_text(processes)});
+std::string blocking_pids(const Call& call, int64_t process) {
+  return fmt::format("{{{}}}", fmt::join(blocking(call.environment(), process), ","));
 }
 
 /// For PostgreSQL's isolationtester: whether the session waits for one of the others.
-void session_is_blocked(const Call& call) {
-  const Array others = array_of(call.text(1));
-  const auto is_listed = [&](int64_t process) { return std::ranges::count(others, std::to_string(process)) > 0; };
-  call.give(int64_t{std::ranges::any_of(blocking(call.environment(), call.integer(0)), is_listed)});
+bool session_is_blocked(const Call& call, int64_t process, const Array& others) {
+  const auto is_listed = [&](int64_t one) { return std::ranges::count(others, std::to_string(one)) > 0; };
+  return std::ranges::any_of(blocking(call.environment(), process), is_listed);
 }
 
 /// The timestamp that the transaction reads at.
 void export_snapshot(const Call& call) {
   const auto at = call.environment().snapshot();
   if (!at) return call.fail(sql::to_sql_error(at.error()));
-  call.give(std::string_view{std::to_string(at->value)});
+  call.give(std::to_string(at->value));
 }
 
 enum class SizeOf : uint8_t { table, indexes, total };
@@ -61,7 +57,7 @@ enum class SizeOf : uint8_t { table, indexes, total };
 /// NULL if there is no such relation, as in PostgreSQL. Views and sequences take nothing, and so do forks other than the main one.
 template <SizeOf what>
 void relation_size(const Call& call) {
-  const auto schema = call.environment().schema();
+  const auto schema = call.schema();
   const keeper::MeasuredSpace& space = call.environment().space(call.environment().database);
   const int64_t oid = call.integer(0);
   const bool is_main = call.count() < 2 || call.text(1) == "main";
@@ -74,14 +70,10 @@ void relation_size(const Call& call) {
     }
     if (oid_of(id) != oid) continue;
     const uint64_t total = space.of(id).bytes();
-    return call.give(static_cast<int64_t>(what == SizeOf::total     ? total
-                                          : what == SizeOf::indexes ? indexes
-                                          : is_main                 ? total - indexes
-                                                                    : 0));
+    return call.give(what == SizeOf::total ? total : what == SizeOf::indexes ? indexes : is_main ? total - indexes : 0);
   }
   const auto is_it = [&](const auto& entry) { return oid_of(entry.first) == (oid & ~(key_oids | sequence_oids)); };
-  if (oid < first_oid || std::ranges::any_of(schema->tables, is_it) || std::ranges::any_of(schema->views, is_it))
-    call.give(int64_t{0});
+  if (oid < first_oid || std::ranges::any_of(schema->tables, is_it) || std::ranges::any_of(schema->views, is_it)) call.give(0);
 }
 
 void give_size_of_all(const Call& call, const std::string& database) {
@@ -98,19 +90,19 @@ void database_size(const Call& call) {
 }
 
 void tablespace_size(const Call& call) {
-  call.text(0) == "pg_default" || call.text(0) == "1663" ? give_size_of_all(call, "") : call.give(int64_t{0});
+  call.text(0) == "pg_default" || call.text(0) == "1663" ? give_size_of_all(call, "") : call.give(0);
 }
 
 /// Zero: the session has no temporary tables.
 void temporary_namespace_oid(const Call& call) {
-  const auto schema = call.environment().schema();
+  const auto schema = call.schema();
   const bool any = !schema->tables.empty() && schema->tables.rbegin()->first >= temporary_ids;
   call.give(any ? catalog::temporary_namespace : int64_t{0});
 }
-void is_other_temporary(const Call& call) { call.give(int64_t{0}); }
-void unknown_port(const Call&) {}  // NULL, as of a local socket, like inet_server_addr()
 
-constexpr std::array of_clients{
+}  // namespace
+
+constinit const FunctionList client_functions{
     Function{"pg_table_size", strict<relation_size<SizeOf::table>>},
     Function{"pg_indexes_size", strict<relation_size<SizeOf::indexes>>},
     Function{"pg_relation_size", strict<relation_size<SizeOf::table>>},
@@ -118,19 +110,15 @@ constexpr std::array of_clients{
     Function{"pg_database_size", strict<database_size>},
     Function{"pg_tablespace_size", strict<tablespace_size>},
     Function{"pg_my_temp_schema", entry<temporary_namespace_oid>},
-    Function{"pg_is_other_temp_schema", strict<is_other_temporary>},
-    Function{"inet_server_port", entry<unknown_port>},
-    Function{"inet_client_port", entry<unknown_port>},
+    Function{"pg_is_other_temp_schema", strict<always<0>>},
+    Function{"inet_server_port", entry<always_null>},
+    Function{"inet_client_port", entry<always_null>},
     Function{"pg_stat_statements_reset", entry<reset_statements>},
     Function{"pg_blocking_pids", strict<blocking_pids>},
     Function{"pg_isolation_test_session_is_blocked", strict<session_is_blocked>},
     Function{"pg_export_snapshot", entry<export_snapshot>},
-    Function{"pg_cancel_backend", strict<cancel>},
-    Function{"pg_terminate_backend", strict<terminate>},
+    Function{"pg_cancel_backend", strict<signal_client<false>>},
+    Function{"pg_terminate_backend", strict<signal_client<true>>},
 };
-
-}  // namespace
-
-std::span<const Function> client_functions() { return of_clients; }
 
 }  // namespace ddb::pg

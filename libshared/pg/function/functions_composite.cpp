@@ -1,40 +1,34 @@
-// Values of composite types, which are records as text, and of domains.
+// Values of composite types, which are records as text, of enumerations, which are their labels, and of domains.
 #include <algorithm>
-#include <array>
 
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
-#include "pg/type/record.hpp"
+#include "pg/type/enumeration.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-/// pg_composite(record, type) and pg__composite(array, type of the array)
-void composite(const Call& call) {
-  const auto schema = call.environment().schema();
-  const auto type = Composite::find(*schema, static_cast<uint32_t>(call.integer(1)));
-  const auto value = type ? type->value(*schema, call.text(0)) : refuse("42704", "this type does not exist any more");
-  value ? call.give(*value) : call.fail(value.error().error.message);
+SqlResult<std::string> composite(const Call& call, const std::string& record, uint32_t type) {
+  const auto schema = call.schema();
+  const auto found = Composite::find(*schema, type);
+  return found ? found->value(*schema, record) : refuse("42704", "this type does not exist any more");
 }
-void composite_array(const Call& call) {
-  const auto schema = call.environment().schema();
-  const auto type = Composite::find(*schema, static_cast<uint32_t>(call.integer(1)) + composite_arrays);
-  Array all = array_of(call.text(0));
-  for (auto& one : all) {
-    if (!one) continue;
-    const auto value = type ? type->value(*schema, *one) : refuse("42704", "this type does not exist any more");
-    if (!value) return call.fail(value.error().error.message);
-    one = *value;
-  }
-  call.give(array_text(all));
+SqlResult<Array> composite_array(const Call& call, Array records, uint32_t array_type) {
+  return with_each(std::move(records), [&](const auto& one) { return composite(call, one, array_type + composite_arrays); });
 }
-/// pg_field(record, place)
-void field(const Call& call) {
-  const auto fields = fields_of(call.text(0));
-  const auto place = static_cast<size_t>(call.integer(1));
-  if (fields && place < fields->size() && (*fields)[place]) call.give(*(*fields)[place]);
+std::optional<std::string> field(std::string_view record, size_t place) {
+  auto fields = fields_of(record);
+  return fields && place < fields->size() ? std::move((*fields)[place]) : std::nullopt;
+}
+
+SqlResult<std::string> enumerated(const Call& call, const std::string& label, uint32_t type) {
+  return Enumeration::find(*call.schema(), type).value_or(Enumeration{"of another database", {}}).value(label);
+}
+SqlResult<Array> enumerated_array(const Call& call, Array labels, uint32_t array_type) {
+  const auto type = Enumeration::find(*call.schema(), array_type + enumeration_arrays);
+  return type ? with_each(std::move(labels), [&](const auto& label) { return type->value(label); }) : labels;
 }
 
 /// pg_record_is(record, 0 or 1): whether each of its fields is NULL, or none is.
@@ -42,7 +36,7 @@ void record_is(const Call& call) {
   const auto fields = call.null(0) ? std::nullopt : fields_of(call.text(0));
   const bool filled = call.integer(1) != 0;
   const auto is = [filled](const auto& field) { return field.has_value() == filled; };
-  call.give(int64_t{fields ? std::ranges::all_of(*fields, is) : !filled});
+  call.give(fields ? std::ranges::all_of(*fields, is) : !filled);
 }
 
 /// pg_domain(value, whether it is one, domain [, 1: it has to be there])
@@ -55,17 +49,17 @@ void domain(const Call& call) {
 
 void trigger_depth(const Call& call) { call.give(call.environment().trigger_depth()); }
 
-constexpr std::array of_composites{
+}  // namespace
+
+constinit const FunctionList composite_functions{
     Function{"pg_trigger_depth", entry<trigger_depth>}.needing(Needs::session),
     Function{"pg_domain", entry<domain>},
     Function{"pg_composite", 2, strict<composite>}.needing(Needs::session),
     Function{"pg__composite", 2, strict<composite_array>}.needing(Needs::session),
+    Function{"pg_enum", 2, strict<enumerated>}.needing(Needs::session),
+    Function{"pg__enum", 2, strict<enumerated_array>}.needing(Needs::session),
     Function{"pg_field", 2, strict<field>},
     Function{"pg_record_is", 2, entry<record_is>},
 };
-
-}  // namespace
-
-std::span<const Function> composite_functions() { return of_composites; }
 
 }  // namespace ddb::pg

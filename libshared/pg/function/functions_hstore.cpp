@@ -11,107 +11,75 @@ namespace ddb::pg {
 
 namespace {
 
-/// nullopt: the call has failed. NULL has no pairs.
-std::optional<Hstore> hstore_at(const Call& call, int i) {
-  auto pairs = hstore_of(call.text(i));
-  if (pairs) return *std::move(pairs);
-  return call.fail(pairs.error()), std::nullopt;
-}
+using OptionalText = std::optional<std::string>;
 
-/// For bodies whose first argument is an hstore.
-template <void (*body)(const Call&, Hstore&)>
-void of_hstore(const Call& call) {
-  if (auto pairs = hstore_at(call, 0)) body(call, *pairs);
-}
-
-std::optional<std::string> text_or_null(const Call& call, int i) {
-  return call.null(i) ? std::nullopt : std::optional{call.text(i)};
-}
-
-std::optional<std::string> value_of_key(const Hstore& pairs, const std::optional<std::string>& key) {
+OptionalText value_of_key(const Hstore& pairs, const OptionalText& key) {
   const auto found = key ? pairs.find(*key) : pairs.end();
   return found == pairs.end() ? std::nullopt : found->second;
 }
 
 // Making them.
 
-void give_pairs(const Call& call, const Array& keys, const Array& values) {
-  if (keys.size() != values.size()) return call.fail(refuse("2202E", "arrays must have same bounds").error());
+SqlResult<Hstore> pairs_of(const Array& keys, const Array& values) {
+  if (keys.size() != values.size()) return refuse("2202E", "arrays must have same bounds");
   Hstore out;
   for (size_t i = 0; i < keys.size(); ++i) {
-    const std::optional<std::string>& key = keys[i];
-    if (!key) return call.fail(refuse("22004", "null value not allowed for hstore key").error());
-    out.try_emplace(*key, values[i]);
+    if (!keys[i]) return refuse("22004", "null value not allowed for hstore key");
+    out.try_emplace(*keys[i], values[i]);
   }
-  call.give(hstore_text(out));
+  return out;
 }
 
-void hstore_pair(const Call& call) {
-  if (!call.null(0)) give_pairs(call, {call.text(0)}, {text_or_null(call, 1)});
-}
+SqlResult<Hstore> hstore_pair(const std::string& key, const OptionalText& value) { return pairs_of({key}, {value}); }
 
-/// Of keys and values. If the values are NULL, each is.
-void hstore_of_arrays(const Call& call) {
-  const Array keys = array_of(call.text(0));
-  if (holds_arrays(call.text(0)) || holds_arrays(call.text(1)))
-    return call.fail(refuse("2202E", "wrong number of array subscripts").error());
-  if (!call.null(0)) give_pairs(call, keys, call.null(1) ? Array(keys.size()) : array_of(call.text(1)));
+/// If the values are NULL, each is.
+SqlResult<Hstore> hstore_of_arrays(const Call& call, const Array& keys, const std::optional<Array>& values) {
+  if (holds_arrays(call.bytes(0)) || holds_arrays(call.bytes(1))) return refuse("2202E", "wrong number of array subscripts");
+  return pairs_of(keys, values.value_or(Array(keys.size())));
 }
 
 /// {a,1,b,2} or {{a,1},{b,2}}
-void hstore_of_array(const Call& call) {
-  const std::string text = call.text(0);
+SqlResult<Hstore> hstore_of_array(std::string_view text) {
   const Array all = leaves_of(text);
   if (holds_arrays(text) ? all.size() != 2 * array_of(text).size() : all.size() % 2 != 0)
-    return call.fail(refuse("2202E", "array must have even number of elements, or two columns").error());
+    return refuse("2202E", "array must have even number of elements, or two columns");
   std::array<Array, 2> halves;
   for (size_t i = 0; i < all.size(); ++i) halves.at(i % 2).push_back(all[i]);
-  give_pairs(call, halves[0], halves[1]);
+  return pairs_of(halves[0], halves[1]);
 }
 
-/// Of the arguments (the names of its fields, a record). Those of NULL are NULL.
-RecordFields named_fields(const Call& call, const Array& names) {
-  RecordFields out = fields_of(call.text(1)).value_or(RecordFields{});
+/// One for each name. Those of NULL are NULL.
+RecordFields named_fields(const Array& names, const OptionalText& record) {
+  RecordFields out = fields_of(record.value_or("")).value_or(RecordFields{});
   out.resize(names.size());
   return out;
 }
 
-void hstore_of_fields(const Call& call) {
-  const Array names = array_of(call.text(0));
-  give_pairs(call, names, named_fields(call, names));
-}
+auto hstore_of_fields(const Array& names, const OptionalText& record) { return pairs_of(names, named_fields(names, record)); }
 
-/// (names, record, hstore)
-void hstore_into_fields(const Call& call) {
-  const auto pairs = hstore_at(call, 2);
-  if (!pairs || (call.null(1) && call.null(2))) return;
-  const Array names = array_of(call.text(0));
-  RecordFields fields = named_fields(call, names);
-  for (size_t i = 0; i < names.size(); ++i)
+OptionalText hstore_into_fields(const Array& names, const OptionalText& record, const std::optional<Hstore>& pairs) {
+  if (!record && !pairs) return std::nullopt;
+  RecordFields fields = named_fields(names, record);
+  for (size_t i = 0; pairs && i < names.size(); ++i)
     if (const auto found = pairs->find(names[i].value_or("")); found != pairs->end()) fields[i] = found->second;
-  call.give(record_text(fields));
+  return record_text(fields);
 }
 
 // Looking into them.
 
-void hstore_value(const Call& call, Hstore& pairs) {
-  if (const auto value = value_of_key(pairs, call.text(1))) call.give(*value);
-}
-
-void hstore_values(const Call& call, Hstore& pairs) {
-  Array out = leaves_of(call.text(1));
+Array hstore_values(const Hstore& pairs, std::string_view keys) {
+  Array out = leaves_of(keys);
   for (auto& one : out) one = value_of_key(pairs, one);
-  call.give(array_text(out));
+  return out;
 }
 
-void hstore_has(const Call& call, Hstore& pairs) { call.give(int64_t{pairs.contains(call.text(1))}); }
-void hstore_defines(const Call& call, Hstore& pairs) { call.give(int64_t{value_of_key(pairs, call.text(1)).has_value()}); }
+bool hstore_has(const Hstore& pairs, const std::string& key) { return pairs.contains(key); }
+bool hstore_defines(const Hstore& pairs, const std::string& key) { return value_of_key(pairs, key).has_value(); }
 
 /// NULL among the keys does not count.
 template <bool all>
-void hstore_has_keys(const Call& call, Hstore& pairs) {
-  const auto decides = [&](const std::optional<std::string>& key) { return key && pairs.contains(*key) != all; };
-  call.give(int64_t{std::ranges::any_of(leaves_of(call.text(1)), decides) != all});
+bool hstore_has_keys(const Hstore& pairs, std::string_view keys) {
+  return std::ranges::any_of(leaves_of(keys), [&](const auto& key) { return key && pairs.contains(*key) != all; }) != all;
 }
 
 bool has_pair(const Hstore& pairs, const Hstore::value_type& pair) {
@@ -119,98 +87,81 @@ bool has_pair(const Hstore& pairs, const Hstore::value_type& pair) {
   return found != pairs.end() && found->second == pair.second;
 }
 
-void hstore_contains(const Call& call, Hstore& pairs) {
-  if (const auto part = hstore_at(call, 1))
-    call.give(int64_t{std::ranges::all_of(*part, [&](const auto& pair) { return has_pair(pairs, pair); })});
+bool hstore_contains(const Hstore& pairs, const Hstore& part) {
+  return std::ranges::all_of(part, [&](const auto& pair) { return has_pair(pairs, pair); });
 }
 
 template <bool keys, bool values>
-void hstore_listed(const Call& call, Hstore& pairs) {
+Array hstore_listed(const Hstore& pairs) {
   Array out;
   for (const auto& [key, value] : pairs) {
     if (keys) out.emplace_back(key);
     if (values) out.push_back(value);
   }
-  call.give(array_text(out));
+  return out;
 }
 
-void hstore_matrix(const Call& call, Hstore& pairs) {
-  std::string out;
-  for (const auto& [key, value] : pairs) out += (out.empty() ? "" : ",") + array_text({key, value});
-  call.give("{" + out + "}");
+std::string hstore_matrix(const Hstore& pairs) {
+  Array rows;
+  for (const auto& [key, value] : pairs) rows.emplace_back(array_text({key, value}));
+  return nested_array_text(rows);
 }
 
-template <bool loose>
-void hstore_as_json(const Call& call, Hstore& pairs) {
-  call.give(hstore_json(pairs, loose));
-}
+std::string hstore_loose_json(const Hstore& pairs) { return hstore_json(pairs, true); }
 
 // Changing them.
 
-void hstore_join(const Call& call, Hstore& pairs) {
-  auto later = hstore_at(call, 1);
-  if (!later) return;
-  later->merge(pairs);
-  call.give(hstore_text(*later));
-}
+Hstore hstore_join(Hstore earlier, Hstore later) { return later.merge(earlier), later; }
 
 /// SET h[key] = value
-void hstore_set(const Call& call, Hstore& pairs) {
-  if (call.null(1)) return call.fail(refuse("22004", "hstore subscript in assignment must not be null").error());
-  pairs[call.text(1)] = text_or_null(call, 2);
-  call.give(hstore_text(pairs));
+SqlResult<Hstore> hstore_set(std::optional<Hstore> before, const OptionalText& key, const OptionalText& value) {
+  if (!key) return refuse("22004", "hstore subscript in assignment must not be null");
+  return hstore_join(std::move(before).value_or(Hstore{}), {{*key, value}});
 }
 
-void hstore_without(const Call& call, Hstore& pairs) {
-  const auto gone = hstore_at(call, 1);
-  if (!gone) return;
-  std::erase_if(pairs, [&](const auto& pair) { return has_pair(*gone, pair); });
-  call.give(hstore_text(pairs));
+Hstore hstore_without(Hstore pairs, const Hstore& gone) {
+  std::erase_if(pairs, [&](const auto& pair) { return has_pair(gone, pair); });
+  return pairs;
 }
 
 /// With only the keys of an array, or without them.
 template <bool with>
-void hstore_part(const Call& call, Hstore& pairs) {
+Hstore hstore_part(Hstore pairs, std::string_view keys) {
   Hstore named;
-  for (const auto& key : leaves_of(call.text(1)))
+  for (const auto& key : leaves_of(keys))
     if (key) named.insert(pairs.extract(*key));
-  call.give(hstore_text(with ? named : pairs));
+  return with ? named : pairs;
 }
 
-void hstore_without_key(const Call& call, Hstore& pairs) {
-  pairs.erase(call.text(1));
-  call.give(hstore_text(pairs));
-}
+Hstore hstore_without_key(Hstore pairs, const std::string& key) { return pairs.erase(key), pairs; }
 
-constexpr std::array hstore_table{
+}  // namespace
+
+constinit const FunctionList hstore_functions{
     Function{"pg_hstore_pair", entry<hstore_pair>},
     Function{"pg_hstore_of_arrays", entry<hstore_of_arrays>},
     Function{"pg_hstore_of_array", strict<hstore_of_array>},
     Function{"pg_hstore_of_record", 2, entry<hstore_of_fields>},
     Function{"pg_hstore_into_record", 3, entry<hstore_into_fields>},
-    Function{"pg_hstore_value", strict<of_hstore<hstore_value>>},
-    Function{"pg_hstore_values", strict<of_hstore<hstore_values>>},
-    Function{"exist", strict<of_hstore<hstore_has>>},
-    Function{"defined", strict<of_hstore<hstore_defines>>},
-    Function{"pg_hstore_has_any", strict<of_hstore<hstore_has_keys<false>>>},
-    Function{"pg_hstore_has_all", strict<of_hstore<hstore_has_keys<true>>>},
-    Function{"pg_hstore_contains", strict<of_hstore<hstore_contains>>},
-    Function{"akeys", strict<of_hstore<hstore_listed<true, false>>>},
-    Function{"avals", strict<of_hstore<hstore_listed<false, true>>>},
-    Function{"hstore_to_array", strict<of_hstore<hstore_listed<true, true>>>},
-    Function{"hstore_to_matrix", strict<of_hstore<hstore_matrix>>},
-    Function{"hstore_to_json", strict<of_hstore<hstore_as_json<false>>>},
-    Function{"hstore_to_json_loose", strict<of_hstore<hstore_as_json<true>>>},
-    Function{"pg_hstore_join", strict<of_hstore<hstore_join>>},
-    Function{"pg_hstore_set", 3, entry<of_hstore<hstore_set>>},
-    Function{"pg_hstore_without", strict<of_hstore<hstore_without>>},
-    Function{"pg_hstore_without_key", strict<of_hstore<hstore_without_key>>},
-    Function{"pg_hstore_without_keys", strict<of_hstore<hstore_part<false>>>},
-    Function{"slice", strict<of_hstore<hstore_part<true>>>},
+    Function{"pg_hstore_value", strict<value_of_key>},
+    Function{"pg_hstore_values", strict<hstore_values>},
+    Function{"exist", strict<hstore_has>},
+    Function{"defined", strict<hstore_defines>},
+    Function{"pg_hstore_has_any", strict<hstore_has_keys<false>>},
+    Function{"pg_hstore_has_all", strict<hstore_has_keys<true>>},
+    Function{"pg_hstore_contains", strict<hstore_contains>},
+    Function{"akeys", strict<hstore_listed<true, false>>},
+    Function{"avals", strict<hstore_listed<false, true>>},
+    Function{"hstore_to_array", strict<hstore_listed<true, true>>},
+    Function{"hstore_to_matrix", strict<hstore_matrix>},
+    Function{"hstore_to_json", strict<hstore_json>},
+    Function{"hstore_to_json_loose", strict<hstore_loose_json>},
+    Function{"pg_hstore_join", strict<hstore_join>},
+    Function{"pg_hstore_set", 3, entry<hstore_set>},
+    Function{"pg_hstore_without", strict<hstore_without>},
+    Function{"pg_hstore_without_key", strict<hstore_without_key>},
+    Function{"pg_hstore_without_keys", strict<hstore_part<false>>},
+    Function{"slice", strict<hstore_part<true>>},
 };
-
-}  // namespace
-
-std::span<const Function> hstore_functions() { return hstore_table; }
 
 }  // namespace ddb::pg

@@ -1,84 +1,51 @@
 // jsonb that is looked into by a path, and changed there: jsonb_path_exists(), jsonb_set(), #- and their like.
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <array>
-#include <charconv>
 
 #include "codec/json.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/json.hpp"
 #include "pg/type/json_path.hpp"
+#include "pg/type/scan.hpp"
 
 namespace ddb::pg {
 
 namespace {
-
-/// nullopt: it is none, and the call has failed.
-std::optional<Json> json_argument(const Call& call, int i) {
-  auto json = parse_json(call.text(i));
-  if (!json) call.fail("invalid input syntax for type json: \"" + call.text(i) + "\"");
-  return json;
-}
 
 /// 't' stands for true as well.
 bool is_true(const Call& call, int i) {
   return call.type(i) == SQLITE_TEXT ? (call.text(i) + "f")[0] == 't' : call.integer(i) != 0;
 }
 
-/// (json, path [, variables [, silent]]). nullopt: the call has failed.
-std::optional<JsonPath::Found> followed(const Call& call, bool silent, bool first) {
-  const auto json = json_argument(call, 0);
-  const auto path = json ? JsonPath::parse(call.text(1)) : SqlResult<JsonPath>{};
-  if (!path) return call.fail(path.error().error.message), std::nullopt;
-  const auto variables = json && call.count() > 2 ? json_argument(call, 2)
-                         : json                   ? std::optional{Json{.kind = JsonKind::object}}
-                                                  : std::nullopt;
-  if (!variables) return std::nullopt;
-  if (variables->kind != JsonKind::object) return call.fail("\"vars\" argument is not an object"), std::nullopt;
-  const auto matches = [&](const std::string& text, const std::string& pattern, const std::string& flags) {
-    return matches_pattern(call, text, pattern, flags);
-  };
-  auto found = path->find(*json, *variables, matches, first);
-  const bool grave = found.error && (found.error->sqlstate == "42704" || found.error->sqlstate == "0A000");
-  const bool told = found.error && (grave || !(silent || (call.count() > 3 && is_true(call, 3))));
-  if (!told) return found;
-  return call.fail(found.error->error.message), std::nullopt;
-}
+/// What a function makes of the items that a path finds.
+enum class PathResult : uint8_t { exists, match, array, rows, first };
 
-template <bool silent>
-void path_exists(const Call& call) {
-  const auto found = followed(call, silent, true);
-  if (found && !found->error) call.give(int64_t{!found->items.empty()});
-}
-
-template <bool silent>
-void path_matches(const Call& call) {
-  const auto found = followed(call, silent, false);
-  if (!found) return;
-  const bool one = found->items.size() == 1;
-  if (one && found->items.front().kind == JsonKind::truth) return call.give(int64_t{found->items.front().number != 0});
-  if ((one && found->items.front().kind == JsonKind::null) || silent || (call.count() > 3 && is_true(call, 3))) return;
-  call.fail("single boolean result is expected");
-}
-
-void path_items(const Call& call) {
-  const auto found = followed(call, false, false);
-  if (!found) return;
-  Json all{.kind = JsonKind::array};
-  all.items = found->items;
-  call.give(json_text(all));
-}
-/// As an array of jsonb, for unnest() to make rows of.
-void path_rows(const Call& call) {
-  const auto found = followed(call, false, false);
-  if (!found) return;
-  Array out;
-  for (const Json& item : found->items) out.emplace_back(json_text(item));
-  call.give(array_text(out));
-}
-void path_first(const Call& call) {
-  const auto found = followed(call, false, false);
-  if (found && !found->items.empty()) call.give(json_text(found->items.front()));
+/// (json, path [, variables [, silent]]). Operators are always silent.
+template <PathResult result, bool is_operator = false>
+void follow_path(const Call& call, const Json& json, std::string_view text, const std::optional<Json>& variables) {
+  const auto path = JsonPath::parse(text);
+  if (!path) return call.fail(path.error());
+  if (variables && variables->kind != JsonKind::object) return call.fail("\"vars\" argument is not an object");
+  const bool silent = is_operator || (call.count() > 3 && is_true(call, 3));
+  const auto matches = std::bind_front(matches_pattern, call);
+  auto [items, error] =
+      path->find(json, variables.value_or(Json{.kind = JsonKind::object}), matches, result == PathResult::exists);
+  if (error && (!silent || error->sqlstate == "42704" || error->sqlstate == "0A000")) return call.fail(*error);
+  const auto is_single = [&](JsonKind kind) { return items.size() == 1 && items.front().kind == kind; };
+  switch (result) {
+    case PathResult::exists: return error ? void() : call.give(!items.empty());
+    case PathResult::first: return items.empty() ? void() : call.give(items.front());
+    case PathResult::array: return call.give(Json{.kind = JsonKind::array, .items = std::move(items)});
+    case PathResult::match:
+      if (is_single(JsonKind::truth)) return call.give(items.front().number != 0);
+      return silent || is_single(JsonKind::null) ? void() : call.fail("single boolean result is expected");
+    case PathResult::rows: break;
+  }
+  Array rows;  // of jsonb, for unnest()
+  for (const Json& item : items) rows.emplace_back(json_text(item));
+  call.give(rows);
 }
 
 // Changes.
@@ -86,121 +53,69 @@ void path_first(const Call& call) {
 /// provide: adds the value where there is none, behind as many nulls as an array lacks.
 enum class Change : uint8_t { replace, create, insert_before, insert_behind, remove, provide };
 
-/// Where a path of keys and places leads to; by the rules of PostgreSQL's setPath() (jsonfuncs.c).
-class Changer {
- public:
-  Changer(const Array& path, Change change, const Json& value) : path_{path}, change_{change}, value_{value} {}
-  /// False: the error is set.
-  bool apply(Json& json, size_t level);
-  const std::string& error() const { return error_; }
-
- private:
-  bool inserts() const { return change_ == Change::insert_before || change_ == Change::insert_behind; }
-  bool creates() const { return inserts() || change_ == Change::create || change_ == Change::provide; }
-  bool in_object(Json& object, size_t level);
-  bool in_array(Json& array, size_t level);
-  bool refuse_with(std::string message) { return error_ = std::move(message), false; }
-
-  const Array& path_;
-  Change change_;
-  const Json& value_;
-  std::string error_;
-};
-
-bool Changer::apply(Json& json, size_t level) {
-  if (json.kind != JsonKind::object && json.kind != JsonKind::array)
-    return change_ != Change::provide || refuse_with("cannot replace existing key: the path leads through a scalar");
-  if (!path_[level]) return refuse_with("path element at position " + std::to_string(level + 1) + " is null");
-  return json.kind == JsonKind::object ? in_object(json, level) : in_array(json, level);
-}
-
-bool Changer::in_object(Json& object, size_t level) {
-  const std::string& key = *path_[level];
-  const bool last = level + 1 == path_.size();
-  const auto after = [&](const Json& one) {
-    return one.text.size() != key.size() ? one.text.size() > key.size() : one.text > key;
-  };
-  for (size_t i = 0; i < object.items.size(); i += 2) {
-    if (object.items[i].text == key) {
-      if (!last) return apply(object.items[i + 1], level + 1);
-      if (inserts()) return refuse_with("cannot replace existing key");
-      const auto at = object.items.begin() + static_cast<ptrdiff_t>(i);
-      if (change_ == Change::remove) object.items.erase(at, at + 2);
-      else if (change_ != Change::provide) object.items[i + 1] = value_;
-      return true;
-    }
-    if (!after(object.items[i])) continue;
-    if (last && creates())
-      object.items.insert(object.items.begin() + static_cast<ptrdiff_t>(i), {Json{.kind = JsonKind::text, .text = key}, value_});
-    return true;
+/// Makes the change where a path of keys and places leads to, from this level on; by the rules of PostgreSQL's setPath() (jsonfuncs.c).
+SqlResult<void> change_json(Json& json, std::span<const Array::value_type> path, Change change, const Json& value,
+                            size_t level = 0) {
+  if (json.is_scalar() && change == Change::provide)
+    return refuse("cannot replace existing key: the path leads through a scalar");
+  if (json.is_scalar()) return {};
+  if (!path[level]) return refuse(fmt::format("path element at position {} is null", level + 1));
+  const std::string& key = *path[level];
+  std::vector<Json>& items = json.items;
+  const bool object = json.kind == JsonKind::object;
+  const int64_t size = std::ssize(items);
+  int64_t place = 0;  // of the value, or where it would be
+  if (object) {
+    for (place = 1; place < size && ShorterKeysFirst{}(items[place - 1].text, key);) place += 2;
+  } else if (const auto number = number_in<int32_t>(std::string_view{key}.substr(key.starts_with('+') ? 1 : 0))) {
+    place = *number < 0 ? *number + size : *number;
+  } else {
+    return refuse(fmt::format("path element at position {} is not an integer: \"{}\"", level + 1, key));
   }
-  if (last && creates()) object.items.insert(object.items.end(), {Json{.kind = JsonKind::text, .text = key}, value_});
-  return true;
-}
-
-/// Places count from 0, or from the end where negative; what is outside is put at that end.
-bool Changer::in_array(Json& array, size_t level) {
-  const std::string& text = *path_[level];
-  int32_t number = 0;
-  const char* const first = text.data() + (text.starts_with('+') ? 1 : 0);
-  const auto [end, failed] = std::from_chars(first, text.data() + text.size(), number);
-  if (failed != std::errc{} || end != text.data() + text.size())
-    return refuse_with("path element at position " + std::to_string(level + 1) + " is not an integer: \"" + text + "\"");
-  const auto size = static_cast<int64_t>(array.items.size());
-  const int64_t place = number < 0 ? number + size : number;
-  const bool there = place >= 0 && place < size;
-  const auto put = [&](int64_t at) { array.items.insert(array.items.begin() + at, value_); };
-  if (level + 1 < path_.size()) return !there || apply(array.items[static_cast<size_t>(place)], level + 1);
-  if (change_ == Change::provide) {
+  const bool there = place >= 0 && place < size && (!object || items[place - 1].text == key);
+  if (level + 1 < path.size()) return there ? change_json(items[place], path, change, value, level + 1) : SqlResult<void>{};
+  const bool inserts = change == Change::insert_before || change == Change::insert_behind;
+  if (there && inserts && object) return refuse("cannot replace existing key");
+  if (change == Change::provide && !object) {
     constexpr int64_t elements_max = 1'000'000;
     if (place < 0 || place > elements_max)
-      return refuse_with("cannot replace existing key: subscript " + text + " is beyond the array");
-    if (!there) array.items.resize(static_cast<size_t>(place), Json{.kind = JsonKind::null}), put(place);
-  } else if (!there) {
-    if (creates()) put(place < 0 ? 0 : size);
-  } else if (inserts()) {
-    put(place + (change_ == Change::insert_behind ? 1 : 0));
-  } else if (change_ == Change::remove) {
-    array.items.erase(array.items.begin() + place);
-  } else {
-    array.items[static_cast<size_t>(place)] = value_;
+      return refuse("cannot replace existing key: subscript " + key + " is beyond the array");
+    if (!there) items.resize(place);
   }
-  return true;
+  const auto at =
+      items.begin() + std::clamp<int64_t>(place - (object ? 1 : 0), 0, std::ssize(items));  // beyond an end: at that end
+  if (!there && (change == Change::replace || change == Change::remove)) return {};
+  if (!there) object ? items.insert(at, {text_item(key), value}) : items.insert(at, value);
+  else if (inserts) items.insert(at + (change == Change::insert_behind ? 1 : 0), value);
+  else if (change == Change::remove) items.erase(at, at + (object ? 2 : 1));
+  else if (change != Change::provide) items[place] = value;
+  return {};
 }
 
-void change_at(const Call& call, Change change) {
-  auto json = json_argument(call, 0);
-  const auto value = json && change != Change::remove ? json_argument(call, 2) : json;
-  if (!value) return;
-  if (json->kind != JsonKind::object && json->kind != JsonKind::array)
-    return call.fail(change == Change::remove ? "cannot delete path in scalar" : "cannot set path in scalar");
-  const Array path = array_of(call.text(1));
-  Changer changer{path, change, *value};
-  const bool nothing = change == Change::remove && json->items.empty();
-  if (!path.empty() && !nothing && !changer.apply(*json, 0)) return call.fail(changer.error());
-  call.give(json_text(*json));
+SqlResult<Json> changed_at(Json json, const Array& path, Change change, const Json& value) {
+  if (json.is_scalar()) return refuse(change == Change::remove ? "cannot delete path in scalar" : "cannot set path in scalar");
+  if (path.empty() || (change == Change::remove && json.items.empty())) return json;
+  if (auto done = change_json(json, path, change, value); !done) return std::unexpected(done.error());
+  return json;
 }
 /// SET j['a'][0] = value
-void assign_at(const Call& call) {
-  auto json = json_argument(call, 0);
-  const auto value = json ? json_argument(call, 2) : json;
-  if (!value) return;
-  const Array path = array_of(call.text(1));
+SqlResult<Json> assign_at(Json json, const Array& path, const Json& value) {
   for (size_t size = 1; size <= path.size(); ++size) {
     const std::string next = size < path.size() ? path[size].value_or("") : "";
     const bool counts = !next.empty() && next.find_first_not_of("-0123456789") == std::string::npos;
-    const Array part{path.begin(), path.begin() + static_cast<ptrdiff_t>(size)};
     const Json empty{.kind = counts ? JsonKind::array : JsonKind::object};
-    if (Changer changer{part, Change::provide, empty}; !changer.apply(*json, 0)) return call.fail(changer.error());
+    if (auto done = change_json(json, {path.data(), size}, Change::provide, empty); !done) return std::unexpected(done.error());
   }
-  (void)Changer{path, Change::replace, *value}.apply(*json, 0);
-  call.give(json_text(*json));
+  return changed_at(std::move(json), path, Change::replace, value);
 }
-void set_at(const Call& call) { change_at(call, call.count() < 4 || is_true(call, 3) ? Change::create : Change::replace); }
-void insert_at(const Call& call) {
-  change_at(call, call.count() > 3 && is_true(call, 3) ? Change::insert_behind : Change::insert_before);
+SqlResult<Json> set_at(const Call& call, Json json, const Array& path, const Json& value) {
+  return changed_at(std::move(json), path, call.count() < 4 || is_true(call, 3) ? Change::create : Change::replace, value);
 }
-void remove_at(const Call& call) { change_at(call, Change::remove); }
+SqlResult<Json> insert_at(const Call& call, Json json, const Array& path, const Json& value) {
+  const bool behind = call.count() > 3 && is_true(call, 3);
+  return changed_at(std::move(json), path, behind ? Change::insert_behind : Change::insert_before, value);
+}
+SqlResult<Json> remove_at(Json json, const Array& path) { return changed_at(std::move(json), path, Change::remove, {}); }
 
 /// jsonb_object('{a,1,b,2}'), jsonb_object('{a,b}', '{1,2}')
 template <bool binary>
@@ -229,26 +144,24 @@ void count_nulls(const Call& call) {
   call.give(count);
 }
 
-constexpr std::array of_paths{
+}  // namespace
+
+constinit const FunctionList json_path_functions{
     Function{"num_nulls", entry<count_nulls<true>>},
     Function{"num_nonnulls", entry<count_nulls<false>>},
     Function{"jsonb_object", strict<object_of_texts<true>>},
     Function{"pg_json_assign", 3, strict<assign_at>},
     Function{"pg_json_object_of", strict<object_of_texts<false>>},
-    Function{"jsonb_path_exists", strict<path_exists<false>>},
-    Function{"jsonb_path_match", strict<path_matches<false>>},
-    Function{"jsonb_path_query_array", strict<path_items>},
-    Function{"jsonb_path_query_first", strict<path_first>},
-    Function{"pg_json_path_rows", strict<path_rows>},
-    Function{"pg_json_path_exists", strict<path_exists<true>>},
-    Function{"pg_json_path_match", strict<path_matches<true>>},
+    Function{"jsonb_path_exists", strict<follow_path<PathResult::exists>>},
+    Function{"jsonb_path_match", strict<follow_path<PathResult::match>>},
+    Function{"jsonb_path_query_array", strict<follow_path<PathResult::array>>},
+    Function{"jsonb_path_query_first", strict<follow_path<PathResult::first>>},
+    Function{"pg_json_path_rows", strict<follow_path<PathResult::rows>>},
+    Function{"pg_json_path_exists", strict<follow_path<PathResult::exists, true>>},
+    Function{"pg_json_path_match", strict<follow_path<PathResult::match, true>>},
     Function{"jsonb_set", strict<set_at>},
     Function{"jsonb_insert", strict<insert_at>},
     Function{"pg_json_remove", strict<remove_at>},
 };
-
-}  // namespace
-
-std::span<const Function> json_path_functions() { return of_paths; }
 
 }  // namespace ddb::pg

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
@@ -10,98 +9,83 @@
 
 namespace ddb::pg {
 
-namespace {
-
-/// Of an argument that is an array; nullopt: the call has failed.
-std::optional<std::vector<std::string>> paths_at(const Call& call, int i) {
-  std::vector<std::string> out;
-  for (auto& one : array_of(call.text(i))) {
-    if (!one) return call.fail(refuse("22004", "array must not contain nulls").error()), std::nullopt;
+/// An array of paths or of patterns.
+using LabelTexts = std::vector<std::string>;
+static bool read_argument(const Call& call, int i, LabelTexts& out) {
+  for (auto& one : array_of(call.bytes(i))) {
+    if (!one) return call.fail(refuse("22004", "array must not contain nulls")), false;
     out.push_back(*std::move(one));
   }
-  return out;
+  return true;
 }
 
-void count_labels(const Call& call) { call.give(std::ssize(labels_of_path(call.text(0)))); }
+namespace {
 
-void join_paths(const Call& call) {
-  const std::string first = call.text(0), second = call.text(1);
-  call.give(first + (first.empty() || second.empty() ? "" : ".") + second);
-}
+size_t count_labels(std::string_view path) { return labels_of_path(path).size(); }
+
+std::string join_paths(const std::string& a, const std::string& b) { return a + (a.empty() || b.empty() ? "" : ".") + b; }
 
 /// What sorts after a path and its descendants, and before all later paths: a slash is between the point and the characters of labels.
-void descendants_end(const Call& call) { call.give(call.text(0).empty() ? "\xf4\x8f\xbf\xbf" : call.text(0) + "/"); }
+std::string descendants_end(const std::string& path) { return path.empty() ? "\xf4\x8f\xbf\xbf" : path + "/"; }
 
 /// From 0, without `end`.
-void give_labels(const Call& call, const std::vector<std::string_view>& labels, int64_t first, int64_t end) {
-  if (first < 0 || first >= std::ssize(labels) || first > end) return call.fail(refuse("22023", "invalid positions").error());
-  call.give(fmt::to_string(fmt::join(labels.begin() + first, labels.begin() + std::min(end, std::ssize(labels)), ".")));
-}
-
-void labels_between(const Call& call) { give_labels(call, labels_of_path(call.text(0)), call.integer(1), call.integer(2)); }
-
-/// subpath(path, offset[, length]): negative ones count from the end.
-void labels_from(const Call& call) {
-  const std::string path = call.text(0);
+SqlResult<std::string> labels_between(std::string_view path, int64_t first, int64_t end) {
   const auto labels = labels_of_path(path);
-  const int64_t size = std::ssize(labels), length = call.count() > 2 ? call.integer(2) : size;
-  const int64_t first = call.integer(1) + (call.integer(1) < 0 ? size : 0);
-  give_labels(call, labels, first, length < 0 ? size + length : first + length);
+  if (first < 0 || first >= std::ssize(labels) || first > end) return refuse("22023", "invalid positions");
+  return fmt::to_string(fmt::join(labels.begin() + first, labels.begin() + std::min(end, std::ssize(labels)), "."));
 }
 
-/// index(path, part[, offset]); -1: it is not there.
-void find_labels(const Call& call) {
-  const std::string path = call.text(0), part = call.text(1);
+/// Negative ones count from the end.
+SqlResult<std::string> labels_from(std::string_view path, int64_t offset, std::optional<int64_t> wanted) {
+  const int64_t size = std::ssize(labels_of_path(path)), length = wanted.value_or(size), first = offset + (offset < 0 ? size : 0);
+  return labels_between(path, first, length < 0 ? size + length : first + length);
+}
+
+/// -1: it is not there.
+int64_t find_labels(std::string_view path, std::string_view part, int64_t offset) {
   const auto labels = labels_of_path(path), wanted = labels_of_path(part);
-  const int64_t size = std::ssize(labels),
-                from = std::clamp<int64_t>(call.integer(2) + (call.integer(2) < 0 ? size : 0), 0, size);
+  const int64_t size = std::ssize(labels), from = std::clamp<int64_t>(offset + (offset < 0 ? size : 0), 0, size);
   const auto found = std::search(labels.begin() + from, labels.end(), wanted.begin(), wanted.end());
-  call.give(found == labels.end() || wanted.empty() ? -1 : found - labels.begin());
+  return found == labels.end() || wanted.empty() ? -1 : found - labels.begin();
 }
 
-/// The longest path above all of an array's. Nothing is above the empty one.
-void common_ancestor(const Call& call) {
-  const auto paths = paths_at(call, 0);
-  if (!paths || paths->empty() || std::ranges::count(*paths, "") > 0) return;
-  std::vector<std::string_view> common = labels_of_path(paths->front());
-  for (const std::string& path : *paths) {
+/// The longest path above all of them. Nothing is above the empty one.
+std::optional<std::string> common_ancestor(const LabelTexts& paths) {
+  if (paths.empty() || std::ranges::count(paths, "") > 0) return std::nullopt;
+  std::vector<std::string_view> common = labels_of_path(paths.front());
+  for (const std::string& path : paths) {
     std::vector<std::string_view> above = labels_of_path(path);
     above.pop_back();
     common.erase(std::ranges::mismatch(common, above).in1, common.end());
   }
-  call.give(fmt::to_string(fmt::join(common, ".")));
+  return fmt::to_string(fmt::join(common, "."));
 }
 
-void common_ancestor_of_all(const Call& call) {
-  if (std::ranges::count(array_of(call.text(0)), std::optional<std::string>{}) == 0) common_ancestor(call);
+void common_ancestor_of_all(const Call& call, const Array& paths) {
+  if (std::ranges::count(paths, std::optional<std::string>{}) == 0) call_body(common_ancestor, call);
 }
 
-/// (array, path)
 template <bool ancestor>
-void has_relative(const Call& call) {
-  const std::string path = call.text(1);
-  const auto is_it = [&](const std::string& one) {
+bool has_relative(const LabelTexts& paths, const std::string& path) {
+  return std::ranges::any_of(paths, [&](const std::string& one) {
     const std::string &above = ancestor ? one : path, &below = ancestor ? path : one;
     return above.empty() || (below + '.').starts_with(above + '.');
-  };
-  if (const auto paths = paths_at(call, 0)) call.give(int64_t{std::ranges::any_of(*paths, is_it)});
+  });
 }
 
-void give_match(const Call& call, const std::vector<std::string>& patterns) {
+SqlResult<bool> path_matches_any(std::string_view path, const LabelTexts& patterns) {
   for (const std::string& text : patterns) {
     const auto pattern = LabelPattern::of(text);
-    if (!pattern) return call.fail(pattern.error());
-    if (pattern->matches(call.text(0))) return call.give(int64_t{1});
+    if (!pattern) return std::unexpected(pattern.error());
+    if (pattern->matches(path)) return true;
   }
-  call.give(int64_t{0});
+  return false;
 }
+SqlResult<bool> path_matches_pattern(std::string_view path, const std::string& one) { return path_matches_any(path, {one}); }
 
-void path_matches_pattern(const Call& call) { give_match(call, {call.text(1)}); }
-void path_matches_any(const Call& call) {
-  if (const auto patterns = paths_at(call, 1)) give_match(call, *patterns);
-}
+}  // namespace
 
-constexpr std::array ltree_table{
+constinit const FunctionList ltree_functions{
     Function{"nlevel", strict<count_labels>},
     Function{"pg_ltree_join", strict<join_paths>},
     Function{"pg_descendants_end", 1, strict<descendants_end>}.steadily(),
@@ -115,9 +99,5 @@ constexpr std::array ltree_table{
     Function{"pg_ltree_matches", strict<path_matches_pattern>},
     Function{"pg_ltree_matches_any", strict<path_matches_any>},
 };
-
-}  // namespace
-
-std::span<const Function> ltree_functions() { return ltree_table; }
 
 }  // namespace ddb::pg

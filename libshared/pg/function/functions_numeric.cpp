@@ -3,18 +3,16 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <cstdlib>
 #include <functional>
-#include <memory>
 #include <numeric>
 
 #include "codec/decimal_order.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/type/address.hpp"
 #include "pg/type/decimal.hpp"
-#include "pg/type/decimal_powers.hpp"
+#include "pg/type/money.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/small_decimal.hpp"
 #include "pg/type/types.hpp"
@@ -23,12 +21,10 @@
 
 namespace ddb::pg {
 
-namespace {
-
 constexpr std::string_view no_number = "NaN";
 
 /// nullopt: NULL, NaN, or no number, of which the call is told.
-std::optional<Decimal> decimal(const Call& call, int i) {
+static std::optional<Decimal> decimal(const Call& call, int i) {
   if (call.null(i)) return std::nullopt;
   if (call.type(i) == SQLITE_INTEGER) return Decimal{call.integer(i)};
   auto found = call.type(i) == SQLITE_FLOAT ? Decimal::of(call.real(i)) : Decimal::of(trimmed(call.text(i)));
@@ -41,7 +37,16 @@ std::optional<Decimal> decimal(const Call& call, int i) {
   return std::nullopt;
 }
 
-void give(const Call& call, const Decimal& number) { call.give(number.text()); }
+static bool read_argument(const Call& call, int i, Decimal& out) {
+  auto number = decimal(call, i);
+  return number && (out = *std::move(number), true);
+}
+static bool read_argument(const Call& call, int i, Address& out) {
+  const auto address = Address::of(call.bytes(i), false);
+  return call.take(address ? SqlResult<Address>{*address} : invalid_input("inet", call.bytes(i)), out);
+}
+
+namespace {
 
 /// nullopt: decimal() has to read the argument.
 std::optional<SmallDecimal> small_decimal(const Call& call, int i) {
@@ -58,7 +63,7 @@ void give(const Call& call, SmallDecimal number) {
 }
 
 /// Tries an operator in 64 bits before the `general` function.
-template <std::optional<SmallDecimal> (SmallDecimal::*compute)(SmallDecimal) const, Body general>
+template <std::optional<SmallDecimal> (SmallDecimal::*compute)(SmallDecimal) const, void (*general)(const Call&)>
 void small_first(const Call& call) {
   const auto a = small_decimal(call, 0), b = small_decimal(call, 1);
   const auto result = a && b ? (*a.*compute)(*b) : std::nullopt;
@@ -79,9 +84,10 @@ double representative(const Decimal& number) {
 }
 
 /// Runs `finite`, unless an operand is infinite. Then `limit` gives the result, which is NaN, an infinity, 0, 1 or -1.
-template <void (*finite)(const Call&), Result<double> (*limit)(double, double)>
+template <auto finite, Result<double> (*limit)(double, double)>
 void extended(const Call& call) {
-  if (!infinite_numeric(call, 0) && (call.count() < 2 || !infinite_numeric(call, 1))) return finite(call);
+  if (call.has_null()) return;
+  if (!infinite_numeric(call, 0) && (call.count() < 2 || !infinite_numeric(call, 1))) return call_body(finite, call);
   std::array<double, 2> operands{};
   for (int i = 0; i < std::min(call.count(), 2); ++i) {
     const auto infinite = infinite_numeric(call, i);
@@ -90,10 +96,7 @@ void extended(const Call& call) {
     operands.at(i) = infinite ? *infinite : representative(*number);
   }
   const auto result = limit(operands[0], operands[1]);
-  if (!result) return call.fail(result.error().message);
-  Bytes text;
-  put_double(text, *result + 0.0);  // no -0
-  call.give(text);
+  result ? call.give(text_of_value(oid::float8, *result + 0.0)) : call.fail(result.error());  // no -0
 }
 template <class Operator>
 Result<double> limit_of(double a, double b) {
@@ -124,79 +127,44 @@ Result<double> limit_of_logarithm(double base, double a) {
 }
 Result<double> limit_of_ln(double a, double) { return limit_of_logarithm(1, a); }
 
-template <Decimal (*compute)(const Decimal&, const Decimal&)>
-void of_two(const Call& call) {
-  if (call.null(0) || call.null(1)) return;
-  const auto a = decimal(call, 0);
-  const auto b = a ? decimal(call, 1) : std::nullopt;
-  if (b) give(call, compute(*a, *b));
-}
-template <Decimal (*compute)(const Decimal&, const Decimal&)>
-void by_divisor(const Call& call) {
-  if (call.null(0) || call.null(1)) return;
-  const auto a = decimal(call, 0);
-  const auto b = a ? decimal(call, 1) : std::nullopt;
-  if (b && b->is_zero()) return call.fail("division by zero");
-  if (b) give(call, compute(*a, *b));
-}
-template <Decimal (*compute)(const Decimal&, int)>
-void to_places(const Call& call) {
-  if (call.null(0) || (call.count() > 1 && call.null(1))) return;
-  const auto places = static_cast<int>(std::clamp<int64_t>(call.integer(1), -Decimal::scale_max, Decimal::scale_max));
-  if (const auto number = decimal(call, 0)) give(call, compute(*number, places));
-}
-
 Decimal add(const Decimal& a, const Decimal& b) { return a.plus(b); }
 Decimal subtract(const Decimal& a, const Decimal& b) { return a.minus(b); }
 Decimal multiply(const Decimal& a, const Decimal& b) { return a.times(b); }
 Decimal divide(const Decimal& a, const Decimal& b) { return a.divided_by(b); }
 Decimal remainder(const Decimal& a, const Decimal& b) { return a.remainder(b); }
-Decimal round(const Decimal& number, int places) { return number.rounded(places); }
-Decimal truncate(const Decimal& number, int places) { return number.cut(places); }
-Decimal floor(const Decimal& number, int) {
-  const Decimal whole = number.cut(0);
-  return number < whole ? whole.minus(Decimal{1}) : whole;
+template <Decimal (*compute)(const Decimal&, const Decimal&)>
+SqlResult<Decimal> by_divisor(const Decimal& a, const Decimal& b) {
+  return b.is_zero() ? refuse("division by zero") : SqlResult<Decimal>{compute(a, b)};
 }
-Decimal ceiling(const Decimal& number, int) { return floor(number.negated(), 0).negated(); }
-Decimal size(const Decimal& number, int) { return number.is_negative() ? number.negated() : number; }
-Decimal sign(const Decimal& number, int) { return Decimal{number.is_zero() ? 0 : number.is_negative() ? -1 : 1}; }
+template <Decimal (Decimal::*compute)(int) const>
+Decimal to_places(const Decimal& number, int64_t places) {
+  return (number.*compute)(static_cast<int>(std::clamp<int64_t>(places, -Decimal::scale_max, Decimal::scale_max)));
+}
+Decimal floor_of(const Decimal& number) { return number.floor(); }
+Decimal ceiling_of(const Decimal& number) { return number.negated().floor().negated(); }
+Decimal absolute_of(const Decimal& number) { return number.absolute(); }
+Decimal sign_of(const Decimal& number) { return Decimal{number.is_zero() ? 0 : number.is_negative() ? -1 : 1}; }
+SqlResult<Decimal> square_root(const Decimal& number) {
+  return number.is_negative() ? refuse("cannot take square root of a negative number") : SqlResult<Decimal>{number.square_root()};
+}
 
 void numeric_modulo(const Call& call) {
   if (infinite_numeric(call, 0) || !infinite_numeric(call, 1)) return extended<by_divisor<remainder>, limit_of_remainder>(call);
-  if (const auto number = decimal(call, 0)) give(call, *number);
+  call.give(decimal(call, 0));
 }
-
-void square_root(const Call& call) {
-  const auto number = decimal(call, 0);
-  if (number && number->is_negative()) return call.fail("cannot take square root of a negative number");
-  if (number) give(call, number->square_root());
-}
-
-void give(const Call& call, const Result<Decimal>& number) { number ? give(call, *number) : call.fail(number.error().message); }
 
 bool is_no_number(const Call& call, int i) { return call.type(i) == SQLITE_TEXT && sql::equal_nocase(call.text(i), no_number); }
-
-template <Result<Decimal> (*compute)(const Decimal&)>
-void of_one_number(const Call& call) {
-  if (const auto number = decimal(call, 0)) give(call, compute(*number));
-}
-template <Result<Decimal> (*compute)(const Decimal&, const Decimal&)>
-void of_two_numbers(const Call& call) {
-  const auto a = decimal(call, 0), b = a ? decimal(call, 1) : std::nullopt;
-  if (b) give(call, compute(*a, *b));
-}
 
 void numeric_power(const Call& call) {
   const auto is = [&](int i, int64_t wanted) { return Decimal::of(call.text(i)) == Decimal{wanted}; };
   if ((is_no_number(call, 0) && is(1, 0)) || (is_no_number(call, 1) && is(0, 1))) return call.give("1");
-  extended<of_two_numbers<decimal_power>, limit_of_power>(call);
+  extended<decimal_power, limit_of_power>(call);
 }
 
 Result<Decimal> common_logarithm(const Decimal& number) { return decimal_log(Decimal{10}, number); }
 
 void numeric_log(const Call& call) {
-  if (call.count() == 1) return extended<of_one_number<common_logarithm>, limit_of_ln>(call);
-  extended<of_two_numbers<decimal_log>, limit_of_logarithm>(call);
+  call.count() == 1 ? extended<common_logarithm, limit_of_ln>(call) : extended<decimal_log, limit_of_logarithm>(call);
 }
 
 /// pg_numeric(x), with a scale to which it is rounded, and a precision that it has to fit.
@@ -209,20 +177,15 @@ void to_numeric(const Call& call) {
     return call.give(infinity_text(*infinite));
   }
   const auto number = decimal(call, 0);
-  if (!number) return;
-  if (call.count() < 2) return give(call, *number);
-  const auto out =
-      in_precision(*number, call.count() > 2 ? static_cast<int>(call.integer(2)) : 0, static_cast<int>(call.integer(1)));
-  if (!out) return call.fail(out.error().error.message);
-  give(call, *out);
+  if (!number || call.count() < 2) return call.give(number);
+  call.give(in_precision(*number, static_cast<int>(call.integer(2)), static_cast<int>(call.integer(1))));
 }
 
 /// Bytes that sort as the numbers do.
-void numeric_order(const Call& call) {
-  if (call.null(0)) return;
-  Bytes order;
-  codec::append_decimal_order(order, call.text(0));
-  call.give_value(codec::BlobView{order});
+codec::Blob numeric_order(std::string_view number) {
+  codec::Blob order;
+  codec::append_decimal_order(order.bytes, number);
+  return order;
 }
 
 /// greatest and least: NULLs do not count, and NaN is above all else.
@@ -238,35 +201,26 @@ void numeric_extreme(const Call& call) {
 }
 
 void to_number(const Call& call) {
-  if (call.null(0)) return;
-  if (call.type(0) != SQLITE_TEXT) return call.give_value(call.view(0));
-  const std::string text = call.text(0);
-  const auto value = nearest_number(text);
-  call.give_value(codec::to_view(value));
+  call.type(0) == SQLITE_TEXT ? call.give(nearest_number(call.bytes(0))) : call.give_value(call.view(0));
 }
 
 /// As a column of this type keeps it: see stored_number().
 void to_stored(const Call& call) {
   if (const auto infinite = infinite_numeric(call, 0))
     return call.integer(1) > 0 ? call.fail("numeric field overflow") : call.give_value(*infinite);
-  const auto number = decimal(call, 0);
-  if (!number) return;
-  const auto out = stored_number(*number, static_cast<int>(call.integer(1)), static_cast<int>(call.integer(2)));
-  if (!out) return call.fail(out.error().error.message);
-  call.give_value(codec::to_view(*out));
+  if (const auto number = decimal(call, 0))
+    call.give(stored_number(*number, static_cast<int>(call.integer(1)), static_cast<int>(call.integer(2))));
 }
 
 // Of integers and doubles, whose storage tells what they are.
 
-void quotient(const Call& call) {
-  if (call.null(0) || call.null(1)) return;
+void plain_quotient(const Call& call) {
   if (call.real(1) == 0) return call.fail("division by zero");
   if (call.type(0) != SQLITE_INTEGER || call.type(1) != SQLITE_INTEGER) return call.give_value(call.real(0) / call.real(1));
   if (call.integer(1) == -1) return call.integer(0) == INT64_MIN ? call.fail("bigint out of range") : call.give(-call.integer(0));
   call.give(call.integer(0) / call.integer(1));
 }
 void modulo(const Call& call) {
-  if (call.null(0) || call.null(1)) return;
   if (call.real(1) == 0) return call.fail("division by zero");
   if (call.type(0) != SQLITE_INTEGER || call.type(1) != SQLITE_INTEGER)
     return call.give_value(std::fmod(call.real(0), call.real(1)));
@@ -275,30 +229,22 @@ void modulo(const Call& call) {
 Decimal whole_quotient(const Decimal& a, const Decimal& b) { return a.minus(a.remainder(b)).divided_by(b, 0); }
 
 template <bool multiple>
-void integer_common(const Call& call) {
-  const auto size = [&](int i) {
-    return call.integer(i) < 0 ? 0 - static_cast<uint64_t>(call.integer(i)) : static_cast<uint64_t>(call.integer(i));
-  };
-  const uint64_t divisor = std::gcd(size(0), size(1));
+SqlResult<int64_t> integer_common(int64_t a, int64_t b) {
+  const auto size = [](int64_t number) { return number < 0 ? 0 - static_cast<uint64_t>(number) : static_cast<uint64_t>(number); };
+  const uint64_t divisor = std::gcd(size(a), size(b));
   int64_t out = 0;
-  if (divisor != 0 && __builtin_mul_overflow(multiple ? size(0) / divisor : divisor, multiple ? size(1) : 1, &out))
-    return call.fail("bigint out of range");
-  call.give(out);
+  if (divisor != 0 && __builtin_mul_overflow(multiple ? size(a) / divisor : divisor, multiple ? size(b) : 1, &out))
+    return refuse("bigint out of range");
+  return out;
 }
 
 /// The same of numerics: of what they are counted in, which is the finest of both.
 template <bool multiple>
-void numeric_common(const Call& call) {
-  const auto a = decimal(call, 0);
-  const auto b = a ? decimal(call, 1) : std::nullopt;
-  if (!b) return;
-  const int scale = std::max(a->scale(), b->scale());
-  const auto size = [&](const Decimal& number) { return (number.is_negative() ? number.negated() : number).rounded(scale); };
-  Decimal divisor = size(*a), rest = size(*b);
+Decimal numeric_common(const Decimal& a, const Decimal& b) {
+  const int scale = std::max(a.scale(), b.scale());
+  Decimal divisor = a.absolute(), rest = b.absolute();
   while (!rest.is_zero()) divisor = std::exchange(rest, divisor.remainder(rest));
-  if (!multiple) return give(call, divisor.rounded(scale));
-  if (divisor.is_zero()) return give(call, divisor.rounded(scale));
-  give(call, size(*a).divided_by(divisor, 0).times(size(*b)).rounded(scale));
+  return (multiple && !divisor.is_zero() ? a.divided_by(divisor, 0).times(b).absolute() : divisor).rounded(scale);
 }
 
 /// bit_and(), bit_or() and bit_xor()
@@ -306,18 +252,15 @@ template <typename Join>
 void bits_step(std::optional<int64_t>& bits, const Call& call) {
   if (!call.null(0)) bits = bits ? Join{}(*bits, call.integer(0)) : call.integer(0);
 }
-void bits_value(std::optional<int64_t>& bits, const Call& call) {
-  if (bits) call.give(*bits);
-}
+void bits_value(std::optional<int64_t>& bits, const Call& call) { call.give(bits); }
 
-void factorial(const Call& call) {
+SqlResult<Decimal> factorial(int64_t number) {
   constexpr int64_t longest = 400;  // of which the text has fewer digits than Decimal takes
-  const int64_t number = call.integer(0);
-  if (number < 0) return call.fail("factorial of a negative number is undefined");
-  if (number > longest) return call.fail("factorial() above " + std::to_string(longest) + " is not supported");
+  if (number < 0) return refuse("factorial of a negative number is undefined");
+  if (number > longest) return refuse("factorial() above " + std::to_string(longest) + " is not supported");
   Decimal out{1};
   for (int64_t i = 2; i <= number; ++i) out = out.times(Decimal{i});
-  give(call, out);
+  return out;
 }
 
 /// The least scale that shows all of it.
@@ -329,11 +272,9 @@ int needed_scale(const Decimal& number) {
 template <bool least>
 void scale(const Call& call) {
   if (is_no_number(call, 0) || infinite_numeric(call, 0)) return;
-  if (const auto number = decimal(call, 0)) call.give(int64_t{least ? needed_scale(*number) : number->scale()});
+  if (const auto number = decimal(call, 0)) call.give(least ? needed_scale(*number) : number->scale());
 }
-void trim_scale(const Call& call) {
-  if (const auto number = decimal(call, 0)) give(call, number->rounded(needed_scale(*number)));
-}
+Decimal trim_scale(const Decimal& number) { return number.rounded(needed_scale(number)); }
 
 /// width_bucket(x, low, high, count): in which of so many stretches from one bound to the other it is; 0 and count + 1 are outside.
 void width_bucket(const Call& call) {
@@ -341,60 +282,67 @@ void width_bucket(const Call& call) {
   if (count <= 0) return call.fail("count must be greater than zero");
   if (is_no_number(call, 0) || is_no_number(call, 1) || is_no_number(call, 2) || infinite_numeric(call, 1) ||
       infinite_numeric(call, 2))
-    return call.fail(refuse("2201G", "the operand cannot be NaN, and the bounds must be finite").error());
+    return call.fail(refuse("2201G", "the operand cannot be NaN, and the bounds must be finite"));
   const auto place = [&](const auto& x, const auto& low, const auto& high, auto inside) {
     if (low == high) return call.fail("lower bound cannot equal upper bound");
     const bool up = low < high;
-    if (up ? x < low : x > low) return call.give(int64_t{0});
+    if (up ? x < low : x > low) return call.give(0);
     if (up ? x >= high : x <= high) return call.give(count + 1);
     call.give(std::min(inside(), count - 1) + 1);
   };
   if (call.type(0) == SQLITE_FLOAT || call.type(1) == SQLITE_FLOAT || call.type(2) == SQLITE_FLOAT) {
-    const double x = call.real(0);
-    const double low = call.real(1);
-    const double high = call.real(2);
+    const double x = call.real(0), low = call.real(1), high = call.real(2);
     return place(x, low, high, [&] { return static_cast<int64_t>(static_cast<double>(count) * ((x - low) / (high - low))); });
   }
   const auto x = decimal(call, 0);
   const auto low = x ? decimal(call, 1) : std::nullopt;
   const auto high = low ? decimal(call, 2) : std::nullopt;
   if (!high) return;
-  place(*x, *low, *high, [&] {
-    const Decimal above = x->minus(*low).times(Decimal{count});
-    const Decimal width = high->minus(*low);
-    return int64_t{std::strtoll(above.minus(above.remainder(width)).divided_by(width).rounded(0).text().c_str(), nullptr, 10)};
-  });
+  place(*x, *low, *high,
+        [&] { return whole_quotient(x->minus(*low).times(Decimal{count}), high->minus(*low)).integer().value_or(count); });
 }
 
 /// a << b of integers of so many bits: only as many of b's count as tell a place among them, and smallint counts in int4.
 template <bool left>
-void shift(const Call& call) {
-  const int64_t bits = call.integer(2);
-  const int64_t places = call.integer(1) & (bits == 64 ? 63 : 31);
-  const int64_t value = call.integer(0);
+int64_t shift(int64_t value, int64_t by, int64_t bits) {
+  const int64_t places = by & (bits == 64 ? 63 : 31);
   const auto moved = left ? static_cast<int64_t>(static_cast<uint64_t>(value) << places) : value >> places;
-  call.give(bits == 16 ? int64_t{static_cast<int16_t>(moved)} : bits == 32 ? int64_t{static_cast<int32_t>(moved)} : moved);
+  return bits == 16 ? int64_t{static_cast<int16_t>(moved)} : bits == 32 ? int64_t{static_cast<int32_t>(moved)} : moved;
 }
 
-void exclusive_or(const Call& call) {
-  if (!call.null(0) && !call.null(1)) call.give(call.integer(0) ^ call.integer(1));
-}
+int64_t exclusive_or(int64_t a, int64_t b) { return a ^ b; }
 /// A cast, or a sum that has to fit its type: doubles are rounded, halves to the even one.
 template <uint32_t type>
 void to_integer(const Call& call) {
-  if (call.null(0)) return;
-  const auto value = integer_value(call.view(0), type);
-  if (!value) return call.fail(value.error().error.message);
-  call.give(*value);
+  if (!call.null(0)) call.give(integer_value(call.view(0), type));
 }
 template <uint32_t type>
 void to_real(const Call& call) {
-  if (call.null(0)) return;
-  if (call.type(0) != SQLITE_TEXT)
-    return call.give_value(type == oid::float4 ? static_cast<double>(static_cast<float>(call.real(0))) : call.real(0));
-  const auto value = take_value(call.text(0), type, Format::text);
-  if (!value) return call.fail(value.error().error.message);
-  call.give_value(codec::to_view(*value));
+  if (call.type(0) == SQLITE_TEXT) return call.give(take_value(call.bytes(0), type, Format::text));
+  call.give_value(type == oid::float4 ? static_cast<double>(static_cast<float>(call.real(0))) : call.real(0));
+}
+
+// Money is calculated in cents.
+
+SqlResult<int64_t> cents_of_argument(const Call& call) {
+  const auto cents = cents_in(call.view(0));
+  return cents ? SqlResult<int64_t>{*cents} : invalid_input("money", call.bytes(0));
+}
+SqlResult<codec::Value> rounded_money(double cents) {
+  constexpr double beyond = 1e18;
+  return money_of_cents(std::llrint(std::isnan(cents) ? beyond : std::clamp(cents, -beyond, beyond)));
+}
+
+struct MoneySum {
+  long double cents;
+  int64_t count;
+};
+template <int sign>
+void money_step(MoneySum& sum, const Call& call) {
+  if (int64_t cents = 0; !call.null(0) && call.take(cents_of_argument(call), cents)) sum.cents += cents * sign, sum.count += sign;
+}
+void money_result(MoneySum& sum, const Call& call) {
+  if (sum.count > 0) call.give(rounded_money(static_cast<double>(sum.cents)));
 }
 
 /// stddev() and variance(), of a sample or of all there is, of doubles where one is among them.
@@ -513,7 +461,7 @@ void total_value(Total& total, const Call& call) {
   const Decimal sum = total.sum().rounded(std::max(static_cast<int>(total.scales.size()) - 1, 0));
   if (total.not_numbers > 0 || (total.infinities > 0 && total.minus_infinities > 0)) return call.give(no_number);
   if (total.infinities + total.minus_infinities > 0) return call.give(infinity_text(total.infinities > 0 ? 1 : -1));
-  give(call, average ? sum.divided_by(Decimal{total.count}) : sum);
+  call.give(average ? sum.divided_by(Decimal{total.count}) : sum);
 }
 
 /// sum(bigint). Clients of SQLite's dialect may have stored other values, which count as they do in its sum().
@@ -533,76 +481,45 @@ void integer_total(IntegerTotal& total, const Call& call) {
   if (total.count == 0) return;
   if (total.others == 0) return call.give(fmt::format("{}", total.whole));
   const auto sum = Decimal::of(static_cast<double>(total.whole) + total.others);
-  sum ? give(call, *sum) : call.give(infinity_text(total.others));
+  sum ? call.give(*sum) : call.give(infinity_text(total.others));
 }
 
-constexpr std::array of_totals{
-    spread<true, true>("stddev"),
-    spread<true, true>("stddev_samp"),
-    spread<false, true>("stddev_pop"),
-    spread<true, false>("variance"),
-    spread<true, false>("var_samp"),
-    spread<false, false>("var_pop"),
-    AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_and<>>, bits_value>("bit_and"),
-    AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_or<>>, bits_value>("bit_or"),
-    AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_xor<>>, bits_value>("bit_xor"),
-    AggregateOf<IntegerTotal>::make<integer_step<1>, integer_total, integer_step<-1>>("pg_integer_sum"),
-    AggregateOf<Total>::make<total_step<false>, total_value<false>, total_step<true>>("pg_numeric_sum", -1),
-    AggregateOf<Total>::make<total_step<false>, total_value<true>, total_step<true>>("pg_numeric_avg", -1),
-};
+bool is_within(const Address& inner, const Address& outer, bool or_same) { return outer.contains(inner, or_same); }
+bool has_within(const Address& outer, const Address& inner, bool or_same) { return outer.contains(inner, or_same); }
+bool networks_meet(const Address& a, const Address& b) { return a.contains(b, true) || b.contains(a, true); }
 
-/// Of two in binary form: the network `b` has `a` within it, or is it, where that counts.
-bool lies_within(const Bytes& a, const Bytes& b, bool or_same) {
-  const auto inner = static_cast<uint8_t>(a[1]), outer = static_cast<uint8_t>(b[1]);
-  bool same = a[0] == b[0] && (inner > outer || (or_same && inner == outer));
-  for (size_t i = 0; same && i < outer; ++i) same = ((a[4 + i / 8] ^ b[4 + i / 8]) >> (7 - i % 8) & 1) == 0;
-  return same;
-}
-template <typename Test>
-void of_networks(const Call& call, int first, const Test& test) {
-  const auto a = internet_address_bytes(call.text(first), false);
-  const auto b = internet_address_bytes(call.text(1 - first), false);
-  if (!a || !b) return call.fail("invalid input syntax for type inet: \"" + call.text(a ? 1 - first : first) + "\"");
-  call.give(int64_t{test(*a, *b)});
-}
-/// a << b; a third argument that is true: a <<= b.
-template <int inside>
-void is_within(const Call& call) {
-  of_networks(call, inside, [&](const Bytes& a, const Bytes& b) { return lies_within(a, b, call.integer(2) != 0); });
-}
-void networks_meet(const Call& call) {
-  of_networks(call, 0, [](const Bytes& a, const Bytes& b) { return lies_within(a, b, true) || lies_within(b, a, true); });
-}
+}  // namespace
 
-constexpr std::array of_numbers{
-    Function{"pg_network_within", 3, strict<is_within<0>>},
-    Function{"pg_network_has", 3, strict<is_within<1>>},
+constinit const FunctionList numeric_functions{
+    Function{"pg_network_within", 3, strict<is_within>},
+    Function{"pg_network_has", 3, strict<has_within>},
     Function{"pg_networks_meet", strict<networks_meet>},
     Function{"pg_numeric", -1, entry<to_numeric>}.steadily(),
+    Function{"pg_cents", 1, strict<cents_of_argument>},
+    Function{"pg_of_cents", 1, strict<rounded_money>},
     Function{"pg_number", 1, entry<to_number>},
     Function{"pg_numeric_order", 1, entry<numeric_order>},
     Function{"pg_stored", 3, entry<to_stored>},
     Function{"pg_numeric_packed", -1, entry<packed_numeric>},
-    Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, extended<of_two<add>, limit_of<std::plus<>>>>>},
-    Function{"pg_numeric_subtract", entry<small_first<&SmallDecimal::minus, extended<of_two<subtract>, limit_of<std::minus<>>>>>},
-    Function{"pg_numeric_multiply",
-             entry<small_first<&SmallDecimal::times, extended<of_two<multiply>, limit_of<std::multiplies<>>>>>},
+    Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, extended<add, limit_of<std::plus<>>>>>},
+    Function{"pg_numeric_subtract", entry<small_first<&SmallDecimal::minus, extended<subtract, limit_of<std::minus<>>>>>},
+    Function{"pg_numeric_multiply", entry<small_first<&SmallDecimal::times, extended<multiply, limit_of<std::multiplies<>>>>>},
     Function{"pg_numeric_divide", entry<extended<by_divisor<divide>, limit_of_quotient>>},
     Function{"pg_numeric_greatest", -1, entry<numeric_extreme<true>>},
     Function{"pg_numeric_least", -1, entry<numeric_extreme<false>>},
     Function{"pg_numeric_modulo", entry<numeric_modulo>},
-    Function{"pg_numeric_round", entry<extended<to_places<round>, limit_of_rounding>>},
-    Function{"pg_numeric_trunc", entry<extended<to_places<truncate>, limit_of_rounding>>},
-    Function{"pg_numeric_floor", entry<extended<to_places<floor>, limit_of_rounding>>},
-    Function{"pg_numeric_ceil", entry<extended<to_places<ceiling>, limit_of_rounding>>},
-    Function{"pg_numeric_abs", entry<extended<to_places<size>, limit_of_size>>},
-    Function{"pg_numeric_sign", entry<extended<to_places<sign>, limit_of_sign>>},
+    Function{"pg_numeric_round", entry<extended<to_places<&Decimal::rounded>, limit_of_rounding>>},
+    Function{"pg_numeric_trunc", entry<extended<to_places<&Decimal::cut>, limit_of_rounding>>},
+    Function{"pg_numeric_floor", entry<extended<floor_of, limit_of_rounding>>},
+    Function{"pg_numeric_ceil", entry<extended<ceiling_of, limit_of_rounding>>},
+    Function{"pg_numeric_abs", entry<extended<absolute_of, limit_of_size>>},
+    Function{"pg_numeric_sign", entry<extended<sign_of, limit_of_sign>>},
     Function{"pg_numeric_sqrt", entry<extended<square_root, limit_of_root>>},
     Function{"pg_numeric_power", strict<numeric_power>},
-    Function{"pg_numeric_exp", strict<extended<of_one_number<decimal_exp>, limit_of_exp>>},
-    Function{"pg_numeric_ln", strict<extended<of_one_number<decimal_ln>, limit_of_ln>>},
+    Function{"pg_numeric_exp", strict<extended<decimal_exp, limit_of_exp>>},
+    Function{"pg_numeric_ln", strict<extended<decimal_ln, limit_of_ln>>},
     Function{"pg_numeric_log", strict<numeric_log>},
-    Function{"pg_divide", entry<quotient>},
+    Function{"pg_divide", strict<plain_quotient>},
     Function{"div", strict<extended<by_divisor<whole_quotient>, limit_of_quotient>>},
     Function{"gcd", strict<integer_common<false>>},
     Function{"lcm", strict<integer_common<true>>},
@@ -616,52 +533,27 @@ constexpr std::array of_numbers{
     Function{"min_scale", strict<scale<true>>},
     Function{"trim_scale", strict<extended<trim_scale, limit_of_rounding>>},
     Function{"width_bucket", 4, strict<width_bucket>},
-    Function{"pg_modulo", entry<modulo>},
+    Function{"pg_modulo", strict<modulo>},
     Function{"pg_int2", 1, entry<to_integer<oid::int2>>}.steadily(),
     Function{"pg_int4", 1, entry<to_integer<oid::int4>>}.steadily(),
     Function{"pg_int8", 1, entry<to_integer<oid::int8>>}.steadily(),
-    Function{"pg_float4", 1, entry<to_real<oid::float4>>},
-    Function{"pg_float8", 1, entry<to_real<oid::float8>>},
+    Function{"pg_float4", 1, strict<to_real<oid::float4>>},
+    Function{"pg_float8", 1, strict<to_real<oid::float8>>},
 };
-
-int compare_numerics(void*, int size_a, const void* a, int size_b, const void* b) {
-  const std::string_view left{static_cast<const char*>(a), static_cast<size_t>(size_a)};
-  const std::string_view right{static_cast<const char*>(b), static_cast<size_t>(size_b)};
-  if (const auto x = SmallDecimal::of(left), y = SmallDecimal::of(right); x && y)
-    if (const auto gap = x->minus(*y)) return static_cast<int>(std::clamp<int64_t>(gap->units, -1, 1));
-  const auto x = Decimal::of(left);
-  const auto y = Decimal::of(right);
-  if (!x || !y) return codec::compare_decimals(left, right);
-  return *x < *y ? -1 : *x > *y ? 1 : 0;
-}
-
-/// Networks: those of four bytes first, then by the bits that both have, by how many there are, and by all of them.
-int compare_addresses(void*, int size_a, const void* a, int size_b, const void* b) {
-  const std::string_view left{static_cast<const char*>(a), static_cast<size_t>(size_a)};
-  const std::string_view right{static_cast<const char*>(b), static_cast<size_t>(size_b)};
-  const auto x = internet_address_bytes(left, false);
-  const auto y = internet_address_bytes(right, false);
-  if (!x || !y) return x.has_value() == y.has_value() ? left.compare(right) : x ? -1 : 1;
-  constexpr size_t header = 4;  // family, bits, whether it is a cidr, size
-  if ((*x)[0] != (*y)[0]) return (*x)[0] < (*y)[0] ? -1 : 1;
-  const auto bits = [](const Bytes& bytes) { return static_cast<size_t>(static_cast<uint8_t>(bytes[1])); };
-  const size_t common = std::min(bits(*x), bits(*y));
-  for (size_t i = 0; i < common; ++i) {
-    const auto bit = [&](const Bytes& bytes) { return static_cast<uint8_t>(bytes[header + i / 8]) >> (7 - i % 8) & 1; };
-    if (bit(*x) != bit(*y)) return bit(*x) < bit(*y) ? -1 : 1;
-  }
-  if (bits(*x) != bits(*y)) return bits(*x) < bits(*y) ? -1 : 1;
-  return x->substr(header).compare(y->substr(header));
-}
-
-}  // namespace
-
-std::span<const Function> numeric_functions() { return of_numbers; }
-std::span<const Aggregate> numeric_aggregates() { return of_totals; }
-
-int add_numeric_collations(sqlite3* db) {
-  return sqlite3_create_collation_v2(db, "pg_numeric", SQLITE_UTF8, nullptr, compare_numerics, nullptr) |
-         sqlite3_create_collation_v2(db, "pg_networks", SQLITE_UTF8, nullptr, compare_addresses, nullptr);
-}
+constinit const AggregateList numeric_aggregates{
+    spread<true, true>("stddev"),
+    spread<true, true>("stddev_samp"),
+    spread<false, true>("stddev_pop"),
+    spread<true, false>("variance"),
+    spread<true, false>("var_samp"),
+    spread<false, false>("var_pop"),
+    AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_and<>>, bits_value>("bit_and"),
+    AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_or<>>, bits_value>("bit_or"),
+    AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_xor<>>, bits_value>("bit_xor"),
+    AggregateOf<MoneySum>::make<money_step<1>, money_result, money_step<-1>>("pg_money_sum"),
+    AggregateOf<IntegerTotal>::make<integer_step<1>, integer_total, integer_step<-1>>("pg_integer_sum"),
+    AggregateOf<Total>::make<total_step<false>, total_value<false>, total_step<true>>("pg_numeric_sum", -1),
+    AggregateOf<Total>::make<total_step<false>, total_value<true>, total_step<true>>("pg_numeric_avg", -1),
+};
 
 }  // namespace ddb::pg

@@ -1,10 +1,10 @@
 // Regular expressions and SIMILAR TO.
-#include <algorithm>
 #include <array>
 #include <optional>
 
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/utf8.hpp"
 #include "sql/row/regexp.hpp"
 
 namespace ddb::pg {
@@ -40,13 +40,6 @@ std::optional<std::string> part_of(const std::string& text, RegExp::Span span) {
   return span.end == std::string::npos ? std::nullopt : std::optional{text.substr(span.begin, span.end - span.begin)};
 }
 
-/// Behind so many characters from byte `at` on; beyond the end if there are fewer.
-size_t behind_characters(const std::string& text, size_t at, int64_t count) {
-  for (; count > 0 && at <= text.size(); --count)
-    for (++at; at < text.size() && (text[at] & 0xc0) == 0x80;) ++at;
-  return at;
-}
-
 /// Of the pattern in argument 1, from character `start` on, as long as `take` returns true. False: the call has failed.
 template <class Take>
 bool each_match(const Call& call, const std::string& text, const std::string& flags, const Take& take, int64_t start = 1) {
@@ -61,11 +54,10 @@ bool each_match(const Call& call, const std::string& text, const std::string& fl
 
 /// regexp(pattern, text)
 void regexp(const Call& call) {
-  if (const auto expression = compiled(call, 0, call.text(0), "")) call.give(int64_t{expression->matches(call.text(1))});
+  if (const auto expression = compiled(call, 0, call.text(0), "")) call.give(expression->matches(call.text(1)));
 }
 void is_like(const Call& call) {
-  if (const auto expression = compiled(call, 1, call.text(1), call.text(2)))
-    call.give(int64_t{expression->matches(call.text(0))});
+  if (const auto expression = compiled(call, 1, call.text(1), call.text(2))) call.give(expression->matches(call.text(0)));
 }
 
 /// What its first parentheses match, or all of it.
@@ -73,13 +65,13 @@ void give_substring(const Call& call, const std::string& pattern) {
   const auto expression = compiled(call, 1, pattern, "");
   const std::string text = call.text(0);
   const Match match = expression ? expression->find(text) : Match{};
-  if (const auto part = match.empty() ? std::nullopt : part_of(text, match[match.size() > 1 ? 1 : 0])) call.give(*part);
+  if (!match.empty()) call.give(part_of(text, match[match.size() > 1 ? 1 : 0]));
 }
 void substring(const Call& call) { give_substring(call, call.text(1)); }
 
 /// regexp_replace(text, pattern, replacement [, flags]); \1 to \9 and \& are what was found.
-void replace(const Call& call) {
-  const std::string text = call.text(0), replacement = call.text(2), flags = call.text(3);
+void replace(const Call& call, const std::string& text, std::string_view, const std::string& replacement,
+             const std::string& flags) {
   std::string out;
   size_t behind = 0;
   const auto put = [&](const Match& match) {
@@ -104,8 +96,7 @@ std::string groups(const std::string& text, const Match& match) {
   return array_text(out);
 }
 
-void first_match(const Call& call) {
-  const std::string text = call.text(0);
+void first_match(const Call& call, const std::string& text) {
   each_match(call, text, call.text(2), [&](const Match& match) { return call.give(groups(text, match)), false; });
 }
 /// regexp_matches(): an array of such arrays, of which unnest() makes rows.
@@ -113,10 +104,9 @@ void all_matches(const Call& call) {
   const std::string text = call.text(0), flags = call.text(2);
   Array out;
   const auto take = [&](const Match& match) { return out.emplace_back(groups(text, match)), flags.contains('g'); };
-  if (each_match(call, text, flags, take)) call.give(array_text(out));
+  if (each_match(call, text, flags, take)) call.give(out);
 }
-void split_by_pattern(const Call& call) {
-  const std::string text = call.text(0);
+void split_by_pattern(const Call& call, const std::string& text) {
   Array out;
   size_t from = 0;
   const auto cut = [&](const Match& match) {
@@ -127,7 +117,7 @@ void split_by_pattern(const Call& call) {
   };
   if (!each_match(call, text, call.text(2), cut)) return;
   out.emplace_back(text.substr(from));
-  call.give(array_text(out));
+  call.give(out);
 }
 
 /// An argument that may be left out, and is `least` then; nullopt: it is beyond its bounds, and the call has failed.
@@ -159,18 +149,15 @@ std::optional<RegExp::Span> found_part(const Call& call, const std::string& text
 }
 
 /// regexp_instr(): the place of its first character, or behind its last.
-void place_of_match(const Call& call) {
-  const std::string text = call.text(0);
+void place_of_match(const Call& call, const std::string& text) {
   const auto behind = quantity(call, 4, "endoption", 0, 1);
   const auto part = behind ? found_part(call, text, 5) : std::nullopt;
   if (!part) return;
-  if (part->end == std::string::npos) return call.give(int64_t{0});
-  const auto before = std::string_view{text}.substr(0, behind == 1 ? part->end : part->begin);
-  call.give(1 + std::ranges::count_if(before, [](char c) { return (c & 0xc0) != 0x80; }));
+  if (part->end == std::string::npos) return call.give(0);
+  call.give(1 + characters_in(std::string_view{text}.substr(0, behind == 1 ? part->end : part->begin)));
 }
-void part_of_match(const Call& call) {
-  const std::string text = call.text(0);
-  if (const auto part = part_of(text, found_part(call, text, 4).value_or(RegExp::Span{}))) call.give(*part);
+auto part_of_match(const Call& call, const std::string& text) {
+  return part_of(text, found_part(call, text, 4).value_or(RegExp::Span{}));
 }
 
 /// The regular expression for one of SIMILAR TO in argument i, whose escape character may follow. % and _ are LIKE's, and all of the text has
@@ -196,14 +183,23 @@ std::optional<std::string> similar_pattern(const Call& call, int i) {
   }
   return out + ")$";
 }
-void similar(const Call& call) {
-  if (const auto pattern = similar_pattern(call, 0)) call.give(*pattern);
-}
+void similar(const Call& call) { call.give(similar_pattern(call, 0)); }
 void similar_part(const Call& call) {
   if (const auto pattern = similar_pattern(call, 1)) give_substring(call, *pattern);
 }
 
-constexpr std::array of_patterns{
+}  // namespace
+
+std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern,
+                                    std::string_view flags) {
+  std::string own{flags.contains('s') ? flags.contains('m') ? 'w' : 's' : flags.contains('m') ? 'n' : 'p'};
+  for (const char flag : flags)
+    if (flag != 's' && flag != 'm') own += flag;
+  const auto expression = compiled(call, 1, pattern, own);
+  return expression ? std::optional{expression->matches(text)} : std::nullopt;
+}
+
+constinit const FunctionList pattern_functions{
     Function{"regexp_match", strict<first_match>},
     Function{"pg_regexp_matches", strict<all_matches>},
     Function{"regexp_split_to_array", strict<split_by_pattern>},
@@ -217,18 +213,5 @@ constexpr std::array of_patterns{
     Function{"regexp_substr", strict<part_of_match>},
     Function{"regexp_like", strict<is_like>},
 };
-
-}  // namespace
-
-std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern,
-                                    std::string_view flags) {
-  std::string own{flags.contains('s') ? flags.contains('m') ? 'w' : 's' : flags.contains('m') ? 'n' : 'p'};
-  for (const char flag : flags)
-    if (flag != 's' && flag != 'm') own += flag;
-  const auto expression = compiled(call, 1, pattern, own);
-  return expression ? std::optional{expression->matches(text)} : std::nullopt;
-}
-
-std::span<const Function> pattern_functions() { return of_patterns; }
 
 }  // namespace ddb::pg

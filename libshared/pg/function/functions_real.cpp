@@ -1,5 +1,4 @@
 // Doubles as PostgreSQL counts them: NaN, which SQLite knows as NULL alone and which is a text here, and what has no end.
-#include <array>
 #include <cmath>
 #include <functional>
 #include <limits>
@@ -13,86 +12,54 @@ namespace {
 
 /// What has no end comes of such operands alone.
 template <class Operator>
-void of_reals(const Call& call) {
-  if (call.null(0) || call.null(1)) return;
-  const double left = call.real_or_nan(0);
-  const double right = call.real_or_nan(1);
+void of_reals(const Call& call, double left, double right) {
+  constexpr bool divides = std::is_same_v<Operator, std::divides<double>>;
+  if (divides && right == 0 && !std::isnan(left)) return call.fail("division by zero");
   const double value = Operator{}(left, right);
   if (std::isinf(value) && !std::isinf(left) && !std::isinf(right)) return call.fail("value out of range: overflow");
-  constexpr bool scales = !std::is_same_v<Operator, std::plus<double>> && !std::is_same_v<Operator, std::minus<double>>;
+  constexpr bool scales = divides || std::is_same_v<Operator, std::multiplies<double>>;
   if (scales && value == 0 && left != 0 && right != 0 && !std::isinf(right)) return call.fail("value out of range: underflow");
-  call.give_real(value);
-}
-
-struct Quotient {
-  double operator()(double left, double right) const { return left / right; }
-};
-
-void divide(const Call& call) {
-  if (!call.null(0) && !call.null(1) && call.real_or_nan(1) == 0 && !std::isnan(call.real_or_nan(0)))
-    return call.fail("division by zero");
-  of_reals<Quotient>(call);
-}
-
-void cotangent(const Call& call) {
-  if (!call.null(0)) call.give_real(1 / std::tan(call.real_or_nan(0)));
-}
-
-void cube_root(const Call& call) {
-  if (!call.null(0)) call.give_real(std::cbrt(call.real_or_nan(0)));
-}
-
-void negate(const Call& call) {
-  if (!call.null(0)) call.give_real(-call.real_or_nan(0));
+  call.give(value);
 }
 
 /// NaN stays what it is, but from nothing else does it come.
 template <double (*function)(double), bool endless = true>
-void of_one(const Call& call) {
-  if (call.null(0)) return;
-  const double value = call.real_or_nan(0);
+SqlResult<double> of_one(double value) {
   const double out = function(value);
-  if (std::isnan(out) && !std::isnan(value)) return call.fail("input is out of range");
-  if (!endless && std::isinf(out) && !std::isinf(value)) return call.fail("value out of range: overflow");
-  call.give_real(out);
+  if (std::isnan(out) && !std::isnan(value)) return refuse("input is out of range");
+  if (!endless && std::isinf(out) && !std::isinf(value)) return refuse("value out of range: overflow");
+  return out;
 }
 
 constexpr double degree = std::numbers::pi / 180;
 double to_degrees(double angle) { return angle / degree; }
 double to_radians(double angle) { return angle * degree; }
 double sign(double value) { return std::isnan(value) ? 0 : (value > 0) - (value < 0); }
+double cotangent(double angle) { return 1 / std::tan(angle); }
+double negate(double value) { return -value; }
+double arc_of_two(double y, double x) { return std::atan2(y, x); }
 
-void arc_of_two(const Call& call) {
-  if (!call.null(0) && !call.null(1)) call.give_real(std::atan2(call.real_or_nan(0), call.real_or_nan(1)));
-}
-
-void real_root(const Call& call) {
-  if (!call.null(0) && call.real_or_nan(0) < 0) return call.fail("cannot take square root of a negative number");
-  of_one<std::sqrt>(call);
+SqlResult<double> real_root(double value) {
+  return value < 0 ? refuse("cannot take square root of a negative number") : of_one<std::sqrt>(value);
 }
 
 /// log(b, x) is to that base.
 template <double (*function)(double)>
-void logarithm(const Call& call) {
-  if (call.null(0) || (call.count() > 1 && call.null(1))) return;
-  const double value = call.real_or_nan(0);
-  if (value == 0) return call.fail("cannot take logarithm of zero");
-  if (value < 0) return call.fail("cannot take logarithm of a negative number");
-  call.give_real(call.count() > 1 ? std::log(call.real_or_nan(1)) / std::log(value) : function(value));
+SqlResult<double> logarithm(double value, std::optional<double> second) {
+  if (value == 0) return refuse("cannot take logarithm of zero");
+  if (value < 0) return refuse("cannot take logarithm of a negative number");
+  return second ? std::log(*second) / std::log(value) : function(value);
 }
 
-void power(const Call& call) {
-  if (call.null(0) || call.null(1)) return;
-  const double base = call.real_or_nan(0);
-  const double exponent = call.real_or_nan(1);
-  if (base == 0 && exponent < 0) return call.fail("zero raised to a negative power is undefined");
+SqlResult<double> power(double base, double exponent) {
+  if (base == 0 && exponent < 0) return refuse("zero raised to a negative power is undefined");
   if (base < 0 && exponent != std::trunc(exponent) && !std::isnan(exponent))
-    return call.fail("a negative number raised to a non-integer power yields a complex result");
+    return refuse("a negative number raised to a non-integer power yields a complex result");
   const double out = std::pow(base, exponent);
   const bool ends = std::isfinite(base) && std::isfinite(exponent);
-  if (std::isinf(out) && ends) return call.fail("value out of range: overflow");
-  if (out == 0 && base != 0 && ends) return call.fail("value out of range: underflow");
-  call.give_real(out);
+  if (std::isinf(out) && ends) return refuse("value out of range: overflow");
+  if (out == 0 && base != 0 && ends) return refuse("value out of range: underflow");
+  return out;
 }
 
 /// Windows take values away, which works on what has an end alone: the others are counted.
@@ -118,25 +85,22 @@ void real_total_step(RealTotal& total, const Call& call) {
 template <bool average>
 void real_total_value(RealTotal& total, const Call& call) {
   if (total.count == 0) return;
-  if (total.not_numbers > 0 || (total.above > 0 && total.below > 0)) return call.give_real(NAN);
+  if (total.not_numbers > 0 || (total.above > 0 && total.below > 0)) return call.give("NaN");
   constexpr double endless = std::numeric_limits<double>::infinity();
   if (total.above > 0 || total.below > 0) return call.give_value(total.above > 0 ? endless : -endless);
   if (std::isinf(total.sum)) return call.fail("value out of range: overflow");
   call.give_value(average ? total.sum / static_cast<double>(total.count) : total.sum);
 }
 
-constexpr std::array real_totals{
-    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<false>, real_total_step<true>>("pg_real_sum"),
-    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<true>, real_total_step<true>>("pg_real_avg"),
-};
+}  // namespace
 
-constexpr std::array of_real{
+constinit const FunctionList real_functions{
     Function{"pg_real_add", entry<of_reals<std::plus<double>>>},
     Function{"pg_real_subtract", entry<of_reals<std::minus<double>>>},
     Function{"pg_real_multiply", entry<of_reals<std::multiplies<double>>>},
-    Function{"pg_real_divide", entry<divide>},
+    Function{"pg_real_divide", entry<of_reals<std::divides<double>>>},
     Function{"cot", entry<cotangent>},
-    Function{"cbrt", entry<cube_root>},
+    Function{"cbrt", entry<of_one<std::cbrt>>},
     Function{"pg_real_negate", entry<negate>},
     Function{"pg_real_abs", entry<of_one<std::fabs>>},
     Function{"pg_real_ceil", entry<of_one<std::ceil>>},
@@ -147,9 +111,9 @@ constexpr std::array of_real{
     Function{"pg_round", entry<of_one<std::nearbyint>>},
     Function{"pg_sqrt", entry<real_root>},
     Function{"pg_power", entry<power>},
-    Function{"pg_ln", entry<logarithm<std::log>>},
-    Function{"pg_log", 1, entry<logarithm<std::log10>>},
-    Function{"pg_log", 2, entry<logarithm<std::log10>>},
+    Function{"pg_ln", strict<logarithm<std::log>>},
+    Function{"pg_log", 1, strict<logarithm<std::log10>>},
+    Function{"pg_log", 2, strict<logarithm<std::log10>>},
     Function{"pg_real_exp", entry<of_one<std::exp, false>>},
     Function{"pg_real_sin", entry<of_one<std::sin>>},
     Function{"pg_real_cos", entry<of_one<std::cos>>},
@@ -167,10 +131,9 @@ constexpr std::array of_real{
     Function{"pg_real_degrees", entry<of_one<to_degrees, false>>},
     Function{"pg_real_radians", entry<of_one<to_radians, false>>},
 };
-
-}  // namespace
-
-std::span<const Function> real_functions() { return of_real; }
-std::span<const Aggregate> real_aggregates() { return real_totals; }
+constinit const AggregateList real_aggregates{
+    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<false>, real_total_step<true>>("pg_real_sum"),
+    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<true>, real_total_step<true>>("pg_real_avg"),
+};
 
 }  // namespace ddb::pg

@@ -1,12 +1,9 @@
 // Text search and pg_trgm: the functions that depend on a session's settings or on arrays, and those that rank and show what was found.
 // Every connection has the others (sql/tsearch/functions.hpp).
-#include <algorithm>
-#include <array>
-#include <cmath>
 
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
-#include "pg/type/unaccent.hpp"
+#include "pg/type/letters.hpp"
 #include "pg/type/values.hpp"
 #include "sql/tsearch/headline.hpp"
 #include "sql/tsearch/rank.hpp"
@@ -18,31 +15,30 @@ namespace {
 
 namespace ts = sql::tsearch;
 
-/// Makes the call fail if the result is an error.
+/// The message has the hint, which SQLite would not pass on.
 template <class Value>
-bool is_good(const Call& call, const Result<Value>& result) {
-  if (!result) call.fail(to_string(result.error()));
-  return result.has_value();
+SqlResult<Value> with_hint(Result<Value> result) {
+  return result ? SqlResult<Value>{*std::move(result)} : refuse(to_string(result.error()));
 }
 
-template <class Value>
-void give_as_text(const Call& call, const Result<Value>& result) {
-  if (is_good(call, result)) call.give(result->text());
+SqlResult<ts::Config> default_config(const Call& call) {
+  return with_hint(ts::config_named(call.environment().settings->get("default_text_search_config").value_or("")));
 }
 
-Result<ts::Config> default_config(const Call& call) {
-  return ts::config_named(call.environment().settings->get("default_text_search_config").value_or(""));
-}
-
-void current_config(const Call& call) { give_as_text(call, default_config(call)); }
-
-void config_number(const Call& call) {
-  if (const auto config = ts::config_named(call.text(0)); is_good(call, config)) call.give(int64_t{config->oid});
+void config_number(const Call& call, std::string_view name) {
+  const auto config = with_hint(ts::config_named(name));
+  config ? call.give(config->oid) : call.fail(config.error());
 }
 
 template <auto make, auto... more>
 void with_default_config(const Call& call) {
-  if (const auto config = default_config(call); is_good(call, config)) give_as_text(call, make(*config, call.text(0), more...));
+  const auto config = default_config(call);
+  config ? call.give(with_hint(make(*config, call.text(0), more...))) : call.fail(config.error());
+}
+
+/// Makes the call fail at the first result that is an error.
+bool are_good(const Call& call, const auto&... results) {
+  return ((results || (call.fail(to_string(results.error())), false)) && ...);
 }
 
 /// The left side of @@ where its type is not known, as in a temporary table: a tsvector if it is written exactly as one, else a document.
@@ -76,27 +72,27 @@ void search_rank(const Call& call) {
   auto ranking = first == 1 ? ranking_with(call.text(0)) : ts::Ranking{};
   const auto vector = ts::Vector::parse(call.text(first));
   const auto query = ts::Query::parse(call.text(first + 1));
-  if (!is_good(call, ranking) || !is_good(call, vector) || !is_good(call, query)) return;
+  if (!are_good(call, ranking, vector, query)) return;
   ranking->normalization = call.integer(first + 2);
-  if (const auto found = rank(*vector, *query, *ranking); is_good(call, found)) call.give_value(double{*found});
+  if (const auto found = rank(*vector, *query, *ranking); are_good(call, found)) call.give_value(double{*found});
 }
 
 /// (config, document, query [, options]), or (document, query). Typing adds the configuration to (document, query, options).
 void search_headline(const Call& call) {
   const int first = call.count() > 2 ? 1 : 0;
-  const auto config = first == 1 ? ts::config_named(call.text(0)) : default_config(call);
+  const auto config = first == 1 ? with_hint(ts::config_named(call.text(0))) : default_config(call);
+  if (!config) return call.fail(config.error());
   const auto query = ts::Query::parse(call.text(first + 1));
   const auto options = ts::HeadlineOptions::parse(call.text(3));
-  if (!is_good(call, config) || !is_good(call, query) || !is_good(call, options)) return;
-  if (const auto text = ts::headline(*config, call.text(first), *query, *options); is_good(call, text)) call.give(*text);
+  if (are_good(call, query, options)) call.give(with_hint(ts::headline(*config, call.text(first), *query, *options)));
 }
 
 void vector_to_array(const Call& call) {
   const auto vector = ts::Vector::parse(call.text(0));
-  if (!is_good(call, vector)) return;
+  if (!are_good(call, vector)) return;
   Array out;
   for (const ts::Entry& one : vector->entries()) out.emplace_back(one.lexeme);
-  call.give(array_text(out));
+  call.give(out);
 }
 
 void array_to_vector(const Call& call) {
@@ -106,7 +102,7 @@ void array_to_vector(const Call& call) {
     if (lexeme->empty()) return call.fail("lexeme array may not contain empty strings");
     entries.push_back({*lexeme});
   }
-  give_as_text(call, ts::Vector::of(std::move(entries)));
+  call.give(with_hint(ts::Vector::of(std::move(entries))));
 }
 
 void trigram_similarity(const Call& call) { call.give_value(double{ts::similarity(call.text(0), call.text(1))}); }
@@ -115,9 +111,7 @@ void trigram_distance(const Call& call) { call.give_value(double{1 - ts::similar
 double similarity_threshold(const Call& call) {
   return std::strtod(call.environment().settings->get("pg_trgm.similarity_threshold").value_or("").c_str(), nullptr);
 }
-void is_similar_enough(const Call& call) {
-  call.give(int64_t{ts::similarity(call.text(0), call.text(1)) >= similarity_threshold(call)});
-}
+void is_similar_enough(const Call& call) { call.give(ts::similarity(call.text(0), call.text(1)) >= similarity_threshold(call)); }
 void show_threshold(const Call& call) { call.give_value(double{static_cast<float>(similarity_threshold(call))}); }
 
 void show_trigrams(const Call& call) {
@@ -128,13 +122,15 @@ void show_trigrams(const Call& call) {
 /// ([dictionary,] text)
 void remove_accents(const Call& call) {
   if (const std::string name = call.text(0); call.count() > 1 && name.substr(name.rfind('.') + 1) != "unaccent")
-    return call.fail(refuse("42704", "text search dictionary \"" + name + "\" does not exist").error());
+    return call.fail(refuse("42704", "text search dictionary \"" + name + "\" does not exist"));
   call.give(without_accents(call.text(call.count() - 1)));
 }
 
-constexpr std::array search_table{
+}  // namespace
+
+constinit const FunctionList search_functions{
     Function{"unaccent", strict<remove_accents>}.steadily(),
-    Function{"get_current_ts_config", entry<current_config>}.steadily().needing(Needs::moment),
+    Function{"get_current_ts_config", entry<default_config>}.steadily().needing(Needs::moment),
     Function{"pg_config_number", 1, strict<config_number>},
     Function{"pg_searched", 1, strict<searched_value>},
     Function{"to_tsvector", 1, strict<with_default_config<ts::Vector::of_document>>}.steadily().needing(Needs::moment),
@@ -157,9 +153,5 @@ constexpr std::array search_table{
     Function{"show_limit", entry<show_threshold>}.needing(Needs::moment),
     Function{"show_trgm", strict<show_trigrams>},
 };
-
-}  // namespace
-
-std::span<const Function> search_functions() { return search_table; }
 
 }  // namespace ddb::pg

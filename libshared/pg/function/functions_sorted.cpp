@@ -5,6 +5,8 @@
 // `how` has a + or - for each key, or < or > where NULLs come first in ascending or last in descending order. Before them, D drops values whose keys
 // are equal, d those whose texts are, and n starts a line for each. After them, "|" and a collation may follow for each key.
 //
+// A call that has WITHIN GROUP is written as a plain one: see ../query/aggregates.cpp.
+//
 // An aggregate of CREATE AGGREGATE has pg_call(name, kinds, state, argument...) compute each next state:
 //
 //   pg_call_agg(name, kinds, first state, how, number of arguments, argument..., key...)
@@ -16,7 +18,6 @@
 #include <cmath>
 #include <deque>
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -26,6 +27,7 @@
 #include "codec/row.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/values.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::pg {
@@ -105,7 +107,7 @@ void sorted_step(Sorted& sorted, const Call& call) {
   if (call.null(1) && shape == SortedKind::members) return call.fail("field name must not be null");
   if (call.null(1) && shape == SortedKind::arrays) return call.fail("array cannot be null: it is accumulated");
   if (call.null(1) && skips_nulls(shape)) return;
-  Sorted::Element element{call.null(1) ? std::nullopt : std::optional{call.text(1)}, takes_second(shape) ? call.text(2) : "", {}};
+  Sorted::Element element{call.text_or_null(1), takes_second(shape) ? call.text(2) : "", {}};
   const int first_key = takes_second(shape) ? 3 : 2;
   for (int i = first_key; i < call.count(); ++i) element.keys.push_back(sorted.key_of(call, i, element.keys.size()));
   const bool by_text = sorted.flags.contains('d');
@@ -119,28 +121,34 @@ void sorted_inverse(Sorted& sorted, const Call& call) {
   if (!call.null(1) || !skips_nulls(shape)) sorted.elements.pop_front();
 }
 
-void give_picked(const Call& call, const std::deque<Sorted::Element>& elements) {
-  const std::string& wanted = elements.front().second;
+/// Gives `at` a fraction, or an array of that for an array of fractions. An empty text is NULL.
+void give_at_fractions(const Call& call, const std::string& wanted, const std::function<SqlResult<codec::Value>(double)>& at) {
   if (holds_arrays(wanted)) return call.fail("fractions in several dimensions are not supported");
-  Array out = wanted.starts_with('{') ? array_of(wanted) : Array{wanted.empty() ? std::nullopt : std::optional{wanted}};
-  for (auto& one : out) {
-    const double fraction = one ? std::strtod(one->c_str(), nullptr) : 0;
-    if (!(fraction >= 0 && fraction <= 1)) return call.fail("percentile value is out of range: it has to be between 0 and 1");
-    if (one)
-      one = elements[static_cast<size_t>(std::max(std::ceil(fraction * static_cast<double>(elements.size())), 1.0)) - 1].text;
-  }
-  if (wanted.starts_with('{')) call.give(array_text(out));
-  else if (out.front()) call.give(*out.front());
+  const auto checked = [&](const std::string& text) {
+    const double fraction = std::strtod(text.c_str(), nullptr);
+    return fraction >= 0 && fraction <= 1 ? at(fraction)
+                                          : refuse("percentile value is out of range: it has to be between 0 and 1");
+  };
+  if (!wanted.starts_with('{')) return wanted.empty() ? void() : call.give(checked(wanted));
+  call.give(with_each(array_of(wanted), [&](const std::string& text) -> SqlResult<std::string> {
+    const auto value = checked(text);
+    return value ? SqlResult<std::string>{text_of_value(oid::text, codec::to_view(*value))} : std::unexpected(value.error());
+  }));
 }
 
-/// The first of those that are there most often.
-void give_most_frequent(const Call& call, Sorted& sorted) {
+/// Of sorted values, the first that such a fraction of them does not exceed.
+const auto& at_fraction(const auto& values, double fraction) {
+  return values[static_cast<size_t>(std::max(std::ceil(fraction * static_cast<double>(values.size())), 1.0)) - 1];
+}
+
+/// Of sorted values, the first of those that are there most often.
+const auto& most_frequent(const auto& values, const auto& are_equal) {
   size_t best = 0, most = 0;
-  for (size_t first = 0, at = 0; at < sorted.elements.size(); ++at) {
-    if (sorted.compare(sqlite3_context_db_handle(call.context()), sorted.elements[at], sorted.elements[first]) != 0) first = at;
+  for (size_t first = 0, at = 0; at < values.size(); ++at) {
+    if (!are_equal(values[at], values[first])) first = at;
     if (at - first + 1 > most) best = first, most = at - first + 1;
   }
-  call.give(*sorted.elements[best].text);
+  return values[best];
 }
 
 std::string joined_text(SortedKind shape, const Sorted& sorted) {
@@ -174,9 +182,12 @@ template <SortedKind shape>
 void sorted_value(Sorted& sorted, const Call& call) {
   if (sorted.elements.empty()) return;
   const auto& elements = sorted.elements;
-  sort_elements(sorted, sqlite3_context_db_handle(call.context()));
-  if (shape == SortedKind::pick) return give_picked(call, elements);
-  if (shape == SortedKind::mode) return give_most_frequent(call, sorted);
+  sort_elements(sorted, call.db());
+  if (shape == SortedKind::pick)
+    return give_at_fractions(call, elements.front().second,
+                             [&](double part) { return codec::Value{*at_fraction(elements, part).text}; });
+  if (shape == SortedKind::mode)
+    return call.give(most_frequent(elements, [&](auto& a, auto& b) { return sorted.compare(call.db(), a, b) == 0; }).text);
   if (shape == SortedKind::bytes) return call.give_value(codec::BlobView{joined_text(shape, sorted)});
   const auto size_of = [](const Sorted::Element& element) { return array_of(*element.text).size(); };
   if (shape == SortedKind::arrays &&
@@ -186,6 +197,43 @@ void sorted_value(Sorted& sorted, const Call& call) {
   Array texts;
   for (const auto& element : elements) texts.push_back(element.text);
   call.give(shape == SortedKind::array ? array_text(texts) : array_json(texts));
+}
+
+/// The values of one column that sort as SQLite's do, and keep their types.
+struct Ordered {
+  std::vector<std::pair<Bytes, codec::Value>> values;  // by their place in the order
+  std::string fractions;
+
+  void sort() { std::ranges::stable_sort(values, {}, &std::pair<Bytes, codec::Value>::first); }
+};
+
+/// fraction, value[, 1: the greatest first]; mode has no fraction.
+template <int value>
+void add_value(Ordered& all, const Call& call) {
+  if (value > 0 && all.fractions.empty()) all.fractions = text_of_value(oid::text, call.view(0));
+  if (call.null(value)) return;
+  auto& added = all.values.emplace_back(Bytes{}, codec::to_owned(call.view(value)));
+  codec::append_key_part(added.first, call.view(value), {codec::Collation::binary, call.count() > value + 1});
+}
+
+/// `between`: the two values next to it.
+template <bool between>
+void give_percentile(Ordered& all, const Call& call) {
+  if (all.values.empty()) return;
+  all.sort();
+  give_at_fractions(call, all.fractions, [&](double fraction) -> SqlResult<codec::Value> {
+    if (!between) return at_fraction(all.values, fraction).second;
+    const double place = fraction * static_cast<double>(all.values.size() - 1);
+    const auto number = [&](double at) { return real_in(codec::to_view(all.values[static_cast<size_t>(at)].second)); };
+    const auto low = number(std::floor(place)), high = number(std::ceil(place));
+    if (!low || !high) return refuse("percentile_cont() of what is no number is not supported");
+    return *low + (place - std::floor(place)) * (*high - *low);
+  });
+}
+
+void give_mode(Ordered& all, const Call& call) {
+  all.sort();
+  if (!all.values.empty()) call.give(most_frequent(all.values, [](auto& a, auto& b) { return a.first == b.first; }).second);
 }
 
 /// It keeps rows only until they are sorted, or as long as they are in a window's frame.
@@ -205,8 +253,8 @@ class Folding {
   /// As in PostgreSQL, the state is computed anew.
   static void inverse(Folding& self, const Call&) { self.rows_.elements.pop_front(), self.restart(); }
   static void value(Folding& self, const Call& call) {
-    sort_elements(self.rows_, sqlite3_context_db_handle(call.context()));
-    if (self.fold(call)) call.give_value(codec::to_view(self.state_));
+    sort_elements(self.rows_, call.db());
+    if (self.fold(call)) call.give(self.state_);
   }
 
  private:
@@ -218,7 +266,7 @@ class Folding {
     count_ = static_cast<int>(count), name_ = call.text(0), kinds_ = call.text(1), initial_ = codec::to_owned(call.view(2));
     std::string marks = "?, ?, ?";
     for (int i = 0; i < count_; ++i) marks += ", ?";
-    auto query = sql::Query::prepare(sqlite3_context_db_handle(call.context()), fmt::format("SELECT pg_call({})", marks));
+    auto query = sql::Query::prepare(call.db(), fmt::format("SELECT pg_call({})", marks));
     if (!query) return call.fail(query.error().message), false;
     query_ = *std::move(query);
     rows_.begin(call.text(3));
@@ -248,8 +296,7 @@ class Folding {
       for (int i = 0; const ValueView& one : values) query_.bind(++i, one);
       const int rc = query_.step();
       failed_ = rc != SQLITE_ROW;
-      if (failed_)
-        call.fail(sqlite3_errmsg(sqlite3_context_db_handle(call.context()))), sqlite3_result_error_code(call.context(), rc);
+      if (failed_) call.fail(sqlite3_errmsg(call.db())), sqlite3_result_error_code(call.context(), rc);
       else state_ = codec::to_owned(query_.column(0));
     }
     return !failed_;
@@ -270,19 +317,22 @@ constexpr Aggregate sorting(const char* name) {
   return AggregateOf<Sorted>::make<sorted_step<shape>, sorted_value<shape>, sorted_inverse<shape>>(name, -1);
 }
 
-constexpr std::array of_sorted{sorting<SortedKind::array>("pg_array_agg"),
-                               sorting<SortedKind::arrays>("pg_arrays_agg"),
-                               sorting<SortedKind::json>("pg_json_agg"),
-                               sorting<SortedKind::made>("pg_json_made_agg"),
-                               sorting<SortedKind::members>("pg_json_members_agg"),
-                               sorting<SortedKind::text>("pg_string_agg"),
-                               sorting<SortedKind::bytes>("pg_bytes_agg"),
-                               sorting<SortedKind::pick>("pg_pick_agg"),
-                               sorting<SortedKind::mode>("pg_mode_agg"),
-                               AggregateOf<Folding>::make<Folding::step, Folding::value, Folding::inverse>("pg_call_agg", -1)};
-
 }  // namespace
 
-std::span<const Aggregate> sorted_aggregates() { return of_sorted; }
+constinit const AggregateList sorted_aggregates{
+    sorting<SortedKind::array>("pg_array_agg"),
+    sorting<SortedKind::arrays>("pg_arrays_agg"),
+    sorting<SortedKind::json>("pg_json_agg"),
+    sorting<SortedKind::made>("pg_json_made_agg"),
+    sorting<SortedKind::members>("pg_json_members_agg"),
+    sorting<SortedKind::text>("pg_string_agg"),
+    sorting<SortedKind::bytes>("pg_bytes_agg"),
+    sorting<SortedKind::pick>("pg_pick_agg"),
+    sorting<SortedKind::mode>("pg_mode_agg"),
+    AggregateOf<Ordered>::make<add_value<1>, give_percentile<true>>("pg_percentile_cont", -1),
+    AggregateOf<Ordered>::make<add_value<1>, give_percentile<false>>("pg_percentile_disc", -1),
+    AggregateOf<Ordered>::make<add_value<0>, give_mode>("pg_mode", -1),
+    AggregateOf<Folding>::make<Folding::step, Folding::value, Folding::inverse>("pg_call_agg", -1),
+};
 
 }  // namespace ddb::pg

@@ -1,15 +1,8 @@
-// Aggregates that look at all numbers together: how two columns go with each other, and what stands in the middle of one. A call that has
-// WITHIN GROUP is written as a plain one: see ../query/aggregates.cpp.
-#include <algorithm>
-#include <array>
+// Aggregates that tell how two columns go with each other.
 #include <cmath>
-#include <memory>
-#include <vector>
+#include <functional>
 
-#include "codec/key.hpp"
 #include "pg/function/aggregate.hpp"
-#include "pg/type/array.hpp"
-#include "pg/type/values.hpp"
 
 namespace ddb::pg {
 
@@ -40,130 +33,34 @@ void add_pair(Pairs& pairs, const Call& call) {
   pairs.xy += off_x * off_y * scale;
 }
 
-/// nullopt: there are too few, or they do not differ.
-using Measure = std::optional<double> (*)(const Pairs& pairs);
+/// nullopt: there are too few pairs, or they do not differ.
+std::optional<double> ratio(double above, double below) { return below == 0 ? std::nullopt : std::optional{above / below}; }
 
-std::optional<double> correlation(const Pairs& of) {
-  if (of.xx == 0 || of.yy == 0) return std::nullopt;
-  return of.xy / std::sqrt(of.xx * of.yy);
+auto correlation(const Pairs& of) { return of.xx == 0 || of.yy == 0 ? std::nullopt : ratio(of.xy, std::sqrt(of.xx * of.yy)); }
+auto covariance(const Pairs& of) { return of.xy / of.count; }
+auto sample_covariance(const Pairs& of) { return ratio(of.xy, of.count - 1); }
+auto slope(const Pairs& of) { return ratio(of.xy, of.xx); }
+auto intercept(const Pairs& of) { return of.xx == 0 ? std::nullopt : ratio(of.y - of.x * of.xy / of.xx, of.count); }
+auto determination(const Pairs& of) {
+  return of.xx != 0 && of.yy == 0 ? 1 : ratio(of.xy * of.xy, of.xx == 0 ? 0 : of.xx * of.yy);
 }
-std::optional<double> covariance(const Pairs& of) { return of.xy / of.count; }
-std::optional<double> sample_covariance(const Pairs& of) {
-  if (of.count < 2) return std::nullopt;
-  return of.xy / (of.count - 1);
-}
-std::optional<double> slope(const Pairs& of) {
-  if (of.xx == 0) return std::nullopt;
-  return of.xy / of.xx;
-}
-std::optional<double> intercept(const Pairs& of) {
-  if (of.xx == 0) return std::nullopt;
-  return (of.y - of.x * of.xy / of.xx) / of.count;
-}
-std::optional<double> determination(const Pairs& of) {
-  if (of.xx == 0) return std::nullopt;
-  return of.yy == 0 ? 1 : of.xy * of.xy / (of.xx * of.yy);
-}
-std::optional<double> mean_x(const Pairs& of) { return of.x / of.count; }
-std::optional<double> mean_y(const Pairs& of) { return of.y / of.count; }
-template <double Pairs::* sum>
-std::optional<double> products(const Pairs& of) {
-  return of.*sum;
-}
+auto mean_x(const Pairs& of) { return of.x / of.count; }
+auto mean_y(const Pairs& of) { return of.y / of.count; }
 
-template <Measure measure>
+template <auto measure>
 void give_measure(Pairs& pairs, const Call& call) {
-  if (const auto value = pairs.count == 0 ? std::nullopt : measure(pairs)) call.give_real(*value);
+  if (pairs.count > 0) call.give(std::invoke(measure, pairs));
 }
 void give_count(Pairs& pairs, const Call& call) { call.give(static_cast<int64_t>(pairs.count)); }
 
-template <Measure measure>
+template <auto measure>
 constexpr Aggregate of_pairs(const char* name) {
   return AggregateOf<Pairs>::make<add_pair, give_measure<measure>>(name, 2);
 }
 
-/// The values of one column, and which of them are asked for.
-struct Ordered {
-  std::vector<std::pair<Bytes, codec::Value>> values;  // by their place in the order
-  std::vector<std::optional<double>> fractions;
-  bool several = false;  // fractions: the result is an array
-};
+}  // namespace
 
-/// fraction, value[, 1: the greatest first]; mode has no fraction.
-template <bool has_fraction>
-void add_value(Ordered& all, const Call& call) {
-  constexpr int value = has_fraction ? 1 : 0;
-  if (all.fractions.empty()) {
-    all.several = has_fraction && call.type(0) == SQLITE_TEXT && call.text(0).starts_with('{');
-    if (all.several && holds_arrays(call.text(0))) return call.fail("fractions in several dimensions are not supported");
-    if (all.several) {
-      for (const auto& one : array_of(call.text(0)))
-        all.fractions.push_back(one ? std::optional{std::strtod(one->c_str(), nullptr)} : std::nullopt);
-    } else if (has_fraction) {
-      all.fractions.push_back(call.null(0) ? std::nullopt : std::optional{call.real(0)});
-    }
-  }
-  if (call.null(value)) return;
-  Bytes key;
-  codec::append_key_part(key, call.view(value), {codec::Collation::binary, call.count() > value + 1});
-  all.values.emplace_back(std::move(key), codec::to_owned(call.view(value)));
-}
-
-void sort(Ordered& all) { std::ranges::stable_sort(all.values, {}, &std::pair<Bytes, codec::Value>::first); }
-
-std::optional<double> number_of(const codec::Value& value) {
-  if (const auto* const integer = std::get_if<int64_t>(&value)) return static_cast<double>(*integer);
-  const auto* const real = std::get_if<double>(&value);
-  return real == nullptr ? std::nullopt : std::optional{*real};
-}
-
-/// Between the two values next to it, or the first that so many do not exceed.
-template <bool between>
-void give_percentile(Ordered& all, const Call& call) {
-  if (all.values.empty()) return;
-  sort(all);
-  std::vector<codec::Value> found;
-  for (const auto& fraction : all.fractions) {
-    if (fraction && !(*fraction >= 0 && *fraction <= 1))
-      return call.fail("percentile value is out of range: it has to be between 0 and 1");
-    if (!fraction) {
-      found.emplace_back();
-      continue;
-    }
-    const auto rows = static_cast<double>(all.values.size());
-    if (!between) {
-      const auto place = static_cast<size_t>(std::max(std::ceil(*fraction * rows), 1.0));
-      found.push_back(all.values[place - 1].second);
-      continue;
-    }
-    const double place = *fraction * (rows - 1);
-    const auto low = number_of(all.values[static_cast<size_t>(std::floor(place))].second);
-    const auto high = number_of(all.values[static_cast<size_t>(std::ceil(place))].second);
-    if (!low || !high) return call.fail("percentile_cont() of what is no number is not supported");
-    found.emplace_back(*low + (place - std::floor(place)) * (*high - *low));
-  }
-  if (!all.several) return call.give_value(codec::to_view(found.front()));
-  Array out;
-  for (const codec::Value& one : found) {
-    Bytes text;
-    put_text(text, std::holds_alternative<double>(one) ? oid::float8 : oid::text, codec::to_view(one), Zone{});
-    out.push_back(codec::is_null(codec::to_view(one)) ? std::nullopt : std::optional{text});
-  }
-  call.give_value(std::string_view{array_text(out)});
-}
-
-/// The first of those that are there most often.
-void give_mode(Ordered& all, const Call& call) {
-  sort(all);
-  size_t best = 0, most = 0;
-  for (size_t first = 0, at = 0; at < all.values.size(); ++at) {
-    if (all.values[at].first != all.values[first].first) first = at;
-    if (at - first + 1 > most) best = first, most = at - first + 1;
-  }
-  if (most > 0) call.give_value(codec::to_view(all.values[best].second));
-}
-
-constexpr std::array of_statistics{
+constinit const AggregateList statistics_aggregates{
     of_pairs<correlation>("corr"),
     of_pairs<covariance>("covar_pop"),
     of_pairs<sample_covariance>("covar_samp"),
@@ -172,17 +69,10 @@ constexpr std::array of_statistics{
     of_pairs<determination>("regr_r2"),
     of_pairs<mean_x>("regr_avgx"),
     of_pairs<mean_y>("regr_avgy"),
-    of_pairs<products<&Pairs::xx>>("regr_sxx"),
-    of_pairs<products<&Pairs::yy>>("regr_syy"),
-    of_pairs<products<&Pairs::xy>>("regr_sxy"),
+    of_pairs<&Pairs::xx>("regr_sxx"),
+    of_pairs<&Pairs::yy>("regr_syy"),
+    of_pairs<&Pairs::xy>("regr_sxy"),
     AggregateOf<Pairs>::make<add_pair, give_count>("regr_count", 2),
-    AggregateOf<Ordered>::make<add_value<true>, give_percentile<true>>("pg_percentile_cont", -1),
-    AggregateOf<Ordered>::make<add_value<true>, give_percentile<false>>("pg_percentile_disc", -1),
-    AggregateOf<Ordered>::make<add_value<false>, give_mode>("pg_mode", -1),
 };
-
-}  // namespace
-
-std::span<const Aggregate> statistics_aggregates() { return of_statistics; }
 
 }  // namespace ddb::pg

@@ -113,9 +113,8 @@ class SessionHost final : public PlainHost, public sql::Routines {
       environment_ = environment_without_client();
       environment_->schema = [this] { return schema(); };
       environment_->trigger_depth = [this] { return interpreter_.trigger_depth(); };
-      for (const auto some : {composite_functions(), enumeration_functions()})
-        for (const pg::Function& one : some)
-          if (one.needs == Needs::session) (void)add_function(db_, one, environment_.get());
+      for (const pg::Function& one : composite_functions)
+        if (one.needs == Needs::session) (void)add_function(db_, one, environment_.get());
     }
     table_functions_->add_for(sql);
   }

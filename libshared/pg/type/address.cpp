@@ -5,98 +5,75 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+
+#include "pg/type/scan.hpp"
+#include "pg/type/values.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-// PostgreSQL's numbers of the families (15, inet.h): AF_INET, and the next.
-constexpr char family_4 = 2;
-constexpr char family_6 = 3;
-constexpr size_t address_header_bytes = 4;  // family, bits of the prefix, whether it is a network, bytes of the address
-
-struct Internet {
-  Bytes address;  // 4 or 16 bytes
-  int prefix = 0;
-  int bits() const { return static_cast<int>(address.size()) * 8; }
-};
-
-std::optional<Internet> read(std::string_view text, bool network) {
-  const size_t slash = text.find('/');
-  std::string host{text.substr(0, slash)};
-  const bool six = host.contains(':');
-  const auto given = std::ranges::count(host, '.') + 1;
-  if (network && !six)
-    for (auto octets = given; octets < 4; ++octets) host += ".0";
-  std::array<char, 16> bytes{};
-  if (inet_pton(six ? AF_INET6 : AF_INET, host.c_str(), bytes.data()) != 1) return std::nullopt;
-  Internet out{.address = Bytes{bytes.data(), size_t{six ? 16U : 4U}}};
-  out.prefix = network && !six ? static_cast<int>(given) * 8 : out.bits();
-  if (slash == text.npos) return out;
-  const std::string_view length = text.substr(slash + 1);
-  const auto [end, failed] = std::from_chars(length.begin(), length.end(), out.prefix);
-  if (failed != std::errc{} || end != length.end() || out.prefix < 0 || out.prefix > out.bits()) return std::nullopt;
-  for (int bit = out.prefix; network && bit < out.bits(); ++bit)  // a network has nothing behind its prefix
-    if ((static_cast<uint8_t>(out.address[static_cast<size_t>(bit) / 8]) >> (7 - bit % 8) & 1) != 0) return std::nullopt;
-  return out;
-}
-
-std::optional<std::string> written(const Internet& internet, bool network) {
-  std::array<char, INET6_ADDRSTRLEN> text{};
-  if (inet_ntop(internet.address.size() == 4 ? AF_INET : AF_INET6, internet.address.data(), text.data(), text.size()) == nullptr)
-    return std::nullopt;
-  const bool whole = internet.prefix == internet.bits() && !network;
-  return whole ? std::string{text.data()} : fmt::format("{}/{}", text.data(), internet.prefix);
-}
-
-std::optional<Bytes> hardware(std::string_view text) {
-  std::string digits;
-  for (const char c : text) {
-    if (c == ':' || c == '-' || c == '.') continue;
-    if (!((c >= '0' && c <= '9') || ((c | 32) >= 'a' && (c | 32) <= 'f'))) return std::nullopt;
-    digits += c;
-  }
-  if (digits.size() != 12) return std::nullopt;
-  Bytes out;
-  for (size_t i = 0; i < digits.size(); i += 2) {
-    int byte = 0;
-    std::from_chars(digits.data() + i, digits.data() + i + 2, byte, 16);
-    out.push_back(static_cast<char>(byte));
-  }
+/// So many bits from the first on, as a text of 0 and 1.
+std::string host_bits(const Address& address, int count = 128) {
+  std::string out;
+  for (int i = 0; i < std::min<int>(count, 8 * std::ssize(address.host)); ++i)
+    out += (address.host[i / 8] & 0x80 >> i % 8) != 0 ? '1' : '0';
   return out;
 }
 
 }  // namespace
 
-std::optional<std::string> internet_address(std::string_view text, bool network) {
-  const auto internet = read(text, network);
-  return internet ? written(*internet, network) : std::nullopt;
+std::optional<Address> Address::of(std::string_view text, bool network) {
+  const size_t slash = text.find('/');
+  std::string host{text.substr(0, slash)};
+  const bool six = host.contains(':');
+  const int size = six ? 16 : 4, given = network && !six ? static_cast<int>(std::ranges::count(host, '.')) + 1 : size;
+  for (int octets = given; octets < size; ++octets) host += ".0";
+  Address out{Bytes(size, '\0'), slash == text.npos ? given * 8 : number_in<int>(text.substr(slash + 1)).value_or(-1), network};
+  if (inet_pton(six ? AF_INET6 : AF_INET, host.c_str(), out.host.data()) != 1 || out.prefix < 0 || out.prefix > size * 8)
+    return std::nullopt;
+  if (network && host_bits(out).find('1', out.prefix) != std::string::npos)
+    return std::nullopt;  // it has nothing behind its prefix
+  return out;
 }
 
-std::optional<Bytes> internet_address_bytes(std::string_view text, bool network) {
-  const auto internet = read(text, network);
-  if (!internet) return std::nullopt;
-  Bytes out{internet->address.size() == 4 ? family_4 : family_6, static_cast<char>(internet->prefix),
-            static_cast<char>(network ? 1 : 0), static_cast<char>(internet->address.size())};
-  return out + internet->address;
+std::string Address::text() const {
+  std::array<char, INET6_ADDRSTRLEN> out{};
+  inet_ntop(host.size() == 4 ? AF_INET : AF_INET6, host.data(), out.data(), out.size());
+  return prefix == 8 * std::ssize(host) && !network ? out.data() : fmt::format("{}/{}", out.data(), prefix);
 }
 
-std::optional<std::string> internet_address_of(BytesView bytes) {
-  if (bytes.size() != address_header_bytes + 4 && bytes.size() != address_header_bytes + 16) return std::nullopt;
-  const Internet internet{.address = Bytes{bytes.substr(address_header_bytes)}, .prefix = static_cast<uint8_t>(bytes[1])};
-  const bool known = bytes[0] == (internet.address.size() == 4 ? family_4 : family_6) &&
-                     static_cast<size_t>(static_cast<uint8_t>(bytes[3])) == internet.address.size() &&
-                     internet.prefix <= internet.bits();
-  return known ? written(internet, bytes[2] != 0) : std::nullopt;
+/// The family by PostgreSQL's numbers (15, inet.h), the bits of the prefix, whether it is a network, the size of the host, and the host.
+Bytes Address::bytes() const {
+  return Bytes{host.size() == 4 ? '\2' : '\3', static_cast<char>(prefix), static_cast<char>(network),
+               static_cast<char>(host.size())} +
+         host;
 }
 
-std::optional<std::string> hardware_address(std::string_view text) {
-  const auto bytes = hardware(text);
-  return bytes ? hardware_address_of(*bytes) : std::nullopt;
+std::optional<Address> Address::of_bytes(BytesView bytes) {
+  if (bytes.size() != 4 + 4 && bytes.size() != 4 + 16) return std::nullopt;
+  const Address out{Bytes{bytes.substr(4)}, static_cast<uint8_t>(bytes[1]), bytes[2] != 0};
+  const Bytes again = out.bytes();
+  return bytes[0] == again[0] && bytes[3] == again[3] && out.prefix <= 8 * std::ssize(out.host) ? std::optional{out}
+                                                                                                : std::nullopt;
 }
 
-std::optional<Bytes> hardware_address_bytes(std::string_view text) { return hardware(text); }
+bool Address::contains(const Address& other, bool or_same) const {
+  return host.size() == other.host.size() && other.prefix >= prefix + (or_same ? 0 : 1) &&
+         host_bits(other, prefix) == host_bits(*this, prefix);
+}
+
+std::strong_ordering Address::operator<=>(const Address& other) const {
+  return std::tuple{host.size(), host_bits(*this, prefix), host} <=>
+         std::tuple{other.host.size(), host_bits(other, other.prefix), other.host};
+}
+
+std::optional<Bytes> hardware_address_bytes(std::string_view text) {
+  std::string digits{text};
+  std::erase_if(digits, [](char c) { return c == ':' || c == '-' || c == '.'; });
+  const Bytes bytes = bytea_of("\\x" + digits).value_or("");
+  return digits.size() == 12 && bytes.size() == 6 ? std::optional{bytes} : std::nullopt;
+}
 
 std::optional<std::string> hardware_address_of(BytesView bytes) {
   if (bytes.size() != 6) return std::nullopt;

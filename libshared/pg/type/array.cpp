@@ -6,18 +6,17 @@
 #include <charconv>
 #include <utility>
 
-#include "sql/parse/lexer.hpp"
+#include "pg/type/scan.hpp"
+#include "pg/type/values.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-bool is_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
-
-bool is_whole(std::string_view text) {
-  int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), value);
-  return !text.empty() && error == std::errc{} && end == text.end() && fmt::format("{}", value) == text;
+/// Only of the one way to write it.
+std::optional<int64_t> whole_number(std::string_view text) {
+  const auto number = number_in<int64_t>(text);
+  return number && std::to_string(*number) == text ? number : std::nullopt;
 }
 
 struct Bounds {
@@ -30,7 +29,7 @@ Bounds bounds_of(std::string_view text) {
   Bounds out;
   size_t at = 0;
   const auto accept = [&](char wanted) {
-    while (at < text.size() && is_space(text[at])) ++at;
+    while (at < text.size() && is_blank(text[at])) ++at;
     return at < text.size() && text[at] == wanted && ++at > 0;
   };
   const auto number = [&](int32_t& value) {
@@ -51,7 +50,21 @@ Bounds bounds_of(std::string_view text) {
   return out;
 }
 
+/// `places`: of the first elements; 1 for further dimensions.
+std::string bounds_from(std::span<const int64_t> places, std::string_view array) {
+  std::string out;
+  for (size_t i = 0; const size_t size : sizes_of(array)) {
+    const int64_t first = i < places.size() ? places[i++] : 1;
+    out += fmt::format("[{}:{}]", first, first + static_cast<int64_t>(size) - 1);
+  }
+  return out;
+}
+
 }  // namespace
+
+std::string bounds_text(std::string_view array) {
+  return bounds_from(array.contains('{') ? bounds_of(array).lower : std::vector<int64_t>{0}, array);
+}
 
 std::string_view without_bounds(std::string_view text) {
   return text.starts_with('{') ? text : text.substr(bounds_of(text).size);
@@ -77,11 +90,7 @@ std::vector<size_t> sizes_of(std::string_view array) {
 
 std::string placed_at(std::span<const int64_t> places, std::string array) {
   if (std::ranges::all_of(places, [](int64_t place) { return place == 1; })) return array;
-  std::string bounds;
-  for (size_t i = 0; const size_t size : sizes_of(array)) {
-    const int64_t first = i < places.size() ? places[i++] : 1;
-    bounds += fmt::format("[{}:{}]", first, first + static_cast<int64_t>(size) - 1);
-  }
+  const std::string bounds = bounds_from(places, array);
   return bounds.empty() ? array : bounds + "=" + array;
 }
 
@@ -103,22 +112,15 @@ bool fits_bounds(std::string_view text) {
 
 codec::Value element_value(const std::optional<std::string>& element) {
   if (!element) return {};
-  int64_t number = 0;
-  if (!is_whole(*element)) return *element;
-  std::from_chars(element->data(), element->data() + element->size(), number);
-  return number;
+  const auto number = whole_number(*element);
+  return number ? codec::Value{*number} : *element;
 }
 
 Array array_of(std::string_view text) {
-  text = without_bounds(text);
-  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
+  text = trimmed(without_bounds(text));
   Array out;
   if (!text.empty() && text.find_first_not_of(" 0123456789") == text.npos) {  // pg_index.indkey: "1 2"
-    for (size_t end = 0; !text.empty(); text.remove_prefix(std::min(end + 1, text.size()))) {
-      end = std::min(text.find(' '), text.size());
-      out.emplace_back(text.substr(0, end));
-    }
+    for (const std::string_view number : split_at(text, " ")) out.emplace_back(number);
     return out;
   }
   if (text.size() < 2 || text.front() != '{' || text.back() != '}') return {};
@@ -129,7 +131,7 @@ Array array_of(std::string_view text) {
   bool any = false;
   size_t written = 0;  // of the element, up to its closing quote: blanks behind it are none of it
   const auto end_element = [&] {
-    while (element.size() > written && is_space(element.back())) element.pop_back();
+    while (element.size() > written && is_blank(element.back())) element.pop_back();
     out.push_back(!quoted && sql::equal_nocase(element, "null") ? std::nullopt : std::optional{element});
     element.clear();
     quoted = any = false;
@@ -153,7 +155,7 @@ Array array_of(std::string_view text) {
       written = element.size();
     } else if (c == ',' && !inside) {
       end_element();
-    } else if (inside || any || !is_space(c)) {
+    } else if (inside || any || !is_blank(c)) {
       element += c;
       any = true;
     }
@@ -177,23 +179,42 @@ std::string array_text(const Array& elements) {
   std::string out = "{";
   for (const auto& element : elements) {
     if (out.size() > 1) out += ',';
-    if (!element) {
-      out += "NULL";
-      continue;
-    }
-    const bool plain = !element->empty() && !sql::equal_nocase(*element, "null") && element->find_first_of("{},\"\\ \t\n\r\f\v") == std::string::npos;
-    if (plain) {
-      out += *element;
-      continue;
-    }
-    out += '"';
-    for (const char c : *element) {
-      if (c == '"' || c == '\\') out += '\\';
-      out += c;
-    }
-    out += '"';
+    if (!element) out += "NULL";
+    else if (sql::equal_nocase(*element, "null")) put_quoted(out, *element, false);
+    else put_item(out, *element, "{},", false);
   }
   return out + "}";
+}
+
+std::string nested_array_text(const Array& parts) {
+  std::string out = "{";
+  for (const auto& part : parts) (out += &part == parts.data() ? "" : ",") += part.value_or("");
+  return out + "}";
+}
+
+std::string joined_texts(const Array& elements, std::string_view separator) {
+  std::string out;
+  for (bool any = false; const auto& element : elements)
+    if (element) (out += std::exchange(any, true) ? separator : "") += *element;
+  return out;
+}
+
+SqlResult<Array> with_each(Array elements, const ElementChange& change) {
+  for (auto& element : elements) {
+    if (!element) continue;
+    auto changed = change(*element);
+    if (!changed) return std::unexpected(changed.error());
+    element = *std::move(changed);
+  }
+  return elements;
+}
+
+SqlResult<std::string> with_each_leaf(std::string_view array, const ElementChange& change, int depth) {
+  const bool nested = holds_arrays(array) && depth < 6;
+  const auto items =
+      with_each(array_of(array), [&](const auto& one) { return nested ? with_each_leaf(one, change, depth + 1) : change(one); });
+  if (!items) return std::unexpected(items.error());
+  return placed_as(array, nested ? nested_array_text(*items) : array_text(*items));
 }
 
 bool holds_arrays(std::string_view array) {
@@ -216,7 +237,7 @@ std::string array_json(const Array& elements, bool texts) {
     if (out.size() > 1) out += ',';
     if (!element) {
       out += "null";
-    } else if (!texts && is_whole(*element)) {
+    } else if (!texts && whole_number(*element)) {
       out += *element;
     } else {
       out += '"';

@@ -1,6 +1,7 @@
 // Arrays as text, {a,"b c",NULL}: PostgreSQL's form, in which SQL here keeps them (PostgreSQL 15 documentation, section 8.15.6).
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -22,6 +23,19 @@ Array array_of(std::string_view text);
 /// Of all dimensions.
 Array leaves_of(std::string_view text);
 std::string array_text(const Array& elements);
+/// Of arrays as texts: {{1,2},{3,4}}.
+std::string nested_array_text(const Array& parts);
+/// With a separator between them, and without those that are NULL.
+std::string joined_texts(const Array& elements, std::string_view separator);
+
+using ElementChange = std::function<SqlResult<std::string>(const std::string& element)>;
+/// With each element that is not NULL changed, or the first error.
+SqlResult<Array> with_each(Array elements, const ElementChange& change);
+/// The same in all dimensions of an array's text, which keeps its bounds.
+SqlResult<std::string> with_each_leaf(std::string_view array, const ElementChange& change, int depth = 0);
+
+/// [1:2][1:3]; empty: it has no elements.
+std::string bounds_text(std::string_view array);
 /// The {8,9} of [0:1]={8,9}. An array has such bounds if it does not count from 1 in every dimension.
 std::string_view without_bounds(std::string_view text);
 /// The place of the first element in a dimension, which counts from 1. int2vector and oidvector, which have no braces, count from 0.

@@ -13,10 +13,6 @@ namespace {
 
 constexpr uint32_t null_length = UINT32_MAX;
 
-void put_number(Bytes& out, uint32_t value) {
-  for (int shift = 24; shift >= 0; shift -= 8) out.push_back(static_cast<char>(value >> shift));
-}
-
 /// Elements within {{1,2},{3,4}} one behind the other, and how many each dimension has.
 void flatten(std::string_view text, size_t depth, Array& out, std::vector<uint32_t>& sizes) {
   Array elements = array_of(text);
@@ -30,23 +26,12 @@ void flatten(std::string_view text, size_t depth, Array& out, std::vector<uint32
 }
 
 /// The other way round.
-std::string unflatten(const Array& elements, const std::vector<uint32_t>& sizes) {
-  std::vector<std::string> parts;
-  for (size_t first = 0; first < elements.size(); first += sizes.back()) {
-    const auto begin = elements.begin() + static_cast<ptrdiff_t>(first);
-    parts.push_back(array_text({begin, begin + std::min<ptrdiff_t>(sizes.back(), elements.end() - begin)}));
-  }
-  for (size_t depth = sizes.size() - 1; depth-- > 0;) {
-    std::vector<std::string> joined;
-    for (size_t i = 0; i < parts.size(); ++i) {
-      const bool begins = i % sizes[depth] == 0;
-      if (begins) joined.emplace_back("{");
-      joined.back() += (begins ? "" : ",") + parts[i];
-      if ((i + 1) % sizes[depth] == 0 || i + 1 == parts.size()) joined.back() += "}";
-    }
-    parts = std::move(joined);
-  }
-  return parts.empty() ? "{}" : parts.front();
+std::string unflatten(std::span<const std::optional<std::string>> elements, std::span<const uint32_t> sizes) {
+  if (sizes.size() <= 1) return array_text({elements.begin(), elements.end()});
+  Array parts;
+  for (const size_t each = elements.size() / sizes.front(); !elements.empty(); elements = elements.subspan(each))
+    parts.emplace_back(unflatten(elements.first(each), sizes.subspan(1)));
+  return nested_array_text(parts);
 }
 
 }  // namespace
@@ -55,26 +40,24 @@ SqlResult<void> put_array(Bytes& out, const Type& type, std::string_view text) {
   Array elements;
   std::vector<uint32_t> sizes;
   flatten(without_bounds(text), 0, elements, sizes);
-  bool nulls = false;
-  for (const auto& element : elements) nulls = nulls || !element;
-  put_number(out, static_cast<uint32_t>(sizes.size()));
-  put_number(out, nulls ? 1 : 0);
-  put_number(out, type.element);
+  put_big_endian(out, static_cast<uint32_t>(sizes.size()));
+  put_big_endian(out, std::ranges::all_of(elements, &Array::value_type::has_value) ? 0 : 1);
+  put_big_endian(out, type.element);
   const bool is_vector = type.oid == oid::int2vector || type.oid == oid::oidvector;
   for (size_t i = 0; i < sizes.size(); ++i) {
-    put_number(out, sizes[i]);
-    put_number(out, is_vector ? 0 : static_cast<uint32_t>(text.starts_with('[') ? first_place(text, i + 1) : 1));
+    put_big_endian(out, sizes[i]);
+    put_big_endian(out, is_vector ? 0 : static_cast<uint32_t>(text.starts_with('[') ? first_place(text, i + 1) : 1));
   }
   for (const auto& element : elements) {
     if (!element) {
-      put_number(out, null_length);
+      put_big_endian(out, null_length);
       continue;
     }
     const auto value = take_value(*element, type.element, Format::text);
     if (!value) return std::unexpected(value.error());
     Bytes bytes;
     if (auto put = put_binary(bytes, type.element, codec::to_view(*value)); !put) return put;
-    put_number(out, static_cast<uint32_t>(bytes.size()));
+    put_big_endian(out, static_cast<uint32_t>(bytes.size()));
     out += bytes;
   }
   return {};
@@ -110,7 +93,7 @@ SqlResult<codec::Value> take_array(BytesView bytes, const Type& type) {
     put_text(elements.emplace_back(Bytes{}).value(), element_type, codec::to_view(*value));
   }
   if (!in.done()) return wrong();
-  return sizes.empty() ? array_text({}) : unflatten(elements, sizes);
+  return unflatten(elements, sizes);
 }
 
 }  // namespace ddb::pg

@@ -2,18 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <utility>
-
+#include "pg/type/cut.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
-
-namespace {
-
-constexpr size_t bits_header = 4;  // bytes
-
-}  // namespace
 
 SqlResult<std::string> bits_of(std::string_view text) {
   const std::string lower = sql::to_lower(text);
@@ -35,19 +28,22 @@ SqlResult<std::string> fitted_bits(std::string bits, uint32_t type, int32_t leng
 }
 
 Bytes packed_bits(std::string_view bits) {
-  Bytes out(bits_header + (bits.size() + 7) / 8, '\0');
-  for (size_t i = 0; i < bits_header; ++i) out[i] = static_cast<char>(bits.size() >> 8 * (bits_header - 1 - i));
-  for (size_t i = 0; i < bits.size(); ++i)
-    if (char& byte = out[bits_header + i / 8]; bits[i] == '1') byte = static_cast<char>(byte | 0x80 >> i % 8);
+  Bytes out;
+  put_big_endian(out, bits.size());
+  for (size_t i = 0; i < bits.size(); ++i) {
+    if (i % 8 == 0) out += '\0';
+    if (bits[i] == '1') out.back() = static_cast<char>(out.back() | 0x80 >> i % 8);
+  }
   return out;
 }
 
 SqlResult<std::string> unpacked_bits(BytesView bytes) {
-  size_t count = 0;
-  for (const char byte : bytes.substr(0, bits_header)) count = count << 8 | static_cast<uint8_t>(byte);
-  if (bytes.size() != bits_header + (count + 7) / 8) return refuse("22P03", "invalid length in external bit string");
+  Cut in{bytes};
+  const size_t count = in.number();
+  const BytesView packed = in.take((count + 7) / 8);
+  if (!in.done()) return refuse("22P03", "invalid length in external bit string");
   std::string out;
-  for (size_t i = 0; i < count; ++i) out += (bytes[bits_header + i / 8] & 0x80 >> i % 8) != 0 ? '1' : '0';
+  for (size_t i = 0; i < count; ++i) out += (packed[i / 8] & 0x80 >> i % 8) != 0 ? '1' : '0';
   return out;
 }
 

@@ -1,9 +1,8 @@
 #include "pg/type/canonical_text.hpp"
 
-#include <array>
-#include <charconv>
 #include <cmath>
 
+#include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg {
@@ -24,12 +23,7 @@ codec::Value in_canonical_form(const codec::ValueView& value, uint32_t type) {
 
 double written_real(double value) {
   const auto real = static_cast<float>(value);
-  if (!std::isfinite(real)) return value;
-  std::array<char, 64> text{};
-  const char* const end = std::to_chars(text.data(), text.data() + text.size(), real).ptr;
-  double out = value;
-  std::from_chars(text.data(), end, out);
-  return out;
+  return std::isfinite(real) ? number_in<double>(text_of_value(oid::float4, value)).value_or(value) : value;
 }
 
 }  // namespace ddb::pg

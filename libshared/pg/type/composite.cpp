@@ -25,15 +25,12 @@ SqlResult<std::string> attribute_value(const sql::Schema& schema, std::string_vi
   if (const auto composite = is_composite(type.oid) ? Composite::find(schema, type.oid) : std::nullopt)
     return composite->value(schema, text);
   if (type_of(type.oid).element != oid::unknown) return plain_array(text);
-  const auto enumeration = is_enumeration(type.oid) ? Enumeration::find(schema, type.oid) : std::nullopt;
-  if (enumeration && !enumeration->place(text))
-    return refuse("22P02", "invalid input value for enum " + enumeration->name + ": \"" + text + "\"");
+  if (const auto enumeration = is_enumeration(type.oid) ? Enumeration::find(schema, type.oid) : std::nullopt)
+    return enumeration->value(text);
   auto value = type.oid == oid::interval ? take_interval(text, type.modifier) : take_value(text, type.oid, Format::text);
   if (value) value = fitted(*std::move(value), type);
   if (!value) return std::unexpected(value.error());
-  Bytes out;
-  put_text(out, type.oid, codec::to_view(*value));
-  return out;
+  return text_of_value(type.oid, codec::to_view(*value));
 }
 
 }  // namespace
@@ -115,14 +112,12 @@ std::optional<MadeType> made_type(const sql::Schema& schema, uint32_t type) {
                        : is_composite_array(type)  ? type + composite_arrays
                        : is_made_range_array(type) ? type + range_arrays
                                                    : type;
-  const bool array = one != type;
-  if (const auto known = is_enumeration(one) ? Enumeration::find(schema, one) : std::nullopt)
-    return MadeType{known->name, type, array};
-  if (const auto known = is_composite(one) ? Composite::find(schema, one) : std::nullopt)
-    return MadeType{known->name, type, array};
-  if (const auto known = is_made_range(one) ? RangeType::find(schema, one) : std::nullopt)
-    return MadeType{known->name, type, array};
-  return std::nullopt;
+  const auto made = [&](const auto& known) {
+    return known ? std::optional{MadeType{known->name, type, one != type}} : std::nullopt;
+  };
+  if (is_enumeration(one)) return made(Enumeration::find(schema, one));
+  if (is_composite(one)) return made(Composite::find(schema, one));
+  return is_made_range(one) ? made(RangeType::find(schema, one)) : std::nullopt;
 }
 
 std::optional<MadeType> made_type(const sql::Schema& schema, std::string_view name) {

@@ -7,7 +7,7 @@
 
 namespace ddb::pg {
 
-inline void put_big_endian(Bytes& out, uint64_t value, int bytes) {
+inline void put_big_endian(Bytes& out, uint64_t value, int bytes = 4) {
   for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8) out.push_back(static_cast<char>(value >> shift));
 }
 
@@ -15,8 +15,9 @@ inline void put_big_endian(Bytes& out, uint64_t value, int bytes) {
 class Cut {
  public:
   explicit Cut(BytesView bytes) : rest_{bytes} {}
-  uint32_t number(size_t size = 4) {
-    uint32_t value = 0;
+  uint32_t number(size_t size = 4) { return static_cast<uint32_t>(wide_number(size)); }
+  uint64_t wide_number(size_t size = 8) {
+    uint64_t value = 0;
     for (const char byte : take(size)) value = value << 8 | static_cast<uint8_t>(byte);
     return value;
   }
@@ -27,6 +28,7 @@ class Cut {
     rest_.remove_prefix(size);
     return taken;
   }
+  void expect(bool holds) { good_ = good_ && holds; }
   BytesView rest() const { return rest_; }
   bool good() const { return good_; }
   bool done() const { return good_ && rest_.empty(); }

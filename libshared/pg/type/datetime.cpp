@@ -9,7 +9,7 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "sql/parse/lexer.hpp"
+#include "pg/type/scan.hpp"
 
 namespace ddb::pg {
 
@@ -21,74 +21,46 @@ constexpr sys_days epoch = year{2000} / 1 / 1;
 constexpr int64_t last_day_of_9999 = (sys_days{year{9999} / 12 / 31} - epoch).count();
 constexpr int64_t cycle_years = 400, cycle_days = 146'097;  // after which the calendar repeats; chrono's years have 16 bits
 constexpr std::string_view before_christ = " BC";
-constexpr int64_t microseconds_a_day = 86'400'000'000;
 /// West of Greenwich the last day of 9999 ends later than there: its last moments are stored as 9999-12-31 29:59:59+00, which sorts.
-constexpr int64_t last_day_max = microseconds_a_day * 5 / 3;
+constexpr int64_t last_day_max = day_microseconds * 5 / 3;
 
-/// Takes digits and signs from the left.
-class Cutter {
- public:
-  explicit Cutter(std::string_view text) : rest_{text} {}
-  bool accept(char c) {
-    const bool found = rest_.starts_with(c);
-    if (found) rest_.remove_prefix(1);
-    return found;
+/// Takes exactly so many digits.
+std::optional<int64_t> take_number(std::string_view& in, size_t count) {
+  int64_t value = 0;
+  for (size_t i = 0; i < count; ++i) {
+    if (i == in.size() || !sql::is_digit(in[i])) return std::nullopt;
+    value = value * 10 + (in[i] - '0');
   }
-  /// Exactly so many digits.
-  std::optional<int64_t> digits(size_t count) {
-    if (rest_.size() < count) return std::nullopt;
-    int64_t value = 0;
-    for (const char c : rest_.substr(0, count)) {
-      if (c < '0' || c > '9') return std::nullopt;
-      value = value * 10 + (c - '0');
-    }
-    rest_.remove_prefix(count);
-    return value;
-  }
-  bool at_digit() const { return !rest_.empty() && rest_.front() >= '0' && rest_.front() <= '9'; }
-  bool done() const { return rest_.empty(); }
-  /// Takes this from the right.
-  bool accept_end(std::string_view end) {
-    const bool found = rest_.ends_with(end);
-    if (found) rest_.remove_suffix(end.size());
-    return found;
-  }
+  return in.remove_prefix(count), value;
+}
+/// Two digits behind a sign.
+std::optional<int64_t> take_behind(std::string_view& in, std::string_view sign) {
+  return take_prefix(in, sign) ? take_number(in, 2) : std::nullopt;
+}
 
- private:
-  std::string_view rest_;
-};
-
-std::optional<int64_t> take_days(Cutter& in) {
-  const bool early = in.accept_end(before_christ);
-  auto y = in.digits(4);
-  for (int more = 0; y && more < 2 && in.at_digit(); ++more) y = *y * 10 + *in.digits(1);
-  if (!y || !in.accept('-')) return std::nullopt;
-  const auto m = in.digits(2);
-  if (!m || !in.accept('-')) return std::nullopt;
-  const auto d = in.digits(2);
-  if (!d) return std::nullopt;
+std::optional<int64_t> take_days(std::string_view& in) {
+  const bool early = in.ends_with(before_christ);
+  if (early) in.remove_suffix(before_christ.size());
+  const auto y = take_number(in, std::clamp<size_t>(in.find('-'), 4, 6)), m = take_behind(in, "-"), d = take_behind(in, "-");
+  if (!y || !m || !d) return std::nullopt;
   const auto number = CalendarDay{early ? 1 - *y : *y, *m, *d}.number();
   return *y != 0 && number && is_in_calendar(*number) ? number : std::nullopt;
 }
 
 /// hh:mm[:ss[.ffffff]] in microseconds.
-std::optional<int64_t> take_time(Cutter& in) {
-  const auto h = in.digits(2);
-  if (!h || *h >= last_day_max / 3'600'000'000 || !in.accept(':')) return std::nullopt;
-  const auto m = in.digits(2);
-  if (!m || *m > 59) return std::nullopt;
+std::optional<int64_t> take_time(std::string_view& in) {
+  const auto h = take_number(in, 2), m = take_behind(in, ":");
+  if (!h || *h >= last_day_max / 3'600'000'000 || !m || *m > 59) return std::nullopt;
   int64_t total = (*h * 60 + *m) * 60'000'000;
-  if (!in.accept(':')) return total;
-  const auto s = in.digits(2);
+  if (!in.starts_with(':')) return total;
+  const auto s = take_behind(in, ":");
   if (!s || *s > 60) return std::nullopt;
   total += *s * 1'000'000;
-  if (!in.accept('.')) return total;
-  int64_t fraction = 0;
-  for (int64_t worth = 100'000; worth > 0 && in.at_digit(); worth /= 10) fraction += worth * *in.digits(1);
-  if (!in.at_digit()) return total + fraction;
-  std::string digits = fmt::format("0.{:06}", fraction);
-  while (in.at_digit()) digits += static_cast<char>('0' + *in.digits(1));
-  return total + std::llrint(std::strtod(digits.c_str(), nullptr) * 1e6);  // as PostgreSQL rounds them
+  const std::string_view digits = take_prefix(in, ".") ? take_while(in, sql::is_digit) : "";
+  if (digits.size() > 6)
+    return total + std::llrint(std::strtod(fmt::format("0.{}", digits).c_str(), nullptr) * 1e6);  // as PostgreSQL rounds them
+  for (int64_t worth = 1'000'000; const char digit : digits) total += (worth /= 10) * (digit - '0');
+  return total;
 }
 
 /// As "{:0width}", at a quarter of its cost.
@@ -104,18 +76,17 @@ void put_digits(std::string& out, int64_t number, size_t width) {
 }
 
 /// What a zone adds to UTC, in microseconds.
-std::optional<int64_t> take_zone(Cutter& in) {
-  (void)in.accept(' ');
-  if (in.accept('Z')) return 0;
-  const bool east = in.accept('+');
-  if (!east && !in.accept('-')) return 0;
-  auto h = in.digits(2);
-  if (!h) h = in.digits(1);
+std::optional<int64_t> take_zone(std::string_view& in) {
+  take_prefix(in, " ");
+  const bool east = in.starts_with('+');
+  if (take_prefix(in, "Z") || !take_one_of(in, "+-")) return 0;
+  auto h = take_number(in, 2);
+  if (!h) h = take_number(in, 1);
   constexpr int64_t hours_max = 15;
   if (!h || *h > hours_max) return std::nullopt;
-  const bool colon = in.accept(':');
-  const auto m = colon || in.at_digit() ? in.digits(2) : 0;
-  const auto s = colon && in.accept(':') ? in.digits(2) : 0;  // before there were zones, towns had times of their own
+  const bool colon = take_prefix(in, ":");
+  const auto m = colon || !in.empty() ? take_number(in, 2) : 0;
+  const auto s = colon && !in.empty() ? take_behind(in, ":") : 0;  // before there were zones, towns had times of their own
   if (!m || !s) return std::nullopt;
   const int64_t offset = ((*h * 60 + *m) * 60 + *s) * 1'000'000;
   return east ? offset : -offset;
@@ -144,7 +115,8 @@ std::string stored_day(int64_t number, std::string_view time) {
 
 CalendarDay CalendarDay::at(int64_t number) {
   const year_month_day date{epoch + days{number % cycle_days}};
-  return {static_cast<int>(date.year()) + number / cycle_days * cycle_years, static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day())};
+  return {static_cast<int>(date.year()) + number / cycle_days * cycle_years, static_cast<unsigned>(date.month()),
+          static_cast<unsigned>(date.day())};
 }
 
 int64_t CalendarDay::days_in_month() const {
@@ -158,11 +130,17 @@ std::optional<int64_t> CalendarDay::number() const {
   return (sys_days{alike / static_cast<int>(month) / static_cast<int>(day)} - epoch).count() + year / cycle_years * cycle_days;
 }
 
-int64_t day_of(int64_t since) { return since / microseconds_a_day - (since % microseconds_a_day < 0 ? 1 : 0); }
+int64_t day_of(int64_t since) { return since / day_microseconds - (since % day_microseconds < 0 ? 1 : 0); }
 
 int64_t new_year(int64_t of) { return CalendarDay{.year = of}.number().value_or(0); }
 
 bool is_in_calendar(int64_t number) { return number >= -2'451'545 && number < 106'751'983; }
+
+int64_t rounded_microseconds(int64_t since, int places) {
+  int64_t unit = 1;
+  for (int i = places; i < 6; ++i) unit *= 10;
+  return (since + (since < 0 ? -unit : unit) / 2) / unit * unit;
+}
 
 std::optional<std::string> date_text(int64_t number) {
   return is_in_calendar(number) ? std::optional{stored_day(number, "")} : std::nullopt;
@@ -171,13 +149,13 @@ std::optional<std::string> date_text(int64_t number) {
 std::optional<std::string> timestamp_text(int64_t since, bool zone) {
   int64_t number = day_of(since);
   if (!is_in_calendar(number)) return std::nullopt;
-  if (zone && number == last_day_of_9999 + 1 && since - last_day_of_9999 * microseconds_a_day < last_day_max) --number;
-  return stored_day(number, " " + time_text(since - number * microseconds_a_day) + (zone ? "+00" : ""));
+  if (zone && number == last_day_of_9999 + 1 && since - last_day_of_9999 * day_microseconds < last_day_max) --number;
+  return stored_day(number, " " + time_text(since - number * day_microseconds) + (zone ? "+00" : ""));
 }
 
 std::string wall_text(int64_t wall, std::string_view offset) {
   const int64_t number = day_of(wall);
-  return day_text(number, (" " + time_text(wall - number * microseconds_a_day)) += offset);
+  return day_text(number, (" " + time_text(wall - number * day_microseconds)) += offset);
 }
 
 std::string time_text(int64_t microseconds) {
@@ -195,9 +173,8 @@ std::string time_text(int64_t microseconds) {
 
 std::optional<int64_t> time_number(std::string_view text) {
   if (text.find(':') == 1) return time_number("0" + std::string{text});
-  Cutter in{text};
-  const auto time = take_time(in);
-  return time && in.done() && *time <= microseconds_a_day ? time : std::nullopt;
+  const auto time = take_time(text);
+  return time && text.empty() && *time <= day_microseconds ? time : std::nullopt;
 }
 
 bool has_zone(std::string_view moment) {
@@ -212,22 +189,22 @@ bool is_named_moment(std::string_view text) {
 }
 
 std::optional<int64_t> date_number(std::string_view text) {
-  Cutter in{without_rank(text)};
+  std::string_view in = without_rank(text);
   const auto date = take_days(in);
-  return in.done() ? date : std::nullopt;
+  return in.empty() ? date : std::nullopt;
 }
 
 std::optional<int64_t> timestamp_number(std::string_view text) {
-  Cutter in{without_rank(text)};
+  std::string_view in = without_rank(text);
   const auto date = take_days(in);
   if (!date) return std::nullopt;
-  if (in.done()) return *date * microseconds_a_day;
-  if (!in.accept(' ') && !in.accept('T')) return std::nullopt;
+  if (in.empty()) return *date * day_microseconds;
+  if (!take_one_of(in, " T")) return std::nullopt;
   const auto time = take_time(in);
-  const int64_t time_max = *date == last_day_of_9999 && text.ends_with("+00") ? last_day_max - 1 : microseconds_a_day;
+  const int64_t time_max = *date == last_day_of_9999 && text.ends_with("+00") ? last_day_max - 1 : day_microseconds;
   const auto zone = time && *time <= time_max ? take_zone(in) : std::nullopt;
-  if (!zone || !in.done()) return std::nullopt;
-  return *date * microseconds_a_day + *time - *zone;
+  if (!zone || !in.empty()) return std::nullopt;
+  return *date * day_microseconds + *time - *zone;
 }
 
 }  // namespace ddb::pg

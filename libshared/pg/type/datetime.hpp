@@ -14,6 +14,10 @@ using sql::rank_marks;
 using sql::with_rank;
 using sql::without_rank;
 
+constexpr int64_t day_microseconds = 86'400'000'000;
+constexpr int64_t unix_microseconds_at_2000 = 946'684'800'000'000;
+constexpr int64_t julian_day_at_2000 = 2'451'545;
+
 /// In the Gregorian calendar, also before it was made. The year 0 is 1 BC.
 struct CalendarDay {
   int64_t year = 0;
@@ -29,10 +33,35 @@ struct CalendarDay {
 };
 /// The number of the day that a moment is in.
 int64_t day_of(int64_t microseconds);
+/// And its microseconds since midnight.
+constexpr int64_t clock_at(int64_t moment) { return (moment % day_microseconds + day_microseconds) % day_microseconds; }
 /// The number of January 1, of a year within a billion.
 int64_t new_year(int64_t year);
 /// Whether a day, by its number, is one from 4714-11-24 BC to 294276-12-31, as those of PostgreSQL's timestamps are.
 bool is_in_calendar(int64_t day);
+
+/// A moment taken apart.
+struct MomentParts {
+  explicit MomentParts(int64_t moment) : days{day_of(moment)}, time{clock_at(moment)}, date{CalendarDay::at(days)} {}
+  int64_t weekday() const { return ((days + 6) % 7 + 7) % 7; }     // from 0 for Sunday
+  int64_t iso_weekday() const { return (weekday() + 6) % 7 + 1; }  // from 1 for Monday
+  int64_t day_of_year() const { return days - new_year(date.year) + 1; }
+  int64_t monday() const { return days - iso_weekday() + 1; }
+  /// Of its week, which belongs to the year that its Thursday is in.
+  MomentParts thursday() const { return MomentParts{(monday() + 3) * day_microseconds}; }
+  int64_t week() const { return (thursday().day_of_year() + 6) / 7; }
+  /// There is no year 0: -1 is 1 BC.
+  int64_t year() const { return date.year > 0 ? date.year : date.year - 1; }
+  /// The first year of its stretch of so many, of which one begins with the year `first`.
+  int64_t first_year(int64_t years, int64_t first) const { return date.year - ((date.year - first) % years + years) % years; }
+
+  int64_t days;
+  int64_t time;
+  CalendarDay date;
+};
+
+/// To so many digits of a second, from 0 to 6; halves go away from zero.
+int64_t rounded_microseconds(int64_t microseconds, int places);
 
 // nullopt for other days, and for what is no date. Texts are made with their rank, and read with or without it.
 

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "pg/type/scan.hpp"
+
 namespace ddb::pg {
 
 namespace {
@@ -20,25 +22,14 @@ std::strong_ordering compare(std::string_view a, std::string_view b) {
   return a <=> b;
 }
 
-std::string sum(std::string_view a, std::string_view b) {
+/// With the `sign` -1 the difference, of a number and one that is not greater.
+std::string sum(std::string_view a, std::string_view b, int sign = 1) {
   std::string out(std::max(a.size(), b.size()) + 1, '0');
   int carry = 0;
   for (size_t i = 1; i <= out.size(); ++i) {
-    const int digit = carry + (i <= a.size() ? a[a.size() - i] - '0' : 0) + (i <= b.size() ? b[b.size() - i] - '0' : 0);
-    out[out.size() - i] = static_cast<char>('0' + digit % 10);
-    carry = digit / 10;
-  }
-  return without_zeros(std::move(out));
-}
-
-/// Of a number and one that is not greater.
-std::string difference(std::string_view a, std::string_view b) {
-  std::string out{a};
-  int borrow = 0;
-  for (size_t i = 1; i <= out.size(); ++i) {
-    int digit = out[out.size() - i] - '0' - borrow - (i <= b.size() ? b[b.size() - i] - '0' : 0);
-    borrow = digit < 0 ? 1 : 0;
-    out[out.size() - i] = static_cast<char>('0' + digit + 10 * borrow);
+    const int digit = carry + (i <= a.size() ? a[a.size() - i] - '0' : 0) + sign * (i <= b.size() ? b[b.size() - i] - '0' : 0);
+    carry = digit < 0 ? -1 : digit > 9 ? 1 : 0;
+    out[out.size() - i] = static_cast<char>('0' + digit - 10 * carry);
   }
   return without_zeros(std::move(out));
 }
@@ -75,7 +66,7 @@ std::string quotient(std::string_view a, std::string_view b, std::string& rest) 
   for (const char digit : a) {
     if (!rest.empty() || digit != '0') rest += digit;
     char count = '0';
-    for (; compare(rest, b) >= 0; ++count) rest = difference(rest, b);
+    for (; compare(rest, b) >= 0; ++count) rest = sum(rest, b, -1);
     out += count;
   }
   return without_zeros(std::move(out));
@@ -96,10 +87,9 @@ std::optional<Decimal> Decimal::of(std::string_view text) {
   const size_t exponent_at = text.find_first_of("eE");
   int exponent = 0;
   if (exponent_at != text.npos) {
-    const std::string_view written = text.substr(exponent_at + (text.substr(exponent_at + 1).starts_with('+') ? 2 : 1));
-    const auto [end, failed] = std::from_chars(written.data(), written.data() + written.size(), exponent);
-    if (failed != std::errc{} || end != written.data() + written.size() || std::abs(exponent) > 2 * scale_max)
-      return std::nullopt;
+    exponent =
+        number_in<int>(text.substr(exponent_at + (text.substr(exponent_at + 1).starts_with('+') ? 2 : 1))).value_or(INT32_MAX);
+    if (exponent > 2 * scale_max || exponent < -2 * scale_max) return std::nullopt;
     text = text.substr(0, exponent_at);
   }
   const size_t point = std::min(text.find('.'), text.size());
@@ -146,9 +136,12 @@ Decimal Decimal::rounded(int scale) const {
   const auto gone = static_cast<size_t>(scale_ - scale);
   Decimal kept = cut(scale);
   if (gone > digits_.size() || digits_[digits_.size() - gone] < '5') return kept;
-  const std::string unit = "1" + std::string(static_cast<size_t>(std::max(-scale, 0)), '0');
-  return {minus_, sum(kept.digits_, unit), kept.scale_};
+  return {minus_, sum(kept.digits_, power_of_ten(std::max(-scale, 0)).digits_), kept.scale_};
 }
+
+std::optional<int64_t> Decimal::integer() const { return number_in<int64_t>(cut(0).text()); }
+
+Decimal Decimal::floor() const { return *this < cut(0) ? cut(0).minus(Decimal{1}) : cut(0); }
 
 Decimal Decimal::negated() const { return {!minus_, digits_, scale_}; }
 
@@ -158,7 +151,7 @@ Decimal Decimal::plus(const Decimal& other) const {
   const std::string b = other.digits_at(scale);
   if (minus_ == other.minus_) return {minus_, sum(a, b), scale};
   const bool greater = compare(a, b) >= 0;
-  return {greater ? minus_ : other.minus_, greater ? difference(a, b) : difference(b, a), scale};
+  return {greater ? minus_ : other.minus_, greater ? sum(a, b, -1) : sum(b, a, -1), scale};
 }
 
 Decimal Decimal::times(const Decimal& other) const {
@@ -209,7 +202,7 @@ Decimal Decimal::square_root() const {
   if (digits_.empty()) return {false, {}, scale};
   // Newton's method from above: it falls until it is there.
   const int exact = scale + 2;
-  Decimal root{false, "1" + std::string(static_cast<size_t>(std::max(whole_digits(), 0) / 2 + 1), '0'), 0};
+  Decimal root = power_of_ten(std::max(whole_digits(), 0) / 2 + 1);
   for (;;) {
     const Decimal next = root.plus(divided_by(root, exact)).divided_by(Decimal{2}, exact);
     if (next >= root) break;

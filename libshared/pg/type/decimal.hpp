@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/result.hpp"
+
 namespace ddb::pg {
 
 class Decimal {
@@ -19,8 +21,12 @@ class Decimal {
   static std::optional<Decimal> of(std::string_view text);
   /// The shortest digits that come back as the same double.
   static std::optional<Decimal> of(double number);
+  /// Of an exponent that is not negative.
+  static Decimal power_of_ten(int exponent) { return {false, "1" + std::string(static_cast<size_t>(exponent), '0'), 0}; }
 
   std::string text() const;
+  /// Without its fraction; nullopt: it needs more than 64 bits.
+  std::optional<int64_t> integer() const;
   int scale() const { return scale_; }  // digits behind the point that are shown
   bool is_zero() const { return digits_.empty(); }
   bool is_negative() const { return minus_; }
@@ -31,7 +37,9 @@ class Decimal {
   Decimal rounded(int scale) const;
   /// Without the digits behind that place.
   Decimal cut(int scale) const;
+  Decimal floor() const;
   Decimal negated() const;
+  Decimal absolute() const { return minus_ ? negated() : *this; }
 
   Decimal plus(const Decimal& other) const;
   Decimal minus(const Decimal& other) const { return plus(other.negated()); }
@@ -54,5 +62,15 @@ class Decimal {
   std::string digits_;  // from the first that is not zero; empty: 0
   int scale_ = 0;
 };
+
+// Powers and logarithms are rounded to the scale that PostgreSQL 15 chooses for them.
+
+/// They fail where PostgreSQL's do, and for a result of more digits than this. A whole power from 0 to 1000 has no such limit.
+constexpr int power_digits_max = 50;
+
+Result<Decimal> decimal_power(const Decimal& base, const Decimal& exponent);
+Result<Decimal> decimal_exp(const Decimal& number);
+Result<Decimal> decimal_ln(const Decimal& number);
+Result<Decimal> decimal_log(const Decimal& base, const Decimal& number);
 
 }  // namespace ddb::pg

@@ -1,10 +1,11 @@
-#include "pg/type/decimal_powers.hpp"
-
+// Powers and logarithms of numerics.
 #include <algorithm>
 #include <boost/multiprecision/cpp_dec_float.hpp>
 #include <cmath>
 #include <numbers>
 #include <optional>
+
+#include "pg/type/decimal.hpp"
 
 namespace ddb::pg {
 

@@ -42,8 +42,7 @@ std::optional<std::string> typed_default(std::string_view declared, std::string_
   if (const auto* const blob = std::get_if<codec::Blob>(&*value)) return "x'" + to_hex(blob->bytes) + "'";
   if (const auto* const written = std::get_if<std::string>(&*value); written != nullptr && (type != oid::numeric || kind.exact))
     return *written == text ? std::nullopt : std::optional{sql::quote_text(*written)};
-  Bytes number;
-  put_text(number, type == oid::money ? oid::numeric : type, codec::to_view(*value), Zone{});
+  const std::string number = text_of_value(type == oid::money ? oid::numeric : type, codec::to_view(*value), Zone{});
   return number == "Infinity" ? "9e999" : number == "-Infinity" ? "-9e999" : number;
 }
 

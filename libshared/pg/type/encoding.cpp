@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "pg/type/scan.hpp"
 #include "pg/type/utf8.hpp"
 
 namespace ddb::pg {
@@ -64,10 +65,8 @@ constexpr std::array encodings{
 /// In small letters and digits alone.
 std::string bare(std::string_view name) {
   std::string out;
-  for (const char c : name) {
-    if ((c >= '0' && c <= '9') || (c >= 'a' && c <= 'z')) out += c;
-    if (c >= 'A' && c <= 'Z') out += static_cast<char>(c - 'A' + 'a');
-  }
+  for (const char c : name)
+    if (sql::is_digit(c) || is_ascii_letter(c)) out += sql::lower(c);
   return out;
 }
 
@@ -90,9 +89,9 @@ std::pair<std::string, size_t> converted(std::string_view text, const std::strin
   return {std::move(out), text.size() - left};
 }
 
-std::string in_hex(std::string_view text, size_t bytes) {
+std::string in_hex(std::string_view bytes) {
   std::string out;
-  for (const char c : text.substr(0, bytes)) out += " 0x" + to_hex(std::string_view{&c, 1});
+  for (const char c : bytes) out += " 0x" + to_hex(std::string_view{&c, 1});
   return out;
 }
 
@@ -109,7 +108,7 @@ SqlResult<std::string> Encoding::to_utf8(std::string_view text) const {
   if (is_utf8() || is_ascii(text)) return std::string{text};
   auto [out, done] = converted(text, std::string{system_name_}, "UTF-8");
   if (done == text.size()) return std::move(out);
-  return refuse("22021", "invalid byte sequence for encoding \"" + std::string{name_} + "\":" + in_hex(text.substr(done), 1));
+  return refuse("22021", "invalid byte sequence for encoding \"" + std::string{name_} + "\":" + in_hex(text.substr(done, 1)));
 }
 
 SqlResult<std::string> Encoding::from_utf8(std::string_view text) const {
@@ -117,9 +116,7 @@ SqlResult<std::string> Encoding::from_utf8(std::string_view text) const {
   auto [out, done] = converted(text, "UTF-8", std::string{system_name_});
   if (done == text.size()) return std::move(out);
   std::string_view rest = text.substr(done);
-  const size_t size = rest.size();
-  (void)take_utf8(rest);
-  return refuse("22P05", "character with byte sequence" + in_hex(text.substr(done), size - rest.size()) +
+  return refuse("22P05", "character with byte sequence" + in_hex(take_characters(rest, 1)) +
                              " in encoding \"UTF8\" has no equivalent in encoding \"" + std::string{name_} + "\"");
 }
 

@@ -57,6 +57,11 @@ std::optional<size_t> Enumeration::place(std::string_view label) const {
   return found == labels.end() ? std::nullopt : std::optional{static_cast<size_t>(found - labels.begin())};
 }
 
+SqlResult<std::string> Enumeration::value(const std::string& label) const {
+  if (place(label)) return label;
+  return refuse("22P02", "invalid input value for enum " + name + ": \"" + label + "\"");
+}
+
 std::string enumeration_collation(uint32_t type) { return "pg_enum_" + std::to_string(type); }
 
 }  // namespace ddb::pg

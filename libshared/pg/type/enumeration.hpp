@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
@@ -29,6 +30,8 @@ struct Enumeration {
   uint32_t type() const;
   /// From zero; nullopt: no label.
   std::optional<size_t> place(std::string_view label) const;
+  /// The label, if it is one. 22P02.
+  SqlResult<std::string> value(const std::string& label) const;
 };
 
 /// By which its values sort.

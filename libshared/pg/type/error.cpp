@@ -143,4 +143,9 @@ std::string_view sqlstate_of(std::string_view message) {
   return found == known.end() ? std::string_view{"HY000"} : found->state;
 }
 
+std::unexpected<SqlError> invalid_input(std::string_view type, std::string_view text) {
+  const std::string words = "invalid input syntax for type " + std::string{type};
+  return refuse(std::string{sqlstate_of(words)}, words + ": \"" + std::string{text} + "\"");
+}
+
 }  // namespace ddb::pg

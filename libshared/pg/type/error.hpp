@@ -21,4 +21,13 @@ inline std::unexpected<SqlError> refuse(std::string sqlstate, std::string messag
   return std::unexpected(SqlError{{Code::failed, std::move(message), std::move(hint), {}}, std::move(sqlstate), std::nullopt});
 }
 
+/// One whose SQLSTATE follows from its words.
+inline std::unexpected<SqlError> refuse(std::string message) { return refuse("HY000", std::move(message)); }
+template <class Value>
+SqlResult<Value> or_refusal(std::optional<Value> value, const char* message) {
+  return value ? SqlResult<Value>{*std::move(value)} : refuse(message);
+}
+/// The text is no value of the type: 22007 of a date, a time or an interval, else 22P02.
+std::unexpected<SqlError> invalid_input(std::string_view type, std::string_view text);
+
 }  // namespace ddb::pg

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <bit>
 #include <charconv>
 #include <optional>
@@ -74,7 +73,7 @@ SqlResult<Shape> Shape::of(std::string_view text, uint32_t type) {
   Shape out{type, written_coordinates(text, type).value_or(std::vector<double>{}), trimmed(text).starts_with('[')};
   if (type == oid::line && !equation) out.numbers = out.numbers.size() == 4 ? line_through(out.numbers) : std::vector<double>{};
   if (settle_shape(out)) return out;
-  return refuse("22P02", fmt::format("invalid input syntax for type {}: \"{}\"", type_of(type).words, text));
+  return invalid_input(type_of(type).words, text);
 }
 
 SqlResult<Shape> Shape::of_bytes(BytesView bytes, uint32_t type) {
@@ -82,10 +81,7 @@ SqlResult<Shape> Shape::of_bytes(BytesView bytes, uint32_t type) {
   Shape out{type, {}, type == oid::path && in.number(1) == 0};
   const bool counted = type == oid::path || type == oid::polygon;
   const size_t points = counted ? in.number() : 0;
-  while (in.good() && !in.done()) {
-    const uint64_t high = in.number();
-    out.numbers.push_back(std::bit_cast<double>(high << 32 | in.number()));
-  }
+  while (in.good() && !in.done()) out.numbers.push_back(std::bit_cast<double>(in.wide_number()));
   if (in.done() && (!counted || out.numbers.size() == 2 * points) && settle_shape(out)) return out;
   return refuse("22P03", fmt::format("incorrect binary data format: no {}", type_of(type).words));
 }

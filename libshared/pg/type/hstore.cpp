@@ -2,26 +2,20 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "codec/json.hpp"
 #include "pg/type/cut.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-constexpr std::string_view hstore_spaces = " \t\n\r\f\v";
 constexpr uint32_t hstore_null = UINT32_MAX;  // as a length
 
 /// Takes the spaces at the start, and then `sign` if it follows.
 bool take_hstore_sign(std::string_view& rest, std::string_view sign) {
-  rest.remove_prefix(std::min(rest.find_first_not_of(hstore_spaces), rest.size()));
-  const bool found = rest.starts_with(sign);
-  if (found) rest.remove_prefix(sign.size());
-  return found;
+  return take_while(rest, is_blank), take_prefix(rest, sign);
 }
 
 struct HstoreWord {
@@ -35,7 +29,7 @@ std::optional<HstoreWord> take_hstore_word(std::string_view& rest, char end) {
   size_t at = 0;
   for (; at < rest.size(); ++at) {
     const char c = rest[at];
-    if (out.quoted ? c == '"' : (c == end && (at > 0 || end == '=')) || hstore_spaces.contains(c)) break;
+    if (out.quoted ? c == '"' : (c == end && (at > 0 || end == '=')) || is_blank(c)) break;
     if (c == '\\' && ++at == rest.size()) return std::nullopt;
     out.text += rest[at];
   }
@@ -44,25 +38,13 @@ std::optional<HstoreWord> take_hstore_word(std::string_view& rest, char end) {
   return out;
 }
 
-void put_hstore_word(std::string& out, std::string_view word) {
-  out += '"';
-  for (const char c : word) out.append(c == '"' || c == '\\' ? 1 : 0, '\\').push_back(c);
-  out += '"';
-}
-
 std::string loose_json(const std::string& value) {
   if (value == "t" || value == "f") return value == "t" ? "true" : "false";
   std::string_view rest = value;
-  const auto take_digits = [&rest] {
-    const size_t count = std::min(rest.find_first_not_of("0123456789"), rest.size());
-    return rest.remove_prefix(count), count > 0;
-  };
-  const auto take_one_of = [&rest](std::string_view signs) {
-    return !rest.empty() && signs.contains(rest.front()) && (rest.remove_prefix(1), true);
-  };
-  take_one_of("-");
-  bool number = (take_one_of("0") || take_digits()) && (!take_one_of(".") || take_digits());
-  if (number && take_one_of("eE")) take_one_of("+-"), number = take_digits();
+  const auto digits = [&rest] { return !take_while(rest, sql::is_digit).empty(); };
+  take_prefix(rest, "-");
+  bool number = (take_prefix(rest, "0") || digits()) && (!take_prefix(rest, ".") || digits());
+  if (number && take_one_of(rest, "eE")) take_one_of(rest, "+-"), number = digits();
   return number && rest.empty() ? value : codec::json_string(value);
 }
 
@@ -86,9 +68,9 @@ std::string hstore_text(const Hstore& pairs) {
   std::string out;
   for (const auto& [key, value] : pairs) {
     if (!out.empty()) out += ", ";
-    put_hstore_word(out, key);
+    put_quoted(out, key, false);
     out += value ? "=>" : "=>NULL";
-    if (value) put_hstore_word(out, *value);
+    if (value) put_quoted(out, *value, false);
   }
   return out;
 }

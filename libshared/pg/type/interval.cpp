@@ -4,21 +4,19 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <functional>
 #include <utility>
 #include <vector>
 
 #include "pg/type/datetime.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/written_field.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-constexpr int64_t day = 86'400'000'000;
 constexpr double amount_max = 1e9;  // of any unit: hours, the longest that count in microseconds, stay within 64 bits
 
 struct Unit {
@@ -82,11 +80,9 @@ std::optional<int64_t> clock_of(std::string_view word, bool of_minutes) {
   const bool negative = word.starts_with('-');
   if (negative || word.starts_with('+')) word.remove_prefix(1);
   // There may be more hours than a day has.
-  int64_t hours = 0;
   const size_t colon = word.find(':');
-  if (colon == word.npos) return std::nullopt;
-  const auto [end, failed] = std::from_chars(word.data(), word.data() + colon, hours);
-  if (failed != std::errc{} || end != word.data() + colon || hours >= INT64_MAX / 3'600'000'000) return std::nullopt;
+  int64_t hours = number_in<int64_t>(word.substr(0, colon)).value_or(INT64_MAX);
+  if (colon == word.npos || hours >= INT64_MAX / 3'600'000'000) return std::nullopt;
   std::string behind{word.substr(colon)};
   const bool minutes = behind.find(':', 1) == behind.npos && (of_minutes || behind.contains('.'));  // 05:06.7
   if (minutes && hours > 59) return std::nullopt;
@@ -109,75 +105,53 @@ std::optional<Interval> amount_of(const Interval& unit, double amount) {
 
 /// "3", "-1.5"; "1-2" of years and months.
 std::optional<Interval> number_of(std::string_view text, const Unit& unit) {
+  const bool negative = text.starts_with('-');
+  take_prefix(text, "+");
   const size_t dash = text.find('-', 1);
-  if (dash != text.npos) {
-    int64_t years = 0;
-    int64_t months = 0;
-    const bool plus_sign = text.starts_with('+');
-    const auto [end, failed] = std::from_chars(text.data() + (plus_sign ? 1 : 0), text.data() + dash, years);
-    const auto [behind, wrong] = std::from_chars(text.data() + dash + 1, text.data() + text.size(), months);
-    const bool whole =
-        failed == std::errc{} && wrong == std::errc{} && end == text.data() + dash && behind == text.data() + text.size();
-    if (!whole || months < 0 || months > 11 || std::abs(years) > static_cast<int64_t>(amount_max)) return std::nullopt;
-    return Interval{years * 12 + (text.starts_with('-') ? -months : months), 0, 0};
+  if (dash == text.npos) {
+    const auto amount = number_in<double>(text);
+    return amount ? amount_of(unit.length, *amount) : std::nullopt;
   }
-  double amount = 0;
-  const char* const begin = text.data() + (text.starts_with('+') ? 1 : 0);
-  const auto [end, failed] = std::from_chars(begin, text.data() + text.size(), amount);
-  return failed == std::errc{} && end == text.data() + text.size() ? amount_of(unit.length, amount) : std::nullopt;
+  const auto years = number_in<int64_t>(text.substr(0, dash)), months = number_in<int64_t>(text.substr(dash + 1));
+  if (!years || !months || *months < 0 || *months > 11 || std::abs(static_cast<double>(*years)) > amount_max) return std::nullopt;
+  return Interval{*years * 12 + (negative ? -*months : *months), 0, 0};
 }
 
 /// Behind the P of ISO 8601, too: "0001-02-03T04:05:06", "00010203T040506".
 std::optional<Interval> iso_digits_of(std::string_view text) {
   const size_t time_at = std::min(text.find('T'), text.size());
-  const auto digits = [](std::string_view part, char mark,
-                         const std::array<size_t, 3>& sizes) -> std::optional<std::array<int64_t, 3>> {
-    std::array<int64_t, 3> out{};
+  std::array<int64_t, 6> n{};
+  const auto read = [&](std::string_view part, std::string_view mark, size_t first) {
     const bool marked = part.contains(mark);
-    for (size_t i = 0; i < 3; ++i) {
-      if (i > 0 && marked) {
-        if (!part.starts_with(mark)) return std::nullopt;
-        part.remove_prefix(1);
-      }
-      if (part.size() < sizes[i]) return std::nullopt;
-      const auto [end, failed] = std::from_chars(part.data(), part.data() + sizes[i], out[i]);
-      if (failed != std::errc{} || end != part.data() + sizes[i]) return std::nullopt;
-      part.remove_prefix(sizes[i]);
+    for (size_t i = first; i < first + 3; ++i) {
+      const size_t size = i == 0 ? 4 : 2;
+      if ((i > first && marked && !take_prefix(part, mark)) || part.size() < size) return false;
+      const auto number = number_in<int64_t>(part.substr(0, size));
+      if (!number) return false;
+      n.at(i) = *number, part.remove_prefix(size);
     }
-    return part.empty() ? std::optional{out} : std::nullopt;
+    return part.empty();
   };
-  const auto date = digits(text.substr(0, time_at), '-', {4, 2, 2});
-  const auto time = time_at < text.size() ? digits(text.substr(time_at + 1), ':', {2, 2, 2}) : std::array<int64_t, 3>{};
-  if (!date || !time) return std::nullopt;
-  return Interval{(*date)[0] * 12 + (*date)[1], (*date)[2], (((*time)[0] * 60 + (*time)[1]) * 60 + (*time)[2]) * 1'000'000};
+  if (!read(text.substr(0, time_at), "-", 0) || (time_at < text.size() && !read(text.substr(time_at + 1), ":", 3)))
+    return std::nullopt;
+  return Interval{n[0] * 12 + n[1], n[2], ((n[3] * 60 + n[4]) * 60 + n[5]) * 1'000'000};
 }
 
 /// Behind the P of ISO 8601: numbers with their letters, of which M means minutes behind a T.
 std::optional<Interval> iso_interval_of(std::string_view text) {
+  static constexpr std::array names{"year", "month", "week", "day", "hour", "minute", "second"};
   std::optional<Interval> sum = Interval{};
   bool time = false;
-  for (bool any = false; !text.empty() || !any;) {
-    if (text.starts_with('T') && !time) {
-      time = true;
-      text.remove_prefix(1);
-    }
-    const size_t letter = text.find_first_not_of("+-.0123456789");
-    double amount = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + std::min(letter, text.size()), amount);
-    if (letter == text.npos || error != std::errc{} || end != text.data() + letter || std::abs(amount) > amount_max)
-      return std::nullopt;
-    const std::string_view letters = time ? "HMS" : "YMWD";
-    const size_t unit = letters.find(text[letter]);
-    if (unit == letters.npos) return std::nullopt;
-    const auto part = amount_of(
-        unit_of(time ? std::array{"hour", "minute", "second"}.at(unit) : std::array{"year", "month", "week", "day"}.at(unit))
-            ->length,
-        amount);
+  do {
+    time = time || take_prefix(text, "T");
+    const auto amount =
+        number_in<double>(take_while(text, [](char c) { return sql::is_digit(c) || c == '+' || c == '-' || c == '.'; }));
+    const size_t unit = text.empty() ? text.npos : std::string_view{"YMWDHMS"}.find(text.front(), time ? 4 : 0);
+    if (!amount || unit >= (time ? 7 : 4)) return std::nullopt;
+    const auto part = amount_of(unit_length(names.at(unit)), *amount);
     sum = part ? plus(*sum, *part) : std::nullopt;
-    if (!sum) return std::nullopt;
-    text.remove_prefix(letter + 1);
-    any = true;
-  }
+    text.remove_prefix(1);
+  } while (sum && !text.empty());
   return sum;
 }
 
@@ -187,6 +161,11 @@ std::string field_named(std::string_view word) {
   const std::string lower = sql::to_lower(word);
   const Unit* const unit = unit_of(lower);
   return unit == nullptr ? lower : std::string{unit->name};
+}
+
+Interval unit_length(std::string_view field) {
+  const Unit* const unit = unit_of(field);
+  return unit == nullptr ? Interval{} : unit->length;
 }
 
 int32_t interval_modifier(int64_t fields, int64_t places) {
@@ -207,17 +186,19 @@ std::string_view interval_fields(int32_t modifier) {
 
 int32_t interval_places(int32_t modifier) { return modifier & any_places; }
 
+Interval in_whole_units(const Interval& interval, const Interval& unit) {
+  if (unit.months != 0) return {interval.months - interval.months % unit.months, 0, 0};
+  return {interval.months, interval.days, unit.days != 0 ? 0 : interval.microseconds - interval.microseconds % unit.microseconds};
+}
+
 Interval within_fields(Interval interval, int32_t modifier) {
   const Unit& last = last_field(modifier);
-  if (last.length.months != 0) return {interval.months - interval.months % last.length.months, 0, 0};
-  if (last.length.days != 0) return {interval.months, interval.days, 0};
-  if (last.name != "second") interval.microseconds -= interval.microseconds % last.length.microseconds;
-  return interval;
+  return last.name == "second" ? interval : in_whole_units(interval, last.length);
 }
 
 long double length_of(const Interval& interval) {
   const long double days = static_cast<long double>(interval.months) * 30 + static_cast<long double>(interval.days);
-  return days * day + static_cast<long double>(interval.microseconds);
+  return days * day_microseconds + static_cast<long double>(interval.microseconds);
 }
 
 std::optional<Interval> plus(const Interval& a, const Interval& b) {
@@ -334,15 +315,14 @@ std::string iso_interval_text(const Interval& interval) {
 std::optional<int64_t> moved(int64_t moment, const Interval& by) {
   constexpr int64_t years_max = 300'000;
   if (std::abs(by.months) > 12 * years_max || std::abs(by.days) > 366 * years_max) return std::nullopt;
-  const int64_t whole = day_of(moment);
-  CalendarDay date = CalendarDay::at(whole);
+  CalendarDay date = CalendarDay::at(day_of(moment));
   const int64_t months = date.year * 12 + date.month - 1 + by.months;
   date.month = (months % 12 + 12) % 12 + 1;
   date.year = (months - (date.month - 1)) / 12;
   date.day = std::min(date.day, date.days_in_month());
   const int64_t number = date.number().value_or(0) + by.days;
   if (!is_in_calendar(number)) return std::nullopt;
-  const int64_t start = number * day + (moment - whole * day);
+  const int64_t start = number * day_microseconds + clock_at(moment);
   int64_t out = 0;
   if (__builtin_add_overflow(start, by.microseconds, &out)) return std::nullopt;
   return out;

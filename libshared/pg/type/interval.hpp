@@ -25,6 +25,8 @@ std::optional<int32_t> interval_modifier(std::string_view fields, int64_t places
 std::string_view interval_fields(int32_t modifier);
 /// Digits of the seconds; above 6: none were given.
 int32_t interval_places(int32_t modifier);
+/// Without what is below a unit, which has only months, or only microseconds, or is a day.
+Interval in_whole_units(const Interval& interval, const Interval& unit);
 /// Without what is below the last field.
 Interval within_fields(Interval interval, int32_t modifier);
 
@@ -49,5 +51,7 @@ std::optional<int64_t> moved(int64_t moment, const Interval& by);
 
 /// Of EXTRACT and date_trunc(): "day" for DAYS or d, "milliseconds" for ms. Another word is only put in lower case.
 std::string field_named(std::string_view word);
+/// Of such a field; nothing if it is no unit.
+Interval unit_length(std::string_view field);
 
 }  // namespace ddb::pg

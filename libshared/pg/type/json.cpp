@@ -9,9 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "codec/json.hpp"
 #include "pg/type/decimal.hpp"
-#include "pg/type/json_tree.hpp"
 
 namespace ddb::pg {
 
@@ -19,23 +17,17 @@ namespace {
 
 Json read_json(codec::JsonReader& in) {
   const char first = in.peek();
-  if (first == '"') return {.kind = JsonKind::text, .text = in.string(), .items = {}};
+  if (first == '"') return text_item(in.string());
   Json json;
   if (first == '[') {
     json.kind = JsonKind::array;
     in.array([&] { json.items.push_back(read_json(in)); });
   } else if (first == '{') {
     json.kind = JsonKind::object;
-    std::map<std::pair<size_t, std::string>, Json> members;  // shorter keys first; of one that is there twice the last counts
-    in.object([&](std::string_view name) { members.insert_or_assign({name.size(), std::string{name}}, read_json(in)); });
-    for (auto& [name, value] : members) {
-      json.items.push_back({.kind = JsonKind::text, .text = name.second, .items = {}});
-      json.items.push_back(std::move(value));
-    }
+    in.object([&](std::string_view name) { json.items.push_back(text_item(std::string{name})), json.items.push_back(read_json(in)); });
+    sort_members(json);
   } else {
-    const std::string_view rest = in.rest();
-    in.skip();
-    const std::string_view word = rest.substr(0, rest.size() - in.rest().size());
+    const std::string_view word = take_json_value(in);
     if (word == "null") return json;
     json.kind = word == "true" || word == "false" ? JsonKind::truth : JsonKind::number;
     json.number = word == "true";
@@ -59,6 +51,25 @@ void append_string(std::string& out, std::string_view text) {
 
 }  // namespace
 
+void sort_members(Json& object) {
+  const auto key = [&](size_t i) { return std::pair{object.items[i].text.size(), std::string_view{object.items[i].text}}; };
+  bool sorted = true;  // as all are that were stored
+  for (size_t i = 2; sorted && i < object.items.size(); i += 2) sorted = key(i - 2) < key(i);
+  if (sorted) return;
+  std::map<std::pair<size_t, std::string_view>, size_t> places;
+  for (size_t i = 0; i < object.items.size(); i += 2) places[key(i)] = i;
+  std::vector<Json> items;
+  for (const auto& [name, i] : places) items.push_back(std::move(object.items[i])), items.push_back(std::move(object.items[i + 1]));
+  object.items = std::move(items);
+}
+
+std::string_view take_json_value(codec::JsonReader& in) {
+  in.peek();
+  const std::string_view rest = in.rest();
+  in.skip();
+  return rest.substr(0, rest.size() - in.rest().size());
+}
+
 std::strong_ordering compare_trees(const Json& a, const Json& b) {
   if (const auto kinds = a.kind <=> b.kind; kinds != 0) return kinds;
   if (a.number != b.number) return a.number < b.number ? std::strong_ordering::less : std::strong_ordering::greater;
@@ -76,7 +87,7 @@ std::optional<Json> parse_json(std::string_view text) {
   return in.ok() && in.at_end() ? std::optional{std::move(json)} : std::nullopt;
 }
 
-void append_json(std::string& out, const Json& json) {
+static void append_json(std::string& out, const Json& json) {
   switch (json.kind) {
     case JsonKind::null: out += "null"; break;
     case JsonKind::text: append_string(out, json.text); break;
@@ -125,9 +136,8 @@ std::strong_ordering compare_json(std::string_view a, std::string_view b) {
   if (left && right) {
     // Within others an array comes behind what is none; an empty one alone comes first, as in PostgreSQL.
     const auto is_empty = [](const Json& json) { return json.kind == JsonKind::array && json.items.empty(); };
-    const auto is_scalar = [](const Json& json) { return json.kind < JsonKind::array; };
-    if (is_empty(*left) && is_scalar(*right)) return std::strong_ordering::less;
-    if (is_empty(*right) && is_scalar(*left)) return std::strong_ordering::greater;
+    if (is_empty(*left) && right->is_scalar()) return std::strong_ordering::less;
+    if (is_empty(*right) && left->is_scalar()) return std::strong_ordering::greater;
     return compare_trees(*left, *right);
   }
   return left || right ? left.has_value() <=> right.has_value() : a <=> b;

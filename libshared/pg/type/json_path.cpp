@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstdlib>
 #include <deque>
 #include <utility>
 
 #include "pg/type/decimal.hpp"
-#include "pg/type/json_path_steps.hpp"
 #include "pg/type/numeric.hpp"
 
 namespace ddb::pg {
@@ -28,65 +28,28 @@ struct Items {
   bool enough() const { return one && !list.empty(); }
 };
 
-std::string_view type_name(const Json& item) {
-  switch (item.kind) {
-    case JsonKind::null: return "null";
-    case JsonKind::text: return "string";
-    case JsonKind::number: return "number";
-    case JsonKind::truth: return "boolean";
-    case JsonKind::array: return "array";
-    case JsonKind::object: return "object";
-  }
-  return "";
-}
+constexpr std::array json_type_names{"null", "string", "number", "boolean", "array", "object"};  // by JsonKind
 
-std::string_view symbol_of(JsonStep kind) {
-  switch (kind) {
-    case JsonStep::add:
-    case JsonStep::plus: return "+";
-    case JsonStep::subtract:
-    case JsonStep::minus: return "-";
-    case JsonStep::multiply: return "*";
-    case JsonStep::divide: return "/";
-    default: return "%";
-  }
+/// nullopt: it is no number.
+std::optional<Decimal> decimal_of(const Json& item) {
+  return item.kind == JsonKind::number ? Decimal::of(item.digits) : std::nullopt;
 }
 
 /// Where PostgreSQL's binary jsonb has its containers, which is what keyvalue() calls an object's id.
-class Layout {
- public:
-  explicit Layout(const Json* wanted) : wanted_{wanted} {}
-  /// nullopt: it is no part of that tree.
-  std::optional<int64_t> place_in(const Json& root) {
-    (void)behind(root, 0);
-    return found_;
-  }
-
- private:
-  static int64_t aligned(int64_t place) { return (place + 3) / 4 * 4; }
-  int64_t behind(const Json& item, int64_t place) {
-    if (item.kind == JsonKind::text) return place + static_cast<int64_t>(item.text.size());
-    if (item.kind == JsonKind::number) {
-      const auto bytes = numeric_bytes(item.digits);  // whose first four are a count, and the weight
-      constexpr int64_t header = 6;
-      return aligned(place) + header + (bytes ? static_cast<int64_t>(bytes->size()) - 8 : 0);
-    }
-    if (item.kind != JsonKind::array && item.kind != JsonKind::object) return place;
-    place = aligned(place);
-    if (&item == wanted_) found_ = place;
-    place += 4 + 4 * static_cast<int64_t>(item.items.size());
-    if (item.kind == JsonKind::array) {
-      for (const Json& one : item.items) place = behind(one, place);
-      return place;
-    }
-    for (size_t i = 0; i < item.items.size(); i += 2) place = behind(item.items[i], place);
-    for (size_t i = 1; i < item.items.size(); i += 2) place = behind(item.items[i], place);
-    return place;
-  }
-
-  const Json* wanted_;
-  std::optional<int64_t> found_;
-};
+/// Moves `place` behind the item. True: it has stopped at the `wanted` one within.
+bool find_in_layout(const Json& item, const Json& wanted, int64_t& place) {
+  if (item.kind >= JsonKind::number && item.kind != JsonKind::truth) place = (place + 3) / 4 * 4;
+  if (&item == &wanted) return true;
+  constexpr int64_t header = 6, header_sent = 8;  // of a numeric
+  if (item.kind == JsonKind::number)
+    place += header + std::ssize(numeric_bytes(item.digits).value_or(Bytes(header_sent, '\0'))) - header_sent;
+  place += item.is_scalar() ? std::ssize(item.text) : 4 + 4 * std::ssize(item.items);
+  const size_t step = item.kind == JsonKind::object ? 2 : 1;  // all keys come before the values
+  for (size_t first = 0; first < step; ++first)
+    for (size_t i = first; i < item.items.size(); i += step)
+      if (find_in_layout(item.items[i], wanted, place)) return true;
+  return false;
+}
 
 /// By the rules of PostgreSQL's executeItem() and its like (jsonpath_exec.c).
 class Walk {
@@ -180,13 +143,8 @@ void Walk::item(const Step& step, const Json& at, Items& found, bool unwrap) {
       return holds == Truth::yes ? go_on(step, at, found) : void();
     }
     case JsonStep::method: return method(step, at, found, unwrap);
-    case JsonStep::add:
-    case JsonStep::subtract:
-    case JsonStep::multiply:
-    case JsonStep::divide:
-    case JsonStep::remainder: return arithmetic(step, at, found);
-    case JsonStep::plus:
-    case JsonStep::minus: return sign(step, at, found);
+    case JsonStep::arithmetic: return arithmetic(step, at, found);
+    case JsonStep::sign: return sign(step, at, found);
     default: break;
   }
   const Truth value = truth(step, at);
@@ -223,13 +181,10 @@ std::optional<int64_t> Walk::subscript(const Step& step, const Json& at) {
   Items found;
   item(step, at, found);
   if (error_) return std::nullopt;
-  const bool one = found.list.size() == 1 && found.list.front()->kind == JsonKind::number;
-  const auto number = one ? Decimal::of(found.list.front()->digits) : std::nullopt;
+  const auto number = found.list.size() == 1 ? decimal_of(*found.list.front()) : std::nullopt;
   if (!number) return fail("22033", "jsonpath array subscript is not a single numeric value"), std::nullopt;
-  const Decimal whole = number->cut(0);
-  if (whole > Decimal{INT32_MAX} || whole < Decimal{INT32_MIN})
-    return fail("22033", "jsonpath array subscript is out of integer range"), std::nullopt;
-  return std::strtoll(whole.text().c_str(), nullptr, 10);
+  if (const auto whole = number->integer(); whole && std::in_range<int32_t>(*whole)) return whole;
+  return fail("22033", "jsonpath array subscript is out of integer range"), std::nullopt;
 }
 
 /// In lax mode what is no array is one of a single element.
@@ -258,7 +213,7 @@ void Walk::descendants(const Step& step, const Json& container, uint32_t level, 
   const bool leaves = step.first_level == any_json_level && step.last_level == any_json_level;
   for (size_t i = object ? 1 : 0; i < container.items.size() && !error_ && !found.enough(); i += object ? 2 : 1) {
     const Json& one = container.items[i];
-    const bool holds_more = one.kind == JsonKind::array || one.kind == JsonKind::object;
+    const bool holds_more = !one.is_scalar();
     if (level >= step.first_level || (leaves && !holds_more)) {
       const bool forgiving = std::exchange(forgiving_, true);
       go_on(step, one, found);
@@ -269,7 +224,7 @@ void Walk::descendants(const Step& step, const Json& container, uint32_t level, 
 }
 
 void Walk::method(const Step& step, const Json& at, Items& found, bool unwrap) {
-  if (step.name == "type") return go_on(step, keep({.kind = JsonKind::text, .text = std::string{type_name(at)}}), found);
+  if (step.name == "type") return go_on(step, keep(text_item(json_type_names.at(static_cast<size_t>(at.kind)))), found);
   const bool array = at.kind == JsonKind::array;
   if (step.name == "size") {
     if (!array && strict_) return lacks("22039", "jsonpath item method .size() can only be applied to an array");
@@ -282,15 +237,11 @@ void Walk::method(const Step& step, const Json& at, Items& found, bool unwrap) {
 }
 
 void Walk::number_method(const Step& step, const Json& at, Items& found) {
-  const auto number = at.kind == JsonKind::number ? Decimal::of(at.digits) : std::nullopt;
+  const auto number = decimal_of(at);
   if (!number) return fail("22036", fmt::format("jsonpath item method .{}() can only be applied to a numeric value", step.name));
-  const auto floor = [](const Decimal& value) {
-    const Decimal whole = value.cut(0);
-    return value < whole ? whole.minus(Decimal{1}) : whole;
-  };
-  const Decimal out = step.name == "abs"     ? (number->is_negative() ? number->negated() : *number)
-                      : step.name == "floor" ? floor(*number)
-                                             : floor(number->negated()).negated();
+  const Decimal out = step.name == "abs"     ? number->absolute()
+                      : step.name == "floor" ? number->floor()
+                                             : number->negated().floor().negated();
   go_on(step, keep(number_item(out.text())), found);
 }
 
@@ -312,13 +263,13 @@ void Walk::as_double(const Step& step, const Json& at, Items& found) {
 
 void Walk::key_values(const Step& step, const Json& at, Items& found) {
   if (at.kind != JsonKind::object) return fail("2203C", "jsonpath item method .keyvalue() can only be applied to an object");
-  const auto id = Layout{&at}.place_in(root_);
-  if (!id) return fail("0A000", "keyvalue() of what a variable or another keyvalue() gives is not supported");
-  const auto text = [](std::string name) { return Json{.kind = JsonKind::text, .text = std::move(name)}; };
+  int64_t id = 0;
+  if (!find_in_layout(root_, at, id))
+    return fail("0A000", "keyvalue() of what a variable or another keyvalue() gives is not supported");
   for (size_t i = 0; i < at.items.size() && !error_ && !found.enough(); i += 2) {
-    Json pair{.kind = JsonKind::object};
-    pair.items = {text("id"), number_item(std::to_string(*id)), text("key"), at.items[i], text("value"), at.items[i + 1]};
-    go_on(step, keep(std::move(pair)), found);
+    std::vector pair{text_item("id"), number_item(std::to_string(id)), text_item("key"), at.items[i], text_item("value"),
+                     at.items[i + 1]};
+    go_on(step, keep({.kind = JsonKind::object, .items = std::move(pair)}), found);
   }
 }
 
@@ -347,31 +298,28 @@ void Walk::arithmetic(const Step& step, const Json& at, Items& found) {
     const Items items = unwrapped(side, at, true);
     if (error_) return std::nullopt;
     const bool one = items.list.size() == 1 && items.list.front()->kind == JsonKind::number;
-    if (!one)
-      fail("22038", fmt::format("{} operand of jsonpath operator {} is not a single numeric value", name, symbol_of(step.kind)));
+    if (!one) fail("22038", fmt::format("{} operand of jsonpath operator {} is not a single numeric value", name, step.name));
     return one ? Decimal::of(items.list.front()->digits) : std::nullopt;
   };
   const auto a = operand(*step.left, "left");
   const auto b = a ? operand(*step.right, "right") : std::nullopt;
   if (!b) return;
-  if (b->is_zero() && (step.kind == JsonStep::divide || step.kind == JsonStep::remainder))
-    return fail("22012", "division by zero");
-  const Decimal out = step.kind == JsonStep::add        ? a->plus(*b)
-                      : step.kind == JsonStep::subtract ? a->minus(*b)
-                      : step.kind == JsonStep::multiply ? a->times(*b)
-                      : step.kind == JsonStep::divide   ? a->divided_by(*b)
-                                                        : a->remainder(*b);
+  if (b->is_zero() && (step.name == "/" || step.name == "%")) return fail("22012", "division by zero");
+  const Decimal out = step.name == "+"   ? a->plus(*b)
+                      : step.name == "-" ? a->minus(*b)
+                      : step.name == "*" ? a->times(*b)
+                      : step.name == "/" ? a->divided_by(*b)
+                                         : a->remainder(*b);
   go_on(step, keep(number_item(out.text())), found);
 }
 
 void Walk::sign(const Step& step, const Json& at, Items& found) {
   for (const Json* one : unwrapped(*step.left, at, true).list) {
     if (error_ || found.enough()) return;
-    const auto number = one->kind == JsonKind::number ? Decimal::of(one->digits) : std::nullopt;
+    const auto number = decimal_of(*one);
     if (!number && found.one && !step.next) continue;  // PostgreSQL does not look at them then
-    if (!number)
-      return fail("2203B", fmt::format("operand of unary jsonpath operator {} is not a numeric value", symbol_of(step.kind)));
-    go_on(step, step.kind == JsonStep::minus ? keep(number_item(number->negated().text())) : *one, found);
+    if (!number) return fail("2203B", fmt::format("operand of unary jsonpath operator {} is not a numeric value", step.name));
+    go_on(step, step.name == "-" ? keep(number_item(number->negated().text())) : *one, found);
   }
 }
 
@@ -444,50 +392,21 @@ Truth Walk::holds(const Step& step, const Json& left, const Json* right) {
   }
   if (left.kind != right->kind) {
     if (left.kind != JsonKind::null && right->kind != JsonKind::null) return Truth::unknown;
-    return as_truth(step.kind == JsonStep::unequal);
+    return as_truth(step.name == "<>");
   }
-  if (left.kind == JsonKind::array || left.kind == JsonKind::object) return Truth::unknown;
-  const auto a = left.kind == JsonKind::number ? Decimal::of(left.digits) : std::nullopt;
-  const auto b = a ? Decimal::of(right->digits) : std::nullopt;
-  const auto order = b ? *a <=> *b : compare_trees(left, *right);
-  switch (step.kind) {
-    case JsonStep::equal: return as_truth(order == 0);
-    case JsonStep::unequal: return as_truth(order != 0);
-    case JsonStep::less: return as_truth(order < 0);
-    case JsonStep::greater: return as_truth(order > 0);
-    case JsonStep::less_equal: return as_truth(order <= 0);
-    default: return as_truth(order >= 0);
-  }
+  if (!left.is_scalar()) return Truth::unknown;
+  const auto a = decimal_of(left), b = decimal_of(*right);
+  const auto order = a && b ? *a <=> *b : compare_trees(left, *right);
+  return as_truth(step.name.contains(order < 0 ? '<' : order > 0 ? '>' : '='));
 }
 
 }  // namespace
 }  // namespace json_path
 
-Json number_item(std::string digits) {
-  Json out{.kind = JsonKind::number};
-  out.number = std::strtold(digits.c_str(), nullptr);
-  out.digits = std::move(digits);
-  return out;
-}
-
-Json truth_item(bool truth) {
-  Json out{.kind = JsonKind::truth};
-  out.number = truth ? 1 : 0;
-  return out;
-}
-
-SqlResult<JsonPath> JsonPath::parse(std::string_view text) {
-  JsonPath out;
-  auto start = parse_json_path(text, &out.strict_);
-  if (!start) return std::unexpected(start.error());
-  out.start_ = *std::move(start);
-  return out;
-}
-
 JsonPath::Found JsonPath::find(const Json& root, const Json& variables, const Matches& matches, bool first) const {
-  json_path::Walk walk{root, variables, matches, strict_};
-  json_path::Items found{.one = first && !strict_};
-  walk.item(*start_, root, found);
+  json_path::Walk walk{root, variables, matches, strict};
+  json_path::Items found{.one = first && !strict};
+  walk.item(*start, root, found);
   Found out;
   for (const Json* one : found.list) out.items.push_back(*one);
   out.error = std::move(walk.error());

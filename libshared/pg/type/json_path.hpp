@@ -10,14 +10,58 @@
 #include <vector>
 
 #include "pg/type/error.hpp"
-#include "pg/type/json_tree.hpp"
+#include "pg/type/json.hpp"
 
 namespace ddb::pg {
 
-struct JsonPathStep;
+enum class JsonStep : uint8_t {
+  // What a path begins with.
+  literal,
+  variable,
+  root,
+  current,
+  last,
+  // What goes on from an item.
+  member,
+  members,
+  elements,
+  subscripts,
+  descendants,
+  filter,
+  method,
+  // Of numbers.
+  arithmetic,
+  sign,
+  // Of truth.
+  all,
+  any,
+  negated,
+  is_unknown,
+  comparison,
+  starts_with,
+  like_regex,
+  exists
+};
 
-class JsonPath {
- public:
+/// One step of a path, and the way to those behind it. Paths within it are `left`, `right` and the bounds of subscripts.
+struct JsonPathStep {
+  JsonStep kind = JsonStep::root;
+  Json value = {};        // of a literal
+  std::string name = {};  // of a member, a variable or a method; of an operator its symbol; of like_regex the flags
+  std::unique_ptr<JsonPathStep> left = {};
+  std::unique_ptr<JsonPathStep> right = {};
+  std::vector<std::pair<std::unique_ptr<JsonPathStep>, std::unique_ptr<JsonPathStep>>> bounds = {};  // the second one may lack
+  uint32_t first_level = 0;                                                                          // of descendants
+  uint32_t last_level = 0;
+  std::unique_ptr<JsonPathStep> next = {};
+};
+
+constexpr uint32_t any_json_level = UINT32_MAX;  // of descendants: the last there is
+
+struct JsonPath {
+  std::unique_ptr<JsonPathStep> start;
+  bool strict = false;
+
   /// 42601; 0A000: what is not known here, or a path of more than 200 steps, or nested more than 60 deep.
   static SqlResult<JsonPath> parse(std::string_view text);
 
@@ -31,10 +75,6 @@ class JsonPath {
   };
   /// `variables`: an object. `first`: of more than one item the first is enough, where the path is lax.
   Found find(const Json& root, const Json& variables, const Matches& matches, bool first = false) const;
-
- private:
-  std::shared_ptr<const JsonPathStep> start_;
-  bool strict_ = false;
 };
 
 }  // namespace ddb::pg

@@ -3,12 +3,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 
-#include "pg/type/json_path_steps.hpp"
+#include "pg/type/json_path.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/utf8.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 
@@ -18,15 +17,12 @@ namespace {
 constexpr int depth_max = 60;
 constexpr int steps_max = 200;
 
+using sql::is_digit;
 using Step = JsonPathStep;
 using StepPointer = std::unique_ptr<Step>;
 
-StepPointer made(JsonStep kind, StepPointer left = {}, StepPointer right = {}) {
-  auto out = std::make_unique<Step>();
-  out->kind = kind;
-  out->left = std::move(left);
-  out->right = std::move(right);
-  return out;
+StepPointer made(JsonStep kind, StepPointer left = {}, StepPointer right = {}, std::string name = {}) {
+  return std::make_unique<Step>(Step{.kind = kind, .name = std::move(name), .left = std::move(left), .right = std::move(right)});
 }
 
 enum class TokenKind : uint8_t { end, symbol, word, text, number, variable, wrong };
@@ -36,8 +32,6 @@ struct Token {
 };
 
 constexpr std::string_view symbols = "?%$.[]{}()|&!=<>@#,*:-+/";
-constexpr bool is_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
-constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
 class Lexer {
  public:
@@ -60,7 +54,7 @@ class Lexer {
 
 void Lexer::skip_space() {
   for (;;) {
-    while (at_ < text_.size() && is_space(text_[at_])) ++at_;
+    while (at_ < text_.size() && is_blank(text_[at_])) ++at_;
     if (at(0) != '/' || at(1) != '*') return;
     const size_t end = text_.find("*/", at_ + 2);
     at_ = end == text_.npos ? text_.size() : end + 2;
@@ -83,21 +77,19 @@ Token Lexer::number() {
     (void)digits();
   }
   const char behind = at(0);
-  const bool joined = behind != '\0' && !is_space(behind) && !symbols.contains(behind);
+  const bool joined = behind != '\0' && !is_blank(behind) && !symbols.contains(behind);
   const std::string text{text_.substr(first, at_ - first)};
   const bool leading = text.size() > 1 && text[0] == '0' && is_digit(text[1]);
   return found && !joined && !leading ? Token{TokenKind::number, text} : Token{TokenKind::wrong};
 }
 
 std::optional<uint32_t> Lexer::hexadecimal(size_t least, size_t most) {
-  uint32_t value = 0;
-  const char* const begin = text_.data() + at_;
-  const char* const end = begin + std::min(most, text_.size() - at_);
-  const auto [behind, failed] = std::from_chars(begin, end, value, 16);
-  const auto size = static_cast<size_t>(behind - begin);
-  if (failed != std::errc{} || size < least) return std::nullopt;
-  at_ += size;
-  return value;
+  std::string_view rest = text_.substr(at_, most);
+  const std::string_view digits =
+      take_while(rest, [](char c) { return sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'f'); });
+  if (digits.size() < least) return std::nullopt;
+  at_ += digits.size();
+  return number_in<uint32_t>(digits, 16);
 }
 
 /// Behind the backslash.
@@ -135,7 +127,7 @@ Token Lexer::quoted(TokenKind kind) {
 
 Token Lexer::word() {
   Token out{TokenKind::word};
-  while (at_ < text_.size() && !is_space(text_[at_]) && !symbols.contains(text_[at_]) && text_[at_] != '"') {
+  while (at_ < text_.size() && !is_blank(text_[at_]) && !symbols.contains(text_[at_]) && text_[at_] != '"') {
     const char c = text_[at_++];
     if (c != '\\') out.text += c;
     else if (!escape(out.text)) return {TokenKind::wrong};
@@ -150,7 +142,7 @@ Token Lexer::next() {
   if (is_digit(c) || (c == '.' && is_digit(at(1)))) return number();
   if (c == '"') return quoted(TokenKind::text);
   if (c == '$' && at(1) == '"') return ++at_, quoted(TokenKind::variable);
-  if (c == '$' && at(1) != '\0' && !is_space(at(1)) && !symbols.contains(at(1))) {
+  if (c == '$' && at(1) != '\0' && !is_blank(at(1)) && !symbols.contains(at(1))) {
     ++at_;
     Token name = word();
     name.kind = name.kind == TokenKind::word ? TokenKind::variable : name.kind;
@@ -166,15 +158,10 @@ Token Lexer::next() {
 class Parser {
  public:
   explicit Parser(std::string_view text) : text_{text}, lexer_{text} { advance(); }
-  SqlResult<StepPointer> parse(bool* strict);
+  SqlResult<JsonPath> parse();
 
  private:
   enum Level : int { ors, ands, comparisons, sums, products, signs };
-  struct Operator {
-    std::string_view symbol;
-    JsonStep kind;
-    int level;
-  };
 
   void advance() {
     lexer_.skip_space();
@@ -214,7 +201,7 @@ class Parser {
     return step;
   }
 
-  const Operator* operator_here(int level) const;
+  int operator_level() const;
   StepPointer expression(int level);
   bool compared(StepPointer& left);
   StepPointer prefix();
@@ -241,47 +228,36 @@ class Parser {
   std::optional<SqlError> error_;
 };
 
-SqlResult<StepPointer> Parser::parse(bool* strict) {
-  *strict = accept_keyword("strict");
-  if (!*strict) (void)accept_keyword("lax");
+SqlResult<JsonPath> Parser::parse() {
+  const bool strict = accept_keyword("strict");
+  if (!strict) (void)accept_keyword("lax");
   StepPointer out = expression(ors);
   if (!error_ && token_.kind != TokenKind::end) fail();
   if (error_) return std::unexpected(*std::move(error_));
-  return out;
+  return JsonPath{std::move(out), strict};
 }
 
-const Parser::Operator* Parser::operator_here(int level) const {
-  static constexpr std::array<Operator, 15> operators{{{"||", JsonStep::any, ors},
-                                                       {"&&", JsonStep::all, ands},
-                                                       {"==", JsonStep::equal, comparisons},
-                                                       {"=", JsonStep::equal, comparisons},
-                                                       {"!=", JsonStep::unequal, comparisons},
-                                                       {"<>", JsonStep::unequal, comparisons},
-                                                       {"<", JsonStep::less, comparisons},
-                                                       {">", JsonStep::greater, comparisons},
-                                                       {"<=", JsonStep::less_equal, comparisons},
-                                                       {">=", JsonStep::greater_equal, comparisons},
-                                                       {"+", JsonStep::add, sums},
-                                                       {"-", JsonStep::subtract, sums},
-                                                       {"*", JsonStep::multiply, products},
-                                                       {"/", JsonStep::divide, products},
-                                                       {"%", JsonStep::remainder, products}}};
-  if (token_.kind != TokenKind::symbol) return nullptr;
-  const auto* const found = std::ranges::find(operators, token_.text, &Operator::symbol);
-  return found == operators.end() || found->level < level ? nullptr : found;
+/// Negative: the token is no operator between two operands.
+int Parser::operator_level() const {
+  static constexpr std::array<std::string_view, signs> by_level{" || ", " && ", " == = != <> < > <= >= ", " + - ", " * / % "};
+  const auto* const found = std::ranges::find_if(by_level, [&](auto all) { return all.contains(" " + token_.text + " "); });
+  return token_.kind != TokenKind::symbol || found == by_level.end() ? -1 : static_cast<int>(found - by_level.begin());
 }
 
 StepPointer Parser::expression(int level) {
   if (++depth_ > depth_max) refuse_with("0A000", fmt::format("a jsonpath nested more than {} deep is not supported", depth_max));
   StepPointer left = error_ ? nullptr : prefix();
   while (!error_) {
-    if (const Operator* const found = operator_here(level)) {
-      const bool truths = found->level <= ands;
+    if (const int found = operator_level(); found >= level) {
+      static constexpr std::array kinds{JsonStep::any, JsonStep::all, JsonStep::comparison, JsonStep::arithmetic,
+                                        JsonStep::arithmetic};
+      const bool truths = found <= ands;
+      const std::string name = symbol("!=") ? "<>" : token_.text;
       advance();
-      StepPointer right = expression(found->level + 1);
+      StepPointer right = expression(found + 1);
       left = truths ? truth(std::move(left)) : value(std::move(left));
       right = truths ? truth(std::move(right)) : value(std::move(right));
-      left = counted(made(found->kind, std::move(left), std::move(right)));
+      left = counted(made(kinds.at(found), std::move(left), std::move(right), name));
     } else if (level > comparisons || !compared(left)) {
       break;
     }
@@ -313,11 +289,8 @@ bool Parser::compared(StepPointer& left) {
 }
 
 StepPointer Parser::prefix() {
-  if (symbol("+") || symbol("-")) {
-    const JsonStep kind = symbol("-") ? JsonStep::minus : JsonStep::plus;
-    advance();
-    return counted(made(kind, value(expression(signs))));
-  }
+  for (const char* const sign : {"+", "-"})
+    if (accept(sign)) return counted(made(JsonStep::sign, value(expression(signs)), {}, sign));
   if (!accept("!")) return primary();
   StepPointer operand = accept("(") ? parenthesis() : accept_keyword("exists") ? exists() : nullptr;
   return made(JsonStep::negated, truth(std::move(operand)));
@@ -346,7 +319,7 @@ StepPointer Parser::exists() {
 StepPointer Parser::literal() {
   StepPointer out = made(token_.kind == TokenKind::variable ? JsonStep::variable : JsonStep::literal);
   if (token_.kind == TokenKind::variable) out->name = token_.text;
-  else if (token_.kind == TokenKind::text) out->value = {.kind = JsonKind::text, .text = token_.text};
+  else if (token_.kind == TokenKind::text) out->value = text_item(token_.text);
   else if (token_.kind == TokenKind::number) out->value = number_item(token_.text);
   else if (token_.text == "true" || token_.text == "false") out->value = truth_item(token_.text == "true");
   else expect(token_.text == "null");
@@ -405,10 +378,7 @@ StepPointer Parser::member() {
   if (error_) return nullptr;
   std::string name = token_.text;
   advance();
-  if (word && symbol("(")) return method(std::move(name));
-  StepPointer out = made(JsonStep::member);
-  out->name = std::move(name);
-  return out;
+  return word && symbol("(") ? method(std::move(name)) : made(JsonStep::member, {}, {}, std::move(name));
 }
 
 StepPointer Parser::method(std::string name) {
@@ -416,9 +386,7 @@ StepPointer Parser::method(std::string name) {
   name = sql::to_lower(name);
   if (name == "datetime") return refuse_with("0A000", "datetime() of jsonpath is not supported"), nullptr;
   expect(std::ranges::count(known, name) > 0 && accept("(") && accept(")"));
-  StepPointer out = made(JsonStep::method);
-  out->name = std::move(name);
-  return out;
+  return made(JsonStep::method, {}, {}, std::move(name));
 }
 
 /// [*], [0, 2 to last]
@@ -449,19 +417,15 @@ StepPointer Parser::descendants() {
 
 uint32_t Parser::level() {
   if (accept_keyword("last")) return any_json_level;
-  uint32_t out = 0;
-  const std::string& text = token_.text;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), out);
-  expect(token_.kind == TokenKind::number && failed == std::errc{} && end == text.data() + text.size());
+  const auto out = number_in<uint32_t>(token_.text);
+  expect(token_.kind == TokenKind::number && out);
   if (!error_) advance();
-  return out;
+  return out.value_or(0);
 }
 
 }  // namespace
 }  // namespace json_path_parser
 
-SqlResult<std::unique_ptr<JsonPathStep>> parse_json_path(std::string_view text, bool* strict) {
-  return json_path_parser::Parser{text}.parse(strict);
-}
+SqlResult<JsonPath> JsonPath::parse(std::string_view text) { return json_path_parser::Parser{text}.parse(); }
 
 }  // namespace ddb::pg

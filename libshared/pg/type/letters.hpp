@@ -12,4 +12,7 @@ std::string upper_letters(std::string_view text);
 /// The first letter of each word in upper case, and the others in lower case.
 std::string capital_letters(std::string_view text);
 
+/// Latin and Greek letters without their accents, and ligatures and signs in ASCII: Æ is AE, and © is (C). It needs ICU.
+std::string without_accents(std::string_view text);
+
 }  // namespace ddb::pg

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
-#include <ranges>
 
+#include "pg/type/scan.hpp"
+#include "pg/type/utf8.hpp"
 #include "sql/tsearch/letters.hpp"
 
 namespace ddb::pg {
@@ -16,9 +16,7 @@ constexpr size_t path_labels_max = 65'535;
 constexpr ptrdiff_t label_characters_max = 255;
 
 std::vector<std::string_view> parts_between(std::string_view text, char separator) {
-  std::vector<std::string_view> out;
-  for (const auto part : std::views::split(text, separator)) out.emplace_back(part);
-  return out;
+  return text.empty() ? std::vector<std::string_view>{} : split_at(text, {&separator, 1});
 }
 
 bool is_path_label(std::string_view text) {
@@ -28,8 +26,8 @@ bool is_path_label(std::string_view text) {
 
 /// An empty one leaves the count as it is.
 bool read_label_count(std::string_view digits, size_t& count) {
-  const auto [end, failed] = std::from_chars(digits.begin(), digits.end(), count);
-  return digits.empty() || (failed == std::errc{} && end == digits.end() && count <= path_labels_max);
+  if (!digits.empty()) count = number_in<size_t>(digits).value_or(SIZE_MAX);
+  return count <= path_labels_max;
 }
 
 }  // namespace
@@ -40,7 +38,7 @@ SqlResult<std::string> ltree_of(std::string_view text) {
   for (const std::string_view label : labels_of_path(text)) {
     if (!is_path_label(label))
       return refuse("42601", fmt::format("ltree syntax error: \"{}\"", text), "labels consist of letters, digits and _");
-    if (std::ranges::count_if(label, [](char c) { return (c & 0xc0) != 0x80; }) > label_characters_max)
+    if (characters_in(label) > label_characters_max)
       return refuse("42622", "label string is too long", "labels have at most 255 characters");
   }
   return std::string{text};

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
 #include "pg/type/decimal.hpp"
+#include "pg/type/values.hpp"
 
 namespace ddb::pg {
 
@@ -25,12 +25,10 @@ SqlResult<int64_t> cents_of(std::string_view text) {
   const auto amount = Decimal::of(digits);
   const auto signs = std::ranges::count_if(before, [](char c) { return c == '+' || c == '-' || c == '('; });
   if (!amount || signs > 1 || behind.find_first_not_of(" \t\r\n$+-)") != std::string_view::npos)
-    return refuse("22P02", fmt::format("invalid input syntax for type money: \"{}\"", text));
-  digits = amount->times(Decimal{100}).rounded(0).text();
-  int64_t cents = 0;
-  if (std::from_chars(digits.data(), digits.data() + digits.size(), cents).ec != std::errc{})
-    return refuse("22003", fmt::format("value \"{}\" is out of range for type money", text));
-  return text.contains('-') || before.contains('(') ? -cents : cents;
+    return invalid_input("money", text);
+  const auto cents = amount->times(Decimal{100}).rounded(0).integer();
+  if (!cents) return refuse("22003", fmt::format("value \"{}\" is out of range for type money", text));
+  return text.contains('-') || before.contains('(') ? -*cents : *cents;
 }
 
 std::string money_text(int64_t cents) {
@@ -46,10 +44,7 @@ SqlResult<codec::Value> money_of_cents(int64_t cents) {
 }
 
 std::optional<int64_t> cents_in(const codec::ValueView& stored) {
-  const auto* const whole = std::get_if<int64_t>(&stored);
-  const auto* const real = std::get_if<double>(&stored);
-  if (whole == nullptr && real == nullptr) return std::nullopt;
-  const double cents = (whole != nullptr ? static_cast<double>(*whole) : *real) * 100;
+  const double cents = real_in(stored).value_or(NAN) * 100;
   return std::abs(cents) < cents_max + 1 ? std::optional<int64_t>{std::llround(cents)} : std::nullopt;
 }
 

@@ -1,13 +1,13 @@
 #include "pg/type/number_pattern.hpp"
 
-#include <absl/strings/ascii.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <bitset>
 #include <cmath>
 #include <cstdlib>
-#include <span>
+#include <utility>
 #include <vector>
 
 #include "pg/type/numbers.hpp"
@@ -40,7 +40,12 @@ enum class Word : uint8_t {
   shift,
   nothing
 };
-constexpr std::array<PatternWord<Word>, 20> words{
+struct Spelling {
+  std::string_view name;
+  Word id;
+};
+/// Longer ones before those that they begin with.
+constexpr std::array<Spelling, 20> words{
     {{",", Word::comma},    {".", Word::point},    {"0", Word::zero},          {"9", Word::nine},      {"B", Word::blank},
      {"C", Word::nothing},  {"D", Word::point},    {"EEEE", Word::exponent},   {"FM", Word::fill},     {"G", Word::group},
      {"L", Word::currency}, {"MI", Word::minus},   {"PL", Word::plus},         {"PR", Word::brackets}, {"RN", Word::roman},
@@ -63,75 +68,51 @@ struct Pattern {
   int last_zero = 0;
   int sign_after = 0;  // so many digits stand before S
   SignPlace sign_place = SignPlace::none;
-  bool fill = false;  // FM: no space, no zeros at the end
-  bool zero = false;
-  bool point = false;
-  bool anchored = false;  // S
-  bool minus = false;
-  bool plus = false;
-  bool brackets = false;
-  bool roman = false;
-  bool exponent = false;
-  bool shift = false;
-  bool blank = false;
+  bool zero = false;     // before the point
+  bool blank = false;    // B, before all digits
+  std::bitset<32> seen;  // by Word
+
+  bool has(auto... any) const { return (seen[std::to_underlying(any)] || ...); }
+  void set(Word word, bool there = true) { seen[std::to_underlying(word)] = there; }
 };
 
 /// What is wrong with a word behind those before it; empty: nothing.
 std::string_view conflict(const Pattern& p, Word word) {
-  if (p.exponent && word != Word::exponent) return "\"EEEE\" must be the last pattern used";
-  const bool signs = p.minus || p.plus || p.brackets;
-  switch (word) {
-    case Word::nine: return p.brackets ? "\"9\" must be ahead of \"PR\"" : "";
-    case Word::zero: return p.brackets ? "\"0\" must be ahead of \"PR\"" : "";
-    case Word::point: return p.point ? "multiple decimal points" : p.shift ? "cannot use \"V\" and decimal point together" : "";
-    case Word::anchored_sign:
-      return p.anchored ? "cannot use \"S\" twice" : signs ? "cannot use \"S\" and \"PL\"/\"MI\"/\"SG\"/\"PR\" together" : "";
-    case Word::minus: return p.anchored ? "cannot use \"S\" and \"MI\" together" : "";
-    case Word::plus: return p.anchored ? "cannot use \"S\" and \"PL\" together" : "";
-    case Word::sign: return p.anchored ? "cannot use \"S\" and \"SG\" together" : "";
-    case Word::brackets:
-      return p.anchored || p.minus || p.plus ? "cannot use \"PR\" and \"S\"/\"PL\"/\"MI\"/\"SG\" together" : "";
-    case Word::shift: return p.point ? "cannot use \"V\" and decimal point together" : "";
-    case Word::exponent:
-      return p.exponent                                                       ? "cannot use \"EEEE\" twice"
-             : p.blank || p.fill || p.anchored || signs || p.roman || p.shift ? "\"EEEE\" is incompatible with other formats"
-                                                                              : "";
-    default: return "";
-  }
+  using enum Word;
+  if (p.has(exponent)) return word == exponent ? "cannot use \"EEEE\" twice" : "\"EEEE\" must be the last pattern used";
+  const bool signs = p.has(minus, plus, brackets);
+  if (word == nine && p.has(brackets)) return "\"9\" must be ahead of \"PR\"";
+  if (word == zero && p.has(brackets)) return "\"0\" must be ahead of \"PR\"";
+  if (word == point && p.has(point)) return "multiple decimal points";
+  if ((word == point && p.has(shift)) || (word == shift && p.has(point))) return "cannot use \"V\" and decimal point together";
+  if (word == anchored_sign && p.has(anchored_sign)) return "cannot use \"S\" twice";
+  if (word == anchored_sign && signs) return "cannot use \"S\" and \"PL\"/\"MI\"/\"SG\"/\"PR\" together";
+  if (word == minus && p.has(anchored_sign)) return "cannot use \"S\" and \"MI\" together";
+  if (word == plus && p.has(anchored_sign)) return "cannot use \"S\" and \"PL\" together";
+  if (word == sign && p.has(anchored_sign)) return "cannot use \"S\" and \"SG\" together";
+  if (word == brackets && p.has(anchored_sign, minus, plus)) return "cannot use \"PR\" and \"S\"/\"PL\"/\"MI\"/\"SG\" together";
+  const bool others = p.blank || signs || p.has(fill, anchored_sign, Word::roman, shift);
+  return word == exponent && others ? "\"EEEE\" is incompatible with other formats" : "";
 }
 
 void note(Pattern& p, Word word) {
-  switch (word) {
-    case Word::nine: ++(p.shift ? p.shifted : p.point ? p.behind : p.whole); break;
-    case Word::zero:
-      if (!p.zero && !p.point) p.zero = true, p.first_zero = p.whole;
-      ++(p.point ? p.behind : p.whole);
-      p.last_zero = p.whole + p.behind;
-      break;
-    case Word::blank: p.blank = p.blank || (p.whole == 0 && p.behind == 0 && !p.zero); break;
-    case Word::point: p.point = true; break;
-    case Word::fill: p.fill = true; break;
-    case Word::anchored_sign:
-      p.anchored = true;
-      p.sign_place = p.point ? SignPlace::behind : SignPlace::before;
-      p.sign_after = p.point ? 0 : p.whole;
-      break;
-    case Word::minus: p.minus = true; break;
-    case Word::plus: p.plus = true; break;
-    case Word::sign: p.minus = p.plus = true; break;
-    case Word::brackets: p.brackets = true; break;
-    case Word::roman: p.roman = true; break;
-    case Word::shift: p.shift = true; break;
-    case Word::exponent: p.exponent = true; break;
-    default: break;
-  }
+  const bool point = p.has(Word::point);
+  if (word == Word::zero && !p.zero && !point) p.zero = true, p.first_zero = p.whole;
+  if (word == Word::nine || word == Word::zero)
+    ++(word == Word::nine && p.has(Word::shift) ? p.shifted : point ? p.behind : p.whole);
+  if (word == Word::zero) p.last_zero = p.whole + p.behind;
+  if (word == Word::blank && p.whole == 0 && p.behind == 0) p.blank = true;
+  if (word == Word::anchored_sign)
+    p.sign_place = point ? SignPlace::behind : SignPlace::before, p.sign_after = point ? 0 : p.whole;
+  if (word == Word::sign) p.set(Word::minus), p.set(Word::plus);
+  p.set(word);
 }
 
 SqlResult<Pattern> pattern_of(std::string_view format) {
   Pattern out;
   while (!format.empty()) {
-    const auto* const word = word_at(format, std::span<const PatternWord<Word>>{words});
-    if (word == nullptr) {
+    const auto* const word = std::ranges::find_if(words, [&](const Spelling& one) { return begins_with_word(format, one.name); });
+    if (word == words.end()) {
       for (std::string& text : take_pattern_text(format)) out.nodes.push_back({Word::text, std::move(text)});
       continue;
     }
@@ -144,28 +125,10 @@ SqlResult<Pattern> pattern_of(std::string_view format) {
 }
 
 std::string roman(const Decimal& number) {
-  static constexpr std::array<std::pair<int, std::string_view>, 13> values{{{1000, "M"},
-                                                                            {900, "CM"},
-                                                                            {500, "D"},
-                                                                            {400, "CD"},
-                                                                            {100, "C"},
-                                                                            {90, "XC"},
-                                                                            {50, "L"},
-                                                                            {40, "XL"},
-                                                                            {10, "X"},
-                                                                            {9, "IX"},
-                                                                            {5, "V"},
-                                                                            {4, "IV"},
-                                                                            {1, "I"}}};
   constexpr int most = 3999;
   constexpr size_t width = 15;
-  const Decimal whole = number.rounded(0);
-  if (whole < Decimal{1} || whole > Decimal{most}) return std::string(width, '#');
-  std::string out;
-  int left = std::atoi(whole.text().c_str());
-  for (const auto& [value, letters] : values)
-    for (; left >= value; left -= value) out += letters;
-  return out;
+  const int64_t whole = number.rounded(0).integer().value_or(0);
+  return whole < 1 || whole > most ? std::string(width, '#') : roman_numeral(whole);
 }
 
 /// " 1.23e+04"; of 9.999 "10.00e+00", as PostgreSQL has it.
@@ -198,7 +161,7 @@ class Writer {
   bool ends_at_point() const { return last_ != std::string::npos && digits_[last_] == '.'; }
   void mark(char sign, bool shown) {
     if (shown) out_ += sign;
-    else if (!p_.fill) out_ += ' ';
+    else if (!p_.has(Word::fill)) out_ += ' ';
   }
 
   Pattern p_;
@@ -216,16 +179,16 @@ class Writer {
 };
 
 void Writer::begin() {
-  if (p_.plus || p_.minus) {
-    signed_ = p_.minus;
+  if (p_.has(Word::plus, Word::minus)) {
+    signed_ = p_.has(Word::minus);
   } else {
-    if (!negative_ && p_.fill) p_.brackets = false;
-    signed_ = !negative_ && p_.fill && !p_.anchored;
+    if (!negative_ && p_.has(Word::fill)) p_.set(Word::brackets, false);
+    signed_ = !negative_ && p_.has(Word::fill) && !p_.has(Word::anchored_sign);
     if (p_.sign_place == SignPlace::before && p_.whole == p_.sign_after) p_.sign_place = SignPlace::behind;
   }
   count_ = p_.behind + p_.whole - 1;
   const size_t point = digits_.find('.');
-  if (p_.fill && p_.point && point != std::string::npos) {
+  if (p_.has(Word::fill) && p_.has(Word::point) && point != std::string::npos) {
     const size_t last = digits_.find_last_not_of('0');
     last_ = std::max(last, point);
     const int zeros = p_.last_zero - spaces_;
@@ -237,10 +200,10 @@ void Writer::begin() {
 void Writer::sign_before() {
   const bool reached = place_ >= spaces_ || (p_.zero && p_.first_zero == place_);
   if (signed_ || !reached || (hides_zero() && !ends_at_point())) return;
-  if (p_.anchored) {
+  if (p_.has(Word::anchored_sign)) {
     if (p_.sign_place != SignPlace::before) return;
     out_ += negative_ ? '-' : '+';
-  } else if (p_.brackets) {
+  } else if (p_.has(Word::brackets)) {
     out_ += negative_ ? '<' : ' ';
   } else {
     mark('-', negative_);
@@ -249,11 +212,11 @@ void Writer::sign_before() {
 }
 
 void Writer::sign_behind() {
-  int end = count_ + (spaces_ > 0 ? 1 : 0) + (p_.point ? 1 : 0);
+  int end = count_ + (spaces_ > 0 ? 1 : 0) + (p_.has(Word::point) ? 1 : 0);
   if (last_ != std::string::npos && last_ == at_) end = place_;
   if (place_ + 1 != end) return;
-  if (signed_ && p_.brackets) out_ += negative_ ? '>' : ' ';
-  else if (p_.anchored && p_.sign_place == SignPlace::behind) out_ += negative_ ? '-' : '+';
+  if (signed_ && p_.has(Word::brackets)) out_ += negative_ ? '>' : ' ';
+  else if (p_.has(Word::anchored_sign) && p_.sign_place == SignPlace::behind) out_ += negative_ ? '-' : '+';
 }
 
 void Writer::one_digit(Word word) {
@@ -263,7 +226,7 @@ void Writer::one_digit(Word word) {
   } else if (last_ != std::string::npos && at_ > last_ && word != Word::zero) {
     // FM leaves it out
   } else if (hides_zero()) {
-    if (!p_.fill) out_ += ' ';
+    if (!p_.has(Word::fill)) out_ += ' ';
     else if (ends_at_point()) out_ += '0';
   } else if (next == '\0') {
     ended_ = true;
@@ -280,7 +243,7 @@ void Writer::digit(Word word) {
   const bool zero = p_.zero && p_.first_zero <= place_;
   if (place_ >= spaces_) one_digit(word);
   else if (zero) out_ += '0', begun_ = true;
-  else if (!p_.fill) out_ += ' ';
+  else if (!p_.has(Word::fill)) out_ += ' ';
   sign_behind();
   ++place_;
 }
@@ -297,7 +260,7 @@ std::string Writer::write() {
       case Word::group: mark(',', begun_); break;
       case Word::currency: out_ += ' '; break;
       case Word::ordinal:
-        if (digits_.starts_with('#') || negative_ || p_.point) break;
+        if (digits_.starts_with('#') || negative_ || p_.has(Word::point)) break;
         out_ += node.text == "TH" ? std::string{ordinal_ending(digits_)} : sql::to_lower(ordinal_ending(digits_));
         break;
       case Word::minus: mark('-', negative_); break;
@@ -328,9 +291,9 @@ std::string in_roman(const Pattern& pattern, const std::string& number) {
   for (const Node& node : pattern.nodes) {
     if (node.word == Word::text) out += node.text;
     else if (node.word == Word::currency) out += ' ';
-    else if (node.word == Word::group || node.word == Word::comma) out += pattern.fill ? "" : " ";
+    else if (node.word == Word::group || node.word == Word::comma) out += pattern.has(Word::fill) ? "" : " ";
     else if (node.word == Word::roman)
-      out += fmt::format("{:>{}}", node.text == "rn" ? sql::to_lower(number) : number, pattern.fill ? 0 : 15);
+      out += fmt::format("{:>{}}", node.text == "rn" ? sql::to_lower(number) : number, pattern.has(Word::fill) ? 0 : 15);
   }
   return out;
 }
@@ -349,9 +312,7 @@ class Reader {
   void skip(size_t count) {  // what is no part of a number
     for (; count > 0 && !done() && !std::string_view{"0123456789.,+-"}.contains(next()); --count) skip_character();
   }
-  void skip_character() {
-    for (++at_; !done() && (next() & 0xc0) == 0x80;) ++at_;
-  }
+  void skip_character() { at_ = behind_characters(text_, at_, 1); }
   void digit(Word word);
   void sign_before(Word word);
   void sign_behind(bool read);
@@ -369,16 +330,16 @@ class Reader {
 
 void Reader::sign_before(Word word) {
   if (sign_ != ' ' || word == Word::point || whole_ + places_ > 0) return;
-  if (next() == '-' || (p_.brackets && next() == '<')) sign_ = '-', ++at_;
+  if (next() == '-' || (p_.has(Word::brackets) && next() == '<')) sign_ = '-', ++at_;
   else if (next() == '+') sign_ = '+', ++at_;
 }
 
 void Reader::sign_behind(bool read) {
   if (sign_ != ' ' || whole_ + places_ == 0) return;
   const auto is_sign = [](char c) { return c == '-' || c == '+'; };
-  if (p_.anchored && read && at_ + 1 < text_.size()) {
+  if (p_.has(Word::anchored_sign) && read && at_ + 1 < text_.size()) {
     if (is_sign(text_[at_ + 1])) sign_ = text_[++at_];
-  } else if (!read && !p_.anchored && (p_.plus || p_.minus) && is_sign(next())) {
+  } else if (!read && !p_.has(Word::anchored_sign) && p_.has(Word::plus, Word::minus) && is_sign(next())) {
     sign_ = next();
   }
 }
@@ -389,12 +350,12 @@ void Reader::digit(Word word) {
   sign_before(word);
   if (done()) return;
   bool read = false;
-  if (absl::ascii_isdigit(static_cast<unsigned char>(next()))) {
+  if (sql::is_digit(next())) {
     if (point_ && places_ == p_.behind) return;
     digits_ += next();
     ++(point_ ? places_ : whole_);
     read = true;
-  } else if (p_.point && !point_ && next() == '.') {
+  } else if (p_.has(Word::point) && !point_ && next() == '.') {
     digits_ += '.';
     point_ = read = true;
   }
@@ -419,7 +380,7 @@ std::string Reader::read() {
       case Word::zero:
       case Word::point: digit(node.word), taken = true; break;
       case Word::comma:
-      case Word::group: taken = next() == ',' && !(p_.fill && digits_.empty()); break;
+      case Word::group: taken = next() == ',' && !(p_.has(Word::fill) && digits_.empty()); break;
       case Word::currency: skip(1); break;
       case Word::ordinal: skip(2); break;
       case Word::minus:
@@ -440,10 +401,9 @@ std::string Reader::read() {
 SqlResult<std::string> number_by_pattern(const Decimal& number, std::string_view format) {
   auto pattern = number_pattern::pattern_of(format);
   if (!pattern) return std::unexpected(pattern.error());
-  if (pattern->exponent) return number_pattern::scientific(number, pattern->behind);
-  if (pattern->roman) return number_pattern::in_roman(*pattern, number_pattern::roman(number));
-  Decimal shown = number;
-  for (int i = 0; i < pattern->shifted; ++i) shown = shown.times(Decimal{10});
+  if (pattern->has(number_pattern::Word::exponent)) return number_pattern::scientific(number, pattern->behind);
+  if (pattern->has(number_pattern::Word::roman)) return number_pattern::in_roman(*pattern, number_pattern::roman(number));
+  const Decimal shown = number.times(Decimal::power_of_ten(pattern->shifted));
   pattern->whole += pattern->shifted;
   std::string text = shown.rounded(pattern->behind).text();
   return number_pattern::with_digits(*std::move(pattern), std::move(text));
@@ -452,8 +412,9 @@ SqlResult<std::string> number_by_pattern(const Decimal& number, std::string_view
 SqlResult<std::string> number_by_pattern(double number, std::string_view format, int digits) {
   auto pattern = number_pattern::pattern_of(format);
   if (!pattern) return std::unexpected(pattern.error());
-  if (pattern->exponent) return fmt::format("{: .{}e}", number, pattern->behind);
-  if (pattern->roman) return number_by_pattern(Decimal::of(std::nearbyint(number)).value_or(Decimal{}), format);
+  if (pattern->has(number_pattern::Word::exponent)) return fmt::format("{: .{}e}", number, pattern->behind);
+  if (pattern->has(number_pattern::Word::roman))
+    return number_by_pattern(Decimal::of(std::nearbyint(number)).value_or(Decimal{}), format);
   const double shown = number * std::pow(10.0, pattern->shifted);
   pattern->whole += pattern->shifted;
   const auto size = static_cast<int>(fmt::format("{:.0f}", std::abs(shown)).size());
@@ -465,8 +426,8 @@ SqlResult<std::string> number_by_pattern(double number, std::string_view format,
 SqlResult<std::string> read_number_by_pattern(std::string_view text, std::string_view format) {
   auto pattern = number_pattern::pattern_of(format);
   if (!pattern) return std::unexpected(pattern.error());
-  if (pattern->exponent) return refuse("0A000", "\"EEEE\" not supported for input");
-  if (pattern->roman) return refuse("0A000", "\"RN\" not supported for input");
+  if (pattern->has(number_pattern::Word::exponent)) return refuse("0A000", "\"EEEE\" not supported for input");
+  if (pattern->has(number_pattern::Word::roman)) return refuse("0A000", "\"RN\" not supported for input");
   const int whole = pattern->whole;
   const int shifted = pattern->shifted;
   number_pattern::Reader reader{*std::move(pattern), text};
@@ -476,9 +437,7 @@ SqlResult<std::string> read_number_by_pattern(std::string_view text, std::string
     return refuse("22P02", fmt::format("invalid input syntax for type numeric: \"{}\"", digits.empty() ? " " : digits));
   const auto fits = in_precision(*number, whole + shifted + reader.places(), reader.places());
   if (!fits) return std::unexpected(fits.error());
-  Decimal power{1};
-  for (int i = 0; i < shifted; ++i) power = power.times(Decimal{10});
-  return shifted == 0 ? fits->text() : fits->divided_by(power).text();
+  return shifted == 0 ? fits->text() : fits->divided_by(Decimal::power_of_ten(shifted)).text();
 }
 
 }  // namespace ddb::pg

@@ -2,13 +2,14 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
 
 #include "pg/type/array.hpp"
 #include "pg/type/bits.hpp"
+#include "pg/type/scan.hpp"
+#include "pg/type/utf8.hpp"
 #include "pg/type/values.hpp"
 #include "pg/type/written_time.hpp"
 #include "sql/parse/lexer.hpp"
@@ -20,45 +21,26 @@ namespace {
 std::unexpected<SqlError> too_large(uint32_t type) { return refuse("22003", std::string{type_of(type).words} + " out of range"); }
 
 SqlResult<int64_t> within(int64_t value, uint32_t type) {
-  const bool fits = type == oid::int8 || (type == oid::oid    ? value >= 0 && value <= UINT32_MAX
-                                          : type == oid::int2 ? value == static_cast<int16_t>(value)
-                                                              : value == static_cast<int32_t>(value));
-  if (!fits) return too_large(type);
-  return value;
-}
-
-ptrdiff_t characters_in(std::string_view text) {
-  return std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; });
+  return fits_type(value, type) ? SqlResult<int64_t>{value} : too_large(type);
 }
 
 /// Characters, spaces at the end aside where they are too many.
 SqlResult<codec::Value> text_of_length(std::string text, DeclaredType type) {
   if (type.oid == oid::bpchar) text.erase(text.find_last_not_of(' ') + 1);  // they are shown, and count nowhere else
   if (type.modifier < 4) return text;
-  size_t end = 0;
-  for (int32_t left = type.modifier - 4; end < text.size() && left >= 0; ++end)
-    if ((text[end] & 0xc0) != 0x80 && left-- == 0) break;
-  if (text.find_first_not_of(' ', end) != text.npos)
+  std::string_view beyond = text;
+  const size_t end = take_characters(beyond, type.modifier - 4).size();
+  if (beyond.find_first_not_of(' ') != text.npos)
     return refuse("22001", "value too long for type " + type_words(type.oid, type.modifier));
   text.erase(end);
   return text;
 }
 
-/// Of all dimensions.
-SqlResult<codec::Value> fitted_elements(const std::string& array, const DeclaredType& element, int depth = 0) {
-  const bool nested = holds_arrays(array) && depth < 6;
-  Array items = array_of(array);
-  std::string inner;
-  for (auto& item : items) {
-    if (!item) continue;
-    const auto value = nested ? fitted_elements(*item, element, depth + 1) : take_fitted(*item, element, Format::text);
-    if (!value) return value;
-    item->clear();
-    put_text(*item, element.oid, codec::to_view(*value));
-    if (nested) (inner += inner.empty() ? "" : ",") += *item;
-    else if (element.oid == oid::bpchar) item->append(static_cast<size_t>(element.modifier - 4 - characters_in(*item)), ' ');
-  }
-  return placed_as(array, nested ? "{" + inner + "}" : array_text(items));
+SqlResult<std::string> fitted_element(const std::string& text, const DeclaredType& type) {
+  const auto value = take_fitted(text, type, Format::text);
+  if (!value) return std::unexpected(value.error());
+  std::string out = text_of_value(type.oid, codec::to_view(*value));
+  return type.oid == oid::bpchar ? out.append(static_cast<size_t>(type.modifier - 4 - characters_in(out)), ' ') : out;
 }
 
 }  // namespace
@@ -77,18 +59,15 @@ std::optional<double> infinity_named(std::string_view text) {
   if (text.empty() || sql::is_digit(text.back())) return std::nullopt;
   text = trimmed(text);
   const bool minus = text.starts_with('-');
-  if (minus || text.starts_with('+')) text.remove_prefix(1);
+  take_one_of(text, "+-");
   if (!sql::equal_nocase(text, "inf") && !sql::equal_nocase(text, "infinity")) return std::nullopt;
   return minus ? -HUGE_VAL : HUGE_VAL;
 }
 
 codec::Value nearest_number(std::string_view text) {
-  int64_t integer = 0;
   const size_t point = text.find('.');
   const bool whole = point == text.npos || text.find_first_not_of('0', point + 1) == text.npos;
-  const char* const last = text.data() + std::min(point, text.size());
-  const auto [end, failed] = std::from_chars(text.data(), last, integer);
-  if (whole && end == last && failed == std::errc{}) return integer;
+  if (const auto integer = whole ? number_in<int64_t>(text.substr(0, point)) : std::nullopt) return *integer;
   double real = 0;
   const auto read = std::from_chars(text.data(), text.data() + text.size(), real);
   if (read.ec != std::errc{} || std::isnan(real)) return std::string{text};
@@ -121,18 +100,16 @@ SqlResult<int64_t> integer_value(const codec::ValueView& value, uint32_t type) {
 }
 
 SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
-  if (auto* text = std::get_if<std::string>(&value); text != nullptr && (type.oid == oid::varchar || type.oid == oid::bpchar))
-    return text_of_length(std::move(*text), type);
-  if (auto* text = std::get_if<std::string>(&value); text != nullptr && is_time(type.oid) && type.modifier >= 0)
-    return in_places(std::move(*text), type.modifier);
-  if (auto* text = std::get_if<std::string>(&value); text != nullptr && is_bits(type.oid)) {
-    auto bits = fitted_bits(std::move(*text), type.oid, type.modifier);
-    return bits ? SqlResult<codec::Value>{*std::move(bits)} : std::unexpected(bits.error());
+  if (auto* const text = std::get_if<std::string>(&value)) {
+    if (type.oid == oid::varchar || type.oid == oid::bpchar) return text_of_length(std::move(*text), type);
+    if (is_time(type.oid) && type.modifier >= 0) return in_places(std::move(*text), type.modifier);
+    if (is_bits(type.oid)) return fitted_bits(std::move(*text), type.oid, type.modifier);
+    const uint32_t element =
+        type.modifier >= 0 && without_bounds(*text).starts_with('{') ? type_of(type.oid).element : oid::unknown;
+    if (element != oid::unknown)
+      return with_each_leaf(
+          *text, [&](const auto& one) { return fitted_element(one, {element, type.modifier, element == oid::numeric}); });
   }
-  if (const auto* text = std::get_if<std::string>(&value);
-      text != nullptr && type.modifier >= 0 && without_bounds(*text).starts_with('{'))
-    if (const uint32_t element = type_of(type.oid).element; element != oid::unknown)
-      return fitted_elements(*text, {.oid = element, .modifier = type.modifier, .exact = element == oid::numeric});
   if (type.oid != oid::numeric) return value;
   std::optional<Decimal> number;
   if (const auto* integer = std::get_if<int64_t>(&value)) number = Decimal{*integer};
@@ -177,8 +154,8 @@ SqlResult<std::string> stored_value(std::string_view written, std::string_view d
   }
   if (type.oid == oid::money) return number->rounded(2).text();
   if (type.oid == oid::float4) {  // whose nearest number is another one than a double's
-    Bytes nearest;
-    put_double(nearest, static_cast<double>(std::strtof(std::string{written}.c_str(), nullptr)));
+    const std::string nearest =
+        text_of_value(oid::float8, static_cast<double>(std::strtof(std::string{written}.c_str(), nullptr)));
     return std::isfinite(std::strtod(nearest.c_str(), nullptr)) && Decimal::of(nearest) != number ? nearest
                                                                                                   : std::string{written};
   }
@@ -186,8 +163,7 @@ SqlResult<std::string> stored_value(std::string_view written, std::string_view d
   const auto value = fitted(std::string{written}, type);
   if (!value) return std::unexpected(value.error());
   if (type.exact) return sql::quote_text(std::get<std::string>(*value));
-  Bytes text;
-  put_text(text, oid::numeric, codec::to_view(*value));
+  const std::string text = text_of_value(oid::numeric, codec::to_view(*value));
   return Decimal::of(text) == number ? std::string{written} : text;
 }
 

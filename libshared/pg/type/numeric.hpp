@@ -9,11 +9,9 @@
 
 namespace ddb::pg {
 
-constexpr size_t numeric_digits_max = 1000;  // before the point, and behind it
-
-/// "-12.50", "1e+20", "NaN", "-Infinity". nullopt: no number, or of more digits.
+/// "-12.50", "1e+20", "NaN", "-Infinity". nullopt: no number, or of more digits than a Decimal has.
 std::optional<Bytes> numeric_bytes(std::string_view text);
-/// nullopt: no number, or of more digits.
+/// nullopt: no number, or of more digits than a Decimal has.
 std::optional<std::string> numeric_text(BytesView bytes);
 
 /// Hexadecimal digits in either case, with hyphens where they belong or without. nullopt: no uuid.

@@ -2,56 +2,46 @@
 #pragma once
 
 #include <algorithm>
-#include <span>
+#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "pg/type/utf8.hpp"
+#include "sql/parse/lexer.hpp"
+
 namespace ddb::pg {
 
-/// A word of patterns; `id` is the enumeration's that its table is of. Case counts: "Hh24" is text.
-template <typename Id>
-struct PatternWord {
-  std::string_view name;
-  Id id;
-};
-
-/// Whether it has the word, or the word in lower case, and how: "Month" stands for itself alone.
+/// Whether it has the word, or the word in lower case, and how: "Month" stands for itself alone, and "Hh24" is text.
 inline bool begins_with_word(std::string_view text, std::string_view word) {
-  if (text.starts_with(word)) return true;
-  const bool upper = std::ranges::none_of(word, [](char c) { return c >= 'a' && c <= 'z'; });
-  return upper && text.size() >= word.size() && std::ranges::equal(text.substr(0, word.size()), word, [](char a, char b) {
-           return a == (b >= 'A' && b <= 'Z' ? b + 32 : b);
-         });
-}
-
-template <typename Id>
-const PatternWord<Id>* word_at(std::string_view text, std::span<const PatternWord<Id>> words) {
-  const auto found = std::ranges::find_if(words, [&](const auto& word) { return begins_with_word(text, word.name); });
-  return found == words.end() ? nullptr : &*found;
+  if (word.empty() || !sql::equal_nocase(text.substr(0, word.size()), word)) return false;
+  return text.starts_with(word) ||
+         (std::ranges::none_of(word, [](char c) { return c >= 'a'; }) && text.starts_with(sql::to_lower(word)));
 }
 
 /// Takes what is no word from the left: a quoted text's characters, else one. Each is a string of its own, of UTF-8.
 inline std::vector<std::string> take_pattern_text(std::string_view& format) {
-  const auto character = [&] {
-    size_t size = 1;
-    while (size < format.size() && (format[size] & 0xc0) == 0x80) ++size;
-    std::string out{format.substr(0, size)};
-    format.remove_prefix(size);
-    return out;
-  };
   if (!format.starts_with('"')) {
     if (format.starts_with("\\\"")) format.remove_prefix(1);
-    return {character()};
+    return {std::string{take_characters(format, 1)}};
   }
   std::vector<std::string> out;
   format.remove_prefix(1);
   while (!format.empty() && !format.starts_with('"')) {
     if (format.starts_with('\\') && format.size() > 1) format.remove_prefix(1);
-    out.push_back(character());
+    out.emplace_back(take_characters(format, 1));
   }
   if (!format.empty()) format.remove_prefix(1);
   return out;
+}
+
+/// Of a number from 1 to 3999.
+inline std::string roman_numeral(int64_t number) {
+  static constexpr std::array<std::string_view, 10> ones{"", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX"};
+  constexpr std::string_view letters = "IVXLCDM";
+  std::string out = number < 10 ? "" : roman_numeral(number / 10);
+  for (char& letter : out) letter = letters[letters.find(letter) + 2];  // ten times as much
+  return out += ones.at(number % 10);
 }
 
 /// "ST", "ND", "RD" or "TH", which a number has behind it.

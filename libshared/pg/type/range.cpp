@@ -1,12 +1,12 @@
 #include "pg/type/range.hpp"
 
-#include <charconv>
 #include <cmath>
 #include <utility>
 
 #include "codec/decimal_order.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
@@ -30,17 +30,10 @@ SqlResult<std::string> next(uint32_t type, const std::string& value) {
     const auto text = days ? date_text(*days + 1) : std::nullopt;
     return text ? SqlResult<std::string>{without_rank(*text)} : refuse("22008", "date out of range");
   }
-  int64_t number = 0;
-  std::from_chars(value.data(), value.data() + value.size(), number);
+  const int64_t number = number_in<int64_t>(value).value_or(0);
   const int64_t last = type == oid::int4range ? INT32_MAX : INT64_MAX;
   if (number >= last) return refuse("22003", type == oid::int4range ? "integer out of range" : "bigint out of range");
   return std::to_string(number + 1);
-}
-
-double real_of(std::string_view text) {  // NaN and Infinity, too
-  double out = 0;
-  std::from_chars(text.data(), text.data() + text.size(), out);
-  return out;
 }
 
 /// Lower ends, or upper ones, of which none may be: that is before, or behind, all others.
@@ -76,7 +69,7 @@ std::strong_ordering compare_elements(uint32_t type, std::string_view a, std::st
     return x && y ? *x <=> *y : codec::compare_decimals(a, b) <=> 0;
   }
   if (is_real(type)) {
-    const double x = real_of(a), y = real_of(b);
+    const double x = number_in<double>(a).value_or(0), y = number_in<double>(b).value_or(0);  // NaN and Infinity, too
     return x < y ? std::strong_ordering::less : x > y ? std::strong_ordering::greater : std::isnan(x) <=> std::isnan(y);
   }
   return is_text(type) || type == oid::uuid ? a <=> b : with_rank(a) <=> with_rank(b);
@@ -91,9 +84,7 @@ SqlResult<Range> Range::of(uint32_t type, End lower, End upper, const Zone& zone
     }
     const auto value = take_value(*end->value, element, Format::text, zone);
     if (!value) return std::unexpected(value.error());
-    Bytes text;
-    put_text(text, element, codec::to_view(*value));
-    end->value = std::move(text);
+    end->value = text_of_value(element, codec::to_view(*value));
   }
   if (lower.value && upper.value && compare_elements(element, *lower.value, *upper.value) > 0)
     return refuse("22000", "range lower bound must be less than or equal to range upper bound");
@@ -121,57 +112,29 @@ SqlResult<Range> Range::read(std::string_view said, uint32_t type) {
   if (sql::equal_nocase(text, "empty")) return Range{.type = type, .empty = true, .lower = {}, .upper = {}};
   const bool opens = text.starts_with('[') || text.starts_with('(');
   if (!opens) return malformed(said, "Missing left parenthesis or bracket.");
-  End ends[2];
-  size_t at = 1;
-  for (End& end : ends) {
-    std::string value;
-    bool any = false;
-    bool quoted = false;
-    for (; at < text.size(); ++at) {
-      const char c = text[at];
-      const bool closes = &end == ends ? c == ',' : c == ')' || c == ']';
-      if (!quoted && closes) break;
-      const bool twice = c == '"' && quoted && at + 1 < text.size() && text[at + 1] == '"';
-      if (twice || (c == '\\' && at + 1 < text.size())) value += text[++at];
-      else if (c == '"') quoted = !quoted;
-      else value += c;
-      any = true;
-    }
-    if (at == text.size()) return malformed(said, &end == ends ? "Missing comma after lower bound." : "Unexpected end of input.");
-    if (any) end.value = std::move(value);
-    ++at;
-  }
-  if (at != text.size()) return malformed(said, "Junk after right parenthesis or bracket.");
-  ends[0].inside = text.front() == '[';
-  ends[1].inside = text.back() == ']';
-  return Range{.type = type, .lower = std::move(ends[0]), .upper = std::move(ends[1])};
+  std::string_view rest = text.substr(1);
+  End lower{take_item(rest, ","), text.front() == '['};
+  if (!take_prefix(rest, ",")) return malformed(said, "Missing comma after lower bound.");
+  End upper{take_item(rest, ")]"), text.back() == ']'};
+  if (!take_one_of(rest, ")]")) return malformed(said, "Unexpected end of input.");
+  if (!rest.empty()) return malformed(said, "Junk after right parenthesis or bracket.");
+  return Range{.type = type, .lower = std::move(lower), .upper = std::move(upper)};
 }
 
 std::string Range::text() const {
   if (empty) return "empty";
-  const auto put = [](const End& end) {
-    if (!end.value) return std::string{};
-    const bool plain = !end.value->empty() && end.value->find_first_of("\"\\()[], \t\n\r\f\v") == std::string::npos;
-    if (plain) return *end.value;
-    std::string out = "\"";
-    for (const char c : *end.value) {
-      if (c == '"' || c == '\\') out += c;
-      out += c;
-    }
-    return out + "\"";
-  };
-  return (lower.inside ? "[" : "(") + put(lower) + "," + put(upper) + (upper.inside ? "]" : ")");
+  std::string out = lower.inside ? "[" : "(";
+  if (lower.value) put_item(out, *lower.value, "()[],", true);
+  out += ',';
+  if (upper.value) put_item(out, *upper.value, "()[],", true);
+  return out + (upper.inside ? "]" : ")");
 }
 
 std::string Range::text(const Zone& zone) const {
   if (element_of_range(type) != oid::timestamptz) return text();
   Range out = *this;
-  for (End* end : {&out.lower, &out.upper}) {
-    if (!end->value) continue;
-    Bytes shown;
-    put_text(shown, oid::timestamptz, std::string_view{*end->value}, zone);
-    end->value = shown;
-  }
+  for (End* end : {&out.lower, &out.upper})
+    if (end->value) end->value = text_of_value(oid::timestamptz, std::string_view{*end->value}, zone);
   return out.text();
 }
 

@@ -1,8 +1,7 @@
 #include "pg/type/range_type.hpp"
 
-#include <charconv>
-
 #include "pg/type/definitions.hpp"
+#include "pg/type/scan.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -25,10 +24,8 @@ std::optional<RangeType> RangeType::of(const sql::View& view) {
     while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
     if (i + 5 >= s.tokens.size() || s.name(i + 1) != element_column || !s.is(i + 4, "SELECT"))
       return std::nullopt;  // (...) AS SELECT 25
-    const std::string_view number = s.at(i + 5);
-    RangeType out{.name = view.name};
-    const bool read = std::from_chars(number.data(), number.data() + number.size(), out.element).ec == std::errc{};
-    return read ? std::optional{out} : std::nullopt;
+    const auto number = number_in<uint32_t>(s.at(i + 5));
+    return number ? std::optional{RangeType{view.name, *number}} : std::nullopt;
   });
 }
 

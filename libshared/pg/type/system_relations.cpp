@@ -19,6 +19,31 @@ struct Declared {
   std::string_view columns;
 };
 
+// Columns that several views have.
+constexpr std::string_view user_columns =
+    "usename name, usesysid oid, usecreatedb bool, usesuper bool, userepl bool, usebypassrls bool, passwd text, "
+    "valuntil timestamptz, useconfig _text";
+constexpr std::string_view index_statistics =
+    "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8, idx_tup_read int8, "
+    "idx_tup_fetch int8";
+constexpr std::string_view table_statistics =
+    "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8, idx_tup_fetch int8, "
+    "n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8, n_live_tup int8, n_dead_tup int8, "
+    "n_mod_since_analyze int8, n_ins_since_vacuum int8, last_vacuum timestamptz, last_autovacuum timestamptz, "
+    "last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count "
+    "int8, autoanalyze_count int8";
+constexpr std::string_view table_block_statistics =
+    "relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8, idx_blks_read int8, "
+    "idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8, tidx_blks_read int8, tidx_blks_hit int8";
+constexpr std::string_view index_block_statistics =
+    "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_blks_read int8, idx_blks_hit int8";
+constexpr std::string_view column_grant_columns =
+    "grantor name, grantee name, table_catalog name, table_schema name, table_name name, column_name name, "
+    "privilege_type varchar, is_grantable varchar";
+constexpr std::string_view table_grant_columns =
+    "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, "
+    "is_grantable varchar, with_hierarchy varchar";
+
 /// From PostgreSQL's pg_attribute. The domains of information_schema are the types below them, as clients are told.
 constexpr std::array declared_relations{
     Declared{"pg_aggregate", 2600,
@@ -174,9 +199,7 @@ constexpr std::array declared_relations{
              "name text, setting text, unit text, category text, short_desc text, extra_desc text, context text, vartype text, "
              "source text, min_val text, max_val text, enumvals _text, boot_val text, reset_val text, sourcefile text, "
              "sourceline int4, pending_restart bool"},
-    Declared{"pg_shadow", 0,
-             "usename name, usesysid oid, usecreatedb bool, usesuper bool, userepl bool, usebypassrls bool, passwd text, "
-             "valuntil timestamptz, useconfig _text"},
+    Declared{"pg_shadow", 0, user_columns},
     Declared{"pg_shdepend", 1214, "dbid oid, classid oid, objid oid, objsubid int4, refclassid oid, refobjid oid, deptype char"},
     Declared{"pg_shdescription", 2396, "objoid oid, classoid oid, description text"},
     Declared{"pg_shseclabel", 3592, "objoid oid, classoid oid, provider text, label text"},
@@ -195,15 +218,8 @@ constexpr std::array declared_relations{
              "temp_blk_write_time float8, wal_records int8, wal_fpi int8, wal_bytes numeric, jit_functions int8, "
              "jit_generation_time float8, jit_inlining_count int8, jit_inlining_time float8, jit_optimization_count int8, "
              "jit_optimization_time float8, jit_emission_count int8, jit_emission_time float8"},
-    Declared{"pg_stat_all_indexes", 0,
-             "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8, idx_tup_read int8, "
-             "idx_tup_fetch int8"},
-    Declared{"pg_stat_all_tables", 0,
-             "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8, idx_tup_fetch int8, "
-             "n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8, n_live_tup int8, n_dead_tup int8, "
-             "n_mod_since_analyze int8, n_ins_since_vacuum int8, last_vacuum timestamptz, last_autovacuum timestamptz, "
-             "last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count "
-             "int8, autoanalyze_count int8"},
+    Declared{"pg_stat_all_indexes", 0, index_statistics},
+    Declared{"pg_stat_all_tables", 0, table_statistics},
     Declared{
         "pg_stat_database", 0,
         "datid oid, datname name, numbackends int4, xact_commit int8, xact_rollback int8, blks_read int8, blks_hit int8, "
@@ -235,41 +251,17 @@ constexpr std::array declared_relations{
              "int4, backend_start timestamptz, backend_xmin xid, state text, sent_lsn pg_lsn, write_lsn pg_lsn, flush_lsn "
              "pg_lsn, replay_lsn pg_lsn, write_lag interval, flush_lag interval, replay_lag interval, sync_priority int4, "
              "sync_state text, reply_time timestamptz"},
-    Declared{"pg_stat_sys_indexes", 0,
-             "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8, idx_tup_read int8, "
-             "idx_tup_fetch int8"},
-    Declared{"pg_stat_sys_tables", 0,
-             "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8, idx_tup_fetch int8, "
-             "n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8, n_live_tup int8, n_dead_tup int8, "
-             "n_mod_since_analyze int8, n_ins_since_vacuum int8, last_vacuum timestamptz, last_autovacuum timestamptz, "
-             "last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count "
-             "int8, autoanalyze_count int8"},
+    Declared{"pg_stat_sys_indexes", 0, index_statistics},
+    Declared{"pg_stat_sys_tables", 0, table_statistics},
     Declared{"pg_stat_user_functions", 0,
              "funcid oid, schemaname name, funcname name, calls int8, total_time float8, self_time float8"},
-    Declared{"pg_stat_user_indexes", 0,
-             "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan int8, idx_tup_read int8, "
-             "idx_tup_fetch int8"},
-    Declared{"pg_stat_user_tables", 0,
-             "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan int8, idx_tup_fetch int8, "
-             "n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd int8, n_live_tup int8, n_dead_tup int8, "
-             "n_mod_since_analyze int8, n_ins_since_vacuum int8, last_vacuum timestamptz, last_autovacuum timestamptz, "
-             "last_analyze timestamptz, last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count "
-             "int8, autoanalyze_count int8"},
-    Declared{"pg_statio_all_tables", 0,
-             "relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8, idx_blks_read int8, "
-             "idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8, tidx_blks_read int8, tidx_blks_hit int8"},
-    Declared{"pg_statio_sys_tables", 0,
-             "relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8, idx_blks_read int8, "
-             "idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8, tidx_blks_read int8, tidx_blks_hit int8"},
-    Declared{"pg_statio_user_tables", 0,
-             "relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8, idx_blks_read int8, "
-             "idx_blks_hit int8, toast_blks_read int8, toast_blks_hit int8, tidx_blks_read int8, tidx_blks_hit int8"},
-    Declared{
-        "pg_statio_all_indexes", 0,
-        "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_blks_read int8, idx_blks_hit int8"},
-    Declared{
-        "pg_statio_user_indexes", 0,
-        "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_blks_read int8, idx_blks_hit int8"},
+    Declared{"pg_stat_user_indexes", 0, index_statistics},
+    Declared{"pg_stat_user_tables", 0, table_statistics},
+    Declared{"pg_statio_all_tables", 0, table_block_statistics},
+    Declared{"pg_statio_sys_tables", 0, table_block_statistics},
+    Declared{"pg_statio_user_tables", 0, table_block_statistics},
+    Declared{"pg_statio_all_indexes", 0, index_block_statistics},
+    Declared{"pg_statio_user_indexes", 0, index_block_statistics},
     Declared{"pg_statio_all_sequences", 0, "relid oid, schemaname name, relname name, blks_read int8, blks_hit int8"},
     Declared{"pg_statio_user_sequences", 0, "relid oid, schemaname name, relname name, blks_read int8, blks_hit int8"},
     Declared{"pg_statistic_ext", 3381,
@@ -309,9 +301,7 @@ constexpr std::array declared_relations{
              "oid, typinput regproc, typoutput regproc, typreceive regproc, typsend regproc, typmodin regproc, typmodout "
              "regproc, typanalyze regproc, typalign char, typstorage char, typnotnull bool, typbasetype oid, typtypmod int4, "
              "typndims int4, typcollation oid, typdefaultbin pg_node_tree, typdefault text, typacl _aclitem"},
-    Declared{"pg_user", 0,
-             "usename name, usesysid oid, usecreatedb bool, usesuper bool, userepl bool, usebypassrls bool, passwd text, "
-             "valuntil timestamptz, useconfig _text"},
+    Declared{"pg_user", 0, user_columns},
     Declared{"pg_user_mapping", 1418, "oid oid, umuser oid, umserver oid, umoptions _text"},
     Declared{"pg_user_mappings", 0, "umid oid, srvid oid, srvname name, umuser oid, usename name, umoptions _text"},
     Declared{"pg_views", 0, "schemaname name, viewname name, viewowner name, definition text"},
@@ -331,9 +321,7 @@ constexpr std::array declared_relations{
              "column_name name"},
     Declared{"information_schema.column_options", 0,
              "table_catalog name, table_schema name, table_name name, column_name name, option_name name, option_value varchar"},
-    Declared{"information_schema.column_privileges", 0,
-             "grantor name, grantee name, table_catalog name, table_schema name, table_name name, column_name name, "
-             "privilege_type varchar, is_grantable varchar"},
+    Declared{"information_schema.column_privileges", 0, column_grant_columns},
     Declared{"information_schema.column_udt_usage", 0,
              "udt_catalog name, udt_schema name, udt_name name, table_catalog name, table_schema name, table_name name, "
              "column_name name"},
@@ -399,12 +387,8 @@ constexpr std::array declared_relations{
              "constraint_catalog name, constraint_schema name, constraint_name name, unique_constraint_catalog name, "
              "unique_constraint_schema name, unique_constraint_name name, match_option varchar, update_rule varchar, delete_rule "
              "varchar"},
-    Declared{"information_schema.role_column_grants", 0,
-             "grantor name, grantee name, table_catalog name, table_schema name, table_name name, column_name name, "
-             "privilege_type varchar, is_grantable varchar"},
-    Declared{"information_schema.role_table_grants", 0,
-             "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, "
-             "is_grantable varchar, with_hierarchy varchar"},
+    Declared{"information_schema.role_column_grants", 0, column_grant_columns},
+    Declared{"information_schema.role_table_grants", 0, table_grant_columns},
     Declared{
         "information_schema.routines", 0,
         "specific_catalog name, specific_schema name, specific_name name, routine_catalog name, routine_schema name, "
@@ -438,9 +422,7 @@ constexpr std::array declared_relations{
              "constraint_catalog name, constraint_schema name, constraint_name name, table_catalog name, table_schema name, "
              "table_name name, constraint_type varchar, is_deferrable varchar, initially_deferred varchar, enforced varchar, "
              "nulls_distinct varchar"},
-    Declared{"information_schema.table_privileges", 0,
-             "grantor name, grantee name, table_catalog name, table_schema name, table_name name, privilege_type varchar, "
-             "is_grantable varchar, with_hierarchy varchar"},
+    Declared{"information_schema.table_privileges", 0, table_grant_columns},
     Declared{"information_schema.tables", 0,
              "table_catalog name, table_schema name, table_name name, table_type varchar, self_referencing_column_name name, "
              "reference_generation varchar, user_defined_type_catalog name, user_defined_type_schema name, "

@@ -6,21 +6,21 @@
 #include <array>
 #include <charconv>
 #include <cstdlib>
-#include <span>
 #include <vector>
 
 #include "pg/type/datetime.hpp"
+#include "pg/type/letters.hpp"
 #include "pg/type/pattern_parts.hpp"
+#include "pg/type/scan.hpp"
+#include "pg/type/utf8.hpp"
 #include "pg/type/written_time.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 
 namespace time_pattern {
 namespace {
 
-constexpr int64_t day_length = 86'400'000'000;
-constexpr int julian_zero = 2'451'545;
+using sql::is_digit;
 
 enum class Word : uint8_t {
   text,
@@ -63,151 +63,134 @@ enum class Word : uint8_t {
   year
 };
 
-/// Longer ones before those that they begin with.
-constexpr std::array<PatternWord<Word>, 58> words{{{"A.D.", Word::dotted_era},
-                                                   {"A.M.", Word::dotted_half},
-                                                   {"AD", Word::era},
-                                                   {"AM", Word::half},
-                                                   {"B.C.", Word::dotted_era},
-                                                   {"BC", Word::era},
-                                                   {"CC", Word::century},
-                                                   {"DAY", Word::day_name},
-                                                   {"Day", Word::day_name},
-                                                   {"DDD", Word::day_of_year},
-                                                   {"DD", Word::day},
-                                                   {"DY", Word::short_day_name},
-                                                   {"Dy", Word::short_day_name},
-                                                   {"D", Word::weekday},
-                                                   {"FF1", Word::fraction},
-                                                   {"FF2", Word::fraction},
-                                                   {"FF3", Word::fraction},
-                                                   {"FF4", Word::fraction},
-                                                   {"FF5", Word::fraction},
-                                                   {"FF6", Word::fraction},
-                                                   {"FX", Word::exact},
-                                                   {"HH24", Word::hour},
-                                                   {"HH12", Word::hour12},
-                                                   {"HH", Word::hour12},
-                                                   {"IDDD", Word::iso_day_of_year},
-                                                   {"ID", Word::iso_weekday},
-                                                   {"IW", Word::iso_week},
-                                                   {"IYYY", Word::iso_year},
-                                                   {"IYY", Word::iso_year},
-                                                   {"IY", Word::iso_year},
-                                                   {"I", Word::iso_year},
-                                                   {"J", Word::julian},
-                                                   {"MI", Word::minute},
-                                                   {"MM", Word::month},
-                                                   {"MONTH", Word::month_name},
-                                                   {"Month", Word::month_name},
-                                                   {"MON", Word::short_month_name},
-                                                   {"Mon", Word::short_month_name},
-                                                   {"MS", Word::millisecond},
-                                                   {"OF", Word::offset},
-                                                   {"P.M.", Word::dotted_half},
-                                                   {"PM", Word::half},
-                                                   {"Q", Word::quarter},
-                                                   {"RM", Word::roman_month},
-                                                   {"SSSSS", Word::second_of_day},
-                                                   {"SSSS", Word::second_of_day},
-                                                   {"SS", Word::second},
-                                                   {"TZH", Word::zone_hour},
-                                                   {"TZM", Word::zone_minute},
-                                                   {"TZ", Word::zone},
-                                                   {"US", Word::microsecond},
-                                                   {"WW", Word::week},
-                                                   {"W", Word::week_of_month},
-                                                   {"Y,YYY", Word::grouped_year},
-                                                   {"YYYY", Word::year},
-                                                   {"YYY", Word::year},
-                                                   {"YY", Word::year},
-                                                   {"Y", Word::year}}};
+/// What a text has said so far; zero: nothing, as in PostgreSQL.
+struct Said {
+  int hour = 0, minute = 0, second = 0, second_of_day = 0, millisecond = 0, microsecond = 0;
+  int year = 0, year_digits = 0, century = 0, month = 0, day = 0, day_of_year = 0, weekday = 0, week = 0, week_of_month = 0;
+  int julian = 0;
+  int precision = 6;  // digits of a second that are kept
+  int afternoon = 0, before_christ = 0;
+  int zone_sign = 0, zone_hour = 0, zone_minute = 0;
+  bool twelve_hours = false;
+};
+
+// Traits of words. A text cannot have both the numbers of ISO's weeks and those of months.
+constexpr uint8_t gregorian = 1, iso = 2;
+constexpr uint8_t lettered = 4;  // it need not begin with a digit
+constexpr uint8_t dated = 8;     // an interval has none
+
+struct Meaning {
+  Word word = Word::text;
+  std::array<std::string_view, 6> spellings = {};
+  uint8_t traits = 0;
+  int Said::* number = nullptr;  // where it is read into, if that is all
+  size_t digits = 0;             // of that number; zero: as many as the spelling has letters
+};
+
+/// Longer spellings come before those that they begin with.
+constexpr std::array meanings{
+    Meaning{Word::era, {"AD", "BC"}, lettered | dated},
+    Meaning{Word::dotted_era, {"A.D.", "B.C."}, lettered | dated},
+    Meaning{Word::half, {"AM", "PM"}, lettered},
+    Meaning{Word::dotted_half, {"A.M.", "P.M."}, lettered},
+    Meaning{Word::century, {"CC"}, 0, &Said::century},
+    Meaning{Word::day_name, {"DAY", "Day"}, gregorian | lettered | dated},
+    Meaning{Word::day_of_year, {"DDD"}, gregorian, &Said::day_of_year},
+    Meaning{Word::day, {"DD"}, gregorian, &Said::day},
+    Meaning{Word::short_day_name, {"DY", "Dy"}, gregorian | lettered | dated},
+    Meaning{Word::weekday, {"D"}, gregorian | dated, &Said::weekday},
+    Meaning{Word::fraction, {"FF1", "FF2", "FF3", "FF4", "FF5", "FF6"}},
+    Meaning{Word::exact, {"FX"}, lettered},
+    Meaning{Word::hour, {"HH24"}, 0, &Said::hour, 2},
+    Meaning{Word::hour12, {"HH12", "HH"}},
+    Meaning{Word::iso_day_of_year, {"IDDD"}, iso, &Said::day_of_year, 3},
+    Meaning{Word::iso_weekday, {"ID"}, iso | dated},
+    Meaning{Word::iso_week, {"IW"}, iso, &Said::week},
+    Meaning{Word::iso_year, {"IYYY", "IYY", "IY", "I"}, iso},
+    Meaning{Word::julian, {"J"}, 0, &Said::julian},
+    Meaning{Word::minute, {"MI"}, 0, &Said::minute},
+    Meaning{Word::month, {"MM"}, gregorian, &Said::month},
+    Meaning{Word::month_name, {"MONTH", "Month"}, gregorian | lettered | dated},
+    Meaning{Word::short_month_name, {"MON", "Mon"}, gregorian | lettered | dated},
+    Meaning{Word::millisecond, {"MS"}},
+    Meaning{Word::microsecond, {"US"}},
+    Meaning{Word::offset, {"OF"}, lettered | dated},
+    Meaning{Word::quarter, {"Q"}},
+    Meaning{Word::roman_month, {"RM"}, gregorian | lettered},
+    Meaning{Word::second_of_day, {"SSSSS", "SSSS"}, 0, &Said::second_of_day},
+    Meaning{Word::second, {"SS"}, 0, &Said::second},
+    Meaning{Word::zone_hour, {"TZH"}, lettered | dated},
+    Meaning{Word::zone_minute, {"TZM"}, dated},
+    Meaning{Word::zone, {"TZ"}, lettered | dated},
+    Meaning{Word::week, {"WW"}, gregorian, &Said::week},
+    Meaning{Word::week_of_month, {"W"}, gregorian, &Said::week_of_month},
+    Meaning{Word::grouped_year, {"Y,YYY"}, gregorian},
+    Meaning{Word::year, {"YYYY", "YYY", "YY", "Y"}, gregorian},
+};
 
 constexpr std::array<std::string_view, 12> month_names{"January", "February", "March",     "April",   "May",      "June",
                                                        "July",    "August",   "September", "October", "November", "December"};
 constexpr std::array<std::string_view, 7> day_names{"Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"};
-constexpr std::array<std::string_view, 12> roman_months{"I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX", "X", "XI", "XII"};
 
-struct Node {
-  Word word = Word::text;
-  std::string text;         // as it is written
+struct Node : Meaning {
+  std::string text = {};    // as it is written
   bool fill = false;        // FM: without what fills it up
-  bool translated = false;  // TM: names of the session\'s language, which is English, without that either
+  bool translated = false;  // TM: names of the session's language, which is English, without that either
   std::string ending = {};  // TH or th
 };
 
+/// nullopt: no word comes next.
+std::optional<Node> take_word(std::string_view& format) {
+  for (const Meaning& meaning : meanings)
+    for (size_t i = 0; i < meaning.spellings.size() && !meaning.spellings[i].empty(); ++i)
+      if (begins_with_word(format, meaning.spellings[i]))
+        return Node{meaning, std::string{take_characters(format, std::ssize(meaning.spellings[i]))}};
+  return std::nullopt;
+}
+
 std::vector<Node> nodes_of(std::string_view format) {
   std::vector<Node> out;
-  const auto accept = [&](std::string_view affix) {
-    const bool found = format.starts_with(affix);
-    if (found) format.remove_prefix(affix.size());
-    return found;
-  };
   while (!format.empty()) {
-    const bool fill = accept("FM") || accept("fm");
-    const bool translated = !fill && (accept("TM") || accept("tm"));
-    const auto* const word = word_at(format, std::span<const PatternWord<Word>>{words});
-    if (word != nullptr) {
-      Node node{
-          .word = word->id, .text = std::string{format.substr(0, word->name.size())}, .fill = fill, .translated = translated};
-      format.remove_prefix(word->name.size());
-      for (const std::string_view ending : {"TH", "th"})
-        if (node.ending.empty() && accept(ending)) node.ending = ending;
-      (void)accept("SP");
-      out.push_back(std::move(node));
+    const bool fill = take_prefix(format, "FM") || take_prefix(format, "fm");
+    const bool translated = !fill && (take_prefix(format, "TM") || take_prefix(format, "tm"));
+    if (auto node = take_word(format)) {
+      node->fill = fill, node->translated = translated;
+      node->ending = take_prefix(format, "TH") ? "TH" : take_prefix(format, "th") ? "th" : "";
+      take_prefix(format, "SP");
+      out.push_back(*std::move(node));
     } else if (!format.empty()) {
-      for (std::string& text : take_pattern_text(format)) out.push_back({.text = std::move(text)});
+      for (std::string& text : take_pattern_text(format)) out.push_back({{}, std::move(text)});
     }
   }
   return out;
 }
 
+bool has_trait(const std::vector<Node>& nodes, uint8_t trait) {
+  return std::ranges::any_of(nodes, [trait](const Node& node) { return (node.traits & trait) != 0; });
+}
+
 /// A time or an interval taken apart, of which each may be negative.
 struct Fields {
-  bool interval = false;
-  int64_t year = 0;
-  int64_t month = 0;
-  int64_t day = 0;
-  int64_t hour = 0;
-  int64_t minute = 0;
-  int64_t second = 0;
-  int64_t microsecond = 0;
-  int64_t day_of_year = 0;
-  int64_t number = 0;  // of the day since 2000-01-01
-  std::string zone = {};
-  int32_t ahead = 0;
+  Fields(const ShownTime& shown) : calendar{shown.wall}, zone{shown.zone}, ahead{shown.ahead} {}
+  Fields(const Interval& of)
+      : interval{true},
+        year{of.months / 12},
+        month{of.months % 12},
+        day{of.days},
+        day_of_year{of.months * 30 + of.days},
+        time{of.microseconds} {}
 
-  int weekday() const { return static_cast<int>(((number + 6) % 7 + 7) % 7); }  // 2000-01-01 was a Saturday
-  int64_t thursday() const { return number - (weekday() + 6) % 7 + 3; }         // its week is in that day's year
-  int64_t iso_year() const { return CalendarDay::at(thursday()).year; }
-  int64_t iso_week() const { return (thursday() - new_year(iso_year())) / 7 + 1; }
   int64_t in_era(int64_t of) const { return of > 0 || interval ? of : 1 - of; }
-  int64_t iso_day_of_year() const { return (iso_week() - 1) * 7 + (weekday() + 6) % 7 + 1; }
+
+  bool interval = false;
+  MomentParts calendar{0};  // of a time
+  int64_t year = calendar.date.year, month = calendar.date.month, day = calendar.date.day;
+  int64_t day_of_year = calendar.day_of_year(), time = calendar.time;
+  int64_t hour = time / 3'600'000'000, minute = time / 60'000'000 % 60, second = time / 1'000'000 % 60;
+  int64_t microsecond = time % 1'000'000;
+  std::string zone;
+  int32_t ahead = 0;
 };
-
-void set_time(Fields& out, int64_t time) {
-  out.hour = time / 3'600'000'000;
-  out.minute = time / 60'000'000 % 60;
-  out.second = time / 1'000'000 % 60;
-  out.microsecond = time % 1'000'000;
-}
-
-Fields fields_of(const ShownTime& time) {
-  const int64_t clock = (time.wall % day_length + day_length) % day_length;
-  Fields out{.number = (time.wall - clock) / day_length, .zone = time.zone, .ahead = time.ahead};
-  const CalendarDay date = CalendarDay::at(out.number);
-  out.year = date.year, out.month = date.month, out.day = date.day;
-  out.day_of_year = out.number - new_year(date.year) + 1;
-  set_time(out, clock);
-  return out;
-}
-
-Fields fields_of(const Interval& interval) {
-  Fields out{.interval = true, .year = interval.months / 12, .month = interval.months % 12, .day = interval.days};
-  out.day_of_year = interval.months * 30 + interval.days;
-  set_time(out, interval.microseconds);
-  return out;
-}
 
 /// With zeros before it; a minus is a place more.
 std::string padded(int64_t value, int width) {
@@ -221,20 +204,16 @@ std::string within(int64_t value, int width) { return fmt::format("{:0{}}", valu
 std::string in_case(std::string_view name, std::string_view pattern) {
   const auto upper = [](char c) { return c >= 'A' && c <= 'Z'; };
   if (!upper(pattern.front())) return sql::to_lower(name);
-  std::string out{name};
-  if (pattern.size() > 1 && upper(pattern[1]))
-    std::ranges::transform(out, out.begin(), [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-  return out;
+  return pattern.size() > 1 && upper(pattern[1]) ? upper_letters(name) : std::string{name};
 }
-std::string in_case_of(std::string_view lower, std::string_view pattern) {
-  return pattern.front() >= 'a' ? std::string{lower} : in_case(lower, "XX");
+std::string in_case_of(std::string_view name, std::string_view pattern) {
+  return in_case(name, pattern.front() >= 'a' ? "x" : "XX");
 }
 
 std::string roman_month_of(const Fields& at, const Node& node) {
   if (at.month == 0 && at.year == 0) return {};
   const int64_t month = at.month == 0 ? (at.year > 0 ? 12 : 1) : at.month < 0 ? 13 + at.month : at.month;
-  const std::string name = in_case_of(sql::to_lower(roman_months[static_cast<size_t>(month - 1)]), node.text);
-  return fmt::format("{:<{}}", name, node.fill ? 0 : 4);
+  return fmt::format("{:<{}}", in_case_of(roman_numeral(month), node.text), node.fill ? 0 : 4);
 }
 
 std::string century_of(const Fields& at, const Node& node) {
@@ -247,14 +226,6 @@ std::string year_of(int64_t year, const Node& node) {
   const int size = static_cast<int>(std::ranges::count_if(node.text, [](char c) { return (c | 32) == 'y' || (c | 32) == 'i'; }));
   static constexpr std::array<int64_t, 5> powers{1, 10, 100, 1000, INT64_MAX};
   return padded(year % powers[static_cast<size_t>(size)], node.fill || size == 1 ? 0 : size);
-}
-
-/// What an interval has none of.
-bool is_of_calendar(Word word) {
-  static constexpr std::array<Word, 12> known{Word::era,       Word::dotted_era,  Word::day_name,   Word::short_day_name,
-                                              Word::weekday,   Word::iso_weekday, Word::offset,     Word::short_month_name,
-                                              Word::zone_hour, Word::zone_minute, Word::month_name, Word::zone};
-  return std::ranges::count(known, word) > 0;
 }
 
 std::string shown(const Fields& at, const Node& node) {
@@ -272,22 +243,22 @@ std::string shown(const Fields& at, const Node& node) {
     case Word::half: return in_case_of(at.hour % 24 >= 12 ? "pm" : "am", node.text);
     case Word::dotted_half: return in_case_of(at.hour % 24 >= 12 ? "p.m." : "a.m.", node.text);
     case Word::century: return century_of(at, node);
-    case Word::day_name: return name(day_names[static_cast<size_t>(at.weekday())]);
-    case Word::short_day_name: return in_case(day_names[static_cast<size_t>(at.weekday())].substr(0, 3), node.text);
+    case Word::day_name: return name(day_names[at.calendar.weekday()]);
+    case Word::short_day_name: return in_case(day_names[at.calendar.weekday()].substr(0, 3), node.text);
     case Word::month_name: return name(month_names[month]);
     case Word::short_month_name: return in_case(month_names[month].substr(0, 3), node.text);
     case Word::day_of_year: return within(at.day_of_year, node.fill ? 0 : 3);
-    case Word::iso_day_of_year: return within(at.iso_day_of_year(), node.fill ? 0 : 3);
+    case Word::iso_day_of_year: return within((at.calendar.week() - 1) * 7 + at.calendar.iso_weekday(), node.fill ? 0 : 3);
     case Word::day: return within(at.day, two);
-    case Word::weekday: return std::to_string(at.weekday() + 1);
-    case Word::iso_weekday: return std::to_string((at.weekday() + 6) % 7 + 1);
+    case Word::weekday: return std::to_string(at.calendar.weekday() + 1);
+    case Word::iso_weekday: return std::to_string(at.calendar.iso_weekday());
     case Word::fraction: return fmt::format("{:06}", at.microsecond).substr(0, static_cast<size_t>(node.text.back() - '0'));
     case Word::exact: return "";
     case Word::hour: return padded(at.hour, two);
     case Word::hour12: return padded(at.hour % 12 == 0 ? 12 : at.hour % 12, two);
-    case Word::iso_week: return within(at.iso_week(), two);
-    case Word::iso_year: return year_of(at.in_era(at.iso_year()), node);
-    case Word::julian: return std::to_string(at.number + julian_zero);
+    case Word::iso_week: return within(at.calendar.week(), two);
+    case Word::iso_year: return year_of(at.in_era(at.calendar.thursday().date.year), node);
+    case Word::julian: return std::to_string(at.calendar.days + julian_day_at_2000);
     case Word::minute: return padded(at.minute, two);
     case Word::month: return padded(at.month, two);
     case Word::millisecond: return fmt::format("{:03}", at.microsecond / 1000);
@@ -316,62 +287,15 @@ std::string written(const Fields& at, const std::vector<Node>& nodes) {
     const std::string text = shown(at, node);
     out += text;
     if (!node.ending.empty() && !text.empty() && text.back() >= '0' && text.back() <= '9')
-      out += in_case_of(sql::to_lower(ordinal_ending(text)), node.ending);
+      out += in_case_of(ordinal_ending(text), node.ending);
   }
   return out;
 }
 
 // Reading.
 
-enum class Calendar : uint8_t { any, gregorian, iso };
-
-/// Of the word's numbers: none of ISO's weeks may stand beside those of months.
-Calendar calendar_of(Word word) {
-  switch (word) {
-    case Word::iso_day_of_year:
-    case Word::iso_weekday:
-    case Word::iso_week:
-    case Word::iso_year: return Calendar::iso;
-    case Word::day_name:
-    case Word::short_day_name:
-    case Word::day_of_year:
-    case Word::day:
-    case Word::weekday:
-    case Word::month:
-    case Word::month_name:
-    case Word::short_month_name:
-    case Word::roman_month:
-    case Word::week:
-    case Word::week_of_month:
-    case Word::grouped_year:
-    case Word::year: return Calendar::gregorian;
-    default: return Calendar::any;
-  }
-}
-
-bool is_number(Word word) {
-  static constexpr std::array<Word, 14> others{Word::text,        Word::era,      Word::dotted_era,       Word::half,
-                                               Word::dotted_half, Word::day_name, Word::short_day_name,   Word::exact,
-                                               Word::month_name,  Word::offset,   Word::short_month_name, Word::roman_month,
-                                               Word::zone,        Word::zone_hour};
-  return std::ranges::count(others, word) == 0;
-}
-
-constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
-constexpr bool is_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 /// ASCII that is neither a letter nor a digit.
-constexpr bool is_separator(char c) { return c > 0x20 && c < 0x7f && !is_digit(c) && !((c | 32) >= 'a' && (c | 32) <= 'z'); }
-
-/// What a text has said so far; zero: nothing, as in PostgreSQL.
-struct Said {
-  int hour = 0, minute = 0, second = 0, second_of_day = 0, millisecond = 0, microsecond = 0;
-  int year = 0, year_digits = 0, century = 0, month = 0, day = 0, day_of_year = 0, weekday = 0, week = 0, week_of_month = 0;
-  int julian = 0;
-  int precision = 6;  // digits of a second that are kept
-  int afternoon = 0, before_christ = 0;
-  int zone_sign = 0, zone_hour = 0, zone_minute = 0;
-  bool twelve_hours = false;
-};
+constexpr bool is_separator(char c) { return c > 0x20 && c < 0x7f && !is_digit(c) && !is_ascii_letter(c); }
 
 /// By the rules of PostgreSQL's DCH_from_char() (formatting.c).
 class Reader {
@@ -384,12 +308,10 @@ class Reader {
   bool done() const { return at_ >= text_.size(); }
   int skip_spaces() {
     const size_t first = at_;
-    while (is_space(next())) ++at_;
+    while (is_blank(next())) ++at_;
     return static_cast<int>(at_ - first);
   }
-  void skip_character() {
-    for (++at_; !done() && (next() & 0xc0) == 0x80;) ++at_;
-  }
+  void skip_character() { at_ = behind_characters(text_, at_, 1); }
   void fail(std::string message, const char* state = "22007") {
     if (!error_) error_ = refuse(state, std::move(message)).error();
   }
@@ -409,7 +331,7 @@ class Reader {
   size_t at_ = 0;
   int skipped_ = 0;  // characters more than the pattern has
   bool exact_ = false;
-  Calendar calendar_ = Calendar::any;
+  uint8_t traits_ = 0;  // of the words so far
   Said said_;
   std::optional<SqlError> error_;
 };
@@ -419,7 +341,7 @@ bool Reader::ends_at_separator(size_t i) const {
   if (!nodes_[i].ending.empty() || i + 1 == nodes_.size()) return true;
   const Node& following = nodes_[i + 1];
   return following.word == Word::text ? following.text.size() > 1 || !is_digit(following.text.front())
-                                      : !is_number(following.word);
+                                      : (following.traits & lettered) != 0;
 }
 
 /// How many characters it takes.
@@ -468,11 +390,11 @@ int Reader::name(const std::array<std::string_view, count>& names, const Node& n
 }
 
 void Reader::text_between(const Node& node) {
-  const bool space = node.text.size() == 1 && (is_space(node.text.front()) || is_separator(node.text.front()));
+  const bool space = node.text.size() == 1 && (is_blank(node.text.front()) || is_separator(node.text.front()));
   if (exact_) return skip_character();
   if (!space) return skipped_ > 0 ? void(--skipped_) : skip_character();
   --skipped_;
-  if (is_space(next()) || is_separator(next())) ++at_, ++skipped_;
+  if (is_blank(next()) || is_separator(next())) ++at_, ++skipped_;
 }
 
 /// Of "25" a quarter: digits behind a point.
@@ -503,10 +425,8 @@ void Reader::field(size_t i) {
   static constexpr std::array<std::string_view, 12> months_back{"xii", "xi", "x",  "ix",  "viii", "vii",
                                                                 "vi",  "v",  "iv", "iii", "ii",   "i"};
   const Node& node = nodes_[i];
-  const Calendar calendar = calendar_of(node.word);
-  if (calendar != Calendar::any && calendar_ != Calendar::any && calendar != calendar_)
-    return fail("invalid combination of date conventions");
-  if (calendar != Calendar::any) calendar_ = calendar;
+  traits_ |= node.traits;
+  if ((traits_ & gregorian) != 0 && (traits_ & iso) != 0) return fail("invalid combination of date conventions");
   const auto half = [&](int value) { said_.twelve_hours = true, set(said_.afternoon, value, node); };
   int ignored = 0;
   switch (node.word) {
@@ -516,10 +436,6 @@ void Reader::field(size_t i) {
     case Word::era: set(said_.before_christ, name(eras, node), node); break;
     case Word::dotted_era: set(said_.before_christ, name(dotted_eras, node), node); break;
     case Word::hour12: said_.twelve_hours = true, take(said_.hour, i, 2); break;
-    case Word::hour: take(said_.hour, i, 2); break;
-    case Word::minute: take(said_.minute, i); break;
-    case Word::second: take(said_.second, i); break;
-    case Word::second_of_day: take(said_.second_of_day, i); break;
     case Word::millisecond: fraction(i, 3, said_.millisecond); break;
     case Word::microsecond: fraction(i, 6, said_.microsecond); break;
     case Word::fraction:
@@ -540,23 +456,13 @@ void Reader::field(size_t i) {
     case Word::month_name: set(said_.month, name(month_names, node) + 1, node); break;
     case Word::short_month_name: set(said_.month, name(month_names, node, 3) + 1, node); break;
     case Word::roman_month: set(said_.month, 12 - name(months_back, node), node); break;
-    case Word::month: take(said_.month, i); break;
     case Word::day_name: set(said_.weekday, name(day_names, node) + 1, node); break;
     case Word::short_day_name: set(said_.weekday, name(day_names, node, 3) + 1, node); break;
-    case Word::day_of_year: take(said_.day_of_year, i); break;
-    case Word::iso_day_of_year: take(said_.day_of_year, i, 3); break;
-    case Word::day: take(said_.day, i); break;
-    case Word::weekday: take(said_.weekday, i); break;
     case Word::iso_weekday:
       take(said_.weekday, i, 1);
       said_.weekday = said_.weekday % 7 + 1;
       break;
-    case Word::week:
-    case Word::iso_week: take(said_.week, i); break;
-    case Word::week_of_month: take(said_.week_of_month, i); break;
     case Word::quarter: (void)number(i, 1, &ignored); break;
-    case Word::century: take(said_.century, i); break;
-    case Word::julian: take(said_.julian, i); break;
     case Word::grouped_year: {
       int thousands = 0;
       const size_t comma = text_.find(',', at_);
@@ -572,7 +478,7 @@ void Reader::field(size_t i) {
     }
     case Word::iso_year:
     case Word::year: year(i); break;
-    case Word::text: break;
+    default: take(said_.*node.number, i, node.digits);
   }
   if (!node.ending.empty() && !done()) at_ = std::min(at_ + 2, text_.size());
 }
@@ -608,12 +514,14 @@ int64_t year_said(const Said& said) {
 }
 
 /// The Monday that the first week of an ISO year begins with.
-int64_t first_monday(int64_t of) { return Fields{.number = new_year(of) + 3}.thursday() - 3; }
+int64_t first_monday(int64_t of) {
+  return new_year(of) + 4 - MomentParts{(new_year(of) + 3) % 7 * day_microseconds}.iso_weekday();
+}
 
-SqlResult<CalendarDay> date_said(Said said, bool iso) {
+SqlResult<CalendarDay> date_said(Said said, bool by_weeks) {
   CalendarDay out{.year = year_said(said)};
-  if (said.julian != 0) out = CalendarDay::at(said.julian - julian_zero);
-  if (said.week != 0 && iso) {
+  if (said.julian != 0) out = CalendarDay::at(said.julian - julian_day_at_2000);
+  if (said.week != 0 && by_weeks) {
     const int weekday = said.weekday == 0 ? 0 : said.weekday > 1 ? said.weekday - 2 : 6;
     out = CalendarDay::at(first_monday(out.year) + (said.week - int64_t{1}) * 7 + weekday);
   } else if (said.week != 0) {
@@ -624,7 +532,7 @@ SqlResult<CalendarDay> date_said(Said said, bool iso) {
   if (said.month != 0) out.month = said.month;
   if (said.day_of_year == 0 || (out.month > 1 && out.day > 1)) return out;
   if (out.year == 0 && said.before_christ == 0) return refuse("22007", "cannot calculate day of year without year information");
-  if (iso) return CalendarDay::at(first_monday(out.year) + said.day_of_year - 1);
+  if (by_weeks) return CalendarDay::at(first_monday(out.year) + said.day_of_year - 1);
   if (said.day_of_year < 1 || said.day_of_year > 366) return CalendarDay{out.year, 13, 1};  // which is out of range
   const CalendarDay found = CalendarDay::at(new_year(out.year) + said.day_of_year - 1);
   if (out.month <= 1) out.month = found.year > out.year ? 13 : found.month;
@@ -641,36 +549,28 @@ std::optional<int64_t> time_said(const Said& said) {
   const int64_t fraction = int64_t{said.millisecond} * 1000 + said.microsecond;
   if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59 || fraction < 0 || fraction >= 1'000'000)
     return std::nullopt;
-  int64_t unit = 1;
-  for (int digits = said.precision; digits < 6; ++digits) unit *= 10;
-  return ((hour * 60 + minute) * 60 + second) * 1'000'000 + (fraction + unit / 2) / unit * unit;
+  return ((hour * 60 + minute) * 60 + second) * 1'000'000 + rounded_microseconds(fraction, said.precision);
 }
 
 }  // namespace
 }  // namespace time_pattern
 
 std::string time_by_pattern(const ShownTime& time, std::string_view format) {
-  return time_pattern::written(time_pattern::fields_of(time), time_pattern::nodes_of(format));
+  return time_pattern::written(time, time_pattern::nodes_of(format));
 }
 
 SqlResult<std::string> interval_by_pattern(const Interval& interval, std::string_view format) {
   const auto nodes = time_pattern::nodes_of(format);
-  if (std::ranges::any_of(nodes, time_pattern::is_of_calendar, &time_pattern::Node::word))
+  if (has_trait(nodes, time_pattern::dated))
     return refuse("22007", "invalid format specification for an interval value",
                   "Intervals are not tied to specific calendar dates.");
-  const auto counts_weeks = [](time_pattern::Word word) {
-    return word == time_pattern::Word::julian || time_pattern::calendar_of(word) == time_pattern::Calendar::iso;
-  };
-  if (std::ranges::any_of(nodes, counts_weeks, &time_pattern::Node::word))
+  if (has_trait(nodes, time_pattern::iso) || std::ranges::count(nodes, time_pattern::Word::julian, &time_pattern::Node::word) > 0)
     return refuse("0A000", "to_char() of an interval by J and ISO's weeks is not supported");
-  return time_pattern::written(time_pattern::fields_of(interval), nodes);
+  return time_pattern::written(interval, nodes);
 }
 
 SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_view format) {
   const auto nodes = time_pattern::nodes_of(format);
-  const bool iso = std::ranges::any_of(
-      nodes, [](time_pattern::Word word) { return time_pattern::calendar_of(word) == time_pattern::Calendar::iso; },
-      &time_pattern::Node::word);
   const auto said = time_pattern::Reader{text, nodes}.read();
   if (!said) return std::unexpected(said.error());
   const auto out_of_range = [&] { return refuse("22008", fmt::format("date/time field value out of range: \"{}\"", text)); };
@@ -679,13 +579,13 @@ SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_vi
     return refuse("22007", fmt::format("hour \"{}\" is invalid for the 12-hour clock", hour),
                   "Use the 24-hour clock, or give an hour between 1 and 12.");
   if (!CalendarDay{.year = time_pattern::year_said(*said)}.number()) return out_of_range();
-  const auto date = time_pattern::date_said(*said, iso);
+  const auto date = time_pattern::date_said(*said, has_trait(nodes, time_pattern::iso));
   if (!date) return std::unexpected(date.error());
   const auto time = time_pattern::time_said(*said);
   const auto day = date->number();
   if (!time || !day) return out_of_range();
   if (!is_in_calendar(*day)) return beyond_calendar(text, false);
-  ReadMoment out{.wall = *day * time_pattern::day_length + *time, .ahead = {}};
+  ReadMoment out{.wall = *day * day_microseconds + *time, .ahead = {}};
   constexpr int zone_hours_max = 15;
   if (said->zone_sign == 0) return out;
   if (said->zone_hour < 0 || said->zone_hour > zone_hours_max || said->zone_minute < 0 || said->zone_minute > 59)

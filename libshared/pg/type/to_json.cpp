@@ -36,6 +36,21 @@ std::string array_to_json(std::string_view array, uint32_t element, const Zone& 
   return out + "]";
 }
 
+/// `line`: what begins a line at this depth. If it is empty, there is no space, and no member that is null.
+std::string rewritten_json(std::string_view json, const std::string& line) {
+  const auto items = json_items(json);
+  if (!items) return std::string{json};
+  const bool object = json.find('{') < json.find('[');
+  const std::string inner = line.empty() ? "" : line + "    ";
+  std::string out;
+  for (const auto& [name, value] : *items) {
+    if (object && line.empty() && value == "null") continue;
+    out += (out.empty() ? "" : ",") + inner + (object ? codec::json_string(name) + (line.empty() ? ":" : ": ") : "");
+    out += rewritten_json(value, inner);
+  }
+  return (object ? '{' : '[') + out + line + (object ? '}' : ']');
+}
+
 }  // namespace
 
 std::string to_json(const codec::ValueView& value, uint32_t type, const Zone& zone) {
@@ -45,8 +60,7 @@ std::string to_json(const codec::ValueView& value, uint32_t type, const Zone& zo
   if (const uint32_t element = type_of(type).element; element != oid::unknown && written != nullptr)
     return array_to_json(*written, element, zone, 1);
   if ((is_text(type) || type == oid::json) && written != nullptr) return text_to_json(*written, type);
-  Bytes text;
-  put_text(text, type, value, zone);
+  std::string text = text_of_value(type, value, zone);
   if (type == oid::timestamp || type == oid::timestamptz) {  // ISO 8601
     if (const size_t time = text.find(' '); time != text.npos) text[time] = 'T';
     const size_t sign = type == oid::timestamptz && has_zone(text) ? text.find_last_of("+-") : text.npos;
@@ -60,45 +74,13 @@ std::optional<std::vector<JsonItem>> json_items(std::string_view json) {
   const char first = in.peek();
   if (first != '{' && first != '[') return std::nullopt;
   std::vector<JsonItem> out;
-  const auto take = [&](std::string_view name) {
-    (void)in.peek();
-    const std::string_view rest = in.rest();
-    std::string own{name};
-    in.skip();
-    out.push_back({std::move(own), std::string{rest.substr(0, rest.size() - in.rest().size())}});
-  };
+  const auto take = [&](std::string_view name) { out.push_back({std::string{name}, std::string{take_json_value(in)}}); };
   if (first == '{') in.object(take);
   else in.array([&] { take({}); });
   return in.ok() && in.at_end() ? std::optional{std::move(out)} : std::nullopt;
 }
 
-std::string without_nulls(std::string_view json) {
-  const auto items = json_items(json);
-  if (!items) return std::string{json};
-  const bool object = json.find('{') < json.find('[');
-  std::string out(1, object ? '{' : '[');
-  for (const auto& [name, value] : *items) {
-    if (object && value == "null") continue;
-    if (out.size() > 1) out += ',';
-    if (object) out += codec::json_string(name) + ":";
-    out += without_nulls(value);
-  }
-  return out + (object ? '}' : ']');
-}
-
-std::string pretty_json(std::string_view json, int depth) {
-  const auto items = json_items(json);
-  if (!items) return std::string{json};
-  const bool object = json.find('{') < json.find('[');
-  const std::string space(static_cast<size_t>(depth) * 4, ' ');
-  std::string out(1, object ? '{' : '[');
-  for (size_t i = 0; i < items->size(); ++i) {
-    const auto& [name, value] = (*items)[i];
-    out += (i == 0 ? "\n    " : ",\n    ") + space;
-    if (object) out += codec::json_string(name) + ": ";
-    out += pretty_json(value, depth + 1);
-  }
-  return out + "\n" + space + (object ? '}' : ']');
-}
+std::string without_nulls(std::string_view json) { return rewritten_json(json, ""); }
+std::string pretty_json(std::string_view json) { return rewritten_json(json, "\n"); }
 
 }  // namespace ddb::pg

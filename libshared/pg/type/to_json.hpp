@@ -25,6 +25,6 @@ std::optional<std::vector<JsonItem>> json_items(std::string_view json);
 
 /// Without members that are null, at any depth; of an object or an array each item in a line of its own.
 std::string without_nulls(std::string_view json);
-std::string pretty_json(std::string_view json, int depth = 0);
+std::string pretty_json(std::string_view json);
 
 }  // namespace ddb::pg

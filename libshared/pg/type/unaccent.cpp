@@ -1,5 +1,4 @@
-#include "pg/type/unaccent.hpp"
-
+// What the extension unaccent does, by ICU's data, from which PostgreSQL's rules are made.
 #include <unicode/unorm2.h>
 #include <unicode/utrans.h>
 
@@ -8,6 +7,7 @@
 #include <map>
 #include <memory>
 
+#include "pg/type/letters.hpp"
 #include "pg/type/utf8.hpp"
 #include "sql/tsearch/on_demand.hpp"
 

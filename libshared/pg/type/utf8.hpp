@@ -1,6 +1,7 @@
 // Characters of UTF-8.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -8,19 +9,10 @@
 namespace ddb::pg {
 
 inline void append_utf8(std::string& out, uint32_t code) {
-  const auto tail = [&](int shift) { out += static_cast<char>(0x80 | ((code >> shift) & 0x3f)); };
-  if (code < 0x80) {
-    out += static_cast<char>(code);
-  } else if (code < 0x800) {
-    out += static_cast<char>(0xc0 | (code >> 6));
-    tail(0);
-  } else if (code < 0x10000) {
-    out += static_cast<char>(0xe0 | (code >> 12));
-    tail(6), tail(0);
-  } else {
-    out += static_cast<char>(0xf0 | (code >> 18));
-    tail(12), tail(6), tail(0);
-  }
+  if (code < 0x80) return out.push_back(static_cast<char>(code));
+  const int tails = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  out += static_cast<char>(0xff80 >> tails | code >> 6 * tails);
+  for (int tail = tails; tail-- > 0;) out += static_cast<char>(0x80 | (code >> 6 * tail & 0x3f));
 }
 
 /// Takes the first character of a text that has one. A byte that begins none is one by itself.
@@ -33,6 +25,22 @@ inline uint32_t take_utf8(std::string_view& text) {
   for (size_t i = 1; i < taken; ++i) code = code << 6 | (byte(i) & 0x3f);
   text.remove_prefix(taken);
   return code;
+}
+
+constexpr bool begins_character(char byte) { return (byte & 0xc0) != 0x80; }
+inline int64_t characters_in(std::string_view text) { return std::ranges::count_if(text, begins_character); }
+
+/// The place behind so many characters from byte `at` on; beyond the end if there are fewer.
+inline size_t behind_characters(std::string_view text, size_t at, int64_t count) {
+  for (; count > 0 && at <= text.size(); --count)
+    for (++at; at < text.size() && !begins_character(text[at]);) ++at;
+  return at;
+}
+
+/// Takes so many from the left, as far as there are any.
+inline std::string_view take_characters(std::string_view& text, int64_t count) {
+  const std::string_view taken = text.substr(0, behind_characters(text, 0, count));
+  return text.remove_prefix(taken.size()), taken;
 }
 
 }  // namespace ddb::pg

@@ -23,6 +23,7 @@
 #include "pg/type/money.hpp"
 #include "pg/type/numeric.hpp"
 #include "pg/type/range.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/search.hpp"
 #include "pg/type/written_time.hpp"
 #include "sql/parse/lexer.hpp"
@@ -36,37 +37,12 @@ using codec::BlobView;
 using codec::Value;
 using codec::ValueView;
 
-uint64_t big_endian(BytesView bytes) {
-  uint64_t value = 0;
-  for (const char byte : bytes) value = value << 8 | static_cast<uint8_t>(byte);
-  return value;
-}
-
-struct IntegerRange {
-  int64_t min;
-  int64_t max;
-};
-
-/// nullopt: no type of integers.
-std::optional<IntegerRange> range_of(uint32_t type) {
-  switch (type) {
-    case oid::int2: return IntegerRange{INT16_MIN, INT16_MAX};
-    case oid::int4: return IntegerRange{INT32_MIN, INT32_MAX};
-    case oid::int8: return IntegerRange{INT64_MIN, INT64_MAX};
-    case oid::oid: return IntegerRange{0, UINT32_MAX};
-    default: return std::nullopt;
-  }
-}
-
-std::unexpected<SqlError> invalid(uint32_t type, std::string_view text) {
-  return refuse("22P02", fmt::format("invalid input syntax for type {}: \"{}\"", type_of(type).words, text));
-}
+std::unexpected<SqlError> invalid(uint32_t type, std::string_view text) { return invalid_input(type_of(type).words, text); }
 std::unexpected<SqlError> out_of_range(uint32_t type, std::string_view value, std::string hint = {}) {
   return refuse("22003", fmt::format("value \"{}\" is out of range for type {}", value, type_of(type).words), std::move(hint));
 }
 std::unexpected<SqlError> no_binary(uint32_t type, const ValueView& value) {
-  Bytes shown;
-  put_text(shown, oid::unknown, value);
+  const std::string shown = text_of_value(oid::unknown, value);
   return refuse("22P03", fmt::format("the value \"{}\" has no binary form of type {}", shown, type_of(type).words),
                 "SQLite stores any value in any column: ask for the text format");
 }
@@ -77,8 +53,7 @@ SqlResult<Value> integer_of(std::string_view text, uint32_t type) {
   int64_t value = 0;
   const auto [end, error] = std::from_chars(digits.begin(), digits.end(), value);
   if (digits.empty() || end != digits.end()) return invalid(type, text);
-  const auto range = range_of(type);
-  if (error == std::errc::result_out_of_range || value < range->min || value > range->max) return out_of_range(type, text);
+  if (error == std::errc::result_out_of_range || !fits_type(value, type)) return out_of_range(type, text);
   if (error != std::errc{}) return invalid(type, text);
   return value;
 }
@@ -98,9 +73,7 @@ SqlResult<Value> real_of(std::string_view text, uint32_t type) {
 /// SQLite's numbers where they hold it exactly; else the text, which stays what it is.
 SqlResult<Value> numeric_of(std::string_view text) {
   const std::string_view digits = trimmed(text);
-  int64_t integer = 0;
-  const auto [end, error] = std::from_chars(digits.begin(), digits.end(), integer);
-  if (error == std::errc{} && end == digits.end()) return integer;
+  if (const auto integer = number_in<int64_t>(digits)) return *integer;
   auto real = real_of(text, oid::numeric);
   if (!real) return real;
   if (digits.size() > std::numeric_limits<double>::digits10) return std::string{digits};
@@ -129,8 +102,7 @@ SqlResult<Value> moment_of_text(std::string_view text, uint32_t type, const Zone
     const bool local = type == oid::timestamptz && !zoned;
     if (auto out = timestamp_text(local ? zone.to_moment(*moment) : *moment, type == oid::timestamptz)) return *std::move(out);
   }
-  auto out = stored_time(text, type, zone, std::nullopt);
-  return out ? SqlResult<Value>{*std::move(out)} : std::unexpected(out.error());
+  return stored_time(text, type, zone, std::nullopt);
 }
 
 SqlResult<Value> uuid_of_text(std::string_view text) {
@@ -142,13 +114,14 @@ SqlResult<Value> uuid_of_text(std::string_view text) {
   return uuid ? SqlResult<Value>{*uuid} : invalid(oid::uuid, text);
 }
 
-SqlResult<Value> value_of_text(SqlResult<std::string> text) {
-  return text ? SqlResult<Value>{*std::move(text)} : std::unexpected(text.error());
-}
-
 template <class Read>
 SqlResult<std::string> written_by(auto write, const SqlResult<Read>& value) {
   return value ? SqlResult<std::string>{std::invoke(write, *value)} : std::unexpected(value.error());
+}
+
+template <class Read>
+std::optional<std::string> written_by(auto write, const std::optional<Read>& value) {
+  return value ? std::optional<std::string>{std::invoke(write, *value)} : std::nullopt;
 }
 
 SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zone);
@@ -190,31 +163,25 @@ SqlResult<Value> array_of_type(std::string_view text, uint32_t element, const Zo
   const std::string plain = element == oid::box ? plain_array(boxes_with_commas(text)) : plain_array(text);
   const bool as_written = element == oid::text || element == oid::varchar || element == oid::name || element == oid::bpchar;
   if (as_written || !plain.starts_with('{') || holds_arrays(plain)) return plain;
-  Array out = array_of(plain);
-  for (auto& one : out) {
-    if (!one) continue;
-    if (const auto number = element == oid::numeric ? Decimal::of(*one) : std::nullopt) {  // with the zeros at its end
-      one = number->text();
-      continue;
-    }
-    const auto value = take_text(*one, element, zone);
-    if (!value) return value;
-    one->clear();
-    put_text(*one, element, codec::to_view(*value), Zone{});  // equal arrays are equal texts
-  }
-  return array_text(out);
+  return written_by(array_text, with_each(array_of(plain), [&](const std::string& one) -> SqlResult<std::string> {
+    if (const auto number = element == oid::numeric ? Decimal::of(one) : std::nullopt) return number->text();  // with the zeros at its end
+    const auto value = take_text(one, element, zone);
+    if (!value) return std::unexpected(value.error());
+    return text_of_value(element, codec::to_view(*value));  // equal arrays are equal texts
+  }));
 }
 
 SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zone) try {
   if (auto checked = check_utf8(text); !checked) return std::unexpected(checked.error());
-  if (range_of(type)) return integer_of(text, type);
-  if (is_search(type)) return value_of_text(search_text(text, type));
-  if (is_bits(type)) return value_of_text(bits_of(text));
-  if (is_geometric(type)) return value_of_text(written_by(&Shape::text, Shape::of(text, type)));
+  if (is_integer(type)) return integer_of(text, type);
+  if (is_search(type)) return search_text(text, type);
+  const auto valid = [&](std::optional<std::string> read, uint32_t as) { return read ? SqlResult<Value>{*std::move(read)} : invalid(as, text); };
+  if (is_bits(type)) return bits_of(text);
+  if (is_geometric(type)) return written_by(&Shape::text, Shape::of(text, type));
   switch (type) {
-    case oid::hstore: return value_of_text(written_by(hstore_text, hstore_of(text)));
-    case oid::ltree: return value_of_text(ltree_of(text));
-    case oid::lquery: return value_of_text(written_by(&LabelPattern::text, LabelPattern::of(text)));
+    case oid::hstore: return written_by(hstore_text, hstore_of(text));
+    case oid::ltree: return ltree_of(text);
+    case oid::lquery: return written_by(&LabelPattern::text, LabelPattern::of(text));
     case oid::money: {
       const auto cents = cents_of(text);
       return cents ? money_of_cents(*cents) : std::unexpected(cents.error());
@@ -230,16 +197,10 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     }
     case oid::uuid: return uuid_of_text(text);
     case oid::inet:
-    case oid::cidr:
-    case oid::macaddr: {
-      auto address = type == oid::macaddr ? hardware_address(trimmed(text)) : internet_address(trimmed(text), type == oid::cidr);
-      return address ? SqlResult<Value>{*std::move(address)} : invalid(type, text);
-    }
+    case oid::cidr: return valid(written_by(&Address::text, Address::of(trimmed(text), type == oid::cidr)), type);
+    case oid::macaddr: return valid(hardware_address_of(hardware_address_bytes(trimmed(text)).value_or("")), type);
     case oid::json: return jsonb_text(text) ? SqlResult<Value>{std::string{text}} : invalid(type, text);
-    case oid::jsonb: {
-      auto json = jsonb_text(text);
-      return json ? SqlResult<Value>{*std::move(json)} : invalid(oid::json, text);
-    }
+    case oid::jsonb: return valid(jsonb_text(text), oid::json);
     case oid::interval: return take_interval(text, -1);
     case oid::date:
     case oid::time:
@@ -248,10 +209,7 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     case oid::timetz: return moment_of_text(text, type, zone);
     default: break;
   }
-  if (is_range(type)) {
-    const auto range = Range::of(text, type, zone);
-    return range ? SqlResult<Value>{range->text()} : std::unexpected(range.error());
-  }
+  if (is_range(type)) return written_by([](const Range& range) { return range.text(); }, Range::of(text, type, zone));
   return type_of(type).element == oid::unknown ? std::string{text} : array_of_type(text, type_of(type).element, zone);
 } catch (const sql::MissingLibrary& error) {  // for the letters of an ltree
   return refuse(sql::MissingLibrary::sqlstate, error.what());
@@ -267,22 +225,22 @@ uint64_t infinite_bits(uint32_t type) { return type == oid::date ? INT32_MAX : I
 
 SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_composite(type)) return refuse("0A000", "binary parameters of composite types are not supported", "send text");
-  if (is_search(type)) return value_of_text(search_text_of_bytes(bytes, type));
-  if (is_bits(type)) return value_of_text(unpacked_bits(bytes));
-  if (is_geometric(type)) return value_of_text(written_by(&Shape::text, Shape::of_bytes(bytes, type)));
+  if (is_search(type)) return search_text_of_bytes(bytes, type);
+  if (is_bits(type)) return unpacked_bits(bytes);
+  if (is_geometric(type)) return written_by(&Shape::text, Shape::of_bytes(bytes, type));
   const Type& known = type_of(type);
-  const bool sized = range_of(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
+  const bool sized = is_integer(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
                      type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval;
   if (sized && bytes.size() != static_cast<size_t>(known.size)) {
     return refuse("22P03", fmt::format("incorrect binary data format: {} bytes of type {}", bytes.size(), known.words));
   }
   if (known.element != oid::unknown) return take_array(bytes, known);
-  const uint64_t bits = sized ? big_endian(bytes) : 0;
+  const uint64_t bits = sized ? Cut{bytes}.wide_number(std::min<size_t>(bytes.size(), 8)) : 0;
   if (is_moment(type) && bits == infinite_bits(type)) return std::string{"infinity"};
   if (is_moment(type) && bits == infinite_bits(type) + 1) return std::string{"-infinity"};
   switch (type) {
     case oid::money: return money_of_cents(static_cast<int64_t>(bits));
-    case oid::hstore: return value_of_text(written_by(hstore_text, hstore_of_bytes(bytes)));
+    case oid::hstore: return written_by(hstore_text, hstore_of_bytes(bytes));
     case oid::ltree:
     case oid::lquery:
       if (!bytes.starts_with('\1')) return refuse("22P03", fmt::format("unsupported {} version number", known.words));
@@ -315,14 +273,14 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
     case oid::inet:
     case oid::cidr:
     case oid::macaddr: {
-      auto text = type == oid::macaddr ? hardware_address_of(bytes) : internet_address_of(bytes);
+      auto text = type == oid::macaddr ? hardware_address_of(bytes) : written_by(&Address::text, Address::of_bytes(bytes));
       return text ? SqlResult<Value>{*std::move(text)}
                   : refuse("22P03", fmt::format("incorrect binary data format: no {}", known.words));
     }
     case oid::interval: {
-      const auto part = [&](size_t at) { return int64_t{static_cast<int32_t>(big_endian(bytes.substr(at, 4)))}; };
-      return interval_text(
-          {.months = part(12), .days = part(8), .microseconds = static_cast<int64_t>(big_endian(bytes.substr(0, 8)))});
+      Cut in{bytes.substr(8)};
+      const auto days = static_cast<int32_t>(in.number()), months = static_cast<int32_t>(in.number());
+      return interval_text({months, days, static_cast<int64_t>(bits)});
     }
     case oid::jsonb:
       if (!bytes.starts_with('\1')) return refuse("22P03", "unsupported jsonb version number");
@@ -344,14 +302,6 @@ std::optional<int64_t> as_integer(const ValueView& value) {
   return std::nullopt;
 }
 
-std::optional<double> as_real(const ValueView& value) {
-  if (const auto* integer = std::get_if<int64_t>(&value)) return static_cast<double>(*integer);
-  if (const auto* real = std::get_if<double>(&value)) return *real;
-  const auto* text = std::get_if<std::string_view>(&value);
-  if (text != nullptr && *text == "NaN") return std::numeric_limits<double>::quiet_NaN();
-  return std::nullopt;
-}
-
 /// Length of the UTF-8 character at the start; zero: none starts so (Unicode 15, table 3-7).
 size_t character_size(std::string_view text) {
   const auto at = [&](size_t i) { return i < text.size() ? static_cast<uint8_t>(text[i]) : 0; };
@@ -369,6 +319,16 @@ size_t character_size(std::string_view text) {
 }
 
 }  // namespace
+
+std::optional<double> real_in(const ValueView& value) {
+  if (const auto* integer = std::get_if<int64_t>(&value)) return static_cast<double>(*integer);
+  return std::holds_alternative<double>(value) ? std::optional{std::get<double>(value)} : std::nullopt;
+}
+
+bool fits_type(int64_t number, uint32_t type) {
+  if (type == oid::int4) return std::in_range<int32_t>(number);
+  return type == oid::int8 || (type == oid::oid ? std::in_range<uint32_t>(number) : std::in_range<int16_t>(number));
+}
 
 std::string_view trimmed(std::string_view text) {
   const size_t first = text.find_first_not_of(" \t\n\r\f\v");
@@ -393,7 +353,6 @@ void put_shortest(Bytes& out, Real value) {
 }
 
 void put_double(Bytes& out, double value) { put_shortest(out, value); }
-void put_real(Bytes& out, float value) { put_shortest(out, value); }
 
 void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zone) {
   if (const auto cents = type == oid::money ? cents_in(value) : std::nullopt) {
@@ -406,17 +365,11 @@ void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zon
       out.append(digits, std::to_chars(digits, digits + sizeof digits, *integer).ptr);
     }
   } else if (const auto* real = std::get_if<double>(&value)) {
-    type == oid::float4 ? put_real(out, static_cast<float>(*real)) : put_double(out, *real);
+    type == oid::float4 ? put_shortest(out, static_cast<float>(*real)) : put_double(out, *real);
   } else if (const auto* text = std::get_if<std::string_view>(&value)) {
     if (type == oid::timestamptz_array && without_bounds(*text).starts_with('{') && !holds_arrays(*text)) {
-      Array shown = array_of(*text);
-      for (auto& one : shown) {
-        if (!one) continue;
-        const std::string stored = std::exchange(*one, {});
-        put_text(*one, oid::timestamptz, std::string_view{stored}, zone);
-      }
-      out += placed_as(*text, array_text(shown));
-      return;
+      const auto shown = [&](const std::string& one) { return text_of_value(oid::timestamptz, std::string_view{one}, zone); };
+      return void(out += *with_each_leaf(*text, shown));
     }
     if (type == oid::tstzrange) {
       const auto range = Range::read(*text, type);
@@ -435,93 +388,53 @@ void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zon
   }
 }
 
+std::string text_of_value(uint32_t type, const ValueView& value, const Zone& zone) {
+  std::string out;
+  put_text(out, type, value, zone);
+  return out;
+}
+
 SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
-  if (is_composite(type))
-    return refuse("0A000", "composite types have no binary form here", "ask for the text format, or cast to text");
-  if (const auto* const bits = std::get_if<std::string_view>(&value); bits != nullptr && is_bits(type)) return out += packed_bits(*bits), SqlResult<void>{};
-  if (const auto range = range_of(type)) {
+  const auto* const stored = std::get_if<std::string_view>(&value);
+  const std::string_view text = stored == nullptr ? "" : *stored;
+  // Takes a number, which gets the type's size, or bytes, if there are any.
+  const auto put = [&](const auto& form) -> SqlResult<void> {
+    if (!form) return no_binary(type, value);
+    if constexpr (std::is_integral_v<std::decay_t<decltype(*form)>>) put_big_endian(out, *form, type_of(type).size);
+    else out += *form;
+    return {};
+  };
+  if (is_integer(type)) {
     const auto integer = as_integer(value);
-    if (!integer) return no_binary(type, value);
-    if (*integer < range->min || *integer > range->max) {
-      return out_of_range(type, std::to_string(*integer), "declare the column bigint, or ask for the text format");
-    }
-    put_big_endian(out, static_cast<uint64_t>(*integer), type_of(type).size);
-    return {};
+    if (!integer || fits_type(*integer, type)) return put(integer);
+    return out_of_range(type, std::to_string(*integer), "declare the column bigint, or ask for the text format");
   }
-  if (type == oid::float8 || type == oid::float4) {
-    const auto real = as_real(value);
-    if (!real) return no_binary(type, value);
-    if (type == oid::float8) put_big_endian(out, std::bit_cast<uint64_t>(*real), 8);
-    else put_big_endian(out, std::bit_cast<uint32_t>(static_cast<float>(*real)), 4);
-    return {};
+  if (const auto real = !is_real(type) ? std::nullopt : text == "NaN" ? std::numeric_limits<double>::quiet_NaN() : real_in(value))
+    return put(std::optional{type == oid::float8 ? std::bit_cast<uint64_t>(*real) : std::bit_cast<uint32_t>(static_cast<float>(*real))});
+  if (is_moment(type) && (text == "infinity" || text == "-infinity")) return put(std::optional{infinite_bits(type) + (text.starts_with('-') ? 1 : 0)});
+  if (is_composite(type)) return refuse("0A000", "composite types have no binary form here", "ask for the text format, or cast to text");
+  if (is_bits(type) && stored != nullptr) return put(std::optional{packed_bits(text)});
+  if (is_geometric(type)) return put(written_by(&Shape::bytes, Shape::of(text_of_value(type, value), type)));
+  if (is_search(type) && stored != nullptr) {
+    const auto bytes = search_bytes(text, type);
+    return bytes ? put(bytes) : std::unexpected(bytes.error());
   }
-  if (type == oid::boolean) {
-    const auto integer = as_integer(value);
-    if (!integer) return no_binary(type, value);
-    out.push_back(*integer != 0 ? '\1' : '\0');
-    return {};
-  }
-  if (type == oid::bytea) {
-    if (const auto* blob = std::get_if<BlobView>(&value)) return out += blob->bytes, SqlResult<void>{};
-  }
-  const bool moment = type == oid::timestamp || type == oid::timestamptz;
-  if (type == oid::date || type == oid::time || moment) {
-    const auto* text = std::get_if<std::string_view>(&value);
-    if (text != nullptr && type != oid::time && (*text == "infinity" || *text == "-infinity"))
-      return put_big_endian(out, infinite_bits(type) + (text->starts_with('-') ? 1 : 0), type_of(type).size), SqlResult<void>{};
-    const auto number = text == nullptr     ? std::nullopt
-                        : moment            ? timestamp_number(*text)
-                        : type == oid::time ? time_number(*text)
-                                            : date_number(*text);
-    if (!number) return no_binary(type, value);
-    put_big_endian(out, static_cast<uint64_t>(*number), type_of(type).size);
-    return {};
-  }
-  if (type == oid::inet || type == oid::cidr || type == oid::macaddr) {
-    const auto* const text = std::get_if<std::string_view>(&value);
-    const auto bytes = text == nullptr        ? std::nullopt
-                       : type == oid::macaddr ? hardware_address_bytes(*text)
-                                              : internet_address_bytes(*text, type == oid::cidr);
-    if (!bytes) return no_binary(type, value);
-    out += *bytes;
-    return {};
-  }
-  if (is_search(type)) {
-    const auto* const text = std::get_if<std::string_view>(&value);
-    const auto bytes = text == nullptr ? no_binary(type, value) : search_bytes(*text, type);
-    if (!bytes) return std::unexpected(bytes.error());
-    out += *bytes;
-    return {};
-  }
-  if (type == oid::money) {
-    const auto cents = cents_in(value);
-    if (!cents) return no_binary(type, value);
-    return put_big_endian(out, static_cast<uint64_t>(*cents), 8), SqlResult<void>{};
-  }
-  if (type == oid::hstore || is_geometric(type)) {
-    Bytes text;
-    put_text(text, type, value);
-    const auto bytes = type == oid::hstore ? written_by(hstore_bytes, hstore_of(text)) : written_by(&Shape::bytes, Shape::of(text, type));
-    if (!bytes) return no_binary(type, value);
-    out += *bytes;
-    return {};
-  }
-  if (type == oid::numeric || type == oid::uuid) {
-    Bytes text;
-    put_text(text, type, value);
-    const auto bytes = type == oid::numeric ? numeric_bytes(text) : uuid_bytes(text);
-    if (!bytes) return no_binary(type, value);
-    out += *bytes;
-    return {};
-  }
-  if (type_of(type).element != oid::unknown) {
-    const auto* text = std::get_if<std::string_view>(&value);
-    return text == nullptr ? no_binary(type, value) : put_array(out, type_of(type), *text);
-  }
+  if (const auto* const blob = std::get_if<BlobView>(&value); blob != nullptr && type == oid::bytea) return put(std::optional{blob->bytes});
   switch (type) {
+    case oid::boolean: return put(as_integer(value) ? std::optional{*as_integer(value) != 0} : std::nullopt);
+    case oid::date: return put(date_number(text));
+    case oid::time: return put(time_number(text));
+    case oid::timestamp:
+    case oid::timestamptz: return put(timestamp_number(text));
+    case oid::inet:
+    case oid::cidr: return put(written_by(&Address::bytes, Address::of(text, type == oid::cidr)));
+    case oid::macaddr: return put(hardware_address_bytes(text));
+    case oid::money: return put(cents_in(value));
+    case oid::hstore: return put(written_by(hstore_bytes, hstore_of(text_of_value(type, value))));
+    case oid::numeric: return put(numeric_bytes(text_of_value(type, value)));
+    case oid::uuid: return put(uuid_bytes(text_of_value(type, value)));
     case oid::interval: {
-      const auto* text = std::get_if<std::string_view>(&value);
-      const auto interval = text == nullptr ? std::nullopt : interval_of(*text);
+      const auto interval = interval_of(text);
       if (!interval) return no_binary(type, value);
       put_big_endian(out, static_cast<uint64_t>(interval->microseconds), 8);
       put_big_endian(out, static_cast<uint64_t>(interval->days), 4);
@@ -534,8 +447,12 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
     case oid::timetz:
       return refuse("0A000", fmt::format("type {} has no binary form here", type_of(type).words),
                     "ask for the text format, or cast to text");
-    default: put_text(out, type, value); return {};
+    default: break;
   }
+  const bool array = type_of(type).element != oid::unknown;
+  if (array && stored != nullptr) return put_array(out, type_of(type), text);
+  if (array || is_real(type) || is_search(type)) return no_binary(type, value);
+  return put_text(out, type, value), SqlResult<void>{};
 }
 
 SqlResult<Value> take_value(BytesView bytes, uint32_t type, Format format, const Zone& zone) {
@@ -544,7 +461,7 @@ SqlResult<Value> take_value(BytesView bytes, uint32_t type, Format format, const
 
 SqlResult<Value> take_interval(std::string_view text, int32_t modifier) {
   const auto interval = interval_of(text, modifier);
-  if (!interval) return refuse("22007", fmt::format("invalid input syntax for type interval: \"{}\"", text));
+  if (!interval) return invalid_input("interval", text);
   return interval_text(*interval);
 }
 

@@ -14,6 +14,7 @@ namespace ddb::pg {
 /// Appends the text form. NULL has none: it must not be given. Booleans are t and f; bytes are \x00ff; whatever does not fit the
 /// type is shown as it is. A timestamptz that has a zone is shown in this one.
 void put_text(Bytes& out, uint32_t type, const codec::ValueView& value, const Zone& zone = {});
+std::string text_of_value(uint32_t type, const codec::ValueView& value, const Zone& zone = {});
 
 /// Appends the binary form, of the types that Format::binary is bridged for; of all others the text.
 /// 22003: the number does not fit; 22P03: the value is none of this type.
@@ -29,6 +30,11 @@ SqlResult<codec::Value> take_digits(BytesView bytes, Format format);
 /// The same of an interval in text, whose numbers count the fields of a modifier (interval.hpp).
 SqlResult<codec::Value> take_interval(std::string_view text, int32_t modifier);
 
+/// Of an integer or a double; nullopt: it is neither.
+std::optional<double> real_in(const codec::ValueView& value);
+/// Whether a type of integers has the number.
+bool fits_type(int64_t number, uint32_t type);
+
 /// The byte at which UTF-8 ends to be valid, or at which a NUL stands; npos: none.
 size_t invalid_utf8(std::string_view text);
 /// 22021, naming the byte.
@@ -38,7 +44,6 @@ SqlResult<void> check_utf8(std::string_view text);
 SqlResult<Bytes> bytea_of(std::string_view text);
 /// As PostgreSQL writes doubles: the shortest digits that come back as the same.
 void put_double(Bytes& out, double value);
-void put_real(Bytes& out, float value);
 /// Without the white space around it, which does not count.
 std::string_view trimmed(std::string_view text);
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sql/parse/lexer.hpp"
+#include "pg/type/scan.hpp"
 
 namespace ddb::pg {
 
@@ -41,61 +41,55 @@ bool stands_alone(std::string_view word) {
 
 std::optional<std::vector<WrittenField>> written_fields(std::string_view text) {
   using FieldKind = WrittenField::Kind;
-  using time_reader::is_digit;
-  using time_reader::is_letter;
-  using time_reader::is_space;
+  using sql::is_digit;
   constexpr size_t fields_max = 25;
   std::vector<WrittenField> out;
-  size_t at = 0;
-  const auto next = [&] { return at < text.size() ? text[at] : '\0'; };
-  const auto take_while = [&](auto belongs) {
-    const size_t first = at;
-    while (at < text.size() && belongs(text[at])) ++at;
-    return sql::to_lower(text.substr(first, at - first));
-  };
+  const auto next = [&] { return text.empty() ? '\0' : text.front(); };
+  const auto skip = [&] { text.remove_prefix(1); };
+  const auto take = [&](auto belongs) { return sql::to_lower(take_while(text, belongs)); };
   const auto numeric = [&]() -> WrittenField {
-    std::string part = take_while(is_digit);
-    if (next() == ':') return {FieldKind::time, part + take_while([](char c) { return is_digit(c) || c == ':' || c == '.'; })};
+    std::string part = take(is_digit);
+    if (next() == ':') return {FieldKind::time, part + take([](char c) { return is_digit(c) || c == ':' || c == '.'; })};
     const char mark = next();
     if (mark != '-' && mark != '/' && mark != '.') return {FieldKind::number, part};
-    part += text[at++];
+    part += mark, skip();
     if (!is_digit(next()) && mark != '.')
-      return {FieldKind::date, part + take_while([&](char c) { return is_digit(c) || is_letter(c) || c == mark; })};
-    part += take_while(is_digit);
+      return {FieldKind::date, part + take([&](char c) { return is_digit(c) || is_ascii_letter(c) || c == mark; })};
+    part += take(is_digit);
     if (next() != mark) return {mark == '.' ? FieldKind::number : FieldKind::date, part};
-    return {FieldKind::date, part + take_while([&](char c) { return is_digit(c) || c == mark; })};
+    return {FieldKind::date, part + take([&](char c) { return is_digit(c) || c == mark; })};
   };
   const auto word = [&]() -> WrittenField {
-    std::string part = take_while(is_letter);
+    std::string part = take(is_ascii_letter);
     const char mark = next();
     const bool joined = mark == '-' || mark == '/' || mark == '.' || mark == '_';
     const bool goes_on = (mark == '+' || is_digit(mark)) && !time_reader::stands_alone(part);
     if (!joined && !goes_on) return {FieldKind::word, part};
     return {FieldKind::date,
-            part + take_while([](char c) { return is_digit(c) || is_letter(c) || std::string_view{"+-/_.:"}.contains(c); })};
+            part + take([](char c) { return is_digit(c) || is_ascii_letter(c) || std::string_view{"+-/_.:"}.contains(c); })};
   };
-  while (at < text.size()) {
+  while (!text.empty()) {
     if (out.size() == fields_max) return std::nullopt;
-    const char c = text[at];
+    const char c = next();
     const bool sign = c == '+' || c == '-';
     if (is_digit(c)) {
       out.push_back(numeric());
     } else if (c == '.') {
-      ++at;
-      out.push_back({FieldKind::number, "." + take_while(is_digit)});
-    } else if (is_letter(c)) {
+      skip();
+      out.push_back({FieldKind::number, "." + take(is_digit)});
+    } else if (is_ascii_letter(c)) {
       out.push_back(word());
     } else if (sign) {
-      ++at;
-      (void)take_while(is_space);
+      skip();
+      (void)take(is_blank);
       if (is_digit(next()))
-        out.push_back({FieldKind::zone, c + take_while([](char d) { return is_digit(d) || d == ':' || d == '.' || d == '-'; })});
-      else if (is_letter(next())) out.push_back({FieldKind::word, c + take_while(is_letter)});
+        out.push_back({FieldKind::zone, c + take([](char d) { return is_digit(d) || d == ':' || d == '.' || d == '-'; })});
+      else if (is_ascii_letter(next())) out.push_back({FieldKind::word, c + take(is_ascii_letter)});
       else return std::nullopt;
-    } else if (static_cast<unsigned char>(c) >= 0x80 || (static_cast<unsigned char>(c) < 0x20 && !is_space(c))) {
+    } else if (static_cast<unsigned char>(c) >= 0x80 || (static_cast<unsigned char>(c) < 0x20 && !is_blank(c))) {
       return std::nullopt;
     } else {
-      ++at;
+      skip();
     }
   }
   return out;

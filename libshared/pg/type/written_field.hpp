@@ -20,10 +20,6 @@ std::optional<std::vector<WrittenField>> written_fields(std::string_view text);
 
 namespace time_reader {
 
-constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
-constexpr bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-constexpr bool is_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
-
 // Of words in lower case.
 /// From 1; nullopt: it names none.
 std::optional<int> month_of(std::string_view word);

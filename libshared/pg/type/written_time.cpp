@@ -5,13 +5,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <string>
 #include <vector>
 
 #include "pg/type/datetime.hpp"
 #include "pg/type/interval.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/written_field.hpp"
 #include "sql/parse/lexer.hpp"
@@ -21,8 +21,19 @@ namespace ddb::pg {
 namespace time_reader {  // its names are many, and short
 namespace {
 
+using sql::is_digit;
+
 constexpr int64_t second = 1'000'000;
-constexpr int64_t day_length = 86'400 * second;
+
+struct WrittenTime {
+  int64_t wall = 0;                   // microseconds since 2000-01-01, or since midnight, that a clock shows there
+  int64_t day = 0;                    // since 2000-01-01: 24:00 is still of it
+  std::optional<int32_t> ahead = {};  // seconds east of UTC, if the text says a zone
+  std::string_view infinity = {};     // with its sign, if it is that
+};
+
+/// What a text is read as. A time of day may have a date before it, which says nothing but the offset of a zone.
+enum class TimeReading : uint8_t { moment, time_of_day };
 
 // Abbreviations of zones that PostgreSQL knows by default (timezonesets/Default): those with one offset, in minutes east of UTC...
 struct Abbreviation {
@@ -70,61 +81,57 @@ constexpr std::array abbreviations{
 };
 // ...and those whose zone has had several.
 struct ZoneAlias {
-  std::string_view name;
   std::string_view zone;
+  std::array<std::string_view, 2> names;
 };
 constexpr std::array aliases{
-    ZoneAlias{"amst", "Asia/Yerevan"},
-    ZoneAlias{"anast", "Asia/Anadyr"},
-    ZoneAlias{"anat", "Asia/Anadyr"},
-    ZoneAlias{"arst", "America/Argentina/Buenos_Aires"},
-    ZoneAlias{"art", "America/Argentina/Buenos_Aires"},
-    ZoneAlias{"azst", "Asia/Baku"},
-    ZoneAlias{"azt", "Asia/Baku"},
-    ZoneAlias{"ckt", "Pacific/Rarotonga"},
-    ZoneAlias{"clt", "America/Santiago"},
-    ZoneAlias{"davt", "Antarctica/Davis"},
-    ZoneAlias{"easst", "Pacific/Easter"},
-    ZoneAlias{"east", "Pacific/Easter"},
-    ZoneAlias{"fkst", "Atlantic/Stanley"},
-    ZoneAlias{"fkt", "Atlantic/Stanley"},
-    ZoneAlias{"gest", "Asia/Tbilisi"},
-    ZoneAlias{"get", "Asia/Tbilisi"},
-    ZoneAlias{"gyt", "America/Guyana"},
-    ZoneAlias{"iot", "Indian/Chagos"},
-    ZoneAlias{"irkst", "Asia/Irkutsk"},
-    ZoneAlias{"irkt", "Asia/Irkutsk"},
-    ZoneAlias{"kgt", "Asia/Bishkek"},
-    ZoneAlias{"kost", "Pacific/Kosrae"},
-    ZoneAlias{"krast", "Asia/Krasnoyarsk"},
-    ZoneAlias{"krat", "Asia/Krasnoyarsk"},
-    ZoneAlias{"lhdt", "Australia/Lord_Howe"},
-    ZoneAlias{"lint", "Pacific/Kiritimati"},
-    ZoneAlias{"lkt", "Asia/Colombo"},
-    ZoneAlias{"magst", "Asia/Magadan"},
-    ZoneAlias{"magt", "Asia/Magadan"},
-    ZoneAlias{"mawt", "Antarctica/Mawson"},
-    ZoneAlias{"msk", "Europe/Moscow"},
-    ZoneAlias{"novst", "Asia/Novosibirsk"},
-    ZoneAlias{"novt", "Asia/Novosibirsk"},
-    ZoneAlias{"nut", "Pacific/Niue"},
-    ZoneAlias{"omsst", "Asia/Omsk"},
-    ZoneAlias{"omst", "Asia/Omsk"},
-    ZoneAlias{"petst", "Asia/Kamchatka"},
-    ZoneAlias{"pett", "Asia/Kamchatka"},
-    ZoneAlias{"pyt", "America/Asuncion"},
-    ZoneAlias{"sgt", "Asia/Singapore"},
-    ZoneAlias{"tkt", "Pacific/Fakaofo"},
-    ZoneAlias{"tmt", "Asia/Ashgabat"},
-    ZoneAlias{"ulat", "Asia/Ulaanbaatar"},
-    ZoneAlias{"vet", "America/Caracas"},
-    ZoneAlias{"vlast", "Asia/Vladivostok"},
-    ZoneAlias{"vlat", "Asia/Vladivostok"},
-    ZoneAlias{"volt", "Europe/Volgograd"},
-    ZoneAlias{"yakst", "Asia/Yakutsk"},
-    ZoneAlias{"yakt", "Asia/Yakutsk"},
-    ZoneAlias{"yekt", "Asia/Yekaterinburg"},
+    ZoneAlias{"America/Argentina/Buenos_Aires", {"arst", "art"}},
+    ZoneAlias{"America/Asuncion", {"pyt"}},
+    ZoneAlias{"America/Caracas", {"vet"}},
+    ZoneAlias{"America/Guyana", {"gyt"}},
+    ZoneAlias{"America/Santiago", {"clt"}},
+    ZoneAlias{"Antarctica/Davis", {"davt"}},
+    ZoneAlias{"Antarctica/Mawson", {"mawt"}},
+    ZoneAlias{"Asia/Anadyr", {"anast", "anat"}},
+    ZoneAlias{"Asia/Ashgabat", {"tmt"}},
+    ZoneAlias{"Asia/Baku", {"azst", "azt"}},
+    ZoneAlias{"Asia/Bishkek", {"kgt"}},
+    ZoneAlias{"Asia/Colombo", {"lkt"}},
+    ZoneAlias{"Asia/Irkutsk", {"irkst", "irkt"}},
+    ZoneAlias{"Asia/Kamchatka", {"petst", "pett"}},
+    ZoneAlias{"Asia/Krasnoyarsk", {"krast", "krat"}},
+    ZoneAlias{"Asia/Magadan", {"magst", "magt"}},
+    ZoneAlias{"Asia/Novosibirsk", {"novst", "novt"}},
+    ZoneAlias{"Asia/Omsk", {"omsst", "omst"}},
+    ZoneAlias{"Asia/Singapore", {"sgt"}},
+    ZoneAlias{"Asia/Tbilisi", {"gest", "get"}},
+    ZoneAlias{"Asia/Ulaanbaatar", {"ulat"}},
+    ZoneAlias{"Asia/Vladivostok", {"vlast", "vlat"}},
+    ZoneAlias{"Asia/Yakutsk", {"yakst", "yakt"}},
+    ZoneAlias{"Asia/Yekaterinburg", {"yekt"}},
+    ZoneAlias{"Asia/Yerevan", {"amst"}},
+    ZoneAlias{"Atlantic/Stanley", {"fkst", "fkt"}},
+    ZoneAlias{"Australia/Lord_Howe", {"lhdt"}},
+    ZoneAlias{"Europe/Moscow", {"msk"}},
+    ZoneAlias{"Europe/Volgograd", {"volt"}},
+    ZoneAlias{"Indian/Chagos", {"iot"}},
+    ZoneAlias{"Pacific/Easter", {"easst", "east"}},
+    ZoneAlias{"Pacific/Fakaofo", {"tkt"}},
+    ZoneAlias{"Pacific/Kiritimati", {"lint"}},
+    ZoneAlias{"Pacific/Kosrae", {"kost"}},
+    ZoneAlias{"Pacific/Niue", {"nut"}},
+    ZoneAlias{"Pacific/Rarotonga", {"ckt"}},
 };
+
+/// Seconds east of UTC of "cet" or "msk" at a moment that a clock there shows; nullopt: no such abbreviation.
+std::optional<int32_t> abbreviated_zone(const std::string& name, int64_t wall) {
+  const auto* const fixed = std::ranges::find(abbreviations, name, &Abbreviation::name);
+  if (fixed != abbreviations.end()) return fixed->minutes * 60;
+  const auto* const alias =
+      std::ranges::find_if(aliases, [&](const ZoneAlias& one) { return std::ranges::count(one.names, name) > 0; });
+  const auto zone = alias == aliases.end() ? std::nullopt : Zone::find(alias->zone);
+  return zone ? std::optional{zone->offset_of(absl::AsciiStrToUpper(name), zone->to_moment(wall))} : std::nullopt;
+}
 
 // Parts of a time that are known, as bits.
 enum Part : uint16_t {
@@ -207,12 +214,7 @@ class Decoder {
   WrittenTime out_;
 };
 
-std::optional<int64_t> number_of(std::string_view digits) {
-  int64_t value = 0;
-  const auto [end, failed] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  return failed == std::errc{} && end == digits.data() + digits.size() && value <= INT32_MAX ? std::optional{value}
-                                                                                             : std::nullopt;
-}
+std::optional<int64_t> number_of(std::string_view digits) { return number_in<int32_t>(digits); }
 
 /// Of what stands behind a point, rounded to microseconds.
 void Decoder::fraction(std::string_view digits) {
@@ -284,11 +286,11 @@ Wrong Decoder::one_number(std::string_view text, uint16_t assumed) {
 Wrong Decoder::three_parts(std::string_view text) {
   std::vector<std::string_view> parts;
   for (size_t at = 0; at < text.size();) {
-    while (at < text.size() && !is_digit(text[at]) && !is_letter(text[at])) ++at;
+    while (at < text.size() && !is_digit(text[at]) && !is_ascii_letter(text[at])) ++at;
     if (at == text.size()) return Wrong::format;
     const size_t first = at;
     const bool digits = is_digit(text[at]);
-    while (at < text.size() && (digits ? is_digit(text[at]) : is_letter(text[at]))) ++at;
+    while (at < text.size() && (digits ? is_digit(text[at]) : is_ascii_letter(text[at]))) ++at;
     parts.push_back(text.substr(first, at - first));
     at += at < text.size() ? 1 : 0;
   }
@@ -311,13 +313,11 @@ Wrong Decoder::clock(std::string_view text) {
   std::array<int64_t, 3> parts{};
   size_t count = 0;
   const size_t point = std::min(text.find('.'), text.size());
-  for (size_t at = 0; at <= point; ++count) {
-    const size_t end = std::min(text.find(':', at), point);
-    const auto value = end == at ? std::optional<int64_t>{0} : number_of(text.substr(at, end - at));
+  for (const std::string_view digits : split_at(text.substr(0, point), ":")) {
+    const auto value = digits.empty() ? 0 : number_of(digits);
     if (count == parts.size()) return Wrong::format;
     if (!value) return Wrong::range;
-    parts[count] = *value;
-    at = end + 1;
+    parts.at(count++) = *value;
   }
   if (point < text.size()) {
     if (text.find_first_not_of("0123456789", point + 1) != text.npos) return Wrong::format;
@@ -332,16 +332,12 @@ Wrong Decoder::clock(std::string_view text) {
 Wrong Decoder::zone_offset(std::string_view text) {
   constexpr int64_t hours_max = 15;
   std::array<int64_t, 3> parts{};
-  size_t at = 1;
   size_t count = 0;
-  for (; count < parts.size() && at <= text.size(); ++count) {
-    const size_t end = std::min(text.find(':', at), text.size());
-    const auto value = number_of(text.substr(at, end - at));
-    if (!value) return Wrong::format;
-    parts[count] = *value;
-    at = end + 1;
+  for (const std::string_view digits : split_at(text.substr(1), ":")) {
+    const auto value = number_of(digits);
+    if (!value || count == parts.size()) return Wrong::format;
+    parts.at(count++) = *value;
   }
-  if (at <= text.size()) return Wrong::format;
   if (count == 1 && text.size() > 3) parts = {parts[0] / 100, parts[0] % 100, 0};
   if (parts[0] > hours_max || parts[1] > 59 || parts[2] > 59) return Wrong::zone_range;
   const int64_t offset = (parts[0] * 60 + parts[1]) * 60 + parts[2];
@@ -378,9 +374,8 @@ Wrong Decoder::number_field(const std::vector<Field>& fields, size_t i) {
   const size_t point = text.find('.');
   if (std::exchange(time_follows_, false)) return run_together(text, date);
   if (std::exchange(day_count_follows_, false)) {
-    constexpr int64_t epoch_number = 2'451'545;
     const auto number = number_of(text);
-    return number ? day_at(*number - epoch_number) : Wrong::format;
+    return number ? day_at(*number - julian_day_at_2000) : Wrong::format;
   }
   if (reading_ == TimeReading::time_of_day) {
     if (point != text.npos && i == 0 && fields.back().kind == FieldKind::date) return three_parts(text);
@@ -434,11 +429,10 @@ Wrong Decoder::word(const std::vector<Field>& fields, size_t i) {
   if (text == "yesterday" || text == "today" || text == "tomorrow")
     return reading_ == TimeReading::moment ? named_day(text == "today" ? 0 : text == "tomorrow" ? 1 : -1) : Wrong::format;
   if (text == "allballs") return out_.ahead = 0, add(hours | zones);
-  if (reading_ == TimeReading::moment && text == "epoch") return complete({.wall = new_year(1970) * day_length, .ahead = 0});
-  if (reading_ == TimeReading::moment && (text == "infinity" || text == "+infinity"))
-    return complete({.kind = WrittenTime::Kind::infinity, .ahead = {}});
-  if (reading_ == TimeReading::moment && text == "-infinity")
-    return complete({.kind = WrittenTime::Kind::minus_infinity, .ahead = {}});
+  if (reading_ == TimeReading::moment && text == "epoch")
+    return complete({.wall = new_year(1970) * day_microseconds, .ahead = 0});
+  if (reading_ == TimeReading::moment && (text == "infinity" || text == "+infinity" || text == "-infinity"))
+    return complete({.infinity = text.starts_with('-') ? "-infinity" : "infinity"});
   if (abbreviated_zone(text, 0)) return abbreviation_ = text, add(zones);
   if (const auto month = reading_ == TimeReading::moment ? month_of(text) : std::nullopt) return month_name(*month);
   if (text == "am" || text == "pm") return half_ = text.front(), add(halves);
@@ -486,16 +480,15 @@ Wrong Decoder::finish() {
   if (half_ == 'a' && hour_ == 12) hour_ = 0;
   if (half_ == 'p' && hour_ != 12) hour_ += 12;
   const int64_t time = ((hour_ * 60 + minute_) * 60 + second_) * second + microsecond_;
-  if (hour_ > 24 || minute_ > 59 || second_ > 60 || time > day_length) return Wrong::range;
+  if (hour_ > 24 || minute_ > 59 || second_ > 60 || time > day_microseconds) return Wrong::range;
   if (!has(reading_ == TimeReading::moment ? date : hours)) return Wrong::format;
-  out_.kind = reading_ == TimeReading::moment ? WrittenTime::Kind::moment : WrittenTime::Kind::time;
-  const int64_t midnight = has(date) ? CalendarDay{year_, month_, day_}.number().value_or(0) * day_length : 0;
+  const int64_t midnight = has(date) ? CalendarDay{year_, month_, day_}.number().value_or(0) * day_microseconds : 0;
   out_.wall = reading_ == TimeReading::moment ? midnight + time : time;
-  out_.day = midnight / day_length;
+  out_.day = reading_ == TimeReading::moment ? midnight / day_microseconds : 0;
   if (!abbreviation_.empty()) out_.ahead = abbreviated_zone(abbreviation_, midnight + time);
   if (!zone_) return Wrong::no;
   const auto ahead = [&](int64_t wall) { return static_cast<int32_t>((wall - zone_->to_moment(wall)) / second); };
-  const bool steady = has(date) || ahead(midnight) == ahead(midnight + 183 * day_length);
+  const bool steady = has(date) || ahead(midnight) == ahead(midnight + 183 * day_microseconds);
   if (!steady) return Wrong::format;  // summer or winter?
   out_.ahead = ahead(midnight + time);
   return Wrong::no;
@@ -510,82 +503,40 @@ Wrong Decoder::decode(const std::vector<Field>& fields) {
 }  // namespace
 }  // namespace time_reader
 
-std::optional<int32_t> abbreviated_zone(std::string_view name, int64_t wall) {
-  const std::string lower = sql::to_lower(name);
-  const auto* const fixed = std::ranges::find(time_reader::abbreviations, lower, &time_reader::Abbreviation::name);
-  if (fixed != time_reader::abbreviations.end()) return fixed->minutes * 60;
-  const auto* const alias = std::ranges::find(time_reader::aliases, lower, &time_reader::ZoneAlias::name);
-  const auto zone = alias == time_reader::aliases.end() ? std::nullopt : Zone::find(alias->zone);
-  return zone ? std::optional{zone->offset_of(absl::AsciiStrToUpper(lower), zone->to_moment(wall))} : std::nullopt;
-}
-
 std::unexpected<SqlError> beyond_calendar(std::string_view text, bool date) {
   return refuse("22008", fmt::format("{} out of range: \"{}\"", date ? "date" : "timestamp", text),
                 "years are 4713 BC to 294276");
 }
 
-SqlResult<WrittenTime> read_written_time(std::string_view text, TimeReading reading, std::string_view words, const Zone& session,
-                                         std::optional<int64_t> now) {
+SqlResult<std::string> stored_time(std::string_view text, uint32_t type, const Zone& session, std::optional<int64_t> now) {
+  using time_reader::TimeReading;
+  using time_reader::Wrong;
   constexpr size_t length_max = 150;  // of PostgreSQL, without the space between
   const auto fields = text.size() > 4 * length_max ? std::nullopt : written_fields(text);
-  time_reader::Decoder decoder{reading, session, now};
-  switch (fields ? decoder.decode(*fields) : time_reader::Wrong::format) {
-    case time_reader::Wrong::no: return decoder.found();
-    case time_reader::Wrong::format: return refuse("22007", fmt::format("invalid input syntax for type {}: \"{}\"", words, text));
-    case time_reader::Wrong::range: return refuse("22008", fmt::format("date/time field value out of range: \"{}\"", text));
-    case time_reader::Wrong::day_range:
-      return refuse("22008", fmt::format("date/time field value out of range: \"{}\"", text),
-                    "Perhaps you need a different \"datestyle\" setting.");
-    case time_reader::Wrong::year_range: return beyond_calendar(text, words == "date");
-    case time_reader::Wrong::zone_range: return refuse("22009", fmt::format("time zone displacement out of range: \"{}\"", text));
-    case time_reader::Wrong::zone_name: break;
-  }
-  return refuse("22023", fmt::format("time zone \"{}\" not recognized", decoder.unknown_zone()));
-}
-
-namespace time_reader {
-namespace {
-
-std::string offset_text(int32_t ahead) {
-  const int32_t size = std::abs(ahead);
-  std::string out = fmt::format("{}{:02}", ahead < 0 ? '-' : '+', size / 3600);
-  if (size % 3600 != 0) out += fmt::format(":{:02}", size / 60 % 60);
-  return size % 60 == 0 ? out : out + fmt::format(":{:02}", size % 60);
-}
-
-/// Of a time that says no zone: the session's today.
-std::string session_offset(const Zone& session, std::optional<int64_t> now) {
-  if (now) return session.offset(*now);
-  const std::string winter = session.offset(0);
-  return winter == session.offset(183 * day_length) ? winter : "";
-}
-
-std::string_view type_words(uint32_t type) {
-  const std::string_view words = type_of(type).words;
-  return type == oid::timetz || type == oid::timestamptz ? words : words.substr(0, words.find(" without"));
-}
-
-}  // namespace
-}  // namespace time_reader
-
-SqlResult<std::string> stored_time(std::string_view text, uint32_t type, const Zone& session, std::optional<int64_t> now) {
   const bool clock = type == oid::time || type == oid::timetz;
-  const auto read = read_written_time(text, clock ? TimeReading::time_of_day : TimeReading::moment, time_reader::type_words(type),
-                                      session, now);
-  if (!read) return std::unexpected(read.error());
-  if (read->kind == WrittenTime::Kind::infinity) return "infinity";
-  if (read->kind == WrittenTime::Kind::minus_infinity) return "-infinity";
-  if (clock) {
-    const std::string time =
-        time_text(read->kind == WrittenTime::Kind::time ? read->wall : read->wall - read->day * time_reader::day_length);
-    return type == oid::time
-               ? time
-               : time + (read->ahead ? time_reader::offset_text(*read->ahead) : time_reader::session_offset(session, now));
+  const std::string_view words = type_of(type).words;
+  time_reader::Decoder decoder{clock ? TimeReading::time_of_day : TimeReading::moment, session, now};
+  switch (const Wrong wrong = fields ? decoder.decode(*fields) : Wrong::format) {
+    case Wrong::no: break;
+    case Wrong::format: return invalid_input(words.substr(0, words.find(" without")), text);
+    case Wrong::range:
+    case Wrong::day_range:
+      return refuse("22008", fmt::format("date/time field value out of range: \"{}\"", text),
+                    wrong == Wrong::range ? "" : "Perhaps you need a different \"datestyle\" setting.");
+    case Wrong::year_range: return beyond_calendar(text, type == oid::date);
+    case Wrong::zone_range: return refuse("22009", fmt::format("time zone displacement out of range: \"{}\"", text));
+    case Wrong::zone_name: return refuse("22023", fmt::format("time zone \"{}\" not recognized", decoder.unknown_zone()));
   }
-  const int64_t moment = type != oid::timestamptz ? read->wall
-                         : read->ahead            ? read->wall - *read->ahead * time_reader::second
-                                                  : session.to_moment(read->wall);
-  auto out = type == oid::date ? date_text(read->day) : timestamp_text(moment, type == oid::timestamptz);
+  const auto& [wall, day, ahead, infinity] = decoder.found();
+  if (!infinity.empty()) return std::string{infinity};
+  if (clock) {
+    const std::string time = time_text(wall - day * day_microseconds);
+    if (type == oid::time || ahead) return type == oid::time ? time : time + offset_text(*ahead);
+    const bool is_known = now || session.offset(0) == session.offset(183 * day_microseconds);  // winter and summer
+    return time + (is_known ? session.offset(now.value_or(0)) : "");
+  }
+  const int64_t moment = type != oid::timestamptz ? wall : ahead ? wall - *ahead * time_reader::second : session.to_moment(wall);
+  auto out = type == oid::date ? date_text(day) : timestamp_text(moment, type == oid::timestamptz);
   if (!out) return beyond_calendar(text, type == oid::date);
   return *std::move(out);
 }
@@ -596,18 +547,14 @@ std::string in_places(std::string stored, int32_t places) {
     places = interval_places(places);
   }
   if (!stored.contains('.') || places >= 6) return stored;
-  int64_t unit = 1;
-  for (int i = places; i < 6; ++i) unit *= 10;
-  const auto round = [&](int64_t length) { return (length + (length < 0 ? -unit : unit) / 2) / unit * unit; };
   if (const auto moment = timestamp_number(stored))
-    return timestamp_text(round(*moment), stored.find('+', 10) != stored.npos).value_or(stored);
+    return timestamp_text(rounded_microseconds(*moment, places), stored.find('+', 10) != stored.npos).value_or(stored);
   const size_t zone = stored.find_first_of("+-", 1);
   if (const auto time = time_number(std::string_view{stored}.substr(0, zone)))
-    return time_text(round(*time)) + (zone == stored.npos ? "" : stored.substr(zone));
-  auto interval = interval_of(stored);
-  if (!interval) return stored;
-  interval->microseconds = round(interval->microseconds);
-  return interval_text(*interval);
+    return time_text(rounded_microseconds(*time, places)) + (zone == stored.npos ? "" : stored.substr(zone));
+  const auto interval = interval_of(stored);
+  return interval ? interval_text({interval->months, interval->days, rounded_microseconds(interval->microseconds, places)})
+                  : stored;
 }
 
 }  // namespace ddb::pg

@@ -11,34 +11,17 @@
 
 namespace ddb::pg {
 
-struct WrittenTime {
-  enum class Kind : uint8_t { moment, time, infinity, minus_infinity };  // time: of no day
-  Kind kind = Kind::moment;
-  int64_t wall = 0;              // microseconds since 2000-01-01, or since midnight, that a clock shows there
-  int64_t day = 0;               // since 2000-01-01: 24:00 is still of it
-  std::optional<int32_t> ahead;  // seconds east of UTC, if the text says a zone
-};
-
 /// 22008, of a date or a timestamp that datetime.hpp has no text for.
 std::unexpected<SqlError> beyond_calendar(std::string_view text, bool date);
 
-/// What a text is read as. A time of day may have a date before it, which says nothing but the offset of a zone.
-enum class TimeReading : uint8_t { moment, time_of_day };
-
-/// `words`: the type, for errors. `session`: of 1/5/2024 it tells the month. `now`, in microseconds since 2000-01-01 UTC: of "now" and
-/// "today"; without it they are no times. 22007: it is none; 22008: a field is out of range; 22009: a zone is; 22023: no such zone.
-SqlResult<WrittenTime> read_written_time(std::string_view text, TimeReading reading, std::string_view words, const Zone& session,
-                                         std::optional<int64_t> now);
-
 /// The form in which SQLite stores a date, a time, or a timestamp, which is the one of datetime.hpp. A zone counts where the type has one;
-/// a timetz without any keeps none where the session's depends on the day and `now` is missing. Errors are those above.
+/// a timetz without any keeps none where the session's depends on the day and `now` is missing. `session`: of 1/5/2024 it tells the month.
+/// `now`, in microseconds since 2000-01-01 UTC: of "now" and "today"; without it they are no times.
+/// 22007: it is none; 22008: a field is out of range; 22009: a zone is; 22023: no such zone.
 SqlResult<std::string> stored_time(std::string_view text, uint32_t type, const Zone& session, std::optional<int64_t> now);
 
 /// What time(3) makes of a time, a timestamp or an interval that is stored so: halves go away from zero. `places`: 0 to 6, or the
 /// modifier of an interval, whose fields count too.
 std::string in_places(std::string stored, int32_t places);
-
-/// Seconds east of UTC of "cet" or "msk", in any case, at a moment that a clock there shows; nullopt: no such abbreviation.
-std::optional<int32_t> abbreviated_zone(std::string_view name, int64_t wall);
 
 }  // namespace ddb::pg

@@ -86,8 +86,11 @@ int64_t Zone::to_moment(int64_t wall) const {
   return wall + (absl::ToUnixSeconds(found) - year_2000 - seconds) * second;
 }
 
-std::string Zone::offset(int64_t moment) const {
-  const int offset = at(moment).offset;
+std::string Zone::offset(int64_t moment) const { return offset_text(at(moment).offset); }
+
+std::string Zone::time_with_offset(int64_t moment) const { return time_text(clock_at(to_wall(moment))) + offset(moment); }
+
+std::string offset_text(int32_t offset) {
   const int size = std::abs(offset);
   std::string out = fmt::format("{}{:02}", offset < 0 ? '-' : '+', size / 3600);
   if (size % 3600 != 0) out += fmt::format(":{:02}", size / 60 % 60);

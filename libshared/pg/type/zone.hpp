@@ -10,6 +10,9 @@
 
 namespace ddb::pg {
 
+/// "+01", "-05:30": of seconds east of UTC.
+std::string offset_text(int32_t offset);
+
 /// Moments are microseconds since 2000-01-01 in UTC; a wall clock's are the same for what it shows.
 class Zone {
  public:
@@ -22,6 +25,7 @@ class Zone {
   int64_t to_moment(int64_t wall) const;
   /// "+01", "+05:30": what it is ahead of UTC then.
   std::string offset(int64_t moment) const;
+  std::string time_with_offset(int64_t moment) const;  // as a timetz
   std::string abbreviation(int64_t moment) const;  // CET
   /// Seconds ahead of UTC when the zone had this abbreviation last, else when it will have it; if never, at the moment.
   int32_t offset_of(std::string_view abbreviation, int64_t moment) const;
