@@ -86,7 +86,7 @@ std::optional<int64_t> clock_of(std::string_view word, bool of_minutes) {
   std::string behind{word.substr(colon)};
   const bool minutes = behind.find(':', 1) == behind.npos && (of_minutes || behind.contains('.'));  // 05:06.7
   if (minutes && hours > 59) return std::nullopt;
-  if (minutes) behind = (hours < 10 ? ":0" : ":") + std::to_string(std::exchange(hours, 0)) + behind;
+  if (minutes) behind = fmt::format(":{:02}{}", std::exchange(hours, 0), behind);
   for (size_t at = behind.find(':'); at != behind.npos; at = behind.find(':', at + 1))
     if (const size_t digits = std::min(behind.find_first_of(":.", at + 1), behind.size()) - at - 1; digits < 2)
       behind.insert(at + 1, 2 - digits, '0');
