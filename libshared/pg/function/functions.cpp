@@ -311,7 +311,28 @@ bool is_visible_object(const Call& call, uint32_t type) {
   const std::string name = made ? made->name : routine ? routine->name : domain_name(*schema, type);
   return name.empty() || is_in_path(call, *schema, name);
 }
-void function_number(const Call& call) { call.give(call.integer(0) != 0 ? call.integer(0) : type_function_number(call.text(0))); }
+/// Of a number, of f, or of shop.f(int, text). Zero: there is no such function.
+SqlResult<int64_t> function_number(const Call& call, const std::string& text) {
+  if (const int64_t number = call.integer(0) != 0 ? call.integer(0) : type_function_number(text); number != 0) return number;
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  const auto name = [&](size_t i) { return s.at(i).starts_with('"') ? s.name(i) : sql::to_lower(s.at(i)); };
+  const size_t last = s.symbol(1, ".") ? 2 : 0;
+  if (!s.is_name(last)) return 0;
+  std::optional<std::string> types;
+  if (s.symbol(last + 1, "(")) {
+    const auto model =
+        Routine::read("CREATE FUNCTION f" + text.substr(s.tokens[last + 1].offset) + " RETURNS void LANGUAGE sql AS 'SELECT'");
+    if (!model) return std::unexpected(model.error());
+    types = model->signature();
+  }
+  const auto schema = call.schema();
+  for (const std::string& where : last > 0 ? std::vector{name(0)} : search_path(call)) {
+    const auto views = DropFunctionCommand::Name{stored_name(where, name(last)), types}.views_in(*schema);
+    if (views.size() > 1) return refuse("42725", "more than one function named \"" + text + "\"");
+    if (!views.empty()) return oid_of(schema->find_view(views.front())->id);
+  }
+  return 0;
+}
 /// A relation's name for its number, and its number for its name.
 void regclass(const Call& call, const std::string& text) {
   if (call.type(0) == SQLITE_INTEGER) return call.give(shown_relation(call, call.integer(0)).value_or(text));

@@ -179,7 +179,7 @@ Kind Conversions::named(const Node& type) const {
                                                                                  {"char", oid::character},
                                                                                  {"bit", oid::bit},
                                                                                  {"varbit", oid::varbit},
-                                                                                 {"regprocedure", oid::text},
+                                                                                 {"regprocedure", regproc},
                                                                                  {"regoperator", oid::text},
                                                                                  {"regrole", regrole},
                                                                                  // SQLite's
