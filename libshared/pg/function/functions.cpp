@@ -275,7 +275,7 @@ void constraint_definition(const Call& call) {
     for (const DomainView::Check& check : domain.checks)
       if (check.oid == call.integer(0)) return call.give(check.text);
 }
-void view_definition(const Call& call) {
+void give_view_definition(const Call& call) {
   const auto schema = call.schema();
   for (const auto& [id, view] : schema->views)
     if (oid_of(id) == call.integer(0)) return give_definition(call, view_query(view, *schema, call.zone()));
@@ -396,7 +396,7 @@ void raise_error(const Call& call) {
 }
 /// What an array holds, with spaces between: 23 25.
 std::string vector(const std::string& text) { return text.starts_with('{') ? joined_texts(array_of(text), " ") : text; }
-std::string relation(const Call& call, const std::string& text) {
+std::string relation_words(const Call& call, const std::string& text) {
   return shown_relation(call, call.integer(0)).value_or(text == "0" ? "-" : text);
 }
 void serial_sequence(const Call& call, const std::string& name) {
@@ -544,7 +544,7 @@ constinit const FunctionList of_the_session{
     Function{"pg_regclass", 1, entry<regclass>}.steadily(),
     Function{"pg_regnamespace", 1, strict<regnamespace>}.steadily(),
     Function{"pg_regnamespaces", 1, strict<regnamespaces>}.steadily(),
-    Function{"pg_relation", 1, strict<relation>}.steadily(),
+    Function{"pg_relation", 1, strict<relation_words>}.steadily(),
     Function{"pg_type_words", 1, strict<words_of_type>}.steadily(),
     Function{"pg_regtype", 1, entry<regtype>}.steadily(),
     Function{"to_regclass", entry<find_relation>}.steadily(),
@@ -561,7 +561,7 @@ constinit const FunctionList of_the_session{
     Function{"pg_get_indexdef", entry<index_definition>},
     Function{"pg_index_column_has_property", entry<index_property>},
     Function{"pg_get_constraintdef", entry<constraint_definition>},
-    Function{"pg_get_viewdef", entry<view_definition>},
+    Function{"pg_get_viewdef", entry<give_view_definition>},
     Function{"pg_get_serial_sequence", entry<serial_sequence>},
     Function{"pg_get_statisticsobjdef_columns", entry<always_null>},
     Function{"pg_get_function_result", entry<routine_result>},

@@ -91,7 +91,7 @@ std::string real_text(const Call& call) {
 }
 /// As numeric takes a double: with the digits that are sure, 15, or 6 of a float4.
 template <int count>
-void digits(const Call& call) {
+void sure_digits(const Call& call) {
   if (call.type(0) != SQLITE_FLOAT) return call.give_value(call.view(0));
   const auto number = Decimal::of(std::string_view{fmt::format("{:.{}g}", call.real(0), count)});
   number ? call.give(*number) : call.give(infinity_text(call.real(0)));
@@ -153,8 +153,8 @@ constinit const FunctionList answer_functions{
     Function{"pg_letter", 1, strict<letter>},
     Function{"pg_text4", 1, strict<real_text<oid::float4>>},
     Function{"pg_text8", 1, strict<real_text<oid::float8>>},
-    Function{"pg_digits", 1, strict<digits<15>>},
-    Function{"pg_digits4", 1, strict<digits<6>>},
+    Function{"pg_digits", 1, strict<sure_digits<15>>},
+    Function{"pg_digits4", 1, strict<sure_digits<6>>},
     Function{"pg_local", 1, strict<local>}.needing(Needs::moment),
     Function{"pg_local", 2, strict<local>}.needing(Needs::moment),
     Function{"pg_json_text", 1, strict<text_of_json>},

@@ -1,4 +1,4 @@
-// Strings of bytes and of bits: encode() and decode(), digests, and single places.
+// Strings of bytes and of bits: encode_bytes() and decode_bytes(), digests, and single places.
 #include <fmt/format.h>
 #include <openssl/evp.h>
 
@@ -71,7 +71,7 @@ std::string escaped_bytes(std::string_view bytes) {
   return out;
 }
 
-SqlResult<std::string> encode(const Bytea& bytes, std::string_view name) {
+SqlResult<std::string> encode_bytes(const Bytea& bytes, std::string_view name) {
   const std::string format = sql::to_lower(name);
   if (format == "base64") return to_base64(bytes);
   if (format == "escape") return escaped_bytes(bytes);
@@ -79,7 +79,7 @@ SqlResult<std::string> encode(const Bytea& bytes, std::string_view name) {
   return refuse("unrecognized encoding: \"" + format + "\"");
 }
 
-SqlResult<codec::Blob> decode(const std::string& text, std::string_view name) {
+SqlResult<codec::Blob> decode_bytes(const std::string& text, std::string_view name) {
   const std::string format = sql::to_lower(name);
   if (format == "base64") {
     if (auto bytes = of_base64(text)) return codec::Blob{*std::move(bytes)};
@@ -230,8 +230,8 @@ std::string shifted_bits(const std::string& bits, int64_t to_the_left) {
 constinit const FunctionList byte_functions{
     Function{"hashtext", strict<hash_text>},
     Function{"pg_substr_bytes", strict<part_of_bytes>},
-    Function{"encode", strict<encode>},
-    Function{"decode", strict<decode>},
+    Function{"encode", strict<encode_bytes>},
+    Function{"decode", strict<decode_bytes>},
     Function{"pg_bytes", strict<join_bytes>},
     Function{"get_byte", strict<get_byte>},
     Function{"set_byte", strict<set_byte>},

@@ -44,7 +44,7 @@ bool is_member(const sql::Access& all, const sql::Role* role, const sql::Role* g
 }
 
 /// pg_has_role([user,] role, 'USAGE' or 'MEMBER'). Only superusers have the rights of PostgreSQL's predefined roles.
-void has_role(const Call& call) {
+void give_has_role(const Call& call) {
   const Environment& environment = call.environment();
   const auto name = [&](int i) {
     return call.type(i) == SQLITE_INTEGER ? role_name(environment, call.integer(i)) : call.text(i);
@@ -89,7 +89,7 @@ constinit const FunctionList catalog_functions{
     Function{"_pg_numeric_scale", strict<size_of_type<&TypeSizes::scale>>},
     Function{"_pg_datetime_precision", strict<size_of_type<&TypeSizes::second_digits>>},
     Function{"pg_regrole", 1, strict<regrole>}.steadily(),
-    Function{"pg_has_role", strict<has_role>},
+    Function{"pg_has_role", strict<give_has_role>},
     Function{"pg_relation_is_updatable", strict<relation_changes>},
     Function{"pg_get_partkeydef", strict<partition_key_words>},
     Function{"pg_current_wal_lsn", entry<log_position>},

@@ -12,7 +12,7 @@ namespace ddb::pg {
 namespace {
 
 /// pg_to_json(x, type): of NULL null. With a third argument what is within a list stands in a line of its own.
-void made(const Call& call) {
+void made_json(const Call& call) {
   call.give((call.count() > 2 && !call.null(0) ? "\n " : "") +
             to_json(call.view(0), static_cast<uint32_t>(call.integer(1)), call.zone()));
 }
@@ -91,9 +91,9 @@ std::string pretty(const std::string& json) { return pretty_json(jsonb_text(json
 }  // namespace
 
 constinit const FunctionList made_json_functions{
-    Function{"pg_to_json", 2, entry<made>},
-    Function{"pg_to_json", 3, entry<made>},
-    Function{"pg_to_json_or_null", 2, strict<made>},
+    Function{"pg_to_json", 2, entry<made_json>},
+    Function{"pg_to_json", 3, entry<made_json>},
+    Function{"pg_to_json_or_null", 2, strict<made_json>},
     Function{"pg_json_object", -1, entry<built_object>},
     Function{"pg_json_row", -1, entry<row>},
     Function{"pg_json_row_or_null", -1, entry<row_or_null>},

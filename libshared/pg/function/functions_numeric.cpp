@@ -127,8 +127,8 @@ Result<double> limit_of_logarithm(double base, double a) {
 }
 Result<double> limit_of_ln(double a, double) { return limit_of_logarithm(1, a); }
 
-Decimal add(const Decimal& a, const Decimal& b) { return a.plus(b); }
-Decimal subtract(const Decimal& a, const Decimal& b) { return a.minus(b); }
+Decimal add_decimals(const Decimal& a, const Decimal& b) { return a.plus(b); }
+Decimal subtract_decimals(const Decimal& a, const Decimal& b) { return a.minus(b); }
 Decimal multiply(const Decimal& a, const Decimal& b) { return a.times(b); }
 Decimal divide(const Decimal& a, const Decimal& b) { return a.divided_by(b); }
 Decimal remainder(const Decimal& a, const Decimal& b) { return a.remainder(b); }
@@ -501,8 +501,9 @@ constinit const FunctionList numeric_functions{
     Function{"pg_numeric_order", 1, entry<numeric_order>},
     Function{"pg_stored", 3, entry<to_stored>},
     Function{"pg_numeric_packed", -1, entry<packed_numeric>},
-    Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, extended<add, limit_of<std::plus<>>>>>},
-    Function{"pg_numeric_subtract", entry<small_first<&SmallDecimal::minus, extended<subtract, limit_of<std::minus<>>>>>},
+    Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, extended<add_decimals, limit_of<std::plus<>>>>>},
+    Function{"pg_numeric_subtract",
+             entry<small_first<&SmallDecimal::minus, extended<subtract_decimals, limit_of<std::minus<>>>>>},
     Function{"pg_numeric_multiply", entry<small_first<&SmallDecimal::times, extended<multiply, limit_of<std::multiplies<>>>>>},
     Function{"pg_numeric_divide", entry<extended<by_divisor<divide>, limit_of_quotient>>},
     Function{"pg_numeric_greatest", -1, entry<numeric_extreme<true>>},
