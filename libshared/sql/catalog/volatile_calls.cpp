@@ -210,11 +210,10 @@ bool VolatileCalls::varies(TokenSpan span) {
       const TokenSpan query{i, s.skip(i)};
       if (in(query) && is_correlated(query)) return true;  // SQLite runs the others once
       i = query.last - 1;
-    } else if (is_call(i) || (s.is_reference({i, i + 1}) && result_named(s.name(i)) != Operand::stable)) {
-      return true;
-    } else if (s.symbol(i, ".") && s.is_name(i + 1) && result_named(s.name(++i)) != Operand::stable) {
-      return true;
+      continue;
     }
+    const bool is_column = s.is_reference({i, i + 1}) || (s.symbol(i - 1, ".") && s.is_name(i));
+    if (is_call(i) || (is_column && result_named(s.name(i)) != Operand::stable)) return true;
   }
   return false;
 }

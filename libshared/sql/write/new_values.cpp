@@ -189,10 +189,11 @@ SqlResult<std::optional<std::string>> set_of(const ParsedStatement& s, TokenSpan
                                          "set each column by itself",
                                          {}}));
   const std::string target = quote_name(d.alias.empty() ? d.table : d.alias);
+  const std::string row = target + "." + quote_name(columns.front());
   std::string source;
   for (const NewValues& one : news) {
     if (std::ranges::any_of(values, [&](const auto& value) { return mentions(one, value.first) && is_volatile(value.second); }))
-      source = computed_once(values, target + "." + quote_name(columns.front()), source);
+      source = computed_once(values, row, source);
     const std::map<std::string, std::string> before = values;
     const std::string condition = one.condition.empty() ? "" : in_update(one.condition, before, target);
     for (const auto& [name, value] : one.values) {

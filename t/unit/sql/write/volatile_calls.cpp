@@ -149,16 +149,17 @@ constexpr const char* die_changes[] = {
     "UPDATE item SET a = die(8, item.id), d = c WHERE @",
     "UPDATE OR IGNORE item SET b = 'x' || item.id || die(8, item.id) WHERE @",
     "UPDATE item SET c = one.x + die(8, item.id), d = one.y FROM (SELECT 5 AS x, x'00ff' AS y) AS one WHERE @",
-    "UPDATE item SET (c, d) = (SELECT ref, note FROM other WHERE other.id > item.id + 2 ORDER BY ref, other.id), (a, parent) = "
-    "(one.x, NULL) "
-    "FROM (SELECT 5 AS x) AS one WHERE @",
+    ("UPDATE item SET (c, d) = (SELECT ref, note FROM other WHERE other.id > item.id + 2 ORDER BY ref, other.id), (a, parent) = "
+     "(one.x, NULL) "
+     "FROM (SELECT 5 AS x) AS one WHERE @"),
     "UPDATE item SET c = other.ref + die(8, item.id) FROM other WHERE other.id = item.id AND die(1, other.id + item.id) % 2",
-    "UPDATE item SET c = few.roll FROM (SELECT id, die(1, id) AS roll FROM other ORDER BY 2, 1 LIMIT 3) AS few WHERE few.id = "
-    "item.id",
+    ("UPDATE item SET c = few.roll FROM (SELECT id, die(1, id) AS roll FROM other ORDER BY 2, 1 LIMIT 3) AS few WHERE few.id = "
+     "item.id"),
     "DELETE FROM item WHERE @",
     "INSERT INTO log SELECT item.id FROM item WHERE @",
-    "INSERT INTO item(id, a) VALUES (die(1, 0) + 4, die(2, 0)) ON CONFLICT(id) DO UPDATE SET c = die(3, excluded.a) WHERE die(4, "
-    "0) > 1",
+    ("INSERT INTO item(id, a) VALUES (die(1, 0) + 4, die(2, 0)) ON CONFLICT(id) DO UPDATE SET c = die(3, excluded.a) WHERE "
+     "die(4, "
+     "0) > 1"),
     "INSERT OR REPLACE INTO other VALUES (die(1, 0) + 4, die(2, 0), 'new')",
     "INSERT OR IGNORE INTO other VALUES (die(1, 0) + 4, 1, 'one'), (die(2, 0) + 4, 2, 'two')",
     "INSERT INTO other SELECT die(1, item.id) + 4, 0, '' FROM item WHERE item.id = 2 ON CONFLICT DO UPDATE SET ref = die(2, 0)",
@@ -175,8 +176,9 @@ constexpr const char* die_statements[] = {
     "SELECT other.id, item.id FROM other CROSS JOIN item ON a = die(1, other.id)",
     "SELECT other.id, item.id FROM other LEFT JOIN item ON b = die(1, other.id)",
     "SELECT other.id, item.id FROM other CROSS JOIN item ON item.id > die(1, other.id)",
-    "SELECT o.id, item.id FROM other AS o CROSS JOIN item ON b = (SELECT note FROM other WHERE id > o.id ORDER BY die(1, id), id "
-    "LIMIT 1)",
+    ("SELECT o.id, item.id FROM other AS o CROSS JOIN item ON b = (SELECT note FROM other WHERE id > o.id ORDER BY die(1, id), "
+     "id "
+     "LIMIT 1)"),
     "SELECT item.id FROM (SELECT die(1, id) AS roll FROM other) AS rolls CROSS JOIN item ON a = rolls.roll",
     "WITH rolls(roll) AS (SELECT die(1, id) FROM other) SELECT item.id FROM rolls CROSS JOIN item ON b = roll",
     "SELECT id FROM item WHERE (id, c) = (die(1, 0), 1)",
@@ -187,12 +189,12 @@ constexpr const char* die_statements[] = {
     "UPDATE words SET body = 'word again' WHERE words MATCH 'word' AND die(1, rowid) % 2",
     "UPDATE item SET c = 9 WHERE @ RETURNING item.id, die(8, item.id)",
     "DELETE FROM item WHERE @ RETURNING id, die(8, id)",
-    "WITH few AS MATERIALIZED (SELECT id, die(1, id) AS roll FROM other ORDER BY 2, 1 LIMIT 3) "
-    "UPDATE item SET c = (SELECT roll FROM few WHERE few.id = item.id) WHERE id IN (SELECT id FROM few)",
-    "WITH few AS MATERIALIZED (SELECT id, die(1, id) AS roll, note FROM other ORDER BY 2, 1 LIMIT 3) DELETE FROM item "
-    "WHERE id IN (SELECT id FROM few) RETURNING id, (SELECT roll || (note = 3) FROM few WHERE few.id = item.id)",
-    "WITH few(id, roll) AS MATERIALIZED (SELECT id, die(1, id) FROM other ORDER BY 2, 1 LIMIT 3) UPDATE item SET c = few.roll "
-    "FROM few WHERE few.id = item.id RETURNING c, (SELECT sum(roll) FROM few)",
+    ("WITH few AS MATERIALIZED (SELECT id, die(1, id) AS roll FROM other ORDER BY 2, 1 LIMIT 3) "
+     "UPDATE item SET c = (SELECT roll FROM few WHERE few.id = item.id) WHERE id IN (SELECT id FROM few)"),
+    ("WITH few AS MATERIALIZED (SELECT id, die(1, id) AS roll, note FROM other ORDER BY 2, 1 LIMIT 3) DELETE FROM item "
+     "WHERE id IN (SELECT id FROM few) RETURNING id, (SELECT roll || (note = 3) FROM few WHERE few.id = item.id)"),
+    ("WITH few(id, roll) AS MATERIALIZED (SELECT id, die(1, id) FROM other ORDER BY 2, 1 LIMIT 3) UPDATE item SET c = few.roll "
+     "FROM few WHERE few.id = item.id RETURNING c, (SELECT sum(roll) FROM few)"),
     "UPDATE shown SET c = 7 WHERE a = die(1, 0)",
     "DELETE FROM shown WHERE die(1, id) % 2",
 };
@@ -259,8 +261,10 @@ void run_dice(uint64_t seed) {
   DicePair both{seed};
   both.prepare(die_schema(random));
   const bool takes_limits = sqlite3_compileoption_used("ENABLE_UPDATE_DELETE_LIMIT") != 0;
+  bool has_deleted = false;
   for (int i = 0; i < 40; ++i) {
-    if (i % 4 == 0) both.prepare(die_rows(random));
+    // SQLite evaluates an upper bound only once it has found a row.
+    if (i % 4 == 0 || has_deleted) both.prepare(die_rows(random));
     const uint64_t kind = random.below(takes_limits ? 10 : 9);
     std::string text = kind < 3   ? die_statement(random, die_statements)
                        : kind < 9 ? die_statement(random, die_changes)
@@ -271,8 +275,9 @@ void run_dice(uint64_t seed) {
           fmt::format("DELETE FROM go; DROP TRIGGER IF EXISTS goes; CREATE TRIGGER goes AFTER INSERT ON go BEGIN "
                       "UPDATE item SET c = c WHERE id % 2; {}; END;",
                       text));
-      text = "INSERT INTO go VALUES (1) -- " + text;
+      text.insert(0, "INSERT INTO go VALUES (1) -- ");
     }
+    has_deleted = text.contains("DELETE FROM item");
     if (!both.same(text)) return;
     for (const char* table : {"item", "other", "log", "rolled", "words"})
       if (!both.same(std::string{"SELECT * FROM "} + table)) return;
