@@ -5,6 +5,7 @@
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/record.hpp"
 
 namespace ddb::pg {
 

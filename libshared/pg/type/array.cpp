@@ -41,7 +41,9 @@ Bounds bounds_of(std::string_view text) {
   while (accept('[')) {
     int32_t first = 1, last = 0;
     if (!number(last)) return {};
-    if (accept(':') && !(first = last, number(last))) return {};
+    const bool has_lower = accept(':');
+    if (has_lower) first = last;
+    if (has_lower && !number(last)) return {};
     if (!accept(']')) return {};
     out.lower.push_back(first), out.upper.push_back(last);
   }
