@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <array>
 #include <ranges>
 
 #include "sql/catalog/token_conditions.hpp"
