@@ -220,7 +220,7 @@ void Prefetch::keep_copies(Snapshot& snapshot, TableRequests& requests) {
       if (snapshot.counts != nullptr) snapshot.counts->rows_examined -= all->rows.size();
       copy.rows = cache.loaded(fetch, std::move(*all), at, net::Loop::now());
     } else if (requests.side->read_ts() >= at) {  // TC1
-      copy.rows = cache.changed(std::move(fetch), std::get<env::ScanPage>(**result), at, net::Loop::now());
+      copy.rows = cache.refreshed(std::move(fetch), std::get<env::ScanPage>(**result), at, net::Loop::now());
     }
     if (!copy.rows) continue;
     snapshot.copies[table] = std::move(copy);

@@ -98,7 +98,7 @@ std::shared_ptr<const TableCopy> TableCache::loaded(const Fetch& fetch, env::Bat
   return copy;
 }
 
-std::shared_ptr<const TableCopy> TableCache::changed(Fetch fetch, const env::ScanPage& changes, Timestamp at, Instant now) {
+std::shared_ptr<const TableCopy> TableCache::refreshed(Fetch fetch, const env::ScanPage& changes, Timestamp at, Instant now) {
   Entry* const entry = entry_of(fetch);
   if (entry == nullptr || at < fetch.since) return nullptr;
   std::vector<std::pair<Bytes, std::optional<Bytes>>> newest;

@@ -59,7 +59,7 @@ class TableCache {
   /// `page`: of a batch with the table's span, at `at`.
   std::shared_ptr<const TableCopy> loaded(const Fetch& fetch, env::BatchPage page, Timestamp at, Instant now);
   /// `changes`: from `since` up to `at` at least.
-  std::shared_ptr<const TableCopy> changed(Fetch fetch, const env::ScanPage& changes, Timestamp at, Instant now);
+  std::shared_ptr<const TableCopy> refreshed(Fetch fetch, const env::ScanPage& changes, Timestamp at, Instant now);
   /// The request has had no useful answer, such as because of a lock or an older node.
   void failed(const Fetch& fetch);
   /// A dependent read of the table has gone to a node.
