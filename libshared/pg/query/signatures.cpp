@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
 #include <map>
 #include <optional>
 
@@ -72,10 +73,33 @@ Signature read_signature(std::string_view line, Role role, uint32_t of_family) {
   return out;
 }
 
-std::vector<Signature> read_table(std::span<const TablePart> table) {
+/// Adds a line for each of the names of `line`, and for each choice among its argument types.
+void expand(std::string line, std::deque<std::string>& out) {
+  const size_t open = line.find('('), bar = line.find('|', open);
+  if (line.find(' ') < open) {
+    for (std::string_view names{line.data(), open}; !names.empty();) {
+      const std::string_view name = take_until(names, " ");
+      std::string one = fmt::format("{}{}", name, line.substr(open));
+      if (const size_t mark = one.find("$N"); mark != std::string::npos) one.replace(mark, 2, name);
+      expand(std::move(one), out);
+    }
+  } else if (bar < line.find(')', open)) {
+    const size_t begin = line.find_last_of("( ", bar) + 1, end = line.find_first_of(",)", bar);
+    expand(line.substr(0, bar) + line.substr(end), out);
+    expand(line.substr(0, begin) + line.substr(bar + 1), out);
+  } else {
+    out.push_back(std::move(line));
+  }
+}
+
+/// `all_lines`: gets the texts that the signatures refer to.
+std::vector<Signature> read_table(std::span<const TablePart> table, std::deque<std::string>& all_lines) {
   std::vector<Signature> out;
   for (const auto& [role, lines] : table) {
-    for (const std::string_view line : lines) {
+    size_t next = all_lines.size();
+    for (const std::string_view line : lines) expand(std::string{line}, all_lines);
+    while (next < all_lines.size()) {
+      const std::string_view line = all_lines[next++];
       const std::string_view head = line.substr(0, line.find(" = "));
       const auto* const family = std::ranges::find_if(families, [&](const Family& one) { return head.contains(one.letter); });
       if (family == families.end()) out.push_back(read_signature(line, role, oid::unknown));
@@ -243,7 +267,8 @@ bool is_mutable(const Signature& signature, std::span<const Value> arguments) {
 bool is_operator(std::string_view name) { return name.front() < 'a' || name.front() > 'z' ? name.front() != '_' : false; }
 
 std::span<const Signature> signatures() {
-  static const std::vector<Signature> all = read_table(function_table());
+  static std::deque<std::string> lines;
+  static const std::vector<Signature> all = read_table(function_table(), lines);
   return all;
 }
 
@@ -268,7 +293,8 @@ std::span<const Signature> signatures_of(std::string_view name) {
 }
 
 std::span<const Signature> sqlite_signatures_of(std::string_view name) {
-  static const std::vector<Signature> all = read_table(sqlite_function_table());
+  static std::deque<std::string> lines;
+  static const std::vector<Signature> all = read_table(sqlite_function_table(), lines);
   return std::ranges::equal_range(all, name, {}, &Signature::name);
 }
 
