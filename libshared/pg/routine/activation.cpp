@@ -128,6 +128,8 @@ Rows Activation::execute(const Compiled& statement, const Scope& scope, size_t k
     stop("0A000", fmt::format("{} is not allowed in a non-volatile function", kind == sql::StatementKind::insert   ? "INSERT"
                                                                               : kind == sql::StatementKind::update ? "UPDATE"
                                                                                                                    : "DELETE"));
+  if (std::holds_alternative<EndCommand>(statement.statement->command) && !routine_.procedure && !routine_.name.empty())
+    stop("2D000", "invalid transaction termination");
   return rows_of(host_, *statement.statement, statement.parameters(scope), statement.columns, kept);
 }
 

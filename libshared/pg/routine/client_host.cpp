@@ -25,7 +25,10 @@ Reading ClientHost::reading(const sql::Schema& schema) {
 }
 
 Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
-  if (std::holds_alternative<EndCommand>(statement.command)) return refuse("2D000", "invalid transaction termination");
+  if (std::holds_alternative<EndCommand>(statement.command))
+    return transaction_.in_block() ? refuse("2D000", "invalid transaction termination")
+                                   : refuse("0A000", "COMMIT and ROLLBACK are not supported in a procedure or DO block",
+                                            "end the transaction in the client");
   if (std::holds_alternative<BeginCommand>(statement.command) || is_savepoint(statement))
     return refuse("0A000", "unsupported transaction command in a function");
   if (std::holds_alternative<CopyCommand>(statement.command)) return refuse("0A000", "cannot COPY to/from client in a function");
