@@ -6,7 +6,7 @@
 #include <span>
 #include <utility>
 
-#include "codec/value.hpp"
+#include "codec/row.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg {
@@ -15,26 +15,15 @@ struct AffectedRows::Function {
   static AffectedRows& self(sqlite3_context* context) { return *static_cast<AffectedRows*>(sqlite3_user_data(context)); }
 
   static std::string key_of(std::span<sqlite3_value*> values) {
-    std::string key;
-    for (sqlite3_value* const value : values) {
-      const int type = sqlite3_value_type(value);
-      const double real = type == SQLITE_FLOAT ? sqlite3_value_double(value) : 0;  // whose text is rounded
-      const void* const bytes = type == SQLITE_FLOAT ? &real : sqlite3_value_blob(value);
-      const size_t size = type == SQLITE_FLOAT ? sizeof real : static_cast<size_t>(sqlite3_value_bytes(value));
-      key.append(1, static_cast<char>(type))
-          .append(std::to_string(size))
-          .append(":")
-          .append(std::string_view{static_cast<const char*>(bytes), size});
-    }
-    return key;
+    std::vector<codec::ValueView> cells;
+    for (sqlite3_value* const value : values) cells.push_back(sql::view_of(value));
+    return codec::encode_row(0, cells);
   }
 
   static void affects(sqlite3_context* context, int count, sqlite3_value** values) {
     const std::span key{values, static_cast<size_t>(count)};
-    const auto is_null = [](sqlite3_value* value) {
-      return sqlite3_value_type(value) == SQLITE_NULL;
-    };  // it conflicts with nothing
-    if (self(context).looks_ || std::ranges::any_of(key, is_null)) return;
+    if (self(context).looks_ || std::ranges::count(key, SQLITE_NULL, sqlite3_value_type) > 0)
+      return;  // NULL conflicts with nothing
     if (!self(context).now_.keys.insert(key_of(key)).second)
       sqlite3_result_error(context, "ON CONFLICT DO UPDATE command cannot affect row a second time", -1);
   }

@@ -60,13 +60,6 @@ SqlResult<Bytes> lock_key_of(const sql::Table& table, std::span<const codec::Val
   return place ? SqlResult<Bytes>{*std::move(place)} : std::unexpected(sql::to_sql_error(place.error()));
 }
 
-class AnyRowFound final : public sql::RowSink {
- public:
-  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
-  Result<void> row(std::span<const sql::ValueView>) override { return found = true, Result<void>{}; }
-  bool found = false;
-};
-
 /// Adds a table, or a view and what it reads. False: there is none of that name.
 bool add_lock(const sql::Schema& schema, const std::string& name, LockMode mode, std::vector<TableLock>& out) {
   const sql::Table* const table = schema.find_table(name);
@@ -182,9 +175,10 @@ SqlResult<void> Locking::choose_rows(const LockingQuery& query, env::LockMode mo
     std::vector<sql::Parameter> asked = parameters;
     for (const codec::Value& value : key) asked.push_back({.name = {}, .value = value});
     connection_->lock_reads(mode);
-    AnyRowFound any;
-    if (auto done = connection_->execute(check, asked, any); !done) return std::unexpected(done.error());
-    if (!any.found) return true;
+    NoRows none;
+    const auto done = connection_->execute(check, asked, none);
+    if (!done) return std::unexpected(done.error());
+    if (done->rows == 0) return true;
     if (++found > most) return too_many(most);
     keys.insert(keys.end(), asked.begin() + static_cast<ptrdiff_t>(own), asked.end());
     return found < wanted;

@@ -1,8 +1,5 @@
 #include "pg/execute/statement_traits.hpp"
 
-#include <type_traits>
-
-#include "base/overloaded.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
@@ -11,10 +8,12 @@ namespace {
 
 using sql::StatementKind;
 
-bool changes_data(StatementKind kind) {
-  return kind == StatementKind::insert || kind == StatementKind::update || kind == StatementKind::erase ||
-         kind == StatementKind::create || kind == StatementKind::drop || kind == StatementKind::alter;
+template <class... Commands>
+bool is_one_of(const Command& command) {
+  return (std::holds_alternative<Commands>(command) || ...);
 }
+
+bool defines(StatementKind kind) { return kind >= StatementKind::create && kind <= StatementKind::alter; }
 
 }  // namespace
 
@@ -39,44 +38,26 @@ bool writes(const Statement& statement) {
   }
   if (const auto* script = std::get_if<ScriptCommand>(&statement.command))
     return script->tag != "ANALYZE" && script->tag != "VACUUM";
-  return changes_data(statement.kind) || std::holds_alternative<TruncateCommand>(statement.command) ||
-         std::holds_alternative<CreateAsCommand>(statement.command) || std::holds_alternative<TypeCommand>(statement.command) ||
-         std::holds_alternative<MaterializedCommand>(statement.command) ||
-         std::holds_alternative<DefineCommand>(statement.command) || std::holds_alternative<CreateCommand>(statement.command);
+  return changes_rows(statement) || defines(statement.kind) ||
+         is_one_of<TruncateCommand, CreateAsCommand, TypeCommand, MaterializedCommand, DefineCommand, CreateCommand>(
+             statement.command);
 }
 
-bool is_setting(const Command& command) {
-  return std::holds_alternative<SetCommand>(command) || std::holds_alternative<ResetCommand>(command) ||
-         std::holds_alternative<ShowCommand>(command) || std::holds_alternative<DiscardCommand>(command);
-}
+bool is_setting(const Command& command) { return is_one_of<SetCommand, ResetCommand, ShowCommand, DiscardCommand>(command); }
 
 bool is_definition(const Statement& statement) {
-  if (statement.is_sql()) return statement.kind >= StatementKind::create && statement.kind <= StatementKind::alter;
-  return std::visit(
-      []<class One>(const One&) {
-        return !(std::is_same_v<One, CopyCommand> || std::is_same_v<One, DeclareCommand> || std::is_same_v<One, FetchCommand> ||
-                 std::is_same_v<One, ExecuteCommand> || std::is_same_v<One, DoCommand> || std::is_same_v<One, CreateAsCommand> ||
-                 std::is_same_v<One, MaterializedCommand> || std::is_same_v<One, EndCommand>);
-      },
-      statement.command);
+  if (statement.is_sql()) return defines(statement.kind);
+  return !is_one_of<CopyCommand, DeclareCommand, FetchCommand, ExecuteCommand, DoCommand, CreateAsCommand, MaterializedCommand,
+                    EndCommand>(statement.command);
 }
 
 bool leaves_rows(const Statement& statement) {
-  return std::visit(
-      Overloaded{[&](const SqlCommand&) {
-                   const bool marks = statement.kind == StatementKind::savepoint || statement.kind == StatementKind::release;
-                   const bool reads = statement.kind == StatementKind::select || statement.kind == StatementKind::explain;
-                   return marks || (reads && !writes(statement));
-                 },
-                 [](const CopyCommand& command) { return !command.from; },
-                 []<class Other>(const Other&) {
-                   return std::is_same_v<Other, FetchCommand> || std::is_same_v<Other, DeclareCommand> ||
-                          std::is_same_v<Other, CloseCommand> || std::is_same_v<Other, SetCommand> ||
-                          std::is_same_v<Other, ShowCommand> || std::is_same_v<Other, BeginCommand> ||
-                          std::is_same_v<Other, EndCommand> || std::is_same_v<Other, PrepareCommand> ||
-                          std::is_same_v<Other, ExecuteCommand>;
-                 }},
-      statement.command);
+  if (const auto* copy = std::get_if<CopyCommand>(&statement.command)) return !copy->from;
+  if (!statement.is_sql())
+    return is_one_of<FetchCommand, DeclareCommand, CloseCommand, SetCommand, ShowCommand, BeginCommand, EndCommand,
+                     PrepareCommand, ExecuteCommand>(statement.command);
+  const bool reads = statement.kind == StatementKind::select || statement.kind == StatementKind::explain;
+  return statement.kind == StatementKind::savepoint || statement.kind == StatementKind::release || (reads && !writes(statement));
 }
 
 bool explains(const Statement& statement) {

@@ -150,21 +150,41 @@ size_t skip_space(std::string_view text, size_t at) {
 
 }  // namespace
 
+size_t Tokens::index_at(size_t offset) const {
+  return static_cast<size_t>(std::ranges::lower_bound(all_, offset, {}, &Token::offset) - all_.begin());
+}
+
+size_t Tokens::next_outside(size_t i) const {
+  int depth = 0;
+  do depth += text(i) == "(" || text(i) == "[" ? 1 : text(i) == ")" || text(i) == "]" ? -1 : 0;
+  while (++i < last() && depth > 0);
+  return i;
+}
+
+std::string_view Tokens::cut(size_t first, size_t end) const {
+  return first >= end ? "" : text_.substr((*this)[first].offset, (*this)[end - 1].end() - (*this)[first].offset);
+}
+
+bool Tokens::is_any(size_t i, Words words) const {
+  return std::ranges::any_of(words, [&](std::string_view word) { return is(i, word); });
+}
+
 Tokens scan(std::string_view text) {
   Tokens tokens;
-  tokens.reserve(text.size() / 4 + 1);
+  tokens.text_ = text;
+  tokens.all_.reserve(text.size() / 4 + 1);
   size_t open_brackets = 0;
   for (size_t at = 0;;) {
     const sql::Token plain = sql::Lexer{text, skip_space(text, at)}.next();
     at = plain.end();
     const Token token = plain.kind == TokenKind::end ? Token{plain} : own(text, plain, tokens, open_brackets);
     if (token.size == 0) {
-      tokens.push_back({plain});
+      tokens.all_.push_back({plain});
       if (plain.kind == TokenKind::end) return tokens;
       continue;
     }
     if (token.form == Form::bracket) text[token.offset] == '[' ? ++open_brackets : --open_brackets;
-    tokens.push_back(token);
+    tokens.all_.push_back(token);
     at = token.end();
   }
 }
@@ -187,27 +207,23 @@ std::vector<std::string_view> split(std::string_view script) {
   const bool is_bare = !script.empty() && is_letter(script.front()) && script.front() > 0 && script.back() > ' ';
   if (is_bare && !script.contains(';') && !script.contains("--") && !script.contains("/*")) return {script};
   const Tokens tokens = scan(script);
-  const auto is = [&](size_t i, std::string_view word) {
-    return i < tokens.size() && tokens[i].kind == TokenKind::word && sql::equal_nocase(script.substr(tokens[i].offset, tokens[i].size), word);
-  };
   std::vector<std::string_view> out;
   size_t begin = 0;  // of the statement in hand: its first token
   int depth = 0;     // of parentheses, in which a rule has its statements
   bool atomic = false;
   for (size_t i = 0; i < tokens.size(); ++i) {
     const bool end = tokens[i].kind == TokenKind::end;
-    const std::string_view text = script.substr(tokens[i].offset, tokens[i].size);
-    depth += text == "(" ? 1 : text == ")" ? -1 : 0;
-    atomic = atomic || (is(begin, "CREATE") && is(i, "BEGIN") && is(i + 1, "ATOMIC") && !is(i + 2, "END"));
+    depth += tokens.is(i, "(") ? 1 : tokens.is(i, ")") ? -1 : 0;
+    atomic = atomic || (tokens.is(begin, "CREATE") && tokens.is(i, "BEGIN") && tokens.is(i + 1, "ATOMIC") && !tokens.is(i + 2, "END"));
     if (!end && tokens[i].kind != TokenKind::semicolon) continue;
-    const size_t word = begin + (is(begin + 1, "TEMP") || is(begin + 1, "TEMPORARY") ? 2 : 1);
-    bool trigger = is(begin, "CREATE") && is(word, "TRIGGER");
-    for (size_t at = word; trigger && at < i && !is(at, "BEGIN"); ++at) trigger = !is(at, "EXECUTE");  // which has no body
-    const bool inside = (trigger || atomic) && !(i > begin + 1 && is(i - 1, "END") && tokens[i - 2].kind == TokenKind::semicolon);
-    const bool in_rule = depth > 0 && is(begin, "CREATE") && is(begin + (is(begin + 1, "OR") ? 3 : 1), "RULE");
+    const size_t word = begin + (tokens.is_any(begin + 1, {"TEMP", "TEMPORARY"}) ? 2 : 1);
+    bool trigger = tokens.is(begin, "CREATE") && tokens.is(word, "TRIGGER");
+    for (size_t at = word; trigger && at < i && !tokens.is(at, "BEGIN"); ++at) trigger = !tokens.is(at, "EXECUTE");  // which has no body
+    const bool inside = (trigger || atomic) && !(i > begin + 1 && tokens.is(i - 1, "END") && tokens[i - 2].kind == TokenKind::semicolon);
+    const bool in_rule = depth > 0 && tokens.is(begin, "CREATE") && tokens.is(begin + (tokens.is(begin + 1, "OR") ? 3 : 1), "RULE");
     if ((inside || in_rule) && !end) continue;
     depth = 0, atomic = false;
-    if (i > begin) out.push_back(script.substr(tokens[begin].offset, tokens[i - 1].end() - tokens[begin].offset));
+    if (i > begin) out.push_back(tokens.cut(begin, i));
     begin = i + 1;
   }
   return out;

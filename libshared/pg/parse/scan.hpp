@@ -1,6 +1,7 @@
 // PostgreSQL's tokens: SQLite's, and the forms that only PostgreSQL has.
 #pragma once
 
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,20 +24,38 @@ struct Token : sql::Token {
 };
 
 /// The tokens of a text and a final `end`. An index beyond them gives `end` as well, because parsers look ahead in whatever clients send.
+/// It refers to the text.
 class Tokens {
  public:
-  void reserve(size_t count) { all_.reserve(count); }
-  void push_back(const Token& token) { all_.push_back(token); }
+  using Words = std::initializer_list<std::string_view>;
 
   const Token& operator[](size_t i) const { return i < all_.size() ? all_[i] : all_.back(); }
   size_t size() const { return all_.size(); }
   bool empty() const { return all_.empty(); }
-  const Token& front() const { return all_.front(); }
   const Token& back() const { return all_.back(); }
   auto begin() const { return all_.begin(); }
   auto end() const { return all_.end(); }
 
+  /// The index of `end`.
+  size_t last() const { return all_.size() - 1; }
+  /// The first that begins at or behind `offset`.
+  size_t index_at(size_t offset) const;
+  /// The next one, or the one behind the parenthesis or bracket that closes this one.
+  size_t next_outside(size_t i) const;
+
+  std::string_view text(size_t i) const { return text_.substr((*this)[i].offset, (*this)[i].size); }
+  /// From the start of `first` to the end of the one before `end`.
+  std::string_view cut(size_t first, size_t end) const;
+  /// A keyword in any case, or a symbol.
+  bool is(size_t i, std::string_view word) const { return sql::equal_nocase(text(i), word); }
+  bool is_any(size_t i, Words words) const;
+  bool is_name(size_t i) const { return (*this)[i].kind == sql::TokenKind::word || (*this)[i].kind == sql::TokenKind::quoted; }
+  /// Without its quotes.
+  std::string name(size_t i) const { return sql::unquote(text(i)); }
+
  private:
+  friend Tokens scan(std::string_view text);
+  std::string_view text_;
   std::vector<Token> all_;
 };
 

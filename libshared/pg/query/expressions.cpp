@@ -17,27 +17,10 @@ namespace ddb::pg::queries {
 namespace {
 
 /// CURRENT_DATE and its like, by the end of their node's `op`.
-struct SessionValue {
-  std::string_view name;
-  std::string_view function;
-  uint32_t type;
-};
-constexpr std::array session_values{SessionValue{"current_date", "pg_current_date", oid::date},
-                                    SessionValue{"current_time", "pg_current_time", oid::timetz},
-                                    SessionValue{"current_timestamp", "pg_current_timestamp", oid::timestamptz},
-                                    SessionValue{"localtime", "pg_localtime", oid::time},
-                                    SessionValue{"localtimestamp", "pg_localtimestamp", oid::timestamp},
-                                    SessionValue{"current_role", "current_role", oid::name},
-                                    SessionValue{"current_user", "current_user", oid::name},
-                                    SessionValue{"user", "current_user", oid::name},
-                                    SessionValue{"session_user", "session_user", oid::name},
-                                    SessionValue{"current_catalog", "current_catalog", oid::name},
-                                    SessionValue{"current_schema", "current_schema", oid::name}};
-
-const SessionValue& session_value_of(const Node& node) {
+std::string session_word(const Node& node) {
   std::string name = sql::to_lower(node["op"].text().substr(std::string_view{"SVFOP_"}.size()));
   if (name.ends_with("_n")) name.resize(name.size() - 2);
-  return *std::ranges::find(session_values, name, &SessionValue::name);
+  return name;
 }
 
 /// A name, and whether it is only that of a type or of CASE, which one from outside replaces.
@@ -63,7 +46,7 @@ std::pair<std::string, bool> name_of(const Node& node) {
     if (!first) return {"column1", false};
     return {first["name"] ? std::string{first["name"].text()} : name_of(first["val"]).first, false};
   }
-  if (node.is("SQLValueFunction")) return {std::string{session_value_of(node).name}, false};
+  if (node.is("SQLValueFunction")) return {session_word(node), false};
   if (node.is("MinMaxExpr")) return {node["op"].text() == "IS_LEAST" ? "least" : "greatest", false};
   const std::string_view what = node.is("SubLink")  ? node["subLinkType"].text()
                                 : node.is("A_Expr") ? node["kind"].text()
@@ -369,14 +352,20 @@ Value Writer::extreme(const Node& node, Scope& scope) {
 }
 
 Value Writer::session_value(const Node& node, Scope& scope) {
-  const SessionValue& known = session_value_of(node);
+  const std::string word = session_word(node);
+  const uint32_t type = type_of_word(word);
   // SQLite lets a column have such a name without quotes.
-  if (auto column = scope.column("", known.name, node.offset())) return *std::move(column);
-  Value out{.sql = fmt::format("{}()", known.function), .kind = {.type = known.type, .nullable = known.type == oid::name}};
+  if (auto column = scope.column("", word, node.offset())) return *std::move(column);
+  Value out{.sql = fmt::format("{}{}()",
+                               type != oid::name ? "pg_"
+                               : word == "user"  ? "current_"
+                                                 : "",
+                               word),
+            .kind = {.type = type, .nullable = type == oid::name}};
   // Other clients of a view have only SQLite's own.
-  if (context_.view && known.name == "current_date") out.sql = "CURRENT_DATE";
-  if (context_.view && known.name == "current_timestamp") out.sql = "(CURRENT_TIMESTAMP || '+00')";
-  if (node["op"].text().ends_with("_N")) out = called("pg_places", out, known.type, fmt::format(", {}", node["typmod"].number()));
+  if (context_.view && word == "current_date") out.sql = "CURRENT_DATE";
+  if (context_.view && word == "current_timestamp") out.sql = "(CURRENT_TIMESTAMP || '+00')";
+  if (node["op"].text().ends_with("_N")) out = called("pg_places", out, type, fmt::format(", {}", node["typmod"].number()));
   return out;
 }
 

@@ -281,12 +281,7 @@ Value Writer::portable_call(const Node& node, Scope& scope) {
   const std::string_view shared = shared_name(name);
   const bool of_several = (name == "min" || name == "max") && node["args"].size() > 1;  // SQLite's least() and greatest()
   const bool of_rows = !known.empty() && known.front().role != Role::scalar && !of_several;
-  if (name == "raise") {
-    const auto given = expressions(node["args"], scope);
-    return {.sql = fmt::format("RAISE({}{})", node["args"].at(0)["fields"].back().text(),
-                               given.size() > 1 ? ", " + given[1].sql : ""),
-            .kind = {.type = oid::text}};
-  }
+  if (name == "raise") return {.sql = exact_call(node, scope)->sql, .kind = {.type = oid::text}};
   if (of_rows && (shared.empty() || node["over"] || node["agg_order"] || node["agg_filter"] || scope.groups))
     return call(node, scope);
   std::vector<Value> given = arguments(node, scope);

@@ -1,10 +1,9 @@
-// Functions that return rows, in FROM and in the select list. Most give arrays, which unnest.hpp turns into rows.
+// Functions that return rows, in FROM and in the select list. Most give arrays, which table_functions.hpp turns into rows.
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "pg/query/lateral.hpp"
-#include "pg/query/unnest.hpp"
+#include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
 #include "sql/parse/lexer.hpp"
 

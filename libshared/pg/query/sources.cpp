@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "pg/query/lateral.hpp"
 #include "pg/query/marks.hpp"
+#include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/catalog/row_security.hpp"

@@ -12,6 +12,8 @@
 
 namespace ddb::pg {
 
+using queries::is_json, queries::is_number;
+
 Kind kind_of(std::string_view declared, bool nullable) {
   // Each statement asks for every column of its tables.
   constexpr size_t known_max = 1000;
@@ -91,8 +93,6 @@ bool is_type(std::string_view name) {
 
 bool is_assignable(uint32_t from, uint32_t to) {
   if (from == to || from == oid::unknown || to == oid::unknown || is_text(to)) return true;
-  const auto number = [](uint32_t type) { return is_integer(type) || is_real(type) || type == oid::numeric; };
-  const auto json = [](uint32_t type) { return type == oid::json || type == oid::jsonb; };
   const auto network = [](uint32_t type) { return type == oid::inet || type == oid::cidr; };
   const auto moment = [](uint32_t type) { return type == oid::timestamp || type == oid::timestamptz; };
   if (is_text(from) || from == oid::boolean || to == oid::boolean) return false;
@@ -101,8 +101,8 @@ bool is_assignable(uint32_t from, uint32_t to) {
   if (from == oid::money || to == oid::money) return to == oid::numeric || from == oid::numeric || is_integer(from);
   if (to == oid::oid && queries::is_object_number(from)) return true;
   if (is_renamed(from) || is_renamed(to)) return false;
-  if (number(from) || number(to)) return number(from) && number(to);
-  if (json(from) || json(to)) return json(from) && json(to);
+  if (is_number(from) || is_number(to)) return is_number(from) && is_number(to);
+  if (is_json(from) || is_json(to)) return is_json(from) && is_json(to);
   if (network(from) || network(to)) return network(from) && network(to);
   if (type_of(from).category == 'A' && type_of(to).category == 'A')
     return is_assignable(type_of(from).element, type_of(to).element);
@@ -120,8 +120,7 @@ bool is_assignable(uint32_t from, uint32_t to) {
 }
 
 bool is_convertible(uint32_t from, uint32_t to) {
-  const bool number = is_integer(to) || is_real(to) || to == oid::numeric;
-  return is_text(from) || (from == oid::boolean && number) || (is_integer(from) && to == oid::boolean);
+  return is_text(from) || (from == oid::boolean && is_number(to)) || (is_integer(from) && to == oid::boolean);
 }
 
 std::string collation_of(const Kind& kind) {
@@ -137,7 +136,7 @@ std::string collation_of(const Kind& kind) {
   if (element == oid::citext) return "pg_citexts";
   if (is_moment(element)) return "pg_moments";
   if (element == oid::money) return "pg_amounts";
-  return is_integer(element) || is_real(element) || element == oid::numeric ? "pg_numbers" : "pg_texts";
+  return is_number(element) ? "pg_numbers" : "pg_texts";
 }
 
 std::string like_start(std::string_view pattern) {

@@ -274,13 +274,11 @@ Declared Writer::declared(const Node& type) {
 
 Declared Writer::declared(std::string_view words) {
   const Tokens tokens = scan(words);
-  const size_t count = tokens.size() - 1;
-  const auto at = [&](size_t i) { return words.substr(tokens[i].offset, tokens[i].size); };
-  if (count > 2 && at(count - 2) == "%") {
-    if (!sql::equal_nocase(at(count - 1), "TYPE")) return declared(words.substr(0, tokens[count - 2].offset));
+  if (const size_t count = tokens.last(); count > 2 && tokens.is(count - 2, "%")) {
+    if (!tokens.is(count - 1, "TYPE")) return declared(words.substr(0, tokens[count - 2].offset));
     if (count < 5) stop("42601", fmt::format("invalid type name \"{}\"", words));
     const Kind row = declared(words.substr(0, tokens[count - 4].offset)).kind;
-    Kind kind = variable_kind(conversions_.field({.sql = "", .kind = row}, sql::unquote(at(count - 3))).kind);
+    Kind kind = variable_kind(conversions_.field({.sql = "", .kind = row}, tokens.name(count - 3)).kind);
     return {std::move(kind)};
   }
   const auto tree = kept_tree(fmt::format("SELECT NULL::{}", words));
@@ -501,11 +499,8 @@ std::vector<Callee> Writer::with_callees(Callee callee) const {
     bodies.pop_back();
     const Tokens tokens = scan(body);
     for (size_t i = 0; i + 2 < tokens.size(); ++i) {
-      const size_t first = i > 1 && body[tokens[i - 1].offset] == '.' ? i - 2 : i;
-      const auto call =
-          body[tokens[i + 1].offset] == '('
-              ? kept_tree(fmt::format("SELECT {}()", body.substr(tokens[first].offset, tokens[i].end() - tokens[first].offset)))
-              : nullptr;
+      if (!tokens.is(i + 1, "(")) continue;
+      const auto call = kept_tree(fmt::format("SELECT {}()", tokens.cut(tokens.is(i - 1, ".") ? i - 2 : i, i + 1)));
       const Node* const names = call == nullptr ? nullptr : &call->root()["targetList"].at(0)["val"]["funcname"];
       for (Callee& other : names != nullptr && *names ? context_.routines(*names) : std::vector<Callee>{})
         if (std::ranges::count(all, other.definition, &Callee::definition) == 0)

@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "pg/parse/scan.hpp"
-#include "pg/query/lateral.hpp"
+#include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
 #include "sql/parse/lexer.hpp"
 

@@ -43,12 +43,9 @@ std::vector<Variable> trigger_variables(const TriggerCommand& command, Place pla
 /// The rows of a WHEN condition have this system column, but as variables they have only the table's own.
 std::string with_tableoid(const std::string& condition, uint64_t relation) {
   const Tokens tokens = scan(condition);
-  const auto is = [&](size_t i, std::string_view word) {
-    return sql::same_name(std::string_view{condition}.substr(tokens[i].offset, tokens[i].size), word);
-  };
   sql::Edits edits{condition};
   for (size_t i = 0; i < tokens.size(); ++i)
-    if ((is(i, "old") || is(i, "new")) && is(i + 1, ".") && is(i + 2, "tableoid"))
+    if (tokens.is_any(i, {"old", "new"}) && tokens.is(i + 1, ".") && tokens.is(i + 2, "tableoid"))
       edits.replace(tokens[i].offset, tokens[i + 2].end(), fmt::format("{}::oid", oid_of(relation)));
   return edits.apply();
 }

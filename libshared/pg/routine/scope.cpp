@@ -40,10 +40,8 @@ class Binder final : public queries::Variables {
   std::string with_parameters(std::string_view text) const {
     const Tokens tokens = scan(text);
     sql::Edits edits{text};
-    for (const auto& [offset, use] : uses_) {
-      const auto first = static_cast<size_t>(std::ranges::lower_bound(tokens, offset, {}, &Token::offset) - tokens.begin());
-      edits.replace(offset, tokens[first + 2 * (use.first - 1)].end(), use.second);
-    }
+    for (const auto& [offset, use] : uses_)
+      edits.replace(offset, tokens[tokens.index_at(offset) + 2 * (use.first - 1)].end(), use.second);
     return edits.apply();
   }
 
@@ -68,11 +66,8 @@ std::vector<std::string> dotted_names(std::string_view text) {
   const Tokens tokens = scan(text);
   std::vector<std::string> names;
   for (size_t i = 0; i + 1 < tokens.size(); ++i) {
-    const std::string_view word = text.substr(tokens[i].offset, tokens[i].size);
-    const bool is_name =
-        tokens[i].kind == sql::TokenKind::word || tokens[i].kind == sql::TokenKind::quoted || tokens[i].form == Form::numbered;
-    if (i % 2 == 0 ? !is_name : word != ".") return {};
-    if (i % 2 == 0) names.push_back(sql::unquote(word));
+    if (i % 2 == 0 ? !tokens.is_name(i) && tokens[i].form != Form::numbered : !tokens.is(i, ".")) return {};
+    if (i % 2 == 0) names.push_back(tokens.name(i));
   }
   return tokens.size() % 2 == 0 ? names : std::vector<std::string>{};
 }

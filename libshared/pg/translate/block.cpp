@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <initializer_list>
 
 #include "pg/parse/scan.hpp"
 #include "sql/parse/lexer.hpp"
@@ -79,7 +78,7 @@ class Reader {
 
   SqlResult<Block> read() {
     Block out = block();
-    accept_symbol(";");
+    accept(";");
     expect(at_ == last());
     if (failed_) return std::unexpected(*std::move(failed_));
     return out;
@@ -88,20 +87,12 @@ class Reader {
  private:
   using Kind = BlockStep::Kind;
 
-  size_t last() const { return tokens_.size() - 1; }
-  std::string_view at(size_t i) const {
-    return i < last() ? text_.substr(tokens_[i].offset, tokens_[i].size) : std::string_view{};
-  }
-  bool word(size_t i, std::string_view word) const {
-    return i < last() && tokens_[i].kind == TokenKind::word && sql::equal_nocase(at(i), word);
-  }
-  bool word(std::string_view wanted) const { return word(at_, wanted); }
-  bool symbol(std::string_view wanted) const { return at(at_) == wanted && tokens_[at_].kind != TokenKind::string; }
-  bool is_name(size_t i) const {
-    return i < last() && (tokens_[i].kind == TokenKind::word || tokens_[i].kind == TokenKind::quoted);
-  }
-  bool accept(std::string_view wanted) { return word(wanted) && ++at_ > 0; }
-  bool accept_symbol(std::string_view wanted) { return symbol(wanted) && ++at_ > 0; }
+  size_t last() const { return tokens_.last(); }
+  std::string_view at(size_t i) const { return tokens_.text(i); }
+  /// Of the token in hand: a keyword or a symbol.
+  bool is(std::string_view wanted) const { return tokens_.is(at_, wanted); }
+  bool is_any(Tokens::Words wanted) const { return tokens_.is_any(at_, wanted); }
+  bool accept(std::string_view wanted) { return is(wanted) && ++at_ > 0; }
   void fail(const char* sqlstate, std::string message) {
     if (!failed_) failed_ = refuse(sqlstate, std::move(message)).error();
     at_ = last();
@@ -111,39 +102,30 @@ class Reader {
       fail("42601", at_ < last() ? "syntax error at or near \"" + std::string{at(at_)} + "\"" : "syntax error at end of input");
   }
   std::string name() {
-    expect(is_name(at_));
+    expect(tokens_.is_name(at_));
     return at_ < last() ? sql::to_lower(sql::unquote(at(at_++))) : std::string{};
   }
-  std::string cut(size_t first, size_t end) const {
-    return first >= end ? std::string{}
-                        : std::string{text_.substr(tokens_[first].offset, tokens_[end - 1].end() - tokens_[first].offset)};
-  }
+  std::string cut(size_t first, size_t end) const { return std::string{tokens_.cut(first, end)}; }
 
   /// Up to one of these words, or a semicolon, which stays; outside parentheses and CASE.
-  std::string text_until(std::initializer_list<std::string_view> ends = {}, bool comma = false) {
+  std::string text_until(Tokens::Words ends = {}, bool comma = false) {
     const size_t first = at_;
     size_t open = 0, cases = 0;
-    const auto is_end = [&] {
-      return std::ranges::any_of(ends, [&](auto end) { return word(end); }) || (comma && (symbol(",") || symbol(")")));
-    };
-    for (; at_ < last() && tokens_[at_].kind != TokenKind::semicolon; ++at_) {
-      if (open == 0 && cases == 0 && is_end()) break;
-      if (symbol("(") || symbol("[")) ++open;
-      else if (symbol(")") || symbol("]")) open -= open > 0 ? 1 : 0;
-      else if (word("CASE")) ++cases;
-      else if (cases > 0 && word("END")) --cases;
+    for (; at_ < last() && !is(";"); ++at_) {
+      if (open == 0 && cases == 0 && (is_any(ends) || (comma && is_any({",", ")"})))) break;
+      if (is("(") || is("[")) ++open;
+      else if (is(")") || is("]")) open -= open > 0 ? 1 : 0;
+      else if (is("CASE")) ++cases;
+      else if (cases > 0 && is("END")) --cases;
     }
     return cut(first, at_);
   }
-  void end_statement() {
-    expect(at_ < last() && tokens_[at_].kind == TokenKind::semicolon);
-    at_ += at_ < last() ? 1 : 0;
-  }
+  void end_statement() { expect(accept(";")); }
 
   std::string label() {
-    if (!accept_symbol("<<")) return {};
+    if (!accept("<<")) return {};
     std::string out = name();
-    expect(accept_symbol(">>"));
+    expect(accept(">>"));
     return out;
   }
 
@@ -151,7 +133,7 @@ class Reader {
     Block out{.label = label()};
     around_.push_back({out.label, false});
     while (!failed_ && accept("DECLARE")) {
-      while (!failed_ && !word("BEGIN") && !word("DECLARE")) {
+      while (!failed_ && !is("BEGIN") && !is("DECLARE")) {
         out.variables.push_back(variable());
         if (std::ranges::count(out.variables, out.variables.back().name, &Block::Variable::name) > 1)
           fail("42601", "duplicate declaration at or near \"" + out.variables.back().name + "\"");
@@ -166,7 +148,7 @@ class Reader {
     return out;
   }
   void end_label() {
-    const std::string begun = around_.back().label, said = is_name(at_) ? name() : "";
+    const std::string begun = around_.back().label, said = tokens_.is_name(at_) ? name() : "";
     around_.pop_back();
     if (said.empty() || said == begun) return;
     fail("42601", begun.empty() ? fmt::format("end label \"{}\" specified for unlabeled block", said)
@@ -176,12 +158,12 @@ class Reader {
   /// name [CONSTANT] type [COLLATE c] [NOT NULL] [:= value], name ALIAS FOR other, or name [[NO] SCROLL] CURSOR [(arguments)] FOR query
   Block::Variable variable() {
     Block::Variable out{.name = name()};
-    if (word("ALIAS") && word(at_ + 1, "FOR")) {
+    if (is("ALIAS") && tokens_.is(at_ + 1, "FOR")) {
       at_ += 2;
       out.alias = target();
     } else if (accept_scroll(), accept("CURSOR")) {
       out.type = "refcursor", out.value = sql::quote_text(out.name);
-      for (bool more = accept_symbol("("); more && !failed_; more = !accept_symbol(")") && (expect(accept_symbol(",")), true))
+      for (bool more = accept("("); more && !failed_; more = !accept(")") && (expect(accept(",")), true))
         out.arguments.push_back({.name = name(), .type = text_until({}, true)});
       expect(accept("FOR") || accept("IS"));
       out.query = text_until();
@@ -189,9 +171,7 @@ class Reader {
     } else {
       out.constant = accept("CONSTANT");
       const size_t type = at_;
-      while (at_ < last() && !symbol(":") && !symbol(":=") && !symbol("=") && !word("DEFAULT") && !word("NOT") &&
-             !word("COLLATE") && tokens_[at_].kind != TokenKind::semicolon)
-        ++at_;
+      while (at_ < last() && !is_any({":", ":=", "=", "DEFAULT", "NOT", "COLLATE", ";"})) ++at_;
       out.type = cut(type, at_);
       expect(!out.type.empty());
       if (accept("COLLATE")) (void)target();
@@ -204,17 +184,17 @@ class Reader {
     return out;
   }
   void accept_scroll() {
-    if (word("NO") && word(at_ + 1, "SCROLL")) ++at_;
+    if (is("NO") && tokens_.is(at_ + 1, "SCROLL")) ++at_;
     accept("SCROLL");
   }
-  std::string expression(std::initializer_list<std::string_view> ends = {}, bool comma = false) {
+  std::string expression(Tokens::Words ends = {}, bool comma = false) {
     std::string out = text_until(ends, comma);
     expect(!out.empty());
     return out;
   }
   bool accept_assignment() {
-    if (symbol(":") && at(at_ + 1) == "=") return (at_ += 2) > 0;
-    return accept_symbol(":=") || accept_symbol("=");
+    if (is(":") && at(at_ + 1) == "=") return (at_ += 2) > 0;
+    return accept(":=") || accept("=");
   }
 
   /// SQLSTATE 'code', or the name of a condition.
@@ -242,11 +222,8 @@ class Reader {
   std::vector<BlockStep> steps() {
     std::vector<BlockStep> out;
     if (++nested_ > nested_max) fail("54001", fmt::format("blocks of PL/pgSQL are nested more than {} levels deep", nested_max));
-    const auto ends = [&] {
-      return word("END") || word("ELSE") || word("ELSIF") || word("ELSEIF") || word("WHEN") || word("EXCEPTION");
-    };
-    while (!failed_ && at_ < last() && !ends()) {
-      if (word("NULL") && tokens_[at_ + 1].kind == TokenKind::semicolon) at_ += 2;
+    while (!failed_ && at_ < last() && !is_any({"END", "ELSE", "ELSIF", "ELSEIF", "WHEN", "EXCEPTION"})) {
+      if (is("NULL") && tokens_.is(at_ + 1, ";")) at_ += 2;
       else out.push_back(step());
     }
     --nested_;
@@ -256,14 +233,14 @@ class Reader {
   BlockStep step() {
     const size_t begin = at_;
     const std::string label = this->label();
-    if (word("DECLARE") || word("BEGIN")) {
+    if (is("DECLARE") || is("BEGIN")) {
       at_ = begin;
       BlockStep out{.kind = BlockStep::Kind::block};
       out.block = std::make_shared<Block>(block());
       end_statement();
       return out;
     }
-    if (word("LOOP") || word("WHILE") || word("FOR") || word("FOREACH")) return loop(label);
+    if (is("LOOP") || is("WHILE") || is("FOR") || is("FOREACH")) return loop(label);
     BlockStep out = assigns()            ? assignment()
                     : accept("IF")       ? choice()
                     : accept("CASE")     ? cases()
@@ -273,7 +250,7 @@ class Reader {
                     : accept("RAISE")    ? raise()
                     : accept("ASSERT")   ? assertion()
                     : accept("PERFORM")  ? BlockStep{.kind = Kind::perform, .text = "SELECT " + text_until()}
-                    : word("EXECUTE")    ? query({.kind = Kind::statement})
+                    : is("EXECUTE")      ? query({.kind = Kind::statement})
                     : accept("GET")      ? diagnostics()
                     : accept("OPEN")     ? opening()
                     : accept("FETCH")    ? fetching(true)
@@ -289,7 +266,7 @@ class Reader {
     out.dynamic = accept("EXECUTE");
     out.text = out.dynamic ? expression({"INTO", "USING", end}) : expression({end});
     if (out.kind == Kind::statement && accept("INTO")) targets(out);
-    for (bool more = accept("USING"); more && !failed_; more = accept_symbol(","))
+    for (bool more = accept("USING"); more && !failed_; more = accept(","))
       out.arguments.push_back(expression({"INTO", end}, true));
     if (out.kind == Kind::statement && accept("INTO")) targets(out);
     return out;
@@ -297,7 +274,7 @@ class Reader {
 
   BlockStep jump(Kind kind) {
     BlockStep out{.kind = kind};
-    if (is_name(at_) && !word("WHEN")) out.label = name();
+    if (tokens_.is_name(at_) && !is("WHEN")) out.label = name();
     const auto is_it = [&](const Around& one) { return out.label.empty() ? one.loops : one.label == out.label; };
     const auto meant = std::find_if(around_.rbegin(), around_.rend(), is_it);
     if (meant == around_.rend() && out.label.empty())
@@ -322,7 +299,7 @@ class Reader {
       out.into.push_back(target());
       expect(accept_assignment());
       out.arguments.push_back(name());
-    } while (!failed_ && accept_symbol(","));
+    } while (!failed_ && accept(","));
     return out;
   }
 
@@ -330,8 +307,8 @@ class Reader {
   BlockStep opening() {
     BlockStep out{.kind = Kind::open, .cursor = target()};
     if (accept_scroll(), accept("FOR")) return query(std::move(out));
-    for (bool more = accept_symbol("("); more && !failed_; more = !accept_symbol(")") && (expect(accept_symbol(",")), true)) {
-      const bool named = is_name(at_) && (at(at_ + 1) == ":=" || at(at_ + 1) == ":");
+    for (bool more = accept("("); more && !failed_; more = !accept(")") && (expect(accept(",")), true)) {
+      const bool named = tokens_.is_name(at_) && (at(at_ + 1) == ":=" || at(at_ + 1) == ":");
       out.into.push_back(named ? name() : "");
       if (named) accept_assignment();
       out.arguments.push_back(expression({}, true));
@@ -343,13 +320,12 @@ class Reader {
   BlockStep fetching(bool takes) {
     using Direction = BlockStep::Direction;
     BlockStep out{.kind = Kind::fetch, .text = "1"};
-    const auto is_cursor = [&] { return word(at_ + 1, "INTO") || tokens_[at_ + 1].kind == TokenKind::semicolon; };
     if (accept("LAST")) out.direction = Direction::absolute, out.text = "-1";
     else if (accept("FIRST") || accept("ABSOLUTE")) out.direction = Direction::absolute;
     else if (accept("RELATIVE")) out.direction = Direction::relative;
     else if (accept("PRIOR") || accept("BACKWARD")) out.direction = Direction::backward;
     else if (!accept("NEXT")) accept("FORWARD");
-    if (!word("FROM") && !word("IN") && !is_cursor()) {
+    if (!is_any({"FROM", "IN"}) && !tokens_.is_any(at_ + 1, {"INTO", ";"})) {
       out.text = accept("ALL") ? "2147483647" : expression({"FROM", "IN"});
       if (takes && out.direction <= Direction::backward) fail("0A000", "FETCH statement cannot return multiple rows");
     }
@@ -361,7 +337,7 @@ class Reader {
 
   /// A name with fields and subscripts, and := behind it.
   bool assigns() const {
-    if (!is_name(at_) && tokens_[at_].form != Form::numbered) return false;
+    if (!tokens_.is_name(at_) && tokens_[at_].form != Form::numbered) return false;
     size_t next = at_ + 1;
     for (size_t open = 0; next < last() && (open > 0 || at(next) == "[" || at(next) == "." || at(next - 1) == "."); ++next)
       open += at(next) == "[" ? 1 : at(next) == "]" ? SIZE_MAX : 0;
@@ -371,8 +347,8 @@ class Reader {
     const size_t first = at_;
     BlockStep out{.kind = Kind::assign, .into = {target()}};
     const size_t subscripts = at_;
-    for (size_t open = 0; at_ < last() && (open > 0 || (!symbol(":") && !symbol(":=") && !symbol("="))); ++at_)
-      open += symbol("[") ? 1 : symbol("]") ? SIZE_MAX : 0;
+    for (size_t open = 0; at_ < last() && (open > 0 || (!is(":") && !is(":=") && !is("="))); ++at_)
+      open += is("[") ? 1 : is("]") ? SIZE_MAX : 0;
     const std::string element = at_ > subscripts ? cut(first, at_) : "";
     accept_assignment();
     out.text = element.empty() ? expression() : fmt::format("pg_assign({}, {})", element, expression());
@@ -380,13 +356,13 @@ class Reader {
   }
   std::string target() {
     std::string out = tokens_[at_].form == Form::numbered ? std::string{at(at_++)} : name();
-    while (accept_symbol(".")) out += "." + name();
+    while (accept(".")) out += "." + name();
     return out;
   }
   void targets(BlockStep& out) {
     out.strict = accept("STRICT");
     do out.into.push_back(target());
-    while (!failed_ && accept_symbol(","));
+    while (!failed_ && accept(","));
   }
 
   /// SQL, which may say INTO variables anywhere outside parentheses.
@@ -395,11 +371,11 @@ class Reader {
     const size_t first = at_;
     size_t open = 0;
     std::string before;
-    for (; at_ < last() && tokens_[at_].kind != TokenKind::semicolon; ++at_) {
-      if (symbol("(")) ++open;
-      if (symbol(")")) open -= open > 0 ? 1 : 0;
-      const bool into =
-          open == 0 && at_ > first && word("INTO") && !word(at_ - 1, "INSERT") && !word(at_ - 1, "MERGE") && out.into.empty();
+    for (; at_ < last() && !is(";"); ++at_) {
+      if (is("(")) ++open;
+      if (is(")")) open -= open > 0 ? 1 : 0;
+      const bool into = open == 0 && at_ > first && is("INTO") && !tokens_.is(at_ - 1, "INSERT") &&
+                        !tokens_.is(at_ - 1, "MERGE") && out.into.empty();
       if (!into) continue;
       before = cut(first, at_++) + " ";
       targets(out);
@@ -438,7 +414,7 @@ class Reader {
   /// CASE x WHEN 1, 2 THEN ...; or CASE WHEN condition THEN ...
   BlockStep cases() {
     BlockStep out{.kind = Kind::choose};
-    const std::string subject = word("WHEN") ? "" : expression({"WHEN"});
+    const std::string subject = is("WHEN") ? "" : expression({"WHEN"});
     while (!failed_ && accept("WHEN")) {
       const std::string values = expression({"THEN"});
       expect(accept("THEN"));
@@ -452,13 +428,13 @@ class Reader {
   BlockStep assertion() {
     const std::string failed = fmt::format("({}) IS NOT TRUE", expression({}, true));
     const std::string message =
-        accept_symbol(",") ? fmt::format("coalesce(({})::text, 'assertion failed')", expression()) : "'assertion failed'";
+        accept(",") ? fmt::format("coalesce(({})::text, 'assertion failed')", expression()) : "'assertion failed'";
     return {.kind = Kind::choose, .branches = {{failed, {raising("assert_failure", message)}}}};
   }
 
   /// Where ".." is, which the lexer may have taken for parts of numbers; npos: nowhere before LOOP.
   size_t range_dots() const {
-    for (size_t i = at_; i < last() && !word(i, "LOOP"); ++i) {
+    for (size_t i = at_; i < last() && !tokens_.is(i, "LOOP"); ++i) {
       const size_t point =
           tokens_[i].kind == TokenKind::string || tokens_[i].kind == TokenKind::quoted ? at(i).npos : at(i).find('.');
       if (point != at(i).npos && text_.substr(tokens_[i].offset + point, 2) == "..") return tokens_[i].offset + point;
@@ -515,21 +491,21 @@ class Reader {
     static constexpr std::array<std::string_view, 9> options{"errcode",    "message",  "detail", "hint",  "column",
                                                              "constraint", "datatype", "table",  "schema"};
     BlockStep out{.kind = Kind::raise};
-    if (tokens_[at_].kind == TokenKind::semicolon) return out;
+    if (is(";")) return out;
     const auto* const level = std::ranges::find_if(levels, [&](auto one) { return accept(one); });
     out.level = level == levels.end() ? "exception" : *level;
     if (tokens_[at_].kind == TokenKind::string) {
       while (tokens_[at_].kind == TokenKind::string) out.text += literal(text_, tokens_[at_++]);
-      while (!failed_ && accept_symbol(",")) out.arguments.push_back(expression({"USING"}, true));
+      while (!failed_ && accept(",")) out.arguments.push_back(expression({"USING"}, true));
       size_t wanted = 0;
       for (size_t i = 0; i < out.text.size(); ++i) wanted += out.text[i] != '%' ? 0 : out.text[i + 1] == '%' ? (++i, 0) : 1;
       if (wanted != out.arguments.size())
         fail("42601", fmt::format("too {} parameters specified for RAISE", wanted > out.arguments.size() ? "few" : "many"));
       out.options.emplace_back("message", "");
-    } else if (!word("USING")) {
+    } else if (!is("USING")) {
       out.options.emplace_back("errcode", sql::quote_text(condition()));
     }
-    for (bool more = accept("USING"); more && !failed_; more = accept_symbol(",")) {
+    for (bool more = accept("USING"); more && !failed_; more = accept(",")) {
       std::string option = name();
       if (std::ranges::count(options, option) == 0)
         fail("42601", "unrecognized RAISE statement option at or near \"" + option + "\"");

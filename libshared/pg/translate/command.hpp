@@ -13,7 +13,7 @@
 #include "pg/translate/lock_mode.hpp"
 #include "pg/translate/materialized.hpp"
 #include "pg/translate/routine.hpp"
-#include "pg/translate/type_command.hpp"
+#include "pg/type/composite.hpp"
 #include "pg/type/error.hpp"
 
 namespace ddb::pg {
@@ -82,6 +82,18 @@ struct CreateAsCommand {
   std::string definition = {};  // SQLite's
   std::string insertion = {};   // PostgreSQL's; empty: the definition does all
   std::string at_commit = {};
+};
+/// CREATE, ALTER and DROP TYPE, of enumerations, composite types and ranges.
+struct TypeCommand {
+  enum class Kind : uint8_t { create, compose, range, add, rename, drop, nothing };
+  Kind kind = Kind::nothing;
+  std::vector<std::string> names;                     // one, but of drop
+  std::vector<std::string> labels;                    // of create; the one to be added; the one to be renamed and its new name
+  std::vector<Composite::Attribute> attributes = {};  // of compose
+  std::string neighbour = {};                         // which the new label goes before, or behind; empty: it is the last
+  uint32_t element = oid::unknown;                    // of range: one of ranged_types
+  bool before = false;
+  bool conditional = false;  // IF EXISTS, IF NOT EXISTS
 };
 /// CREATE, REFRESH, DROP, and ALTER ... RENAME TO: see materialized.hpp.
 struct MaterializedCommand {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <initializer_list>
 
 #include "pg/parse/scan.hpp"
 #include "pg/type/identifier.hpp"
@@ -15,7 +14,7 @@ namespace {
 
 class Respelling {
  public:
-  explicit Respelling(std::string_view statement) : text_{statement}, tokens_{scan(statement)}, out_{statement} {}
+  explicit Respelling(std::string_view statement) : tokens_{scan(statement)}, out_{statement} {}
 
   std::string text() {
     for (const Token& token : tokens_)
@@ -24,37 +23,27 @@ class Respelling {
     if (is(0, {"BEGIN"}) && is(1, {"DEFERRED", "IMMEDIATE", "EXCLUSIVE"})) put(1, 2, "");
     if (is(0, {"REINDEX"}) && is(last() - 1, {"DATABASE", "SYSTEM"})) out_ += " here";  // as PostgreSQL 16 has it
     if (is(0, {"PREPARE", "DECLARE"})) put(find(2, {"AS", "FOR"}) + 1, last(), "SELECT");
-    if (is(0, {"COPY"}) && is(1, {"("})) put(2, next(1) - 1, "SELECT");
-    if (is(0, {"EXECUTE"}) && is(2, {"("})) put(3, next(2) - 1, "1");
+    if (is(0, {"COPY"}) && is(1, {"("})) put(2, tokens_.next_outside(1) - 1, "SELECT");
+    if (is(0, {"EXECUTE"}) && is(2, {"("})) put(3, tokens_.next_outside(2) - 1, "1");
     if (is(0, {"SET"}) || (is(0, {"ALTER"}) && is(1, {"DATABASE", "ROLE", "USER"}))) quote_value(find(0, {"SET"}));
     if (is(0, {"CREATE"}) && is(kind, {"RULE"})) hide_rule();
     if (is(0, {"CREATE"}) && is(kind, {"DOMAIN", "TRIGGER", "CONSTRAINT"}))
       for (size_t i = kind; (i = find(i + 1, {"CHECK", "WHEN"})) < last();)
-        if (is(i + 1, {"("})) put(i + 2, next(i + 1) - 1, "1");
+        if (is(i + 1, {"("})) put(i + 2, tokens_.next_outside(i + 1) - 1, "1");
     return std::move(out_);
   }
 
  private:
-  size_t last() const { return tokens_.size() - 1; }
-  bool is(size_t i, std::initializer_list<std::string_view> words) const {
-    const std::string_view word = text_.substr(tokens_[i].offset, tokens_[i].size);
-    return std::ranges::any_of(words, [&](std::string_view one) { return sql::equal_nocase(word, one); });
-  }
-  /// Behind token i, and what it opens.
-  size_t next(size_t i) const {
-    int depth = 0;
-    do depth += is(i, {"("}) ? 1 : is(i, {")"}) ? -1 : 0;
-    while (++i < last() && depth > 0);
-    return i;
-  }
-  size_t find(size_t i, std::initializer_list<std::string_view> words) const {
-    while (i < last() && !is(i, words)) i = next(i);
+  size_t last() const { return tokens_.last(); }
+  bool is(size_t i, Tokens::Words words) const { return tokens_.is_any(i, words); }
+  size_t find(size_t i, Tokens::Words words) const {
+    while (i < last() && !is(i, words)) i = tokens_.next_outside(i);
     return i;
   }
   /// In place of tokens [first, end), if it fits there.
   void put(size_t first, size_t end, std::string stand_in) {
-    if (first >= end || tokens_[end - 1].end() - tokens_[first].offset < stand_in.size()) return;
-    stand_in.resize(tokens_[end - 1].end() - tokens_[first].offset, ' ');
+    if (first >= end || tokens_.cut(first, end).size() < stand_in.size()) return;
+    stand_in.resize(tokens_.cut(first, end).size(), ' ');
     out_.replace(tokens_[first].offset, stand_in.size(), stand_in);
   }
 
@@ -62,7 +51,7 @@ class Respelling {
   void quote_value(size_t set) {
     const size_t value = is(set + 1, {"NAMES"}) && set + 3 == last() ? set + 2 : find(set, {"=", "TO"}) + 1;
     if (value >= last()) return;
-    const std::string_view said = text_.substr(tokens_[value].offset, tokens_[last() - 1].end() - tokens_[value].offset);
+    const std::string_view said = tokens_.cut(value, last());
     if (said.find_first_of("'\"`$( \n") == std::string_view::npos)
       out_.replace(tokens_[value].offset, said.size(), sql::quote_text(said));
   }
@@ -72,7 +61,6 @@ class Respelling {
     put(action + (is(action + 1, {"INSTEAD", "ALSO"}) ? 2 : 1), last(), "SELECT");
   }
 
-  std::string_view text_;
   Tokens tokens_;
   std::string out_;
 };

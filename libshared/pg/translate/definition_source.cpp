@@ -1,28 +1,13 @@
 #include "pg/translate/definition_source.hpp"
 
-#include <algorithm>
-
+#include "pg/query/context.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/sequence.hpp"
-#include "sql/catalog/twin_names.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 
 DefinitionSource::DefinitionSource(std::string_view statement, const sql::Schema& schema,
                                    const std::optional<std::vector<std::string>>& path)
     : statement_{statement}, schema_{schema}, path_{path}, tokens_{scan(statement)} {}
-
-size_t DefinitionSource::token_at(size_t offset) const {
-  return static_cast<size_t>(std::ranges::lower_bound(tokens_, offset, {}, &Token::offset) - tokens_.begin());
-}
-
-size_t DefinitionSource::next_outside(size_t token) const {
-  int depth = 0;
-  do depth += at(token) == "(" || at(token) == "[" ? 1 : at(token) == ")" || at(token) == "]" ? -1 : 0;
-  while (++token + 1 < tokens_.size() && depth > 0);
-  return token;
-}
 
 std::vector<DefinitionSource::Part> DefinitionSource::items(size_t offset) const {
   std::vector<Part> out;
@@ -52,18 +37,7 @@ size_t DefinitionSource::find(size_t offset, std::string_view word) const {
 }
 
 std::string DefinitionSource::existing(std::string_view schema, std::string_view name) const {
-  const sql::Table* const table = schema_.find_table(name);
-  const bool temporary = table != nullptr && table->id >= temporary_ids;
-  const bool of_sqlite = schema == (temporary ? "temp" : "main") && find_namespace(schema_, schema) == nullptr;
-  if (of_sqlite || (temporary && (schema.empty() || schema == "pg_temp" || schema == temporary_schema))) return std::string{name};
-  if (!schema.empty()) return sql::twin_or_same(schema_, stored_name(schema, name));
-  for (const std::string& one : path_.value_or(std::vector<std::string>{})) {
-    std::string stored = sql::twin_or_same(schema_, stored_name(one, name));
-    if (schema_.find_table(stored) != nullptr || schema_.find_view(stored) != nullptr ||
-        schema_.find_table_of_index(stored) != nullptr || sql::find_sequence(schema_, sql::quote_name(stored)))
-      return stored;
-  }
-  return sql::twin_or_same(schema_, std::string{name});
+  return queries::Context{.schema = schema_, .path = path_ ? *path_ : std::span<const std::string>{}}.stored_name(schema, name);
 }
 
 SqlResult<std::string> DefinitionSource::created(const Node& relation) const {

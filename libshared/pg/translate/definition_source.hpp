@@ -47,11 +47,9 @@ class DefinitionSource {
   SqlResult<std::string> created(const Node& relation) const;
 
   const Tokens& tokens() const { return tokens_; }
-  /// The first that begins at or behind `offset`.
-  size_t token_at(size_t offset) const;
-  std::string_view at(size_t token) const { return statement_.substr(tokens_[token].offset, tokens_[token].size); }
-  /// The next one, or that behind its closing parenthesis.
-  size_t next_outside(size_t token) const;
+  size_t token_at(size_t offset) const { return tokens_.index_at(offset); }
+  std::string_view at(size_t token) const { return tokens_.text(token); }
+  size_t next_outside(size_t token) const { return tokens_.next_outside(token); }
 
  private:
   std::string_view statement_;

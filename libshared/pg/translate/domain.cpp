@@ -3,6 +3,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/type/definitions.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
 
@@ -34,20 +35,13 @@ std::string Domain::create_text() const {
 
 std::string Domain::of_column(std::string_view column) const {
   const Tokens tokens = scan(definition);
-  std::string out;
-  size_t behind = 0;
-  for (size_t i = 0; i < tokens.size(); ++i) {
-    const std::string_view text = std::string_view{definition}.substr(tokens[i].offset, tokens[i].size);
-    const bool check = sql::equal_nocase(text, "CHECK") &&
-                       (i < 2 || !sql::equal_nocase(std::string_view{definition}.substr(tokens[i - 2].offset, tokens[i - 2].size),
-                                                    "CONSTRAINT"));
-    const bool value = tokens[i].kind == sql::TokenKind::word && sql::equal_nocase(text, "VALUE");
-    if (!check && !value) continue;
-    out += definition.substr(behind, tokens[i].offset - behind) +
-           (check ? "CONSTRAINT " + sql::quote_name(constraint()) + " CHECK" : sql::quote_name(column));
-    behind = tokens[i].end();
+  sql::Edits edits{definition};
+  for (size_t i = 0; i < tokens.last(); ++i) {
+    if (tokens.is(i, "VALUE")) edits.replace(tokens[i].offset, tokens[i].end(), sql::quote_name(column));
+    if (tokens.is(i, "CHECK") && !tokens.is(i - 2, "CONSTRAINT"))
+      edits.replace(tokens[i].offset, tokens[i].end(), "CONSTRAINT " + sql::quote_name(constraint()) + " CHECK");
   }
-  return out + definition.substr(behind);
+  return edits.apply();
 }
 
 }  // namespace ddb::pg

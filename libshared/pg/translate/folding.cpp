@@ -5,8 +5,7 @@
 #include <algorithm>
 
 #include "pg/parse/scan.hpp"
-#include "pg/query/lateral.hpp"
-#include "pg/query/unnest.hpp"
+#include "pg/query/table_functions.hpp"
 #include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"

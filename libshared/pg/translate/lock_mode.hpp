@@ -1,6 +1,7 @@
 // The modes of LOCK TABLE, and which exclude each other (PostgreSQL's documentation, 13.3.1).
 #pragma once
 
+#include <array>
 #include <cstdint>
 
 namespace ddb::pg {
@@ -18,6 +19,10 @@ enum class LockMode : uint8_t {
 };
 
 /// Two sessions cannot have them of one table at once.
-bool exclude(LockMode one, LockMode other);
+constexpr bool exclude(LockMode one, LockMode other) {
+  constexpr std::array<uint8_t, 8> excluded{0b10000000, 0b11000000, 0b11110000, 0b11111000,  // by mode: a bit for each
+                                            0b11101100, 0b11111100, 0b11111110, 0b11111111};
+  return (excluded.at(static_cast<uint8_t>(one)) >> static_cast<int>(other) & 1) != 0;
+}
 
 }  // namespace ddb::pg

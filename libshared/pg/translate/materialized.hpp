@@ -9,11 +9,17 @@
 
 namespace ddb::pg {
 
+constexpr std::string_view query_suffix = "$query";
+
 /// What the view of its query is called.
-std::string query_name(std::string_view materialized);
+inline std::string query_name(std::string_view materialized) { return std::string{materialized}.append(query_suffix); }
 /// The other way; empty: it is no such view's name.
-std::string_view materialized_by(std::string_view view);
+inline std::string_view materialized_by(std::string_view view) {
+  return view.substr(0, view.ends_with(query_suffix) ? view.size() - query_suffix.size() : 0);
+}
 /// The view that says what the table holds; nullptr: the table is no materialized view.
-const sql::View* find_query(const sql::Schema& schema, std::string_view table);
+inline const sql::View* find_query(const sql::Schema& schema, std::string_view table) {
+  return schema.views.empty() ? nullptr : schema.find_view(query_name(table));
+}
 
 }  // namespace ddb::pg

@@ -75,15 +75,14 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
   const Tokens tokens = scan(statement);
   sql::Edits edits{statement};
   find_mentions(statement, schema, [&](const Mention& one, size_t offset) {
-    const auto first = static_cast<size_t>(std::ranges::lower_bound(tokens, offset, {}, &Token::offset) - tokens.begin());
-    const auto at = [&](size_t i) { return sql::unquote(statement.substr(tokens[i].offset, tokens[i].size)); };
+    const size_t first = tokens.index_at(offset);
     const size_t last = first + (one.space.empty() ? 0 : 2);
     if (one.kind == Mention::Of::column) {
       if (find_namespace(schema, one.space) != nullptr) edits.replace(offset, tokens[last].offset, "");
     } else if (one.kind == Mention::Of::literal) {
       if (const std::string stored = names.stored_text(one.name); stored != one.name)
         edits.replace(offset, tokens[first].end(), sql::quote_text(stored));
-    } else if (sql::same_name(at(last), one.name)) {
+    } else if (sql::same_name(tokens.name(last), one.name)) {
       std::string stored = names.stored_name(one.space, one.name);
       if (one.kind == Mention::Of::function && !made_type(schema, stored))
         stored = routine_name(one.node["funcname"], schema, path);

@@ -37,14 +37,13 @@ SqlResult<Written> unread(std::string_view statement) {
 
 /// What PostgreSQL has against a type is no matter where SQLite reads the words otherwise: `id 'alias'` is a column with a name, and
 /// CAST(n AS datetime) a number.
-bool is_no_type_to_sqlite(std::string_view statement, const Tokens& tokens, const SqlError& error) {
-  const auto at = [&](size_t i) { return statement.substr(tokens[i].offset, tokens[i].size); };
+bool is_no_type_to_sqlite(const Tokens& tokens, const SqlError& error) {
   for (size_t i = 1; i + 1 < tokens.size(); ++i) {
     const bool names_it = tokens[i].kind == sql::TokenKind::string &&
-                          sql::to_lower(error.error.message).contains(sql::to_lower(sql::unquote(at(i - 1))) + '"');
+                          sql::to_lower(error.error.message).contains(sql::to_lower(tokens.name(i - 1)) + '"');
     if (error.sqlstate == "42704" && names_it) return true;
-    if (error.sqlstate == "42846" && is_among(at(i - 1), {"AS"}) && is_among(at(i), {"datetime"})) return true;
-    if (error.sqlstate == "42704" && is_among(at(i - 1), {"AS"}) && is_among(at(i), {"signed", "unsigned"})) return true;
+    if (error.sqlstate == "42846" && tokens.is(i - 1, "AS") && tokens.is(i, "datetime")) return true;
+    if (error.sqlstate == "42704" && tokens.is(i - 1, "AS") && tokens.is_any(i, {"signed", "unsigned"})) return true;
   }
   return false;
 }
@@ -129,11 +128,10 @@ class QueryReader {
     }
     // To SQLite a part of WITH sees itself and those behind it, so it would find other relations.
     const Tokens tokens = scan(reading.text);
-    const bool in_order = is_among(verb_of(reading.text), {"WITH"}) &&
-                          !is_among(reading.text.substr(tokens[1].offset, tokens[1].size), {"RECURSIVE"});
+    const bool in_order = tokens.is(0, "WITH") && !tokens.is(1, "RECURSIVE");
     const bool of_names = is_among(error.sqlstate, {"42701", "42702", "42703", "42712", "42P10", "42P17"}) ||
                           error.error.message == "subquery has too many columns" ||  // (SELECT a, b) = (1, 2)
-                          (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(reading.text, tokens, error);
+                          (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(tokens, error);
     if ((parsed ? !of_names : !error.error.message.starts_with("syntax error")) || names_other_schema(reading) ||
         (reading.variables != nullptr && parsed))
       return std::unexpected(std::move(error));
@@ -170,23 +168,20 @@ class QueryReader {
   /// Its readers want a plan; SQLite's EXPLAIN alone lists the steps of its machine.
   SqlResult<Written> explained(const Reading& reading) {
     const Tokens tokens = scan(reading.text);
-    const auto at = [&](size_t i) { return reading.text.substr(tokens[i].offset, tokens[i].size); };
     size_t query = 1;
-    if (at(1) == "(" && !is_query(at(2)))
-      while (query + 1 < tokens.size() && at(query - 1) != ")") ++query;
-    while (is_among(at(query), {"ANALYZE", "ANALYSE", "VERBOSE", "QUERY", "PLAN", "ROUTE"})) ++query;
+    if (tokens.text(1) == "(" && !is_query(tokens.text(2)))
+      while (query + 1 < tokens.size() && tokens.text(query - 1) != ")") ++query;
+    while (tokens.is_any(query, {"ANALYZE", "ANALYSE", "VERBOSE", "QUERY", "PLAN", "ROUTE"})) ++query;
     bool runs = false;
     for (size_t i = 1; i < query; ++i)
-      runs = runs || (is_among(at(i), {"ANALYZE", "ANALYSE"}) && !is_among(at(i + 1), {"FALSE", "OFF", "0"}));
+      runs = runs || (tokens.is_any(i, {"ANALYZE", "ANALYSE"}) && !tokens.is_any(i + 1, {"FALSE", "OFF", "0"}));
     Reading inner = reading;
     inner.text.remove_prefix(tokens[query].offset);
-    const bool nested = sql::equal_nocase(at(query), "EXPLAIN");
+    const bool nested = tokens.is(query, "EXPLAIN");
     auto written = is_query(inner.text) && !nested ? read(inner) : unread(inner.text);
     if (!written && written.error().position) written.error().position->offset += tokens[query].offset;
     if (!written) return written;
-    written->sql.insert(0, runs                         ? "EXPLAIN ROUTE ANALYZE "
-                           : is_among(at(1), {"ROUTE"}) ? "EXPLAIN ROUTE "
-                                                        : "EXPLAIN QUERY PLAN ");
+    written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : tokens.is(1, "ROUTE") ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");
     written->columns.clear();
     written->changing_with.clear();
     return written;
@@ -208,17 +203,16 @@ class QueryReader {
   SqlResult<Written> in_parts(const Reading& reading, const SqlError& error) {
     constexpr size_t part_tokens = 20'000;
     const Tokens tokens = scan(reading.text);
-    const auto at = [&](size_t i) { return reading.text.substr(tokens[i].offset, tokens[i].size); };
     std::vector<size_t> commas;  // between parts, then the end of the rows
     size_t values = 0, depth = 0;
-    for (size_t i = 0; i + 1 < tokens.size() && is_among(at(0), {"INSERT"}); ++i) {
-      depth += at(i) == "(" ? 1 : at(i) == ")" ? SIZE_MAX : 0;
-      if (depth == 0 && values == 0 && is_among(at(i), {"VALUES"})) values = i;
-      if (depth > 0 || values == 0 || at(i) != ")") continue;
-      if (at(i + 1) != "," || i > (commas.empty() ? values : commas.back()) + part_tokens) commas.push_back(i + 1);
-      if (at(i + 1) != ",") break;
+    for (size_t i = 0; i + 1 < tokens.size() && tokens.is(0, "INSERT"); ++i) {
+      depth += tokens.text(i) == "(" ? 1 : tokens.text(i) == ")" ? SIZE_MAX : 0;
+      if (depth == 0 && values == 0 && tokens.is(i, "VALUES")) values = i;
+      if (depth > 0 || values == 0 || tokens.text(i) != ")") continue;
+      if (tokens.text(i + 1) != "," || i > (commas.empty() ? values : commas.back()) + part_tokens) commas.push_back(i + 1);
+      if (tokens.text(i + 1) != ",") break;
     }
-    if (commas.size() < 2 || (!at(commas.back()).empty() && !is_among(at(commas.back()), {"ON", "RETURNING", ";"})))
+    if (commas.size() < 2 || (!tokens.text(commas.back()).empty() && !tokens.is_any(commas.back(), {"ON", "RETURNING", ";"})))
       return with_long_list(reading, error);
     const std::string_view head = reading.text.substr(0, tokens[values].end()),
                            tail = reading.text.substr(tokens[commas.back()].offset);

@@ -28,10 +28,10 @@ class Respeller {
     for (size_t i = 0; i + 1 < tokens_.size(); ++i) {
       if (tokens_[i].kind != TokenKind::word) {
         lexeme(i);
-      } else if (is(i, " indexed ") && is(i + 1, " by ") && schema.find_table_of_index(sql::unquote(at(i + 2))) != nullptr) {
+      } else if (is(i, " indexed ") && is(i + 1, " by ") && schema.find_table_of_index(tokens_.name(i + 2)) != nullptr) {
         replace(i, i + 3, ""), i += 2;  // ddb chooses its indexes itself
-      } else if (is(i, " in ") && at(i + 2) != "." && at(i + 2) != "(" && schema.find_table(sql::unquote(at(i + 1))) != nullptr) {
-        replace(i + 1, i + 2, fmt::format("(SELECT * FROM {})", sql::quote_name(sql::unquote(at(i + 1))))), ++i;
+      } else if (is(i, " in ") && at(i + 2) != "." && at(i + 2) != "(" && schema.find_table(tokens_.name(i + 1)) != nullptr) {
+        replace(i + 1, i + 2, fmt::format("(SELECT * FROM {})", sql::quote_name(tokens_.name(i + 1)))), ++i;
       } else if (at(i - 1) != "." && at(i + 1) != ".") {
         operator_word(i), clause_word(i);
       }
@@ -40,10 +40,9 @@ class Respeller {
   }
 
   sql::Edits at_error(const SqlError& error) {
-    const size_t offset = error.position ? error.position->offset : text_.size();
-    const auto i = static_cast<size_t>(std::ranges::lower_bound(tokens_, offset, {}, &Token::offset) - tokens_.begin());
+    const size_t i = tokens_.index_at(error.position ? error.position->offset : text_.size());
     if (error.error.message.ends_with("must have an alias")) {
-      edits_.insert(tokens_[next_outside(i) - 1].end(), fmt::format(" AS pg_from{} ", i));
+      edits_.insert(tokens_[tokens_.next_outside(i) - 1].end(), fmt::format(" AS pg_from{} ", i));
       return std::move(edits_);
     }
     if (error.error.message.starts_with("multiple ")) second_clause(i);
@@ -65,7 +64,7 @@ class Respeller {
       if (form == Form::numbered) replace(i, i + 1, fmt::format("?{}", at(i).substr(1)));
       if (form == Form::escaped || form == Form::dollars) replace(i, i + 1, sql::quote_text(content(text_, tokens_[i])));
       if (at(i + 1) != "." || at(i - 1) == ".") continue;
-      if (const std::string space = sql::unquote(at(i)); space == "public" || space == "pg_catalog") replace(i, i + 2, "");
+      if (const std::string space = tokens_.name(i); space == "public" || space == "pg_catalog") replace(i, i + 2, "");
       else if (space == "pg_temp") replace(i, i + 1, "temp");
     }
     return std::move(edits_);
@@ -73,7 +72,7 @@ class Respeller {
 
  private:
   /// Empty before the first token and behind the last.
-  std::string_view at(size_t i) const { return text_.substr(tokens_[i].offset, tokens_[i].size); }
+  std::string_view at(size_t i) const { return tokens_.text(i); }
   /// `words`: in lower case, each between spaces.
   bool is(size_t i, std::string_view words) const {
     return tokens_[i].kind == TokenKind::word && words.contains(fmt::format(" {} ", sql::to_lower(at(i))));
@@ -81,17 +80,9 @@ class Respeller {
   void replace(size_t first, size_t end, std::string text) {
     edits_.replace(tokens_[first].offset, tokens_[end - 1].end(), std::move(text));
   }
-  size_t next_outside(size_t i) const {
-    for (int depth = 0; i + 1 < tokens_.size();) {
-      depth += at(i) == "(" ? 1 : at(i) == ")" ? -1 : 0;
-      ++i;
-      if (depth <= 0) break;
-    }
-    return i;
-  }
   /// The first comma or one of the words from token `i` on, or the end of the query.
   size_t next_of(size_t i, std::string_view words) const {
-    while (i + 1 < tokens_.size() && at(i) != "," && at(i) != ")" && at(i) != ";" && !is(i, words)) i = next_outside(i);
+    while (i + 1 < tokens_.size() && at(i) != "," && at(i) != ")" && at(i) != ";" && !is(i, words)) i = tokens_.next_outside(i);
     return i;
   }
   bool ends_operand(size_t i) const {
@@ -110,10 +101,11 @@ class Respeller {
   /// UPDATE or DELETE with ORDER BY or LIMIT.
   void limited_change() {
     size_t i = 0;
-    while (i + 1 < tokens_.size() && !is(i, " select values insert replace update delete ")) i = next_outside(i);
+    while (i + 1 < tokens_.size() && !is(i, " select values insert replace update delete ")) i = tokens_.next_outside(i);
     if (!is(i, " update delete ")) return;
     bool returns = false;
-    for (; i + 1 < tokens_.size() && !is(i, " order limit "); i = next_outside(i)) returns = returns || is(i, " returning ");
+    for (; i + 1 < tokens_.size() && !is(i, " order limit "); i = tokens_.next_outside(i))
+      returns = returns || is(i, " returning ");
     if (i + 1 == tokens_.size()) return;
     edits_.insert(tokens_[i - 1].end(), returns ? ", (SELECT " : " RETURNING (SELECT ");
     edits_.insert(tokens_[tokens_.size() - 2].end(), fmt::format(") AS {}", queries::sqlite_mark));

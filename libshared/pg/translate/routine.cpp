@@ -53,7 +53,7 @@ SqlResult<StoredText> StoredText::of(std::string text, std::string_view node) {
   auto tree = tree_in_any_spelling(text);
   for (size_t back = 0; !tree && back < 2; ++back) {
     const Tokens tokens = scan(text);
-    const Token& word = tokens[std::ranges::lower_bound(tokens, reach(tree), {}, &Token::offset) - tokens.begin() - back];
+    const Token& word = tokens[tokens.index_at(reach(tree)) - back];
     if (word.kind != TokenKind::word) continue;
     std::string quoted = std::string{text}.insert(word.end(), "\"").insert(word.offset, "\"");
     auto again = tree_in_any_spelling(quoted);
@@ -237,8 +237,9 @@ std::string routine_name(const Node& names, const sql::Schema& schema, const std
 std::string Routine::signature() const {
   std::vector<Column> types;
   for (const Column& argument : arguments) {
-    const size_t end = std::min(argument.type.find_first_of("(["), argument.type.size());
-    types.push_back({{}, shown_columns({{{}, argument.type.substr(0, end)}}) + (argument.type.ends_with(']') ? "[]" : "")});
+    std::string type = argument.type.substr(0, argument.type.find('['));
+    if (const size_t open = type.find('('); open != std::string::npos) type.erase(open, type.find(')') + 1 - open);
+    types.push_back({{}, shown_columns({{{}, type}}) + (argument.type.ends_with(']') ? "[]" : "")});
   }
   return shown_columns(types);
 }
@@ -314,9 +315,9 @@ std::string TriggerCommand::create_text(const std::string& event, bool temporary
 std::string shown_columns(const std::vector<Routine::Column>& columns) {
   std::string out;
   for (const auto& [name, type, fallback] : columns) {
-    const uint32_t known = type_of_cast(type);
+    const uint32_t known = type_of_cast(type.substr(0, type.find('[')));
     out += (out.empty() ? "" : ", ") + (name.empty() ? "" : shown_identifier(name) + " ") +
-           (known == oid::unknown ? type : std::string{type_of(known).words});
+           (known == oid::unknown ? type : std::string{type_of(known).words} + (type.contains('[') ? "[]" : ""));
   }
   return out;
 }

@@ -1,13 +1,19 @@
 #include "pg/translate/shown_expression.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <optional>
 #include <vector>
 
+#include "pg/parse/scan.hpp"
+#include "pg/query/portable.hpp"
 #include "pg/query/type_rules.hpp"
+#include "pg/translate/command_words.hpp"
 #include "pg/translate/expression_words.hpp"
-#include "pg/translate/stored_pattern.hpp"
+#include "pg/translate/folding.hpp"
+#include "pg/translate/respelling.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"
@@ -16,6 +22,9 @@
 namespace ddb::pg {
 
 namespace {
+
+/// SQLite's || binds more strongly than a product, as this operator of PostgreSQL's does.
+constexpr std::string_view sqlite_concatenation = "^";
 
 /// An expression's last operation, by its strength.
 enum class Strength : uint8_t { either, both, negation, comparison, sum, product, sign, none };
@@ -28,29 +37,57 @@ struct Shown {
   std::string made = {};         // the name of an enumeration
 };
 
+/// LIKE's pattern for what GLOB's matches; nullopt: it has a set of characters.
+std::optional<std::string> like_pattern(std::string_view glob) {
+  std::string out;
+  for (size_t i = 0; i < glob.size(); ++i) {
+    const bool single = glob[i] == '[' && i + 2 < glob.size() && glob[i + 2] == ']' && glob[i + 1] != '^';
+    if (glob[i] == '[' && !single) return std::nullopt;
+    if (single) ++i;
+    if (!single && (glob[i] == '*' || glob[i] == '?')) {
+      out += glob[i] == '*' ? '%' : '_';
+      continue;
+    }
+    if (glob[i] == '%' || glob[i] == '_' || glob[i] == '\\') out += '\\';
+    out += glob[i];
+    if (single) ++i;
+  }
+  return out;
+}
+
 class ShownExpression {
  public:
-  ShownExpression(std::string_view sql, const sql::Table& table, Parentheses parentheses, bool kept)
-      : s_{sql::parse_statement(sql)}, table_{table}, all_{parentheses == Parentheses::all}, kept_{kept} {}
+  /// `query`: SELECT and the expression.
+  ShownExpression(std::string_view query, const sql::Table& table, Parentheses parentheses, bool kept)
+      : query_{query}, table_{table}, all_{parentheses == Parentheses::all}, kept_{kept} {}
 
   /// nullopt: there is something in it that is not known here.
-  std::optional<std::string> read() {
-    const Shown whole = either();
-    if (!ok_ || at_ != s_.tokens.size()) return std::nullopt;
-    return all_ ? closed(whole) : whole.text;
+  std::optional<std::string> read(const Node& expression) {
+    const Shown whole = shown(expression);
+    return ok_ ? std::optional{all_ ? closed(whole) : whole.text} : std::nullopt;
   }
 
  private:
-  bool word(std::string_view keyword) const { return s_.is(at_, keyword); }
-  bool accept(std::string_view keyword) {
-    const bool found = word(keyword);
-    at_ += found ? 1 : 0;
-    return found;
+  Shown unknown() { return ok_ = false, Shown{}; }
+  /// In lower case: the word with which a node begins, which its members may not tell.
+  std::string word_of(const Node& node) const {
+    const sql::Token token = sql::Lexer{query_, node.offset()}.next();
+    return sql::to_lower(sql::unquote(query_.substr(token.offset, token.size)));
   }
-  bool accept_symbol(std::string_view text) {
-    const bool found = s_.symbol(at_, text);
-    at_ += found ? 1 : 0;
-    return found;
+
+  Shown shown(const Node& node) {
+    constexpr int depth_max = 100;
+    if (depth_ == depth_max) return unknown();
+    ++depth_;
+    Shown out = node.is("A_Const")     ? constant(node)
+                : node.is("ColumnRef") ? named(node["fields"])
+                : node.is("A_Expr")    ? operation(node)
+                : node.is("BoolExpr")  ? logical(node)
+                : node.is("NullTest")  ? tested(node)
+                : node.is("TypeCast")  ? cast(node)
+                                       : call(node);
+    --depth_;
+    return out;
   }
 
   static std::string closed(const Shown& part) { return part.strength == Strength::none ? part.text : "(" + part.text + ")"; }
@@ -61,26 +98,17 @@ class ShownExpression {
     return !all_ && weaker ? part.text : closed(part);
   }
 
-  template <typename Next>
-  Shown joined(std::string_view by, Strength strength, const Next& next) {
-    Shown out = next();
-    if (!word(by)) return out;
-    out.text = operand(out, strength);
-    while (ok_ && accept(by)) out.text += " " + std::string{by} + " " + operand(next(), strength);
-    return {.text = std::move(out.text), .strength = strength};
-  }
-  Shown either() {
-    if (++depth_ > 100) ok_ = false;
-    Shown out = ok_ ? joined("OR", Strength::either, [this] { return both(); }) : Shown{};
-    --depth_;
+  Shown logical(const Node& node) {
+    const std::string_view kind = node["boolop"].text();
+    Shown out{.text = "",
+              .strength = kind == "NOT_EXPR"  ? Strength::negation
+                          : kind == "OR_EXPR" ? Strength::either
+                                              : Strength::both};
+    for (const Node& one : node["args"]) {
+      out.text += out.strength == Strength::negation ? "NOT " : out.text.empty() ? "" : kind == "OR_EXPR" ? " OR " : " AND ";
+      out.text += operand(shown(one), out.strength);
+    }
     return out;
-  }
-  Shown both() {
-    return joined("AND", Strength::both, [this] { return negation(); });
-  }
-  Shown negation() {
-    if (!accept("NOT")) return comparison();
-    return {.text = "NOT " + operand(negation(), Strength::negation), .strength = Strength::negation};
   }
 
   /// As PostgreSQL reads a value that is stored otherwise.
@@ -116,67 +144,45 @@ class ShownExpression {
             .strength = Strength::comparison};
   }
 
-  Shown comparison() {
-    Shown left = sum();
-    static constexpr std::array<std::pair<std::string_view, std::string_view>, 10> operators{{{"=", "="},
-                                                                                              {"==", "="},
-                                                                                              {"<>", "<>"},
-                                                                                              {"!=", "<>"},
-                                                                                              {"<=", "<="},
-                                                                                              {">=", ">="},
-                                                                                              {"<", "<"},
-                                                                                              {">", ">"},
-                                                                                              {"~", "~"},
-                                                                                              {"!~", "!~"}}};
-    for (const auto& [written, shown] : operators)
-      if (accept_symbol(written)) return compared(left, shown, sum());
-    if (word("IS") || word("ISNULL") || word("NOTNULL")) return tested(left);
-    const bool negated = accept("NOT");
-    if (accept("LIKE")) return compared(left, negated ? "!~~" : "~~", sum());
-    if (accept("ILIKE")) return compared(left, negated ? "!~~*" : "~~*", sum());
-    if (accept("GLOB")) return compared(left, negated ? "!~~" : "~~", like_of(sum()));
-    if (accept("BETWEEN")) return between(left, negated);
-    if (accept("IN")) return listed(left, negated);
-    ok_ = ok_ && !negated;
-    return left;
+  Shown operation(const Node& node) {
+    const std::string_view kind = node["kind"].text(), op = node["name"].at(0).text();
+    const Node& right = node["rexpr"];
+    if (kind == "AEXPR_NULLIF") return called("nullif", {shown(node["lexpr"]), shown(right)});
+    if (!node["lexpr"]) return op == "-" ? Shown{.text = "- " + closed(shown(right)), .strength = Strength::sign} : unknown();
+    Shown left = shown(node["lexpr"]);
+    if (kind == "AEXPR_IN") return listed(left, right, op == "<>");
+    if (kind == "AEXPR_BETWEEN" || kind == "AEXPR_NOT_BETWEEN") return between(left, right, kind == "AEXPR_NOT_BETWEEN");
+    if (kind == "AEXPR_LIKE" || kind == "AEXPR_ILIKE") return compared(left, op, shown(right));
+    if (kind != "AEXPR_OP") return unknown();
+    if (std::ranges::count(std::array{"=", "<>", "<=", ">=", "<", ">", "~", "!~"}, op) > 0)
+      return compared(left, op, shown(right));
+    const bool joins = op == (kept_ ? "||" : sqlite_concatenation), adds = op == "+" || op == "-";
+    if (!joins && !adds && op != "*" && op != "/" && op != "%") return unknown();
+    Shown other = shown(right);
+    if (joins) agree(left, other);
+    const Strength strength = joins && kept_ ? Strength::sign : joins || adds ? Strength::sum : Strength::product;
+    return {.text = fmt::format("{} {} {}", operand(left, strength), joins ? "||" : op, operand(other, strength)),
+            .strength = strength,
+            .type = joins ? uint32_t{oid::text} : uint32_t{oid::unknown}};
   }
 
-  /// Behind GLOB, of a pattern that is cast: in_postgres_words() knows the others.
-  Shown like_of(Shown glob) {
-    const size_t end = glob.text.rfind('\'');
-    const auto like = glob.text.starts_with('\'') ? like_pattern(sql::unquote(glob.text.substr(0, end + 1))) : std::nullopt;
-    ok_ = ok_ && like.has_value();
-    if (like) glob.text = sql::quote_text(*like) + glob.text.substr(end + 1);
-    return glob;
-  }
-
-  Shown tested(const Shown& left) {
-    bool negated = word("NOTNULL");
-    const bool one_word = !accept("IS");
-    if (one_word) ++at_;
-    else negated = accept("NOT");
-    if (!one_word && !accept("NULL")) ok_ = false;
-    return {.text = operand(left, Strength::comparison) + (negated ? " IS NOT NULL" : " IS NULL"),
+  Shown tested(const Node& node) {
+    return {.text = operand(shown(node["arg"]), Strength::comparison) +
+                    (node["nulltesttype"].text() == "IS_NOT_NULL" ? " IS NOT NULL" : " IS NULL"),
             .strength = Strength::comparison};
   }
 
-  Shown between(const Shown& left, bool negated) {
-    const Shown low = compared(left, negated ? "<" : ">=", sum());
-    ok_ = accept("AND") && ok_;
-    const Shown high = compared(left, negated ? ">" : "<=", sum());
+  Shown between(const Shown& left, const Node& ends, bool negated) {
+    const Shown low = compared(left, negated ? "<" : ">=", shown(ends.at(0))),
+                high = compared(left, negated ? ">" : "<=", shown(ends.at(1)));
     const Strength strength = negated ? Strength::either : Strength::both;
     return {.text = operand(low, strength) + (negated ? " OR " : " AND ") + operand(high, strength), .strength = strength};
   }
 
   /// What PostgreSQL makes of IN: = ANY (ARRAY['a'::text, 'b'::text]).
-  Shown listed(Shown left, bool negated) {
-    ok_ = accept_symbol("(") && !word("SELECT") && ok_;
+  Shown listed(Shown left, const Node& items, bool negated) {
     std::vector<Shown> values;
-    while (ok_) {
-      values.push_back(sum());
-      if (!accept_symbol(",")) break;
-    }
-    ok_ = accept_symbol(")") && ok_;
+    for (const Node& item : items) values.push_back(shown(item));
     if (values.size() == 1) return compared(left, negated ? "<>" : "=", values.front());
     const bool varying = left.type == oid::varchar;
     const std::string type = varying             ? "character varying"
@@ -192,99 +198,56 @@ class ShownExpression {
             .strength = Strength::comparison};
   }
 
-  template <size_t count, typename Next>
-  Shown computed(const std::array<std::string_view, count>& operators, Strength strength, const Next& next) {
-    Shown left = next();
-    while (ok_) {
-      const auto op = std::ranges::find_if(operators, [&](std::string_view one) { return s_.symbol(at_, one); });
-      if (op == operators.end()) break;
-      ++at_;
-      Shown right = next();
-      if (*op == "||") agree(left, right);
-      left = {.text = operand(left, strength) + " " + std::string{*op} + " " + operand(right, strength),
-              .strength = strength,
-              .type = *op == "||" ? uint32_t{oid::text} : uint32_t{oid::unknown}};
-    }
-    return left;
-  }
-  Shown sum() {
-    if (kept_) {  // PostgreSQL's || binds less strongly than a sum, and SQLite's more than a product
-      return computed(std::array<std::string_view, 1>{"||"}, Strength::sign, [this] {
-        return computed(std::array<std::string_view, 2>{"+", "-"}, Strength::sum, [this] {
-          return computed(std::array<std::string_view, 3>{"*", "/", "%"}, Strength::product, [this] { return value(); });
-        });
-      });
-    }
-    return computed(std::array<std::string_view, 2>{"+", "-"}, Strength::sum, [this] {
-      return computed(std::array<std::string_view, 3>{"*", "/", "%"}, Strength::product, [this] {
-        return computed(std::array<std::string_view, 1>{"||"}, Strength::sum, [this] { return value(); });
-      });
-    });
+  Shown constant(const Node& node) {
+    if (const Node& text = node["sval"]) return {.text = sql::quote_text(text.text()), .is_text = true};
+    if (const Node& truth = node["boolval"]) return {.text = truth.text().empty() ? "false" : "true"};
+    if (const Node& real = node["fval"]) return {.text = std::string{real.text()}};
+    return node["isnull"] ? Shown{.text = "NULL"}
+           : node["ival"] ? Shown{.text = std::to_string(node["ival"].number())}
+                          : unknown();
   }
 
-  Shown value() {
-    if (at_ >= s_.tokens.size()) return ok_ = false, Shown{};
-    if (accept_symbol("(")) {
-      Shown inside = either();
-      ok_ = accept_symbol(")") && ok_;
-      return inside;
-    }
-    if (accept_symbol("-")) {
-      const bool number = at_ < s_.tokens.size() && is_number(at_);
-      const Shown part = value();
-      return number ? Shown{.text = "-" + part.text} : Shown{.text = "- " + closed(part), .strength = Strength::sign};
-    }
-    if (is_number(at_)) return {.text = std::string{s_.at(at_++)}};
-    if (s_.tokens[at_].kind == sql::TokenKind::string) return {.text = std::string{s_.at(at_++)}, .is_text = true};
-    if (accept("NULL")) return {.text = "NULL"};
-    if (word("CAST") && s_.symbol(at_ + 1, "(")) return cast();
-    if (word("TRUE") || word("FALSE")) return {.text = sql::to_lower(s_.at(at_++))};
-    return named();
-  }
-  bool is_number(size_t i) const {
-    return s_.tokens[i].kind == sql::TokenKind::integer || s_.tokens[i].kind == sql::TokenKind::real;
-  }
-
-  Shown cast() {
-    const size_t close = sql::skip_parentheses(s_, at_ + 1, s_.tokens.size()) - 1;
-    at_ += 2;
-    Shown part = either();
-    ok_ = accept("AS") && at_ < close && ok_;
+  Shown cast(const Node& node) {
+    if (node.offset() == std::string_view::npos || word_of(node) != "cast") return unknown();
+    const Node& name = node["typeName"];
+    const std::string_view words = query_.substr(name.offset(), behind_type(query_, name) - name.offset());
     // These mean other types to SQLite.
-    if (ok_ && kept_) ok_ = !word("integer") && !word("real") && checked_type(s_.cut({at_, close})) != oid::unknown;
-    if (!ok_) return part;
-    const DeclaredType type = declared_type(s_.cut({at_, close}));
-    at_ = close + 1;
+    if (kept_ && (word_of(name) == "integer" || word_of(name) == "real" || checked_type(words) == oid::unknown)) return unknown();
+    const DeclaredType type = declared_type(words);
+    Shown part = shown(node["arg"]);
     const bool bare = part.is_text || (!all_ && part.strength == Strength::none);
     part.text = (bare ? part.text : "(" + part.text + ")") + "::" + type_words(type.oid, type.modifier);
     return {.text = std::move(part.text), .type = type.oid};
   }
 
-  /// A column, or a function's call.
-  Shown named() {
-    static constexpr std::array<std::string_view, 7> beyond{
-        "CASE", "EXISTS", "SELECT", "COLLATE", "RAISE", "CURRENT_TIMESTAMP", "CURRENT_DATE"};
-    const bool other = std::ranges::any_of(beyond, [this](std::string_view one) { return word(one); });
-    const bool of_row = s_.symbol(at_ + 1, ".") && (word("NEW") || word("OLD"));  // that a trigger is run for
-    const std::string row = of_row ? sql::to_lower(s_.at(at_)) + "." : "";
-    if (of_row) at_ += 2;
-    if (other || at_ >= s_.tokens.size() || !s_.is_name(at_) || s_.symbol(at_ + 1, ".")) return ok_ = false, Shown{};
-    const std::string name = s_.name(at_++);
-    if (accept_symbol("(")) return call(sql::to_lower(name));
+  Shown named(const Node& fields) {
+    const std::string_view row = fields.at(0).text();  // that a trigger is run for
+    if (fields.size() == 1) return column("", row);
+    return fields.size() == 2 && (row == "new" || row == "old") ? column(std::string{row} + ".", fields.back().text())
+                                                                : unknown();
+  }
+  Shown column(const std::string& row, std::string_view name) const {
     const sql::Column* const column = table_.find_column(name);
     if (column == nullptr) return {.text = row + shown_identifier(name)};
     Shown out{.text = row + shown_identifier(column->name), .type = checked_type(column->type)};
     out.made = made_name(column->type);
     return out;
   }
-  Shown call(const std::string& function) {
+
+  Shown call(const Node& node) {
+    if (node.is("SQLValueFunction"))
+      return table_.find_column(word_of(node)) == nullptr ? unknown() : column("", word_of(node));  // user
+    const bool is_plain =
+        node.is("FuncCall") && !node["func_variadic"] &&
+        (node["funcname"].size() == 1 || (word_of(node) == "trim" && node["funcname"].back().text() == "btrim"));
+    if (!is_plain && !node.is("CoalesceExpr") && !node.is("MinMaxExpr")) return unknown();
     std::vector<Shown> given;
-    while (ok_ && !s_.symbol(at_, ")")) {
-      Shown& one = given.emplace_back(either());
+    for (const Node& argument : node["args"]) given.push_back(shown(argument));
+    return called(word_of(node), std::move(given));
+  }
+  Shown called(const std::string& function, std::vector<Shown> given) const {
+    for (Shown& one : given)
       if (one.type == oid::varchar) as_text(one);
-      if (!accept_symbol(",")) break;
-    }
-    ok_ = accept_symbol(")") && ok_;
     const uint32_t type = type_of_function(function);
     if (given.size() == 2 && function == "tsvector_concat")
       return {.text = operand(given[0], Strength::sum) + " || " + closed(given[1]), .strength = Strength::sum, .type = type};
@@ -297,21 +260,60 @@ class ShownExpression {
     return {.text = (function == "tsvector_length" ? "length" : function) + "(" + arguments + ")", .type = type};
   }
 
-  const sql::ParsedStatement s_;
+  const std::string_view query_;
   const sql::Table& table_;
   const bool all_;
   const bool kept_;  // the text is PostgreSQL's, and no translation
-  size_t at_ = 0;
   int depth_ = 0;
   bool ok_ = true;
 };
 
 }  // namespace
 
+std::string in_postgres_words(std::string_view written) {
+  using queries::json_kind_close, queries::json_kind_open;
+  std::string expression{written};
+  for (size_t at = 0; (at = expression.find(json_kind_open)) != expression.npos;) {
+    const size_t end = expression.find(json_kind_close, at);
+    const size_t name = at + json_kind_open.size();
+    if (end == expression.npos || expression.compare(name, 10, "json_type(") != 0) break;
+    expression.erase(end, json_kind_close.size()).replace(at, json_kind_open.size() + 10, "jsonb_typeof(");
+  }
+  const sql::ParsedStatement s = sql::parse_statement(expression);
+  sql::Edits edits{expression};
+  const auto replace = [&](size_t i, std::string text) { edits.replace(s.tokens[i].offset, s.tokens[i].end(), std::move(text)); };
+  for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
+    const size_t pattern = s.is(i + 1, "CAST") ? i + 3 : i + 1;
+    const bool literal = pattern < s.tokens.size() && s.tokens[pattern].kind == sql::TokenKind::string;
+    if (s.is(i, "LIKE")) replace(i, "ILIKE");
+    if (s.is(i, "REGEXP")) {
+      if (s.is(i - 1, "NOT")) replace(i - 1, "!~"), replace(i, "");
+      else replace(i, "~");
+    }
+    const auto like = s.is(i, "GLOB") && literal ? like_pattern(sql::unquote(s.at(pattern))) : std::nullopt;
+    if (like) replace(i, "LIKE"), replace(pattern, sql::quote_text(*like));
+  }
+  return shown_definition(edits.apply());
+}
+
 std::string shown_expression(std::string_view sql, const sql::Table& table, Parentheses parentheses) {
   const auto kept = kept_words(sql, table);
   const std::string words = kept ? *kept : in_postgres_words(sql);
-  return ShownExpression{words, table, parentheses, kept.has_value()}.read().value_or(words);
+  const std::string query = "SELECT (" + words + "\n)";
+  const Tokens tokens = scan(query);
+  sql::Edits edits{query};
+  for (size_t i = 0; !kept && i < tokens.last(); ++i)
+    if (tokens.is(i, "||")) edits.replace(tokens[i].offset, tokens[i].end(), fmt::format(" {} ", sqlite_concatenation));
+    else if (tokens.is_any(i, {"char", "time"}) && tokens.is(i + 1, "(") && !tokens.is(i - 1, "AS"))  // functions of SQLite's
+      edits.replace(tokens[i].offset, tokens[i].end(), sql::quote_name(tokens.text(i)));
+  static const sql::Schema none;
+  Draft draft{query};
+  if (draft.edit(std::move(edits)); !kept) draft.edit(respelled_tokens(draft.text(), none));
+  const auto tree = draft.parsed(none);
+  if (!tree) return words;
+  return ShownExpression{draft.text(), table, parentheses, kept.has_value()}
+      .read(tree->root()["targetList"].at(0)["val"])
+      .value_or(words);
 }
 
 }  // namespace ddb::pg

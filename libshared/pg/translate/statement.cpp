@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "pg/query/table_functions.hpp"
 #include "pg/translate/respelling.hpp"
-#include "pg/translate/table_functions.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {

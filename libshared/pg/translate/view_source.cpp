@@ -59,15 +59,13 @@ std::set<std::string> objects_in(std::string_view sql, const sql::Schema& schema
 
 /// One that stands in the body of a function is not in the query.
 std::string with_stars_listed(const std::string& query, const std::map<size_t, std::string>& stars) {
+  const Tokens tokens = scan(query);
   sql::Edits edits{query};
   for (const auto& [offset, columns] : stars) {
-    const std::string_view rest = std::string_view{query}.substr(std::min(offset, query.size()));
-    const Tokens tokens = scan(rest);
-    const auto at = [&](size_t i) { return i < tokens.size() ? rest.substr(tokens[i].offset, tokens[i].size) : ""; };
-    size_t last = 0;
-    while (at(last + 1) == ".") last += 2;
-    if (at(last) != "*") continue;
-    const size_t end = offset + tokens[last].end();
+    size_t last = tokens.index_at(offset);
+    while (tokens.is(last + 1, ".")) last += 2;
+    if (!tokens.is(last, "*")) continue;
+    const size_t end = tokens[last].end();
     const auto gap = [&](size_t place) {
       return place < query.size() && std::isalpha(static_cast<unsigned char>(query[place])) != 0 ? " " : "";
     };

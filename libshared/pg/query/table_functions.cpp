@@ -1,0 +1,188 @@
+#include "pg/query/table_functions.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cinttypes>
+#include <cstdio>
+#include <cstring>
+#include <memory>
+
+#include "codec/row.hpp"
+#include "pg/type/array.hpp"
+#include "sql/parse/lexer.hpp"
+#include "sql/parse/schema.hpp"
+#include "sql/row/module.hpp"
+#include "sql/row/sqlite_values.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+struct NamedTable : sqlite3_vtab {
+  static std::unique_ptr<NamedTable> connect(void*, const char* name, std::string& declaration) {
+    auto table = std::make_unique<NamedTable>();
+    if (std::sscanf(name, "pg_unnest_%d_%d_%" SCNu64, &table->arguments, &table->columns, &table->texts) < 2 &&
+        std::sscanf(name, "pg_lateral_%d", &table->columns) != 1)
+      return nullptr;
+    declaration = "CREATE TABLE " + std::string{name};
+    return table;
+  }
+
+  int best_index(sqlite3_index_info& info) {
+    int given = 0;
+    for (int i = 0; i < info.nConstraint; ++i) {
+      const auto& constraint = info.aConstraint[i];
+      if (constraint.iColumn < columns || constraint.op != SQLITE_INDEX_CONSTRAINT_EQ) continue;
+      if (constraint.usable == 0) return SQLITE_CONSTRAINT;
+      info.aConstraintUsage[i].argvIndex = constraint.iColumn - columns + 1;
+      info.aConstraintUsage[i].omit = 1;
+      ++given;
+    }
+    info.estimatedCost = 10;
+    info.estimatedRows = 10;
+    return given == arguments ? SQLITE_OK : SQLITE_CONSTRAINT;
+  }
+
+  int arguments = 1;
+  int columns = 0;  // without the hidden ones, which are the arguments
+  uint64_t texts = 0;
+};
+
+class UnnestCursor : public sqlite3_vtab_cursor {
+ public:
+  int filter(int, std::span<sqlite3_value*> values) {
+    arrays_.clear();
+    at_ = rows_ = 0;
+    for (sqlite3_value* value : values) {
+      const auto* text = reinterpret_cast<const char*>(sqlite3_value_text(value));
+      arrays_.push_back(text == nullptr ? Array{} : leaves_of(text));
+      rows_ = std::max(rows_, arrays_.back().size());
+    }
+    return SQLITE_OK;
+  }
+  void next() { ++at_; }
+  bool at_end() const { return at_ >= rows_; }
+  void column(sqlite3_context* context, int column) const {
+    const auto array = static_cast<size_t>(column);
+    if (array == arrays_.size()) sqlite3_result_int64(context, rowid() + 1);
+    if (array >= arrays_.size() || at_ >= arrays_[array].size()) return;
+    const auto& element = arrays_[array][at_];
+    const bool text = (static_cast<const NamedTable*>(pVtab)->texts >> std::min<size_t>(array, 63) & 1) != 0;
+    if (text && element) sql::set_result(context, std::string_view{*element});
+    else sql::set_result(context, codec::to_view(element_value(element)));
+  }
+  int64_t rowid() const { return static_cast<int64_t>(at_); }
+
+ private:
+  std::vector<Array> arrays_;
+  size_t at_ = 0;
+  size_t rows_ = 0;
+};
+
+constexpr size_t rows_bytes_max = size_t{256} << 20;  // of one query
+
+// pg_rows(): rows one behind the other, each after its length.
+
+void append_row(Bytes& rows, int count, sqlite3_value** values) {
+  std::vector<codec::ValueView> cells;
+  for (int i = 0; i < count; ++i) cells.push_back(sql::view_of(values[i]));
+  const Bytes row = codec::encode_row(0, cells);
+  const auto size = static_cast<uint32_t>(row.size());
+  rows.append(reinterpret_cast<const char*>(&size), sizeof size).append(row);
+}
+
+void add_row(sqlite3_context* context, int count, sqlite3_value** values) {
+  auto** rows = static_cast<Bytes**>(sqlite3_aggregate_context(context, sizeof(Bytes*)));
+  if (rows == nullptr) return sqlite3_result_error_nomem(context);
+  if (*rows == nullptr) *rows = new Bytes;
+  append_row(**rows, count, values);
+  if ((*rows)->size() > rows_bytes_max) sqlite3_result_error_toobig(context);
+}
+
+void give_one_row(sqlite3_context* context, int count, sqlite3_value** values) {
+  Bytes rows;
+  append_row(rows, count, values);
+  sqlite3_result_blob64(context, rows.data(), rows.size(), SQLITE_TRANSIENT);
+}
+
+void give_rows(sqlite3_context* context) {
+  auto** held = static_cast<Bytes**>(sqlite3_aggregate_context(context, 0));
+  if (held == nullptr || *held == nullptr) return;  // NULL: no rows
+  const std::unique_ptr<Bytes> rows{*held};
+  sqlite3_result_blob64(context, rows->data(), rows->size(), SQLITE_TRANSIENT);
+}
+
+class LateralCursor : public sqlite3_vtab_cursor {
+ public:
+  int filter(int, std::span<sqlite3_value*> values) {
+    const auto* bytes = static_cast<const char*>(sqlite3_value_blob(values[0]));
+    rows_.assign(bytes == nullptr ? "" : bytes, bytes == nullptr ? 0 : static_cast<size_t>(sqlite3_value_bytes(values[0])));
+    next_ = 0;
+    number_ = -1;
+    next();
+    return SQLITE_OK;
+  }
+  void next() {
+    ++number_;
+    at_end_ = next_ >= rows_.size();
+    if (at_end_) return;
+    uint32_t size = 0;
+    std::memcpy(&size, rows_.data() + next_, sizeof size);
+    at_end_ = !row_.open(BytesView{rows_}.substr(next_ + sizeof size, size));
+    next_ += sizeof size + size;
+  }
+  bool at_end() const { return at_end_; }
+  void column(sqlite3_context* context, int column) const {
+    if (const auto cell = row_.cell(static_cast<uint32_t>(column))) sql::set_result(context, *cell);
+  }
+  int64_t rowid() const { return number_; }
+
+ private:
+  Bytes rows_;
+  size_t next_ = 0;  // where the row behind this one begins
+  mutable codec::RowReader row_;
+  int64_t number_ = 0;
+  bool at_end_ = true;
+};
+
+}  // namespace
+
+std::string unnest_function(size_t arrays, const std::vector<std::string>& columns, uint64_t texts) {
+  std::string name = "pg_unnest_" + std::to_string(arrays) + "_" + std::to_string(columns.size()) +
+                     (texts == 0 ? "" : "_" + std::to_string(texts)) + "(";
+  for (const std::string& column : columns) name += sql::quote_name(column) + ", ";
+  for (size_t i = 0; i < arrays; ++i) name += (i == 0 ? "pg_array" : ", pg_array") + std::to_string(i) + " HIDDEN";
+  return sql::quote_name(name + ")");
+}
+
+std::string lateral_function(const std::vector<std::string>& columns) {
+  std::string name = "pg_lateral_" + std::to_string(columns.size()) + "(";
+  for (const std::string& column : columns) name += sql::quote_name(column) + ", ";
+  return sql::quote_name(name + "pg_rows HIDDEN)");
+}
+
+int add_rows_aggregate(sqlite3* db) {
+  return sqlite3_create_function_v2(db, "pg_rows", -1, SQLITE_UTF8, nullptr, nullptr, add_row, give_rows, nullptr) |
+         sqlite3_create_function_v2(db, "pg_one_row", -1, SQLITE_UTF8, nullptr, give_one_row, nullptr, nullptr, nullptr);
+}
+
+bool TableFunctions::any_in(std::string_view sql) { return sql.contains(unnest_prefix) || sql.contains(lateral_prefix); }
+
+bool TableFunctions::add_for(std::string_view sql) {
+  const std::array kinds{std::pair{unnest_prefix, &sql::table_module<NamedTable, UnnestCursor>},
+                         std::pair{lateral_prefix, &sql::table_module<NamedTable, LateralCursor>}};
+  for (const auto& [prefix, module] : kinds) {
+    for (size_t at = sql.find(prefix); at != sql.npos; at = sql.find(prefix, at + 1)) {
+      size_t end = at + 1;
+      while (end < sql.size() && (sql[end] != '"' || sql.substr(end, 2) == "\"\"")) end += sql[end] == '"' ? 2 : 1;
+      const std::string name = sql::unquote(sql.substr(at, std::min(end + 1, sql.size()) - at));
+      if (known_.contains(name)) continue;
+      if (known_.size() >= functions_max) return false;
+      if (sqlite3_create_module_v2(db_, name.c_str(), module, nullptr, nullptr) != SQLITE_OK) return false;
+      known_.insert(name);
+    }
+  }
+  return true;
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,41 @@
+// SQLite's table functions take columns of the tables before them, but have names of their own for theirs. So there is one function for every
+// list of names, and its own name says them: "pg_unnest_2_3_1(a, b, n, pg_array0 HIDDEN, pg_array1 HIDDEN)". SQLite reads that as CREATE TABLE.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+struct sqlite3;
+
+namespace ddb::pg {
+
+/// With which the quoted names of these functions begin.
+constexpr std::string_view unnest_prefix = "\"pg_unnest_", lateral_prefix = "\"pg_lateral_";
+
+/// unnest() in FROM, of so many arrays; with one column more than arrays the last numbers the rows. `texts`: a bit for each array of texts.
+std::string unnest_function(size_t arrays, const std::vector<std::string>& columns, uint64_t texts = 0);
+
+/// FROM a, LATERAL (SELECT ... a.x ...) AS b: in SQLite only a table function's arguments may come from the tables before it. So the query
+/// becomes the argument of one: "pg_lateral_2(id, n, ...)"((SELECT pg_rows(id, n) FROM (SELECT ...))) AS b.
+std::string lateral_function(const std::vector<std::string>& columns);
+/// pg_rows(), an aggregate: all rows of a query in one value. pg_one_row() makes such a value of its arguments. SQLite's code.
+int add_rows_aggregate(sqlite3* db);
+
+/// Gives a connection those that a text calls.
+class TableFunctions {
+ public:
+  explicit TableFunctions(sqlite3* db) : db_{db} {}
+  static bool any_in(std::string_view sql);
+  /// False: there are too many.
+  bool add_for(std::string_view sql);
+
+ private:
+  static constexpr size_t functions_max = 10'000;
+  sqlite3* db_;
+  std::set<std::string, std::less<>> known_;
+};
+
+}  // namespace ddb::pg
