@@ -1,10 +1,10 @@
 // SQL of PostgreSQL's clients: split, translated, told apart; and rows of COPY.
 #include "fuzz/fuzz.hpp"
-#include "pg/protocol/copy.hpp"
+#include "pg/define/command.hpp"
+#include "pg/define/statement.hpp"
 #include "pg/execute/read_statement.hpp"
-#include "pg/translate/command.hpp"
-#include "pg/translate/statement.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/protocol/copy.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/values.hpp"
 

@@ -4,13 +4,13 @@
 #include <utility>
 
 #include "pg/catalog/operator_classes.hpp"
+#include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/folding.hpp"
-#include "pg/translate/materialized.hpp"
-#include "pg/translate/stored_pattern.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/defaults.hpp"

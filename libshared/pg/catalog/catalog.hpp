@@ -10,8 +10,8 @@
 
 #include "codec/value.hpp"
 #include "pg/catalog/environment.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "pg/translate/routine.hpp"
-#include "pg/translate/shown_expression.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/index_words.hpp"
 #include "sql/catalog/sequence.hpp"

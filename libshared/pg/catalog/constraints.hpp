@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "pg/translate/shown_expression.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {

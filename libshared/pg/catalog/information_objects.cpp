@@ -7,8 +7,8 @@
 #include "pg/catalog/domains.hpp"
 #include "pg/catalog/information_types.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/define/materialized.hpp"
 #include "pg/translate/domain.hpp"
-#include "pg/translate/materialized.hpp"
 #include "pg/translate/view_source.hpp"
 #include "sql/parse/head.hpp"
 

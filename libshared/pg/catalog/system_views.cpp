@@ -4,8 +4,8 @@
 
 #include "pg/catalog/setting_table.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/define/materialized.hpp"
 #include "pg/define/retranslation.hpp"
-#include "pg/translate/materialized.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/extensions.hpp"
 #include "sql/catalog/row_security.hpp"

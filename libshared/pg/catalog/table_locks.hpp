@@ -20,7 +20,7 @@
 #include "env/clock.hpp"
 #include "env/meta.hpp"
 #include "pg/catalog/lock_context.hpp"
-#include "pg/translate/lock_mode.hpp"
+#include "pg/define/lock_mode.hpp"
 #include "sql/parse/savepoints.hpp"
 
 namespace ddb::pg {

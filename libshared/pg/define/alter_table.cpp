@@ -8,12 +8,12 @@
 #include <ranges>
 
 #include "pg/define/columns.hpp"
+#include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
-#include "pg/translate/expression_words.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/not_valid.hpp"
 

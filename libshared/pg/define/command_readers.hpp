@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "pg/define/command.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/parse/tree.hpp"
-#include "pg/translate/command.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/reading.hpp"
 #include "sql/parse/rewriter.hpp"

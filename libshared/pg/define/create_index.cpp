@@ -5,12 +5,12 @@
 #include <array>
 
 #include "pg/define/columns.hpp"
+#include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/query/writer.hpp"
-#include "pg/translate/expression_words.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/exclusion.hpp"
 #include "sql/catalog/index_words.hpp"

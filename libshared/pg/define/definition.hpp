@@ -7,8 +7,8 @@
 #include <variant>
 #include <vector>
 
+#include "pg/define/command.hpp"
 #include "pg/define/partition.hpp"
-#include "pg/translate/command.hpp"
 #include "sql/catalog/row_security.hpp"
 
 namespace ddb::pg {

@@ -3,8 +3,8 @@
 
 #include <memory>
 
+#include "pg/define/statement.hpp"
 #include "pg/translate/reading.hpp"
-#include "pg/translate/statement.hpp"
 
 namespace ddb::pg {
 

@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
+#include "pg/define/statement.hpp"
 #include "pg/translate/reading.hpp"
-#include "pg/translate/statement.hpp"
 
 namespace ddb::pg {
 

@@ -7,11 +7,11 @@
 #include <span>
 #include <string>
 
+#include "pg/define/command.hpp"
 #include "pg/define/definition.hpp"
 #include "pg/define/retranslation.hpp"
 #include "pg/define/table_elements.hpp"
 #include "pg/define/text.hpp"
-#include "pg/translate/command.hpp"
 #include "sql/catalog/sequence.hpp"
 
 namespace ddb::pg::define {

@@ -6,13 +6,13 @@
 #include <functional>
 
 #include "pg/define/columns.hpp"
+#include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/query/null_keys.hpp"
-#include "pg/translate/expression_words.hpp"
-#include "pg/translate/shown_expression.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/stage_ddl.hpp"
 

@@ -1,9 +1,9 @@
 // Functions, procedures, the triggers that call them, rules and DO. A routine and a trigger are stored as their text: this gives the
 // names in it their stored form, and ../translate/routine.cpp reads it, now and whenever it is used.
 #include "pg/define/command_readers.hpp"
+#include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/translate/command_words.hpp"
-#include "pg/translate/escaped_strings.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/namespaces.hpp"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "pg/define/command.hpp"
 #include "pg/define/text.hpp"
-#include "pg/translate/command.hpp"
 #include "sql/catalog/sequence.hpp"
 
 namespace ddb::pg::define {

@@ -4,9 +4,9 @@
 
 #include <vector>
 
+#include "pg/define/expression_words.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "pg/query/portable.hpp"
-#include "pg/translate/expression_words.hpp"
-#include "pg/translate/stored_pattern.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sqlite_features.hpp"

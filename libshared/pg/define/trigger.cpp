@@ -6,8 +6,7 @@
 
 #include "pg/define/readers.hpp"
 #include "pg/define/stored_expression.hpp"
-#include "pg/query/lateral.hpp"
-#include "pg/query/unnest.hpp"
+#include "pg/query/table_functions.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/namespaces.hpp"

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/define/expression_words.hpp"
+#include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
-#include "pg/translate/expression_words.hpp"
-#include "pg/translate/materialized.hpp"
 #include "pg/translate/routine.hpp"
 #include "sql/catalog/alter_table.hpp"
 

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/translate/folding.hpp"
-#include "pg/translate/materialized.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/row_security.hpp"

@@ -25,7 +25,7 @@ class RelationDefiner : public Definer {
   std::string rename_index(const RenameIndexCommand& command);
   std::string reindex(const ReindexCommand& command);
   std::string define_sequence(const SequenceCommand& command, bool alone);
-  /// See translate/materialized.hpp.
+  /// See define/materialized.hpp.
   std::string define_materialized(const MaterializedCommand& command, bool alone);
   /// Of tables that are no partitions.
   std::string truncate(const TruncateCommand& command, bool alone);

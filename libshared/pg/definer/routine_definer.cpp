@@ -6,16 +6,16 @@
 #include <ranges>
 #include <utility>
 
+#include "pg/define/command.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/definer/function_dependents.hpp"
 #include "pg/definer/view_renewal.hpp"
+#include "pg/parse/block.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/routine/built_in_triggers.hpp"
-#include "pg/translate/block.hpp"
-#include "pg/translate/command.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/schema_part.hpp"

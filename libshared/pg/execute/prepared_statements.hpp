@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "pg/catalog/environment.hpp"
-#include "pg/translate/statement.hpp"
+#include "pg/define/statement.hpp"
 
 namespace ddb::pg {
 

@@ -9,6 +9,12 @@
 
 namespace ddb::pg {
 
+SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
+  auto written = read_query(reading, std::move(tree), false);
+  if (!written) return std::unexpected(std::move(written.error()));
+  return Statement::of(reading.text, *std::move(written));
+}
+
 SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try {
   if (auto checked = check_utf8(reading.text); !checked) return std::unexpected(checked.error());
   auto tree = Tree::of(reading.text);

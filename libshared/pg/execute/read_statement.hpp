@@ -3,12 +3,14 @@
 
 #include <memory>
 
+#include "pg/define/statement.hpp"
 #include "pg/translate/reading.hpp"
-#include "pg/translate/statement.hpp"
 
 namespace ddb::pg {
 
 /// 22021: the text is no UTF-8. Errors of the readers, with their place in the text.
 SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading);
+/// Of a text that is_query(). `tree`: what Tree::of() has made of it.
+SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree);
 
 }  // namespace ddb::pg

@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "pg/translate/statement.hpp"
+#include "pg/define/statement.hpp"
 #include "sql/pausing_rows.hpp"
 
 namespace ddb::pg {

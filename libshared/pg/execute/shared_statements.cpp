@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "pg/execute/auto_parameterization.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/translate/auto_parameterization.hpp"
 #include "pg/type/types.hpp"
 
 namespace ddb::pg {

@@ -1,4 +1,4 @@
-// Statements of the simple protocol that come again with other numbers: translate/auto_parameterization.hpp.
+// Statements of the simple protocol that come again with other numbers: execute/auto_parameterization.hpp.
 #pragma once
 
 #include <map>
@@ -7,8 +7,8 @@
 #include <unordered_set>
 #include <vector>
 
+#include "pg/execute/auto_parameterization.hpp"
 #include "pg/execute/planner.hpp"
-#include "pg/translate/auto_parameterization.hpp"
 
 namespace ddb::pg {
 

@@ -1,7 +1,7 @@
 // What a statement does, as far as its kind and its text tell.
 #pragma once
 
-#include "pg/translate/statement.hpp"
+#include "pg/define/statement.hpp"
 
 namespace ddb::pg {
 

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/overloaded.hpp"
+#include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/translate/escaped_strings.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "pg/translate/command.hpp"
+#include "pg/define/command.hpp"
 #include "pg/type/encoding.hpp"
 #include "pg/type/error.hpp"
 

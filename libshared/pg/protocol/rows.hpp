@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "pg/catalog/settings.hpp"
-#include "pg/translate/statement.hpp"
+#include "pg/define/statement.hpp"
 #include "pg/wire/reply.hpp"
 #include "sql/session.hpp"
 

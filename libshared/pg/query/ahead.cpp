@@ -95,7 +95,7 @@ void Writer::add_gates(const Node& node, std::vector<Value>& gates) {
 std::string Writer::once_in_from(const Node& call, const std::string& sql) {
   if (!ahead_.contains(&call) || !sql.contains("pg_call(")) return fmt::format("(SELECT {})", sql);
   // Without the sources, a column would be taken for the argument of its name.
-  const bool columns_win = variables_ != nullptr && variables_->conflicts == Variables::Conflicts::use_column;
+  const bool columns_win = variables_ != nullptr && variables_->conflicts == Conflicts::use_column;
   if (*where_ && columns_win) return fmt::format("(SELECT {})", sql);
   std::vector<Value> gates;
   if (*where_) add_gates(*where_, gates);

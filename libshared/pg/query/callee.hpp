@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "pg/parse/block.hpp"
 #include "pg/query/value.hpp"
 
 namespace ddb::pg::queries {
@@ -81,9 +82,6 @@ std::vector<NamedKind> kinds_of(std::string_view text);
 /// Gives a statement the values of names that are no columns.
 class Variables {
  public:
-  /// #variable_conflict: what a name means that is both.
-  enum class Conflicts : uint8_t { error, use_variable, use_column };
-
   virtual ~Variables() = default;
   /// `names`: a.b.c, without a final star; {"$1"} of a parameter. nullopt: it is none. It may throw a Refusal.
   virtual std::optional<Value> find(std::span<const std::string> names, size_t offset) = 0;

@@ -213,7 +213,7 @@ std::optional<Value> Writer::variable(const Node& node, Scope& scope) {
   const bool star = node["fields"].back().is("A_Star");
   const bool is_column = count > 0 && (star ? is_column_in(scope, names.back(), "")
                                             : is_column_in(scope, count > 1 ? names[count - 2] : "", names.back()));
-  if (count == 0 || (is_column && variables_->conflicts == Variables::Conflicts::use_column)) return std::nullopt;
+  if (count == 0 || (is_column && variables_->conflicts == Conflicts::use_column)) return std::nullopt;
   std::optional<Value> value;
   try {
     value = variables_->find(names, node.offset());
@@ -221,7 +221,7 @@ std::optional<Value> Writer::variable(const Node& node, Scope& scope) {
     if (!is_column) throw;
   }
   if (!value && node.is("ParamRef")) stop("42P02", "there is no parameter " + names.front(), node.offset());
-  if (!value || !is_column || variables_->conflicts == Variables::Conflicts::use_variable) return value;
+  if (!value || !is_column || variables_->conflicts == Conflicts::use_variable) return value;
   SqlError error = refuse("42702", fmt::format("column reference \"{}\" is ambiguous", fmt::join(names, "."))).error();
   error.error.detail = "It could refer to either a PL/pgSQL variable or a table column.";
   stop(std::move(error), node.offset());

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "pg/parse/block.hpp"
 #include "pg/routine/values.hpp"
-#include "pg/translate/block.hpp"
 
 namespace ddb::pg::routines {
 

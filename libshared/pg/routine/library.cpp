@@ -5,11 +5,12 @@
 #include <algorithm>
 #include <map>
 
+#include "pg/execute/read_statement.hpp"
 #include "pg/function/call.hpp"
 #include "pg/function/library.hpp"
+#include "pg/query/table_functions.hpp"
 #include "pg/routine/interpreter.hpp"
 #include "pg/translate/query_reader.hpp"
-#include "pg/translate/table_functions.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"

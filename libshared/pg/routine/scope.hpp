@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/parse/block.hpp"
 #include "pg/routine/values.hpp"
-#include "pg/translate/block.hpp"
 
 namespace ddb::pg::routines {
 
@@ -54,7 +54,7 @@ class Scope {
 struct Compiled {
   struct Options {
     std::string_view space;  // as Values::reading()
-    queries::Variables::Conflicts conflicts = {};
+    Conflicts conflicts = {};
     size_t rows_max = 0;
     bool is_expression = false;
   };

@@ -5,8 +5,8 @@
 
 #include "codec/archive.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/query/table_functions.hpp"
 #include "pg/session/first_column.hpp"
-#include "pg/translate/table_functions.hpp"
 #include "pg/type/canonical_text.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"

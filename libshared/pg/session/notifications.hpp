@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "pg/define/command.hpp"
 #include "pg/session/notices.hpp"
 #include "pg/session/state.hpp"
-#include "pg/translate/command.hpp"
 
 namespace ddb::pg {
 

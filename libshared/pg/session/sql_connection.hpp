@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/define/command.hpp"
+#include "pg/query/table_functions.hpp"
 #include "pg/session/policies.hpp"
 #include "pg/session/state.hpp"
-#include "pg/translate/command.hpp"
-#include "pg/translate/table_functions.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::pg {

@@ -18,12 +18,12 @@
 #include <string>
 #include <vector>
 
+#include "pg/define/statement.hpp"
 #include "pg/session/key_forms.hpp"
 #include "pg/session/notifications.hpp"
 #include "pg/session/schema_view.hpp"
 #include "pg/session/sequence_restarts.hpp"
 #include "pg/session/trigger_switches.hpp"
-#include "pg/translate/statement.hpp"
 
 namespace ddb::pg {
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 
+#include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/translate/domain.hpp"
-#include "pg/translate/escaped_strings.hpp"
 #include "pg/translate/long_list.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
@@ -278,12 +278,6 @@ class QueryReader {
 bool is_query(std::string_view statement) {
   return is_among(verb_of(statement),
                   {"SELECT", "UPDATE", "INSERT", "DELETE", "WITH", "VALUES", "TABLE", "(", "REPLACE", "EXPLAIN", "CALL"});
-}
-
-SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
-  auto written = read_query(reading, std::move(tree), false);
-  if (!written) return std::unexpected(std::move(written.error()));
-  return Statement::of(reading.text, *std::move(written));
 }
 
 SqlResult<Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view) {

@@ -5,23 +5,18 @@
 //   3. As it is, if PostgreSQL would refuse its syntax or its names, and SQLite takes it.
 #pragma once
 
-#include <memory>
 #include <string_view>
 
 #include "pg/parse/tree.hpp"
 #include "pg/query/query.hpp"
 #include "pg/translate/reading.hpp"
-#include "pg/translate/statement.hpp"
 
 namespace ddb::pg {
 
 /// SELECT, VALUES, TABLE, INSERT, UPDATE, DELETE or CALL in either dialect, also behind WITH or EXPLAIN, as far as its first word tells.
 bool is_query(std::string_view statement);
 
-/// Of reading.text. `tree`: what Tree::of() has made of that.
-SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree);
-
-/// The same. `view`: it is stored, and other clients may run it.
+/// Of reading.text. `tree`: what Tree::of() has made of that. `view`: it is stored, and other clients may run it.
 SqlResult<queries::Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view = false);
 SqlResult<queries::Written> read_query(const Reading& reading);
 

@@ -22,7 +22,7 @@ constexpr uint32_t known_level = 12;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
 
-/// Begins a comment within a stored expression, which has the expression in PostgreSQL's words (pg/translate/expression_words.hpp).
+/// Begins a comment within a stored expression, which has the expression in PostgreSQL's words (pg/define/expression_words.hpp).
 constexpr std::string_view postgres_words_mark = "/* pg: ";
 
 /// What this schema takes.

@@ -5,7 +5,7 @@
 #include <array>
 #include <random>
 
-#include "pg/translate/auto_parameterization.hpp"
+#include "pg/execute/auto_parameterization.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;

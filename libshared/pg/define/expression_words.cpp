@@ -1,4 +1,4 @@
-#include "pg/translate/expression_words.hpp"
+#include "pg/define/expression_words.hpp"
 
 #include <algorithm>
 #include <array>

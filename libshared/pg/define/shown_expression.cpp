@@ -1,4 +1,4 @@
-#include "pg/translate/shown_expression.hpp"
+#include "pg/define/shown_expression.hpp"
 
 #include <fmt/format.h>
 
@@ -7,11 +7,11 @@
 #include <optional>
 #include <vector>
 
+#include "pg/define/expression_words.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
-#include "pg/translate/expression_words.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/datetime.hpp"
@@ -237,10 +237,10 @@ class ShownExpression {
   Shown call(const Node& node) {
     if (node.is("SQLValueFunction"))
       return table_.find_column(word_of(node)) == nullptr ? unknown() : column("", word_of(node));  // user
-    const bool is_plain =
+    const bool is_function =
         node.is("FuncCall") && !node["func_variadic"] &&
         (node["funcname"].size() == 1 || (word_of(node) == "trim" && node["funcname"].back().text() == "btrim"));
-    if (!is_plain && !node.is("CoalesceExpr") && !node.is("MinMaxExpr")) return unknown();
+    if (!is_function && !node.is("CoalesceExpr") && !node.is("MinMaxExpr")) return unknown();
     std::vector<Shown> given;
     for (const Node& argument : node["args"]) given.push_back(shown(argument));
     return called(word_of(node), std::move(given));

@@ -9,10 +9,12 @@
 #include <utility>
 #include <vector>
 
-#include "pg/query/callee.hpp"
 #include "pg/type/error.hpp"
 
 namespace ddb::pg {
+
+/// #variable_conflict: what a name means that is both a variable and a column.
+enum class Conflicts : uint8_t { error, use_variable, use_column };
 
 struct Block;
 struct BlockStep;
@@ -84,7 +86,7 @@ struct Block {
   std::vector<Variable> variables = {};
   std::vector<BlockStep> steps = {};
   std::vector<Handler> handlers = {};
-  queries::Variables::Conflicts conflicts = {};  // of the outermost one
+  Conflicts conflicts = {};  // of the outermost one
 };
 
 struct DoCommand {

@@ -1,4 +1,4 @@
-#include "pg/translate/escaped_strings.hpp"
+#include "pg/parse/escaped_strings.hpp"
 
 #include <algorithm>
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/define/command.hpp"
 #include "pg/query/query.hpp"
-#include "pg/translate/command.hpp"
 #include "pg/type/field.hpp"
 #include "sql/session.hpp"
 

@@ -1,4 +1,4 @@
-#include "pg/translate/statement.hpp"
+#include "pg/define/statement.hpp"
 
 #include <algorithm>
 #include <charconv>

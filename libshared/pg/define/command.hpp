@@ -8,10 +8,10 @@
 #include <variant>
 #include <vector>
 
-#include "pg/translate/block.hpp"
+#include "pg/define/lock_mode.hpp"
+#include "pg/define/materialized.hpp"
+#include "pg/parse/block.hpp"
 #include "pg/translate/domain.hpp"
-#include "pg/translate/lock_mode.hpp"
-#include "pg/translate/materialized.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/error.hpp"

@@ -1,4 +1,4 @@
-#include "pg/translate/block.hpp"
+#include "pg/parse/block.hpp"
 
 #include <fmt/format.h>
 
@@ -539,7 +539,6 @@ std::string_view state_of(std::string_view condition) {
 }
 
 SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body) {
-  using Conflicts = queries::Variables::Conflicts;
   Conflicts conflicts = Conflicts::error;
   for (size_t first = first_token(body).offset; body.substr(first).starts_with('#'); first = first_token(body).offset) {
     sql::Lexer lexer{body, first + 1};
@@ -558,7 +557,7 @@ SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body) {
 }
 
 std::shared_ptr<const Block> block_of_statements(std::string_view body, bool returns) {
-  Block out{.conflicts = queries::Variables::Conflicts::use_column};
+  Block out{.conflicts = Conflicts::use_column};
   for (const std::string_view statement : split(body))
     out.steps.push_back({.kind = BlockStep::Kind::perform, .text = std::string{statement}});
   if (returns && !out.steps.empty()) out.steps.back().kind = BlockStep::Kind::give_all;

@@ -1,4 +1,4 @@
-#include "pg/translate/auto_parameterization.hpp"
+#include "pg/execute/auto_parameterization.hpp"
 
 #include <algorithm>
 #include <charconv>

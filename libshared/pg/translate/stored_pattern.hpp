@@ -1,4 +1,0 @@
-// See translate/shown_expression.hpp.
-#pragma once
-
-#include "pg/translate/shown_expression.hpp"
