@@ -298,7 +298,7 @@ std::string in_postgres_words(std::string_view written) {
 
 std::string shown_expression(std::string_view sql, const sql::Table& table, Parentheses parentheses) {
   const auto kept = kept_words(sql, table);
-  const std::string words = kept ? *kept : in_postgres_words(sql);
+  std::string words = kept ? *kept : in_postgres_words(sql);
   const std::string query = "SELECT (" + words + "\n)";
   const Tokens tokens = scan(query);
   sql::Edits edits{query};
