@@ -17,7 +17,7 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr size_t arguments_max = 100;
+constexpr size_t passed_values_max = 100;  // in one call: SQLite takes 127
 
 struct Assignment {
   std::string column;
@@ -51,8 +51,8 @@ class NumberedText {
       for (size_t i = 0; i < names.size(); ++i) {
         Assignment& one = out.emplace_back(Assignment{s_.name(names[i].first), "NULL"});
         if (names.size() == 1 || !is_query) one.value = names.size() == 1 ? right : (*this)(values.at(i));
-        if (names.size() == 1 || !is_query || i % arguments_max != 0) continue;
-        one.shared_by = std::min(arguments_max, names.size() - i);
+        if (names.size() == 1 || !is_query || i % passed_values_max != 0) continue;
+        one.shared_by = std::min(passed_values_max, names.size() - i);
         one.value = fmt::format("(WITH \"$set\"({}) AS {} SELECT {}({}) FROM \"$set\")", fmt::join(numbers, ", "), right,
                                 internal::encode_function, fmt::join(std::span{numbers}.subspan(i, one.shared_by), ", "));
       }
@@ -317,9 +317,9 @@ Assigned assigned_by(const ParsedStatement& s) {
 
 std::string kept_values(std::span<const std::string> values) {
   std::vector<std::string> calls;
-  for (size_t first = 0; first < values.size(); first += arguments_max)
+  for (size_t first = 0; first < values.size(); first += passed_values_max)
     calls.push_back(fmt::format("{}({})", internal::keep_function,
-                                fmt::join(values.subspan(first, std::min(arguments_max, values.size() - first)), ", ")));
+                                fmt::join(values.subspan(first, std::min(passed_values_max, values.size() - first)), ", ")));
   return fmt::format("({})", fmt::join(calls, " + "));
 }
 
