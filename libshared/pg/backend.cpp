@@ -9,9 +9,9 @@ struct Backend::Parts final : Dispatcher {
   using Dispatcher::Dispatcher;
 
   Login login{state, monitor, output};
-  CopyIn copy{state, connection, schemas, transaction, switches, errors, monitor, executor, output};
-  ExtendedQuery extended{state, connection, prepared, planner, runner, portals, copy, output};
-  Conversation conversation{state, connection, transaction, notifications, errors, prepared, planner, shared, runner, login, portals, extended, copy, output};
+  CopyIn copy{{state, connection, schemas, transaction, switches, errors, monitor, executor, output}};
+  ExtendedQuery extended{{state, connection, prepared, planner, runner, portals, copy, output}};
+  Conversation conversation{{state, connection, transaction, notifications, errors, prepared, planner, shared, runner, login, portals, extended, copy, output}};
 };
 
 Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std::move(surroundings))} {

@@ -14,13 +14,7 @@ SqlResult<void> Dispatcher::ready_to_run(const Statement& statement) {
 }
 
 Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  const auto run = [&]() -> Tag {
-    try {
-      return dispatch(statement, parameters, rows, alone);
-    } catch (queries::Refusal& refusal) {
-      return std::unexpected(std::move(refusal.error));
-    }
-  };
+  const auto run = [&] { return dispatch(statement, parameters, rows, alone); };
   auto tag = is_definition(statement) ? connection.policies().needing_all_rows(run) : run();
   if (auto followed = tag ? connection.follow_role(transaction.is_open()) : SqlResult<void>{}; !followed)
     return std::unexpected(followed.error());
@@ -29,7 +23,7 @@ Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> pa
   return tag;
 }
 
-Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) try {
   return std::visit<Tag>(
       Overloaded{
           [&](const SqlCommand&) { return perform_sql(statement, parameters, rows, alone); },
@@ -95,6 +89,8 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
           [&](const AccessCommand& command) { return definers.cluster.change_access(command); },
       },
       statement.command);
+} catch (queries::Refusal& refusal) {
+  return std::unexpected(std::move(refusal.error));
 }
 
 Tag Dispatcher::perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {

@@ -36,14 +36,14 @@ class Dispatcher : public Performer {
   PreparedStatements prepared;
   Planner planner{state, connection, schemas, transaction, prepared};
   SharedStatements shared{state, schemas, planner};
-  Executor executor{state, connection, schemas, transaction, switches, errors, output, planner};
-  Locking locking{state, connection, schemas, transaction, planner, executor};
+  Executor executor{{state, connection, schemas, transaction, switches, errors, output, planner}};
+  Locking locking{{state, connection, schemas, transaction, planner, executor}};
   SettingCommands settings{state.settings, connection, transaction, output};
-  Portals portals{state, connection, transaction, planner, executor, output};
+  Portals portals{{state, connection, transaction, planner, executor, output}};
 
-  Runner runner{state, connection, transaction, notifications, monitor, *this};
+  Runner runner{{state, connection, transaction, notifications, monitor, *this}};
   Definers definers{{state, connection, schemas, transaction, switches, output, planner, executor, *this}, forms};
-  routines::ClientHost host{state, connection, schemas, transaction, errors, output, planner, executor, *this};
+  routines::ClientHost host{{state, connection, schemas, transaction, errors, output, planner, executor, *this}};
   routines::Interpreter interpreter{host};
 
  private:

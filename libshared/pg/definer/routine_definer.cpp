@@ -15,7 +15,6 @@
 #include "pg/definer/view_renewal.hpp"
 #include "pg/parse/block.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/routine/built_in_triggers.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/schema_part.hpp"
@@ -274,7 +273,7 @@ std::vector<std::string> RoutineDefiner::trigger_statements(const TriggerCommand
 std::string RoutineDefiner::define_routine(const TriggerCommand& command, bool alone) {
   const auto schema = with_temporaries();
   auto routine = Routine::find(*schema, command.function);
-  if (!routine) routine = routines::built_in_trigger(command);
+  if (!routine) routine = built_in_trigger(command);
   if (!routine) stop("42883", "function " + command.function + "() does not exist");
   if (routine->returns != "trigger") stop("42P17", "function " + command.function + " must return type trigger");
   std::vector<std::string> statements = drops_of(*schema, command.name, command.table);

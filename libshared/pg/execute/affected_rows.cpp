@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <span>
-#include <utility>
 
 #include "codec/row.hpp"
 #include "sql/row/sqlite_values.hpp"

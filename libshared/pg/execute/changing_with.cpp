@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <utility>
 
 #include "sql/parse/head.hpp"
@@ -22,17 +24,13 @@ std::string literal_of(const codec::Value& value) {
 
 /// Returns a query that yields these rows.
 std::string written(const ChangedRows& rows) {
-  std::string out = rows.rows.empty() || rows.columns.empty() ? "SELECT NULL" : "VALUES ";
-  if (out != "VALUES ") {
-    for (size_t i = 1; i < rows.columns.size(); ++i) out += ", NULL";
-    return out + " WHERE 0";
-  }
-  for (size_t row = 0; row < rows.rows.size(); ++row) {
-    out += row == 0 ? "(" : ", (";
-    for (size_t i = 0; i < rows.rows[row].size(); ++i) out += (i == 0 ? "" : ", ") + literal_of(rows.rows[row][i]);
-    out += ")";
-  }
-  return out;
+  if (rows.rows.empty() || rows.columns.empty())
+    return fmt::format("SELECT {} WHERE 0",
+                       fmt::join(std::vector<std::string_view>(std::max<size_t>(rows.columns.size(), 1), "NULL"), ", "));
+  std::string out;
+  for (const auto& row : rows.rows)
+    queries::append(out, fmt::format("({})", fmt::join(row | std::views::transform(literal_of), ", ")));
+  return "VALUES " + out;
 }
 
 }  // namespace

@@ -74,16 +74,7 @@ class WithoutLastColumn final : public sql::RowSink {
 
 }  // namespace
 
-Executor::Executor(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
-                   TriggerSwitches& switches, ErrorReports& errors, Notices& notices, Planner& planner)
-    : state_{state},
-      connection_{connection},
-      schemas_{schemas},
-      transaction_{transaction},
-      switches_{switches},
-      errors_{errors},
-      notices_{notices},
-      planner_{planner} {
+Executor::Executor(const ExecutorUses& uses) : ExecutorUses{uses} {
   connection_.extend(
       {[this](sqlite3* db) { return affected_.add_to(db); }, [this](sql::TriggerPass pass) { affected_.begin(pass); }});
 }

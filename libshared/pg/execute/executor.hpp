@@ -12,13 +12,23 @@
 
 namespace ddb::pg {
 
+struct ExecutorUses {
+  SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  Transaction& transaction_;
+  TriggerSwitches& switches_;
+  ErrorReports& errors_;
+  Notices& notices_;
+  Planner& planner_;
+};
+
 /// `alone` says that no other statement belongs to the same transaction, unless one is open (TB2).
 ///
 /// Of one session. Not thread-safe; calls may suspend the caller.
-class Executor {
+class Executor : private ExecutorUses {
  public:
-  Executor(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction,
-           TriggerSwitches& switches, ErrorReports& errors, Notices& notices, Planner& planner);
+  explicit Executor(const ExecutorUses& uses);
 
   /// A statement that is SQL, in the transaction that it belongs to.
   Tag run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
@@ -40,14 +50,6 @@ class Executor {
   Tag run_in_transaction(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
   SqlError told(const Statement& statement, SqlError error);
 
-  SessionState& state_;
-  SqlConnection& connection_;
-  SchemaView& schemas_;
-  Transaction& transaction_;
-  TriggerSwitches& switches_;
-  ErrorReports& errors_;
-  Notices& notices_;
-  Planner& planner_;
   AffectedRows affected_;
 };
 

@@ -4,18 +4,18 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/refusals.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/parse/rewriter.hpp"
-#include "sql/parse/sql_error.hpp"
 #include "sql/row/rows.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-using queries::LockingQuery;
+using define::must, define::stop, queries::LockingQuery;
 
 constexpr size_t lock_candidates_max = 100'000;  // that are looked at in a transaction that has changed their table
 constexpr size_t few_rows = 50;                  // are looked at first: mostly one of them is free
@@ -26,12 +26,12 @@ constexpr size_t locked_long_keys_max = 100;  // the same, of a key of several c
 /// The rows that a query may want, until `take` has enough of them.
 class LockCandidates final : public sql::RowSink {
  public:
-  using Take = std::function<SqlResult<bool>(std::span<const sql::ValueView>)>;  // false: enough
+  using Take = std::function<bool(std::span<const sql::ValueView>)>;  // false: enough. It may throw a Refusal
   explicit LockCandidates(Take take) : take_{std::move(take)} {}
 
   Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
   Result<void> row(std::span<const sql::ValueView> values) override {
-    auto more = take_(values);
+    auto more = define::caught([&] { return take_(values); });
     if (more && *more) return {};
     stopped = true;
     if (!more) trouble = std::move(more.error());
@@ -53,11 +53,10 @@ std::pair<size_t, std::span<const codec::Value>> wanted_of(std::span<const codec
   return {limit == 0 ? 0 : limit + offset, row.subspan(row.size() - 2 - key_size, key_size)};
 }
 
-SqlResult<Bytes> lock_key_of(const sql::Table& table, std::span<const codec::Value> key) {
+Bytes lock_key_of(const sql::Table& table, std::span<const codec::Value> key) {
   std::vector<sql::ValueView> values;
   for (const codec::Value& value : key) values.push_back(codec::to_view(value));
-  auto place = sql::row_key_of(table, values);
-  return place ? SqlResult<Bytes>{*std::move(place)} : std::unexpected(sql::to_sql_error(place.error()));
+  return must(sql::row_key_of(table, values));
 }
 
 /// Adds a table, or a view and what it reads. False: there is none of that name.
@@ -89,8 +88,10 @@ bool may_lock(const Environment& environment, const sql::Schema& known, const st
   return changes || (mode == LockMode::row_exclusive && may(sql::Right::insert));
 }
 
-std::unexpected<SqlError> too_many(size_t most) {
-  return refuse("54000", "a statement locks " + std::to_string(most) + " rows of this table at most", "add a LIMIT");
+[[noreturn]] void stop_waiting(const Error& why, bool timed_out) {
+  SqlError error = sql::to_sql_error(why);
+  reword(error, timed_out);
+  stop(std::move(error));
 }
 
 }  // namespace
@@ -107,43 +108,37 @@ Tag Locking::lock_tables(const LockCommand& command, bool alone) {
     names.resize(wanted.size(), name);
   }
   if (alone && !transaction_.is_open()) return "LOCK TABLE";  // it would end at once
-  if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
-  const auto answer = state_.locks.lock_tables(wanted, command.waits ? state_.settings.lock_timeout() : Duration{});
-  if (!answer) return std::unexpected(sql::to_sql_error(answer.error()));
-  switch (answer->outcome) {
+  must(transaction_.begin_implicit());
+  const auto answer = must(state_.locks.lock_tables(wanted, command.waits ? state_.settings.lock_timeout() : Duration{}));
+  switch (answer.outcome) {
     case TableLocks::Outcome::taken: break;
     case TableLocks::Outcome::busy:
       return refuse("55P03", command.waits ? "canceling statement due to lock timeout"
-                                           : "could not obtain lock on relation \"" + names[answer->at] + "\"");
+                                           : "could not obtain lock on relation \"" + names[answer.at] + "\"");
     case TableLocks::Outcome::deadlock:
       return refuse("40P01", "deadlock detected", "Others wait for what this transaction has locked: run it again.");
-    case TableLocks::Outcome::interrupted: {
-      SqlError error = sql::to_sql_error({Code::failed, "interrupted", {}, {}});
-      reword(error, state_.timed_out);
-      return std::unexpected(std::move(error));
-    }
+    case TableLocks::Outcome::interrupted: stop_waiting({Code::failed, "interrupted", {}, {}}, state_.timed_out);
   }
   connection_->lock_all_reads();
   return "LOCK TABLE";
 }
 
 /// False: another transaction has it.
-SqlResult<bool> Locking::lock_row(const LockingQuery& query, const Bytes& place, env::LockMode mode) {
-  const auto taken = connection_->lock_rows({&place, 1}, mode, false);
-  if (!taken) return std::unexpected(sql::to_sql_error(taken.error()));
-  if (*taken || query.wait == LockingQuery::Wait::skip) return *taken;
-  return refuse("55P03", "could not obtain lock on row in relation \"" + query.table + "\"");
+bool Locking::lock_row(const LockingQuery& query, const Bytes& place, env::LockMode mode) {
+  const bool taken = must(connection_->lock_rows({&place, 1}, mode, false));
+  if (taken || query.wait == LockingQuery::Wait::skip) return taken;
+  stop("55P03", "could not obtain lock on row in relation \"" + query.table + "\"");
 }
 
 /// Locks the rows that the query gets, and adds their keys to `parameters` and a condition on them to `conditions`. It adds nothing if the
-/// query may wait and they are too many.
-SqlResult<void> Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
-                                     Conditions& conditions) {
+/// query may wait and they are too many. Throws a Refusal.
+void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
+                          Conditions& conditions) {
   const auto known = schemas_.with_temporaries();
   const sql::Table* const table = known->find_table(query.table);
-  if (table == nullptr) return refuse("42P01", "relation \"" + query.table + "\" does not exist");
+  if (table == nullptr) stop("42P01", "relation \"" + query.table + "\" does not exist");
   const auto partition = table->id < temporary_ids ? Partition::find(*known, query.table) : std::nullopt;
-  if (partition && query.wait == LockingQuery::Wait::block) return {};
+  if (partition && query.wait == LockingQuery::Wait::block) return;
   const sql::Table& stored = partition ? *known->find_table(partition->parent) : *table;
   const size_t own = parameters.size(), size = query.keys.size();
   const std::string candidates = queries::with_conditions(query.candidates, conditions);
@@ -156,30 +151,25 @@ SqlResult<void> Locking::choose_rows(const LockingQuery& query, env::LockMode mo
   size_t found = 0;
   std::set<Bytes> seen;
   // The row may have changed since the candidates were read, until it was locked: it is read anew.
-  const auto take = [&](std::span<const codec::Value> row) -> SqlResult<bool> {
+  const auto take = [&](std::span<const codec::Value> row) {
     const auto [wanted, stored_key] = wanted_of(row, table->key_columns().size());
     const auto key = stored_key.last(size);
     if (found >= wanted) return false;
-    const auto place = lock_key_of(stored, stored_key);
-    if (!place) return std::unexpected(place.error());
-    if (!seen.insert(*place).second) return true;
+    const Bytes place = lock_key_of(stored, stored_key);
+    if (!seen.insert(place).second) return true;
     if (query.wait == LockingQuery::Wait::block) {
       if (++found > most) return false;
-      awaited.push_back(*place);
+      awaited.push_back(place);
       for (const codec::Value& value : key) keys.push_back({.name = {}, .value = value});
       return found < wanted;
     }
-    const auto locked = lock_row(query, *place, mode);
-    if (!locked) return std::unexpected(locked.error());
-    if (!*locked) return true;
+    if (!lock_row(query, place, mode)) return true;
     std::vector<sql::Parameter> asked = parameters;
     for (const codec::Value& value : key) asked.push_back({.name = {}, .value = value});
     connection_->lock_reads(mode);
     NoRows none;
-    const auto done = connection_->execute(check, asked, none);
-    if (!done) return std::unexpected(done.error());
-    if (done->rows == 0) return true;
-    if (++found > most) return too_many(most);
+    if (must(connection_->execute(check, asked, none)).rows == 0) return true;
+    if (++found > most) stop("54000", "a statement locks " + std::to_string(most) + " rows of this table at most", "add a LIMIT");
     keys.insert(keys.end(), asked.begin() + static_cast<ptrdiff_t>(own), asked.end());
     return found < wanted;
   };
@@ -188,49 +178,34 @@ SqlResult<void> Locking::choose_rows(const LockingQuery& query, env::LockMode mo
   const bool changed = connection_->has_changed(sql::row_prefix(stored)) ||
                        std::ranges::any_of(schemas_.temporary_tables(),
                                            [&](const sql::Table& one) { return sql::same_name(one.name, query.table); });
-  auto scout = changed ? SqlResult<sql::Session*>{&connection_.session()} : connection_.open_scout(candidates);
-  if (!scout) return std::unexpected(scout.error());
-  if (auto added = planner_.add_functions_for(candidates); !added) return std::unexpected(added.error());
+  sql::Session* const scout = changed ? &connection_.session() : must(connection_.open_scout(candidates));
+  must(planner_.add_functions_for(candidates));
   std::vector<std::vector<codec::Value>> waiting;
   size_t looked_at = 0;
   const size_t taken = sql::parameter_names(sql::parse_statement(candidates)).size();
-  const auto look = [&](const std::string& text) -> SqlResult<bool> {  // false: there are enough
-    LockCandidates sink{[&](std::span<const sql::ValueView> values) -> SqlResult<bool> {
+  const auto look = [&](const std::string& text) {  // false: there are enough
+    LockCandidates sink{[&](std::span<const sql::ValueView> values) {
       ++looked_at;
       std::vector<codec::Value> row;
       for (const auto& value : values) row.push_back(codec::to_owned(value));
       if (!changed) return take(row);
       waiting.push_back(std::move(row));
-      return waiting.size() < lock_candidates_max
-                 ? SqlResult<bool>{true}
-                 : refuse("54000", "SKIP LOCKED looks at 100000 rows at most in a transaction that has changed their table",
-                          "commit first");
+      if (waiting.size() < lock_candidates_max) return true;
+      stop("54000", "SKIP LOCKED looks at 100000 rows at most in a transaction that has changed their table", "commit first");
     }};
-    const auto done = (*scout)->execute(text, std::span{parameters}.first(std::min(taken, own)), sink);
-    if (sink.trouble) return std::unexpected(*sink.trouble);
-    if (!done && !sink.stopped) return std::unexpected(done.error());
+    const auto done = scout->execute(text, std::span{parameters}.first(std::min(taken, own)), sink);
+    if (sink.trouble) stop(*sink.trouble);
+    if (!done && !sink.stopped) stop(done.error());
     return !sink.stopped;
   };
-  auto more = changed ? SqlResult<bool>{true} : look(candidates + few);
-  if (more && *more && (changed || looked_at >= few_rows)) more = look(candidates);
-  if (!more) return std::unexpected(more.error());
-  for (const auto& row : waiting) {
-    const auto next = take(row);
-    if (!next) return std::unexpected(next.error());
-    if (!*next) break;
-  }
-  if (found > most) return {};
-  if (!awaited.empty()) {
-    const auto locked = connection_->lock_rows(awaited, mode, true);
-    if (!locked) {
-      SqlError error = sql::to_sql_error(locked.error());
-      reword(error, state_.timed_out);
-      return std::unexpected(std::move(error));
-    }
-  }
+  if (changed || (look(candidates + few) && looked_at >= few_rows)) look(candidates);
+  for (const auto& row : waiting)
+    if (!take(row)) break;
+  if (found > most) return;
+  if (!awaited.empty())
+    if (const auto locked = connection_->lock_rows(awaited, mode, true); !locked) stop_waiting(locked.error(), state_.timed_out);
   parameters.insert(parameters.end(), keys.begin(), keys.end());
   conditions[query.mark] = query.condition(found, own + 1);
-  return {};
 }
 
 bool Locking::finds_rows_first(const Statement& statement) {
@@ -247,7 +222,7 @@ Tag Locking::run(const Statement& statement, std::span<const sql::Parameter> par
     Conditions conditions;
     for (const LockingQuery& query : statement.written.locking) {
       if (!statement.sql().contains(query.mark)) continue;  // the writer has read it twice, and kept the other translation
-      if (auto chosen = choose_rows(query, statement.written.lock_mode, all, conditions); !chosen)
+      if (auto chosen = define::caught([&] { choose_rows(query, statement.written.lock_mode, all, conditions); }); !chosen)
         return std::unexpected(chosen.error());
     }
     const auto made = Statement::of(statement.text, {.sql = queries::with_conditions(statement.sql(), conditions),

@@ -11,18 +11,21 @@
 
 namespace ddb::pg {
 
-/// Of one session. Not thread-safe; calls may suspend the caller.
-class Locking {
- public:
-  Locking(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction, Planner& planner,
-          Executor& executor)
-      : state_{state},
-        connection_{connection},
-        schemas_{schemas},
-        transaction_{transaction},
-        planner_{planner},
-        executor_{executor} {}
+struct LockingUses {
+  SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  Transaction& transaction_;
+  Planner& planner_;
+  Executor& executor_;
+};
 
+/// Of one session. Not thread-safe; calls may suspend the caller.
+class Locking : private LockingUses {
+ public:
+  explicit Locking(const LockingUses& uses) : LockingUses{uses} {}
+
+  /// It may also throw its error (define/refusals.hpp).
   Tag lock_tables(const LockCommand& command, bool alone);
   /// Whether the statement is one for run().
   bool finds_rows_first(const Statement& statement);
@@ -31,16 +34,9 @@ class Locking {
  private:
   using Conditions = std::map<std::string, std::string, std::less<>>;  // by the marks of the queries whose rows are chosen
 
-  SqlResult<void> choose_rows(const queries::LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
-                              Conditions& conditions);
-  SqlResult<bool> lock_row(const queries::LockingQuery& query, const Bytes& place, env::LockMode mode);
-
-  SessionState& state_;
-  SqlConnection& connection_;
-  SchemaView& schemas_;
-  Transaction& transaction_;
-  Planner& planner_;
-  Executor& executor_;
+  void choose_rows(const queries::LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
+                   Conditions& conditions);
+  bool lock_row(const queries::LockingQuery& query, const Bytes& place, env::LockMode mode);
 };
 
 }  // namespace ddb::pg

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "pg/define/checked_change.hpp"
-#include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/execute/changing_with.hpp"
 #include "pg/execute/read_statement.hpp"
@@ -50,6 +49,16 @@ bool nests_too_deeply(std::string_view text) {
 
 }  // namespace
 
+Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, std::span<const uint32_t> parameter_types) {
+  return {.text = text,
+          .schema = schema,
+          .zone = state_.settings.zone(),
+          .path = schemas_.search_path(schema),
+          .parameters = parameter_types,
+          .unix_microseconds = state_.surroundings.unix_microseconds(),
+          .escapes = !state_.settings.parsed().standard_strings};
+}
+
 SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::span<const uint32_t> parameter_types) {
   if (connection_.is_open() && !transaction_.has_failed())
     if (auto known = connection_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
@@ -58,13 +67,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::
     (void)transaction_.ready_session();  // which knows dropped tables
   auto schema = schemas_.with_temporaries();
   if (auto past = connection_.is_open() && !transaction_.has_failed() ? schemas_.past(text) : nullptr) schema = std::move(past);
-  return read({.text = text,
-               .schema = *schema,
-               .zone = state_.settings.zone(),
-               .path = schemas_.search_path(*schema),
-               .parameters = parameter_types,
-               .unix_microseconds = state_.surroundings.unix_microseconds(),
-               .escapes = !state_.settings.parsed().standard_strings});
+  return read(reading_of(*schema, text, parameter_types));
 }
 
 SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {

@@ -21,6 +21,8 @@ class Planner {
           PreparedStatements& prepared)
       : state_{state}, connection_{connection}, schemas_{schemas}, transaction_{transaction}, prepared_{prepared} {}
 
+  /// With the settings of the session.
+  Reading reading_of(const sql::Schema& schema, std::string_view text = {}, std::span<const uint32_t> parameter_types = {});
   /// `parameter_types`: as far as the client has declared them.
   SqlResult<std::shared_ptr<Statement>> read(std::string_view text, std::span<const uint32_t> parameter_types = {});
   /// Of a function, which gives the schema and its variables.

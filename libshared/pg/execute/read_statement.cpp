@@ -23,9 +23,8 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try
     for (const auto reader : {command_statement, definition_statement})
       if (auto read = reader(tree->root(), reading); !read || *read) return read;
   if (!tree)
-    if (auto read = respelled_command(reading, tree.error()); !read || *read) return read;
-  if (!tree)
-    if (auto read = definition_in_dialect(reading, tree.error()); !read || *read) return read;
+    for (const auto reader : {respelled_command, definition_in_dialect})
+      if (auto read = reader(reading, tree.error()); !read || *read) return read;
   if (tree && tree->root().is("MergeStmt")) return refuse("0A000", "MERGE is not supported", "write INSERT ... ON CONFLICT");
   auto sql = in_sqlite(reading.text);  // PRAGMA and its like
   if (!sql) return std::unexpected(sql.error());

@@ -8,17 +8,19 @@
 
 namespace ddb::pg {
 
+struct RunnerUses {
+  SessionState& state_;
+  SqlConnection& connection_;
+  Transaction& transaction_;
+  Notifications& notifications_;
+  Monitor& monitor_;
+  Performer& performer_;
+};
+
 /// Of one session. Not thread-safe; run() may suspend the caller, and interrupt() and time_out() may be called meanwhile.
-class Runner {
+class Runner : private RunnerUses {
  public:
-  Runner(SessionState& state, SqlConnection& connection, Transaction& transaction, Notifications& notifications, Monitor& monitor,
-         Performer& performer)
-      : state_{state},
-        connection_{connection},
-        transaction_{transaction},
-        notifications_{notifications},
-        monitor_{monitor},
-        performer_{performer} {}
+  explicit Runner(const RunnerUses& uses) : RunnerUses{uses} {}
 
   /// `alone`: no other statement may belong to its transaction (TB2).
   Tag run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
@@ -42,12 +44,6 @@ class Runner {
  private:
   Tag measure(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
 
-  SessionState& state_;
-  SqlConnection& connection_;
-  Transaction& transaction_;
-  Notifications& notifications_;
-  Monitor& monitor_;
-  Performer& performer_;
   gateway::Gate::Pass admission_{state_.surroundings.gate};
   bool running_ = false;
 };

@@ -2,21 +2,21 @@
 
 #include <algorithm>
 
-#include "sql/parse/sql_error.hpp"
+#include "pg/define/refusals.hpp"
 
 namespace ddb::pg {
+
+using define::must;
 
 namespace {
 
 /// Rows of texts.
-SqlResult<void> give_texts(sql::RowSink& rows, const std::vector<std::string>& names,
-                           const std::vector<std::vector<std::string>>& table) {
+Tag give_texts(sql::RowSink& rows, const std::vector<std::string>& names, const std::vector<std::vector<std::string>>& table) {
   std::vector<sql::ColumnInfo> columns;
   for (const auto& name : names) columns.push_back({name, "text"});
-  Result<void> taken = rows.columns(columns);
-  for (size_t i = 0; taken && i < table.size(); ++i)
-    taken = rows.row(std::vector<sql::ValueView>(table[i].begin(), table[i].end()));
-  return taken ? SqlResult<void>{} : std::unexpected(sql::to_sql_error(taken.error()));
+  must(rows.columns(columns));
+  for (const auto& row : table) must(rows.row(std::vector<sql::ValueView>(row.begin(), row.end())));
+  return "SHOW";
 }
 
 }  // namespace
@@ -28,12 +28,11 @@ std::string shown_setting(const Settings& settings, const std::string& name) {
 }
 
 Tag SettingCommands::set(const SetCommand& command, bool alone) {
-  if (auto begun = command.local && !alone ? transaction_.begin_implicit() : SqlResult<void>{}; !begun)
-    return std::unexpected(begun.error());
+  if (command.local && !alone) must(transaction_.begin_implicit());
   if (command.local && !transaction_.is_open())
     notices_.notice(Severity::warning, "25P01", "SET LOCAL can only be used in transaction blocks");
-  if (auto done = connection_.change_setting(command, transaction_.is_open()); !done) return std::unexpected(done.error());
-  if (auto isolated = connection_.isolate(); !isolated) return std::unexpected(isolated.error());
+  must(connection_.change_setting(command, transaction_.is_open()));
+  must(connection_.isolate());
   return "SET";
 }
 
@@ -42,9 +41,7 @@ Tag SettingCommands::set_transaction(const SetTransactionCommand& command) {
   if (!command.session) {
     if (!transaction_.in_block())
       return notices_.notice(Severity::warning, "25P01", "SET TRANSACTION can only be used in transaction blocks"), "SET";
-    if (auto applied = command.snapshot ? transaction_.import_snapshot(*command.snapshot) : transaction_.apply(command.modes);
-        !applied)
-      return std::unexpected(applied.error());
+    must(command.snapshot ? transaction_.import_snapshot(*command.snapshot) : transaction_.apply(command.modes));
     return "SET";
   }
   if (read_only) (void)settings_.set("default_transaction_read_only", *read_only ? "on" : "off");
@@ -56,32 +53,27 @@ Tag SettingCommands::set_constraints(const ConstraintsCommand& command) {
   if (!transaction_.is_open())
     return notices_.notice(Severity::warning, "25P01", "SET CONSTRAINTS can only be used in transaction blocks"),
            "SET CONSTRAINTS";
-  auto checked = command.names.empty() ? connection_->defer_constraints(command.defer) : SqlResult<void>{};
-  for (size_t i = 0; checked && i < command.names.size(); ++i)
-    checked = connection_->defer_constraint(command.names[i], command.defer);
-  return checked ? Tag{"SET CONSTRAINTS"} : std::unexpected(checked.error());
+  if (command.names.empty()) must(connection_->defer_constraints(command.defer));
+  for (const std::string& name : command.names) must(connection_->defer_constraint(name, command.defer));
+  return "SET CONSTRAINTS";
 }
 
 Tag SettingCommands::reset(const ResetCommand& command) {
-  if (sql::equal_nocase(command.name, "all")) return settings_.reset_all("role"), "RESET";
-  const auto done = settings_.reset(command.name);
-  return done ? Tag{"RESET"} : std::unexpected(done.error());
+  if (sql::equal_nocase(command.name, "all")) settings_.reset_all("role");
+  else must(settings_.reset(command.name));
+  return "RESET";
 }
 
 Tag SettingCommands::show(const ShowCommand& command, Receiver& rows) {
-  if (sql::equal_nocase(command.name, "ddb.seen")) {
-    if (auto learnt = connection_.learn_seen(); !learnt) return std::unexpected(learnt.error());
-  }
+  if (sql::equal_nocase(command.name, "ddb.seen")) must(connection_.learn_seen());
   if (sql::equal_nocase(command.name, "all")) {
     std::vector<std::vector<std::string>> all;
     for (const auto& [name, value] : settings_.all()) all.push_back({name, value, ""});
-    const auto given = give_texts(rows, {"name", "setting", "description"}, all);
-    return given ? Tag{"SHOW"} : std::unexpected(given.error());
+    return give_texts(rows, {"name", "setting", "description"}, all);
   }
   const auto value = settings_.get(command.name);
   if (!value) return refuse("42704", "unrecognized configuration parameter \"" + command.name + "\"");
-  const auto given = give_texts(rows, {shown_setting(settings_, command.name)}, {{*value}});
-  return given ? Tag{"SHOW"} : std::unexpected(given.error());
+  return give_texts(rows, {shown_setting(settings_, command.name)}, {{*value}});
 }
 
 }  // namespace ddb::pg

@@ -11,7 +11,7 @@ namespace ddb::pg {
 /// The column name of SHOW: PostgreSQL's spelling of the setting.
 std::string shown_setting(const Settings& settings, const std::string& name);
 
-/// Of one session. Not thread-safe.
+/// Of one session. Not thread-safe. Errors may also be thrown (define/refusals.hpp).
 class SettingCommands {
  public:
   SettingCommands(Settings& settings, SqlConnection& connection, Transaction& transaction, Notices& notices)

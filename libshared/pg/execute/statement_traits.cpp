@@ -45,6 +45,10 @@ bool writes(const Statement& statement) {
 
 bool is_setting(const Command& command) { return is_one_of<SetCommand, ResetCommand, ShowCommand, DiscardCommand>(command); }
 
+bool is_transactional(const Command& command) {
+  return is_one_of<SqlCommand, DoCommand, BeginCommand, SetCommand, LockCommand>(command);
+}
+
 bool is_definition(const Statement& statement) {
   if (statement.is_sql()) return defines(statement.kind);
   return !is_one_of<CopyCommand, DeclareCommand, FetchCommand, ExecuteCommand, DoCommand, CreateAsCommand, MaterializedCommand,

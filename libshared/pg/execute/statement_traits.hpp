@@ -21,6 +21,8 @@ uint64_t rows_in_tag(std::string_view tag);
 bool writes(const Statement& statement);
 /// SET, RESET, SHOW or DISCARD.
 bool is_setting(const Command& command);
+/// A rollback undoes it.
+bool is_transactional(const Command& command);
 /// What it runs may read and change rows for its own ends.
 bool is_definition(const Statement& statement);
 /// A cursor that has yet to compute its first row may see what there is behind it.

@@ -76,11 +76,11 @@ class Reader {
  public:
   explicit Reader(std::string_view text) : text_{text}, tokens_{scan(text)} {}
 
-  SqlResult<Block> read() {
+  /// Throws an SqlError.
+  Block read() {
     Block out = block();
     accept(";");
     expect(at_ == last());
-    if (failed_) return std::unexpected(*std::move(failed_));
     return out;
   }
 
@@ -93,9 +93,8 @@ class Reader {
   bool is(std::string_view wanted) const { return tokens_.is(at_, wanted); }
   bool is_any(Tokens::Words wanted) const { return tokens_.is_any(at_, wanted); }
   bool accept(std::string_view wanted) { return is(wanted) && ++at_ > 0; }
-  void fail(const char* sqlstate, std::string message) {
-    if (!failed_) failed_ = refuse(sqlstate, std::move(message)).error();
-    at_ = last();
+  [[noreturn]] static void fail(const char* sqlstate, std::string message) {
+    throw SqlError{refuse(sqlstate, std::move(message)).error()};
   }
   void expect(bool found) {
     if (!found)
@@ -103,7 +102,7 @@ class Reader {
   }
   std::string name() {
     expect(tokens_.is_name(at_));
-    return at_ < last() ? sql::to_lower(sql::unquote(at(at_++))) : std::string{};
+    return sql::to_lower(tokens_.name(at_++));
   }
   std::string cut(size_t first, size_t end) const { return std::string{tokens_.cut(first, end)}; }
 
@@ -132,8 +131,8 @@ class Reader {
   Block block() {
     Block out{.label = label()};
     around_.push_back({out.label, false});
-    while (!failed_ && accept("DECLARE")) {
-      while (!failed_ && !is("BEGIN") && !is("DECLARE")) {
+    while (accept("DECLARE")) {
+      while (!is("BEGIN") && !is("DECLARE")) {
         out.variables.push_back(variable());
         if (std::ranges::count(out.variables, out.variables.back().name, &Block::Variable::name) > 1)
           fail("42601", "duplicate declaration at or near \"" + out.variables.back().name + "\"");
@@ -142,7 +141,7 @@ class Reader {
     expect(accept("BEGIN"));
     out.steps = steps();
     if (accept("EXCEPTION"))
-      while (!failed_ && accept("WHEN")) out.handlers.push_back(handler());
+      while (accept("WHEN")) out.handlers.push_back(handler());
     expect(accept("END"));
     end_label();
     return out;
@@ -163,7 +162,7 @@ class Reader {
       out.alias = target();
     } else if (accept_scroll(), accept("CURSOR")) {
       out.type = "refcursor", out.value = sql::quote_text(out.name);
-      for (bool more = accept("("); more && !failed_; more = !accept(")") && (expect(accept(",")), true))
+      for (bool more = accept("("); more; more = !accept(")") && (expect(accept(",")), true))
         out.arguments.push_back({.name = name(), .type = text_until({}, true)});
       expect(accept("FOR") || accept("IS"));
       out.query = text_until();
@@ -201,7 +200,7 @@ class Reader {
   std::string condition() {
     if (accept("SQLSTATE")) {
       expect(at_ < last() && tokens_[at_].kind == TokenKind::string && literal(text_, tokens_[at_]).size() == 5);
-      return failed_ ? "" : literal(text_, tokens_[at_++]);
+      return literal(text_, tokens_[at_++]);
     }
     std::string said = name();
     if (state_of(said).empty()) fail("42704", "unrecognized exception condition \"" + said + "\"");
@@ -213,7 +212,7 @@ class Reader {
     do {
       const std::string said = accept("OTHERS") ? "" : condition();
       out.states.emplace_back(state_of(said).empty() ? said : state_of(said));
-    } while (!failed_ && accept("OR"));
+    } while (accept("OR"));
     expect(accept("THEN"));
     out.steps = steps();
     return out;
@@ -222,7 +221,7 @@ class Reader {
   std::vector<BlockStep> steps() {
     std::vector<BlockStep> out;
     if (++nested_ > nested_max) fail("54001", fmt::format("blocks of PL/pgSQL are nested more than {} levels deep", nested_max));
-    while (!failed_ && at_ < last() && !is_any({"END", "ELSE", "ELSIF", "ELSEIF", "WHEN", "EXCEPTION"})) {
+    while (at_ < last() && !is_any({"END", "ELSE", "ELSIF", "ELSEIF", "WHEN", "EXCEPTION"})) {
       if (is("NULL") && tokens_.is(at_ + 1, ";")) at_ += 2;
       else out.push_back(step());
     }
@@ -235,8 +234,7 @@ class Reader {
     const std::string label = this->label();
     if (is("DECLARE") || is("BEGIN")) {
       at_ = begin;
-      BlockStep out{.kind = BlockStep::Kind::block};
-      out.block = std::make_shared<Block>(block());
+      BlockStep out{.kind = Kind::block, .block = std::make_shared<Block>(block())};
       end_statement();
       return out;
     }
@@ -266,8 +264,7 @@ class Reader {
     out.dynamic = accept("EXECUTE");
     out.text = out.dynamic ? expression({"INTO", "USING", end}) : expression({end});
     if (out.kind == Kind::statement && accept("INTO")) targets(out);
-    for (bool more = accept("USING"); more && !failed_; more = accept(","))
-      out.arguments.push_back(expression({"INTO", end}, true));
+    for (bool more = accept("USING"); more; more = accept(",")) out.arguments.push_back(expression({"INTO", end}, true));
     if (out.kind == Kind::statement && accept("INTO")) targets(out);
     return out;
   }
@@ -299,7 +296,7 @@ class Reader {
       out.into.push_back(target());
       expect(accept_assignment());
       out.arguments.push_back(name());
-    } while (!failed_ && accept(","));
+    } while (accept(","));
     return out;
   }
 
@@ -307,7 +304,7 @@ class Reader {
   BlockStep opening() {
     BlockStep out{.kind = Kind::open, .cursor = target()};
     if (accept_scroll(), accept("FOR")) return query(std::move(out));
-    for (bool more = accept("("); more && !failed_; more = !accept(")") && (expect(accept(",")), true)) {
+    for (bool more = accept("("); more; more = !accept(")") && (expect(accept(",")), true)) {
       const bool named = tokens_.is_name(at_) && (at(at_ + 1) == ":=" || at(at_ + 1) == ":");
       out.into.push_back(named ? name() : "");
       if (named) accept_assignment();
@@ -362,7 +359,7 @@ class Reader {
   void targets(BlockStep& out) {
     out.strict = accept("STRICT");
     do out.into.push_back(target());
-    while (!failed_ && accept(","));
+    while (accept(","));
   }
 
   /// SQL, which may say INTO variables anywhere outside parentheses.
@@ -370,17 +367,15 @@ class Reader {
     BlockStep out;
     const size_t first = at_;
     size_t open = 0;
-    std::string before;
     for (; at_ < last() && !is(";"); ++at_) {
       if (is("(")) ++open;
       if (is(")")) open -= open > 0 ? 1 : 0;
       const bool into = open == 0 && at_ > first && is("INTO") && !tokens_.is(at_ - 1, "INSERT") &&
                         !tokens_.is(at_ - 1, "MERGE") && out.into.empty();
       if (!into) continue;
-      before = cut(first, at_++) + " ";
+      out.text = cut(first, at_++) + " ";
       targets(out);
-      const std::string behind = text_until();
-      out.text = before + behind;
+      out.text += text_until();
       return out;
     }
     out.text = cut(first, at_);
@@ -394,7 +389,7 @@ class Reader {
       std::string condition = expression({"THEN"});
       expect(accept("THEN"));
       out.branches.push_back({std::move(condition), steps()});
-    } while (!failed_ && (accept("ELSIF") || accept("ELSEIF")));
+    } while (accept("ELSIF") || accept("ELSEIF"));
     if (accept("ELSE")) out.branches.push_back({{}, steps()});
     expect(accept("END") && accept("IF"));
     return out;
@@ -415,7 +410,7 @@ class Reader {
   BlockStep cases() {
     BlockStep out{.kind = Kind::choose};
     const std::string subject = is("WHEN") ? "" : expression({"WHEN"});
-    while (!failed_ && accept("WHEN")) {
+    while (accept("WHEN")) {
       const std::string values = expression({"THEN"});
       expect(accept("THEN"));
       out.branches.push_back({subject.empty() ? values : fmt::format("pg_case IN ({})", values), steps()});
@@ -496,7 +491,7 @@ class Reader {
     out.level = level == levels.end() ? "exception" : *level;
     if (tokens_[at_].kind == TokenKind::string) {
       while (tokens_[at_].kind == TokenKind::string) out.text += literal(text_, tokens_[at_++]);
-      while (!failed_ && accept(",")) out.arguments.push_back(expression({"USING"}, true));
+      while (accept(",")) out.arguments.push_back(expression({"USING"}, true));
       size_t wanted = 0;
       for (size_t i = 0; i < out.text.size(); ++i) wanted += out.text[i] != '%' ? 0 : out.text[i + 1] == '%' ? (++i, 0) : 1;
       if (wanted != out.arguments.size())
@@ -505,7 +500,7 @@ class Reader {
     } else if (!is("USING")) {
       out.options.emplace_back("errcode", sql::quote_text(condition()));
     }
-    for (bool more = accept("USING"); more && !failed_; more = accept(",")) {
+    for (bool more = accept("USING"); more; more = accept(",")) {
       std::string option = name();
       if (std::ranges::count(options, option) == 0)
         fail("42601", "unrecognized RAISE statement option at or near \"" + option + "\"");
@@ -526,7 +521,6 @@ class Reader {
   Tokens tokens_;
   size_t at_ = 0;
   int nested_ = 0;
-  std::optional<SqlError> failed_;
 };
 
 }  // namespace
@@ -538,7 +532,7 @@ std::string_view state_of(std::string_view condition) {
   return is_name ? conditions.substr(at + condition.size() + 2, 5) : std::string_view{};
 }
 
-SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body) {
+SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body) try {
   Conflicts conflicts = Conflicts::error;
   for (size_t first = first_token(body).offset; body.substr(first).starts_with('#'); first = first_token(body).offset) {
     sql::Lexer lexer{body, first + 1};
@@ -550,10 +544,11 @@ SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body) {
     if (of_conflicts && said != "error") conflicts = said == "use_column" ? Conflicts::use_column : Conflicts::use_variable;
     body.remove_prefix(value.end());
   }
-  auto block = Reader{body}.read();
-  if (!block) return std::unexpected(block.error());
+  auto block = std::make_shared<Block>(Reader{body}.read());
   block->conflicts = conflicts;
-  return std::make_shared<const Block>(*std::move(block));
+  return block;
+} catch (SqlError& error) {
+  return std::unexpected(std::move(error));
 }
 
 std::shared_ptr<const Block> block_of_statements(std::string_view body, bool returns) {

@@ -28,13 +28,10 @@ std::string with_escapes(std::string_view text) {
   if (!text.contains('\\')) return std::string{text};
   std::string out;
   for (size_t at = 0; at < text.size();) {
-    if (const size_t behind = passed(text, at); behind > at) {
+    if (text[at] != '\'') {
+      const size_t behind = std::max(passed(text, at), at + 1);
       out += text.substr(at, behind - at);
       at = behind;
-      continue;
-    }
-    if (text[at] != '\'') {
-      out += text[at++];
       continue;
     }
     const bool marked = at > 0 && (text[at - 1] | 32) >= 'a' && (text[at - 1] | 32) <= 'z';  // E'...', x'...', or date'...'

@@ -1,6 +1,7 @@
 #include "pg/parse/scan.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "pg/type/utf8.hpp"
 
@@ -75,15 +76,10 @@ Token own(std::string_view text, const sql::Token& plain, const Tokens& before, 
 }
 
 /// A number of at most `count` digits of that base at the start of `text`, which loses them.
-uint32_t take_number(std::string_view& text, size_t count, uint32_t base) {
+uint32_t take_number(std::string_view& text, size_t count, int base) {
   uint32_t value = 0;
-  for (; count > 0 && !text.empty(); --count) {
-    const char c = text.front();
-    const uint32_t digit = is_digit(c) ? static_cast<uint32_t>(c - '0') : (c | 32) >= 'a' && (c | 32) <= 'f' ? static_cast<uint32_t>((c | 32) - 'a' + 10) : base;
-    if (digit >= base) break;
-    value = value * base + digit;
-    text.remove_prefix(1);
-  }
+  const char* const end = std::from_chars(text.data(), text.data() + std::min(count, text.size()), value, base).ptr;
+  text.remove_prefix(static_cast<size_t>(end - text.data()));
   return value;
 }
 
@@ -114,17 +110,11 @@ std::string unescape(std::string_view text) {
       continue;
     }
     text.remove_prefix(1);
-    switch (escape) {
-      case 'b': out += '\b'; break;
-      case 'f': out += '\f'; break;
-      case 'n': out += '\n'; break;
-      case 'r': out += '\r'; break;
-      case 't': out += '\t'; break;
-      case 'x': out += static_cast<char>(take_number(text, 2, 16)); break;
-      case 'u': append_utf8(out, take_character(text)); break;
-      case 'U': append_utf8(out, take_number(text, 8, 16)); break;
-      default: out += escape;
-    }
+    if (const size_t known = std::string_view{"bfnrt"}.find(escape); known != text.npos) out += "\b\f\n\r\t"[known];
+    else if (escape == 'x') out += static_cast<char>(take_number(text, 2, 16));
+    else if (escape == 'u') append_utf8(out, take_character(text));
+    else if (escape == 'U') append_utf8(out, take_number(text, 8, 16));
+    else out += escape;
   }
   return out;
 }

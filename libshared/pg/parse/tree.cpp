@@ -15,6 +15,7 @@
 
 #include "pg/parse/newer_grammar.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/type/utf8.hpp"
 
 static_assert(PG_VERSION_NUM >= 150000 && PG_VERSION_NUM < 180000,
               "ddb reads the trees of libpg_query 15 to 17: install one of these");
@@ -33,13 +34,14 @@ constexpr std::array<std::string_view, 8> idle_members{"location", "funcformat",
 constexpr size_t name_max = 63;  // bytes: the grammar cuts longer names, which ddb keeps whole
 constexpr char long_name_mark = '\x01';
 
+bool is_word_byte(char c) { return (c & 0x80) != 0 || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z'); }
+
 /// Puts a mark and a number in place of each long name, and returns these names. Offsets stay.
 std::vector<std::string> take_long_names(std::string& text) {
   std::vector<std::string> names;
   size_t run = 0, quoted = 0;  // bytes of a word, and those behind an open quote
   const auto is_long = [&](char c) {
-    run = (c & 0x80) != 0 || c == '_' || c == '$' || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') ? run + 1
-                                                                                                                        : 0;
+    run = is_word_byte(c) || c == '_' || c == '$' ? run + 1 : 0;
     quoted = c == '"' ? quoted == 0 : quoted + (quoted > 0);
     return run > name_max || quoted > name_max;
   };
@@ -59,11 +61,9 @@ std::vector<std::string> take_long_names(std::string& text) {
 
 /// An upper bound that needs no knowledge of quotes: a run of letters or digits, or any other visible character.
 size_t tokens_at_most(std::string_view text) {
-  const auto in_word = [](char c) {
-    return (c & 0x80) != 0 || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z');
-  };
   size_t count = 0;
-  for (size_t i = 0; i < text.size(); ++i) count += text[i] != ' ' && !(i > 0 && in_word(text[i]) && in_word(text[i - 1]));
+  for (size_t i = 0; i < text.size(); ++i)
+    count += text[i] != ' ' && !(i > 0 && is_word_byte(text[i]) && is_word_byte(text[i - 1]));
   return count;
 }
 
@@ -89,14 +89,6 @@ PgQueryParseResult parse_on_own_stack(const std::string& text, size_t tokens) {
                  }}
       .resume();
   return result;
-}
-
-/// PostgreSQL counts characters, from 1.
-size_t offset_of_character(std::string_view text, int place) {
-  size_t offset = 0;
-  for (int left = place; offset < text.size(); ++offset)
-    if ((text[offset] & 0xc0) != 0x80 && --left <= 0) break;
-  return offset;
 }
 
 std::unexpected<SqlError> too_complex(const char* why) { return refuse("54001", "statement is too complex", why); }
@@ -290,8 +282,9 @@ SqlResult<Tree> Tree::of(std::string_view statement) {
   if (error != nullptr) {
     if (std::string_view{error->message}.starts_with("memory exhausted")) return too_complex("it is nested too deeply");
     auto refusal = refuse("42601", error->message);
-    if (error->cursorpos > 0)
-      refusal.error().position = sql::Position{.offset = offset_of_character(statement, error->cursorpos)};
+    if (error->cursorpos > 0)  // PostgreSQL counts characters, from 1
+      refusal.error().position =
+          sql::Position{.offset = std::min(behind_characters(statement, 0, error->cursorpos - 1), statement.size())};
     return refusal;
   }
   const Node* const all = TreeReader{*tree.memory_, statement}.read();

@@ -4,8 +4,10 @@
 #include <utility>
 
 #include "base/overloaded.hpp"
+#include "pg/execute/statement_traits.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/type/utf8.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg {
@@ -13,23 +15,6 @@ namespace ddb::pg {
 namespace {
 
 constexpr int query_repetitions_max = 8;  // TB4
-
-/// A rollback undoes it.
-bool is_transactional(const Command& command) {
-  return std::holds_alternative<SqlCommand>(command) || std::holds_alternative<DoCommand>(command) ||
-         std::holds_alternative<BeginCommand>(command) || std::holds_alternative<SetCommand>(command) ||
-         std::holds_alternative<LockCommand>(command);
-}
-
-/// Characters of UTF-8: bytes that continue none.
-size_t count_characters(std::string_view text) {
-  return static_cast<size_t>(std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; }));
-}
-
-Status status_of(const Transaction& transaction) {
-  if (!transaction.in_block()) return Status::idle;
-  return transaction.has_failed() ? Status::failed : Status::transaction;
-}
 
 void decode_texts(Message& message, const Encoding& encoding) {
   if (encoding.is_utf8()) return;
@@ -46,10 +31,7 @@ void decode_texts(Message& message, const Encoding& encoding) {
   read(bind->portal), read(bind->statement);
   const auto& formats = bind->parameter_formats;
   for (size_t i = 0; i < bind->values.size(); ++i) {
-    const Format format = formats.empty()       ? Format::text
-                          : formats.size() == 1 ? formats[0]
-                          : i < formats.size()  ? formats[i]
-                                                : Format::text;
+    const Format format = formats.size() == 1 ? formats[0] : i < formats.size() ? formats[i] : Format::text;
     if (bind->values[i] && format == Format::text) read(*bind->values[i]);
   }
 }
@@ -70,11 +52,7 @@ bool Conversation::work() {
     const Message* next = reader_.peek();
     if (execute_ && next != nullptr) {  // TB2: what comes next is known
       const Execute execute_now = *std::exchange(execute_, {});
-      const bool alone = std::holds_alternative<Sync>(*next);
-      if (auto done = extended_.execute(execute_now, alone); !done) {
-        fail(done.error());
-        skipping_ = true;
-      }
+      answer(extended_.execute(execute_now, std::holds_alternative<Sync>(*next)));
       continue;
     }
     if (next == nullptr) {
@@ -101,13 +79,6 @@ bool Conversation::handle(Message& message) {
   }
   decode_message(message, state_.settings);
   if (skipping_ && !std::holds_alternative<Sync>(message) && !std::holds_alternative<Terminate>(message)) return true;
-  const auto answer = [&](const SqlResult<void>& done) {
-    if (done) return true;
-    fail(done.error(),
-         std::holds_alternative<Parse>(message) ? std::string_view{std::get<Parse>(message).sql} : std::string_view{});
-    skipping_ = true;
-    return true;
-  };
   return std::visit(
       Overloaded{
           [&](SslRequest) { return output_.bytes() += 'N', output_.flush(); },
@@ -115,10 +86,10 @@ bool Conversation::handle(Message& message) {
           [&](const CancelRequest& cancel) { return state_.surroundings.cancel(cancel.process, cancel.secret), false; },
           [&](const Startup& startup) { return start(startup), true; },
           [&](SimpleQuery& query) { return begin_query(std::move(query)), true; },
-          [&](Parse& parse_now) { return answer(extended_.parse(parse_now)); },
-          [&](Bind& bind_now) { return answer(extended_.bind(bind_now)); },
-          [&](const Describe& describe_now) { return answer(extended_.describe(describe_now, reader_.peek())); },
-          [&](const Close& close_now) { return answer(extended_.close(close_now)); },
+          [&](Parse& parse_now) { return answer(extended_.parse(parse_now), parse_now.sql), true; },
+          [&](Bind& bind_now) { return answer(extended_.bind(bind_now)), true; },
+          [&](const Describe& describe_now) { return answer(extended_.describe(describe_now, reader_.peek())), true; },
+          [&](const Close& close_now) { return answer(extended_.close(close_now)), true; },
           [&](Execute& execute_later) { return execute_ = std::move(execute_later), true; },
           [&](Flush) { return output_.flush(); },
           [&](Sync) { return sync(), true; },
@@ -132,9 +103,16 @@ bool Conversation::handle(Message& message) {
             return ready(), true;
           },
           [&](const PasswordMessage& password) { return login_.prove(password), follow_login(), true; },
-          [&](const Malformed& malformed) { return answer(refuse("08P01", malformed.reason)); },
+          [&](const Malformed& malformed) { return answer(refuse("08P01", malformed.reason)), true; },
       },
       message);
+}
+
+/// Of a message of the extended protocol. `text`: the statement in it.
+void Conversation::answer(const SqlResult<void>& done, std::string_view text) {
+  if (done) return;
+  fail(done.error(), text);
+  skipping_ = true;
 }
 
 void Conversation::start(const Startup& message) {
@@ -155,7 +133,6 @@ void Conversation::begin_query(SimpleQuery message) {
   query_ = Query{.text = std::move(message.sql), .statements = {}};
   if (auto valid = check_utf8(query_->text); !valid) {
     fail(valid.error());
-    query_.reset();
     return ready();
   }
   query_->statements = split(query_->text);
@@ -214,7 +191,6 @@ void Conversation::run_query() {
     query_->next = query_->statements.size();
   }
   if (auto ended = transaction_.end_implicit(); !ended) fail(ended.error());
-  query_.reset();
   ready();
 }
 
@@ -242,7 +218,10 @@ void Conversation::ready() {
   for (const auto& [name, value] : state_.settings.take_changes()) put_parameter_status(output_.bytes(), name, value);
   query_.reset();
   tell_heard();
-  if (!output_.leaves()) put_ready(output_.bytes(), status_of(transaction_));
+  const Status status = !transaction_.in_block()    ? Status::idle
+                        : transaction_.has_failed() ? Status::failed
+                                                    : Status::transaction;
+  if (!output_.leaves()) put_ready(output_.bytes(), status);
   resting_ = !transaction_.in_block();
   const int64_t patience = transaction_.in_block() ? state_.settings.parsed().idle_timeout : 0;
   if (patience > 0) idle_ = true, state_.surroundings.alarm(patience);
@@ -256,7 +235,7 @@ void Conversation::fail(SqlError error, std::string_view text, size_t offset) {
   const bool placed = error.position && !text.empty();
   const size_t at = placed ? std::min(offset + error.position->offset, text.size()) : 0;
   Report report = errors_.report_of(error, placed ? text.substr(at) : std::string_view{});
-  if (placed) report.position = count_characters(text.substr(0, at)) + 1;
+  if (placed) report.position = static_cast<size_t>(characters_in(text.substr(0, at))) + 1;
   output_.tell(std::move(report));
   transaction_.fail();
 }

@@ -19,26 +19,27 @@ namespace ddb::pg {
 
 constexpr const char* stopping_words = "terminating connection: the gateway is stopping";
 
+struct ConversationUses {
+  SessionState& state_;
+  SqlConnection& connection_;
+  Transaction& transaction_;
+  Notifications& notifications_;
+  ErrorReports& errors_;
+  PreparedStatements& prepared_;
+  Planner& planner_;
+  SharedStatements& shared_;
+  Runner& runner_;
+  Login& login_;
+  Portals& portals_;
+  ExtendedQuery& extended_;
+  CopyIn& copy_;
+  Output& output_;
+};
+
 /// Not thread-safe. work() may be suspended where SQL is; the other calls may be made meanwhile.
-class Conversation {
+class Conversation : private ConversationUses {
  public:
-  Conversation(SessionState& state, SqlConnection& connection, Transaction& transaction, Notifications& notifications,
-               ErrorReports& errors, PreparedStatements& prepared, Planner& planner, SharedStatements& shared, Runner& runner,
-               Login& login, Portals& portals, ExtendedQuery& extended, CopyIn& copy, Output& output)
-      : state_{state},
-        connection_{connection},
-        transaction_{transaction},
-        notifications_{notifications},
-        errors_{errors},
-        prepared_{prepared},
-        planner_{planner},
-        shared_{shared},
-        runner_{runner},
-        login_{login},
-        portals_{portals},
-        extended_{extended},
-        copy_{copy},
-        output_{output} {}
+  explicit Conversation(const ConversationUses& uses) : ConversationUses{uses} {}
 
   MessageReader& reader() { return reader_; }
   /// Answers the messages that have come. False: the conversation is over.
@@ -63,6 +64,7 @@ class Conversation {
   };
 
   bool handle(Message& message);
+  void answer(const SqlResult<void>& done, std::string_view text = {});
   void start(const Startup& message);
   void follow_login();
   void begin_query(SimpleQuery message);
@@ -74,20 +76,6 @@ class Conversation {
   void fail(SqlError error, std::string_view text = {}, size_t offset = 0);
   void tell_heard();
 
-  SessionState& state_;
-  SqlConnection& connection_;
-  Transaction& transaction_;
-  Notifications& notifications_;
-  ErrorReports& errors_;
-  PreparedStatements& prepared_;
-  Planner& planner_;
-  SharedStatements& shared_;
-  Runner& runner_;
-  Login& login_;
-  Portals& portals_;
-  ExtendedQuery& extended_;
-  CopyIn& copy_;
-  Output& output_;
   MessageReader reader_;
   std::optional<Execute> execute_;  // waits for the message behind it (TB2)
   std::optional<Query> query_;

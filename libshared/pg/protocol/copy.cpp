@@ -1,6 +1,7 @@
 #include "pg/protocol/copy.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "pg/type/cut.hpp"
 
@@ -12,34 +13,17 @@ constexpr size_t slack_bytes = 64 << 10;  // taken lines in front of the buffer,
 
 std::unexpected<SqlError> bad_row(std::string message) { return refuse("22P04", std::move(message)); }
 
-int octal(char c) { return c >= '0' && c <= '7' ? c - '0' : -1; }
-int hex(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  return (c | 32) >= 'a' && (c | 32) <= 'f' ? (c | 32) - 'a' + 10 : -1;
-}
+constexpr std::string_view control_letters = "btnvfr";  // that stand for the bytes from \b to \r
 
 /// The character behind a backslash at `text[at]`, which moves on to its last byte.
 char escaped(std::string_view text, size_t& at) {
-  switch (const char c = text[at]) {
-    case 'b': return '\b';
-    case 'f': return '\f';
-    case 'n': return '\n';
-    case 'r': return '\r';
-    case 't': return '\t';
-    case 'v': return '\v';
-    case 'x': {
-      int value = 0;
-      size_t digits = 0;
-      while (digits < 2 && at + 1 < text.size() && hex(text[at + 1]) >= 0) value = value * 16 + hex(text[++at]), ++digits;
-      return digits == 0 ? 'x' : static_cast<char>(value);
-    }
-    default: {
-      if (octal(c) < 0) return c;
-      int value = octal(c);
-      for (int more = 0; more < 2 && at + 1 < text.size() && octal(text[at + 1]) >= 0; ++more) value = value * 8 + octal(text[++at]);
-      return static_cast<char>(value);
-    }
-  }
+  if (const size_t control = control_letters.find(text[at]); control != text.npos) return static_cast<char>('\b' + control);
+  const std::string_view number = text[at] == 'x' ? text.substr(at + 1, 2) : text.substr(at, 3);
+  unsigned value = 0;
+  const auto [end, failed] = std::from_chars(number.data(), number.data() + number.size(), value, text[at] == 'x' ? 16 : 8);
+  if (failed != std::errc{}) return text[at];
+  at = static_cast<size_t>(end - text.data()) - 1;
+  return static_cast<char>(value);
 }
 
 }  // namespace
@@ -61,12 +45,7 @@ std::optional<std::string_view> CopyReader::take_line() {
   for (; scanned_ < buffer_.size(); ++scanned_) {
     const char c = buffer_[scanned_];
     if (options_.csv && c == options_.quote) quoted_ = !quoted_;  // an escaped quote opens and closes
-    if (options_.csv && quoted_ && options_.escape != options_.quote && c == options_.escape) {
-      if (scanned_ + 1 == buffer_.size() && !finished_) return std::nullopt;
-      ++scanned_;
-      continue;
-    }
-    if (!options_.csv && c == '\\') {
+    if (options_.csv ? quoted_ && options_.escape != options_.quote && c == options_.escape : c == '\\') {
       if (scanned_ + 1 == buffer_.size() && !finished_) return std::nullopt;
       ++scanned_;
       continue;
@@ -204,17 +183,9 @@ void put_copy_field(Bytes& out, const CopyCommand& options, bool first, const st
     return;
   }
   for (const char c : *text) {
-    switch (c) {
-      case '\b': out += "\\b"; break;
-      case '\f': out += "\\f"; break;
-      case '\n': out += "\\n"; break;
-      case '\r': out += "\\r"; break;
-      case '\t': out += "\\t"; break;
-      case '\v': out += "\\v"; break;
-      default:
-        if (c == '\\' || c == options.delimiter) out += '\\';
-        out += c;
-    }
+    const bool control = c >= '\b' && c <= '\r';
+    if (control || c == '\\' || c == options.delimiter) out += '\\';
+    out += control ? control_letters[static_cast<size_t>(c - '\b')] : c;
   }
 }
 

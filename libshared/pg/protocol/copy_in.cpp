@@ -33,11 +33,6 @@ SqlResult<std::vector<const sql::Column*>> copied_columns(const sql::Table& tabl
   return out;
 }
 
-/// As SQLite says it, from which the client's words are made.
-SqlError null_in(const std::string& table, const std::string& column) {
-  return {{Code::failed, "NOT NULL constraint failed: " + table + "." + column, {}, {}}, "23502", {}};
-}
-
 std::string insert_text(const std::string& table, const std::vector<std::string>& columns, size_t rows) {
   std::string out = "INSERT INTO " + sql::quote_name(table) + " (";
   for (size_t i = 0; i < columns.size(); ++i) out += (i == 0 ? "" : ", ") + sql::quote_name(columns[i]);
@@ -120,13 +115,12 @@ SqlResult<void> CopyIn::copy_rows() {
     if (!*row) return {};
     const CopyRow fields = **row;
     const size_t width = copy.columns.size();
-    if (fields.size() < width) {
-      return at_line({{Code::failed, "missing data for column \"" + copy.columns[fields.size()] + "\"", {}, {}}, "22P04", {}});
-    }
+    if (fields.size() < width) return at_line(refuse("22P04", "missing data for column \"" + copy.columns[fields.size()] + "\"").error());
     if (fields.size() > width) return at_line({{Code::failed, "extra data after last expected column", {}, {}}, "22P04", {}});
     for (size_t i = 0; i < width; ++i) {
       sql::Parameter& parameter = copy.values.emplace_back();
-      if (!fields[i] && copy.filled[i]) return at_line(null_in(copy.command.table, copy.columns[i]));
+      if (!fields[i] && copy.filled[i])  // as SQLite says it, from which the client's words are made
+        return at_line(refuse("23502", "NOT NULL constraint failed: " + copy.command.table + "." + copy.columns[i]).error());
       if (!fields[i]) continue;
       const Format format = copy.command.binary ? Format::binary : Format::text;
       auto value = copy.declared[i].exact ? take_digits(*fields[i], format)

@@ -13,20 +13,22 @@
 
 namespace ddb::pg {
 
+struct CopyInUses {
+  SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  Transaction& transaction_;
+  TriggerSwitches& switches_;
+  ErrorReports& errors_;
+  Monitor& monitor_;
+  Executor& executor_;
+  Output& output_;
+};
+
 /// Of one client. Not thread-safe; calls may suspend the caller.
-class CopyIn {
+class CopyIn : private CopyInUses {
  public:
-  CopyIn(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction, TriggerSwitches& switches,
-         ErrorReports& errors, Monitor& monitor, Executor& executor, Output& output)
-      : state_{state},
-        connection_{connection},
-        schemas_{schemas},
-        transaction_{transaction},
-        switches_{switches},
-        errors_{errors},
-        monitor_{monitor},
-        executor_{executor},
-        output_{output} {}
+  explicit CopyIn(const CopyInUses& uses) : CopyInUses{uses} {}
 
   /// Asks the client for data. `last`: no statement follows it in its Query.
   SqlResult<void> begin(const Statement& statement, const CopyCommand& command, bool last);
@@ -65,15 +67,6 @@ class CopyIn {
   SqlResult<void> finish();
   Tag end(const SqlResult<void>& done);
 
-  SessionState& state_;
-  SqlConnection& connection_;
-  SchemaView& schemas_;
-  Transaction& transaction_;
-  TriggerSwitches& switches_;
-  ErrorReports& errors_;
-  Monitor& monitor_;
-  Executor& executor_;
-  Output& output_;
   std::unique_ptr<Progress> copy_;
 };
 

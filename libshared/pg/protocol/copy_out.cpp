@@ -15,11 +15,7 @@ namespace {
 class CopyRows final : public sql::RowSink {
  public:
   CopyRows(const Settings& settings, Output& output, const CopyCommand& command, const Statement& statement)
-      : settings_{settings},
-        output_{output},
-        command_{command},
-        statement_{statement},
-        encoding_{encoding_of(command, settings.encoding())} {}
+      : settings_{settings}, output_{output}, command_{command}, statement_{statement} {}
 
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override {
     fields_ = fields_of(statement_, columns, {Format::binary}, {});
@@ -62,7 +58,7 @@ class CopyRows final : public sql::RowSink {
   Output& output_;
   const CopyCommand& command_;
   const Statement& statement_;
-  const Encoding encoding_;
+  const Encoding encoding_ = encoding_of(command_, settings_.encoding());
   std::vector<Field> fields_;
 };
 

@@ -52,11 +52,8 @@ SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* 
     if (!portal) return std::unexpected(portal.error());
     Statement& statement = prepared_.meant(*(*portal)->statement);
     if (!statement.columns || statement.columns->empty()) {
-      if (std::holds_alternative<ShowCommand>(statement.command) || std::holds_alternative<FetchCommand>(statement.command)) {
-        (*portal)->describe = true;
-        return {};
-      }
-      put_plain(output_.bytes(), 'n');
+      if (std::holds_alternative<ShowCommand>(statement.command) || std::holds_alternative<FetchCommand>(statement.command)) (*portal)->describe = true;
+      else put_plain(output_.bytes(), 'n');
       return {};
     }
     (*portal)->describe = true;

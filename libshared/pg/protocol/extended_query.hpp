@@ -7,19 +7,21 @@
 
 namespace ddb::pg {
 
+struct ExtendedQueryUses {
+  SessionState& state_;
+  SqlConnection& connection_;
+  PreparedStatements& prepared_;
+  Planner& planner_;
+  Runner& runner_;
+  Portals& portals_;
+  CopyIn& copy_;
+  Output& output_;
+};
+
 /// Each call appends its answer to the output, unless it fails. Of one client; not thread-safe; calls may suspend the caller.
-class ExtendedQuery {
+class ExtendedQuery : private ExtendedQueryUses {
  public:
-  ExtendedQuery(SessionState& state, SqlConnection& connection, PreparedStatements& prepared, Planner& planner, Runner& runner,
-                Portals& portals, CopyIn& copy, Output& output)
-      : state_{state},
-        connection_{connection},
-        prepared_{prepared},
-        planner_{planner},
-        runner_{runner},
-        portals_{portals},
-        copy_{copy},
-        output_{output} {}
+  explicit ExtendedQuery(const ExtendedQueryUses& uses) : ExtendedQueryUses{uses} {}
 
   SqlResult<void> parse(const Parse& message);
   SqlResult<void> bind(Bind& message);
@@ -32,15 +34,6 @@ class ExtendedQuery {
  private:
   void tell_fields(Statement& statement, const std::vector<Field>& fields);
   SqlResult<void> continue_portal(Portal& portal, uint64_t rows_max);
-
-  SessionState& state_;
-  SqlConnection& connection_;
-  PreparedStatements& prepared_;
-  Planner& planner_;
-  Runner& runner_;
-  Portals& portals_;
-  CopyIn& copy_;
-  Output& output_;
 };
 
 }  // namespace ddb::pg

@@ -9,12 +9,6 @@ namespace ddb::pg {
 
 using define::must;
 
-namespace {
-
-constexpr size_t scrolled_bytes_max = 64 << 20;  // rows of a cursor that goes backwards
-
-}  // namespace
-
 SqlResult<Portal*> Portals::find(const std::string& name) {
   const auto found = portals_.find(name);
   if (found != portals_.end()) return &found->second;
@@ -134,6 +128,7 @@ Tag Portals::fetch(const FetchCommand& command) {
 /// Of a cursor that has all its rows, and a place: zero before the first, one more than there are behind the last.
 Tag Portals::scroll(const FetchCommand& command, Portal& portal) {
   using Way = FetchCommand::Way;
+  constexpr size_t scrolled_bytes_max = 64 << 20;
   size_t bytes = 0;
   while (!portal.held.empty()) {
     auto row = portal.held.pop();

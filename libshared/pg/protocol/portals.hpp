@@ -11,17 +11,19 @@
 
 namespace ddb::pg {
 
+struct PortalsUses {
+  SessionState& state_;
+  SqlConnection& connection_;
+  const Transaction& transaction_;
+  Planner& planner_;
+  Executor& executor_;
+  Output& output_;
+};
+
 /// The empty name is that of the protocol's unnamed portal. Not thread-safe; calls may suspend the caller.
-class Portals {
+class Portals : private PortalsUses {
  public:
-  Portals(SessionState& state, SqlConnection& connection, const Transaction& transaction, Planner& planner, Executor& executor,
-          Output& output)
-      : state_{state},
-        connection_{connection},
-        transaction_{transaction},
-        planner_{planner},
-        executor_{executor},
-        output_{output} {}
+  explicit Portals(const PortalsUses& uses) : PortalsUses{uses} {}
   /// Before any other call. A cursor that a function has opened becomes a portal when the client names it.
   void use(routines::Cursors& cursors) { cursors_ = &cursors; }
 
@@ -60,12 +62,6 @@ class Portals {
   SqlResult<Portal*> adopt(const std::string& name, const routines::OpenCursor& cursor);
   Tag scroll(const FetchCommand& command, Portal& portal);
 
-  SessionState& state_;
-  SqlConnection& connection_;
-  const Transaction& transaction_;
-  Planner& planner_;
-  Executor& executor_;
-  Output& output_;
   routines::Cursors* cursors_ = nullptr;
   All portals_;
   const Portal* running_ = nullptr;

@@ -1,13 +1,8 @@
 // Aggregates and windows.
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <cmath>
 
 #include "pg/query/writer.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/interval.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -158,43 +153,38 @@ std::string Writer::frame(const Node& definition, std::vector<SortKey>& keys, Sc
   const bool by_range = (options & frame_range) != 0 && (definition["startOffset"] || definition["endOffset"]);
   if (by_range && keys.size() != 1)
     stop("42P20", "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column", definition.offset());
-  const auto bound = [&](std::string_view member, int64_t preceding) {
+  const auto edge = [&](std::string_view member, int64_t preceding) {
     const Value offset = expression(definition[member], scope);
-    return fmt::format("{} {}",
-                       by_range
-                           ? range_offset(offset, keys.front().value.kind)
-                           : operand(as_number(offset.form == Form::parameter ? conversions_.convert(offset, oid::int8)
-                                                                              : conversions_.cast(offset, {.type = oid::int8}))),
-                       (options & preceding) != 0 ? "PRECEDING" : "FOLLOWING");
+    const char* const side = (options & preceding) != 0 ? " PRECEDING" : " FOLLOWING";
+    if (by_range) return range_offset(offset, keys.front().value.kind) + side;
+    const bool is_parameter = offset.form == Form::parameter;
+    return operand(as_number(is_parameter ? conversions_.convert(offset, oid::int8)
+                                          : conversions_.cast(offset, {.type = oid::int8}))) +
+           side;
   };
   const std::string start = (options & from_first) != 0     ? "UNBOUNDED PRECEDING"
                             : (options & from_current) != 0 ? "CURRENT ROW"
-                                                            : bound("startOffset", from_preceding);
+                                                            : edge("startOffset", from_preceding);
   const std::string end = (options & to_last) != 0      ? "UNBOUNDED FOLLOWING"
                           : (options & to_current) != 0 ? "CURRENT ROW"
-                                                        : bound("endOffset", to_preceding);
+                                                        : edge("endOffset", to_preceding);
   if (by_range) keys.front().value = range_key(conversions_.resolved(std::move(keys.front().value)));
   const char* const without = (options & without_row) != 0     ? " EXCLUDE CURRENT ROW"
                               : (options & without_group) != 0 ? " EXCLUDE GROUP"
                               : (options & without_ties) != 0  ? " EXCLUDE TIES"
                                                                : "";
-  return fmt::format(" {} BETWEEN {} AND {}{}",
-                     (options & frame_range) != 0  ? "RANGE"
-                     : (options & frame_rows) != 0 ? "ROWS"
-                                                   : "GROUPS",
-                     start, end, without);
+  const char* const unit = (options & frame_range) != 0 ? "RANGE" : (options & frame_rows) != 0 ? "ROWS" : "GROUPS";
+  return fmt::format(" {} BETWEEN {} AND {}{}", unit, start, end, without);
 }
 
 std::string Writer::range_offset(const Value& offset, const Kind& key) {
-  const Value given = conversions_.convert(offset, is_time(key.type)      ? oid::interval
-                                                   : is_integer(key.type) ? oid::int8
-                                                                          : key.type);
+  const uint32_t type = is_time(key.type) ? oid::interval : is_integer(key.type) ? oid::int8 : key.type;
+  const Value given = conversions_.convert(offset, type), &number = is_integer(offset.type()) ? offset : given;
   if (given.sql == "9e999") unsupported("an infinite offset of a RANGE", offset.offset, "write UNBOUNDED");
   if (is_integer(key.type) || is_real(key.type) || key.type == dynamic) return operand(checked(given));
   // SQLite takes only operators and parameters there.
-  if (key.type == oid::numeric && given.form != Form::constant &&
-      !(is_integer(offset.type()) ? offset : given).sql.contains("pg_"))
-    return fmt::format("{} * {}", operand(is_integer(offset.type()) ? offset : given), range_units);
+  if (key.type == oid::numeric && given.form != Form::constant && !number.sql.contains("pg_"))
+    return fmt::format("{} * {}", operand(number), range_units);
   if (given.form != Form::constant || (key.type != oid::numeric && !is_time(key.type)))
     unsupported("this offset of a RANGE", offset.offset, "write a constant");
   if (key.type == oid::numeric) return Decimal::of(given.said)->times(Decimal{range_units}).text();

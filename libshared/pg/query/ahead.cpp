@@ -3,10 +3,6 @@
 // The function cannot change the schema while SQLite has a cursor open. So pg_ahead() marks what PostgreSQL is certain to compute, and only
 // once, for the session to compute it before the rest: functions in FROM, and the subqueries of a SELECT without FROM.
 // Other calls that run once, if at all, are marked so that the statement stops when it comes to them (RT5).
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/parse/scan.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"

@@ -1,17 +1,24 @@
 // Calls of functions, and the few whose meaning does not fit into a line of the table.
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <array>
-
 #include "pg/query/writer.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/interval.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
+
+namespace {
+
+/// {id,name}
+Value field_names(const Value& record, const Conversions& conversions) {
+  const auto fields = is_record(record.type()) ? conversions.fields(record.kind) : nullptr;
+  if (!fields) unsupported("a record whose fields are not known, beside an hstore,", record.offset);
+  Array names;
+  for (const NamedKind& field : *fields) names.emplace_back(field.name);
+  return text_constant(array_text(names));
+}
+
+}  // namespace
 
 std::string_view function_name(const Node& call) {
   const Node& names = call["funcname"];
@@ -82,8 +89,7 @@ std::optional<Value> Writer::special_call(std::string_view name, std::vector<Val
   if (given.size() == 1 && (name == "to_json" || name == "to_jsonb" || of_its_kind)) {
     if (is_json(first.type())) return conversions_.convert(std::move(first), binary ? oid::jsonb : oid::json);
     const Value json = conversions_.as_json(first);
-    return as_asked(first.kind.nullable ? Value{.sql = fmt::format("nullif({}, 'null')", json.sql), .kind = {.type = oid::json}}
-                                        : json);
+    return as_asked(first.kind.nullable ? formatted(oid::json, "nullif({}, 'null')", json.sql) : json);
   }
   if (name == "pg_typeof" && given.size() == 1 && first.type() != dynamic) {
     const bool named =
@@ -93,7 +99,8 @@ std::optional<Value> Writer::special_call(std::string_view name, std::vector<Val
     return Value{.sql = fmt::format("iif({0} IS NULL, {1}, {1})", operand(checked(first)), type),
                  .kind = {.type = named ? oid::text : oid::regtype, .nullable = false}};
   }
-  if (name == "hstore" && given.size() == 1 && is_record(first.type())) return hstore_of_record(first);
+  if (name == "hstore" && given.size() == 1 && is_record(first.type()))
+    return formatted(oid::hstore, "pg_hstore_of_record({}, {})", field_names(first, conversions_).sql, checked(first).sql);
   if (name == "populate_record" && given.size() == 2) return populated(std::move(first), std::move(given[1]));
   if (name.starts_with("enum_") && given.size() == 1 && is_enumeration(first.type())) return labels(name, first);
   if ((name == "extract" || name == "date_part") && given.size() == 2) return extract(name, std::move(given), offset);
@@ -105,9 +112,8 @@ std::optional<Value> Writer::special_call(std::string_view name, std::vector<Val
       given[i] = conversions_.convert(std::move(given[i]), oid::int4);
   if (!signatures_of(name).empty()) return std::nullopt;
   const auto made = made_type(context_.schema, name);
-  const uint32_t type = made                                                 ? made->type
-                        : std::ranges::count(types(), name, &Type::name) > 0 ? type_of_cast(name)
-                                                                             : oid::unknown;
+  const bool is_built_in = std::ranges::count(types(), name, &Type::name) > 0;
+  const uint32_t type = made ? made->type : is_built_in ? type_of_cast(name) : oid::unknown;
   if (is_range(type) && (given.size() == 2 || given.size() == 3)) {
     for (size_t i = 0; i < given.size(); ++i)
       given[i] = as_element(conversions_.convert(std::move(given[i]), i < 2 ? element_of_range(type) : oid::text));
@@ -128,29 +134,10 @@ Value Writer::json_object(std::vector<Value> given, size_t offset) {
   return {.sql = fmt::format("pg_json_object({})", listed(given)), .kind = {.type = oid::json, .nullable = false}};
 }
 
-namespace {
-
-/// {id,name}
-Value field_names(const Value& record, const Conversions& conversions) {
-  const auto fields = is_record(record.type()) ? conversions.fields(record.kind) : nullptr;
-  if (!fields) unsupported("a record whose fields are not known, beside an hstore,", record.offset);
-  Array names;
-  for (const NamedKind& field : *fields) names.emplace_back(field.name);
-  return text_constant(array_text(names));
-}
-
-}  // namespace
-
-Value Writer::hstore_of_record(const Value& record) {
-  return {.sql = fmt::format("pg_hstore_of_record({}, {})", field_names(record, conversions_).sql, checked(record).sql),
-          .kind = {.type = oid::hstore}};
-}
-
 /// record #= hstore
 Value Writer::populated(Value record, Value pairs) {
-  const Value text{.sql = fmt::format("pg_hstore_into_record({}, {}, {})", field_names(record, conversions_).sql,
-                                      checked(record).sql, conversions_.convert(std::move(pairs), oid::hstore).sql),
-                   .kind = {.type = oid::text}};
+  const Value text = formatted(oid::text, "pg_hstore_into_record({}, {}, {})", field_names(record, conversions_).sql,
+                               checked(record).sql, conversions_.convert(std::move(pairs), oid::hstore).sql);
   return conversions_.convert(text, record.type());
 }
 

@@ -172,32 +172,19 @@ Value Conversions::first_use(Value value, uint32_t type) {
 }
 
 Kind Conversions::named(const Node& type) const {
-  static constexpr std::array<std::pair<std::string_view, uint32_t>, 18> others{{{"regclass", regclass},
-                                                                                 {"regnamespace", regnamespace},
-                                                                                 {"regproc", regproc},
-                                                                                 {"jsonpath", jsonpath},
-                                                                                 {"char", oid::character},
-                                                                                 {"bit", oid::bit},
-                                                                                 {"varbit", oid::varbit},
-                                                                                 {"regprocedure", regproc},
-                                                                                 {"regoperator", oid::text},
-                                                                                 {"regrole", regrole},
-                                                                                 // SQLite's
-                                                                                 {"blob", oid::bytea},
-                                                                                 {"clob", oid::text},
-                                                                                 {"nvarchar", oid::varchar},
-                                                                                 {"string", oid::text},
-                                                                                 {"double", oid::float8},
-                                                                                 {"tinyint", oid::int8},
-                                                                                 {"mediumint", oid::int8},
-                                                                                 {"unsigned", oid::int8}}};
+  // From blob on they are SQLite's.
+  static constexpr std::pair<std::string_view, uint32_t> others[]{
+      {"regclass", regclass},     {"regnamespace", regnamespace}, {"regproc", regproc},
+      {"jsonpath", jsonpath},     {"char", oid::character},       {"bit", oid::bit},
+      {"varbit", oid::varbit},    {"regprocedure", regproc},      {"regoperator", oid::text},
+      {"regrole", regrole},       {"blob", oid::bytea},           {"clob", oid::text},
+      {"nvarchar", oid::varchar}, {"string", oid::text},          {"double", oid::float8},
+      {"tinyint", oid::int8},     {"mediumint", oid::int8},       {"unsigned", oid::int8}};
   const Node& names = type["names"];
   const std::string_view name = names.back().text(), space = names.size() > 1 ? names.at(0).text() : "";
   const auto made = space == "pg_catalog" ? std::nullopt : made_type(context_.schema, context_.stored_name(space, name));
-  const auto* const other = std::ranges::find(others, name, &std::pair<std::string_view, uint32_t>::first);
-  Kind kind = made                    ? Kind{.type = made->type}
-              : other != others.end() ? Kind{.type = other->second}
-                                      : kind_of(as_declared(name), true);
+  const auto known_type = made ? made->type : look_up(others, name);
+  Kind kind = known_type ? Kind{.type = *known_type} : kind_of(as_declared(name), true);
   // A column may be declared as an array of these, and holds texts then.
   if (name == "macaddr8" && type["arrayBounds"]) kind.type = oid::text;
   if (kind.type == oid::unknown || (!made && !space.empty() && space != "pg_catalog" && space != "public"))

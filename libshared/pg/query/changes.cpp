@@ -1,33 +1,26 @@
 // INSERT, UPDATE and DELETE.
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/query/marks.hpp"
 #include "pg/query/null_keys.hpp"
-#include "pg/query/updatable_view.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/sequence.hpp"
-#include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::pg::queries {
 
 namespace {
 
+[[noreturn]] void no_column(const Node& target, const std::string& relation) {
+  stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", target["name"].text(), relation), target.offset());
+}
+
 const sql::Column& named_column(const sql::Table& table, const Node& target) {
-  static const sql::Column rowid = [] {
-    sql::Column out;
-    return out.name = "rowid", out.type = "bigint", out;
-  }();
+  static const sql::Column rowid{.name = "rowid", .type = "bigint", .default_sql = {}, .missing = {}};
   const sql::Column* const column = table.find_column(target["name"].text());
   if (column == nullptr && target["name"].text() == rowid.name) return rowid;
-  if (column == nullptr)
-    stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", target["name"].text(), table.name),
-         target.offset());
+  if (column == nullptr) no_column(target, table.name);
   return *column;
 }
 
@@ -36,9 +29,7 @@ const sql::Column& named_column(const sql::Table& table, const Node& target, con
   const Source& rows = scope.sources.front();
   if (!rows.is_view) return named_column(table, target);
   const Column* const column = find_column({&rows, 1}, target["name"].text(), target.offset());
-  if (column == nullptr)
-    stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", target["name"].text(), rows.name),
-         target.offset());
+  if (column == nullptr) no_column(target, rows.name);
   return column_behind(*column, table);
 }
 
@@ -271,11 +262,8 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
     const sql::Column& column = column_behind(shown, table);
     if (column.generated == sql::Generated::no || has_default) columns.push_back(&column);
   }
-  if (columns.size() != count)
-    stop("42601",
-         count > columns.size() ? "INSERT has more expressions than target columns"
-                                : "INSERT has more target columns than expressions",
-         node["relation"].offset());
+  if (count > columns.size()) stop("42601", "INSERT has more expressions than target columns", node["relation"].offset());
+  if (count < columns.size()) stop("42601", "INSERT has more target columns than expressions", node["relation"].offset());
   std::string rows;
   if (is_list) {
     (void)given["op"], (void)given["limitOption"];
@@ -294,11 +282,9 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   for (const sql::Column* const column : columns) append(names, sql_name(column->name));
   // In a trigger both tables may get more columns.
   const bool grows = context_.is_stored() && !node["cols"] && count == table.columns.size() && rows.contains(".*");
+  if (!grows) rows = fmt::format("({}) {}", names, rows);
   return fmt::format("INSERT{} INTO {} {}{}", conflict_policy(node["relation"]), sql_name(table.name),
-                     names.empty() ? "DEFAULT VALUES"
-                     : grows       ? rows
-                                   : fmt::format("({}) {}", names, rows),
-                     on_conflict(node, table, scope));
+                     names.empty() ? "DEFAULT VALUES" : rows, on_conflict(node, table, scope));
 }
 
 /// Columns that get their DEFAULT in every row are taken out.
@@ -393,11 +379,10 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
     } else {
       const Kind kind = stored_kind(table, column);
       Value value = has_star ? std::move(row[place]) : expression(node, scope);
-      if (subscripts)
-        value = with_element(
-            subscripts,
-            {.sql = earlier != out.end() ? earlier->second : fmt::format("{}.{}", sql_name(table.name), name), .kind = kind},
-            std::move(value), scope);
+      const auto before = [&] {
+        return earlier != out.end() ? earlier->second : fmt::format("{}.{}", sql_name(table.name), name);
+      };
+      if (subscripts) value = with_element(subscripts, {.sql = before(), .kind = kind}, std::move(value), scope);
       if (earlier != out.end()) out.erase(earlier);
       out.emplace_back(name, conversions_.stored(std::move(value), kind, column).sql);
     }
@@ -419,16 +404,13 @@ Value Writer::with_element(const Node& subscripts, Value whole, Value element, S
             .kind = whole.kind};
   }
   if (whole.type() == oid::hstore && subscripts.size() == 1 && !subscript["is_slice"])
-    return {.sql = fmt::format("pg_hstore_set({}, {}, {})", whole.sql,
-                               conversions_.convert(expression(subscript["uidx"], scope), oid::text).sql,
+    return {.sql = fmt::format("pg_hstore_set({}, {}, {})", whole.sql, expression_as(oid::text, subscript["uidx"], scope).sql,
                                conversions_.convert(std::move(element), oid::text).sql),
             .kind = whole.kind};
   if (subscripts.size() != 1 || !subscript["uidx"] || !is_array(whole.type()))
     unsupported("assignment to this part of a value", element.offset, "assign the whole value");
-  const auto bound = [&](const Node& node) {
-    return node ? checked(conversions_.convert(expression(node, scope), oid::int4)).sql : "1";
-  };
-  const std::string last = bound(subscript["uidx"]), first = subscript["is_slice"] ? bound(subscript["lidx"]) : last;
+  const std::string last = bound(subscript["uidx"], scope, "1"),
+                    first = subscript["is_slice"] ? bound(subscript["lidx"], scope, "1") : last;
   const std::string elements =
       subscript["is_slice"]
           ? conversions_.convert(std::move(element), whole.type()).sql

@@ -1,7 +1,5 @@
 #include "pg/query/context.hpp"
 
-#include <algorithm>
-
 #include "pg/query/value.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"

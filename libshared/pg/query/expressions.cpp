@@ -1,8 +1,4 @@
 // Expressions by their nodes, and those that are neither operators, calls nor queries.
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <array>
 #include <charconv>
 
 #include "pg/query/writer.hpp"
@@ -10,7 +6,6 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/values.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -51,15 +46,11 @@ std::pair<std::string, bool> name_of(const Node& node) {
   const std::string_view what = node.is("SubLink")  ? node["subLinkType"].text()
                                 : node.is("A_Expr") ? node["kind"].text()
                                                     : node.type();
-  static constexpr std::array<std::pair<std::string_view, const char*>, 7> words{{{"EXISTS_SUBLINK", "exists"},
-                                                                                  {"ARRAY_SUBLINK", "array"},
-                                                                                  {"A_ArrayExpr", "array"},
-                                                                                  {"RowExpr", "row"},
-                                                                                  {"CoalesceExpr", "coalesce"},
-                                                                                  {"AEXPR_NULLIF", "nullif"},
-                                                                                  {"GroupingFunc", "grouping"}}};
-  const auto* const word = std::ranges::find(words, what, &std::pair<std::string_view, const char*>::first);
-  return word == words.end() ? std::pair{std::string{"?column?"}, true} : std::pair{std::string{word->second}, false};
+  static constexpr std::pair<std::string_view, const char*> words[]{
+      {"EXISTS_SUBLINK", "exists"}, {"ARRAY_SUBLINK", "array"}, {"A_ArrayExpr", "array"},    {"RowExpr", "row"},
+      {"CoalesceExpr", "coalesce"}, {"AEXPR_NULLIF", "nullif"}, {"GroupingFunc", "grouping"}};
+  const auto word = look_up(words, what);
+  return {word.value_or("?column?"), !word};
 }
 
 }  // namespace
@@ -87,31 +78,29 @@ Value Writer::expression(const Node& node, Scope& scope) {
 
 Value Writer::any_expression(const Node& node, Scope& scope) {
   using Reader = Value (Writer::*)(const Node&, Scope&);
-  static constexpr std::array<std::pair<std::string_view, Reader>, 16> readers{{{"ColumnRef", &Writer::column},
-                                                                                {"A_Expr", &Writer::operation},
-                                                                                {"BoolExpr", &Writer::logic},
-                                                                                {"FuncCall", &Writer::call},
-                                                                                {"TypeCast", &Writer::cast},
-                                                                                {"NullTest", &Writer::null_test},
-                                                                                {"BooleanTest", &Writer::truth_test},
-                                                                                {"SubLink", &Writer::subquery},
-                                                                                {"CaseExpr", &Writer::cases},
-                                                                                {"CoalesceExpr", &Writer::coalesce},
-                                                                                {"MinMaxExpr", &Writer::extreme},
-                                                                                {"RowExpr", &Writer::row},
-                                                                                {"A_Indirection", &Writer::indirection},
-                                                                                {"CollateClause", &Writer::collation},
-                                                                                {"SQLValueFunction", &Writer::session_value},
-                                                                                {"GroupingFunc", &Writer::grouping}}};
+  static constexpr std::pair<std::string_view, Reader> readers[]{{"ColumnRef", &Writer::column},
+                                                                 {"A_Expr", &Writer::operation},
+                                                                 {"BoolExpr", &Writer::logic},
+                                                                 {"FuncCall", &Writer::call},
+                                                                 {"TypeCast", &Writer::cast},
+                                                                 {"NullTest", &Writer::null_test},
+                                                                 {"BooleanTest", &Writer::truth_test},
+                                                                 {"SubLink", &Writer::subquery},
+                                                                 {"CaseExpr", &Writer::cases},
+                                                                 {"CoalesceExpr", &Writer::coalesce},
+                                                                 {"MinMaxExpr", &Writer::extreme},
+                                                                 {"RowExpr", &Writer::row},
+                                                                 {"A_Indirection", &Writer::indirection},
+                                                                 {"CollateClause", &Writer::collation},
+                                                                 {"SQLValueFunction", &Writer::session_value},
+                                                                 {"GroupingFunc", &Writer::grouping}};
   if (node.is("A_Const")) return constant(node);
   if (node.is("A_ArrayExpr")) return array(node, scope, nullptr);
   if (node.is("ParamRef") && node["number"].number() > 0)
     return conversions_.parameter(static_cast<size_t>(node["number"].number()));
   if (node.is("CurrentOfExpr")) unsupported("WHERE CURRENT OF", node.offset(), "fetch the key of the row, and compare with it");
-  const auto* const reader = std::ranges::find(readers, node.type(), &std::pair<std::string_view, Reader>::first);
-  if (reader == readers.end())
-    stop("0A000", fmt::format("this kind of expression is not supported here: {}", node.type()), node.offset());
-  return (this->*reader->second)(node, scope);
+  if (const auto reader = look_up(readers, node.type())) return (this->*reader.value())(node, scope);
+  stop("0A000", fmt::format("this kind of expression is not supported here: {}", node.type()), node.offset());
 }
 
 std::vector<Value> Writer::expressions(const Node& list, Scope& scope) {
@@ -167,11 +156,8 @@ Value Writer::column(const Node& node, Scope& scope) {
     unsupported(fmt::format("the system column {}", name), node.offset(),
                 "only RETURNING of an INSERT has xmax; keep a version in a column");
   }
-  if (!found)
-    stop("42703",
-         table.empty() ? fmt::format("column \"{}\" does not exist", name)
-                       : fmt::format("column {}.{} does not exist", table, name),
-         node.offset());
+  if (!found && table.empty()) stop("42703", fmt::format("column \"{}\" does not exist", name), node.offset());
+  if (!found) stop("42703", fmt::format("column {}.{} does not exist", table, name), node.offset());
   return *std::move(found);
 }
 
@@ -179,19 +165,18 @@ Value Writer::cast(const Node& node, Scope& scope) {
   const Node& given = node["arg"];
   if (const Node& scale = node["typeName"]["typmods"].at(1)["ival"]; scale.number() < 0 && !node["typeName"]["arrayBounds"]) {
     node["typeName"].skip();  // only a numeric has such a scale
-    return called("pg_numeric_round", as_digits(conversions_.convert(expression(given, scope), oid::numeric)), oid::numeric,
+    return called("pg_numeric_round", as_digits(expression_as(oid::numeric, given, scope)), oid::numeric,
                   fmt::format(", {}", scale.number()));
   }
   if (const Node& type = node["typeName"]; type["arrayBounds"] && type["names"].back().text() == "regnamespace") {
     type.skip();
-    return called("pg_regnamespaces", conversions_.convert(expression(given, scope), oid::text_array), oid::oid_array);
+    return called("pg_regnamespaces", expression_as(oid::text_array, given, scope), oid::oid_array);
   }
   const Kind type = conversions_.named(node["typeName"]);
-  Value value;
   if (given.is("A_ArrayExpr") && is_array(type.type) && type.type != oid::regtype_array) return array(given, scope, &type);
-  if (given["bsval"] && (is_bits(type.type) || is_integer(type.type)))
-    value = called("pg_bits", text_constant(std::string{given["bsval"].text()}), oid::bit);
-  else value = expression(given, scope);
+  const bool of_bits = given["bsval"] && (is_bits(type.type) || is_integer(type.type));
+  Value value =
+      of_bits ? called("pg_bits", text_constant(std::string{given["bsval"].text()}), oid::bit) : expression(given, scope);
   if (type.type == regclass && value.form == Form::untyped) value = text_constant(context_.stored_text(value.said));
   if (type.type == oid::regtype && value.form == Form::untyped &&
       made_type(context_.schema, context_.stored_name("", value.said)))
@@ -240,17 +225,13 @@ std::vector<Value> Writer::expanded_items(const Node& list, Scope& scope) {
 }
 
 Value Writer::row(const Node& node, Scope& scope) {
-  Value out{.sql = "",
-            .kind = {.type = oid::record, .nullable = false},
-            .form = Form::row,
-            .parts = expanded_items(node["args"], scope)};
+  std::vector<Value> parts = expanded_items(node["args"], scope);
   std::vector<NamedKind> fields;
-  for (const Value& part : out.parts) {
+  for (const Value& part : parts) {
     fields.push_back({fmt::format("f{}", fields.size() + 1), part.kind});
     if (part.type() == oid::unknown) fields.back().kind.type = oid::text;
   }
-  out.kind.fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields));
-  return out;
+  return {.sql = "", .kind = record_kind(std::move(fields), false), .form = Form::row, .parts = std::move(parts)};
 }
 
 /// A star at the end leaves the record as it is.
@@ -266,31 +247,29 @@ Value Writer::indirection(const Node& node, Scope& scope) {
   return value;
 }
 
+/// Of an array's subscript or slice.
+std::string Writer::bound(const Node& node, Scope& scope, const char* absent) {
+  return node ? checked(expression_as(oid::int4, node, scope)).sql : absent;
+}
+
 Value Writer::subscript(Value value, const Node& indices, Scope& scope, bool last) {
-  if (value.type() == oid::jsonb && !indices["is_slice"]) {
-    const Value key = conversions_.resolved(expression(indices["uidx"], scope));
-    return {.sql = fmt::format("pg_json_at({}, pg_array({}))", value.sql, key.sql), .kind = {.type = oid::jsonb}};
-  }
+  const Node& index = indices["uidx"];
+  if (value.type() == oid::jsonb && !indices["is_slice"])
+    return formatted(oid::jsonb, "pg_json_at({}, pg_array({}))", value.sql, conversions_.resolved(expression(index, scope)).sql);
   if (value.type() == oid::hstore && !indices["is_slice"])
-    return apply("->", std::move(value), conversions_.convert(expression(indices["uidx"], scope), oid::text), indices.offset());
+    return apply("->", std::move(value), expression_as(oid::text, index, scope), indices.offset());
   if (value.type() == oid::point && !indices["is_slice"])
-    return {.sql = fmt::format("pg_coordinate({}, {})", value.sql,
-                               conversions_.convert(expression(indices["uidx"], scope), oid::int4).sql),
-            .kind = {.type = oid::float8}};
+    return formatted(oid::float8, "pg_coordinate({}, {})", value.sql, expression_as(oid::int4, index, scope).sql);
   if (value.type() == oid::name && !indices["is_slice"])  // its characters count from 0
-    return called("substr", value, oid::character,
-                  fmt::format(", {} + 1, 1", operand(conversions_.convert(expression(indices["uidx"], scope), oid::int4))));
+    return called("substr", value, oid::character, fmt::format(", {} + 1, 1", operand(expression_as(oid::int4, index, scope))));
   if (value.type() == dynamic || is_string(value.type())) value = conversions_.convert(std::move(value), oid::text_array);
   if (!is_array(value.type())) stop("42804", fmt::format("cannot subscript type {}", words_of(value.type())), value.offset);
-  const auto bound = [&](std::string_view side, std::string_view open) {
-    return indices[side] ? checked(conversions_.convert(expression(indices[side], scope), oid::int4)).sql : std::string{open};
-  };
   Kind kind{.type = value.type(), .fields = value.kind.fields};
-  if (indices["is_slice"])
-    return {
-        .sql = fmt::format("pg_array_slice({}, {}, {})", value.sql, bound("lidx", "-2147483648"), bound("uidx", "2147483647")),
-        .kind = kind};
-  std::string sql = fmt::format("pg_array_item({}, {}, {:d})", value.sql, bound("uidx", ""), last);
+  if (indices["is_slice"]) {
+    const std::string first = bound(indices["lidx"], scope, "-2147483648"), end = bound(index, scope, "2147483647");
+    return {.sql = fmt::format("pg_array_slice({}, {}, {})", value.sql, first, end), .kind = kind};
+  }
+  std::string sql = fmt::format("pg_array_item({}, {}, {:d})", value.sql, bound(index, scope, ""), last);
   return last ? of_element(std::move(sql), element_kind(kind)) : Value{.sql = std::move(sql), .kind = kind};
 }
 
@@ -356,12 +335,8 @@ Value Writer::session_value(const Node& node, Scope& scope) {
   const uint32_t type = type_of_word(word);
   // SQLite lets a column have such a name without quotes.
   if (auto column = scope.column("", word, node.offset())) return *std::move(column);
-  Value out{.sql = fmt::format("{}{}()",
-                               type != oid::name ? "pg_"
-                               : word == "user"  ? "current_"
-                                                 : "",
-                               word),
-            .kind = {.type = type, .nullable = type == oid::name}};
+  const char* const prefix = type != oid::name ? "pg_" : word == "user" ? "current_" : "";
+  Value out{.sql = fmt::format("{}{}()", prefix, word), .kind = {.type = type, .nullable = type == oid::name}};
   // Other clients of a view have only SQLite's own.
   if (context_.view && word == "current_date") out.sql = "CURRENT_DATE";
   if (context_.view && word == "current_timestamp") out.sql = "(CURRENT_TIMESTAMP || '+00')";

@@ -1,8 +1,4 @@
 // GROUP BY. With GROUPING SETS, and wherever else one SELECT of SQLite's cannot do it, a subquery computes the groups: see Groups.
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/query/writer.hpp"
 
 namespace ddb::pg::queries {
@@ -138,11 +134,8 @@ std::string Writer::groups_source(Scope& scope, const std::string& rows) {
     for (size_t place = 0; place < groups.columns.size(); ++place) {
       const bool is_absent = place < groups.keys.size() && std::ranges::count(set, place) == 0;
       const Value value = is_named_by_place(place) ? ordered(groups.columns[place]) : groups.columns[place];
-      list += fmt::format("{} AS c{}, ",
-                          is_absent                      ? "NULL"
-                          : order_of(value.kind).empty() ? without_collation(value).sql
-                                                         : value.sql,
-                          place);
+      const std::string sql = order_of(value.kind).empty() ? without_collation(value).sql : value.sql;
+      list += fmt::format("{} AS c{}, ", is_absent ? "NULL" : sql, place);
     }
     for (const size_t place : set)
       append(keys, is_named_by_place(place) ? std::to_string(place + 1) : key_text(groups.columns[place]));

@@ -1,11 +1,5 @@
-#include "pg/query/locking.hpp"
-
-#include <fmt/format.h>
-
-#include <algorithm>
-
+// SELECT ... FOR UPDATE and its weaker forms: see LockingQuery.
 #include "pg/query/writer.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 

@@ -5,7 +5,6 @@
 // A NOT NULL column stays as it is, so that queries can use the index. It must therefore stay NOT NULL.
 #pragma once
 
-#include <string>
 #include <string_view>
 #include <vector>
 

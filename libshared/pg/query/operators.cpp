@@ -1,14 +1,8 @@
 // Operators, comparisons and tests.
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <array>
-
 #include "pg/query/writer.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/values.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -39,6 +33,10 @@ Value short_circuited(std::span<const Value> operands, Level level) {
 
 }  // namespace
 
+bool is_comparison(std::string_view symbol) {
+  return symbol == "=" || symbol == "<>" || symbol == "<" || symbol == ">" || symbol == "<=" || symbol == ">=";
+}
+
 Value Writer::operation(const Node& node, Scope& scope) {
   const std::string_view kind = node["kind"].text(), symbol = node["name"].back().text();
   if (kind == "AEXPR_OP_ANY" || kind == "AEXPR_OP_ALL") return any_of_array(node, scope);
@@ -68,7 +66,7 @@ Value Writer::operation(const Node& node, Scope& scope) {
 
 Value Writer::apply(std::string_view symbol, Value left, Value right, size_t offset) {
   const bool equality = symbol == "=" || symbol == "<>";
-  if (equality || symbol == "<" || symbol == ">" || symbol == "<=" || symbol == ">=") {
+  if (is_comparison(symbol)) {
     if (left.type() != oid::unknown) left.offset = offset;
     if (symbol == "=") return equal(std::move(left), std::move(right));
     conversions_.compare(left, right, equality);

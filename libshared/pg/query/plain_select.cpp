@@ -1,8 +1,4 @@
 // One SELECT: its results, their order, DISTINCT and LIMIT.
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/query/marks.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/identifier.hpp"
@@ -75,9 +71,7 @@ Select Writer::plain(const Node& node, Scope* outer) {
   const bool has_ties = node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES";
   const bool is_simple = !node["distinctClause"] && !has_ties && !select.windows && scope.row_calls == 0 && !select.is_open();
   if (!locking && std::ranges::any_of(keys, is_varying_result)) {
-    const size_t shown = select.targets.size();
     select = with_keys_below(std::move(select), keys);
-    select.targets.resize(shown);
   } else if (!locking && is_simple && !keys.empty() && (outer == nullptr || node["limitCount"]) &&
              std::ranges::any_of(select.targets, [&](const Target& one) { return has_effects(checked(one.value).sql); })) {
     scope.needs_groups = true, scope.keeps_rows = !select.aggregates;
@@ -93,17 +87,14 @@ Select Writer::plain(const Node& node, Scope* outer) {
 }
 
 void Writer::sort(Select& select, std::vector<SortKey> keys, const Scope* outer) {
-  if (outer != nullptr &&
-      std::ranges::any_of(keys, [&](const SortKey& key) { return outer->is_read_by(checked(key.value).sql); })) {
-    const size_t shown = select.targets.size();
-    select = with_keys_below(std::move(select), keys);
-    select.targets.resize(shown);
-  }
+  const auto reads_outer = [&](const SortKey& key) { return outer->is_read_by(checked(key.value).sql); };
+  if (outer != nullptr && std::ranges::any_of(keys, reads_outer)) select = with_keys_below(std::move(select), keys);
   select.order = sorting(keys, &select);
 }
 
-/// A query of all that this one returns, and then of the keys, which become columns of its source.
+/// A query of all that this one returns. The keys become columns of its source.
 Select Writer::with_keys_below(Select select, std::vector<SortKey>& keys) {
+  const size_t shown = select.targets.size();
   for (SortKey& key : keys) {
     const Value value = select.distinct ? ordered(conversions_.resolved(key.value)) : key.value;
     const auto same = varies(value.sql) ? std::ranges::find_if(select.targets, is_like(value)) : select.targets.end();
@@ -112,6 +103,7 @@ Select Writer::with_keys_below(Select select, std::vector<SortKey>& keys) {
   }
   select = wrapped(with_settled_results(std::move(select), true));
   for (SortKey& key : keys) key.value = select.targets[std::exchange(key.target, no_target)].value;
+  select.targets.resize(shown);
   return select;
 }
 
@@ -197,13 +189,12 @@ void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out)
       if (source.star.empty()) unsupported("this * in a view of a table that does not exist", reference.offset());
       return out.push_back(Target::open(source.star));
     }
-    for (const Column& column : source.columns)
+    for (const Column& column : source.columns) {
       out.push_back({.name = column.name,
                      .value = owner.seen(column.value()),
                      .column = column.sql,
                      .keeps_name = context_.view,
                      .is_own = &owner == &scope});
-    for (const Column& column : source.columns) {
       const std::string words = listed ? reference_to(column, owner) : "";
       words.empty() ? listed.reset() : append(*listed, words);
     }
@@ -278,10 +269,8 @@ std::string Writer::sorting(const std::vector<SortKey>& keys, Select* select) {
       value.sql = fmt::format("{}{}{}", key.target + 1, order.empty() ? "" : " COLLATE ", order);
     }
     const bool as_sqlite = !key.value.kind.nullable || key.nulls_first != key.descending;
-    append(out, fmt::format("{}{}{}", value.sql, key.descending ? " DESC" : "",
-                            as_sqlite         ? ""
-                            : key.nulls_first ? " NULLS FIRST"
-                                              : " NULLS LAST"));
+    const char* const nulls = key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
+    append(out, fmt::format("{}{}{}", value.sql, key.descending ? " DESC" : "", as_sqlite ? "" : nulls));
   }
   return out.empty() ? out : " ORDER BY " + out;
 }
@@ -302,14 +291,12 @@ void Writer::distinct_on(const Node& list, Scope& scope, const std::vector<Targe
 Select Writer::ranked(Select select, std::vector<SortKey>& keys, size_t partitions, std::string_view function,
                       std::string_view wanted) {
   const size_t shown = select.targets.size();
-  if (select.windows || select.distinct) select = with_keys_below(std::move(select), keys), select.targets.resize(shown);
+  if (select.windows || select.distinct) select = with_keys_below(std::move(select), keys);
   std::string shared;
   for (size_t i = 0; i < partitions; ++i) append(shared, ordered(conversions_.resolved(keys[i].value)).sql);
   const std::string order = sorting({keys.begin() + static_cast<ptrdiff_t>(partitions), keys.end()});
   select.targets.push_back(
-      {"pg_rank",
-       {.sql = fmt::format("{}() OVER ({}{}{})", function, shared.empty() ? "" : "PARTITION BY ", shared, order),
-        .kind = {.type = oid::int8}}});
+      {"pg_rank", formatted(oid::int8, "{}() OVER ({}{}{})", function, shared.empty() ? "" : "PARTITION BY ", shared, order)});
   select = with_keys_below(std::move(select), keys);
   select.body += fmt::format(" WHERE {} {}", select.targets[shown].value.sql, wanted);
   select.targets.resize(shown);
@@ -341,7 +328,7 @@ void Writer::limit(const Node& node, Select& select, Scope* outer) {
 /// To SQLite a negative one means what NULL means to PostgreSQL: there is none.
 Value Writer::amount(const Node& node, Scope* outer, const char* clause) {
   Scope scope{.outer = outer};
-  Value value = checked(conversions_.convert(expression(node, scope), oid::int8));
+  Value value = checked(expression_as(oid::int8, node, scope));
   if (value.form == Form::null) return number_constant("-1", oid::int8);
   // The ranges can only sort and cut by these two forms.
   if (value.form == Form::constant) return value;

@@ -1,10 +1,5 @@
 #include "pg/query/portable.hpp"
 
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <array>
-
 #include "pg/query/writer.hpp"
 #include "pg/type/bits.hpp"
 #include "pg/type/enumeration.hpp"
@@ -28,20 +23,18 @@ constexpr std::string_view shared_typed_functions =
 
 /// Under another name; empty: under none.
 std::string_view shared_name(std::string_view function) {
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 10> others{
-      {{"btrim", "trim"},
-       {"char_length", "length"},
-       {"character_length", "length"},
-       {"string_agg", "group_concat"},
-       {"json_agg", "json_group_array"},
-       {"json_object_agg", "json_group_object"},
-       {"json_array_length", "json_array_length"},
-       {"json_build_object", "json_object"},
-       {"json_build_array", "json_array"},
-       {"json_typeof", "json_type"}}};
+  static constexpr std::pair<std::string_view, std::string_view> others[]{{"btrim", "trim"},
+                                                                          {"char_length", "length"},
+                                                                          {"character_length", "length"},
+                                                                          {"string_agg", "group_concat"},
+                                                                          {"json_agg", "json_group_array"},
+                                                                          {"json_object_agg", "json_group_object"},
+                                                                          {"json_array_length", "json_array_length"},
+                                                                          {"json_build_object", "json_object"},
+                                                                          {"json_build_array", "json_array"},
+                                                                          {"json_typeof", "json_type"}};
   const std::string name = function.starts_with("jsonb_") ? fmt::format("json{}", function.substr(5)) : std::string{function};
-  const auto* const other = std::ranges::find(others, name, &std::pair<std::string_view, std::string_view>::first);
-  return other != others.end() ? other->second : is_listed(shared_functions, function) ? function : "";
+  return look_up(others, name).value_or(is_listed(shared_functions, function) ? function : "");
 }
 
 /// SQLite's operators and functions take it as PostgreSQL's do.
@@ -157,10 +150,9 @@ std::optional<Value> Writer::exact_call(const Node& node, Scope& scope) {
   const Node& given = node["args"];
   if (name == "raise") {
     const std::string message = given.size() > 1 ? ", " + expression(given.at(1), scope).sql : "";
-    return Value{.sql = fmt::format("RAISE({}{})", given.at(0)["fields"].back().text(), message), .kind = {.type = dynamic}};
+    return formatted(dynamic, "RAISE({}{})", given.at(0)["fields"].back().text(), message);
   }
-  if (name == "raise_error")
-    return Value{.sql = fmt::format("raise_error({})", listed(arguments(node, scope))), .kind = {.type = dynamic}};
+  if (name == "raise_error") return formatted(dynamic, "raise_error({})", listed(arguments(node, scope)));
   if (name == "set_new" && given.size() == 2 && given.at(0)["sval"]) {
     const std::string_view target = given.at(0)["sval"].text();
     const auto old = scope.column("new", target, node.offset());
@@ -168,7 +160,7 @@ std::optional<Value> Writer::exact_call(const Node& node, Scope& scope) {
     if (old && old->type() != dynamic)
       value = conversions_.stored(std::move(value), old->kind,
                                   {.name = std::string{target}, .type = {}, .default_sql = {}, .missing = {}});
-    return Value{.sql = fmt::format("set_new({}, {})", sql::quote_text(target), value.sql), .kind = {.type = dynamic}};
+    return formatted(dynamic, "set_new({}, {})", sql::quote_text(target), value.sql);
   }
   const bool cuts = is_listed(" substr substring left ", name) && given.size() > 1 && given.size() <= (name == "left" ? 2 : 3) &&
                     std::all_of(given.begin() + 1, given.end(), [](const Node& one) { return one["ival"].number() > 0; });
@@ -312,10 +304,10 @@ Value Writer::portable_cast(const Node& node, Scope& scope) {
   const Node& written = node["typeName"];
   const Kind type = conversions_.named(written);
   if (type.type == oid::uuid && node["arg"]["funcname"].back().text() == "md5")  // the short key of a long text
-    return {.sql = fmt::format("(substr({0}, 1, 8) || '-' || substr({0}, 9, 4) || '-' || substr({0}, 13, 4) || '-' || "
-                               "substr({0}, 17, 4) || '-' || substr({0}, 21))",
-                               expression(node["arg"], scope).sql),
-            .kind = {.type = oid::uuid}};
+    return formatted(oid::uuid,
+                     "(substr({0}, 1, 8) || '-' || substr({0}, 9, 4) || '-' || substr({0}, 13, 4) || '-' || "
+                     "substr({0}, 17, 4) || '-' || substr({0}, 21))",
+                     expression(node["arg"], scope).sql);
   if (!is_number(type.type) && !is_string(type.type) && written["names"].back().text() != "blob") return cast(node, scope);
   Value value = expression(node["arg"], scope);
   const bool is_literal = value.form == Form::untyped || (value.form == Form::constant && is_text(value.type()));
@@ -323,10 +315,9 @@ Value Writer::portable_cast(const Node& node, Scope& scope) {
                                     : type.type == oid::bytea ? "BLOB"
                                     : type.type == oid::oid   ? "INTEGER"
                                                               : type_of(type.type).name;
-  if (!is_string(type.type)) return {.sql = fmt::format("CAST({} AS {})", value.sql, affinity), .kind = {.type = type.type}};
+  if (!is_string(type.type)) return formatted(type.type, "CAST({} AS {})", value.sql, affinity);
   if (value.type() == oid::money) return conversions_.cast(std::move(value), type);
-  if (value.type() == oid::boolean)
-    return {.sql = fmt::format("CASE {} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END", value.sql), .kind = {.type = oid::text}};
+  if (value.type() == oid::boolean) return formatted(oid::text, "CASE {} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END", value.sql);
   value = is_literal ? text_constant(std::move(value.said), type.type) : called("CAST", value, type.type, " AS text");
   if (type.modifier >= 4) value = called("substr", value, oid::text, fmt::format(", 1, {}", type.modifier - 4));
   return type.modifier >= 4 && type.type == oid::bpchar ? called("rtrim", value, oid::text, ", ' '") : value;

@@ -1,11 +1,6 @@
 // Whole queries: WITH, VALUES and set operations.
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/query/writer.hpp"
 #include "pg/type/system_relations.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -86,11 +81,9 @@ std::string Writer::with(const Node& clause, Scope* outer) {
     const std::string text = select.text();
     common.changes = !part["ctequery"].is("SelectStmt");
     const bool is_kept = kept == "CTEMaterializeAlways" || (!common.changes && !recursive && varies(text));
-    common.definition = fmt::format("{}{} AS {}({})", common.sql_name, names.empty() ? "" : fmt::format("({})", names),
-                                    is_kept                         ? "MATERIALIZED "
-                                    : kept == "CTEMaterializeNever" ? "NOT MATERIALIZED "
-                                                                    : "",
-                                    text);
+    const char* const how = is_kept ? "MATERIALIZED " : kept == "CTEMaterializeNever" ? "NOT MATERIALIZED " : "";
+    common.definition =
+        fmt::format("{}{} AS {}({})", common.sql_name, names.empty() ? "" : fmt::format("({})", names), how, text);
     append(out, common.definition);
     if (changes)
       with_parts_.push_back({{common.sql_name, common.changes ? changed_ : "", !names.empty()},
@@ -127,8 +120,8 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
   const Node& node = part["ctequery"];
   const auto describe = [&](const Select& select) {
     const Node& given = part["aliascolnames"];
+    common.columns.clear();
     if (select.is_open()) {
-      common.columns.clear();
       for (const Node& name : given)
         common.columns.push_back({std::string{name.text()}, sql_name(name.text()), {.type = dynamic}});
       return;
@@ -140,7 +133,6 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
            part.offset());
     Select named{.targets = select.targets};
     for (size_t i = 0; i < given.size(); ++i) named.targets[i].name = given.at(i).text();
-    common.columns.clear();
     for (const std::string& name : named.names()) {
       const Target& target = named.targets[common.columns.size()];
       common.columns.push_back({target.name, sql_name(name), target.value.kind});
@@ -252,27 +244,22 @@ Select Writer::combine(const Node& operation, Select left, Select right) {
     if (numbered || !is_term || side->has_own_clauses()) *side = wrapped(std::move(*side));
     if (side->is_editable())
       edit(*side, [&](Value value, size_t) {
-        return appends && order_of(value.kind).empty() ? without_collation(std::move(value))
-               : appends                               ? std::move(value)
-                                                       : ordered(std::move(value));
+        if (!appends) return ordered(std::move(value));
+        return order_of(value.kind).empty() ? without_collation(std::move(value)) : std::move(value);
       });
     std::string keys;
     for (const Target& target : side->targets) append(keys, target.value.sql);
     if (numbered)
-      side->targets.push_back({"pg_number",
-                               {.sql = fmt::format("row_number() OVER (PARTITION BY {})", keys.empty() ? "NULL" : keys),
-                                .kind = {.type = oid::int8}}});
+      side->targets.push_back(
+          {"pg_number", formatted(oid::int8, "row_number() OVER (PARTITION BY {})", keys.empty() ? "NULL" : keys)});
   }
+  kinds.resize(left.targets.size(), open ? Kind{.type = dynamic} : Kind{});
   Select out{.shape = Select::Shape::compound,
              .body = fmt::format("{} {} {}", left.text(), appends ? "UNION ALL" : word, right.text()),
              .compares = !appends};
   for (size_t i = 0; i < left.targets.size(); ++i)
-    out.targets.push_back({.name = left.targets[i].name,
-                           .value = {.sql = "",
-                                     .kind = open               ? Kind{.type = dynamic}
-                                             : i < kinds.size() ? kinds[i]
-                                                                : Kind{}},
-                           .is_open = left.targets[i].is_open});
+    out.targets.push_back(
+        {.name = left.targets[i].name, .value = {.sql = "", .kind = kinds[i]}, .is_open = left.targets[i].is_open});
   if (numbered) out = wrapped(std::move(out)), out.targets.pop_back();
   return out;
 }

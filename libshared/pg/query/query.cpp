@@ -1,11 +1,6 @@
 #include "pg/query/query.hpp"
 
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/query/writer.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 

@@ -8,16 +8,40 @@
 #include <expected>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "env/kv.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/query/context.hpp"
-#include "pg/query/locking.hpp"
 #include "pg/query/refusal.hpp"
 #include "pg/query/scope.hpp"
 
 namespace ddb::pg::queries {
+
+/// SELECT ... FOR UPDATE or a weaker form. Locks come between the order of rows and their LIMIT, where SQLite has no place for them.
+/// So the rows are chosen and locked first (../execute/locking.hpp), and the query then gets a condition on their keys.
+/// Its texts are SQLite's, and have the statement's parameters.
+struct LockingQuery {
+  enum class Wait : uint8_t { block, skip, fail };  // for a row that another transaction has locked
+
+  std::string table;
+  Wait wait = Wait::block;
+  bool has_where = false;
+  /// A comment that stands behind its WHERE clause, in the statement's SQL and in these texts.
+  std::string mark = {};
+  std::vector<std::string> keys = {};  // the columns of the table's declared key
+  /// A query of all rows that it may want, in its order. The last columns are the stored key, LIMIT and OFFSET; negative: none.
+  std::string candidates = {};
+  /// A query of the same rows, without order and columns.
+  std::string check = {};
+
+  /// What replaces the mark, so that only so many rows are left. Their keys are the parameters from `parameter` on.
+  std::string condition(size_t rows, size_t parameter) const;
+};
+
+/// The SQL with conditions in place of these marks.
+std::string with_conditions(std::string_view sql, const std::map<std::string, std::string, std::less<>>& by_mark);
 
 /// A part of a WITH that has INSERT, UPDATE or DELETE among its parts. SQLite has none such, so they run as statements of their own.
 struct WithPart {

@@ -1,8 +1,6 @@
 // Rows as values: their fields, and their JSON.
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "pg/query/conversions.hpp"
 #include "pg/query/refusal.hpp"
 #include "pg/type/array.hpp"
@@ -47,25 +45,21 @@ std::string Conversions::shape_of(const Kind& kind) const {
 
 Value Conversions::as_json(Value value) {
   constexpr size_t members_max = 63;  // each takes two of a function's 127 arguments
-  Value out{.sql = "", .kind = {.type = oid::json, .nullable = false}};
+  const auto json = [](std::string sql) { return Value{.sql = std::move(sql), .kind = {.type = oid::json, .nullable = false}}; };
   if (value.is_row() && value.parts.size() <= members_max && !value.kind.nullable) {
+    std::string members;
     for (size_t i = 0; i < value.parts.size(); ++i)
-      append(out.sql,
-             fmt::format("{}, {}", sql::quote_text((*value.kind.fields)[i].name), as_json(std::move(value.parts[i])).sql));
-    out.sql = fmt::format("pg_json_row({})", out.sql);
-    return out;
+      append(members, sql::quote_text((*value.kind.fields)[i].name) + ", " + as_json(std::move(value.parts[i])).sql);
+    return json(fmt::format("pg_json_row({})", members));
   }
   value = resolved(std::move(value));
-  if (const std::string shape = shape_of(value.kind); !shape.empty()) {
-    out.sql = fmt::format("pg_record_json({}, {})", value.sql, sql::quote_text(shape));
-    return out;
-  }
+  if (const std::string shape = shape_of(value.kind); !shape.empty())
+    return json(fmt::format("pg_record_json({}, {})", value.sql, sql::quote_text(shape)));
   if (value.type() == oid::record && value.form != Form::null)
     unsupported("JSON of a record whose fields are not known", value.offset);
   if (is_object_number(value.type())) value = as_shown(std::move(value));
   value = value.type() == oid::numeric ? as_exact(std::move(value)) : with_spaces(std::move(value));
-  out.sql = fmt::format("pg_to_json({}, {})", value.sql, value.type() == dynamic ? oid::unknown : value.type());
-  return out;
+  return json(fmt::format("pg_to_json({}, {})", value.sql, value.type() == dynamic ? oid::unknown : value.type()));
 }
 
 }  // namespace ddb::pg::queries

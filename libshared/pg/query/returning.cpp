@@ -2,15 +2,8 @@
 //
 // So columns of other sources, and subqueries of an UPDATE or a DELETE, are computed before any row changes, and kept under the row's key
 // (pg_keep). An INSERT notes the keys of its rows (pg_inserts), and its subqueries pass these by.
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <utility>
-
-#include "pg/query/updatable_view.hpp"
 #include "pg/query/writer.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -78,8 +71,7 @@ std::string Writer::Returning::read(size_t number) const {
 }
 
 Value Writer::Returning::was_updated() const {
-  return {.sql = fmt::format("pg_kept(pg_record({}), -1, 0)", key_of_row(table, sql_name(table.name))),
-          .kind = {.type = oid::oid}};
+  return formatted(oid::oid, "pg_kept(pg_record({}), -1, 0)", key_of_row(table, sql_name(table.name)));
 }
 
 std::string Writer::Returning::keep(std::string sql) {

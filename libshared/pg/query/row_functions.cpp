@@ -1,11 +1,6 @@
 // Functions that return rows, in FROM and in the select list. Most give arrays, which table_functions.hpp turns into rows.
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -63,7 +58,7 @@ Writer::Rows Writer::rows(const Node& call, Scope& scope) {
     if (!is_repeated) return out;
     std::string fields;
     for (size_t i = 0; i < out.arrays.size(); ++i) append(fields, unnested_name(i));
-    return {.columns = {{"", {.type = oid::record, .fields = std::make_shared<const std::vector<NamedKind>>(out.columns)}}},
+    return {.columns = {{"", record_kind(out.columns)}},
             .arrays = {fmt::format("(SELECT pg_array_agg('', pg_record({})) FROM (SELECT {} AS pg_given LIMIT 1 OFFSET 0), {})",
                                    fields, argument, unnested(out.arrays))}};
   }
@@ -91,10 +86,7 @@ Value Writer::row_function(const Node& call, Scope& scope) {
   if (generation == scope.row_functions.size())
     scope.row_functions.push_back({.alias = new_alias("pg_rows"), .series = found.series});
   RowFunctions& together = scope.row_functions.at(generation);
-  Value row{
-      .sql = "",
-      .kind = {.type = oid::record, .nullable = false, .fields = std::make_shared<const std::vector<NamedKind>>(found.columns)},
-      .form = Form::whole};
+  Value row{.sql = "", .kind = record_kind(found.columns, false), .form = Form::whole};
   for (size_t i = 0; i < found.arrays.size(); ++i) {
     const size_t place = static_cast<size_t>(std::ranges::find(together.arrays, found.arrays[i]) - together.arrays.begin());
     if (place == together.arrays.size()) together.arrays.push_back(found.arrays[i]);
@@ -157,13 +149,11 @@ Writer::From Writer::function_source(const Node& node, Scope& scope) {
   const bool numbered = bool{node["ordinality"]}, alone = calls.size() == 1 && !numbered;
   const std::string name{node["alias"] ? node["alias"]["aliasname"].text() : result_name(first)}, alias = new_alias(name);
   std::vector<std::optional<Rows>> of_users;
-  for (const Node& item : calls)
-    of_users.push_back(user_rows(item.at(0), scope, node["coldeflist"] ? &node["coldeflist"] : &item.at(1)));
+  const auto definitions = [&](const Node& item) { return node["coldeflist"] ? &node["coldeflist"] : &item.at(1); };
+  for (const Node& item : calls) of_users.push_back(user_rows(item.at(0), scope, definitions(item)));
   if (auto own = calls.size() == 1 && !of_users[0] ? sqlite_rows(node, alias, scope) : std::nullopt) return *std::move(own);
   std::string sql;
-  if (auto records = alone && !of_users[0]
-                         ? json_records(first, node["coldeflist"] ? node["coldeflist"] : calls.at(0).at(1), alias, scope, sql)
-                         : std::nullopt) {
+  if (auto records = alone && !of_users[0] ? json_records(first, *definitions(calls.at(0)), alias, scope, sql) : std::nullopt) {
     records->name = name;
     return add_source(*std::move(records), node["alias"], scope), From{fmt::format("{} AS {}", sql, alias)};
   }
@@ -176,10 +166,8 @@ Writer::From Writer::function_source(const Node& node, Scope& scope) {
     auto& of_user = of_users[static_cast<size_t>(&item - &calls.at(0))];
     const auto known = signatures_of(call.is("FuncCall") && !of_user ? function_name(call) : "");
     Rows found;
-    if (of_user) {
-      found = *std::move(of_user);
-    } else if (!known.empty() && known.front().role == Role::rows) {
-      found = rows(call, scope);
+    if (of_user || (!known.empty() && known.front().role == Role::rows)) {
+      found = of_user ? *std::move(of_user) : rows(call, scope);
     } else {
       const size_t references = scope.references;
       const Value value = conversions_.resolved(expression(call, scope));
@@ -197,11 +185,8 @@ Writer::From Writer::function_source(const Node& node, Scope& scope) {
         const Value field = conversions_.field(value, place);
         source.columns.push_back({(*fields)[place].name, field.sql, field.kind});
       }
-      if (!fields)
-        source.columns.push_back({!own_name.empty()   ? own_name
-                                  : calls.size() == 1 ? name
-                                                      : result_name(call),
-                                  value.sql, value.kind});
+      const std::string label = !own_name.empty() ? own_name : calls.size() == 1 ? name : result_name(call);
+      if (!fields) source.columns.push_back({label, value.sql, value.kind});
       source.scalar = !fields && !numbered && arrays.size() == 1;
     }
   }

@@ -66,8 +66,7 @@ std::optional<Value> Scope::row(std::string_view table) {
   if (named == nullptr) return std::nullopt;
   if (named->scalar) return owner->seen(named->columns.front().value());
   if (!named->found.empty())
-    return owner->seen({.sql = fmt::format("iif({}, '()', NULL)", named->found),
-                        .kind = {.type = oid::record, .fields = std::make_shared<const std::vector<NamedKind>>()}});
+    return owner->seen({.sql = fmt::format("iif({}, '()', NULL)", named->found), .kind = record_kind({})});
   Value out{.sql = "", .kind = {.type = named->type, .nullable = named->optional}, .form = Form::whole};
   std::vector<NamedKind> fields;
   for (const Column& column : named->columns) {

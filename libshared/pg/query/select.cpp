@@ -1,11 +1,5 @@
-#include "pg/query/select.hpp"
-
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <set>
-
-#include "sql/parse/lexer.hpp"
+// The text of a Select, and the names of its results.
+#include "pg/query/writer.hpp"
 
 namespace ddb::pg::queries {
 

@@ -10,7 +10,6 @@
 
 #include "base/assert.hpp"
 #include "pg/query/refusal.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -27,24 +26,17 @@ constexpr std::array families{Family{'I', {oid::int4, oid::int8, oid::int2}}, Fa
                               Family{'M', {oid::timestamptz, oid::timestamp}}, Family{'J', {oid::jsonb, oid::json}}};
 
 uint32_t type_in_table(std::string_view word, uint32_t of_family) {
-  static constexpr std::array<std::pair<std::string_view, uint32_t>, 12> others{{{"dynamic", dynamic},
-                                                                                 {"plain", pseudo::plain},
-                                                                                 {"shown", pseudo::shown},
-                                                                                 {"tojson", pseudo::in_json},
-                                                                                 {"totext", pseudo::in_text},
-                                                                                 {"anyvalue", pseudo::value},
-                                                                                 {"any", pseudo::any},
-                                                                                 {"anyarray", pseudo::array},
-                                                                                 {"anyelement", pseudo::element},
-                                                                                 {"anyrange", pseudo::range},
-                                                                                 {"regclass", regclass},
-                                                                                 {"jsonpath", jsonpath}}};
+  static constexpr std::pair<std::string_view, uint32_t> others[]{
+      {"dynamic", dynamic},        {"plain", pseudo::plain},    {"shown", pseudo::shown},
+      {"tojson", pseudo::in_json}, {"totext", pseudo::in_text}, {"anyvalue", pseudo::value},
+      {"any", pseudo::any},        {"anyarray", pseudo::array}, {"anyelement", pseudo::element},
+      {"anyrange", pseudo::range}, {"regclass", regclass},      {"jsonpath", jsonpath}};
   if (word.size() == 1) return of_family;
   if (word.ends_with("[]")) return array_type_of(type_in_table(word.substr(0, word.size() - 2), of_family)).oid;
   if (const auto type = std::ranges::find(types(), word, &Type::name); type != types().end()) return type->oid;
-  const auto* const other = std::ranges::find(others, word, &std::pair<std::string_view, uint32_t>::first);
-  DDB_ASSERT(other != others.end());
-  return other->second;
+  const auto other = look_up(others, word);
+  DDB_ASSERT(other.has_value());
+  return *other;
 }
 
 /// Cuts the text before the separator off, and the separator.
@@ -177,8 +169,7 @@ struct Fit {
 
 std::optional<Fit> fit_of(const Signature& signature, std::span<const Value> given, bool loosely) {
   if (given.size() < signature.required || (given.size() > signature.takes.size() && !signature.variadic)) return std::nullopt;
-  Fit fit;
-  fit.loosely = loosely, fit.signature = &signature;
+  Fit fit{.element = {}, .loosely = loosely, .signature = &signature};
   for (size_t i = 0; i < given.size(); ++i)
     if (!fit.takes(given[i], wanted_at(signature, i))) return std::nullopt;
   if (std::ranges::count(signature.takes, pseudo::range) > 0 && fit.range == oid::unknown) return std::nullopt;
@@ -189,11 +180,9 @@ std::optional<Fit> fit_of(const Signature& signature, std::span<const Value> giv
 }
 
 [[noreturn]] void no_such(std::string_view name, std::span<const Value> given, size_t offset) {
+  const std::string left = given.size() > 1 ? words_of(given[0].type()) + " " : "";
   if (is_operator(name))
-    stop("42883",
-         fmt::format("operator does not exist: {}{} {}", given.size() > 1 ? words_of(given[0].type()) + " " : "", name,
-                     words_of(given.back().type())),
-         offset);
+    stop("42883", fmt::format("operator does not exist: {}{} {}", left, name, words_of(given.back().type())), offset);
   std::string words;
   for (const Value& one : given) append(words, words_of(one.type()));
   stop("42883", fmt::format("function {}({}) does not exist", name, words), offset);

@@ -1,15 +1,10 @@
 // FROM: tables, subqueries and joins.
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/query/marks.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/catalog/row_security.hpp"
 #include "sql/catalog/sequence.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 

@@ -1,13 +1,6 @@
 // What SQLite's dialect has and PostgreSQL's has not: rowid, relations and functions that only SQLite knows, and GLOB. See TY3.
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <array>
-
 #include "pg/query/marks.hpp"
 #include "pg/query/writer.hpp"
-#include "pg/type/namespaces.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -25,8 +18,7 @@ std::optional<Value> hidden_column(const Source& source, std::string_view name) 
     return Value{.sql = "(txid_current() % 2147483648)", .kind = {.type = oid::oid}};
   if (source.table == system_table) return out.kind.type = oid::oid, name == "tableoid" ? std::optional{out} : std::nullopt;
   if (std::ranges::count(rowids, name) > 0) return out;
-  if (source.table != 0 && name == "tableoid")
-    return Value{.sql = fmt::format("({} + 0)", first_oid + source.table), .kind = {.type = oid::oid}};
+  if (source.table != 0 && name == "tableoid") return formatted(oid::oid, "({} + 0)", first_oid + source.table);
   out.kind = {.type = dynamic};
   return source.table == 0 ? std::optional{std::move(out)} : std::nullopt;
 }
@@ -103,8 +95,7 @@ std::optional<Value> Writer::sqlite_call(std::string_view name, std::vector<Valu
   if (context_.described(fmt::format("SELECT {}({})", sql_name(name), fmt::join(nulls, ", "))).empty()) return std::nullopt;
   for (Value& value : given) value = conversions_.convert(std::move(value), dynamic);
   const uint32_t type = type_of_function(name);
-  return Value{.sql = fmt::format("{}({})", sql_name(name), listed(given)),
-               .kind = {.type = type == oid::unknown ? dynamic : type}};
+  return formatted(type == oid::unknown ? dynamic : type, "{}({})", sql_name(name), listed(given));
 }
 
 /// GLOB, REGEXP and MATCH, as marks.hpp spells them. nullopt: it is a BETWEEN.
@@ -112,7 +103,7 @@ std::optional<Value> Writer::sqlite_match(const Node& node, Scope& scope) {
   const Node& mark = node["rexpr"].at(0)["fields"];
   const std::string_view word = mark.back().text();
   if (mark.at(0).text() != sqlite_mark || std::ranges::count(match_words, word) == 0) return std::nullopt;
-  const auto side = [&](const Node& one) { return operand(conversions_.convert(expression(one, scope), dynamic), Level::bits); };
+  const auto side = [&](const Node& one) { return operand(expression_as(dynamic, one, scope), Level::bits); };
   const std::string text = side(node["lexpr"]);
   return truth(
       fmt::format("{} {}{} {}", text, node["kind"].text().contains("_NOT_") ? "NOT " : "", word, side(node["rexpr"].at(1))),

@@ -1,20 +1,7 @@
 // Queries within expressions, and ANY and ALL.
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/query/writer.hpp"
-#include "pg/type/array.hpp"
 
 namespace ddb::pg::queries {
-
-namespace {
-
-bool is_comparison(std::string_view symbol) {
-  return symbol == "=" || symbol == "<>" || symbol == "<" || symbol == ">" || symbol == "<=" || symbol == ">=";
-}
-
-}  // namespace
 
 Value Writer::subquery(const Node& node, Scope& scope) {
   const std::string_view kind = node["subLinkType"].text();

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <optional>
 
 #include "pg/query/signatures.hpp"
 #include "pg/query/value.hpp"
@@ -40,9 +39,8 @@ uint32_t type_of_function(std::string_view name) {
   std::optional<uint32_t> type;
   for (const auto lines : {queries::sqlite_signatures_of(name), queries::signatures()}) {
     for (const queries::Signature& line : lines)
-      if (line.sql == name)
-        type = type.value_or(line.returns.front().second) == line.returns.front().second ? line.returns.front().second
-                                                                                         : oid::unknown;
+      if (const uint32_t own = line.returns.front().second; line.sql == name)
+        type = type.value_or(own) == own ? own : oid::unknown;
     if (type) return type_of(*type).oid == *type ? *type : oid::unknown;
   }
   return oid::unknown;
@@ -53,19 +51,12 @@ bool takes_search_config(std::string_view function) {
 }
 
 uint32_t type_of_word(std::string_view word) {
-  static constexpr std::array<std::pair<std::string_view, uint32_t>, 11> words{{{"current_date", oid::date},
-                                                                                {"user", oid::name},
-                                                                                {"current_timestamp", oid::timestamptz},
-                                                                                {"localtimestamp", oid::timestamp},
-                                                                                {"current_time", oid::timetz},
-                                                                                {"localtime", oid::time},
-                                                                                {"current_user", oid::name},
-                                                                                {"session_user", oid::name},
-                                                                                {"current_role", oid::name},
-                                                                                {"current_catalog", oid::name},
-                                                                                {"current_schema", oid::name}}};
-  const auto found = std::ranges::find_if(words, [&](const auto& one) { return sql::equal_nocase(one.first, word); });
-  return found == words.end() ? oid::unknown : found->second;
+  static constexpr std::pair<std::string_view, uint32_t> words[]{
+      {"current_date", oid::date},        {"user", oid::name},           {"current_timestamp", oid::timestamptz},
+      {"localtimestamp", oid::timestamp}, {"current_time", oid::timetz}, {"localtime", oid::time},
+      {"current_user", oid::name},        {"session_user", oid::name},   {"current_role", oid::name},
+      {"current_catalog", oid::name},     {"current_schema", oid::name}};
+  return look_up(words, sql::to_lower(word)).value_or(oid::unknown);
 }
 
 uint32_t type_of_cast(std::string_view name) {
@@ -84,11 +75,10 @@ const Type& array_type_named(std::string_view name) {
 bool is_type(std::string_view name) {
   static constexpr std::array<std::string_view, 8> other{"integer", "int",  "decimal", "dec",
                                                          "float",   "real", "char",    "double precision"};
-  return std::ranges::any_of(types(),
-                             [&](const Type& type) {
-                               return (type.name == name || type.words == name) && !is_bits(type.oid) && !is_renamed(type.oid);
-                             }) ||
-         std::ranges::count(other, name) > 0;
+  const auto is_it = [&](const Type& type) {
+    return (type.name == name || type.words == name) && !is_bits(type.oid) && !is_renamed(type.oid);
+  };
+  return std::ranges::any_of(types(), is_it) || std::ranges::count(other, name) > 0;
 }
 
 bool is_assignable(uint32_t from, uint32_t to) {

@@ -3,13 +3,23 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "pg/type/types.hpp"
 
 namespace ddb::pg {
+
+/// nullopt: the table does not have this name.
+template <class Meaning, size_t count>
+std::optional<Meaning> look_up(const std::pair<std::string_view, Meaning> (&table)[count], std::string_view name) {
+  for (const auto& [known, meaning] : table)
+    if (known == name) return meaning;
+  return std::nullopt;
+}
 
 struct NamedKind;
 

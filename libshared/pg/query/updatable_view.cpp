@@ -1,11 +1,5 @@
-#include "pg/query/updatable_view.hpp"
-
-#include <fmt/format.h>
-
-#include <algorithm>
-
-#include "pg/query/conversions.hpp"
-#include "pg/query/query.hpp"
+// INSERT, UPDATE and DELETE of a view that shows the rows of one table. They change that table.
+#include "pg/query/writer.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -25,13 +19,8 @@ bool has_trigger_for(const sql::View& view, std::string_view verb, const sql::Sc
 
 /// Each of its rows is one row of one relation, unless it has an aggregate.
 bool shows_one_relation(const Node& query) {
-  const auto is_plain_clause = [](const Node& clause) {
-    const std::string_view name = clause.member();
-    return name == "targetList" || name == "fromClause" || name == "whereClause" || name == "sortClause" || name == "op" ||
-           name == "limitOption";
-  };
-  return std::ranges::all_of(query, is_plain_clause) && query["fromClause"].size() == 1 &&
-         query["fromClause"].at(0).is("RangeVar");
+  return has_only(query, {"targetList", "fromClause", "whereClause", "sortClause", "op", "limitOption"}) &&
+         query["fromClause"].size() == 1 && query["fromClause"].at(0).is("RangeVar");
 }
 
 /// nullopt: it cannot be changed. Throws a Refusal for an aggregate.

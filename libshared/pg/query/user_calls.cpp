@@ -1,17 +1,10 @@
 // Users' functions, their variables, and domains (callee.hpp).
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <array>
-#include <utility>
-
 #include "pg/parse/scan.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/definitions.hpp"
 #include "pg/type/domain_mark.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::pg::queries {
@@ -130,20 +123,15 @@ bool is_polymorphic(std::string_view type) {
 }
 
 std::string aggregate_part(const std::string& function, size_t arguments) {
-  static constexpr auto operators = std::to_array<std::pair<std::string_view, std::string_view>>({{"pl", "$1 + $2"},
-                                                                                                  {"_add", "$1 + $2"},
-                                                                                                  {"mul", "$1 * $2"},
-                                                                                                  {"_mul", "$1 * $2"},
-                                                                                                  {"cat", "$1 || $2"},
-                                                                                                  {"_concat", "$1 || $2"},
-                                                                                                  {"larger", "greatest($1, $2)"},
-                                                                                                  {"_larger", "greatest($1, $2)"},
-                                                                                                  {"smaller", "least($1, $2)"},
-                                                                                                  {"_smaller", "least($1, $2)"}});
-  for (const auto& [ending, words] : operators)
-    if (arguments == 2 && function.ends_with(ending) &&
-        std::ranges::count(types(), std::string_view{function}.substr(0, function.size() - ending.size()), &Type::name) > 0)
-      return std::string{words};
+  const auto ends_with = [&](std::string_view ending) {  // behind the name of a type
+    const std::string_view type = std::string_view{function}.substr(0, function.size() - ending.size());
+    return arguments == 2 && function.ends_with(ending) && std::ranges::count(types(), type, &Type::name) > 0;
+  };
+  if (ends_with("pl") || ends_with("_add")) return "$1 + $2";
+  if (ends_with("mul") || ends_with("_mul")) return "$1 * $2";
+  if (ends_with("cat") || ends_with("_concat")) return "$1 || $2";
+  if (ends_with("larger") || ends_with("_larger")) return "greatest($1, $2)";
+  if (ends_with("smaller") || ends_with("_smaller")) return "least($1, $2)";
   std::string list;
   for (size_t i = 1; i <= arguments; ++i) append(list, fmt::format("${}", i));
   return fmt::format("{}{}({})", function.contains('.') ? "" : "public.", sql::quote_name(function), list);
@@ -265,7 +253,7 @@ Declared Writer::declared(const Node& type) {
   if (view != nullptr && !type["arrayBounds"] && type_of_cast(name) == oid::unknown) {
     std::vector<NamedKind> fields = context_.columns_of_view(*view);
     for (NamedKind& field : fields) field.kind = variable_kind(field.kind), field.kind.exact = field.kind.type == oid::numeric;
-    return {{.type = oid::record, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))}};
+    return {record_kind(std::move(fields))};
   }
   Kind kind = conversions_.named(type);
   kind.exact = kind.type == oid::numeric;
@@ -278,8 +266,7 @@ Declared Writer::declared(std::string_view words) {
     if (!tokens.is(count - 1, "TYPE")) return declared(words.substr(0, tokens[count - 2].offset));
     if (count < 5) stop("42601", fmt::format("invalid type name \"{}\"", words));
     const Kind row = declared(words.substr(0, tokens[count - 4].offset)).kind;
-    Kind kind = variable_kind(conversions_.field({.sql = "", .kind = row}, tokens.name(count - 3)).kind);
-    return {std::move(kind)};
+    return {variable_kind(conversions_.field({.sql = "", .kind = row}, tokens.name(count - 3)).kind)};
   }
   const auto tree = kept_tree(fmt::format("SELECT NULL::{}", words));
   const Node* const type = tree == nullptr ? nullptr : &tree->root()["targetList"].at(0)["val"]["typeName"];
@@ -406,7 +393,7 @@ Declared Writer::result_of(const Callee& callee, const Polymorphs& polymorphs) {
   for (const Callee::Column& column : callee.columns)
     fields.push_back({column.name.empty() ? fmt::format("column{}", fields.size() + 1) : column.name,
                       instantiated(column.type, polymorphs).kind});
-  return {{.type = oid::record, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))}};
+  return {record_kind(std::move(fields))};
 }
 
 std::vector<Value> Writer::arguments_for(const Callee& callee, const Node& call, std::vector<Value> given,
@@ -446,11 +433,8 @@ std::optional<Value> Writer::inlined(const Callee& callee, const std::vector<Val
   if (std::ranges::any_of(given, [](const Value& one) { return draws(one.sql) || is_record(one.type()); })) return std::nullopt;
   const auto tree = kept_tree(callee.body);
   if (tree == nullptr || !tree->root().is("SelectStmt")) return std::nullopt;
-  const auto is_list = [](const Node& clause) {
-    return clause.member() == "targetList" || clause.member() == "limitOption" || clause.member() == "op";
-  };
   const Node& list = tree->root()["targetList"];
-  if (list.size() != 1 || !std::ranges::all_of(tree->root(), is_list) || !is_plain_expression(list, context_))
+  if (list.size() != 1 || !has_only(tree->root(), {"targetList", "limitOption", "op"}) || !is_plain_expression(list, context_))
     return std::nullopt;
   std::vector<std::pair<std::string, Value>> named;
   std::string lacking;

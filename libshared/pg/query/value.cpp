@@ -44,6 +44,10 @@ Kind array_kind(const Kind& element) {
   return {.type = is_array(element.type) ? element.type : array_type_of(element.type).oid, .fields = element.fields};
 }
 
+Kind record_kind(std::vector<NamedKind> fields, bool nullable) {
+  return {.type = oid::record, .nullable = nullable, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))};
+}
+
 std::string words_of(uint32_t type) {
   switch (type) {
     case dynamic:
@@ -85,12 +89,9 @@ Value text_constant(std::string text, uint32_t type) {
 }
 
 Value number_constant(std::string digits, uint32_t type) {
-  const Level level = digits.starts_with('-') ? Level::sign : Level::atom;
-  return {.sql = digits,
-          .kind = {.type = type, .nullable = false},
-          .form = Form::constant,
-          .level = level,
-          .said = std::move(digits)};
+  Value out{.sql = digits, .kind = {.type = type, .nullable = false}, .form = Form::constant, .said = std::move(digits)};
+  if (out.sql.starts_with('-')) out.level = Level::sign;
+  return out;
 }
 
 Value truth(std::string sql, Level level, bool nullable) {
@@ -205,12 +206,8 @@ Value as_shown(Value value) {
   if (type == oid::timestamptz) return called("pg_local", value, oid::text);
   if (type == oid::timestamptz_array || type == oid::tstzrange || type == oid::box_array)
     return called("pg_local", value, oid::text, fmt::format(", {}", type));
-  if (is_object_number(type))
-    return called(type == regclass       ? "pg_relation"
-                  : type == regnamespace ? "pg_regnamespace"
-                  : type == regrole      ? "pg_regrole"
-                                         : "pg_type_words",
-                  value, oid::text);
+  if (type == regclass) return called("pg_relation", value, oid::text);
+  if (is_object_number(type)) return called(type == oid::regtype ? "pg_type_words" : "pg_" + words_of(type), value, oid::text);
   return as_element(std::move(value));
 }
 

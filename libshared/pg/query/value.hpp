@@ -67,6 +67,7 @@ inline bool is_one_bit(const Kind& kind) { return kind.type == oid::bit && kind.
 bool is_array(uint32_t type);
 Kind element_kind(const Kind& array);
 Kind array_kind(const Kind& element);
+Kind record_kind(std::vector<NamedKind> fields, bool nullable = true);
 /// "integer", for messages.
 std::string words_of(uint32_t type);
 

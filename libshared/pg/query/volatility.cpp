@@ -2,14 +2,9 @@
 //
 // SQLite copies an expression to each place that names it: from a subquery or a view into the query around it, and from the results into
 // GROUP BY and ORDER BY. It also computes results before it sorts them, and the other side of an indexed comparison only once.
-#include <fmt/format.h>
-
-#include <algorithm>
-
 #include "pg/parse/scan.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 

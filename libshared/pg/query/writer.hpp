@@ -1,26 +1,110 @@
 // The inside of this room: one statement on its way to SQLite's words. Each function takes a node, and returns SQL with its types.
 #pragma once
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
 #include <functional>
 #include <list>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "pg/query/conversions.hpp"
 #include "pg/query/query.hpp"
 #include "pg/query/scope.hpp"
-#include "pg/query/select.hpp"
 #include "pg/query/signatures.hpp"
+#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
+
+struct Target {
+  std::string name;
+  Value value;
+  /// Of the first of `star_size` targets that came from this star, which is kept if none of them has changed.
+  std::string star = {};
+  size_t star_size = 0;
+  std::string column = {};  // the SQL of the column that a star gave
+  bool keeps_name = false;  // when SQLite renames that column
+  bool is_own = false;      // it reads a source of its own query, so an aggregate of it would be that query's
+  bool is_open = false;     // it is the star of a table that does not exist yet, and stands for any number of columns
+
+  static Target open(const std::string& star) {
+    return {.name = star,
+            .value = {.sql = star, .kind = {.type = dynamic}},
+            .star = star,
+            .star_size = 1,
+            .column = star,
+            .is_open = true};
+  }
+};
+
+/// A query in SQLite's words whose results can still be converted: a UNION or an INSERT learns only later what they have to be.
+struct Select {
+  enum class Shape : uint8_t { plain, values, compound };
+  Shape shape = Shape::plain;
+  std::string with = {};  // "WITH ... "
+  bool distinct = false;
+  std::vector<Target> targets = {};  // of other shapes only the names and kinds count
+  std::string body = {};             // " FROM ... HAVING ...", or all of another shape
+  std::string order = {};            // " ORDER BY ..."
+  std::string limit = {};
+  std::string alias = {};  // of its only source, if that is another query
+
+  bool aggregates = false;  // it has groups, or one row for all
+  bool windows = false;
+  bool by_position = false;  // ORDER BY names results by their numbers
+  bool compares = false;     // a compound whose columns have the collations for that
+  bool single = false;       // it has at most one row
+  bool is_cut = false;       // its source has the LIMIT
+
+  /// Its rows stay the same if a target becomes another expression.
+  bool is_editable() const { return shape == Shape::plain && !distinct && !by_position; }
+  /// It has clauses that SQLite allows only for a whole query.
+  bool has_own_clauses() const { return !with.empty() || !order.empty() || !limit.empty(); }
+  /// Only SQLite will know its columns: see Target::is_open.
+  bool is_open() const;
+  /// What SQLite calls its columns within another query: all differ.
+  std::vector<std::string> names() const;
+  /// `inner`: with these names.
+  std::string text(bool inner = true) const;
+};
+
+/// "a, b + 1 AS c", also for RETURNING. `names`: one for each.
+std::string target_list(const std::vector<Target>& targets, const std::vector<std::string>& names);
 
 /// What PostgreSQL calls a result that has no AS.
 std::string result_name(const Node& expression);
 /// The last part of a function's name. 42883 if the first is a schema of the user's.
 std::string_view function_name(const Node& call);
+/// It has no other members than these. None is marked as read.
+inline bool has_only(const Node& node, std::initializer_list<std::string_view> members) {
+  return std::ranges::all_of(node, [&](const Node& one) { return std::ranges::count(members, one.member()) > 0; });
+}
+bool is_comparison(std::string_view symbol);
 /// "t.a, t.b": what tells its rows apart.
 std::string key_of_row(const sql::Table& table, const std::string& alias);
+
+/// A value of this type whose SQL is formatted so.
+template <class... Arguments>
+Value formatted(uint32_t type, fmt::format_string<Arguments...> sql, Arguments&&... arguments) {
+  return {.sql = fmt::format(sql, std::forward<Arguments>(arguments)...), .kind = {.type = type}};
+}
+
+/// A view that shows the rows of one table. Its SQL calls the table by its own name.
+struct UpdatableView {
+  const sql::Table* table = nullptr;
+  Source rows = {};
+  std::vector<Value> conditions = {};  // for the rows that it shows
+};
+
+/// nullopt: a trigger makes this change. Throws a Refusal: 55000 if the view is not that simple.
+std::optional<UpdatableView> updatable_view(const sql::View& view, const Node& change, const Context& context);
+
+/// That stores a column of the changed table, or of a view of it. Throws a Refusal: 0A000 if the view computes it.
+const sql::Column& column_behind(const Column& column, const sql::Table& table);
 
 class Writer {
  public:
@@ -105,6 +189,9 @@ class Writer {
 
   // expressions.cpp
   Value expression(const Node& node, Scope& scope);
+  Value expression_as(uint32_t type, const Node& node, Scope& scope) {
+    return conversions_.convert(expression(node, scope), type);
+  }
   Value any_expression(const Node& node, Scope& scope);
   std::vector<Value> expressions(const Node& list, Scope& scope);
   Value condition(const Node& node, Scope& scope);
@@ -116,6 +203,7 @@ class Writer {
   Value row(const Node& node, Scope& scope);
   Value indirection(const Node& node, Scope& scope);
   Value subscript(Value value, const Node& indices, Scope& scope, bool last);
+  std::string bound(const Node& node, Scope& scope, const char* absent);
   Value collation(const Node& node, Scope& scope);
   Value cases(const Node& node, Scope& scope);
   Value coalesce(const Node& node, Scope& scope);
@@ -166,7 +254,6 @@ class Writer {
   std::vector<Value> arguments(const Node& call, Scope& scope);
   std::optional<Value> special_call(std::string_view name, std::vector<Value>& given, size_t offset);
   Value json_object(std::vector<Value> given, size_t offset);
-  Value hstore_of_record(const Value& record);
   Value populated(Value record, Value pairs);
   Value labels(std::string_view name, const Value& value);
   Value extract(std::string_view name, std::vector<Value> given, size_t offset);

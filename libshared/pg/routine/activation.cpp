@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "pg/execute/statement_traits.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/type_rules.hpp"
 
@@ -38,11 +39,7 @@ void add_slices(std::string_view array, size_t dimensions, Array& out) {
 }  // namespace
 
 Activation::Activation(Interpreter& interpreter, std::shared_ptr<const Function> function)
-    : interpreter_{interpreter},
-      host_{interpreter.host_},
-      function_{std::move(function)},
-      routine_{function_->routine},
-      owner_{function_} {
+    : interpreter_{interpreter}, function_{std::move(function)} {
   found_ = declare(routine_.language == "sql" ? "" : "found", function_->label, {{.type = oid::boolean}});
   set_found(false);
 }
@@ -124,10 +121,11 @@ std::shared_ptr<const Compiled> Activation::compiled(const void* site, std::stri
 
 Rows Activation::execute(const Compiled& statement, const Scope& scope, size_t kept) {
   const sql::StatementKind kind = statement.statement->kind;
-  if (routine_.volatility != 'v' && kind >= sql::StatementKind::insert && kind <= sql::StatementKind::erase)
-    stop("0A000", fmt::format("{} is not allowed in a non-volatile function", kind == sql::StatementKind::insert   ? "INSERT"
-                                                                              : kind == sql::StatementKind::update ? "UPDATE"
-                                                                                                                   : "DELETE"));
+  const char* const verb = kind == sql::StatementKind::insert   ? "INSERT"
+                           : kind == sql::StatementKind::update ? "UPDATE"
+                                                                : "DELETE";
+  if (routine_.volatility != 'v' && changes_rows(*statement.statement))
+    stop("0A000", fmt::format("{} is not allowed in a non-volatile function", verb));
   if (std::holds_alternative<EndCommand>(statement.statement->command) && !routine_.procedure && !routine_.name.empty())
     stop("2D000", "invalid transaction termination");
   return rows_of(host_, *statement.statement, statement.parameters(scope), statement.columns, kept);
@@ -304,10 +302,7 @@ Activation::Flow Activation::run(const BlockStep& step) {
 }
 
 void Activation::statement(const BlockStep& step) {
-  const auto [ran, result] = [&] {
-    OpenCursor all = query(step, step.into.empty() ? 0 : step.strict ? 2 : 1, 2);
-    return std::pair{std::move(all.statement), std::move(all.rows)};
-  }();
+  const auto [ran, result, place] = query(step, step.into.empty() ? 0 : step.strict ? 2 : 1, 2);
   if (ran == nullptr) return;
   row_count_ = result.count;
   if (ran->written.is_call && !step.dynamic && !result.rows.empty()) {
@@ -319,9 +314,7 @@ void Activation::statement(const BlockStep& step) {
     }
   }
   const bool reads = ran->kind == sql::StatementKind::select;
-  if (!step.dynamic && !ran->written.is_call &&
-      (reads || (ran->kind >= sql::StatementKind::insert && ran->kind <= sql::StatementKind::erase)))
-    set_found(result.count > 0);
+  if (!step.dynamic && !ran->written.is_call && (reads || changes_rows(*ran))) set_found(result.count > 0);
   if (step.into.empty()) return;
   if (result.columns->empty()) stop("42601", "INTO used with a command that cannot return data");
   if (step.strict && result.rows.empty()) stop("P0002", "query returned no rows");
@@ -430,23 +423,18 @@ void Activation::raise(const BlockStep& step) {
 }
 
 void Activation::diagnose(const BlockStep& step) {
-  static constexpr std::array<std::pair<std::string_view, std::string Report::*>, 8> items{
-      {{"returned_sqlstate", &Report::sqlstate},
-       {"message_text", &Report::message},
-       {"pg_exception_detail", &Report::detail},
-       {"pg_exception_hint", &Report::hint},
-       {"schema_name", &Report::schema},
-       {"table_name", &Report::table},
-       {"column_name", &Report::column},
-       {"constraint_name", &Report::constraint}}};
+  static constexpr std::pair<std::string_view, std::string Report::*> items[]{
+      {"returned_sqlstate", &Report::sqlstate}, {"message_text", &Report::message},      {"pg_exception_detail", &Report::detail},
+      {"pg_exception_hint", &Report::hint},     {"schema_name", &Report::schema},        {"table_name", &Report::table},
+      {"column_name", &Report::column},         {"constraint_name", &Report::constraint}};
   if (step.stacked && !caught_) stop("0Z002", "GET STACKED DIAGNOSTICS cannot be used outside an exception handler");
   for (size_t i = 0; i < step.into.size(); ++i) {
     const std::string& name = step.arguments[i];
-    const auto* const item = std::ranges::find(items, name, &std::pair<std::string_view, std::string Report::*>::first);
+    const auto item = look_up(items, name);
     assign(scope_.named(step.into[i]), name == "row_count"         ? Datum{{.type = oid::int8}, static_cast<int64_t>(row_count_)}
                                        : name.ends_with("context") ? text_datum("PL/pgSQL function " + routine_.stored_name())
-                                       : item != items.end() && step.stacked ? text_datum((*caught_).*item->second)
-                                                                             : text_datum(""));
+                                       : item && step.stacked      ? text_datum((*caught_).*item.value())
+                                                                   : text_datum(""));
   }
 }
 
@@ -494,9 +482,8 @@ void Activation::fetch(const BlockStep& step) {
 
 void Activation::finish(const BlockStep& step) {
   const bool takes_value = !routine_.rows && outputs_.empty() && routine_.returns != "void";
-  if (step.text.empty() == takes_value)
-    stop(takes_value ? "42601" : "42804",
-         takes_value ? "missing expression at or near \";\"" : "RETURN cannot have a parameter in this function");
+  if (takes_value && step.text.empty()) stop("42601", "missing expression at or near \";\"");
+  if (!takes_value && !step.text.empty()) stop("42804", "RETURN cannot have a parameter in this function");
   if (routine_.returns == "trigger") result_ = evaluate(step.text);
   else if (takes_value) give(evaluate(step.text));
 }

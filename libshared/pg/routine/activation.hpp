@@ -64,11 +64,11 @@ class Activation {
   void give_all(const BlockStep& step);
 
   Interpreter& interpreter_;
-  Host& host_;
+  Host& host_ = interpreter_.host_;
   const std::shared_ptr<const Function> function_;
-  const Routine& routine_;
-  std::shared_ptr<const void> owner_;           // of the texts that are being run
-  std::vector<std::shared_ptr<Cache>> caches_;  // the last one is current; steps further out may still use the one before
+  const Routine& routine_ = function_->routine;
+  std::shared_ptr<const void> owner_ = function_;  // of the texts that are being run
+  std::vector<std::shared_ptr<Cache>> caches_;     // the last one is current; steps further out may still use the one before
   Scope scope_;
   size_t found_ = 0;             // the slot of FOUND
   std::vector<size_t> outputs_;  // those of OUT arguments and result columns

@@ -15,15 +15,6 @@ const std::string& ClientHost::settings() {
   return settings_.assign(path_and_zone_).append(state_.environment.user);
 }
 
-Reading ClientHost::reading(const sql::Schema& schema) {
-  return {.text = {},
-          .schema = schema,
-          .zone = state_.settings.zone(),
-          .path = schemas_.search_path(schema),
-          .unix_microseconds = state_.surroundings.unix_microseconds(),
-          .escapes = !state_.settings.parsed().standard_strings};
-}
-
 Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
   if (std::holds_alternative<EndCommand>(statement.command))
     return transaction_.in_block() ? refuse("2D000", "invalid transaction termination")
@@ -53,8 +44,7 @@ SqlResult<uint64_t> ClientHost::run(Statement& statement, std::span<const sql::P
 }
 
 SqlResult<void> ClientHost::savepoint(Savepoint what, const std::string& name) {
-  const char* const verb = what == Savepoint::set ? "SAVEPOINT " : what == Savepoint::release ? "RELEASE " : "ROLLBACK TO ";
-  if (const auto done = connection_->execute(verb + name); !done) return std::unexpected(done.error());
+  if (const auto done = connection_->execute(verb_of(what) + name); !done) return std::unexpected(done.error());
   if (what == Savepoint::set) state_.settings.savepoint(name), transaction_.restarts().savepoint(name);
   if (what == Savepoint::release) state_.settings.release(name), transaction_.restarts().release(name);
   if (what == Savepoint::roll_back)

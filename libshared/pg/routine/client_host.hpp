@@ -10,25 +10,27 @@
 
 namespace ddb::pg::routines {
 
+struct ClientHostUses {
+  SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  Transaction& transaction_;
+  ErrorReports& errors_;
+  Notices& notices_;
+  Planner& planner_;
+  Executor& executor_;
+  Performer& performer_;
+};
+
 /// A calling statement that is alone keeps its own transaction (TB2) while functions only read and change rows. Anything else turns that
 /// into the implicit one.
-class ClientHost final : public Host {
+class ClientHost final : public Host, private ClientHostUses {
  public:
-  ClientHost(SessionState& state, SqlConnection& connection, SchemaView& schemas, Transaction& transaction, ErrorReports& errors,
-             Notices& notices, Planner& planner, Executor& executor, Performer& performer)
-      : state_{state},
-        connection_{connection},
-        schemas_{schemas},
-        transaction_{transaction},
-        errors_{errors},
-        notices_{notices},
-        planner_{planner},
-        executor_{executor},
-        performer_{performer} {}
+  explicit ClientHost(const ClientHostUses& uses) : ClientHostUses{uses} {}
 
   std::shared_ptr<const sql::Schema> schema() override { return schemas_.with_temporaries(); }
   const std::string& settings() override;
-  Reading reading(const sql::Schema& schema) override;
+  Reading reading(const sql::Schema& schema) override { return planner_.reading_of(schema); }
   SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override { return planner_.read(reading); }
   SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) override;
   SqlResult<void> savepoint(Savepoint what, const std::string& name) override;
@@ -43,15 +45,6 @@ class ClientHost final : public Host {
   Tag perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
   SqlResult<void> as_owner(uint64_t id, const std::function<void()>& body);
 
-  SessionState& state_;
-  SqlConnection& connection_;
-  SchemaView& schemas_;
-  Transaction& transaction_;
-  ErrorReports& errors_;
-  Notices& notices_;
-  Planner& planner_;
-  Executor& executor_;
-  Performer& performer_;
   std::string path_and_zone_, settings_;
   std::optional<uint64_t> version_;  // of the client's settings, as of path_and_zone_
   int definers_ = 0;                 // SECURITY DEFINER functions that run

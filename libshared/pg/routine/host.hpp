@@ -5,37 +5,20 @@
 #include <memory>
 #include <span>
 #include <string>
-#include <string_view>
 
+#include "pg/define/refusals.hpp"
 #include "pg/execute/receiver.hpp"
-#include "pg/query/refusal.hpp"
 #include "pg/session/notices.hpp"
 #include "pg/translate/reading.hpp"
 #include "pg/translate/routine.hpp"
 
 namespace ddb::pg::routines {
 
-using queries::Refusal;
-using queries::stop;
+using define::must, queries::stop;
 
-/// Within this room errors are thrown. The interpreter catches them before it returns to SQLite, and nothing suspends the fiber in a
-/// catch clause.
-template <class Value>
-Value must(SqlResult<Value> result) {
-  if (!result) stop(std::move(result.error()));
-  if constexpr (!std::is_void_v<Value>) return *std::move(result);
-}
-
-template <class Body>
-auto attempt(const Body& body) -> SqlResult<decltype(body())> {
-  try {
-    if constexpr (std::is_void_v<decltype(body())>) return body(), SqlResult<void>{};
-    else return body();
-  } catch (Refusal& refusal) {
-    refusal.error.position.reset();  // the client has not sent that text
-    return std::unexpected(std::move(refusal.error));
-  }
-}
+/// Within this room errors are thrown. The interpreter catches them by this before it returns to SQLite. They lose their position, because the
+/// client has not sent that text.
+auto attempt(const auto& body) { return define::unplaced(define::caught(body)); }
 
 /// Not thread-safe. Calls may suspend the caller.
 class Host {
@@ -53,6 +36,9 @@ class Host {
   virtual SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) = 0;
 
   enum class Savepoint : uint8_t { set, release, roll_back };
+  static const char* verb_of(Savepoint what) {
+    return what == Savepoint::set ? "SAVEPOINT " : what == Savepoint::release ? "RELEASE " : "ROLLBACK TO ";
+  }
   virtual SqlResult<void> savepoint(Savepoint what, const std::string& name) = 0;
   /// Runs `body` with the settings and the rights of this function. `id`: of the view that holds it.
   virtual SqlResult<void> within(const Routine& routine, uint64_t id, const std::function<void()>& body) = 0;

@@ -10,7 +10,6 @@
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/routine/activation.hpp"
-#include "pg/routine/built_in_triggers.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"

@@ -90,19 +90,14 @@ class SessionHost final : public PlainHost, public sql::Routines {
     if (message.starts_with("no such function") || message.starts_with("no such table: pg_")) return needs_client(message);
     return std::unexpected(std::move(done.error()));
   }
-  SqlResult<void> savepoint(Savepoint what, const std::string& name) override {
-    const auto done = session_.execute((what == Savepoint::set       ? "SAVEPOINT "
-                                        : what == Savepoint::release ? "RELEASE "
-                                                                     : "ROLLBACK TO ") +
-                                       name);
-    return done ? SqlResult<void>{} : std::unexpected(done.error());
-  }
-  SqlResult<void> yield() override {
-    const auto done = session_.execute("SELECT 1");  // each statement yields in time, and hears of an interrupt
-    return done ? SqlResult<void>{} : std::unexpected(done.error());
-  }
+  SqlResult<void> savepoint(Savepoint what, const std::string& name) override { return execute(verb_of(what) + name); }
+  SqlResult<void> yield() override { return execute("SELECT 1"); }  // each statement yields in time, and hears of an interrupt
 
  private:
+  SqlResult<void> execute(const std::string& sql) {
+    const auto done = session_.execute(sql);
+    return done ? SqlResult<void>{} : std::unexpected(done.error());
+  }
   SqlResult<void> as_owner(uint64_t id, const std::function<void()>& body) override {
     return session_.as_owner(id, [&](uint64_t) { body(); });
   }
@@ -132,15 +127,15 @@ class PrivateHost final : public PlainHost {
  public:
   explicit PrivateHost(std::string_view definitions) {
     sql::Schema all;
+    const auto add = [&](std::string name, std::string text) {
+      const auto id = all.next_id++;
+      all.views[id] = {.id = id, .name = std::move(name), .sql = std::move(text)};
+    };
     for (const auto& definition : array_of(definitions)) {
       const auto routine = Routine::read(definition.value_or(""));
-      if (routine)
-        all.views[all.next_id] = {.id = all.next_id, .name = routine->stored_name(), .sql = routine->create_text()},
-        ++all.next_id;
+      if (routine) add(routine->stored_name(), routine->create_text());
       const std::string space = routine && routine->name.contains('.') ? routine->name.substr(0, routine->name.find('.')) : "";
-      const sql::ParsedStatement note = sql::parse_statement(space.empty() ? "" : spaces_.emplace_back(create_namespace(space)));
-      if (!space.empty())
-        all.views[all.next_id] = {.id = all.next_id, .name = note.head.object.back(), .sql = spaces_.back()}, ++all.next_id;
+      if (!space.empty()) add(sql::parse_statement(create_namespace(space)).head.object.back(), create_namespace(space));
     }
     schema_ = sql::sealed(std::move(all));
     for (const std::string_view name : {sql::call_function, sql::stable_call_function})
@@ -210,7 +205,6 @@ class PrivateHost final : public PlainHost {
 
   static constexpr size_t stack_bytes = 128 << 10;  // it may come on top of another interpreter's
 
-  std::vector<std::string> spaces_;
   std::shared_ptr<const sql::Schema> schema_;
   sql::PrivateDb db_;
   TableFunctions table_functions_{db_.get()};

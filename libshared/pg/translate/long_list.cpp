@@ -1,10 +1,10 @@
-#include "pg/translate/long_list.hpp"
-
+// write_long_list(), which translates a statement in parts.
 #include <algorithm>
 #include <string>
 #include <vector>
 
 #include "pg/parse/scan.hpp"
+#include "pg/translate/query_reader.hpp"
 
 namespace ddb::pg {
 

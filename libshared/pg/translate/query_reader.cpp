@@ -8,7 +8,6 @@
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/translate/domain.hpp"
-#include "pg/translate/long_list.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/view_source.hpp"

@@ -4,7 +4,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <variant>
 #include <vector>
 
@@ -110,6 +109,9 @@ struct DropRuleCommand {
 
 /// What CREATE TRIGGER said, which the trigger holds, with the present names of the columns in its condition; nullopt: it calls no function.
 std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger);
+
+/// One of PostgreSQL's own trigger functions, written in PL/pgSQL. nullopt: the trigger names none of them, or gives too few arguments.
+std::optional<Routine> built_in_trigger(const TriggerCommand& trigger);
 
 using RoutineCommand =
     std::variant<FunctionCommand, DropFunctionCommand, TriggerCommand, DropTriggerCommand, RuleCommand, DropRuleCommand>;

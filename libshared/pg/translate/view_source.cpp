@@ -8,7 +8,6 @@
 #include "pg/translate/folding.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
-#include "sql/parse/head.hpp"
 
 namespace ddb::pg {
 
@@ -32,7 +31,7 @@ std::string_view query_of(const sql::ParsedStatement& s) {
 }
 
 std::string kept_source(std::string_view create, size_t query) {
-  const size_t begin = create.rfind(begin_mark, query);
+  const size_t begin = query == create.npos ? query : create.rfind(begin_mark, query);
   if (begin == create.npos) return {};
   std::string out;
   for (size_t i = begin + begin_mark.size(); i + end_mark.size() < query; ++i) {
@@ -97,15 +96,12 @@ std::string with_source(const StoredQuery& query) {
   return std::string{begin_mark} + said + std::string{end_mark} + query.sql;
 }
 
-std::string kept_query(const sql::View& view) {
-  const size_t at = query_offset(sql::parse_statement(view.sql));
-  return at == std::string::npos ? std::string{} : kept_source(view.sql, at);
-}
+std::string kept_query(const sql::View& view) { return kept_source(view.sql, query_offset(sql::parse_statement(view.sql))); }
 
 std::optional<std::string> translated_again(const sql::View& view, const sql::Schema& schema, const Zone& zone) {
   const sql::ParsedStatement stored = sql::parse_statement(view.sql);
   const size_t at = query_offset(stored);
-  const std::string source = at == std::string::npos ? std::string{} : kept_source(view.sql, at);
+  const std::string source = kept_source(view.sql, at);
   if (source.empty()) return std::nullopt;
   // Other releases wrote other SQL for it. But SQLite puts new names into the SQL alone, so then that names an object which the source does not.
   const auto again = stored_query(source, {.text = source, .schema = schema, .zone = zone}, true);

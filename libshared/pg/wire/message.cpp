@@ -65,8 +65,6 @@ class FieldReader {
   bool ok_ = true;
 };
 
-Message malformed(char type, std::string reason) { return Malformed{type, std::move(reason)}; }
-
 /// False: a code that is neither text nor binary.
 bool take_formats(FieldReader& in, std::vector<Format>& formats) {
   for (uint16_t count = in.u16(); count > 0 && in.ok(); --count) {
@@ -89,7 +87,7 @@ void read_bind(FieldReader& in, Message& out) {
   Bind& message = out.emplace<Bind>();
   in.text(message.portal);
   in.text(message.statement);
-  if (!take_formats(in, message.parameter_formats)) return void(out = malformed('B', "unsupported format code"));
+  if (!take_formats(in, message.parameter_formats)) return void(out = Malformed{'B', "unsupported format code"});
   const uint16_t values = in.u16();
   message.values.reserve(std::min<size_t>(values, in.rest().size() / sizeof(uint32_t)));
   for (uint16_t count = values; count > 0 && in.ok(); --count) {
@@ -97,10 +95,10 @@ void read_bind(FieldReader& in, Message& out) {
     auto& value = message.values.emplace_back();
     if (size != UINT32_MAX) value.emplace(in.bytes(size));
   }
-  if (!take_formats(in, message.result_formats)) return void(out = malformed('B', "unsupported format code"));
+  if (!take_formats(in, message.result_formats)) return void(out = Malformed{'B', "unsupported format code"});
   const size_t formats = message.parameter_formats.size();
   if (in.ok() && formats > 1 && formats != message.values.size()) {
-    out = malformed('B', fmt::format("bind message has {} parameter formats but {} parameters", formats, message.values.size()));
+    out = Malformed{'B', fmt::format("bind message has {} parameter formats but {} parameters", formats, message.values.size())};
   }
 }
 
@@ -109,7 +107,7 @@ template <class T>
 void read_targeted(FieldReader& in, char type, Message& out) {
   const char target = static_cast<char>(in.u8());
   if (in.ok() && target != 'S' && target != 'P') {
-    return void(out = malformed(type, fmt::format("invalid subtype {} of message", static_cast<int>(target))));
+    return void(out = Malformed{type, fmt::format("invalid subtype {} of message", static_cast<int>(target))});
   }
   T& message = out.emplace<T>();
   message.target = static_cast<Target>(target);
@@ -210,7 +208,7 @@ Result<bool> MessageReader::decode() {
   FieldReader body{in.bytes(size - 4)};
   begin_ += size + 1;
   read_body(type, body, front_.emplace());
-  if (!body.done() && !std::holds_alternative<Malformed>(*front_)) front_ = malformed(type, "invalid message format");
+  if (!body.done() && !std::holds_alternative<Malformed>(*front_)) front_ = Malformed{type, "invalid message format"};
   return true;
 }
 

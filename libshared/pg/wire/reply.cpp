@@ -17,23 +17,20 @@ void put_head(Bytes& out, char type, size_t size) {
   out.append(head.data(), head.size());
 }
 
-std::string_view name_of(Severity severity) {
-  switch (severity) {
-    case Severity::debug: return "DEBUG";
-    case Severity::notice: return "NOTICE";
-    case Severity::warning: return "WARNING";
-    case Severity::error: return "ERROR";
-    case Severity::fatal: return "FATAL";
-  }
-  return "ERROR";
-}
+constexpr std::array<std::string_view, 5> severity_names{"DEBUG", "NOTICE", "WARNING", "ERROR", "FATAL"};  // by Severity
 
 struct Raw {
   BytesView bytes;
 };
+void put_field(MessageWriter& message, uint8_t number) { message.u8(number); }
+void put_field(MessageWriter& message, uint16_t number) { message.u16(number); }
 void put_field(MessageWriter& message, uint32_t number) { message.u32(number); }
 void put_field(MessageWriter& message, std::string_view text) { message.text(text); }
 void put_field(MessageWriter& message, Raw raw) { message.bytes(raw.bytes); }
+template <class Item>
+void put_field(MessageWriter& message, std::span<const Item> items) {
+  for (const Item& item : items) put_field(message, item);
+}
 
 void put_message(Bytes& out, char type, auto... fields) {
   MessageWriter message{out, type};
@@ -59,13 +56,7 @@ void MessageWriter::end() { std::memcpy(&out_[begin_], big_endian(out_.size() - 
 
 void put_plain(Bytes& out, char type) { put_head(out, type, 0); }
 
-void put_sasl(Bytes& out, std::span<const std::string_view> mechanisms) {
-  MessageWriter message{out, 'R'};
-  message.u32(10);
-  for (const std::string_view mechanism : mechanisms) message.text(mechanism);
-  message.u8(0);
-  message.end();
-}
+void put_sasl(Bytes& out, std::span<const std::string_view> mechanisms) { put_message(out, 'R', 10U, mechanisms, uint8_t{0}); }
 
 void put_sasl_data(Bytes& out, bool last, std::string_view data) { put_message(out, 'R', last ? 12U : 11U, Raw{data}); }
 
@@ -91,8 +82,8 @@ void put_report(Bytes& out, const Report& report) {
     message.u8(static_cast<uint8_t>(code));
     message.text(value);
   };
-  field('S', name_of(report.severity));
-  field('V', name_of(report.severity));
+  field('S', severity_names.at(static_cast<size_t>(report.severity)));
+  field('V', severity_names.at(static_cast<size_t>(report.severity)));
   field('C', report.sqlstate.empty() ? "XX000" : std::string_view{report.sqlstate});
   field('M', report.message.empty() ? "failed" : std::string_view{report.message});
   field('D', report.detail);
@@ -123,28 +114,18 @@ void put_row_description(Bytes& out, std::span<const Field> fields) {
 }
 
 void put_parameter_description(Bytes& out, std::span<const uint32_t> types) {
-  MessageWriter message{out, 't'};
-  message.u16(static_cast<uint16_t>(types.size()));
-  for (const uint32_t type : types) message.u32(type);
-  message.end();
+  put_message(out, 't', static_cast<uint16_t>(types.size()), types);
 }
 
 void put_command_complete(Bytes& out, std::string_view tag) { put_message(out, 'C', tag); }
 
 void put_version(Bytes& out, std::span<const std::string> unknown_options) {
-  MessageWriter message{out, 'v'};
-  message.u32(3 << 16);
-  message.u32(static_cast<uint32_t>(unknown_options.size()));
-  for (const std::string& name : unknown_options) message.text(name);
-  message.end();
+  put_message(out, 'v', 3U << 16, static_cast<uint32_t>(unknown_options.size()), unknown_options);
 }
 
 void put_copy_response(Bytes& out, char type, size_t columns, Format format) {
-  MessageWriter message{out, type};
-  message.u8(static_cast<uint8_t>(format));
-  message.u16(static_cast<uint16_t>(columns));
-  for (size_t i = 0; i < columns; ++i) message.u16(static_cast<uint16_t>(format));
-  message.end();
+  const std::vector formats(columns, static_cast<uint16_t>(format));
+  put_message(out, type, static_cast<uint8_t>(format), static_cast<uint16_t>(columns), std::span{formats});
 }
 
 void put_copy_data(Bytes& out, BytesView data) { put_message(out, 'd', Raw{data}); }

@@ -1,11 +1,12 @@
 // Statements that differ in their numbers alone are read once, and do what each would.
+#include "pg/execute/shared_statements.hpp"
+
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
 #include <array>
 #include <random>
 
-#include "pg/execute/auto_parameterization.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;
