@@ -13,8 +13,7 @@ namespace {
 using namespace catalog;
 
 Datum moment(int64_t unix_microseconds) {
-  constexpr int64_t since_1970 = 946'684'800'000'000;  // 2000-01-01
-  return unix_microseconds == 0 ? std::nullopt : timestamp_text(unix_microseconds - since_1970, true);
+  return unix_microseconds == 0 ? std::nullopt : timestamp_text(unix_microseconds - unix_microseconds_at_2000, true);
 }
 
 std::string_view wait_event(Awaits awaits) {

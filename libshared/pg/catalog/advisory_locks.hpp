@@ -12,7 +12,6 @@
 #include "base/result.hpp"
 #include "env/clock.hpp"
 #include "env/meta.hpp"
-#include "pg/catalog/lock_context.hpp"
 #include "pg/catalog/table_locks.hpp"
 
 namespace ddb::pg {

@@ -1,5 +1,4 @@
-#include "pg/catalog/attributes.hpp"
-
+// Columns as the catalogs see them, of tables, views and the catalogs themselves.
 #include <sqlite3.h>
 
 #include <algorithm>
@@ -89,7 +88,7 @@ std::vector<Attribute> system_attributes() {
     for (int64_t position = 1; const auto& [name, type] : one.columns)
       out.push_back({.relation = one.oid,
                      .relation_name = one.name,
-                     .name = std::string{name},
+                     .name = name,
                      .type = {type, -1},
                      .position = position++,
                      .of_view = one.view});

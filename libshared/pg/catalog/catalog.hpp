@@ -28,6 +28,29 @@ constexpr int64_t sequence_oids = int64_t{1} << 29;
 /// Ids of databases beside the main one differ from each other's in their upper half.
 inline int64_t oid_of(uint64_t id) { return first_oid + static_cast<int32_t>(id); }
 
+/// A column of a table, a view or a catalog.
+struct Attribute {
+  int64_t relation = 0;
+  std::string_view relation_name;
+  std::string name;
+  DeclaredType type;     // text where there is none
+  int64_t position = 0;  // from 1
+  bool not_null = false;
+  std::string default_sql = {};
+  std::string generated = {};  // what it is computed from, or empty
+  bool of_view = false;
+  sql::Identity identity = sql::Identity::none;
+};
+
+/// It says so, or is in a key that takes no NULL.
+bool is_not_null(const sql::Table& table, const sql::Column& column);
+
+/// Of tables and views; sequences have none. `db`: a connection that knows the schema.
+std::vector<Attribute> attributes_in(const sql::Schema& schema, sqlite3* db);
+std::vector<Attribute> system_attributes();
+/// Of composite types.
+std::vector<Attribute> type_attributes(const sql::Schema& schema);
+
 /// An index, or a primary key that needs none.
 struct IndexView {
   const sql::Table* table = nullptr;
@@ -76,6 +99,27 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema);
 std::string default_text(const sql::Table& table, const sql::Column& column);
 /// What a generated column is computed from, in parentheses; empty: it is none.
 std::string generation_text(const sql::Table& table, const sql::Column& column);
+
+/// A column that is declared with a domain shows the type below, and has the constraints itself.
+struct DomainView {
+  struct Check {
+    int64_t oid = 0;
+    std::string name;  // without a schema
+    std::string text;  // CHECK (VALUE > 0)
+  };
+  int64_t oid = 0;
+  std::string name;        // the stored one
+  DeclaredType type = {};  // below all domains
+  int64_t base = 0;        // the type or domain that it is declared as
+  bool not_null = false;
+  std::string default_sql = {};
+  std::vector<Check> checks = {};
+};
+
+/// In order of creation.
+std::vector<DomainView> domains_in(const sql::Schema& schema);
+/// The stored one; empty: no domain has this number.
+std::string domain_name(const sql::Schema& schema, int64_t oid);
 
 /// What COMMENT ON has said of a column, from 1, or of the table; empty: nothing.
 std::string description(const sql::Table& table, size_t position);

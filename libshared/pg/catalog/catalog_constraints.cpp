@@ -3,10 +3,9 @@
 
 #include <algorithm>
 
-#include "pg/catalog/attributes.hpp"
 #include "pg/catalog/constraints.hpp"
-#include "pg/catalog/domains.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/define/names.hpp"
 
 namespace ddb::pg {
 
@@ -157,22 +156,12 @@ ReferredKey key_referred_to(const ConstraintView& one) {
   return {};
 }
 
-std::string_view rule_of(char letter) {
-  switch (letter) {
-    case 'c': return "CASCADE";
-    case 'n': return "SET NULL";
-    case 'd': return "SET DEFAULT";
-    case 'r': return "RESTRICT";
-    default: return "NO ACTION";
-  }
-}
-
 void referential_constraints(Rows& out, const Schema& schema) {
   for (const ConstraintView& one : constraints_of(schema)) {
     if (one.parent == nullptr) continue;
     const std::string key = key_referred_to(one).name;
     out.add({place_beside(schema, *one.table, one.name), place_beside(schema, *one.parent, key), one.full ? "FULL" : "NONE",
-             rule_of(one.on_update), rule_of(one.on_delete)});
+             action_words(one.on_update), action_words(one.on_delete)});
     if (key.empty()) out.set("unique_constraint_name", {null});
   }
 }

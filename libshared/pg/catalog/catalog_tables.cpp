@@ -1,7 +1,6 @@
 // What clients read about the schema: rows of pg_class and its like, as far as psql and drivers look.
 #include <algorithm>
 
-#include "pg/catalog/attributes.hpp"
 #include "pg/catalog/constraints.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"

@@ -2,12 +2,11 @@
 #include <algorithm>
 #include <set>
 
-#include "pg/catalog/domains.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
-#include "pg/type/range_type.hpp"
+#include "pg/type/range.hpp"
 #include "sql/tsearch/config.hpp"
 
 namespace ddb::pg {

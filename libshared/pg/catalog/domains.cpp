@@ -1,5 +1,4 @@
-#include "pg/catalog/domains.hpp"
-
+// Domains as PostgreSQL's catalogs show them.
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"

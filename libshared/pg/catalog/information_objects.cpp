@@ -2,9 +2,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "pg/catalog/attributes.hpp"
 #include "pg/catalog/constraints.hpp"
-#include "pg/catalog/domains.hpp"
 #include "pg/catalog/information_types.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"

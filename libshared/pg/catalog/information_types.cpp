@@ -15,17 +15,6 @@ constexpr int64_t modifier_header = 4;  // of a modifier
 constexpr int64_t bytes_of_character = 4;
 constexpr int64_t bytes_of_text = 1 << 30;
 
-int64_t precision_bits(uint32_t type) {
-  switch (type) {
-    case oid::int2: return 16;
-    case oid::int4: return 32;
-    case oid::int8: return 64;
-    case oid::float4: return 24;
-    case oid::float8: return 53;
-    default: return 0;
-  }
-}
-
 }  // namespace
 
 std::string data_type_of(uint32_t type) {
@@ -51,11 +40,8 @@ TypeSizes sizes_of(const DeclaredType& type) {
   if (is_bits(type.oid) && type.modifier > 0) out.characters = type.modifier;
   if (type.oid == oid::numeric) out.radix = 10;
   if (type.oid == oid::numeric && given > 0) out.precision = given >> 16, out.scale = given & 0x7ff;
-  if (const int64_t bits = precision_bits(type.oid); bits > 0) {
-    out.precision = bits;
-    out.radix = 2;
-    if (is_integer(type.oid)) out.scale = 0;
-  }
+  if (is_real(type.oid)) out.radix = 2, out.precision = type.oid == oid::float4 ? 24 : 53;
+  if (is_integer(type.oid) && type.oid != oid::oid) out.radix = 2, out.precision = 8 * type_of(type.oid).size, out.scale = 0;
   constexpr int64_t microseconds = 6;  // digits
   if (is_time(type.oid)) out.second_digits = type.oid == oid::date ? 0 : type.modifier >= 0 ? type.modifier : microseconds;
   if (type.oid == oid::interval) out.second_digits = std::min<int64_t>(interval_places(type.modifier), microseconds);

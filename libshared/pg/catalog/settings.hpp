@@ -18,7 +18,6 @@
 namespace ddb::pg {
 
 constexpr std::string_view server_version = "15.0 (ddb)";
-constexpr int server_version_number = 150000;
 
 /// The settings in a client's `options`, as PGOPTIONS has them: "-c name=value --name=value", a backslash before what is meant as it is.
 /// 42601: something else.

@@ -7,11 +7,9 @@
 #include <array>
 #include <ranges>
 
-#include "pg/define/columns.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
-#include "pg/define/sequence.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/namespaces.hpp"

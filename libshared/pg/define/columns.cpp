@@ -1,10 +1,9 @@
-#include "pg/define/columns.hpp"
-
+// The type and the DEFAULT of a column, in SQLite's words.
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "pg/define/stored_expression.hpp"
+#include "pg/define/readers.hpp"
 #include "pg/query/conversions.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/type/array.hpp"
@@ -86,12 +85,14 @@ std::optional<std::string> array_literal(const Node& array) {
 
 /// A moment means the zone and the order of day and month of the session that gives it, and 'now' is when it does.
 std::string text_default(std::string said, const std::string& declared, const Reading& reading) {
-  constexpr int64_t day = 86'400'000'000, epoch = 946'684'800'000'000;  // 2000-01-01
   const uint32_t type = checked_type(declared);
   const std::string word = is_time(type) && reading.unix_microseconds != 0 ? sql::to_lower(said) : "";
-  const int64_t now = reading.unix_microseconds - epoch, days = word == "tomorrow" ? 1 : word == "yesterday" ? -1 : 0;
+  const int64_t now = reading.unix_microseconds - unix_microseconds_at_2000, days = word == "tomorrow"    ? 1
+                                                                                    : word == "yesterday" ? -1
+                                                                                                          : 0;
   if (word == "now" || word == "now()" || word == "today" || days != 0)
-    said = timestamp_text(word.starts_with("now") ? now : now - now % day + days * day, true).value_or(said);
+    said = timestamp_text(word.starts_with("now") ? now : now - now % day_microseconds + days * day_microseconds, true)
+               .value_or(said);
   if (type == oid::timestamptz || type == oid::timestamp || type == oid::date) {
     if (const auto moment = take_value(said, type, Format::text, reading.zone)) {
       said.clear();

@@ -17,8 +17,8 @@ namespace ddb::pg::commands {
 using define::must, define::stop, define::unsupported;
 
 struct CommandKind {
-  std::string_view node;
-  std::string_view object;  // that it is about; empty: any
+  std::vector<std::string_view> nodes;
+  std::vector<std::string_view> objects;  // that it may be about; empty: any
   Command (*read)(const Node&, const Reading&) = nullptr;
   const char* refused = nullptr;  // in place of a reader
   const char* remedy = "";

@@ -4,11 +4,9 @@
 #include <algorithm>
 #include <array>
 
-#include "pg/define/columns.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
-#include "pg/define/stored_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"

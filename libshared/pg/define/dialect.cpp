@@ -7,7 +7,6 @@
 #include <list>
 
 #include "pg/define/readers.hpp"
-#include "pg/define/stored_expression.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/rewriter.hpp"

@@ -1,10 +1,8 @@
 // ALTER COLUMN, of its identity and its DEFAULT. sql/catalog/sequence.hpp says how an identity is stored.
 #include <fmt/format.h>
 
-#include "pg/define/columns.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
-#include "pg/define/sequence.hpp"
 #include "pg/type/defaults.hpp"
 
 namespace ddb::pg::define {

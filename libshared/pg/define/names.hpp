@@ -43,6 +43,15 @@ inline sql::TokenSpan generation_span(const sql::ParsedStatement& create, const 
   return {open, sql::skip_parentheses(create, open, whole.last)};
 }
 
+/// What a foreign key does ON DELETE or ON UPDATE, by its letter in the grammar and in pg_constraint.
+constexpr std::string_view action_words(char letter) {
+  return letter == 'c'   ? "CASCADE"
+         : letter == 'n' ? "SET NULL"
+         : letter == 'd' ? "SET DEFAULT"
+         : letter == 'r' ? "RESTRICT"
+                         : "NO ACTION";
+}
+
 /// For a statement in PostgreSQL's dialect, whatever the search path is.
 inline std::string qualified_name(const sql::Schema& schema, std::string_view stored) {
   return shown_place(place_of(schema, stored), true);

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include "pg/define/readers.hpp"
-#include "pg/define/sequence.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/foreign_key.hpp"

@@ -128,13 +128,13 @@ Command deallocate(const Node& node, const Reading&) { return DeallocateCommand{
 }  // namespace
 
 const CommandKinds query_commands{
-    {"CopyStmt", "", copy},
-    {"DeclareCursorStmt", "", declare},
-    {"FetchStmt", "", fetch},
-    {"ClosePortalStmt", "", close},
-    {"PrepareStmt", "", prepare},
-    {"ExecuteStmt", "", execute},
-    {"DeallocateStmt", "", deallocate},
+    {{"CopyStmt"}, {}, copy},
+    {{"DeclareCursorStmt"}, {}, declare},
+    {{"FetchStmt"}, {}, fetch},
+    {{"ClosePortalStmt"}, {}, close},
+    {{"PrepareStmt"}, {}, prepare},
+    {{"ExecuteStmt"}, {}, execute},
+    {{"DeallocateStmt"}, {}, deallocate},
 };
 
 }  // namespace ddb::pg::commands

@@ -23,7 +23,8 @@ const CommandKind* kind_of_command(const Node& root) {
   for (const CommandKinds* const kinds :
        {&session_commands, &query_commands, &routine_commands, &database_commands, &type_commands})
     for (const CommandKind& one : *kinds)
-      if (root.is(one.node) && (one.object.empty() || is_about(one.object))) return &one;
+      if (std::ranges::count(one.nodes, root.type()) > 0 && (one.objects.empty() || std::ranges::any_of(one.objects, is_about)))
+        return &one;
   return nullptr;
 }
 

@@ -4,7 +4,6 @@
 #include <array>
 
 #include "pg/define/readers.hpp"
-#include "pg/define/sequence.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/letters.hpp"
 #include "sql/parse/rewriter.hpp"

@@ -5,13 +5,12 @@
 #include <algorithm>
 #include <functional>
 
-#include "pg/define/columns.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/define/readers.hpp"
 #include "pg/define/shown_expression.hpp"
-#include "pg/define/stored_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/stage_ddl.hpp"

@@ -159,25 +159,16 @@ Command run_block(const Node& node, const Reading& reading) {
 }  // namespace
 
 const CommandKinds routine_commands{
-    {"GrantStmt", "OBJECT_FUNCTION", grant_on_routines},
-    {"GrantStmt", "OBJECT_PROCEDURE", grant_on_routines},
-    {"GrantStmt", "OBJECT_ROUTINE", grant_on_routines},
-    {"AlterOwnerStmt", "OBJECT_FUNCTION", change_routine_owner},
-    {"AlterOwnerStmt", "OBJECT_PROCEDURE", change_routine_owner},
-    {"AlterOwnerStmt", "OBJECT_ROUTINE", change_routine_owner},
-    {"AlterOwnerStmt", "OBJECT_AGGREGATE", change_routine_owner},
-    {"CreateFunctionStmt", "", create_routine},
-    {"DefineStmt", "OBJECT_AGGREGATE", create_routine},
-    {"DropStmt", "OBJECT_AGGREGATE", drop_routines},
-    {"DropStmt", "OBJECT_FUNCTION", drop_routines},
-    {"DropStmt", "OBJECT_PROCEDURE", drop_routines},
-    {"DropStmt", "OBJECT_ROUTINE", drop_routines},
-    {"AlterFunctionStmt", "", nullptr, "ALTER FUNCTION but OWNER TO", "use CREATE OR REPLACE FUNCTION"},
-    {"CreateTrigStmt", "", create_trigger},
-    {"DropStmt", "OBJECT_TRIGGER", drop_trigger_or_rule},
-    {"RuleStmt", "", create_rule},
-    {"DropStmt", "OBJECT_RULE", drop_trigger_or_rule},
-    {"DoStmt", "", run_block},
+    {{"GrantStmt"}, {"OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE"}, grant_on_routines},
+    {{"AlterOwnerStmt"}, {"OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE", "OBJECT_AGGREGATE"}, change_routine_owner},
+    {{"CreateFunctionStmt"}, {}, create_routine},
+    {{"DefineStmt"}, {"OBJECT_AGGREGATE"}, create_routine},
+    {{"DropStmt"}, {"OBJECT_AGGREGATE", "OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE"}, drop_routines},
+    {{"AlterFunctionStmt"}, {}, nullptr, "ALTER FUNCTION but OWNER TO", "use CREATE OR REPLACE FUNCTION"},
+    {{"CreateTrigStmt"}, {}, create_trigger},
+    {{"DropStmt"}, {"OBJECT_TRIGGER", "OBJECT_RULE"}, drop_trigger_or_rule},
+    {{"RuleStmt"}, {}, create_rule},
+    {{"DoStmt"}, {}, run_block},
 };
 
 }  // namespace ddb::pg::commands

@@ -1,11 +1,9 @@
-#include "pg/define/sequence.hpp"
-
+// CREATE and ALTER SEQUENCE, and the sequences of columns.
 #include <fmt/format.h>
 
-#include <charconv>
-
+#include "pg/define/readers.hpp"
 #include "pg/type/defaults.hpp"
-#include "sql/parse/lexer.hpp"
+#include "pg/type/scan.hpp"
 
 namespace ddb::pg::define {
 
@@ -19,11 +17,8 @@ int64_t option_number(const Text& text, const Node& option) {
     ++behind;
   std::string digits = text.word(option.offset(), behind);
   if (digits == "-") digits += text.word(option.offset(), behind + 1);
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (error != std::errc{} || end != digits.data() + digits.size())
-    stop("42601", "a sequence has integers there, not \"" + digits + "\"", option.offset());
-  return number;
+  if (const auto number = number_in<int64_t>(digits)) return *number;
+  stop("42601", "a sequence has integers there, not \"" + digits + "\"", option.offset());
 }
 
 int64_t highest_in(int64_t bytes) { return bytes == 2 ? INT16_MAX : bytes == 4 ? INT32_MAX : INT64_MAX; }

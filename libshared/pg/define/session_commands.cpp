@@ -99,19 +99,16 @@ Command set(const Node& node, const Reading&) {
 }
 
 const CommandKinds session_commands{
-    {"TransactionStmt", "", transaction},
-    {"VariableSetStmt", "", set},
-    {"VariableShowStmt", "", show},
-    {"DiscardStmt", "", discard},
-    {"ConstraintsSetStmt", "", set_constraints},
-    {"LockStmt", "", lock},
-    {"ListenStmt", "", listen},
-    {"UnlistenStmt", "", listen},
-    {"NotifyStmt", "", notify},
-    {"VacuumStmt", "", upkeep},
-    {"ClusterStmt", "", upkeep},
-    {"CheckPointStmt", "", upkeep},
-    {"ReindexStmt", "", reindex},
+    {{"TransactionStmt"}, {}, transaction},
+    {{"VariableSetStmt"}, {}, set},
+    {{"VariableShowStmt"}, {}, show},
+    {{"DiscardStmt"}, {}, discard},
+    {{"ConstraintsSetStmt"}, {}, set_constraints},
+    {{"LockStmt"}, {}, lock},
+    {{"ListenStmt", "UnlistenStmt"}, {}, listen},
+    {{"NotifyStmt"}, {}, notify},
+    {{"VacuumStmt", "ClusterStmt", "CheckPointStmt"}, {}, upkeep},
+    {{"ReindexStmt"}, {}, reindex},
 };
 
 }  // namespace ddb::pg::commands

@@ -1,10 +1,10 @@
-#include "pg/define/stored_expression.hpp"
-
+// What a schema stores for an expression. It computes what the same words compute in a query, on every connection (../query/portable.hpp).
 #include <fmt/format.h>
 
 #include <vector>
 
 #include "pg/define/expression_words.hpp"
+#include "pg/define/readers.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/type/namespaces.hpp"

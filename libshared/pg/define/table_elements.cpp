@@ -1,15 +1,12 @@
-#include "pg/define/table_elements.hpp"
-
+// Columns and constraints, as CREATE TABLE and ALTER TABLE ... ADD have them.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <list>
 
-#include "pg/define/columns.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/readers.hpp"
-#include "pg/define/sequence.hpp"
-#include "pg/define/stored_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
@@ -36,12 +33,7 @@ bool is_kind(const Node& constraint, std::string_view kind) {
 std::string constraint_name(std::string_view name) { return name.empty() ? "" : "CONSTRAINT " + plain_name(name) + " "; }
 
 std::string key_action(std::string_view event, std::string_view letter) {
-  if (letter == "a") return {};
-  return fmt::format(" ON {} {}", event,
-                     letter == "r"   ? "RESTRICT"
-                     : letter == "c" ? "CASCADE"
-                     : letter == "n" ? "SET NULL"
-                                     : "SET DEFAULT");
+  return letter == "a" ? "" : fmt::format(" ON {} {}", event, action_words(letter.at(0)));
 }
 
 /// A constraint. Behind that of a column, DEFERRABLE and INITIALLY are nodes of their own.

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "pg/define/readers.hpp"
-#include "pg/define/stored_expression.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"

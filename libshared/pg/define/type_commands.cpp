@@ -129,20 +129,19 @@ void name_types(const Node& node, const Reading& reading, sql::Edits& edits) {
 }
 
 const CommandKinds type_commands{
-    {"CreateEnumStmt", "", create_enumeration},
-    {"AlterEnumStmt", "", alter_enumeration},
-    {"CompositeTypeStmt", "", create_composite},
-    {"CreateRangeStmt", "", create_range},
-    {"DropStmt", "OBJECT_TYPE", drop_types},
-    {"DefineStmt", "OBJECT_COLLATION", nullptr, "CREATE COLLATION", "use one of pg_collation, such as \"sv-x-icu\""},
-    {"DefineStmt", "OBJECT_TYPE", nullptr, "CREATE TYPE but AS ENUM, AS RANGE and AS (columns)"},
-    {"RenameStmt", "OBJECT_TYPE", nullptr, other_type_change},
-    {"RenameStmt", "OBJECT_ATTRIBUTE", nullptr, "RENAME ATTRIBUTE", "drop it, and add another"},
-    {"AlterObjectSchemaStmt", "OBJECT_TYPE", nullptr, other_type_change},
-    {"CreateDomainStmt", "", create_domain},
-    {"DropStmt", "OBJECT_DOMAIN", drop_domains},
-    {"AlterDomainStmt", "", nullptr, "ALTER DOMAIN", other_domain_change},
-    {"RenameStmt", "OBJECT_DOMAIN", nullptr, "ALTER DOMAIN", other_domain_change},
+    {{"CreateEnumStmt"}, {}, create_enumeration},
+    {{"AlterEnumStmt"}, {}, alter_enumeration},
+    {{"CompositeTypeStmt"}, {}, create_composite},
+    {{"CreateRangeStmt"}, {}, create_range},
+    {{"DropStmt"}, {"OBJECT_TYPE"}, drop_types},
+    {{"DefineStmt"}, {"OBJECT_COLLATION"}, nullptr, "CREATE COLLATION", "use one of pg_collation, such as \"sv-x-icu\""},
+    {{"DefineStmt"}, {"OBJECT_TYPE"}, nullptr, "CREATE TYPE but AS ENUM, AS RANGE and AS (columns)"},
+    {{"RenameStmt", "AlterObjectSchemaStmt"}, {"OBJECT_TYPE"}, nullptr, other_type_change},
+    {{"RenameStmt"}, {"OBJECT_ATTRIBUTE"}, nullptr, "RENAME ATTRIBUTE", "drop it, and add another"},
+    {{"CreateDomainStmt"}, {}, create_domain},
+    {{"DropStmt"}, {"OBJECT_DOMAIN"}, drop_domains},
+    {{"AlterDomainStmt"}, {}, nullptr, "ALTER DOMAIN", other_domain_change},
+    {{"RenameStmt"}, {"OBJECT_DOMAIN"}, nullptr, "ALTER DOMAIN", other_domain_change},
 };
 
 }  // namespace ddb::pg::commands

@@ -3,10 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
-#include "pg/define/command.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"

@@ -11,7 +11,7 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/domain_mark.hpp"
 #include "pg/type/enumeration.hpp"
-#include "pg/type/range_type.hpp"
+#include "pg/type/range.hpp"
 #include "pg/type/types.hpp"
 #include "sql/catalog/schema_part.hpp"
 

@@ -12,7 +12,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <tuple>
 
 #include "pg/catalog/environment.hpp"
 #include "pg/type/array.hpp"

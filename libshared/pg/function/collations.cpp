@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <memory>
 
-#include "codec/decimal_order.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/address.hpp"
 #include "pg/type/collation.hpp"

@@ -1,6 +1,5 @@
 // What operators and functions do with arrays.
 #include <fmt/format.h>
-#include <sqlite3.h>
 
 #include <algorithm>
 #include <cstdlib>

@@ -5,7 +5,6 @@
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
-#include "pg/type/record.hpp"
 
 namespace ddb::pg {
 

@@ -4,8 +4,8 @@
 
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/composite.hpp"
 #include "pg/type/hstore.hpp"
-#include "pg/type/record.hpp"
 
 namespace ddb::pg {
 

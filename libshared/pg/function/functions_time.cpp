@@ -16,7 +16,6 @@
 #include "pg/type/values.hpp"
 #include "pg/type/written_time.hpp"
 #include "pg/type/zone.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 

@@ -1,12 +1,10 @@
 #include "pg/function/library.hpp"
 
 #include <chrono>
-#include <memory>
 
 #include "pg/function/call.hpp"
 #include "pg/query/signatures.hpp"
 #include "sql/parse/sqlite_features.hpp"
-#include "sql/row/function_library.hpp"
 
 namespace ddb::pg {
 

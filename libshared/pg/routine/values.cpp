@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "pg/query/conversions.hpp"
-#include "pg/type/record.hpp"
+#include "pg/type/composite.hpp"
 
 namespace ddb::pg::routines {
 

@@ -6,7 +6,7 @@
 #include "codec/archive.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/query/table_functions.hpp"
-#include "pg/session/first_column.hpp"
+#include "pg/session/sql_connection.hpp"
 #include "pg/type/canonical_text.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"

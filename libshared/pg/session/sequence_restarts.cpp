@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "pg/session/first_column.hpp"
 #include "sql/catalog/sequence.hpp"
 
 namespace ddb::pg {

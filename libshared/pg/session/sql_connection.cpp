@@ -6,7 +6,6 @@
 #include <array>
 #include <utility>
 
-#include "pg/session/first_column.hpp"
 #include "pg/type/defaults.hpp"
 #include "sql/parse/sql_error.hpp"
 

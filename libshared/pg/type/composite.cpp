@@ -6,8 +6,8 @@
 #include "pg/type/definitions.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/numbers.hpp"
-#include "pg/type/range_type.hpp"
-#include "pg/type/record.hpp"
+#include "pg/type/range.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/head.hpp"
 
@@ -34,6 +34,25 @@ SqlResult<std::string> attribute_value(const sql::Schema& schema, std::string_vi
 }
 
 }  // namespace
+
+std::string record_text(const RecordFields& fields) {
+  std::string out = "(";
+  for (const auto& field : fields) {
+    if (&field != fields.data()) out += ',';
+    if (field) put_item(out, *field, "(),", true);
+  }
+  return out + ")";
+}
+
+std::optional<RecordFields> fields_of(std::string_view text) {
+  text = trimmed(text);
+  if (!take_prefix(text, "(") || !text.ends_with(')')) return std::nullopt;
+  text.remove_suffix(1);
+  RecordFields out;
+  do out.push_back(take_item(text, "(),"));
+  while (take_prefix(text, ","));
+  return text.empty() ? std::optional{std::move(out)} : std::nullopt;
+}
 
 std::optional<Composite> Composite::of(const sql::View& view) {
   if (!view.sql.contains(type_column)) return std::nullopt;
@@ -81,10 +100,6 @@ std::string Composite::create_text() const {
   return out;
 }
 
-std::string Composite::declaration() const { return std::string{composite_word} + " " + sql::quote_name(name); }
-
-std::string Composite::array_declaration() const { return std::string{composite_array_word} + " " + sql::quote_name(name); }
-
 uint32_t Composite::type() const { return type_of_composite(name); }
 
 std::optional<size_t> Composite::place(std::string_view attribute) const {
@@ -130,11 +145,13 @@ std::optional<MadeType> made_type(const sql::Schema& schema, std::string_view na
 }
 
 std::string made_declaration(const sql::Schema& schema, std::string_view name, bool array) {
-  const auto words = [&](const auto& type) { return array ? type->array_declaration() : type->declaration(); };
-  if (const auto known = Enumeration::find(schema, name)) return words(known);
-  if (const auto known = Composite::find(schema, name)) return words(known);
-  if (const auto known = RangeType::find(schema, name)) return words(known);
-  return {};
+  const auto words = [&](std::string_view of_one, std::string_view of_array, const std::string& type) {
+    return std::string{array ? of_array : of_one} + " " + sql::quote_name(type);
+  };
+  if (const auto known = Enumeration::find(schema, name)) return words(enumeration_word, enumeration_array_word, known->name);
+  if (const auto known = Composite::find(schema, name)) return words(composite_word, composite_array_word, known->name);
+  const auto range = RangeType::find(schema, name);
+  return range ? words(range_word, range_array_word, range->name) + "(" + std::to_string(range->element) + ")" : "";
 }
 
 DeclaredType type_written(const sql::Schema& schema, std::string_view written) {

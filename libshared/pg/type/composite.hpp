@@ -14,6 +14,13 @@
 
 namespace ddb::pg {
 
+using RecordFields = std::vector<std::optional<std::string>>;  // nullopt: NULL
+
+/// (1,"a b",): PostgreSQL's form (15 documentation, section 8.16.6).
+std::string record_text(const RecordFields& fields);
+/// nullopt: it is no such text.
+std::optional<RecordFields> fields_of(std::string_view text);
+
 struct Composite {
   struct Attribute {
     std::string name;
@@ -30,9 +37,6 @@ struct Composite {
   static Composite of(const sql::Table& table, const sql::Schema& schema);
 
   std::string create_text() const;
-  /// Of a column, and of a column of arrays; SQLite takes both for text.
-  std::string declaration() const;
-  std::string array_declaration() const;
   uint32_t type() const;
   /// From zero; nullopt: it has no such attribute.
   std::optional<size_t> place(std::string_view attribute) const;
@@ -49,7 +53,7 @@ struct MadeType {
 std::optional<MadeType> made_type(const sql::Schema& schema, uint32_t type);
 std::optional<MadeType> made_type(const sql::Schema& schema, std::string_view name);
 
-/// Of a column of what CREATE TYPE has made, in SQLite's words; empty: it has made none of this name.
+/// Of a column of what CREATE TYPE has made, which SQLite takes for text; empty: it has made none of this name.
 std::string made_declaration(const sql::Schema& schema, std::string_view name, bool array);
 
 /// A type as a definition writes it, which may be one of these; oid::unknown: there is none of this name.

@@ -1,6 +1,5 @@
 #include "pg/type/datetime.hpp"
 
-#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <algorithm>

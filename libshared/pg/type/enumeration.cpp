@@ -8,11 +8,7 @@
 
 namespace ddb::pg {
 
-namespace {
-
 constexpr std::string_view label_column = "enum_label";
-
-}  // namespace
 
 std::optional<Enumeration> Enumeration::of(const sql::View& view) {
   if (!view.sql.contains(label_column)) return std::nullopt;
@@ -45,10 +41,6 @@ std::string Enumeration::create_text() const {
   for (size_t i = 0; i < labels.size(); ++i) out += (i == 0 ? "VALUES (" : ", (") + sql::quote_text(labels[i]) + ")";
   return out;
 }
-
-std::string Enumeration::declaration() const { return std::string{enumeration_word} + " " + sql::quote_name(name); }
-
-std::string Enumeration::array_declaration() const { return std::string{enumeration_array_word} + " " + sql::quote_name(name); }
 
 uint32_t Enumeration::type() const { return type_of_enumeration(name); }
 

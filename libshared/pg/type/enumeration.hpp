@@ -23,10 +23,6 @@ struct Enumeration {
   static std::optional<Enumeration> find(const sql::Schema& schema, uint32_t type);
 
   std::string create_text() const;
-  /// Of a column; SQLite takes it for text.
-  std::string declaration() const;
-  /// Of a column of arrays.
-  std::string array_declaration() const;
   uint32_t type() const;
   /// From zero; nullopt: no label.
   std::optional<size_t> place(std::string_view label) const;

@@ -7,7 +7,6 @@
 
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
-#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 

@@ -11,7 +11,7 @@
 
 #include "pg/type/datetime.hpp"
 #include "pg/type/scan.hpp"
-#include "pg/type/written_field.hpp"
+#include "pg/type/written_time.hpp"
 
 namespace ddb::pg {
 

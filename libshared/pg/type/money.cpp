@@ -10,11 +10,7 @@
 
 namespace ddb::pg {
 
-namespace {
-
 constexpr int64_t cents_max = 999'999'999'999'999;
-
-}  // namespace
 
 SqlResult<int64_t> cents_of(std::string_view text) {
   const size_t first = std::min(text.find_first_not_of(" \t\r\n$+-("), text.size());

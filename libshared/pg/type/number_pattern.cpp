@@ -149,14 +149,102 @@ class Writer {
   Writer(Pattern pattern, std::string digits, bool negative, int spaces)
       : p_{std::move(pattern)}, digits_{std::move(digits)}, negative_{negative}, spaces_{spaces} {}
 
-  std::string write();
+  std::string write() {
+    begin();
+    for (const Node& node : p_.nodes) {
+      if (ended_) break;
+      switch (node.word) {
+        case Word::nine:
+        case Word::zero:
+        case Word::point: digit(node.word); break;
+        case Word::comma:
+        case Word::group: mark(',', begun_); break;
+        case Word::currency: out_ += ' '; break;
+        case Word::ordinal:
+          if (digits_.starts_with('#') || negative_ || p_.has(Word::point)) break;
+          out_ += node.text == "TH" ? std::string{ordinal_ending(digits_)} : sql::to_lower(ordinal_ending(digits_));
+          break;
+        case Word::minus: mark('-', negative_); break;
+        case Word::plus: mark('+', !negative_); break;
+        case Word::sign: out_ += negative_ ? '-' : '+'; break;
+        case Word::text: out_ += node.text; break;
+        default: break;
+      }
+    }
+    return out_;
+  }
 
  private:
-  void begin();
-  void digit(Word word);
-  void sign_before();
-  void sign_behind();
-  void one_digit(Word word);
+  void begin() {
+    if (p_.has(Word::plus, Word::minus)) {
+      signed_ = p_.has(Word::minus);
+    } else {
+      if (!negative_ && p_.has(Word::fill)) p_.set(Word::brackets, false);
+      signed_ = !negative_ && p_.has(Word::fill) && !p_.has(Word::anchored_sign);
+      if (p_.sign_place == SignPlace::before && p_.whole == p_.sign_after) p_.sign_place = SignPlace::behind;
+    }
+    count_ = p_.behind + p_.whole - 1;
+    const size_t point = digits_.find('.');
+    if (p_.has(Word::fill) && p_.has(Word::point) && point != std::string::npos) {
+      const size_t last = digits_.find_last_not_of('0');
+      last_ = std::max(last, point);
+      const int zeros = p_.last_zero - spaces_;
+      if (zeros > 0) last_ = std::max(last_, std::min(digits_.size() - 1, static_cast<size_t>(zeros)));
+    }
+    if (!signed_ && spaces_ == 0) ++count_;
+  }
+
+  void digit(Word word) {
+    begun_ = false;
+    sign_before();
+    const bool zero = p_.zero && p_.first_zero <= place_;
+    if (place_ >= spaces_) one_digit(word);
+    else if (zero) out_ += '0', begun_ = true;
+    else if (!p_.has(Word::fill)) out_ += ' ';
+    sign_behind();
+    ++place_;
+  }
+
+  void sign_before() {
+    const bool reached = place_ >= spaces_ || (p_.zero && p_.first_zero == place_);
+    if (signed_ || !reached || (hides_zero() && !ends_at_point())) return;
+    if (p_.has(Word::anchored_sign)) {
+      if (p_.sign_place != SignPlace::before) return;
+      out_ += negative_ ? '-' : '+';
+    } else if (p_.has(Word::brackets)) {
+      out_ += negative_ ? '<' : ' ';
+    } else {
+      mark('-', negative_);
+    }
+    signed_ = true;
+  }
+
+  void sign_behind() {
+    int end = count_ + (spaces_ > 0 ? 1 : 0) + (p_.has(Word::point) ? 1 : 0);
+    if (last_ != std::string::npos && last_ == at_) end = place_;
+    if (place_ + 1 != end) return;
+    if (signed_ && p_.has(Word::brackets)) out_ += negative_ ? '>' : ' ';
+    else if (p_.has(Word::anchored_sign) && p_.sign_place == SignPlace::behind) out_ += negative_ ? '-' : '+';
+  }
+
+  void one_digit(Word word) {
+    const char next = at_ < digits_.size() ? digits_[at_] : '\0';
+    if (next == '.') {
+      out_ += '.';
+    } else if (last_ != std::string::npos && at_ > last_ && word != Word::zero) {
+      // FM leaves it out
+    } else if (hides_zero()) {
+      if (!p_.has(Word::fill)) out_ += ' ';
+      else if (ends_at_point()) out_ += '0';
+    } else if (next == '\0') {
+      ended_ = true;
+    } else {
+      out_ += next;
+      begun_ = true;
+    }
+    if (next != '\0') ++at_;
+  }
+
   bool hides_zero() const { return !p_.zero && at_ == 0 && digits_.starts_with('0') && p_.behind != 0; }  // of 0.1
   bool ends_at_point() const { return last_ != std::string::npos && digits_[last_] == '.'; }
   void mark(char sign, bool shown) {
@@ -177,101 +265,6 @@ class Writer {
   bool ended_ = false;   // there was none for it: PostgreSQL's text ends there, whatever follows
   std::string out_;
 };
-
-void Writer::begin() {
-  if (p_.has(Word::plus, Word::minus)) {
-    signed_ = p_.has(Word::minus);
-  } else {
-    if (!negative_ && p_.has(Word::fill)) p_.set(Word::brackets, false);
-    signed_ = !negative_ && p_.has(Word::fill) && !p_.has(Word::anchored_sign);
-    if (p_.sign_place == SignPlace::before && p_.whole == p_.sign_after) p_.sign_place = SignPlace::behind;
-  }
-  count_ = p_.behind + p_.whole - 1;
-  const size_t point = digits_.find('.');
-  if (p_.has(Word::fill) && p_.has(Word::point) && point != std::string::npos) {
-    const size_t last = digits_.find_last_not_of('0');
-    last_ = std::max(last, point);
-    const int zeros = p_.last_zero - spaces_;
-    if (zeros > 0) last_ = std::max(last_, std::min(digits_.size() - 1, static_cast<size_t>(zeros)));
-  }
-  if (!signed_ && spaces_ == 0) ++count_;
-}
-
-void Writer::sign_before() {
-  const bool reached = place_ >= spaces_ || (p_.zero && p_.first_zero == place_);
-  if (signed_ || !reached || (hides_zero() && !ends_at_point())) return;
-  if (p_.has(Word::anchored_sign)) {
-    if (p_.sign_place != SignPlace::before) return;
-    out_ += negative_ ? '-' : '+';
-  } else if (p_.has(Word::brackets)) {
-    out_ += negative_ ? '<' : ' ';
-  } else {
-    mark('-', negative_);
-  }
-  signed_ = true;
-}
-
-void Writer::sign_behind() {
-  int end = count_ + (spaces_ > 0 ? 1 : 0) + (p_.has(Word::point) ? 1 : 0);
-  if (last_ != std::string::npos && last_ == at_) end = place_;
-  if (place_ + 1 != end) return;
-  if (signed_ && p_.has(Word::brackets)) out_ += negative_ ? '>' : ' ';
-  else if (p_.has(Word::anchored_sign) && p_.sign_place == SignPlace::behind) out_ += negative_ ? '-' : '+';
-}
-
-void Writer::one_digit(Word word) {
-  const char next = at_ < digits_.size() ? digits_[at_] : '\0';
-  if (next == '.') {
-    out_ += '.';
-  } else if (last_ != std::string::npos && at_ > last_ && word != Word::zero) {
-    // FM leaves it out
-  } else if (hides_zero()) {
-    if (!p_.has(Word::fill)) out_ += ' ';
-    else if (ends_at_point()) out_ += '0';
-  } else if (next == '\0') {
-    ended_ = true;
-  } else {
-    out_ += next;
-    begun_ = true;
-  }
-  if (next != '\0') ++at_;
-}
-
-void Writer::digit(Word word) {
-  begun_ = false;
-  sign_before();
-  const bool zero = p_.zero && p_.first_zero <= place_;
-  if (place_ >= spaces_) one_digit(word);
-  else if (zero) out_ += '0', begun_ = true;
-  else if (!p_.has(Word::fill)) out_ += ' ';
-  sign_behind();
-  ++place_;
-}
-
-std::string Writer::write() {
-  begin();
-  for (const Node& node : p_.nodes) {
-    if (ended_) break;
-    switch (node.word) {
-      case Word::nine:
-      case Word::zero:
-      case Word::point: digit(node.word); break;
-      case Word::comma:
-      case Word::group: mark(',', begun_); break;
-      case Word::currency: out_ += ' '; break;
-      case Word::ordinal:
-        if (digits_.starts_with('#') || negative_ || p_.has(Word::point)) break;
-        out_ += node.text == "TH" ? std::string{ordinal_ending(digits_)} : sql::to_lower(ordinal_ending(digits_));
-        break;
-      case Word::minus: mark('-', negative_); break;
-      case Word::plus: mark('+', !negative_); break;
-      case Word::sign: out_ += negative_ ? '-' : '+'; break;
-      case Word::text: out_ += node.text; break;
-      default: break;
-    }
-  }
-  return out_;
-}
 
 /// A number that is rounded already.
 std::string with_digits(Pattern pattern, std::string text) {
@@ -303,7 +296,30 @@ class Reader {
  public:
   Reader(Pattern pattern, std::string_view text) : p_{std::move(pattern)}, text_{text} {}
 
-  std::string read();
+  std::string read() {
+    for (const Node& node : p_.nodes) {
+      if (done()) break;
+      bool taken = false;
+      switch (node.word) {
+        case Word::nine:
+        case Word::zero:
+        case Word::point: digit(node.word), taken = true; break;
+        case Word::comma:
+        case Word::group: taken = next() == ',' && !(p_.has(Word::fill) && digits_.empty()); break;
+        case Word::currency: skip(1); break;
+        case Word::ordinal: skip(2); break;
+        case Word::minus:
+        case Word::plus:
+        case Word::sign: taken = mark(node.word); break;
+        case Word::text: skip_character(); break;
+        default: break;
+      }
+      if (taken) ++at_;
+    }
+    if (digits_.ends_with('.')) digits_.pop_back();
+    return (sign_ == '-' ? "-" : "") + digits_;
+  }
+
   int places() const { return places_; }
 
  private:
@@ -313,10 +329,49 @@ class Reader {
     for (; count > 0 && !done() && !std::string_view{"0123456789.,+-"}.contains(next()); --count) skip_character();
   }
   void skip_character() { at_ = behind_characters(text_, at_, 1); }
-  void digit(Word word);
-  void sign_before(Word word);
-  void sign_behind(bool read);
-  bool mark(Word word);
+
+  void digit(Word word) {
+    if (next() == ' ') ++at_;
+    if (done()) return;
+    sign_before(word);
+    if (done()) return;
+    bool read = false;
+    if (sql::is_digit(next())) {
+      if (point_ && places_ == p_.behind) return;
+      digits_ += next();
+      ++(point_ ? places_ : whole_);
+      read = true;
+    } else if (p_.has(Word::point) && !point_ && next() == '.') {
+      digits_ += '.';
+      point_ = read = true;
+    }
+    sign_behind(read);
+  }
+
+  void sign_before(Word word) {
+    if (sign_ != ' ' || word == Word::point || whole_ + places_ > 0) return;
+    if (next() == '-' || (p_.has(Word::brackets) && next() == '<')) sign_ = '-', ++at_;
+    else if (next() == '+') sign_ = '+', ++at_;
+  }
+
+  void sign_behind(bool read) {
+    if (sign_ != ' ' || whole_ + places_ == 0) return;
+    const auto is_sign = [](char c) { return c == '-' || c == '+'; };
+    if (p_.has(Word::anchored_sign) && read && at_ + 1 < text_.size()) {
+      if (is_sign(text_[at_ + 1])) sign_ = text_[++at_];
+    } else if (!read && !p_.has(Word::anchored_sign) && p_.has(Word::plus, Word::minus) && is_sign(next())) {
+      sign_ = next();
+    }
+  }
+
+  /// Whether the character here belongs to the word.
+  bool mark(Word word) {
+    const char c = next();
+    if ((word == Word::minus && c == '-') || (word == Word::plus && c == '+') || (word == Word::sign && (c == '-' || c == '+')))
+      return sign_ = c, true;
+    skip(1);
+    return false;
+  }
 
   Pattern p_;
   std::string_view text_;
@@ -327,73 +382,6 @@ class Reader {
   int places_ = 0;
   bool point_ = false;
 };
-
-void Reader::sign_before(Word word) {
-  if (sign_ != ' ' || word == Word::point || whole_ + places_ > 0) return;
-  if (next() == '-' || (p_.has(Word::brackets) && next() == '<')) sign_ = '-', ++at_;
-  else if (next() == '+') sign_ = '+', ++at_;
-}
-
-void Reader::sign_behind(bool read) {
-  if (sign_ != ' ' || whole_ + places_ == 0) return;
-  const auto is_sign = [](char c) { return c == '-' || c == '+'; };
-  if (p_.has(Word::anchored_sign) && read && at_ + 1 < text_.size()) {
-    if (is_sign(text_[at_ + 1])) sign_ = text_[++at_];
-  } else if (!read && !p_.has(Word::anchored_sign) && p_.has(Word::plus, Word::minus) && is_sign(next())) {
-    sign_ = next();
-  }
-}
-
-void Reader::digit(Word word) {
-  if (next() == ' ') ++at_;
-  if (done()) return;
-  sign_before(word);
-  if (done()) return;
-  bool read = false;
-  if (sql::is_digit(next())) {
-    if (point_ && places_ == p_.behind) return;
-    digits_ += next();
-    ++(point_ ? places_ : whole_);
-    read = true;
-  } else if (p_.has(Word::point) && !point_ && next() == '.') {
-    digits_ += '.';
-    point_ = read = true;
-  }
-  sign_behind(read);
-}
-
-/// Whether the character here belongs to the word.
-bool Reader::mark(Word word) {
-  const char c = next();
-  if ((word == Word::minus && c == '-') || (word == Word::plus && c == '+') || (word == Word::sign && (c == '-' || c == '+')))
-    return sign_ = c, true;
-  skip(1);
-  return false;
-}
-
-std::string Reader::read() {
-  for (const Node& node : p_.nodes) {
-    if (done()) break;
-    bool taken = false;
-    switch (node.word) {
-      case Word::nine:
-      case Word::zero:
-      case Word::point: digit(node.word), taken = true; break;
-      case Word::comma:
-      case Word::group: taken = next() == ',' && !(p_.has(Word::fill) && digits_.empty()); break;
-      case Word::currency: skip(1); break;
-      case Word::ordinal: skip(2); break;
-      case Word::minus:
-      case Word::plus:
-      case Word::sign: taken = mark(node.word); break;
-      case Word::text: skip_character(); break;
-      default: break;
-    }
-    if (taken) ++at_;
-  }
-  if (digits_.ends_with('.')) digits_.pop_back();
-  return (sign_ == '-' ? "-" : "") + digits_;
-}
 
 }  // namespace
 }  // namespace number_pattern

@@ -10,7 +10,6 @@
 #include "pg/type/bits.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/utf8.hpp"
-#include "pg/type/values.hpp"
 #include "pg/type/written_time.hpp"
 #include "sql/parse/lexer.hpp"
 

@@ -6,10 +6,10 @@
 #include "codec/decimal_order.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
+#include "pg/type/definitions.hpp"
 #include "pg/type/scan.hpp"
-#include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
-#include "sql/parse/lexer.hpp"
+#include "sql/parse/head.hpp"
 
 namespace ddb::pg {
 
@@ -62,6 +62,38 @@ bool meet(uint32_t type, const Range::End& upper, const Range::End& lower) {
 }
 
 }  // namespace
+
+constexpr std::string_view element_column = "range_subtype";
+
+std::optional<RangeType> RangeType::of(const sql::View& view) {
+  if (!view.sql.contains(element_column)) return std::nullopt;
+  return decoded(view.sql, [&]() -> std::optional<RangeType> {
+    const sql::ParsedStatement s = sql::parse_statement(view.sql);
+    size_t i = 0;
+    while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
+    if (i + 5 >= s.tokens.size() || s.name(i + 1) != element_column || !s.is(i + 4, "SELECT"))
+      return std::nullopt;  // (...) AS SELECT 25
+    const auto number = number_in<uint32_t>(s.at(i + 5));
+    return number ? std::optional{RangeType{view.name, *number}} : std::nullopt;
+  });
+}
+
+std::optional<RangeType> RangeType::find(const sql::Schema& schema, std::string_view name) {
+  const sql::View* const view = schema.find_view(name);
+  return view == nullptr ? std::nullopt : of(*view);
+}
+
+std::optional<RangeType> RangeType::find(const sql::Schema& schema, uint32_t type) {
+  for (const auto& [id, view] : schema.views)
+    if (type_of_made_range(view.name, element_of_range(type)) == type) return of(view);
+  return std::nullopt;
+}
+
+std::string RangeType::create_text() const {
+  return "CREATE VIEW " + sql::quote_name(name) + " (" + std::string{element_column} + ") AS SELECT " + std::to_string(element);
+}
+
+uint32_t RangeType::type() const { return type_of_made_range(name, element); }
 
 std::strong_ordering compare_elements(uint32_t type, std::string_view a, std::string_view b) {
   if (is_integer(type) || type == oid::numeric) {

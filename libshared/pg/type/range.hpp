@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "pg/type/error.hpp"
+#include "pg/type/types.hpp"
 #include "pg/type/zone.hpp"
 
 namespace ddb::pg {
@@ -49,6 +50,20 @@ struct Range {
   SqlResult<Range> joined(const Range& other, bool over_gaps) const;
   /// 22000: two ranges would be left.
   SqlResult<Range> without(const Range& other) const;
+};
+
+/// CREATE TYPE name AS RANGE (subtype = text). Stored as an enumeration is: a view that says what it is a range of.
+struct RangeType {
+  std::string name;
+  uint32_t element = oid::unknown;  // one of ranged_types
+
+  /// What a view says that create_text() has made; nullopt: it is another.
+  static std::optional<RangeType> of(const sql::View& view);
+  static std::optional<RangeType> find(const sql::Schema& schema, std::string_view name);
+  static std::optional<RangeType> find(const sql::Schema& schema, uint32_t type);
+
+  std::string create_text() const;
+  uint32_t type() const;
 };
 
 /// Of two values of the type as they are stored.

@@ -10,8 +10,8 @@ namespace ddb::pg {
 
 struct SystemRelation {
   struct Column {
-    std::string_view name;
-    uint32_t type;  // text for what there is no type of here, as pg_node_tree
+    std::string name;
+    uint32_t type = 0;  // text for what there is no type of here, as pg_node_tree
   };
   int64_t oid = 0;            // below first_oid
   std::string_view schema;    // pg_catalog, information_schema

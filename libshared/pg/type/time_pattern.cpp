@@ -22,47 +22,6 @@ namespace {
 
 using sql::is_digit;
 
-enum class Word : uint8_t {
-  text,
-  era,
-  dotted_era,
-  half,
-  dotted_half,
-  century,
-  day_name,
-  day_of_year,
-  day,
-  short_day_name,
-  weekday,
-  fraction,
-  exact,
-  hour,
-  hour12,
-  iso_day_of_year,
-  iso_weekday,
-  iso_week,
-  iso_year,
-  julian,
-  minute,
-  month,
-  month_name,
-  short_month_name,
-  millisecond,
-  microsecond,
-  offset,
-  quarter,
-  roman_month,
-  second_of_day,
-  second,
-  zone_hour,
-  zone_minute,
-  zone,
-  week,
-  week_of_month,
-  grouped_year,
-  year
-};
-
 /// What a text has said so far; zero: nothing, as in PostgreSQL.
 struct Said {
   int hour = 0, minute = 0, second = 0, second_of_day = 0, millisecond = 0, microsecond = 0;
@@ -80,52 +39,55 @@ constexpr uint8_t lettered = 4;  // it need not begin with a digit
 constexpr uint8_t dated = 8;     // an interval has none
 
 struct Meaning {
-  Word word = Word::text;
   std::array<std::string_view, 6> spellings = {};
   uint8_t traits = 0;
   int Said::* number = nullptr;  // where it is read into, if that is all
   size_t digits = 0;             // of that number; zero: as many as the spelling has letters
+
+  /// By its first spelling. Text between words has none.
+  bool is(std::string_view word) const { return spellings.front() == word; }
+  bool is_text() const { return spellings.front().empty(); }
 };
 
 /// Longer spellings come before those that they begin with.
 constexpr std::array meanings{
-    Meaning{Word::era, {"AD", "BC"}, lettered | dated},
-    Meaning{Word::dotted_era, {"A.D.", "B.C."}, lettered | dated},
-    Meaning{Word::half, {"AM", "PM"}, lettered},
-    Meaning{Word::dotted_half, {"A.M.", "P.M."}, lettered},
-    Meaning{Word::century, {"CC"}, 0, &Said::century},
-    Meaning{Word::day_name, {"DAY", "Day"}, gregorian | lettered | dated},
-    Meaning{Word::day_of_year, {"DDD"}, gregorian, &Said::day_of_year},
-    Meaning{Word::day, {"DD"}, gregorian, &Said::day},
-    Meaning{Word::short_day_name, {"DY", "Dy"}, gregorian | lettered | dated},
-    Meaning{Word::weekday, {"D"}, gregorian | dated, &Said::weekday},
-    Meaning{Word::fraction, {"FF1", "FF2", "FF3", "FF4", "FF5", "FF6"}},
-    Meaning{Word::exact, {"FX"}, lettered},
-    Meaning{Word::hour, {"HH24"}, 0, &Said::hour, 2},
-    Meaning{Word::hour12, {"HH12", "HH"}},
-    Meaning{Word::iso_day_of_year, {"IDDD"}, iso, &Said::day_of_year, 3},
-    Meaning{Word::iso_weekday, {"ID"}, iso | dated},
-    Meaning{Word::iso_week, {"IW"}, iso, &Said::week},
-    Meaning{Word::iso_year, {"IYYY", "IYY", "IY", "I"}, iso},
-    Meaning{Word::julian, {"J"}, 0, &Said::julian},
-    Meaning{Word::minute, {"MI"}, 0, &Said::minute},
-    Meaning{Word::month, {"MM"}, gregorian, &Said::month},
-    Meaning{Word::month_name, {"MONTH", "Month"}, gregorian | lettered | dated},
-    Meaning{Word::short_month_name, {"MON", "Mon"}, gregorian | lettered | dated},
-    Meaning{Word::millisecond, {"MS"}},
-    Meaning{Word::microsecond, {"US"}},
-    Meaning{Word::offset, {"OF"}, lettered | dated},
-    Meaning{Word::quarter, {"Q"}},
-    Meaning{Word::roman_month, {"RM"}, gregorian | lettered},
-    Meaning{Word::second_of_day, {"SSSSS", "SSSS"}, 0, &Said::second_of_day},
-    Meaning{Word::second, {"SS"}, 0, &Said::second},
-    Meaning{Word::zone_hour, {"TZH"}, lettered | dated},
-    Meaning{Word::zone_minute, {"TZM"}, dated},
-    Meaning{Word::zone, {"TZ"}, lettered | dated},
-    Meaning{Word::week, {"WW"}, gregorian, &Said::week},
-    Meaning{Word::week_of_month, {"W"}, gregorian, &Said::week_of_month},
-    Meaning{Word::grouped_year, {"Y,YYY"}, gregorian},
-    Meaning{Word::year, {"YYYY", "YYY", "YY", "Y"}, gregorian},
+    Meaning{{"AD", "BC"}, lettered | dated},
+    Meaning{{"A.D.", "B.C."}, lettered | dated},
+    Meaning{{"AM", "PM"}, lettered},
+    Meaning{{"A.M.", "P.M."}, lettered},
+    Meaning{{"CC"}, 0, &Said::century},
+    Meaning{{"DAY", "Day"}, gregorian | lettered | dated},
+    Meaning{{"DDD"}, gregorian, &Said::day_of_year},
+    Meaning{{"DD"}, gregorian, &Said::day},
+    Meaning{{"DY", "Dy"}, gregorian | lettered | dated},
+    Meaning{{"D"}, gregorian | dated, &Said::weekday},
+    Meaning{{"FF1", "FF2", "FF3", "FF4", "FF5", "FF6"}},
+    Meaning{{"FX"}, lettered},
+    Meaning{{"HH24"}, 0, &Said::hour, 2},
+    Meaning{{"HH12", "HH"}},
+    Meaning{{"IDDD"}, iso, &Said::day_of_year, 3},
+    Meaning{{"ID"}, iso | dated},
+    Meaning{{"IW"}, iso, &Said::week},
+    Meaning{{"IYYY", "IYY", "IY", "I"}, iso},
+    Meaning{{"J"}, 0, &Said::julian},
+    Meaning{{"MI"}, 0, &Said::minute},
+    Meaning{{"MM"}, gregorian, &Said::month},
+    Meaning{{"MONTH", "Month"}, gregorian | lettered | dated},
+    Meaning{{"MON", "Mon"}, gregorian | lettered | dated},
+    Meaning{{"MS"}},
+    Meaning{{"US"}},
+    Meaning{{"OF"}, lettered | dated},
+    Meaning{{"Q"}},
+    Meaning{{"RM"}, gregorian | lettered},
+    Meaning{{"SSSSS", "SSSS"}, 0, &Said::second_of_day},
+    Meaning{{"SS"}, 0, &Said::second},
+    Meaning{{"TZH"}, lettered | dated},
+    Meaning{{"TZM"}, dated},
+    Meaning{{"TZ"}, lettered | dated},
+    Meaning{{"WW"}, gregorian, &Said::week},
+    Meaning{{"W"}, gregorian, &Said::week_of_month},
+    Meaning{{"Y,YYY"}, gregorian},
+    Meaning{{"YYYY", "YYY", "YY", "Y"}, gregorian},
 };
 
 constexpr std::array<std::string_view, 12> month_names{"January", "February", "March",     "April",   "May",      "June",
@@ -229,6 +191,7 @@ std::string year_of(int64_t year, const Node& node) {
 }
 
 std::string shown(const Fields& at, const Node& node) {
+  if (node.is_text()) return node.text;
   const int two = node.fill ? 0 : 2;
   const int32_t ahead = std::abs(at.ahead);
   const char east = at.ahead < 0 ? '-' : '+';
@@ -236,49 +199,45 @@ std::string shown(const Fields& at, const Node& node) {
     return fmt::format("{:<{}}", in_case(whole, node.text), node.fill || node.translated ? 0 : 9);
   };
   const auto month = static_cast<size_t>(at.month - 1);
-  switch (node.word) {
-    case Word::text: return node.text;
-    case Word::era: return in_case_of(at.year > 0 ? "ad" : "bc", node.text);
-    case Word::dotted_era: return in_case_of(at.year > 0 ? "a.d." : "b.c.", node.text);
-    case Word::half: return in_case_of(at.hour % 24 >= 12 ? "pm" : "am", node.text);
-    case Word::dotted_half: return in_case_of(at.hour % 24 >= 12 ? "p.m." : "a.m.", node.text);
-    case Word::century: return century_of(at, node);
-    case Word::day_name: return name(day_names[at.calendar.weekday()]);
-    case Word::short_day_name: return in_case(day_names[at.calendar.weekday()].substr(0, 3), node.text);
-    case Word::month_name: return name(month_names[month]);
-    case Word::short_month_name: return in_case(month_names[month].substr(0, 3), node.text);
-    case Word::day_of_year: return within(at.day_of_year, node.fill ? 0 : 3);
-    case Word::iso_day_of_year: return within((at.calendar.week() - 1) * 7 + at.calendar.iso_weekday(), node.fill ? 0 : 3);
-    case Word::day: return within(at.day, two);
-    case Word::weekday: return std::to_string(at.calendar.weekday() + 1);
-    case Word::iso_weekday: return std::to_string(at.calendar.iso_weekday());
-    case Word::fraction: return fmt::format("{:06}", at.microsecond).substr(0, static_cast<size_t>(node.text.back() - '0'));
-    case Word::exact: return "";
-    case Word::hour: return padded(at.hour, two);
-    case Word::hour12: return padded(at.hour % 12 == 0 ? 12 : at.hour % 12, two);
-    case Word::iso_week: return within(at.calendar.week(), two);
-    case Word::iso_year: return year_of(at.in_era(at.calendar.thursday().date.year), node);
-    case Word::julian: return std::to_string(at.calendar.days + julian_day_at_2000);
-    case Word::minute: return padded(at.minute, two);
-    case Word::month: return padded(at.month, two);
-    case Word::millisecond: return fmt::format("{:03}", at.microsecond / 1000);
-    case Word::microsecond: return fmt::format("{:06}", at.microsecond);
-    case Word::offset:
-      return fmt::format("{}{}{}", east, padded(ahead / 3600, two),
-                         ahead % 3600 == 0 ? "" : fmt::format(":{:02}", ahead % 3600 / 60));
-    case Word::quarter: return at.month == 0 ? "" : std::to_string((at.month - 1) / 3 + 1);
-    case Word::roman_month: return roman_month_of(at, node);
-    case Word::second_of_day: return std::to_string((at.hour * 60 + at.minute) * 60 + at.second);
-    case Word::second: return padded(at.second, two);
-    case Word::zone_hour: return fmt::format("{}{:02}", east, ahead / 3600);
-    case Word::zone_minute: return fmt::format("{:02}", ahead % 3600 / 60);
-    case Word::zone: return node.text == "tz" ? sql::to_lower(at.zone) : at.zone;
-    case Word::week: return within((at.day_of_year - 1) / 7 + 1, two);
-    case Word::week_of_month: return std::to_string((at.day - 1) / 7 + 1);
-    case Word::grouped_year: return fmt::format("{},{:03}", at.in_era(at.year) / 1000, at.in_era(at.year) % 1000);
-    case Word::year: return year_of(at.in_era(at.year), node);
-  }
-  return "";
+  if (node.is("AD")) return in_case_of(at.year > 0 ? "ad" : "bc", node.text);
+  if (node.is("A.D.")) return in_case_of(at.year > 0 ? "a.d." : "b.c.", node.text);
+  if (node.is("AM")) return in_case_of(at.hour % 24 >= 12 ? "pm" : "am", node.text);
+  if (node.is("A.M.")) return in_case_of(at.hour % 24 >= 12 ? "p.m." : "a.m.", node.text);
+  if (node.is("CC")) return century_of(at, node);
+  if (node.is("DAY")) return name(day_names[at.calendar.weekday()]);
+  if (node.is("DY")) return in_case(day_names[at.calendar.weekday()].substr(0, 3), node.text);
+  if (node.is("MONTH")) return name(month_names[month]);
+  if (node.is("MON")) return in_case(month_names[month].substr(0, 3), node.text);
+  if (node.is("DDD")) return within(at.day_of_year, node.fill ? 0 : 3);
+  if (node.is("IDDD")) return within((at.calendar.week() - 1) * 7 + at.calendar.iso_weekday(), node.fill ? 0 : 3);
+  if (node.is("DD")) return within(at.day, two);
+  if (node.is("D")) return std::to_string(at.calendar.weekday() + 1);
+  if (node.is("ID")) return std::to_string(at.calendar.iso_weekday());
+  if (node.is("FF1")) return fmt::format("{:06}", at.microsecond).substr(0, static_cast<size_t>(node.text.back() - '0'));
+  if (node.is("FX")) return "";
+  if (node.is("HH24")) return padded(at.hour, two);
+  if (node.is("HH12")) return padded(at.hour % 12 == 0 ? 12 : at.hour % 12, two);
+  if (node.is("IW")) return within(at.calendar.week(), two);
+  if (node.is("IYYY")) return year_of(at.in_era(at.calendar.thursday().date.year), node);
+  if (node.is("J")) return std::to_string(at.calendar.days + julian_day_at_2000);
+  if (node.is("MI")) return padded(at.minute, two);
+  if (node.is("MM")) return padded(at.month, two);
+  if (node.is("MS")) return fmt::format("{:03}", at.microsecond / 1000);
+  if (node.is("US")) return fmt::format("{:06}", at.microsecond);
+  if (node.is("OF"))
+    return fmt::format("{}{}{}", east, padded(ahead / 3600, two),
+                       ahead % 3600 == 0 ? "" : fmt::format(":{:02}", ahead % 3600 / 60));
+  if (node.is("Q")) return at.month == 0 ? "" : std::to_string((at.month - 1) / 3 + 1);
+  if (node.is("RM")) return roman_month_of(at, node);
+  if (node.is("SSSSS")) return std::to_string((at.hour * 60 + at.minute) * 60 + at.second);
+  if (node.is("SS")) return padded(at.second, two);
+  if (node.is("TZH")) return fmt::format("{}{:02}", east, ahead / 3600);
+  if (node.is("TZM")) return fmt::format("{:02}", ahead % 3600 / 60);
+  if (node.is("TZ")) return node.text == "tz" ? sql::to_lower(at.zone) : at.zone;
+  if (node.is("WW")) return within((at.day_of_year - 1) / 7 + 1, two);
+  if (node.is("W")) return std::to_string((at.day - 1) / 7 + 1);
+  if (node.is("Y,YYY")) return fmt::format("{},{:03}", at.in_era(at.year) / 1000, at.in_era(at.year) % 1000);
+  return year_of(at.in_era(at.year), node);
 }
 
 std::string written(const Fields& at, const std::vector<Node>& nodes) {
@@ -301,7 +260,21 @@ constexpr bool is_separator(char c) { return c > 0x20 && c < 0x7f && !is_digit(c
 class Reader {
  public:
   Reader(std::string_view text, std::vector<Node> nodes) : text_{text}, nodes_{std::move(nodes)} {}
-  SqlResult<Said> read();
+
+  SqlResult<Said> read() {
+    for (size_t i = 0; i < nodes_.size() && !done() && !error_; ++i) {
+      const bool text = nodes_[i].is_text();
+      if (!exact_ && !nodes_[i].is("FX") && (!text || i == 0)) skipped_ += skip_spaces();
+      if (text) {
+        text_between(nodes_[i]);
+        continue;
+      }
+      field(i);
+      if (!exact_) skipped_ = skip_spaces();
+    }
+    if (error_) return std::unexpected(*std::move(error_));
+    return said_;
+  }
 
  private:
   char next() const { return at_ < text_.size() ? text_[at_] : '\0'; }
@@ -315,16 +288,140 @@ class Reader {
   void fail(std::string message, const char* state = "22007") {
     if (!error_) error_ = refuse(state, std::move(message)).error();
   }
-  bool ends_at_separator(size_t i) const;
-  int number(size_t i, size_t width, int* value);
-  void set(int& where, int value, const Node& node);
-  void take(int& where, size_t i, size_t width = 0);
+
+  /// Whether a number's end is seen by what follows: else it has all its digits.
+  bool ends_at_separator(size_t i) const {
+    if (!nodes_[i].ending.empty() || i + 1 == nodes_.size()) return true;
+    const Node& following = nodes_[i + 1];
+    return following.is_text() ? following.text.size() > 1 || !is_digit(following.text.front())
+                               : (following.traits & lettered) != 0;
+  }
+
+  /// How many characters it takes.
+  int number(size_t i, size_t width, int* value) {
+    const Node& node = nodes_[i];
+    const size_t first = at_;
+    (void)skip_spaces();
+    const std::string copy{text_.substr(at_, width)};
+    const bool open = node.fill || ends_at_separator(i);
+    if (!open && copy.size() < width) return fail("source string too short for \"" + node.text + "\" formatting field"), 0;
+    const std::string digits{open ? text_.substr(at_) : copy};
+    char* end = nullptr;
+    errno = 0;
+    const long found = std::strtol(digits.c_str(), &end, 10);
+    const auto used = static_cast<size_t>(end - digits.c_str());
+    if (used == 0 || (!open && used < width)) return fail("invalid value \"" + copy + "\" for \"" + node.text + "\""), 0;
+    if (errno == ERANGE || found < INT32_MIN || found > INT32_MAX)
+      return fail("value for \"" + node.text + "\" in source string is out of range", "22008"), 0;
+    at_ += used;
+    *value = static_cast<int>(found);
+    return static_cast<int>(at_ - first);
+  }
+
+  void set(int& where, int value, const Node& node) {
+    if (where != 0 && where != value) return fail("conflicting values for \"" + node.text + "\" field in formatting string");
+    where = value;
+  }
+
+  void take(int& where, size_t i, size_t width = 0) {
+    int value = 0;
+    if (number(i, width == 0 ? nodes_[i].text.size() : width, &value) > 0) set(where, value, nodes_[i]);
+  }
+
+  /// The place of the name that comes next, of which so many letters count.
   template <size_t count>
-  int name(const std::array<std::string_view, count>& names, const Node& node, size_t letters = std::string_view::npos);
-  void text_between(const Node& node);
-  void fraction(size_t i, size_t width, int& where);
-  void year(size_t i);
-  void field(size_t i);
+  int name(const std::array<std::string_view, count>& names, const Node& node, size_t letters = std::string_view::npos) {
+    for (size_t i = 0; i < count; ++i) {
+      const std::string_view one = names[i].substr(0, letters);
+      if (!sql::equal_nocase(text_.substr(at_, one.size()), one)) continue;
+      at_ += one.size();
+      return static_cast<int>(i);
+    }
+    const std::string_view rest = text_.substr(at_);
+    fail("invalid value \"" + std::string{rest.substr(0, rest.find_first_of(" \t\n\r\f\v"))} + "\" for \"" + node.text + "\"");
+    return 0;
+  }
+
+  void text_between(const Node& node) {
+    const bool space = node.text.size() == 1 && (is_blank(node.text.front()) || is_separator(node.text.front()));
+    if (exact_) return skip_character();
+    if (!space) return skipped_ > 0 ? void(--skipped_) : skip_character();
+    --skipped_;
+    if (is_blank(next()) || is_separator(next())) ++at_, ++skipped_;
+  }
+
+  /// Of "25" a quarter: digits behind a point.
+  void fraction(size_t i, size_t width, int& where) {
+    int value = 0;
+    const int size = number(i, width, &value);
+    if (size == 0) return;
+    set(where, value, nodes_[i]);
+    const size_t most = nodes_[i].is("MS") ? 3 : 6;
+    for (auto digits = static_cast<size_t>(size); digits < most; ++digits) where *= 10;
+  }
+
+  void year(size_t i) {
+    const Node& node = nodes_[i];
+    int value = 0;
+    const int size = number(i, node.text.size(), &value);
+    if (size == 0) return;
+    const bool whole = node.text.size() == 4;
+    if (!whole && size < 4) value += value < 70 ? 2000 : value < 100 ? 1900 : value < 520 ? 2000 : value < 1000 ? 1000 : 0;
+    set(said_.year, value, node);
+    said_.year_digits = static_cast<int>(node.text.size());
+  }
+
+  void grouped_year(const Node& node) {
+    int thousands = 0, rest = 0;
+    const size_t comma = text_.find(',', at_);
+    const auto [end, failed] = std::from_chars(text_.data() + at_, text_.data() + std::min(comma, text_.size()), thousands);
+    if (comma == text_.npos || failed != std::errc{} || comma + 1 >= text_.size() || !is_digit(text_[comma + 1]))
+      return fail("invalid input string for \"Y,YYY\"");
+    at_ = comma + 1;
+    for (size_t digits = 0; digits < 3 && is_digit(next()); ++digits) rest = rest * 10 + (text_[at_++] - '0');
+    set(said_.year, thousands * 1000 + rest, node);
+    said_.year_digits = 4;
+  }
+
+  void zone(size_t i) {
+    const bool hours = nodes_[i].is("TZH");
+    if (hours && (next() == '+' || next() == '-' || next() == ' ')) said_.zone_sign = text_[at_++] == '-' ? -1 : 1;
+    else if (hours) said_.zone_sign = skipped_ > 0 && text_[at_ - 1] == '-' ? -1 : 1;
+    else if (said_.zone_sign == 0) said_.zone_sign = 1;
+    take(hours ? said_.zone_hour : said_.zone_minute, i, 2);
+  }
+
+  void field(size_t i) {
+    static constexpr std::array<std::string_view, 2> halves{"am", "pm"}, dotted_halves{"a.m.", "p.m."}, eras{"ad", "bc"},
+        dotted_eras{"a.d.", "b.c."};
+    // XII stands before XI, and VIII before VII: the first that fits is taken.
+    static constexpr std::array<std::string_view, 12> months_back{"xii", "xi", "x",  "ix",  "viii", "vii",
+                                                                  "vi",  "v",  "iv", "iii", "ii",   "i"};
+    const Node& node = nodes_[i];
+    traits_ |= node.traits;
+    if ((traits_ & gregorian) != 0 && (traits_ & iso) != 0) return fail("invalid combination of date conventions");
+    const auto half = [&](int value) { said_.twelve_hours = true, set(said_.afternoon, value, node); };
+    const size_t letters = node.is("MON") || node.is("DY") ? 3 : std::string_view::npos;
+    int ignored = 0;
+    if (node.is("FX")) exact_ = true;
+    else if (node.is("AM") || node.is("A.M.")) half(name(node.is("AM") ? halves : dotted_halves, node));
+    else if (node.is("AD") || node.is("A.D.")) set(said_.before_christ, name(node.is("AD") ? eras : dotted_eras, node), node);
+    else if (node.is("HH12")) said_.twelve_hours = true, take(said_.hour, i, 2);
+    else if (node.is("MS")) fraction(i, 3, said_.millisecond);
+    else if (node.is("US")) fraction(i, 6, said_.microsecond);
+    else if (node.is("FF1")) said_.precision = node.text.back() - '0', fraction(i, said_.precision, said_.microsecond);
+    else if (node.is("TZ") || node.is("OF")) fail("formatting field \"" + node.text + "\" is only supported in to_char", "0A000");
+    else if (node.is("TZH") || node.is("TZM")) zone(i);
+    else if (node.is("MONTH") || node.is("MON")) set(said_.month, name(month_names, node, letters) + 1, node);
+    else if (node.is("RM")) set(said_.month, 12 - name(months_back, node), node);
+    else if (node.is("DAY") || node.is("DY")) set(said_.weekday, name(day_names, node, letters) + 1, node);
+    else if (node.is("ID")) take(said_.weekday, i, 1), said_.weekday = said_.weekday % 7 + 1;
+    else if (node.is("Q")) (void)number(i, 1, &ignored);
+    else if (node.is("Y,YYY")) grouped_year(node);
+    else if (node.is("YYYY") || node.is("IYYY")) year(i);
+    else take(said_.*node.number, i, node.digits);
+    if (!node.ending.empty() && !done()) at_ = std::min(at_ + 2, text_.size());
+  }
 
   std::string_view text_;
   std::vector<Node> nodes_;
@@ -335,168 +432,6 @@ class Reader {
   Said said_;
   std::optional<SqlError> error_;
 };
-
-/// Whether a number's end is seen by what follows: else it has all its digits.
-bool Reader::ends_at_separator(size_t i) const {
-  if (!nodes_[i].ending.empty() || i + 1 == nodes_.size()) return true;
-  const Node& following = nodes_[i + 1];
-  return following.word == Word::text ? following.text.size() > 1 || !is_digit(following.text.front())
-                                      : (following.traits & lettered) != 0;
-}
-
-/// How many characters it takes.
-int Reader::number(size_t i, size_t width, int* value) {
-  const Node& node = nodes_[i];
-  const size_t first = at_;
-  (void)skip_spaces();
-  const std::string copy{text_.substr(at_, width)};
-  const bool open = node.fill || ends_at_separator(i);
-  if (!open && copy.size() < width) return fail("source string too short for \"" + node.text + "\" formatting field"), 0;
-  const std::string digits{open ? text_.substr(at_) : copy};
-  char* end = nullptr;
-  errno = 0;
-  const long found = std::strtol(digits.c_str(), &end, 10);
-  const auto used = static_cast<size_t>(end - digits.c_str());
-  if (used == 0 || (!open && used < width)) return fail("invalid value \"" + copy + "\" for \"" + node.text + "\""), 0;
-  if (errno == ERANGE || found < INT32_MIN || found > INT32_MAX)
-    return fail("value for \"" + node.text + "\" in source string is out of range", "22008"), 0;
-  at_ += used;
-  *value = static_cast<int>(found);
-  return static_cast<int>(at_ - first);
-}
-
-void Reader::set(int& where, int value, const Node& node) {
-  if (where != 0 && where != value) return fail("conflicting values for \"" + node.text + "\" field in formatting string");
-  where = value;
-}
-
-void Reader::take(int& where, size_t i, size_t width) {
-  int value = 0;
-  if (number(i, width == 0 ? nodes_[i].text.size() : width, &value) > 0) set(where, value, nodes_[i]);
-}
-
-/// The place of the name that comes next, of which so many letters count.
-template <size_t count>
-int Reader::name(const std::array<std::string_view, count>& names, const Node& node, size_t letters) {
-  for (size_t i = 0; i < count; ++i) {
-    const std::string_view one = names[i].substr(0, letters);
-    if (!sql::equal_nocase(text_.substr(at_, one.size()), one)) continue;
-    at_ += one.size();
-    return static_cast<int>(i);
-  }
-  const std::string_view rest = text_.substr(at_);
-  fail("invalid value \"" + std::string{rest.substr(0, rest.find_first_of(" \t\n\r\f\v"))} + "\" for \"" + node.text + "\"");
-  return 0;
-}
-
-void Reader::text_between(const Node& node) {
-  const bool space = node.text.size() == 1 && (is_blank(node.text.front()) || is_separator(node.text.front()));
-  if (exact_) return skip_character();
-  if (!space) return skipped_ > 0 ? void(--skipped_) : skip_character();
-  --skipped_;
-  if (is_blank(next()) || is_separator(next())) ++at_, ++skipped_;
-}
-
-/// Of "25" a quarter: digits behind a point.
-void Reader::fraction(size_t i, size_t width, int& where) {
-  int value = 0;
-  const int size = number(i, width, &value);
-  if (size == 0) return;
-  set(where, value, nodes_[i]);
-  const size_t most = nodes_[i].word == Word::millisecond ? 3 : 6;
-  for (auto digits = static_cast<size_t>(size); digits < most; ++digits) where *= 10;
-}
-
-void Reader::year(size_t i) {
-  const Node& node = nodes_[i];
-  int value = 0;
-  const int size = number(i, node.text.size(), &value);
-  if (size == 0) return;
-  const bool whole = node.text.size() == 4;
-  if (!whole && size < 4) value += value < 70 ? 2000 : value < 100 ? 1900 : value < 520 ? 2000 : value < 1000 ? 1000 : 0;
-  set(said_.year, value, node);
-  said_.year_digits = static_cast<int>(node.text.size());
-}
-
-void Reader::field(size_t i) {
-  static constexpr std::array<std::string_view, 2> halves{"am", "pm"}, dotted_halves{"a.m.", "p.m."}, eras{"ad", "bc"},
-      dotted_eras{"a.d.", "b.c."};
-  // XII stands before XI, and VIII before VII: the first that fits is taken.
-  static constexpr std::array<std::string_view, 12> months_back{"xii", "xi", "x",  "ix",  "viii", "vii",
-                                                                "vi",  "v",  "iv", "iii", "ii",   "i"};
-  const Node& node = nodes_[i];
-  traits_ |= node.traits;
-  if ((traits_ & gregorian) != 0 && (traits_ & iso) != 0) return fail("invalid combination of date conventions");
-  const auto half = [&](int value) { said_.twelve_hours = true, set(said_.afternoon, value, node); };
-  int ignored = 0;
-  switch (node.word) {
-    case Word::exact: exact_ = true; break;
-    case Word::half: half(name(halves, node)); break;
-    case Word::dotted_half: half(name(dotted_halves, node)); break;
-    case Word::era: set(said_.before_christ, name(eras, node), node); break;
-    case Word::dotted_era: set(said_.before_christ, name(dotted_eras, node), node); break;
-    case Word::hour12: said_.twelve_hours = true, take(said_.hour, i, 2); break;
-    case Word::millisecond: fraction(i, 3, said_.millisecond); break;
-    case Word::microsecond: fraction(i, 6, said_.microsecond); break;
-    case Word::fraction:
-      said_.precision = node.text.back() - '0';
-      fraction(i, static_cast<size_t>(said_.precision), said_.microsecond);
-      break;
-    case Word::zone:
-    case Word::offset: fail("formatting field \"" + node.text + "\" is only supported in to_char", "0A000"); break;
-    case Word::zone_hour:
-      if (next() == '+' || next() == '-' || next() == ' ') said_.zone_sign = text_[at_++] == '-' ? -1 : 1;
-      else said_.zone_sign = skipped_ > 0 && text_[at_ - 1] == '-' ? -1 : 1;
-      take(said_.zone_hour, i, 2);
-      break;
-    case Word::zone_minute:
-      if (said_.zone_sign == 0) said_.zone_sign = 1;
-      take(said_.zone_minute, i, 2);
-      break;
-    case Word::month_name: set(said_.month, name(month_names, node) + 1, node); break;
-    case Word::short_month_name: set(said_.month, name(month_names, node, 3) + 1, node); break;
-    case Word::roman_month: set(said_.month, 12 - name(months_back, node), node); break;
-    case Word::day_name: set(said_.weekday, name(day_names, node) + 1, node); break;
-    case Word::short_day_name: set(said_.weekday, name(day_names, node, 3) + 1, node); break;
-    case Word::iso_weekday:
-      take(said_.weekday, i, 1);
-      said_.weekday = said_.weekday % 7 + 1;
-      break;
-    case Word::quarter: (void)number(i, 1, &ignored); break;
-    case Word::grouped_year: {
-      int thousands = 0;
-      const size_t comma = text_.find(',', at_);
-      const auto [end, failed] = std::from_chars(text_.data() + at_, text_.data() + std::min(comma, text_.size()), thousands);
-      if (comma == text_.npos || failed != std::errc{} || comma + 1 >= text_.size() || !is_digit(text_[comma + 1]))
-        return fail("invalid input string for \"Y,YYY\"");
-      at_ = comma + 1;
-      int rest = 0;
-      for (size_t digits = 0; digits < 3 && is_digit(next()); ++digits) rest = rest * 10 + (text_[at_++] - '0');
-      set(said_.year, thousands * 1000 + rest, node);
-      said_.year_digits = 4;
-      break;
-    }
-    case Word::iso_year:
-    case Word::year: year(i); break;
-    default: take(said_.*node.number, i, node.digits);
-  }
-  if (!node.ending.empty() && !done()) at_ = std::min(at_ + 2, text_.size());
-}
-
-SqlResult<Said> Reader::read() {
-  for (size_t i = 0; i < nodes_.size() && !done() && !error_; ++i) {
-    const bool text = nodes_[i].word == Word::text;
-    if (!exact_ && nodes_[i].word != Word::exact && (!text || i == 0)) skipped_ += skip_spaces();
-    if (text) {
-      text_between(nodes_[i]);
-      continue;
-    }
-    field(i);
-    if (!exact_) skipped_ = skip_spaces();
-  }
-  if (error_) return std::unexpected(*std::move(error_));
-  return said_;
-}
 
 /// Years before Christ are 0 and below.
 int64_t year_said(const Said& said) {
@@ -564,7 +499,7 @@ SqlResult<std::string> interval_by_pattern(const Interval& interval, std::string
   if (has_trait(nodes, time_pattern::dated))
     return refuse("22007", "invalid format specification for an interval value",
                   "Intervals are not tied to specific calendar dates.");
-  if (has_trait(nodes, time_pattern::iso) || std::ranges::count(nodes, time_pattern::Word::julian, &time_pattern::Node::word) > 0)
+  if (has_trait(nodes, time_pattern::iso) || std::ranges::any_of(nodes, [](const auto& one) { return one.is("J"); }))
     return refuse("0A000", "to_char() of an interval by J and ISO's weeks is not supported");
   return time_pattern::written(interval, nodes);
 }

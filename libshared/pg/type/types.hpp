@@ -31,7 +31,7 @@ constexpr uint32_t unknown = 0, boolean = 16, bytea = 17, character = 18, name =
 constexpr uint32_t citext = 9001, hstore = 9002, ltree = 9004, lquery = 9006;
 }  // namespace oid
 
-/// Those of CREATE TYPE ... AS RANGE (range_type.hpp) have numbers that tell what they are ranges of, by its place here: it never moves.
+/// Those of CREATE TYPE ... AS RANGE (range.hpp) have numbers that tell what they are ranges of, by its place here: it never moves.
 constexpr std::array ranged_types{oid::text,      oid::varchar,     oid::int2,   oid::int4, oid::int8,
                                   oid::numeric,   oid::float4,      oid::float8, oid::date, oid::time,
                                   oid::timestamp, oid::timestamptz, oid::uuid};

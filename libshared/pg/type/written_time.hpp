@@ -5,11 +5,22 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
 
 namespace ddb::pg {
+
+/// A part of a text, in lower case. Kinds are told by their letters alone: a zone may be a number with its sign.
+struct WrittenField {
+  enum class Kind : uint8_t { number, word, date, time, zone };
+  Kind kind;
+  std::string text;
+};
+/// As PostgreSQL's ParseDateTime() cuts a date, a time or an interval, without the space and the punctuation between.
+/// nullopt: there is a letter that belongs to no time.
+std::optional<std::vector<WrittenField>> written_fields(std::string_view text);
 
 /// 22008, of a date or a timestamp that datetime.hpp has no text for.
 std::unexpected<SqlError> beyond_calendar(std::string_view text, bool date);
