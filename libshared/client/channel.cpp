@@ -30,7 +30,6 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   struct Waiting {
     Stream reply;                            // of a stream; else `done`
     Done<Bytes> done;
-    Instant since{};
     Instant deadline = never;
     std::optional<proto::ClientRequest> unsent;  // waits for the link to come up
     bool left_early = false;                     // a copy of it has left with the Hello
@@ -86,7 +85,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
 
   void came_up(const proto::Hello& hello) {
     const auto self = shared_from_this();
-    heard = net::Loop::now();
+    heard = last_id;
     responsive = true;
     if (up) up(hello);
     for (auto& [id, waiting] : waiters)
@@ -99,7 +98,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   void received(proto::Packet&& packet) {
     auto* reply = std::get_if<proto::ClientReply>(&packet);
     if (reply == nullptr) return;  // nothing else is meant for a client
-    heard = net::Loop::now();
+    heard = last_id;
     const auto found = waiters.find(reply->id);
     if (found == waiters.end()) return;  // it gave up
     const auto self = shared_from_this();
@@ -154,7 +153,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     std::vector<Waiting> late;
     for (auto it = waiters.begin(); it != waiters.end();) {
       if (it->second.deadline <= now) {
-        hung = hung || (!it->second.unsent && heard < it->second.since);
+        hung = hung || (!it->second.unsent && heard < it->first);
         late.push_back(std::move(it->second));
         it = waiters.erase(it);
       } else {
@@ -186,7 +185,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   ChannelOptions options;
   net::Timer timer;
   Instant timer_at = never;
-  Instant heard{};
+  uint64_t heard = 0;  // last_id when something last came from the server
   bool responsive = true;
   uint64_t last_id = 0;
   Waiters waiters;
@@ -208,15 +207,13 @@ void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> d
   }
   Impl::Waiting waiting;
   waiting.done = std::move(done);
-  waiting.since = net::Loop::now();
-  waiting.deadline = waiting.since + timeout;
+  waiting.deadline = net::Loop::now() + timeout;
   impl_->add(range, std::move(body), std::move(waiting), errand, queueing);
 }
 
 uint64_t Channel::open_stream(RangeId range, Bytes body, Stream stream) {
   Impl::Waiting waiting;
   waiting.reply = std::move(stream);
-  waiting.since = net::Loop::now();
   return impl_->add(range, std::move(body), std::move(waiting));
 }
 

@@ -12,7 +12,7 @@ namespace ddb::client {
 /// What asynchronous calls of this layer end with: called once, from the loop, unless the object that it was
 /// given to is destroyed first.
 template <class T>
-using Done = std::move_only_function<void(Result<T>)>;
+using Done = std::move_only_function<void(Result<T>&&)>;
 
 struct ChannelOptions {
   net::PeerLinkOptions link{};

@@ -84,7 +84,7 @@ struct RangeCache::Impl : std::enable_shared_from_this<Impl> {
     loaded = loaded || result;
     heard = net::Loop::now();
     freshness.after(time_to_live, [this] { check_freshness(); });
-    for (auto& done : std::exchange(waiters, {})) done(result);
+    for (auto& done : std::exchange(waiters, {})) done(Result<void>{result});
     if (!again.empty()) {
       waiters = std::exchange(again, {});
       read();

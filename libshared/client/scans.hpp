@@ -26,7 +26,7 @@ namespace ddb::client {
 
 class Scans {
  public:
-  using Answered = std::move_only_function<void(Result<proto::ReadReply>)>;
+  using Answered = std::move_only_function<void(Result<proto::ReadReply>&&)>;
 
   /// How pieces are read: within the range that holds `key`. wrong_range: it has been split, or is another one.
   struct Reads {

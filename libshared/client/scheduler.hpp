@@ -53,7 +53,7 @@ auto begin_wait(Scheduler& scheduler, Start start) {
   };
   auto slot = std::make_shared<Slot>();
   start(Done<T>{[slot](Result<T>&& result) {
-    slot->result = std::move(result);
+    slot->result.emplace(std::move(result));
     slot->parking.wake();
   }});
   return [slot = std::move(slot), &scheduler]() -> Result<T> {

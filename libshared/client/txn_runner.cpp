@@ -108,7 +108,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   bool give_spare();
   void give_timestamp(Result<Timestamp> ts);
   void send(txn::Send send);
-  void answered(uint64_t token, Result<proto::RangeReply> reply);
+  void answered(uint64_t token, Result<proto::RangeReply>&& reply);
   uint64_t read(const Bytes& key, proto::ReadRequest request, ReadCallback callback);
   ReadCallback traced(const Bytes& key, ReadCallback callback);
   void drop(uint64_t read);
@@ -279,7 +279,7 @@ void Txn::Impl::send(txn::Send wanted) {
   last_token = wanted.token;
   if (wanted.repeats > 0) repeated = wanted.key, repeated_token = wanted.token;
   cluster.router().send(wanted.key, std::move(wanted.body), wanted.repeats, deadline,
-                        [self = shared_from_this(), token = wanted.token](Result<proto::RangeReply> reply) {
+                        [self = shared_from_this(), token = wanted.token](Result<proto::RangeReply>&& reply) {
                           self->answered(token, std::move(reply));
                         }, wanted.errand, expires);
 }
@@ -293,7 +293,7 @@ void Txn::Impl::count_answer(uint64_t token, const Result<proto::RangeReply>& re
   if (const auto* read = reply ? std::get_if<proto::ReadReply>(&*reply) : nullptr) counts->rows_examined += rows_returned(*read) + read->skipped;
 }
 
-void Txn::Impl::answered(uint64_t token, Result<proto::RangeReply> reply) {
+void Txn::Impl::answered(uint64_t token, Result<proto::RangeReply>&& reply) {
   if (counts != nullptr) count_answer(token, reply);
   if (statement && is_blocked(reply)) statement->was_blocked = true;
   const bool unanswered = !reply || std::holds_alternative<proto::Redirect>(*reply);
@@ -441,7 +441,7 @@ void Txn::Impl::lock_next(const std::shared_ptr<Locking>& op) {
 /// K10. A slow or distant leader also makes a wait time out, so one more request, which does not wait, checks whether the row is locked.
 void Txn::Impl::lock_one(Bytes key, env::Lock mode, bool waits, Done<std::optional<Bytes>> done) {
   const uint64_t id = coordinator.lock({key}, mode, waits);
-  ReadCallback callback = [this, key, mode, waits, done = std::move(done)](Result<proto::ReadReply> reply) mutable {
+  ReadCallback callback = [this, key, mode, waits, done = std::move(done)](Result<proto::ReadReply>&& reply) mutable {
     if (waits && !reply && reply.error().code == Code::busy) return start_clock(), lock_one(std::move(key), mode, false, std::move(done));
     if (!reply) return done(std::unexpected(std::move(reply.error())));
     if (!reply->busy.empty()) return done(std::unexpected(txn::busy(key)));

@@ -199,9 +199,9 @@ Bytes encode(const T& value) {
 template <class T>
 Result<T> decode(BytesView bytes) {
   Unpacker unpacker{bytes};
-  T value{};
-  unpack(unpacker, value);
-  if (!unpacker.is_done()) return unpacker.fault();
+  Result<T> value;  // with one return, it is made in the caller's place
+  unpack(unpacker, *value);
+  if (!unpacker.is_done()) value = unpacker.fault();
   return value;
 }
 

@@ -325,10 +325,7 @@ void DataMachine::request(replica::RequestToken from, BytesView body) {
   note_committed(request->body);
   const TaskId id = ++last_id_;
   task_bytes_ += body.size();
-  Task& task = tasks_[id];
-  task.from = from;
-  task.request = std::move(*request);
-  task.bytes = body.size();
+  Task& task = tasks_.try_emplace(tasks_.end(), id, from, std::move(*request), body.size())->second;
   prepare_change(task.request.body);
   admit(id, task);
   run();
@@ -456,7 +453,10 @@ void DataMachine::applied() {
 
 void DataMachine::run() {
   while (!ready_.empty()) {
-    for (const TaskId id : std::exchange(ready_, {})) proceed(id);
+    std::vector<TaskId> due = std::exchange(ready_, {});
+    for (const TaskId id : due) proceed(id);
+    due.clear();
+    if (ready_.empty()) ready_.swap(due);  // for its memory
   }
 }
 
@@ -702,7 +702,7 @@ void DataMachine::propose_forgetting() {
 }
 
 /// L1, D5: the lease is looked at again; without it, the quorum.
-void DataMachine::answer(TaskId id, Task& task, proto::RangeReply reply) {
+void DataMachine::answer(TaskId id, Task& task, proto::RangeReply&& reply) {
   const auto* error = std::get_if<Error>(&reply);
   met_damage_ |= error != nullptr && error->code == Code::bad_data;
   if (task.confirmed || host_.lease_valid()) return finish(id, reply);

@@ -233,7 +233,7 @@ class DataMachine : public replica::Machine {
   void propose(TaskId id, Task& task, CommandBody command);
   void proposed(TaskId id, Task& task, const Result<LogIndex>& index);
   void hand_over(TaskId id, Task& task, const proto::LeadRequest& request);
-  void answer(TaskId id, Task& task, proto::RangeReply reply);
+  void answer(TaskId id, Task& task, proto::RangeReply&& reply);
   void await_lock(TaskId id, Task& task, const proto::Locked& locked);
   void hasten(const proto::Locked& locked);
   void relatch(const std::vector<TaskId>& waiters, bool waited);

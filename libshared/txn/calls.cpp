@@ -44,7 +44,7 @@ void Calls::repeat(std::map<CallId, Call>::iterator at, Error why) {
   send(at->first, at->second);
 }
 
-void Calls::reply(uint64_t token, proto::RangeReply reply) {
+void Calls::reply(uint64_t token, proto::RangeReply&& reply) {
   const auto at = find(token);
   if (at == calls_.end()) return;
   if (const auto* redirect = std::get_if<proto::Redirect>(&reply)) {

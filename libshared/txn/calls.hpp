@@ -39,7 +39,7 @@ struct Answer {
 
 class Calls {
  public:
-  using Done = std::move_only_function<void(Answer)>;
+  using Done = std::move_only_function<void(Answer&&)>;
   using CallId = uint64_t;
 
   CallId call(Bytes key, proto::RangeRequestBody body, Done done, proto::Errand errand = proto::Errand::goes_on);
@@ -47,7 +47,7 @@ class Calls {
               proto::Errand errand = proto::Errand::goes_on);
 
   // Unknown tokens are late, and ignored.
-  void reply(uint64_t token, proto::RangeReply reply);
+  void reply(uint64_t token, proto::RangeReply&& reply);
   /// unknown_outcome: sent, perhaps received. Any other code: it was not sent.
   void no_answer(uint64_t token, const Error& why);
 

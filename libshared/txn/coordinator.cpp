@@ -185,11 +185,11 @@ uint64_t Coordinator::read_now(Bytes key, bool asked) {
   return last_read_;
 }
 
-Coordinator::ReadId Coordinator::add_read(Bytes key, proto::ReadRequest request, env::LockMode lock) {
+Coordinator::ReadId Coordinator::add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock) {
   DDB_ASSERT(phase_ == Phase::open);
   has_read_ = true;
   const ReadId id = ++last_read_;
-  reads_[id] = {.key = std::move(key), .request = std::move(request), .lock = lock, .validated = validates_, .call = 0};
+  reads_.try_emplace(id, std::move(key), std::move(request), lock).first->second.validated = validates_;
   if (moving_) return id;
   read_ts_ ? send_read(id) : want_timestamp();
   return id;
@@ -230,7 +230,7 @@ void Coordinator::send_read(ReadId id) {
     cache_hits_.emplace_back(id, *std::move(hit));
     return;
   }
-  read.call = calls_.call(read.key, read.request, [this, id](Answer answer) { read_answered(id, std::move(answer.reply)); }, errand());
+  read.call = calls_.call(read.key, read.request, [this, id](Answer&& answer) { read_answered(id, std::move(answer.reply)); }, errand());
 }
 
 void Coordinator::send_waiting_reads() {
@@ -240,7 +240,7 @@ void Coordinator::send_waiting_reads() {
 }
 
 /// Reads change nothing that a repetition could double: they are repeated until someone answers.
-void Coordinator::read_answered(ReadId id, RangeReply reply) {
+void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
   const auto read = reads_.find(id);
   if (read == reads_.end()) return;
   read->second.obstacle.reset();
@@ -289,7 +289,7 @@ void Coordinator::choose(ReadId id, proto::ReadReply reply) {
   send_waiting_reads();
 }
 
-void Coordinator::take_read(ReadId id, proto::ReadReply reply) {
+void Coordinator::take_read(ReadId id, proto::ReadReply&& reply) {
   const Read& read = reads_.at(id);
   note_spans(read, reply);
   if (reply.index && reply.rest) indexes_.add(*reply.rest, read.request.read_ts, *reply.index);
@@ -305,7 +305,7 @@ void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
     moving_ = false;
     if (phase_ != Phase::open) return;
     read_ts_ = at;
-    if (reads_.contains(id)) take_read(id, reply);
+    if (reads_.contains(id)) take_read(id, proto::ReadReply{reply});
     send_waiting_reads();
   };
   const auto failed = [this, id](Error error) {
@@ -395,9 +395,9 @@ void Coordinator::validate_statements(Timestamp after, Timestamp at, std::functi
   validate(part->since, at, std::move(part->spans), next, failed);
 }
 
-void Coordinator::finish_read(ReadId id, Result<proto::ReadReply> reply) {
+void Coordinator::finish_read(ReadId id, Result<proto::ReadReply>&& reply) {
   reads_.erase(id);
-  effects_.reads.push_back({.id = id, .reply = std::move(reply)});
+  effects_.reads.emplace_back(id, std::move(reply));
   leave_choice(id);
 }
 

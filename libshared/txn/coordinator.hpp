@@ -192,15 +192,15 @@ class Coordinator {
   // Reads.
   void choose(ReadId id, proto::ReadReply reply);
   void leave_choice(ReadId id);
-  ReadId add_read(Bytes key, proto::ReadRequest request, env::LockMode lock);
+  ReadId add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock);
   proto::Errand errand() const { return begun_ || restarts_ > 0 ? proto::Errand::goes_on : proto::Errand::begins; }
   void send_read(ReadId id);
   void send_waiting_reads();
-  void read_answered(ReadId id, proto::RangeReply reply);
-  void take_read(ReadId id, proto::ReadReply reply);
+  void read_answered(ReadId id, proto::RangeReply&& reply);
+  void take_read(ReadId id, proto::ReadReply&& reply);
   void move_reads(ReadId id, proto::ReadReply reply);
   std::vector<Bytes> few_keys_read();
-  void finish_read(ReadId id, Result<proto::ReadReply> reply);
+  void finish_read(ReadId id, Result<proto::ReadReply>&& reply);
   void note_spans(const Read& read, const proto::ReadReply& reply);
   bool is_long(const proto::ReadRequest& request, const proto::ReadReply& reply) const;
   void note_span(env::KeySpan span, bool validated);

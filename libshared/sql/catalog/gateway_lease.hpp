@@ -9,6 +9,7 @@
 #include "base/result.hpp"
 #include "env/clock.hpp"
 #include "env/meta.hpp"
+#include "sql/catalog/spin_lock.hpp"
 
 namespace ddb::sql {
 
@@ -51,7 +52,7 @@ class GatewayLease {
   std::string name_;
   Duration ttl_;
   std::function<Instant()> now_;
-  mutable std::mutex mutex_;  // of what follows
+  mutable SpinLock mutex_;  // of what follows
   LeaseId lease_;
   Instant until_{};
   uint64_t announced_ = 0;

@@ -16,6 +16,7 @@
 #include "sql/catalog/gateway_lease.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/catalog/sides.hpp"
+#include "sql/catalog/spin_lock.hpp"
 
 namespace ddb::sql {
 
@@ -124,7 +125,7 @@ class GatewaySchema {
   std::atomic<bool> surpassed_ = false;  // SC11
   std::atomic<bool> in_doubt_ = false;   // committing_ is not empty
   std::atomic<uint64_t> with_rows_ = 0;  // the last version that was or may have been committed together with rows
-  mutable std::mutex mutex_;  // of what follows
+  mutable SpinLock mutex_;  // of what follows
   std::shared_ptr<const Schema> schema_ = std::make_shared<const Schema>();
   Sides sides_ = sides_of(schema_);
   Revision revision_;
