@@ -51,7 +51,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
         backend_{{.open_session = server.options.open_session,
                   .schema = server.options.schema,
                   .unix_microseconds = gateway::unix_microseconds,
-                  .send = [this](Bytes bytes) { return send(std::move(bytes)); },
+                  .send = [this](BytesView bytes) { return send(bytes); },
                   .cancel = [this](uint32_t of, uint32_t proof) { server_.cancel({of, proof}); },
                   .alarm = [this](int64_t milliseconds) { alarm(milliseconds); },
                   .process = process,
@@ -160,7 +160,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
     else if (draining_) say_farewell();
   }
 
-  bool send(Bytes bytes) {
+  bool send(BytesView bytes) {
     if (!connection_->open()) return false;
     connection_->send(bytes);
     gateway::wait_for_reader(*connection_, output_unread_max, closed_, server_.options.sleep);

@@ -59,8 +59,6 @@ void turn_to_parent(const sql::ParsedStatement& s, const Partition& partition, s
 
 }  // namespace
 
-bool may_upsert(std::string_view sql) { return sql.contains("CONFLICT") || sql.contains("conflict"); }
-
 SqlResult<std::optional<std::string>> checked_change(std::string_view sql, const sql::Schema& schema) {
   const sql::ParsedStatement s = sql::parse_statement(sql);
   const sql::DmlHead& head = s.head.dml;

@@ -13,9 +13,6 @@
 
 namespace ddb::pg {
 
-/// False if the statement, in SQLite's words, is certainly no upsert. It is not parsed for this.
-bool may_upsert(std::string_view sql);
-
 /// An INSERT, UPDATE or DELETE in SQLite's words with that column as its last. nullopt: it needs none. `schema`: with partitions as tables.
 /// 0A000: it names a partition of a table whose triggers are programs.
 SqlResult<std::optional<std::string>> checked_change(std::string_view sql, const sql::Schema& schema);

@@ -24,7 +24,8 @@ Statement::Statement(std::string_view source, queries::Written made, Command wha
       written{std::move(made)},
       command{std::move(what)},
       kind{kind_of_statement(sql())},
-      has_table_functions{TableFunctions::any_in(sql())} {}
+      has_table_functions{TableFunctions::any_in(sql())},
+      may_upsert{sql().contains("CONFLICT") || sql().contains("conflict")} {}
 
 std::shared_ptr<Statement> Statement::of(std::string_view text, queries::Written written) {
   return std::shared_ptr<Statement>{new Statement{text, std::move(written), SqlCommand{}}};

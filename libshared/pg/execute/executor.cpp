@@ -166,7 +166,7 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   connection_->only_under(state_.locks.lease());
   transaction_.note_statement();
   auto result = [&]() -> SqlResult<sql::StatementResult> {
-    if (changes) return execute_change(statement.sql(), parameters, rows);
+    if (changes) return execute_change(statement.sql(), parameters, rows, statement.may_upsert);
     const bool may_pause = statement.kind == StatementKind::select && !statement.locks();
     if (const auto owned = may_pause ? rows.weak_from_this().lock() : nullptr) {
       if (!connection_->in_transaction()) owned->take_all();  // a portal ends with its transaction
@@ -200,8 +200,8 @@ SqlError Executor::told(const Statement& statement, SqlError error) {
 }
 
 SqlResult<sql::StatementResult> Executor::execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
-                                                         Receiver& rows) {
-  const auto checked = planner_.with_checks(sql);
+                                                         Receiver& rows, bool may_upsert) {
+  const auto checked = planner_.with_checks(sql, may_upsert);
   if (!checked) return std::unexpected(checked.error());
   if (!*checked) return connection_->execute(sql, parameters, rows);
   WithoutLastColumn shown{rows};

@@ -243,13 +243,13 @@ SqlResult<void> Planner::check_target(const Statement& change) const {
   return refuse("42809", "cannot change materialized view \"" + table + "\"", "REFRESH MATERIALIZED VIEW does");
 }
 
-SqlResult<std::optional<std::string>> Planner::with_checks(const std::string& sql) {
+SqlResult<std::optional<std::string>> Planner::with_checks(const std::string& sql, bool may_upsert) {
   const auto schema = schemas_.with_temporaries();
-  return schemas_.has_partitions() || may_upsert(sql) ? checked_change(sql, *schema) : std::nullopt;
+  return schemas_.has_partitions() || may_upsert ? checked_change(sql, *schema) : std::nullopt;
 }
 
 SqlResult<sql::Session::Description> Planner::describe_sql(const std::string& sql) {
-  const auto checked = schemas_.has_partitions() ? with_checks(sql) : std::nullopt;
+  const auto checked = schemas_.has_partitions() ? with_checks(sql, false) : std::nullopt;
   if (!checked) return std::unexpected(checked.error());
   auto described = connection_->describe(checked->value_or(sql));
   if (*checked && described) described->columns.pop_back();

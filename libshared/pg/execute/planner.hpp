@@ -45,7 +45,7 @@ class Planner {
   /// As of the last add_functions_for(). 42809: the statement changes a materialized view.
   SqlResult<void> check_target(const Statement& change) const;
   /// A change with the checks of define/checked_change.hpp; nullopt: it needs none.
-  SqlResult<std::optional<std::string>> with_checks(const std::string& sql);
+  SqlResult<std::optional<std::string>> with_checks(const std::string& sql, bool may_upsert);
 
  private:
   SqlResult<std::shared_ptr<Statement>> read_explained_execute(std::string_view text, size_t at);

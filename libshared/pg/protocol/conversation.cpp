@@ -60,7 +60,7 @@ bool Conversation::work() {
         output_.say_goodbye(none.error().code == Code::too_long ? "54000" : "08P01", none.error().message);
       break;
     }
-    Message message = reader_.take();
+    Message& message = reader_.take();
     if (std::exchange(resting_, false) && draining_ && !std::holds_alternative<Terminate>(message)) {
       output_.say_goodbye("57P01", stopping_words);
       break;

@@ -26,8 +26,7 @@ SqlResult<void> ExtendedQuery::bind(Bind& message) {
                                        message.statement, types.size()));
   }
   if (auto runs = planner_.may_run(statement); !runs) return runs;
-  Portal portal{.statement = *std::move(found), .formats = std::move(message.result_formats)};
-  portal.parameters.resize(message.values.size());
+  std::vector<sql::Parameter> parameters(message.values.size());
   for (size_t i = 0; i < message.values.size(); ++i) {
     if (!message.values[i]) continue;
     const auto& formats = message.parameter_formats;
@@ -38,9 +37,9 @@ SqlResult<void> ExtendedQuery::bind(Bind& message) {
       value.error().error.hint = fmt::format("it is the value of ${}", i + 1);
       return std::unexpected(value.error());
     }
-    portal.parameters[i].value = *std::move(value);
+    parameters[i].value = *std::move(value);
   }
-  portals_.put(message.portal, std::move(portal));
+  portals_.put(message.portal, *std::move(found), std::move(parameters), std::move(message.result_formats));
   put_plain(output_.bytes(), '2');
   return {};
 }
@@ -60,7 +59,7 @@ SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* 
     const auto* execute_next = next == nullptr ? nullptr : std::get_if<Execute>(next);
     if (execute_next != nullptr && execute_next->portal == message.name && !(*portal)->started) return {};
     (*portal)->describe = false;
-    tell_fields(statement, (*portal)->started ? (*portal)->fields : fields_of(statement, *statement.columns, (*portal)->formats, {}));
+    tell_fields(statement, (*portal)->started ? (*portal)->fields() : fields_of(statement, *statement.columns, (*portal)->formats, {}));
     return {};
   }
   const auto prepared = prepared_.find(message.name);

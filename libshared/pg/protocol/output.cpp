@@ -8,10 +8,10 @@ bool Output::flush() {
   if (leaves_ && !over_) return true;  // it goes with the goodbye
   if (out_.empty() || gone_) return !gone_;
   ++flushes_;
-  constexpr size_t usual_bytes = 255;
-  Bytes next;
-  next.reserve(usual_bytes);
-  gone_ = !state_.surroundings.send(std::exchange(out_, std::move(next)));
+  constexpr size_t kept_bytes_max = 1024;  // by a client that rests
+  gone_ = !state_.surroundings.send(out_);
+  out_.clear();
+  if (out_.capacity() > kept_bytes_max) out_.shrink_to_fit();
   return !gone_;
 }
 

@@ -7,6 +7,11 @@
 
 namespace ddb::pg {
 
+const std::vector<Field>& Portal::fields() const {
+  static const std::vector<Field> none;
+  return described ? described->fields : none;
+}
+
 /// A client reads rows by what it was told of them when it prepared the statement: drivers prepare it again after this error.
 Result<void> PortalRows::columns(std::span<const sql::ColumnInfo> columns) {
   const auto& told = portal_.statement->columns;
@@ -26,23 +31,21 @@ void PortalRows::settle(std::span<const sql::ValueView> first_row) {
   Statement& statement = *portal_.statement;
   settles_ = false;
   const Statement::Described* const known = columns_ ? nullptr : statement.described.get();
-  const bool describes = std::exchange(portal_.describe, false);
   if (known != nullptr && known->formats == portal_.formats &&
       std::ranges::equal(known->fields, statement.types, {}, &Field::type)) {
-    portal_.fields = known->fields;
-    if (describes)
-      state_.settings.encoding().is_utf8() ? void(output_.bytes() += known->message) : output_.tell_columns(portal_.fields);
-    return;
+    portal_.described = statement.described;
+  } else {
+    Statement::Described made{
+        portal_.formats, fields_of(statement, columns_ ? *columns_ : *statement.columns, portal_.formats, first_row), {}};
+    put_row_description(made.message, made.fields);
+    portal_.described = std::make_shared<const Statement::Described>(std::move(made));
+    if (!columns_ && !statement.types.empty()) statement.described = portal_.described;  // not the first time: many run only once
+    statement.types.clear();
+    for (const Field& field : portal_.fields()) statement.types.push_back(field.type);
   }
-  portal_.fields = fields_of(statement, columns_ ? *columns_ : *statement.columns, portal_.formats, first_row);
-  if (!columns_ && !statement.types.empty()) {  // not the first time: many run only once
-    Statement::Described described{.formats = portal_.formats, .fields = portal_.fields, .message = {}};
-    put_row_description(described.message, described.fields);
-    statement.described = std::make_shared<const Statement::Described>(std::move(described));
-  }
-  statement.types.clear();
-  for (const Field& field : portal_.fields) statement.types.push_back(field.type);
-  if (describes) output_.tell_columns(portal_.fields);
+  if (!std::exchange(portal_.describe, false)) return;
+  state_.settings.encoding().is_utf8() ? void(output_.bytes() += portal_.described->message)
+                                       : output_.tell_columns(portal_.fields());
 }
 
 Result<void> PortalRows::stop(SqlError refusal) {
@@ -57,7 +60,7 @@ Result<void> PortalRows::row(std::span<const sql::ValueView> values) {
   Bytes held;
   Bytes& out = hold ? held : output_.bytes();
   const size_t before = out.size();
-  if (auto put = put_row(out, portal_.fields, values, state_.settings); !put) {
+  if (auto put = put_row(out, portal_.fields(), values, state_.settings); !put) {
     out.resize(before);
     return stop(put.error());
   }

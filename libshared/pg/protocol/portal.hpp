@@ -27,11 +27,13 @@ struct Portal {
   bool scrolls = false;  // one that may go backwards: all its rows stay in `rows`, and it is at `place`, from 1
   std::vector<Bytes> rows = {};
   size_t place = 0;
-  std::vector<Field> fields = {};
-  HeldRows held = {};                      // DataRows beyond what was asked for
-  std::shared_ptr<PortalRows> later = {};  // computes those behind them, as long as that waits
-  bool declared = false;                   // by DECLARE: it sees what there was then
-  std::string tag = {};                    // of a statement that changed rows, for when the last of them has gone; empty: a query
+  std::shared_ptr<const Statement::Described> described = {};  // null: no columns so far
+  HeldRows held = {};                                          // DataRows beyond what was asked for
+  std::shared_ptr<PortalRows> later = {};                      // computes those behind them, as long as that waits
+  bool declared = false;                                       // by DECLARE: it sees what there was then
+  std::string tag = {};  // of a statement that changed rows, for when the last of them has gone; empty: a query
+
+  const std::vector<Field>& fields() const;
 };
 
 /// Rows of a portal: the first `rows_max` go out, the others wait in it, or for its next Execute or FETCH to have them computed.

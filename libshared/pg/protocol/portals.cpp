@@ -118,7 +118,7 @@ Tag Portals::fetch(const FetchCommand& command) {
   if (portal.scrolls) return scroll(command, portal);
   if (command.way != FetchCommand::Way::forward)
     return refuse("55000", "cursor can only scan forward", "Declare it with SCROLL option to enable backward scan.");
-  if (!command.move) output_.tell_columns(portal.fields);
+  if (!command.move) output_.tell_columns(portal.fields());
   const auto wanted = static_cast<uint64_t>(command.count);
   const uint64_t held = must(send_held(portal, wanted, command.move));
   const uint64_t more = portal.later && held < wanted ? must(portal.later->go_on(wanted - held)) : 0;
@@ -141,7 +141,7 @@ Tag Portals::scroll(const FetchCommand& command, Portal& portal) {
   const auto size = static_cast<int64_t>(portal.rows.size());
   int64_t at = static_cast<int64_t>(portal.place);
   int64_t shown = 0;
-  if (!command.move) output_.tell_columns(portal.fields);
+  if (!command.move) output_.tell_columns(portal.fields());
   const auto show = [&] {
     if (at < 1 || at > size) return;
     ++shown;

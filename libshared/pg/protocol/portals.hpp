@@ -31,7 +31,10 @@ class Portals : private PortalsUses {
   SqlResult<Portal*> find(const std::string& name);
   bool contains(const std::string& name) const { return portals_.contains(name); }
   /// Replaces one of the same name.
-  void put(const std::string& name, Portal&& portal) { portals_.insert_or_assign(name, std::move(portal)); }
+  void put(const std::string& name, std::shared_ptr<Statement> statement, std::vector<sql::Parameter> values, Formats formats) {
+    erase(name);
+    portals_.try_emplace(name, std::move(statement), std::move(values), std::move(formats));
+  }
   void erase(const std::string& name) { portals_.erase(name); }
   /// Erases all but cursors WITH HOLD.
   void end_transaction();

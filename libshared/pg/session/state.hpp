@@ -19,8 +19,8 @@ struct Surroundings {
   OpenSession open_session;
   SchemaNow schema;
   std::function<int64_t()> unix_microseconds;
-  /// Takes what the client is to get; may suspend the caller until the client has read of it. False: it is gone.
-  std::function<bool(Bytes)> send;
+  /// Copies what the client is to get, and then may suspend the caller until the client has read of it. False: it is gone.
+  std::function<bool(BytesView)> send;
   std::function<void(uint32_t process, uint32_t secret)> cancel;
   /// Calls late() after so many milliseconds, instead of when it was to before; zero: never.
   std::function<void(int64_t)> alarm;

@@ -120,7 +120,7 @@ void read_execute(FieldReader& in, Execute& message) {
   if (message.rows_max > INT32_MAX) message.rows_max = 0;  // a negative limit is none
 }
 
-constexpr std::string_view message_types = "QPBDCEHSXdcfFp";
+constexpr std::string_view message_types = "BESDPQCHXdcfFp";  // the frequent ones first
 
 /// `type` is one of these.
 void read_body(char type, FieldReader& in, Message& out) {
@@ -176,7 +176,7 @@ Result<bool> MessageReader::decode_startup() {
   constexpr std::string_view goodbye{"X\0\0\0\4", 5};  // of a client that has thought better of it
   if (BytesView{buffer_}.substr(begin_) == goodbye) {
     begin_ += goodbye.size();
-    front_ = Terminate{};
+    front() = Terminate{};
     return true;
   }
   if (size < 8 || size > startup_bytes_max) return fail(Code::bad_data, "invalid length of startup packet");
@@ -185,18 +185,19 @@ Result<bool> MessageReader::decode_startup() {
   if (!message) return std::unexpected(message.error());
   begin_ += size;
   started_ = std::holds_alternative<Startup>(*message) || std::holds_alternative<CancelRequest>(*message);
-  front_ = *std::move(message);
+  front() = *std::move(message);
   return true;
 }
 
 Result<bool> MessageReader::decode() {
-  if (front_) return true;
+  if (front()) return true;
   if (waiting() == 0) return false;
   if (!started_) return decode_startup();
   FieldReader in{BytesView{buffer_}.substr(begin_)};
   const char type = static_cast<char>(in.u8());
   if (!in.ok()) return false;
-  if (!message_types.contains(type)) return fail(Code::bad_data, fmt::format("invalid frontend message type {}", static_cast<uint8_t>(type)));
+  if (!std::ranges::any_of(message_types, [type](char known) { return known == type; }))
+    return fail(Code::bad_data, fmt::format("invalid frontend message type {}", static_cast<uint8_t>(type)));
   const uint32_t size = in.u32();
   if (!in.ok()) return false;
   if (size < 4) return fail(Code::bad_data, "invalid message length");
@@ -207,21 +208,23 @@ Result<bool> MessageReader::decode() {
   if (waiting() < size + 1) return false;
   FieldReader body{in.bytes(size - 4)};
   begin_ += size + 1;
-  read_body(type, body, front_.emplace());
-  if (!body.done() && !std::holds_alternative<Malformed>(*front_)) front_ = Malformed{type, "invalid message format"};
+  read_body(type, body, front().emplace());
+  if (!body.done() && !std::holds_alternative<Malformed>(*front())) front() = Malformed{type, "invalid message format"};
   return true;
 }
 
-Message MessageReader::take() {
-  Message message = *std::move(front_);
-  front_.reset();
-  return message;
+Message& MessageReader::take() {
+  Message& taken = *front();
+  front_ = 1 - front_;
+  front().reset();
+  return taken;
 }
 
 Result<std::optional<Message>> MessageReader::next() {
+  messages_[1 - front_].reset();
   const auto there = decode();
   if (!there) return std::unexpected(there.error());
-  return std::exchange(front_, {});
+  return std::exchange(front(), {});
 }
 
 }  // namespace ddb::pg

@@ -1,6 +1,7 @@
 // PostgreSQL's frontend/backend protocol 3.0: what a client's bytes say (PostgreSQL 15 documentation, chapter 55).
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -87,9 +88,9 @@ class MessageReader {
  public:
   void feed(BytesView bytes);
   /// The next message, which next() will take; nullptr: it has not come as a whole, or next() has an error.
-  const Message* peek() { return front_ || decode().value_or(false) ? &*front_ : nullptr; }
-  /// The one that peek() has shown.
-  Message take();
+  const Message* peek() { return front() || (waiting() > 0 && decode().value_or(false)) ? &*front() : nullptr; }
+  /// The one that peek() has shown. It stays in its place, until the next take() or next().
+  Message& take();
   /// nullopt: more bytes are needed. bad_data, too_long: no client of ours, or no more; close.
   Result<std::optional<Message>> next();
   /// Bytes that wait.
@@ -98,14 +99,16 @@ class MessageReader {
   void expect_password(bool expected) { password_expected_ = expected; }
 
  private:
-  Result<bool> decode();  // true: front_ is there
+  std::optional<Message>& front() { return messages_[front_]; }
+  Result<bool> decode();  // true: front() is there
   Result<bool> decode_startup();
 
   Bytes buffer_;
-  size_t begin_ = 0;  // of the first message that is not in front_
+  size_t begin_ = 0;  // of the first message that is not decoded
   bool started_ = false;
   bool password_expected_ = false;
-  std::optional<Message> front_;
+  std::array<std::optional<Message>, 2> messages_;  // the next one, and the one that was taken
+  size_t front_ = 0;                                // which is the next
 };
 
 }  // namespace ddb::pg

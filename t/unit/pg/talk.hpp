@@ -23,7 +23,7 @@ struct Talk {
         .schema = [this] { return memory.catalog->schema(); },
         .unix_microseconds = [] { return 1'700'000'000'000'000; },
         .send =
-            [this](Bytes bytes) {
+            [this](BytesView bytes) {
               if (!reads) return false;
               said += bytes;
               return true;
