@@ -156,7 +156,7 @@ std::string_view Tokens::cut(size_t first, size_t end) const {
 }
 
 bool Tokens::is_any(size_t i, Words words) const {
-  return std::ranges::any_of(words, [&](std::string_view word) { return is(i, word); });
+  return std::ranges::any_of(words, [&, size = (*this)[i].size](std::string_view word) { return word.size() == size && is(i, word); });
 }
 
 Tokens scan(std::string_view text) {
@@ -193,9 +193,10 @@ std::string literal(std::string_view text, const Token& token) {
 }
 
 std::vector<std::string_view> split(std::string_view script) {
-  // Most are one statement with nothing around it.
-  const bool is_bare = !script.empty() && is_letter(script.front()) && script.front() > 0 && script.back() > ' ';
-  if (is_bare && !script.contains(';') && !script.contains("--") && !script.contains("/*")) return {script};
+  // Most are one statement with nothing around it but a semicolon.
+  const std::string_view bare = script.substr(0, script.find_last_not_of("; \n") + 1);
+  const bool is_bare = !bare.empty() && is_letter(bare.front()) && bare.front() > 0 && bare.back() > ' ';
+  if (is_bare && !bare.contains(';') && !bare.contains("--") && !bare.contains("/*")) return {bare};
   const Tokens tokens = scan(script);
   std::vector<std::string_view> out;
   size_t begin = 0;  // of the statement in hand: its first token

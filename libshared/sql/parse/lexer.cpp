@@ -42,8 +42,6 @@ void Lexer::skip_space() {
       const size_t close = text_.find("*/", at_ + 2);
       unfinished_ = close == text_.npos;
       at_ = unfinished_ ? text_.size() : close + 2;
-    } else if (rest.starts_with("\xef\xbb\xbf")) {  // a byte order mark, which editors write before the first line
-      at_ += 3;
     } else {
       return;
     }
@@ -104,7 +102,7 @@ Token Lexer::parameter() {
   return take(n > 1 ? TokenKind::parameter : TokenKind::illegal, n);
 }
 
-Token Lexer::next() {
+[[gnu::flatten]] Token Lexer::next() {
   skip_space();
   if (at_ >= text_.size()) return {TokenKind::end, text_.size(), 0};
   const std::string_view rest = text_.substr(at_);
