@@ -10,7 +10,7 @@ struct Backend::Parts final : Dispatcher {
 
   Login login{state, monitor, output};
   CopyIn copy{{state, connection, schemas, transaction, switches, errors, monitor, executor, output}};
-  ExtendedQuery extended{{state, connection, prepared, planner, runner, portals, copy, output}};
+  ExtendedQuery extended{{state, connection, prepared, planner, shared, runner, portals, copy, output}};
   Conversation conversation{{state, connection, transaction, notifications, errors, prepared, planner, shared, runner, login, portals, extended, copy, output}};
 };
 

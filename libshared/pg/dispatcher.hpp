@@ -35,7 +35,7 @@ class Dispatcher : public Performer {
 
   PreparedStatements prepared;
   Planner planner{state, connection, schemas, transaction, prepared};
-  SharedStatements shared{state, schemas, planner};
+  SharedStatements shared{{state, schemas, transaction, planner, prepared}};
   Executor executor{{state, connection, schemas, transaction, switches, errors, output, planner}};
   Locking locking{{state, connection, schemas, transaction, planner, executor}};
   SettingCommands settings{state.settings, connection, transaction, output};

@@ -59,9 +59,13 @@ Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, st
           .escapes = !state_.settings.parsed().standard_strings};
 }
 
+SqlResult<void> Planner::look_for(std::string_view text) {
+  const auto known = connection_.is_open() && !transaction_.has_failed() ? connection_->look_for(text) : Result<void>{};
+  return known ? SqlResult<void>{} : std::unexpected(sql::to_sql_error(known.error()));
+}
+
 SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::span<const uint32_t> parameter_types) {
-  if (connection_.is_open() && !transaction_.has_failed())
-    if (auto known = connection_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
+  if (auto known = look_for(text); !known) return std::unexpected(known.error());
   if (const size_t at = explained_execute(text); at > 0) return read_explained_execute(text, at);
   if (!connection_.is_open() && !transaction_.has_failed() && sql::find_as_of(sql::parse_statement(text)))
     (void)transaction_.ready_session();  // which knows dropped tables

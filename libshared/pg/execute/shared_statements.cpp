@@ -1,8 +1,11 @@
 #include "pg/execute/shared_statements.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <charconv>
 #include <functional>
+#include <ranges>
 
 #include "pg/parse/scan.hpp"
 #include "pg/type/types.hpp"
@@ -11,8 +14,9 @@ namespace ddb::pg {
 
 namespace {
 
-constexpr size_t shared_max = 128;  // statements, of some kB each
-constexpr size_t came_max = 1024;   // others, of which the hash is known
+constexpr size_t shared_max = 128;         // statements, of some kB each
+constexpr size_t shared_bytes_max = 4096;  // of one text: longer ones are seldom repeated
+constexpr size_t came_max = 1024;          // others, of which the hash is known
 
 /// An index of some rows serves who names the number.
 bool has_partial_index(std::string_view statement, const sql::Schema& schema) {
@@ -25,16 +29,30 @@ bool has_partial_index(std::string_view statement, const sql::Schema& schema) {
 
 using sql::TokenKind;
 
-/// False for a parameter; for keywords with which parameters could change the meaning, as in GROUP BY, where equal literals are the same
-/// expression; and for literals such as 'now', which are evaluated when the statement is parsed.
-bool allows_lifting(const Tokens& tokens, size_t i) {
-  if (tokens[i].kind == TokenKind::word)
-    return !tokens.is_any(
-        i, {"GROUP", "DISTINCT", "UNION", "INTERSECT", "EXCEPT", "HAVING", "OVER", "WITH", "WINDOW", "TABLESAMPLE"});
-  if (tokens[i].kind != TokenKind::string) return tokens[i].kind != TokenKind::parameter;
+/// Literals such as 'now' are evaluated when the statement is read, and AS OF SYSTEM TIME chooses its schema then.
+bool depends_on_time(const Tokens& tokens, size_t i) {
+  if (tokens[i].kind != TokenKind::string) return tokens.is(i, "SYSTEM");
   const std::string said = sql::to_lower(tokens.text(i));
-  return std::ranges::none_of(Tokens::Words{"now", "today", "tomorrow", "yesterday"},
-                              [&](auto one) { return said.contains(one); });
+  return std::ranges::any_of(Tokens::Words{"now", "today", "tomorrow", "yesterday"},
+                             [&](auto one) { return said.contains(one); });
+}
+
+/// Reading it again would give the same: also no column takes its type from the first row.
+bool is_reusable(const Statement& statement) {
+  const Tokens tokens = scan(statement.text);
+  const auto& columns = statement.written.columns;
+  return statement.kind >= sql::StatementKind::select && statement.kind <= sql::StatementKind::erase && statement.columns &&
+         statement.columns->size() == columns.size() &&
+         std::ranges::none_of(columns, [](const NamedKind& one) { return one.kind.type == oid::unknown; }) &&
+         std::ranges::none_of(std::views::iota(size_t{0}, tokens.last()), [&](size_t i) { return depends_on_time(tokens, i); });
+}
+
+/// False for a parameter, and for keywords with which parameters could change the meaning, as in GROUP BY, where equal literals are the same
+/// expression.
+bool allows_lifting(const Tokens& tokens, size_t i) {
+  return tokens[i].kind != TokenKind::parameter && !depends_on_time(tokens, i) &&
+         !tokens.is_any(i,
+                        {"GROUP", "DISTINCT", "UNION", "INTERSECT", "EXCEPT", "HAVING", "OVER", "WITH", "WINDOW", "TABLESAMPLE"});
 }
 
 /// An int4 that ends its expression.
@@ -49,9 +67,8 @@ bool is_last_number(const Tokens& tokens, size_t i) {
 }  // namespace
 
 std::optional<ParameterizedStatement> lifted(std::string_view statement) {
-  constexpr size_t bytes_max = 4096;  // longer statements are seldom repeated
   constexpr size_t numbers_max = 32;
-  if (statement.size() > bytes_max) return std::nullopt;
+  if (statement.size() > shared_bytes_max) return std::nullopt;
   const Tokens tokens = scan(statement);
   if (!tokens.is_any(0, {"SELECT", "INSERT", "UPDATE", "DELETE"})) return std::nullopt;
   const auto is_operand = [&](size_t i) {
@@ -90,21 +107,42 @@ std::shared_ptr<Statement> SharedStatements::make(const ParameterizedStatement& 
   return whole ? std::move(made) : nullptr;
 }
 
+SqlResult<void> SharedStatements::catch_up(std::string_view text) {
+  if (auto known = planner_.look_for(text); !known) return known;
+  auto schema = schemas_.with_temporaries();
+  if (schema == shared_schema_ && state_.settings.version() == shared_settings_) return {};
+  shared_.clear();
+  shared_schema_ = std::move(schema);
+  shared_settings_ = state_.settings.version();
+  return {};
+}
+
+bool SharedStatements::repeats(const std::string& key) {
+  if (came_.size() >= came_max) came_.clear();
+  if (came_.insert(std::hash<std::string>{}(key)).second) return false;
+  if (shared_.size() >= shared_max) shared_.clear();
+  return true;
+}
+
+SqlResult<void> SharedStatements::prepare_unnamed(const std::vector<uint32_t>& types, std::string_view text) {
+  if (text.size() > shared_bytes_max || transaction_.has_failed()) return planner_.prepare("", types, text);
+  if (auto current = catch_up(text); !current) return current;
+  const std::string key = fmt::format("{}\xff{}", text, fmt::join(types, ","));  // no text has that byte
+  const auto found = shared_.find(key);
+  if (found != shared_.end()) return found->second ? prepared_.keep("", found->second) : planner_.prepare("", types, text);
+  if (auto prepared = planner_.prepare("", types, text); !prepared || !repeats(key)) return prepared;
+  const std::shared_ptr<Statement>& made = **prepared_.find("");
+  shared_.emplace(key, is_reusable(*made) ? made : nullptr);
+  return {};
+}
+
 std::shared_ptr<Statement> SharedStatements::find(std::string_view text, std::vector<sql::Parameter>& values) {
-  const auto schema = schemas_.with_temporaries();
-  if (schema != shared_schema_ || state_.settings.version() != shared_settings_) {
-    shared_.clear();
-    shared_schema_ = schema;
-    shared_settings_ = state_.settings.version();
-  }
-  const auto one = lifted(text);
-  if (!one) return nullptr;
+  const auto one = transaction_.has_failed() ? std::nullopt : lifted(text);
+  if (!one || !catch_up(text)) return nullptr;
   auto found = shared_.find(one->text);
   if (found == shared_.end()) {
-    if (came_.size() >= came_max) came_.clear();
-    if (came_.insert(std::hash<std::string>{}(one->text)).second) return nullptr;  // it may be the only one of its kind
-    if (shared_.size() >= shared_max) shared_.clear();
-    found = shared_.emplace(one->text, has_partial_index(one->text, *schema) ? nullptr : make(*one)).first;
+    if (!repeats(one->text)) return nullptr;
+    found = shared_.emplace(one->text, has_partial_index(one->text, *shared_schema_) ? nullptr : make(*one)).first;
   }
   const std::shared_ptr<Statement>& statement = found->second;
   if (!statement) return nullptr;

@@ -162,7 +162,7 @@ void Conversation::run_query() {
     const std::string_view text = query_->statements[query_->next++];
     const bool alone = query_->statements.size() == 1;
     std::vector<sql::Parameter> values;
-    const auto shared = transaction_.has_failed() ? nullptr : shared_.find(text, values);
+    const auto shared = shared_.find(text, values);
     auto statement = shared ? SqlResult<std::shared_ptr<Statement>>{shared} : planner_.read(text);
     SqlResult<void> done;
     if (!statement) {

@@ -8,7 +8,9 @@ namespace ddb::pg {
 
 SqlResult<void> ExtendedQuery::parse(const Parse& message) {
   if (auto valid = check_utf8(message.sql); !valid) return valid;
-  if (auto kept = planner_.prepare(message.statement, message.types, message.sql); !kept) return kept;
+  auto kept = message.statement.empty() ? shared_.prepare_unnamed(message.types, message.sql)
+                                        : planner_.prepare(message.statement, message.types, message.sql);
+  if (!kept) return kept;
   put_plain(output_.bytes(), '1');
   return {};
 }

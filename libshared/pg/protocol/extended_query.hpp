@@ -2,6 +2,7 @@
 #pragma once
 
 #include "pg/execute/runner.hpp"
+#include "pg/execute/shared_statements.hpp"
 #include "pg/protocol/copy_in.hpp"
 #include "pg/protocol/portals.hpp"
 
@@ -12,6 +13,7 @@ struct ExtendedQueryUses {
   SqlConnection& connection_;
   PreparedStatements& prepared_;
   Planner& planner_;
+  SharedStatements& shared_;
   Runner& runner_;
   Portals& portals_;
   CopyIn& copy_;

@@ -75,6 +75,36 @@ TEST_CASE("definitions and settings are minded by statements that came before th
   CHECK(rows(talk, "SELECT * FROM t WHERE id = 1") == "1|9");
 }
 
+TEST_CASE("an unnamed statement that comes again answers as one that is new") {
+  Talk talk;
+  CHECK(does(talk, "CREATE TABLE t (id int PRIMARY KEY, a int, x); INSERT INTO t VALUES (1, 2, 5), (2, 3, 'a')"));
+  int comments = 0;
+  const auto compare = [&] {
+    for (const std::string text :
+         {"SELECT * FROM t WHERE id = $1", "SELECT a FROM t WHERE id = $1", "SELECT $1",
+          "SELECT timestamptz '2024-01-01 00:00' WHERE $1 > 0", "UPDATE t SET a = a WHERE id = $1 RETURNING a"}) {
+      for (int round = 0; round < 8; ++round) {
+        const std::vector<uint32_t> types(round % 2, oid::int8);
+        const Bytes rest = bound("", "", {round % 4 < 2 ? "1" : "2"}) + describe('P', "") + execute("") + sync_point();
+        CAPTURE(text);
+        CHECK(talk.ask(parse("", text, types) + rest) ==
+              talk.ask(parse("", fmt::format("{} /* {} */", text, ++comments), types) + rest));
+      }
+    }
+  };
+  compare();
+  for (const char* const change :
+       {"ALTER TABLE t ADD COLUMN b text DEFAULT 'b'", "SET TIME ZONE 'Asia/Tokyo'", "BEGIN",
+        "ALTER TABLE t ALTER COLUMN a TYPE text", "ROLLBACK", "CREATE TEMP TABLE t (id int, a bool)", "DROP TABLE pg_temp.t",
+        "CREATE SCHEMA s; CREATE TABLE s.t (id int, a date)", "SET search_path = s"}) {
+    CAPTURE(change);
+    REQUIRE(does(talk, change));
+    compare();
+  }
+  CHECK(talk.sql("BEGIN; SELECT 1 / 0").contains("E 22012 "));
+  CHECK(talk.ask(parse("", "SELECT $1") + sync_point()).contains("E 25P02 "));
+}
+
 TEST_CASE("what nothing declares has the type of each answer") {
   Talk talk;
   CHECK(does(talk, "CREATE TABLE t (id int PRIMARY KEY, x); INSERT INTO t VALUES (1, 5), (2, 'a')"));
