@@ -244,8 +244,11 @@ int add_aggregates_and_orders(sqlite3* db);
 int add_orders(sqlite3* db);
 /// Has SQLite ask for the collations of enumerations and languages. SQLite's code.
 int add_orders_on_demand(sqlite3* db, Environment* environment);
-/// The collation with this name, if it is that of a language: de-x-icu.
-void add_language_order(sqlite3* db, const char* name);
+/// The collation with this name, if it is that of a language, as de-x-icu, or of records.
+void add_named_order(sqlite3* db, const char* name);
+using Equality = std::function<bool(std::string_view, std::string_view)>;
+/// By a collation of add_orders(), or by one for each field of a record: ("",pg_numeric).
+Equality equality_of(std::string_view order);
 
 /// Whether a part of the text is as a regular expression says, by flags of a JSON path: i, s, m and q. nullopt: the call has failed.
 std::optional<bool> matches_pattern(const Call& call, const std::string& text, const std::string& pattern,

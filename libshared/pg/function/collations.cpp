@@ -1,10 +1,12 @@
 // The orders of values that are stored as texts, as collations of SQLite.
 #include <algorithm>
+#include <array>
 #include <memory>
 
 #include "pg/function/call.hpp"
 #include "pg/type/address.hpp"
 #include "pg/type/collation.hpp"
+#include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/letters.hpp"
 #include "pg/type/money.hpp"
@@ -79,6 +81,50 @@ std::partial_ordering by_elements(std::string_view a, std::string_view b) {
       [](const auto& x, const auto& y) { return x && y ? compare(*x, *y) : std::partial_ordering{!x <=> !y}; });
 }
 
+constexpr std::array orders{std::pair{"pg_interval", &collate<by_length>},
+                            std::pair{"pg_citext", &collate<by_lower_case>},
+                            std::pair{"pg_json", &collate<compare_json>},
+                            std::pair{"pg_numeric", &collate<by_decimal>},
+                            std::pair{"pg_networks", &collate<by_network>},
+                            std::pair{"pg_range", &collate<by_range<false>>},
+                            std::pair{"pg_text_range", &collate<by_range<true>>},
+                            std::pair{"pg_numbers", &collate<by_elements<by_number>>},
+                            std::pair{"pg_moments", &collate<by_elements<by_moment>>},
+                            std::pair{"pg_amounts", &collate<by_elements<by_amount>>},
+                            std::pair{"pg_citexts", &collate<by_elements<by_lower_case>>},
+                            std::pair{"pg_texts", &collate<by_elements<by_bytes>>}};
+
+/// The collation pg_record("",pg_numeric) has the order of each field in its name, and pg_record[](...) is for arrays of such records.
+class FieldOrder {
+ public:
+  explicit FieldOrder(std::string_view name) : is_array_{take_prefix(name, "[]")} {
+    for (const auto& field : is_array_ ? RecordFields{std::string{name}} : fields_of(name).value_or(RecordFields{}))
+      parts_.emplace_back(field.value_or(""));
+    if (name.starts_with('(') && !is_array_) parts_.emplace_back("");  // for fields that are added later
+    for (const auto& [known, order] : orders)
+      if (name == known) order_ = order;
+  }
+
+  std::strong_ordering compare(std::string_view a, std::string_view b) const {
+    const auto split = [&](std::string_view text) {
+      return is_array_ ? array_of(text) : fields_of(text).value_or(RecordFields{});
+    };
+    if (parts_.empty()) return order_(nullptr, static_cast<int>(a.size()), a.data(), static_cast<int>(b.size()), b.data()) <=> 0;
+    const auto left = split(a), right = split(b);
+    for (size_t i = 0; i < left.size() && i < right.size(); ++i) {
+      const FieldOrder& part = parts_[std::min(i, parts_.size() - 1)];
+      const auto order = left[i] && right[i] ? part.compare(*left[i], *right[i]) : !left[i] <=> !right[i];
+      if (order != 0) return order;
+    }
+    return left.size() <=> right.size();
+  }
+
+ private:
+  bool is_array_;
+  std::vector<FieldOrder> parts_;  // empty: it is for a field that has none
+  decltype(&collate<by_bytes>) order_ = collate<by_bytes>;
+};
+
 /// The order of an enumeration, as the schema that was seen last has it.
 class LabelOrder {
  public:
@@ -110,7 +156,7 @@ void add_owned_order(sqlite3* db, const char* name, std::unique_ptr<Order> order
 /// What SQLite has come upon and does not know yet.
 void add_needed_order(void* environment, sqlite3* db, int, const char* name) {
   std::string_view wanted{name};
-  if (!language_collation(wanted).empty()) return add_language_order(db, name);
+  if (!language_collation(wanted).empty() || wanted.starts_with("pg_record")) return add_named_order(db, name);
   if (!take_prefix(wanted, "pg_enum_")) return;
   const uint32_t type = number_in<uint32_t>(wanted).value_or(0);
   add_owned_order(db, name, std::make_unique<LabelOrder>(*static_cast<Environment*>(environment), type));
@@ -119,18 +165,7 @@ void add_needed_order(void* environment, sqlite3* db, int, const char* name) {
 }  // namespace
 
 int add_orders(sqlite3* db) {
-  for (const auto& [name, compare] : {std::pair{"pg_interval", &collate<by_length>},
-                                      {"pg_citext", collate<by_lower_case>},
-                                      {"pg_json", collate<compare_json>},
-                                      {"pg_numeric", collate<by_decimal>},
-                                      {"pg_networks", collate<by_network>},
-                                      {"pg_range", collate<by_range<false>>},
-                                      {"pg_text_range", collate<by_range<true>>},
-                                      {"pg_numbers", collate<by_elements<by_number>>},
-                                      {"pg_moments", collate<by_elements<by_moment>>},
-                                      {"pg_amounts", collate<by_elements<by_amount>>},
-                                      {"pg_citexts", collate<by_elements<by_lower_case>>},
-                                      {"pg_texts", collate<by_elements<by_bytes>>}})
+  for (const auto& [name, compare] : orders)
     if (const int rc = sqlite3_create_collation_v2(db, name, SQLITE_UTF8, nullptr, compare, nullptr); rc != SQLITE_OK) return rc;
   return SQLITE_OK;
 }
@@ -139,7 +174,13 @@ int add_orders_on_demand(sqlite3* db, Environment* environment) {
   return sqlite3_collation_needed(db, environment, add_needed_order);
 }
 
-void add_language_order(sqlite3* db, const char* name) try {
+Equality equality_of(std::string_view order) {
+  return [known = FieldOrder{order}](std::string_view a, std::string_view b) { return known.compare(a, b) == 0; };
+}
+
+void add_named_order(sqlite3* db, const char* name) try {
+  if (std::string_view fields{name}; take_prefix(fields, "pg_record"))
+    return add_owned_order(db, name, std::make_unique<FieldOrder>(fields));
   add_owned_order(db, name, LanguageOrder::open(language_collation(name)));
 } catch (const sql::MissingLibrary&) {
   return;  // SQLite says that there is no such collation

@@ -6,13 +6,11 @@
 #include <ranges>
 
 #include "pg/function/call.hpp"
+#include "pg/query/value.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/canonical_text.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
-#include "pg/type/interval.hpp"
-#include "pg/type/json.hpp"
-#include "pg/type/letters.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/utf8.hpp"
 
@@ -56,30 +54,25 @@ void array_add(const Call& call) {
   call.give(placed_as(call.text(whole), array_text(all)));
 }
 
+std::string order_named(const std::string& type) {
+  const auto number = number_in<uint32_t>(type);
+  return number ? queries::order_of_field({.type = *number}) : type;
+}
+
 /// The arguments of a function that compares elements. Where equal ones may have different texts, as 1.0 and 1.00, the number of their type
-/// follows the other arguments.
+/// follows the other arguments, or the orders of a record's fields.
 class Comparing {
  public:
   using Element = Array::value_type;
   Comparing(const Call& call, bool typed)
       : call_{call},
         count_{call.count() - (typed ? 1 : 0)},
-        type_{typed ? static_cast<uint32_t>(call.integer(count_)) : oid::text} {}
+        equal_{typed ? equality_of(order_named(call.text(count_))) : nullptr} {}
 
   int count() const { return count_; }
   Element element(int i) const { return call_.text_or_null(i); }
   /// NULL is the same as NULL.
-  bool same(const Element& a, const Element& b) const {
-    if (a == b || !a || !b) return a == b;
-    if (type_ == oid::citext) return lower_letters(*a) == lower_letters(*b);
-    if (type_ == oid::jsonb) return std::is_eq(compare_json(*a, *b));
-    if (const auto x = type_ == oid::interval ? interval_of(*a) : std::nullopt) {
-      const auto y = interval_of(*b);
-      return y && length_of(*x) == length_of(*y);
-    }
-    const auto number = type_ == oid::numeric ? Decimal::of(*a) : std::nullopt, other = number ? Decimal::of(*b) : std::nullopt;
-    return other && std::is_eq(*number <=> *other);
-  }
+  bool same(const Element& a, const Element& b) const { return a == b || (a && b && equal_ && equal_(*a, *b)); }
   bool has(const Array& array, const Element& wanted) const {
     return wanted && std::ranges::any_of(array, [&](const Element& one) { return same(one, wanted); });
   }
@@ -87,7 +80,7 @@ class Comparing {
  private:
   const Call& call_;
   const int count_;
-  const uint32_t type_;
+  const Equality equal_;  // empty: by bytes
 };
 
 template <int whole, bool typed = false>

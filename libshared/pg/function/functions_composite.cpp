@@ -10,10 +10,12 @@ namespace ddb::pg {
 
 namespace {
 
+/// With a third argument, numerics keep their zeros.
 SqlResult<std::string> composite(const Call& call, const std::string& record, uint32_t type) {
   const auto schema = call.schema();
   const auto found = Composite::find(*schema, type);
-  return found ? found->value(*schema, record) : refuse("42704", "this type does not exist any more");
+  return found ? found->value(*schema, record, call.count() > 2 ? Zeros::kept : Zeros::dropped)
+               : refuse("42704", "this type does not exist any more");
 }
 SqlResult<Array> composite_array(const Call& call, Array records, uint32_t array_type) {
   return with_each(std::move(records), [&](const auto& one) { return composite(call, one, array_type + composite_arrays); });
@@ -54,8 +56,8 @@ void trigger_depth(const Call& call) { call.give(call.environment().trigger_dept
 constinit const FunctionList composite_functions{
     Function{"pg_trigger_depth", entry<trigger_depth>}.needing(Needs::session),
     Function{"pg_domain", entry<domain>},
-    Function{"pg_composite", 2, strict<composite>}.needing(Needs::session),
-    Function{"pg__composite", 2, strict<composite_array>}.needing(Needs::session),
+    Function{"pg_composite", -1, strict<composite>}.needing(Needs::session),
+    Function{"pg__composite", -1, strict<composite_array>}.needing(Needs::session),
     Function{"pg_enum", 2, strict<enumerated>}.needing(Needs::session),
     Function{"pg__enum", 2, strict<enumerated_array>}.needing(Needs::session),
     Function{"pg_field", 2, strict<field>},

@@ -41,8 +41,8 @@ static void add_shared_function(sqlite3* db, std::string_view name) {
 
 void add_from_library(sqlite3* db, sql::Missed kind, std::string_view name) {
   if (kind == sql::Missed::function) add_shared_function(db, name);
-  else if (name.starts_with("pg_")) (void)add_aggregates_and_orders(db);
-  else add_language_order(db, std::string{name}.c_str());
+  else if (name.starts_with("pg_") && !name.starts_with("pg_record")) (void)add_aggregates_and_orders(db);
+  else add_named_order(db, std::string{name}.c_str());
 }
 
 }  // namespace ddb::pg

@@ -235,7 +235,9 @@ Value Conversions::literal(Value value, uint32_t type) const {
 Value Conversions::of_string(const Value& value, uint32_t type) const {
   const std::string number = fmt::format(", {}", type);
   if (is_enumeration(type)) return called("pg_enum", value, type, number);
-  if (is_composite(type)) return called("pg_composite", value, type, number);
+  if (is_composite(type) || is_composite_array(type))
+    return called(is_array(type) ? "pg__composite" : "pg_composite", value, type,
+                  has_loose_fields(type) ? number + ", 1" : number);
   if (is_range(type)) return called("pg_range", {.sql = fmt::format("{}, {}", type, value.sql), .kind = value.kind}, type);
   if (is_search(type)) return called(type_of(type).name, value, type);
   if (is_object_number(type)) return called("pg_" + words_of(type), called("CAST", value, oid::text, " AS text"), type);
@@ -243,8 +245,7 @@ Value Conversions::of_string(const Value& value, uint32_t type) const {
   if (is_renamed(type)) return called("pg_as", value, type, fmt::format(", '{}'", type_of(type).name));
   if (type == oid::int2vector || type == oid::oidvector) return called("pg_vector", value, type);
   if (type == oid::regtype_array) return called("pg_regtype", value, type);
-  if (is_array(type))
-    return called(is_composite_array(type) ? "pg__composite" : fmt::format("pg_{}", type_of(type).name), value, type, number);
+  if (is_array(type)) return called(fmt::format("pg_{}", type_of(type).name), value, type, number);
   if (type == oid::oid) return called("pg_int8", value, type);
   if (type == oid::record) unsupported("input of anonymous composite types", value.offset);
   if (is_text(type) || type == jsonpath || type == oid::xml || type == oid::aclitem)
@@ -429,6 +430,7 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   if (value.form == Form::null) return value;
   if (is_bits(type)) return called("pg_fitted_bits", value, type, fmt::format(", {}, {}", type, kind.modifier));
   if (type == oid::numeric) return stored_numeric(std::move(value), kind);
+  if (has_loose_fields(type)) return stored_record(checked(std::move(value)), column);
   if (kind.modifier < 0 || kind.modifier == value.kind.modifier) return checked(without_spaces(std::move(value)));
   if (is_time(type)) return in_precision_of_time(std::move(value), kind.modifier);
   if (value.form == Form::constant)

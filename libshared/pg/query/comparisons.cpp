@@ -6,7 +6,6 @@
 #include "pg/query/conversions.hpp"
 #include "pg/query/refusal.hpp"
 #include "pg/type/canonical_text.hpp"
-#include "pg/type/collation.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
@@ -19,15 +18,6 @@ bool has_few_digits(const Value& constant) {
 }
 
 bool is_decimal_constant(const Value& value) { return value.form == Form::constant && value.type() == oid::numeric; }
-
-/// Values may be equal although their texts differ: 1.0 and 1.00, a day and 24 hours.
-bool has_several_texts(const Kind& kind) {
-  const uint32_t type = is_array(kind.type)   ? type_of(kind.type).element
-                        : is_range(kind.type) ? element_of_range(kind.type)
-                                              : kind.type;
-  const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
-  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || type == oid::citext || by_collation;
-}
 
 Value as_tuple(Value row) {
   const bool nullable = std::ranges::any_of(row.parts, [](const Value& part) { return part.kind.nullable; });
@@ -61,7 +51,9 @@ Value Conversions::in_one_form(Value value) const {
   const uint32_t type = value.type();
   if (column_of(value) == nullptr || !has_canonical_text(type) || type == oid::interval || type == oid::jsonb) return value;
   if (type == oid::timestamptz_array) return of_string(value, type);
-  return is_indexed(value) ? value : called("pg_formed", value, type, fmt::format(", {}", type));
+  return is_indexed(value) || (value.kind.fields && has_several_texts(value.kind))
+             ? value
+             : called("pg_formed", value, type, fmt::format(", {}", type));
 }
 
 void Conversions::compare_numbers(Value& left, Value& right, bool equality) const {
@@ -176,7 +168,7 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
     *side = is_string(side->type()) ? without_spaces(std::move(*side)) : convert(in_one_form(checked(std::move(*side))), *type);
     if (side->type() == oid::bpchar) side->kind.type = oid::text;
   }
-  left.kind.collation = collation;
+  left.kind.collation = collation, left.kind.fields = fields(left.kind);
   if (*type == oid::jsonb) right = ordered(std::move(right));
   const bool by_order = !order_of(left.kind).empty() && (!equality || has_several_texts(left.kind));
   if (by_order) left = ordered(std::move(left));

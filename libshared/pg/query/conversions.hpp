@@ -68,8 +68,8 @@ class Conversions {
   Kind unify(std::span<Value> values, bool strictly = false);
 
   // records.cpp
-  /// Of a record, or of those in an array; nullptr: it is none, or they are not known.
-  std::shared_ptr<const std::vector<NamedKind>> fields(const Kind& kind) const;
+  /// Of a record, or of those in an array; nullptr: it is none, or they are not known. `outer`: the types that it is a field of.
+  std::shared_ptr<const std::vector<NamedKind>> fields(const Kind& kind, std::vector<uint32_t> outer = {}) const;
   /// 42703 if there is no such field.
   Value field(const Value& record, std::string_view name) const;
   Value field(const Value& record, size_t place) const;
@@ -88,6 +88,10 @@ class Conversions {
   void compare_numbers(Value& left, Value& right, bool equality) const;
   const sql::Column* column_of(const Value& value) const;
   bool is_indexed(const Value& value) const;
+  bool has_loose_fields(uint32_t type) const {
+    return has_several_texts({.type = oid::record, .fields = fields({.type = type})});
+  }
+  Value stored_record(Value record, const sql::Column& column) const;
   std::string shape_of(const Kind& kind) const;
 
   const Context& context_;

@@ -70,6 +70,7 @@ Value Writer::expression(const Node& node, Scope& scope) {
                 : context_.is_stored() ? exact(node, scope)
                                        : any_expression(node, scope);
   if (ahead_.contains(&node) && !node.is("FuncCall")) value = ahead(std::move(value));
+  value.kind.fields = conversions_.fields(value.kind);  // they decide which records are equal
   if (value.sql.size() > bytes_max_)
     stop(refuse("54001", "statement is too complex", "it has too many queries within each other").error());
   if (const size_t offset = node.offset(); offset != std::string_view::npos && !node.is("TypeCast")) value.offset = offset;

@@ -195,6 +195,7 @@ void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out)
                      .column = column.sql,
                      .keeps_name = context_.view,
                      .is_own = &owner == &scope});
+      out.back().value.kind.fields = conversions_.fields(column.kind);
       const std::string words = listed ? reference_to(column, owner) : "";
       words.empty() ? listed.reset() : append(*listed, words);
     }

@@ -1,25 +1,48 @@
 // Rows as values: their fields, and their JSON.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "pg/query/conversions.hpp"
 #include "pg/query/refusal.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
+#include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
-std::shared_ptr<const std::vector<NamedKind>> Conversions::fields(const Kind& kind) const {
+std::shared_ptr<const std::vector<NamedKind>> Conversions::fields(const Kind& kind, std::vector<uint32_t> outer) const {
   if (kind.fields) return kind.fields;
   const uint32_t type = is_composite_array(kind.type) ? type_of(kind.type).element : kind.type;
   const auto composite = is_composite(type) ? Composite::find(context_.schema, type) : std::nullopt;
   if (!composite) return nullptr;
   std::vector<NamedKind> out;
+  if (std::ranges::count(outer, type) > 0)
+    return std::make_shared<const std::vector<NamedKind>>();  // a table has a column of its own type
+  outer.push_back(type);
   for (const auto& [name, written] : composite->attributes) {
     const DeclaredType declared = type_written(context_.schema, written);
     out.push_back({name, {.type = declared.oid == oid::unknown ? oid::text : declared.oid, .modifier = declared.modifier}});
+    out.back().kind.fields = fields(out.back().kind, outer);
   }
   return std::make_shared<const std::vector<NamedKind>>(std::move(out));
+}
+
+/// Keys compare bytes, so in their columns a numeric has no zeros at its end.
+Value Conversions::stored_record(Value record, const sql::Column& column) const {
+  const auto has_it = [&](const sql::Table& table, const std::vector<sql::KeyColumn>& key) {
+    return table.column(column.id) == &column && std::ranges::count(key, column.id, &sql::KeyColumn::column) > 0;
+  };
+  bool is_key = false;
+  for (const auto& [id, table] : context_.schema.tables) {
+    is_key |= has_it(table, table.primary_key);
+    for (const sql::Index& index : table.indexes) is_key |= index.unique && has_it(table, index.columns);
+  }
+  for (const sql::ForeignKey& key : sql::foreign_keys(context_.schema))
+    for (const size_t place : key.child_columns) is_key |= &key.child->columns[place] == &column;
+  const uint32_t type = record.type();
+  return is_key ? called(is_array(type) ? "pg__composite" : "pg_composite", record, type, fmt::format(", {}", type)) : record;
 }
 
 Value Conversions::field(const Value& record, size_t place) const {

@@ -24,9 +24,12 @@ std::string counted(const Resolved& call, std::string_view plus, std::string_vie
   const std::string step = call.arguments.size() > 2 ? call.arguments[2].sql : "1";
   const std::string next = fmt::format("{}(value, step){}", plus, order);
   const std::string within = fmt::format(
-      "CASE WHEN {0} < value THEN value{1} >= stop WHEN {0} > value THEN value{1} <= stop WHEN {0} = value THEN "
+      "CASE {2}WHEN {0} < value THEN value{1} >= stop WHEN {0} > value THEN value{1} <= stop WHEN {0} = value THEN "
       "raise_error('step size cannot equal zero', '22023') END",
-      next, order);
+      next, order,
+      order.empty()
+          ? ""
+          : "WHEN value || stop || step GLOB '*[NI]*' THEN raise_error('a series cannot have NaN or infinity', '22023') ");
   return fmt::format(
       "(WITH RECURSIVE pg_series(value, stop, step) AS (SELECT {}, {}, {} UNION ALL SELECT {}, stop, step FROM pg_series WHERE "
       "{}) SELECT value FROM pg_series WHERE {})",

@@ -225,12 +225,12 @@ Value argument_for(Value value, uint32_t wanted, const Fit& fit, Conversions& co
 }
 
 /// The SQL function compares elements of arrays, and equal ones of this type may have different texts: its twin takes the type.
-bool compares_by_value(std::string_view sql, uint32_t element) {
+bool compares_by_value(std::string_view sql, const Kind& element) {
   static constexpr std::array<std::string_view, 7> functions{"pg_array_contains", "pg_array_within", "pg_array_overlaps",
                                                              "array_remove",      "array_replace",   "array_position",
                                                              "array_positions"};
-  return (element == oid::numeric || element == oid::interval || element == oid::jsonb || element == oid::citext) &&
-         std::ranges::count(functions, sql) > 0;
+  return std::ranges::count(functions, sql) > 0 && has_several_texts({.type = element.type, .fields = element.fields}) &&
+         !is_range(element.type);
 }
 
 /// Whether the result depends on the session's time zone or on the date, or the SQL has the number of a user's type, which a dump changes.
@@ -310,7 +310,9 @@ Resolved resolve(std::string_view name, std::vector<Value> arguments, Conversion
 }
 
 std::string Resolved::filled(std::string_view sql) const {
-  if (compares_by_value(sql, element.type)) return fmt::format("{}_as({}, {})", sql, listed(arguments), element.type);
+  if (compares_by_value(sql, element))
+    return fmt::format("{}_as({}, {})", sql, listed(arguments),
+                       element.fields ? sql::quote_text(order_of_field(element)) : std::to_string(element.type));
   if (!sql.contains('$') && !sql.contains('(')) return fmt::format("{}({})", sql, listed(arguments));
   std::string out;
   for (size_t i = 0; i < sql.size(); ++i) {

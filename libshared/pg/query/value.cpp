@@ -6,6 +6,8 @@
 #include <algorithm>
 
 #include "pg/query/refusal.hpp"
+#include "pg/type/collation.hpp"
+#include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -220,7 +222,26 @@ Value as_text(Value value) {
   return as_shown(std::move(value));
 }
 
+std::string order_of_field(const Kind& kind) {
+  if (!has_several_texts(kind) || (kind.type == oid::numeric && kind.modifier >= 0)) return {};
+  if (!kind.fields) return kind.type == oid::numeric ? "pg_numeric" : order_of(kind);
+  RecordFields orders;
+  for (const NamedKind& field : *kind.fields) orders.emplace_back(order_of_field(field.kind));
+  return (is_array(kind.type) ? "[]" : "") + record_text(orders);
+}
+
+bool has_several_texts(const Kind& kind) {
+  if (kind.fields)
+    return std::ranges::any_of(*kind.fields, [](const NamedKind& one) { return !order_of_field(one.kind).empty(); });
+  const uint32_t type = is_array(kind.type)   ? type_of(kind.type).element
+                        : is_range(kind.type) ? element_of_range(kind.type)
+                                              : kind.type;
+  const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
+  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || type == oid::citext || by_collation;
+}
+
 std::string order_of(const Kind& kind) {
+  if (kind.fields && has_several_texts(kind)) return sql::quote_name("pg_record" + order_of_field(kind));
   if (kind.exact) return "decimal";
   if (kind.type == oid::jsonb) return "pg_json";
   if (kind.type == oid::bpchar && kind.modifier < 4 && kind.table == 0 && kind.collation.empty()) return "RTRIM";

@@ -116,6 +116,10 @@ Value as_shown(Value value);
 /// As a cast to text has it.
 Value as_text(Value value);
 
+/// Values may be equal although their texts differ: 1.0 and 1.00, a day and 24 hours, and records with such fields.
+bool has_several_texts(const Kind& kind);
+/// How it is compared as a field of a record, in the terms of function/collations.cpp; empty: by its bytes.
+std::string order_of_field(const Kind& kind);
 /// The collation by which SQLite sorts values as PostgreSQL does; empty: it needs none.
 std::string order_of(const Kind& kind);
 /// For ORDER BY, GROUP BY, DISTINCT, and the left side of a comparison. It stays the same value.

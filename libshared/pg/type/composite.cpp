@@ -19,15 +19,17 @@ constexpr std::string_view name_column = "attribute_name";
 constexpr std::string_view type_column = "attribute_type";
 
 /// One attribute's text as its type writes it.
-SqlResult<std::string> attribute_value(const sql::Schema& schema, std::string_view written, const std::string& text) {
+SqlResult<std::string> attribute_value(const sql::Schema& schema, std::string_view written, const std::string& text,
+                                       Zeros zeros) {
   DeclaredType type = type_written(schema, written);
   type.exact = type.oid == oid::numeric;  // a record is a text, which keeps all digits
   if (const auto composite = is_composite(type.oid) ? Composite::find(schema, type.oid) : std::nullopt)
-    return composite->value(schema, text);
+    return composite->value(schema, text, zeros);
   if (type_of(type.oid).element != oid::unknown) return plain_array(text);
   if (const auto enumeration = is_enumeration(type.oid) ? Enumeration::find(schema, type.oid) : std::nullopt)
     return enumeration->value(text);
-  auto value = type.oid == oid::interval ? take_interval(text, type.modifier) : take_value(text, type.oid, Format::text);
+  auto value = type.exact && zeros == Zeros::dropped ? take_value(text, type.oid, Format::text)
+                                                     : take_fitted(text, type, Format::text, Zone{});
   if (value) value = fitted(*std::move(value), type);
   if (!value) return std::unexpected(value.error());
   return text_of_value(type.oid, codec::to_view(*value));
@@ -107,7 +109,7 @@ std::optional<size_t> Composite::place(std::string_view attribute) const {
   return found == attributes.end() ? std::nullopt : std::optional{static_cast<size_t>(found - attributes.begin())};
 }
 
-SqlResult<std::string> Composite::value(const sql::Schema& schema, std::string_view record) const {
+SqlResult<std::string> Composite::value(const sql::Schema& schema, std::string_view record, Zeros zeros) const {
   auto fields = fields_of(record);
   if (!fields || fields->size() != std::max<size_t>(attributes.size(), 1))
     return refuse("22P02", "malformed record literal: \"" + std::string{record} + "\"",
@@ -115,7 +117,7 @@ SqlResult<std::string> Composite::value(const sql::Schema& schema, std::string_v
   for (size_t i = 0; i < attributes.size(); ++i) {
     std::optional<std::string>& field = (*fields)[i];
     if (!field) continue;
-    auto stored = attribute_value(schema, attributes[i].type, *field);
+    auto stored = attribute_value(schema, attributes[i].type, *field, zeros);
     if (!stored) return stored;
     field = *std::move(stored);
   }

@@ -1,5 +1,5 @@
 // CREATE TYPE name AS (a integer, b text). Stored as an enumeration is: a view of its attributes. A column of such a type holds records as
-// text, (1,a), each attribute as its type writes it, so equal values are equal texts.
+// text, (1,a), each attribute as its type writes it.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,8 @@ std::string record_text(const RecordFields& fields);
 /// nullopt: it is no such text.
 std::optional<RecordFields> fields_of(std::string_view text);
 
+enum class Zeros : uint8_t { dropped, kept };  // at the end of a numeric without a scale
+
 struct Composite {
   struct Attribute {
     std::string name;
@@ -41,7 +43,7 @@ struct Composite {
   /// From zero; nullopt: it has no such attribute.
   std::optional<size_t> place(std::string_view attribute) const;
   /// A record as it is stored. 22P02: it is none, or not of so many attributes; errors of their types.
-  SqlResult<std::string> value(const sql::Schema& schema, std::string_view record) const;
+  SqlResult<std::string> value(const sql::Schema& schema, std::string_view record, Zeros zeros) const;
 };
 
 /// What CREATE TYPE has made, an enumeration, a composite type or a range, or an array of these; and what the rows of a table are.

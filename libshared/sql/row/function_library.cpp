@@ -23,7 +23,7 @@ std::string missed_by(std::string_view message) {
     const size_t at = message.find(words);
     if (at == std::string_view::npos) continue;
     message.remove_prefix(at + words.size());
-    return to_lower(message.substr(0, message.find('(')));
+    return to_lower(words.contains("collation") ? message : message.substr(0, message.find('(')));
   }
   return {};
 }

@@ -88,6 +88,12 @@ TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
 TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }
 
+TEST_CASE("a table may have a column of its own row type") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (n numeric); ALTER TABLE t ADD COLUMN own t; INSERT INTO t VALUES (1.50)"));
+  CHECK(does(talk, "SELECT DISTINCT t, own, to_json(own) FROM t ORDER BY own"));
+}
+
 TEST_CASE("ranges add up bigints, and cut by a LIMIT that may be NULL") {
   Talk talk;
   REQUIRE(does(talk, "CREATE TABLE t (k int PRIMARY KEY, g int NOT NULL, v bigint)"));
