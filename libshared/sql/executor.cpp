@@ -677,7 +677,7 @@ SqlResult<Outcome> Executor::run_planned(const Request& request, RowSink& sink, 
   read_tables_->lock_rows(bound->plan->changes() ? env::LockMode::none : locks);
   const bool kept = plan.calls && plan.reads_temporary && !stages_.keep_temporary(true);  // a ROLLBACK TO would end its scan
   auto outcome = bound->plan->temporary ? change_temporary(*bound) : bound->plan->changes() ? change_with_temporary_triggers(*bound, check_unique)
-                 : plan.calls ? query_with_calls(*bound, locks, sink) : query(*bound, locks, sink);
+                 : plan.calls || triggers_.is_part(is_nested()) ? query_with_calls(*bound, locks, sink) : query(*bound, locks, sink);
   if (kept) stages_.keep_temporary(false);
   read_tables_->lock_rows(env::LockMode::none);
   if (!waits() && !is_nested()) read_tables_->end_statement();
@@ -709,11 +709,15 @@ SqlResult<Outcome> Executor::query_with_calls(const Bound& whole, env::LockMode 
   HeldBack held{sink, whole.plan->behind.contains(once_mark) ? 100'000U : 100U};
   held.on_flow = [this] { now_.marked->may_stop = false; };
   SqlResult<Outcome> outcome;
-  const auto stepped = step_with_calls({whole.plan, whole.values, 1, {}}, [&](const Bound& bound) -> SqlResult<void> {
+  auto stepped = step_with_calls({whole.plan, whole.values, 1, {}}, [&](const Bound& bound) -> SqlResult<void> {
     held.rows.clear();
     outcome = query(bound, locks, held);
     return outcome ? SqlResult<void>{} : std::unexpected(outcome.error());
   });
+  if (stepped && triggers_.is_part(is_nested())) {  // of a WITH, whose changes have left their AFTER triggers
+    triggers_.begin_part(is_nested());
+    stepped = end_triggers();
+  }
   if (!stepped) outcome = std::unexpected(stepped.error());
   if (outcome) outcome->rows = std::move(held.rows);
   else txn_->buffer().undo_to(mark);

@@ -122,20 +122,16 @@ Tag Executor::run_in_transaction(const Statement& statement, std::span<const sql
 }
 
 Tag Executor::run_changing(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  ptrdiff_t changes_left = 0;  // AFTER triggers wait for the last one
   const auto execute = [&](const std::string& sql, Receiver& to) {
     const size_t taken = sql::parameter_names(sql::parse_statement(sql)).size();
-    const auto part = Statement::of_sql(sql);
-    if (changes_rows(*part) && --changes_left > 0) connection_->continue_change();
-    auto done = execute_sql(*part, parameters.first(std::min(taken, parameters.size())), to);
+    auto done = execute_sql(*Statement::of_sql(sql), parameters.first(std::min(taken, parameters.size())), to);
     if (!done) done.error().position.reset();
     return done;
   };
   const auto once = [&]() -> Tag {
-    const auto is_change = [](const queries::WithPart& part) { return !part.changed.empty(); };
-    changes_left = std::ranges::count_if(statement.written.changing_with, is_change) + (changes_rows(statement) ? 1 : 0);
     const auto rest = after_changes(statement.written, [&](const std::string& sql) -> SqlResult<ChangedRows> {
       ReturnedRows returned;
+      connection_->continue_change();  // AFTER triggers wait for the last part
       if (auto done = execute(sql, returned); !done) return std::unexpected(done.error());
       return std::move(returned.kept);
     });

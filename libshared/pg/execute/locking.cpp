@@ -141,9 +141,11 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
   if (partition && query.wait == LockingQuery::Wait::block) return;
   const sql::Table& stored = partition ? *known->find_table(partition->parent) : *table;
   const size_t own = parameters.size(), size = query.keys.size();
-  const std::string candidates = queries::with_conditions(query.candidates, conditions);
-  const std::string check =
+  const std::string first_check =
       queries::with_conditions(queries::with_conditions(query.check, conditions), {{query.mark, query.condition(1, own + 1)}});
+  if (!query.volatile_mark.empty()) conditions[query.volatile_mark] = "1 OR";  // only the first check computes them
+  const std::string candidates = queries::with_conditions(query.candidates, conditions);
+  const std::string check = queries::with_conditions(first_check, conditions);
 
   std::vector<sql::Parameter> keys;
   std::vector<Bytes> awaited;  // places, all of them
@@ -163,11 +165,12 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
       for (const codec::Value& value : key) keys.push_back({.name = {}, .value = value});
       return found < wanted;
     }
-    if (!lock_row(query, place, mode)) return true;
     std::vector<sql::Parameter> asked = parameters;
     for (const codec::Value& value : key) asked.push_back({.name = {}, .value = value});
-    connection_->lock_reads(mode);
     NoRows none;
+    if (!query.volatile_mark.empty() && must(connection_->execute(first_check, asked, none)).rows == 0) return true;
+    if (!lock_row(query, place, mode)) return true;
+    connection_->lock_reads(mode);
     if (must(connection_->execute(check, asked, none)).rows == 0) return true;
     if (++found > most) stop("54000", "a statement locks " + std::to_string(most) + " rows of this table at most", "add a LIMIT");
     keys.insert(keys.end(), asked.begin() + static_cast<ptrdiff_t>(own), asked.end());

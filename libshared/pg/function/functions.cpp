@@ -12,6 +12,7 @@
 #include "pg/catalog/environment.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/function/aggregate.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/query/signatures.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/translate/qualified_names.hpp"
@@ -376,7 +377,12 @@ void routine_result(const Call& call) {
                             : "TABLE(" + shown_columns(routine->columns) + ")");
 }
 void routine_definition(const Call& call) {
-  if (const auto routine = find_routine(*call.schema(), call.integer(0))) call.give(routine->definition);
+  const auto routine = find_routine(*call.schema(), call.integer(0));
+  if (!routine) return;
+  const std::string& text = routine->definition;
+  const auto tokens = scan(text);
+  const bool replaces = sql::equal_nocase(text.substr(tokens[1].offset, tokens[1].size), "OR");
+  call.give("CREATE OR REPLACE " + text.substr(tokens[replaces ? 3 : 1].offset));
 }
 void trigger_definition(const Call& call) {
   constexpr std::string_view action = "EXECUTE FUNCTION ";

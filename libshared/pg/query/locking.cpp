@@ -45,6 +45,20 @@ void Writer::note_locks(const Node& select) {
   }
 }
 
+/// Of a query that never waits, and so runs several times. `mark`: it becomes LockingQuery::volatile_mark.
+Value Writer::marked_condition(const Node& node, Scope& scope, std::string& mark) {
+  const Descent descent{*this};
+  if (node["boolop"].text() == "AND_EXPR") {
+    std::vector<Value> parts;
+    for (const Node& part : node["args"]) parts.push_back(marked_condition(part, scope, mark));
+    return connected(parts, Level::ands);
+  }
+  Value value = condition(node, scope);
+  if (!varies(value.sql) || !has_varying_call(node, true)) return value;
+  if (mark.empty()) mark = fmt::format("{}{} */", lock_mark_begin, ++lock_marks_);
+  return truth(fmt::format("({} {})", mark, value.sql), Level::atom);
+}
+
 /// nullopt: the session locks the rows as it reads them. That is right for one that may wait, though it may lock more rows than it returns.
 std::optional<LockingQuery> Writer::begin_locking(const Node& select, Scope& scope) {
   const Node& clauses = select["lockingClause"];

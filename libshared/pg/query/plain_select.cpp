@@ -49,11 +49,14 @@ Select Writer::plain(const Node& node, Scope* outer) {
   Scope scope{.outer = outer, .windows = &node["windowClause"], .locks = &node["lockingClause"]};
   const std::string sources = from(node["fromClause"], scope);
   scope.results = &node["targetList"];
-  std::string where;
+  std::string where, volatile_mark;
+  const bool marks =
+      node["lockingClause"] && node["lockingClause"].at(0)["waitPolicy"].text() != "LockWaitBlock" && !scope.has_join;
   if (const Node& filter = node["whereClause"])
-    where = " WHERE " + operand(condition(filter, scope), node["lockingClause"] ? Level::ands : Level::ors);
+    where = " WHERE " + operand(marks ? marked_condition(filter, scope, volatile_mark) : condition(filter, scope),
+                                node["lockingClause"] ? Level::ands : Level::ors);
   auto locking = begin_locking(node, scope);
-  if (locking) where += " " + locking->mark;
+  if (locking) where += " " + locking->mark, locking->volatile_mark = volatile_mark;
   if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in WHERE or FROM", node["whereClause"].offset());
   const std::string rows = sources.empty() ? "" : " FROM " + sources;
   scope.needs_groups = std::ranges::any_of(node["groupClause"], [](const Node& item) { return item.is("GroupingSet"); });

@@ -30,6 +30,8 @@ struct LockingQuery {
   bool has_where = false;
   /// A comment that stands behind its WHERE clause, in the statement's SQL and in these texts.
   std::string mark = {};
+  /// A comment that stands before each condition with a volatile function; empty: there is none. `1 OR` in its place turns them off.
+  std::string volatile_mark = {};
   std::vector<std::string> keys = {};  // the columns of the table's declared key
   /// A query of all rows that it may want, in its order. The last columns are the stored key, LIMIT and OFFSET; negative: none.
   std::string candidates = {};

@@ -184,6 +184,7 @@ class Writer {
 
   // locking.cpp
   void note_locks(const Node& select);
+  Value marked_condition(const Node& node, Scope& scope, std::string& mark);
   std::optional<LockingQuery> begin_locking(const Node& select, Scope& scope);
   void finish_locking(LockingQuery query, const Node& node, const Select& select, const std::string& rows, Scope* outer);
 

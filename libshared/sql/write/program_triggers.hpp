@@ -108,6 +108,11 @@ class ProgramTriggers {
   Assigned assigned_in(const Change& change, std::span<const Column> columns) const;
   /// Between the parts of a statement; nullptr: there is none. `nested`: within the running statement.
   std::shared_ptr<Parts>& parts(bool nested) { return nested ? statement_.nested : parts_; }
+  /// Whether the statement that begins is a part.
+  bool is_part(bool nested) const {
+    const auto& parts = nested ? statement_.parts : parts_;
+    return parts != nullptr && (parts->continues || !parts->begun.empty());
+  }
   /// A change begins, perhaps as a part.
   void begin_part(bool nested);
   /// RT3. For a part that is not the last, they wait.
