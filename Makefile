@@ -144,20 +144,27 @@ IN_PROGRAMS := $(call objects,tools/fmt) $(BUILD)/commit.o $(BUILD)/libddb.a $(B
 define tool_rule
 $(BIN)/$(1): $$(call objects,tools/$(1)) $$(IN_PROGRAMS)
 	@mkdir -p $$(@D)
-	$$(call say,LINK,$$@) $$(CXX) $$(ALL_CXXFLAGS) -o $$@ $$^ $$(PROGRAM_LIBS)
+	$$(call say,LINK,$$@) $$(CXX) $$(ALL_CXXFLAGS) -o $$@ $$(filter-out %.ld,$$^) $$(addprefix -T ,$$(filter %.ld,$$^)) $$(PROGRAM_LIBS)
 endef
 $(foreach tool,$(TOOLS),$(eval $(call tool_rule,$(tool))))
 
+# A statement runs through a thousand functions. Side by side, they need few entries of the processor's TLB, which saves a tenth of its time.
+SERVERS := ddb-route ddb-node ddb-oracle
+ifneq ($(STATIC),)
+$(addprefix $(BIN)/,$(SERVERS)): $(BUILD)/hot-functions.ld
+endif
+$(BUILD)/hot-functions.ld: scripts/hot-functions.txt
+	$(Q)awk 'BEGIN { print "SECTIONS { .text.hot : {" } /^_Z/ { print "*(.text." $$0 "*)" } END { print "} } INSERT BEFORE .text;" }' $< >$@
+
 # The servers with their code laid out by a profile (scripts/tune). When one is linked again, it is plain until the next `make tuned`.
-TUNED := ddb-route ddb-node ddb-oracle
 tuned: all $(BUILD)/tune/done
 
 $(BUILD)/tune/ddb-%: $(BIN)/ddb-%
 	@mkdir -p $(@D)
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -Wl,--emit-relocs -o $@ $(call objects,tools/$(@F)) $(IN_PROGRAMS) $(PROGRAM_LIBS)
 
-$(BUILD)/tune/done: $(addprefix $(BUILD)/tune/,$(TUNED)) scripts/tune | all
-	$(call say,TUNE,'$(TUNED)') scripts/tune $(@D) $(BIN) && touch $(addprefix $(@D)/,$(TUNED)) $@
+$(BUILD)/tune/done: $(addprefix $(BUILD)/tune/,$(SERVERS)) scripts/tune | all
+	$(call say,TUNE,'$(SERVERS)') scripts/tune $(@D) $(BIN) && touch $(addprefix $(@D)/,$(SERVERS)) $@
 
 # The client with which ddb and PostgreSQL are measured alike.
 $(BIN)/ddb-bench: PROGRAM_LIBS += -lpq

@@ -1,5 +1,5 @@
 #!/bin/sh
-# What `make tuned` does when it fails. When it succeeds, as in scripts/check, all other tests run on its servers.
+# What `make tuned` does when it fails, and its list of hot functions. When it succeeds, as in scripts/check, all other tests run on its servers.
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -33,6 +33,13 @@ test_expect_success 'servers that fail a check replace nothing, and the workload
 	test_expect_code 70 env DDB_BASEPORT="$(cluster_free_base)" DDB_PG=elsewhere DDB_CERTS=elsewhere PGHOSTADDR=elsewhere \
 		"$top/scripts/tune" from to 2>err &&
 	cat err && grep "ddb-bench failed.*sums differ" err && is_untouched && grep -q postgresql asked && ! grep elsewhere asked
+'
+
+test_expect_success 'three quarters of scripts/hot-functions.txt name functions that exist' '
+	nm --defined-only --format=just-symbols "$test_build"/libddb*.a 2>/dev/null |
+		sed "s/[.].*//; s/\([CD]\)[12]\([EI]\)/\1?\2/" | cut -c 1-80 >defined &&
+	found=$(grep -cxFf defined "$top/scripts/hot-functions.txt") && all=$(wc -l <"$top/scripts/hot-functions.txt") &&
+	echo "$found of $all" && test $((4 * found)) -ge $((3 * all))
 '
 
 test_done
