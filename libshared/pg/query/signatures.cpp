@@ -10,6 +10,7 @@
 
 #include "base/assert.hpp"
 #include "pg/query/refusal.hpp"
+#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 
