@@ -24,7 +24,9 @@ test_expect_success 'no violation while everything changes' '
 	test_start check ddb-bench check -d 35s --timeout 8s --history h.jsonl &&
 	test_start ranges ddb-chaos --duration 25 --calm 1 --kinds split,merge,lead,move,replicas "$cluster" &&
 	test_start schema ddb-chaos --duration 15 --calm 1 --seed 3 --kinds schema "$cluster" &&
-	ddb-chaos --duration 20 --calm 1 --down 2 --seed 7 --kinds kill,stop "$cluster" >hits && wait "$(cat ranges.pid)" && wait "$(cat schema.pid)" && rm -f ranges.pid schema.pid;
+	ddb-chaos --duration 20 --calm 1 --down 2 --seed 7 --kinds kill,stop "$cluster" >hits &&
+	{ did stop || ddb-chaos --duration 1 --calm 1 --down 2 --kinds stop "$cluster" >>hits; } && # a restart may have taken all the time
+	wait "$(cat ranges.pid)" && wait "$(cat schema.pid)" && rm -f ranges.pid schema.pid;
 	status=$?; cat hits ranges.out ranges.err schema.out schema.err; wait "$(cat check.pid)" && rm -f check.pid && cat check.out && valid check.out &&
 	test "$status" -eq 0 && test "$(wc -l <hits)" -gt 2 && test "$(cut -f 2 ranges.out | sort -u | wc -l)" -gt 3 && test "$(wc -l <schema.out)" -gt 1
 '
