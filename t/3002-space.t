@@ -135,4 +135,13 @@ test_expect_success 'a database of one process removes its old versions, and shr
 	test_expect_code 1 ddb-node shrink --data nothing 2>err && grep "there is no database in nothing" err && test ! -e nothing
 '
 
+test_expect_success 'a long reader of such a database holds back no old versions after it has ended, or was killed' '
+	ddb-route --data brief -c "$events" && cluster=$trash/brief && cluster_up && ddb-oracle put config/collect_age 5 >/dev/null && cluster_down &&
+	read_for_long() { ddb-route --data brief -c "$(printf "BEGIN;\nSELECT count(*) FROM event;\n.shell sleep 4; %s\nCOMMIT;" "$1")"; } &&
+	read_for_long true && cluster_up && { ddb-oracle get collect/reader/ --prefix --no-header >readers; cluster_down; } &&
+	test_cmp /dev/null readers && test_expect_code 137 read_for_long "kill -KILL \$PPID" &&
+	ddb-route --data brief -c "DELETE FROM event WHERE id > 1200" &&
+	has_shrunk() { ddb-node shrink --data brief && test "$(state_bytes brief/node-1)" -lt 2500000; } && test_within 10 has_shrunk
+'
+
 test_done

@@ -141,7 +141,11 @@ Readers::Reader::Reader(const std::shared_ptr<Impl>& readers, std::function<Time
 }
 
 Readers::Reader::~Reader() {
-  if (const auto readers = readers_.lock()) readers->readers.erase(id_);
+  const auto readers = readers_.lock();
+  if (!readers) return;
+  readers->readers.erase(id_);
+  // The process may end before the next look. Leases begin anew when the oracle starts, so with --data this one might never run out.
+  if (readers->readers.empty() && !readers->busy) readers->release();
 }
 
 }  // namespace ddb::client

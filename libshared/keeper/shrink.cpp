@@ -12,6 +12,8 @@ namespace {
 constexpr Duration shrink_poll = std::chrono::milliseconds{200};
 /// A leader has to be elected, hear of the new threshold, and begin its sweep.
 constexpr Duration collection_calm = std::chrono::milliseconds{1500};
+/// The lease of a reader that has died, and the time that the oracle takes to notice.
+constexpr Duration reader_patience = std::chrono::seconds{15};
 constexpr uint64_t shrink_gain_bytes_min = 1 << 20;
 
 const proto::ShrinkReply* shrink_reply_of(const Result<proto::AdminReply>& answer) {
@@ -32,6 +34,11 @@ bool has_much_garbage(Cluster& cluster, const std::vector<proto::NodeInfo>& node
   return versions - versions / 20 > rows;
 }
 
+bool has_reader_with_lease(Cluster& cluster) {
+  const auto read = cluster.meta().range(proto::collect_prefix, prefix_end(proto::collect_prefix));
+  return read && std::ranges::any_of(read->entries, [](const env::MetaEntry& entry) { return static_cast<bool>(entry.lease); });
+}
+
 }  // namespace
 
 uint64_t shrink_gain(const proto::StoreSpace& files) { return files.state - std::min(files.state, files.packed); }
@@ -45,6 +52,9 @@ bool has_room_to_shrink(const proto::StoreSpace& files) { return files.disk_free
 Result<void> await_collection(Cluster& cluster, Duration patience) {
   auto nodes = read_nodes(cluster);
   if (!nodes) return std::unexpected(nodes.error());
+  for (const Instant until = cluster.now() + std::min(patience, reader_patience);
+       cluster.now() < until && has_reader_with_lease(cluster) && has_much_garbage(cluster, *nodes);)
+    if (auto paused = cluster.pause(collection_calm / 3); !paused) return paused;
   // A busy node soon has new garbage, so one moment without any is enough.
   for (const Instant calm_at = cluster.now() + collection_calm;;) {
     const Instant now = cluster.now();

@@ -18,6 +18,7 @@ bool is_worth_shrinking(const proto::StoreSpace& files, uint32_t percent = shrin
 bool has_room_to_shrink(const proto::StoreSpace& files);
 
 /// Waits until the nodes have removed the old versions that may go now, for about `patience` at most, and until no node is shrinking.
+/// Before that, it waits up to 15 seconds for readers that hold back many.
 /// Those that do not answer are not waited for. Errors: of env::Meta; the program is to end.
 Result<void> await_collection(Cluster& cluster, Duration patience);
 
