@@ -430,7 +430,8 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   if (value.form == Form::null) return value;
   if (is_bits(type)) return called("pg_fitted_bits", value, type, fmt::format(", {}, {}", type, kind.modifier));
   if (type == oid::numeric) return stored_numeric(std::move(value), kind);
-  if (has_loose_fields(type)) return stored_record(checked(std::move(value)), column);
+  if (has_loose_fields(type))  // keys, and the views of earlier releases, compare bytes: so a column has one text for each value
+    return called(is_array(type) ? "pg__composite" : "pg_composite", checked(std::move(value)), type, fmt::format(", {}", type));
   if (kind.modifier < 0 || kind.modifier == value.kind.modifier) return checked(without_spaces(std::move(value)));
   if (is_time(type)) return in_precision_of_time(std::move(value), kind.modifier);
   if (value.form == Form::constant)

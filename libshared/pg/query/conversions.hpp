@@ -91,7 +91,6 @@ class Conversions {
   bool has_loose_fields(uint32_t type) const {
     return has_several_texts({.type = oid::record, .fields = fields({.type = type})});
   }
-  Value stored_record(Value record, const sql::Column& column) const;
   std::string shape_of(const Kind& kind) const;
 
   const Context& context_;

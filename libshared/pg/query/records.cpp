@@ -7,7 +7,6 @@
 #include "pg/query/refusal.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
-#include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
@@ -27,22 +26,6 @@ std::shared_ptr<const std::vector<NamedKind>> Conversions::fields(const Kind& ki
     out.back().kind.fields = fields(out.back().kind, outer);
   }
   return std::make_shared<const std::vector<NamedKind>>(std::move(out));
-}
-
-/// Keys compare bytes, so in their columns a numeric has no zeros at its end.
-Value Conversions::stored_record(Value record, const sql::Column& column) const {
-  const auto has_it = [&](const sql::Table& table, const std::vector<sql::KeyColumn>& key) {
-    return table.column(column.id) == &column && std::ranges::count(key, column.id, &sql::KeyColumn::column) > 0;
-  };
-  bool is_key = false;
-  for (const auto& [id, table] : context_.schema.tables) {
-    is_key |= has_it(table, table.primary_key);
-    for (const sql::Index& index : table.indexes) is_key |= index.unique && has_it(table, index.columns);
-  }
-  for (const sql::ForeignKey& key : sql::foreign_keys(context_.schema))
-    for (const size_t place : key.child_columns) is_key |= &key.child->columns[place] == &column;
-  const uint32_t type = record.type();
-  return is_key ? called(is_array(type) ? "pg__composite" : "pg_composite", record, type, fmt::format(", {}", type)) : record;
 }
 
 Value Conversions::field(const Value& record, size_t place) const {

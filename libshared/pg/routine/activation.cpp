@@ -9,6 +9,7 @@
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/type_rules.hpp"
+#include "pg/type/composite.hpp"
 
 namespace ddb::pg::routines {
 
@@ -95,6 +96,12 @@ bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) 
     stop("42804", "returned row structure does not match the structure of the triggering table");
   if (result_->kind.fields != trigger.row.fields) result_ = values().converted(*std::move(result_), {trigger.row});
   std::ranges::move(result_->fields, firing.new_row.begin());
+  for (size_t i = 0; i < firing.new_row.size(); ++i) {  // as Conversions::stored() writes records
+    auto* const text = std::get_if<std::string>(&firing.new_row[i]);
+    const uint32_t type = (*trigger.row.fields)[i].kind.type;
+    if (const auto composite = text != nullptr && is_composite(type) ? Composite::find(values().schema(), type) : std::nullopt)
+      *text = composite->value(values().schema(), *text, Zeros::dropped).value_or(*text);
+  }
   return true;
 }
 
