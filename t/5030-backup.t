@@ -269,6 +269,14 @@ test_expect_success 'a migration that is open goes on in the restored database' 
 	ddb-migrate start --data eleventh --finish && test "$(in_copy eleventh "SELECT group_concat(loud) FROM person")" = ADA,BOB
 '
 
+test_expect_success 'GR7: after DROP INDEX in a group, a full backup has the rows of all its tables' '
+	in_copy firms "CREATE TABLE firm (id INTEGER PRIMARY KEY); CREATE TABLE sale (firm INT, id INT, price INT, PRIMARY KEY (firm, id));
+		CREATE INDEX by_price ON sale (firm, price); INSERT INTO firm VALUES (1), (2); INSERT INTO sale VALUES (1, 1, 5), (2, 1, 6), (2, 2, 7);
+		PRAGMA group_tables = '\''shop(firm.id, sale.firm)'\''; DROP INDEX by_price" &&
+	ddb-backup full --data firms grouped && ddb-backup restore grouped --data firms-again &&
+	test "$(in_copy firms-again "SELECT count(*) FROM firm JOIN sale ON firm = firm.id")" = 3
+'
+
 # Ranges collect only if there is something to collect.
 has_collected() {
 	sql "UPDATE note SET body = random()" && ! sql "SELECT count(*) FROM note AS OF SYSTEM TIME $1" >/dev/null 2>&1
