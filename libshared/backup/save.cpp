@@ -113,7 +113,6 @@ Result<std::vector<env::KeySpan>> living_spans(env::Meta& meta) {
   std::vector<env::KeySpan> spans = saved_spans();
   for (const proto::DroppedEntry& entry : state->dropped) {
     for (const env::KeySpan& dropped : entry.what.spans) {
-      if (dropped.member != 0) continue;  // GR7: the rest of its group lives within the same bounds
       std::vector<env::KeySpan> left;
       for (const env::KeySpan& span : spans) std::ranges::move(env::subtract(span, dropped), std::back_inserter(left));
       spans = std::move(left);

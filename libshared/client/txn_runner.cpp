@@ -7,6 +7,7 @@
 
 #include "client/timeout_scaling.hpp"
 #include "client/timeout_error.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "txn/parallel_reads.hpp"
 
@@ -410,7 +411,7 @@ void Txn::Impl::lock_some(const std::shared_ptr<Locking>& op) {
   if (first == op->keys.size()) return op->done(std::move(op->values));
   const env::KeySpan range = cluster.ranges().map().range_of(op->keys[first]);
   std::vector<Bytes> keys;
-  for (size_t i = first; i < op->keys.size() && keys.size() < op->together && env::contains(range, op->keys[i]); ++i) keys.push_back(op->keys[i]);
+  for (size_t i = first; i < op->keys.size() && keys.size() < op->together && codec::contains(range, op->keys[i]); ++i) keys.push_back(op->keys[i]);
   if (keys.size() == 1 && lock_patience != Duration{}) return lock_next(op);
   const uint64_t id = coordinator.lock(keys, op->mode, false);
   reads.emplace(id, [this, op, keys = std::move(keys)](Result<proto::ReadReply> reply) {

@@ -18,6 +18,7 @@
 
 #include "codec/tenant_prefix.hpp"
 #include "env/kv.hpp"
+#include "env/span.hpp"
 
 namespace ddb::codec {
 
@@ -58,6 +59,10 @@ env::KeySpan stored_bucket(const env::KeySpan& logical, int bucket);
 
 /// Whether the stored key is one that env::KeySpan::member selects; zero selects all.
 bool is_of_member(BytesView stored, uint64_t member);
+/// Whether the key is within the span's bounds, and of its member if it names one.
+inline bool contains(const env::KeySpan& span, BytesView key) {
+  return env::bounds(span).contains(key) && (span.member == 0 || is_of_member(key, span.member));
+}
 /// From a key that is not of the member: no key of the member is in [stored, result), or in [result, stored].
 Bytes skip_up_to_member(BytesView stored, uint64_t member);
 Bytes skip_down_to_member(BytesView stored, uint64_t member);

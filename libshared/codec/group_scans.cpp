@@ -92,7 +92,7 @@ class BucketMerge {
     }
     std::vector<env::KeyValue>& rows = page_.rows;
     make_rows_logical(rows);
-    if (page_.rest) std::erase_if(rows, [&](const env::KeyValue& row) { return env::contains(*page_.rest, row.key); });
+    if (page_.rest) std::erase_if(rows, [&](const env::KeyValue& row) { return codec::contains(*page_.rest, row.key); });
     std::ranges::sort(rows, {}, &env::KeyValue::key);
     if (request_.reverse) std::ranges::reverse(rows);
     if (rows.size() <= request_.rows_max) return {};

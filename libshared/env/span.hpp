@@ -1,5 +1,5 @@
-// What spans of keys have to do with each other. An empty end lies above every key. Tests look at bounds alone, and parts keep the
-// `member` of the first span.
+// What spans of keys have to do with each other. An empty end lies above every key. A span with a `member` has only some of the keys
+// within its bounds (GR6), and every function on spans respects that. Code that means the bounds alone needs the type Bounds.
 #pragma once
 
 #include <vector>
@@ -12,11 +12,21 @@ namespace ddb::env {
 KeySpan point_span(BytesView key);
 bool is_point(const KeySpan& span);
 
-bool contains(const KeySpan& span, BytesView key);
+/// All keys in [start, end), whatever table they belong to. It borrows both.
+struct Bounds {
+  BytesView start;
+  BytesView end;
+
+  bool contains(BytesView key) const { return start <= key && (end.empty() || key < end); }
+};
+inline Bounds bounds(const KeySpan& span) { return {span.start, span.end}; }
+
+/// A key's member is in its encoding: use codec::contains(), or bounds().
+bool contains(const KeySpan& span, BytesView key) = delete;
 bool contains(const KeySpan& outer, const KeySpan& inner);
 bool is_empty(const KeySpan& span);
 bool overlap(const KeySpan& a, const KeySpan& b);
-/// What `b` leaves of `a`: at most two spans.
+/// What `b` leaves of `a`: at most two spans. No span can say "all but one member", so a member is taken only from itself.
 std::vector<KeySpan> subtract(const KeySpan& a, const KeySpan& b);
 /// What lies in both.
 KeySpan intersect(const KeySpan& a, const KeySpan& b);

@@ -79,7 +79,7 @@ void StoppedStore::scan(env::Table table, const env::KeySpan& span, const PageFi
     const env::KeySpan places = places_of(span);
     pages_->scan(table_names[beside], places.start, places.end, [&](BytesView, BytesView stored) {
       const auto found = read_long_row(stored);
-      return !found || !env::contains(span, found->key) || row(found->key, found->value);
+      return !found || !env::bounds(span).contains(found->key) || row(found->key, found->value);
     });
   };
   scan(table, span, true, read_long, visit);

@@ -52,7 +52,7 @@ Result<std::optional<Lock>> LockReader::at(BytesView user_key) {
   for (const Tentative& entry : tentatives_.all()) {
     if (!is_pending(entry)) continue;
     const Bytes stored = version_key(encode_key(user_key), entry.attempt.c0);
-    const auto value = env::contains(entry.span, stored) ? state_.get(env::Table::data, stored) : std::nullopt;
+    const auto value = env::bounds(entry.span).contains(stored) ? state_.get(env::Table::data, stored) : std::nullopt;
     if (value && is_tentative(*value)) return lock_of(entry, stored, *value);
   }
   if (!any_) return std::nullopt;

@@ -219,7 +219,7 @@ Result<Page> Reader::scan_down(const env::KeySpan& span, PageWriter page, Timest
 Result<std::optional<Bytes>> Reader::newer_in(const env::KeySpan& span, Timestamp ts) {
   const env::KeySpan stored = stored_span(span);
   bool valid = !is_empty(span) && cursor().seek(stored.start);
-  while (valid && contains(stored, cursor_->key())) {
+  while (valid && env::bounds(stored).contains(cursor_->key())) {
     const auto found = split_version_key(cursor_->key());
     if (!found) return damaged_key({});
     if (found->ts > ts || span.member != 0) {

@@ -44,7 +44,7 @@ std::vector<Bytes> RecentWrites::all_newer_in(const env::KeySpan& span, Timestam
   for (Generation* generation : {&before_, &now_}) {
     if (generation->highest <= ts) continue;
     sort(*generation);
-    for (auto at = generation->newest.lower_bound(span.start); at != generation->newest.end() && contains(span, at->first); ++at) {
+    for (auto at = generation->newest.lower_bound(span.start); at != generation->newest.end() && env::bounds(span).contains(at->first); ++at) {
       if (at->second > ts && codec::is_of_member(at->first, span.member)) keys.push_back(at->first);
     }
   }
@@ -63,7 +63,7 @@ void RecentWrites::sort(Generation& generation) {
 const Bytes* RecentWrites::find(Generation& generation, const env::KeySpan& span, Timestamp ts) {
   if (generation.highest <= ts) return nullptr;
   sort(generation);
-  for (auto at = generation.newest.lower_bound(span.start); at != generation.newest.end() && contains(span, at->first); ++at) {
+  for (auto at = generation.newest.lower_bound(span.start); at != generation.newest.end() && env::bounds(span).contains(at->first); ++at) {
     if (at->second > ts && codec::is_of_member(at->first, span.member)) return &at->first;
   }
   return nullptr;

@@ -97,7 +97,7 @@ const Tentative* Tentatives::of_row(BytesView stored_key, BytesView value) const
   const auto parts = is_tentative(value) ? split_version_key(stored_key) : std::nullopt;
   if (!parts) return nullptr;
   for (const Tentative& entry : entries_) {
-    if (entry.attempt.c0 == parts->ts && env::contains(entry.span, stored_key)) return &entry;
+    if (entry.attempt.c0 == parts->ts && env::bounds(entry.span).contains(stored_key)) return &entry;
   }
   return nullptr;
 }

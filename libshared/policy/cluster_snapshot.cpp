@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/neighbours.hpp"
 #include "proto/replicas.hpp"
@@ -72,7 +73,7 @@ void drop_absorbed(std::vector<RangeView>& ranges) {
   for (const RangeView& view : ranges) {
     if (view.leader) continue;
     const auto next = led.upper_bound(view.range.span.start);
-    if (next != led.begin() && env::contains(std::prev(next)->second->range.span, view.range.span.start))
+    if (next != led.begin() && codec::contains(std::prev(next)->second->range.span, view.range.span.start))
       gone.push_back(view.range.id);
   }
   std::erase_if(ranges, [&](const RangeView& view) { return std::ranges::find(gone, view.range.id) != gone.end(); });

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/neighbours.hpp"
 
@@ -170,7 +171,7 @@ Merger::Step Merger::freeze(const RangeDescriptor& left, const RangeDescriptor& 
 
 Merger::Step Merger::advance(const View& view, Instant now) {
   const ReplicaStatus* left = view.find(left_);
-  if (left != nullptr && env::contains(left->descriptor.span, right_->span.start)) return Over{left->descriptor};
+  if (left != nullptr && codec::contains(left->descriptor.span, right_->span.start)) return Over{left->descriptor};
   if (now - *begun_ > patience) {
     return undo_for(view, {Code::try_again, "a replica of " + name_of(*right_) + " was too slow", "try again a little later", {}});
   }
@@ -192,7 +193,7 @@ Merger::Step Merger::undo_for(const View& view, Error why) {
 /// M3. Also where nothing is frozen yet: FREEZE may still be on its way.
 Merger::Step Merger::undo(const View& view) {
   if (!evidence_) return Ask{{left_key_, {}, proto::Fence{}}};
-  if (env::contains(evidence_->span, right_->span.start)) return Over{*evidence_};  // COMMIT was faster
+  if (codec::contains(evidence_->span, right_->span.start)) return Over{*evidence_};  // COMMIT was faster
   const ReplicaStatus* right = view.find(right_->id);
   if (right == nullptr) return Wait{};
   const ReplicaStatus* heir = view.at(right_->span.start);

@@ -6,6 +6,7 @@
 
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::policy {
@@ -87,7 +88,7 @@ std::vector<proto::RangeDescriptor> living(const Ranges& ranges) {
 /// D1: another one has its first key, in a later split version, so it has become part of that one.
 bool is_merged(const proto::RangeDescriptor& range, const std::vector<proto::RangeDescriptor>& all) {
   return std::ranges::any_of(all, [&](const auto& other) {
-    return other.id != range.id && other.epoch.split > range.epoch.split && env::contains(other.span, range.span.start);
+    return other.id != range.id && other.epoch.split > range.epoch.split && codec::contains(other.span, range.span.start);
   });
 }
 
@@ -96,7 +97,7 @@ Bytes end_of(const proto::RangeDescriptor& range, const std::vector<proto::Range
   Bytes end;
   for (const auto& other : all) {
     const Bytes& start = other.span.start;
-    const bool parts = start != range.span.start && other.epoch.split > range.epoch.split && env::contains(range.span, start);
+    const bool parts = start != range.span.start && other.epoch.split > range.epoch.split && codec::contains(range.span, start);
     if (parts && (end.empty() || start < end)) end = start;
   }
   return end;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::policy {
@@ -116,7 +117,7 @@ bool is_taken_back(const Memory& memory, const Bytes& key) {
   const auto cut = memory.cuts.find(key);
   return cut != memory.cuts.end() && std::ranges::any_of(memory.trials, [&](const auto& entry) {
            const Trial& trial = entry.second;
-           return trial.failed && trial.made == cut->second.made && env::contains(trial.span(), key);
+           return trial.failed && trial.made == cut->second.made && codec::contains(trial.span(), key);
          });
 }
 

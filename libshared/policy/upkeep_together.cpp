@@ -7,6 +7,7 @@
 #include <set>
 #include <vector>
 
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "policy/round.hpp"
 
@@ -89,7 +90,8 @@ NodeId find_host(const Round& round, const Group& group) {
 double tying_prepares(const RangeView& range, const RangeView& other) {
   const proto::RangeFigures* const said = range.figures;
   if (said == nullptr || said->steps.size() < steps_to_split || said->joint < joint_min || said->anchors.empty()) return 0;
-  const auto there = std::ranges::count_if(said->anchors, [&](const Bytes& key) { return env::contains(other.range.span, key); });
+  const auto there =
+      std::ranges::count_if(said->anchors, [&](const Bytes& key) { return codec::contains(other.range.span, key); });
   const double prepares =
       static_cast<double>(said->joint) * static_cast<double>(there) / static_cast<double>(said->anchors.size());
   return prepares >= joint_share_min * requests_of_minute(said->steps) ? prepares : 0;

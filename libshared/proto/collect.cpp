@@ -64,10 +64,7 @@ Hold read_hold(const env::MetaEntry& entry) {
 /// What `b` leaves of `spans`.
 std::vector<env::KeySpan> subtract(const std::vector<env::KeySpan>& spans, const env::KeySpan& b) {
   std::vector<env::KeySpan> left;
-  for (const auto& a : spans) {
-    const bool concerns = b.member == 0 || b.member == a.member;  // GR7
-    std::ranges::move(concerns ? env::subtract(a, b) : std::vector{a}, std::back_inserter(left));
-  }
+  for (const auto& a : spans) std::ranges::move(env::subtract(a, b), std::back_inserter(left));
   return left;
 }
 

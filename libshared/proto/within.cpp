@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/overloaded.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::proto {
@@ -12,7 +13,7 @@ namespace {
 struct Within {
   const env::KeySpan& range;
 
-  bool operator()(const Bytes& key) const { return env::contains(range, key); }
+  bool operator()(const Bytes& key) const { return codec::contains(range, key); }
   bool operator()(const env::Write& write) const { return (*this)(write.key); }
   bool operator()(const env::KeySpan& span) const { return env::is_empty(span) || env::contains(range, span); }
   template <class T>

@@ -32,7 +32,7 @@ class ChangesPage {
   Result<mvcc::Page> walk(const env::KeySpan& span) {
     const env::KeySpan stored = mvcc::stored_span(span);
     bool valid = cursor_->seek(stored.start);
-    while (valid && env::contains(stored, cursor_->key())) {
+    while (valid && env::bounds(stored).contains(cursor_->key())) {
       const auto found = mvcc::split_version_key(cursor_->key());
       const Bytes encoded{found ? found->encoded : BytesView{}};
       if (!found || found->ts > since_ || full() || span.member != 0) {

@@ -7,6 +7,7 @@
 #include "base/overloaded.hpp"
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "mvcc/key.hpp"
 #include "proto/within.hpp"
@@ -694,7 +695,7 @@ void DataMachine::propose_forgetting() {
   if (resolved_.empty() || (host_.now() < next_forgetting_ && resolved_.size() < options_.requests_max / 8)) return;
   next_forgetting_ = host_.now() + interval;
   // A split may have come since: records of the other half change by its log alone, or its replicas would differ (H1).
-  std::erase_if(resolved_, [&](const auto& name) { return !env::contains(host_.descriptor().span, name.anchor); });
+  std::erase_if(resolved_, [&](const auto& name) { return !codec::contains(host_.descriptor().span, name.anchor); });
   if (resolved_.empty()) return;
   if (!host_.propose(encode_command(ForgetCommand{resolved_}), ++last_id_)) return;
   host_.defer();

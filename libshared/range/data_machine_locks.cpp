@@ -5,6 +5,7 @@
 
 #include "base/rule.hpp"
 #include "codec/database_keys.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "mvcc/reader.hpp"
 #include "proto/level.hpp"
@@ -125,7 +126,7 @@ bool DataMachine::catches_up(TaskId id, Task& task) {
 void DataMachine::tell_move(const Task& task, proto::ReadReply& reply) {
   const auto& read = std::get<proto::ReadRequest>(task.request.body);
   reply.read_ts = read.read_ts;
-  const auto is_here = [&](const Bytes& key) { return env::contains(host_.descriptor().span, key); };
+  const auto is_here = [&](const Bytes& key) { return codec::contains(host_.descriptor().span, key); };
   if (read.earlier.empty() || !floor_known_ || (!std::ranges::all_of(read.earlier, is_here) && DDB_KEEPS("K16.here"))) return;
   proto::ValidateRequest validate{
       .attempt = {read.update_id, read.read_ts}, .read_ts = task.moved_from, .at = read.read_ts, .read_spans = {}};

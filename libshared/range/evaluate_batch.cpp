@@ -124,7 +124,7 @@ class BatchEvaluation {
       const BytesView parts = codec::row_parts_of_entry(entry, reply_.rows[i].value, request_.follow->index_columns);
       key.assign(request_.follow->row_prefix).append(parts);
       if (codec::is_logical(key)) key = codec::stored_key(key);
-      if (is_full() || parts.empty() || key.size() > env::user_key_bytes_max || !env::contains(context_.range, key)) continue;
+      if (is_full() || parts.empty() || key.size() > env::user_key_bytes_max || !codec::contains(context_.range, key)) continue;
       if (context_.latches != nullptr && context_.latches->is_held(key) && DDB_KEEPS("R8")) continue;
       if (auto read = read_key(key, row_selector_, row); !read) return std::unexpected(read.error());
     }

@@ -25,7 +25,7 @@ void for_each_in(Slots& slots, const env::KeySpan& span, Visit visit) {
 /// `many` are in order, and at least one.
 bool has_any_in(const std::vector<Bytes>& many, const env::KeySpan& span) {
   const auto first = std::ranges::lower_bound(many, span.start);
-  return first != many.end() && env::contains(span, *first);
+  return first != many.end() && env::bounds(span).contains(*first);
 }
 
 bool has_any_of(const std::vector<Bytes>& many, std::span<const Bytes> keys, const std::vector<env::KeySpan>& spans) {
@@ -111,7 +111,7 @@ void Latches::queue_exclusive(OwnerId id, Owner& self, Slots& slots, const std::
     slot.last = id;
     if (&slots != &keys_) continue;
     for (const auto& [span, other] : spans_) {
-      if (env::contains(span, key)) block(id, self, other);
+      if (env::bounds(span).contains(key)) block(id, self, other);
     }
   }
 }

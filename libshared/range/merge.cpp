@@ -6,6 +6,7 @@
 
 #include "base/overloaded.hpp"
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/neighbours.hpp"
 
@@ -64,8 +65,8 @@ Verdict fence(const proto::RangeDescriptor& whole) { return CommandBody{RaiseCom
 
 /// Who has the left neighbour's first key now, of a later epoch and without ours: no COMMIT can take effect any more.
 bool is_evidence(const proto::RangeDescriptor& left, const proto::Freeze& freeze, const proto::RangeDescriptor& whole) {
-  return proto::is_newer(left.epoch, freeze.left_epoch) && env::contains(left.span, freeze.left_key) &&
-         !env::contains(left.span, whole.span.start);
+  return proto::is_newer(left.epoch, freeze.left_epoch) && codec::contains(left.span, freeze.left_key) &&
+         !codec::contains(left.span, whole.span.start);
 }
 
 /// M3.

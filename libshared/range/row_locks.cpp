@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::range {
@@ -257,7 +258,7 @@ RowLocks::Changes RowLocks::expire(Instant now) {
 std::vector<RowLocks::TaskId> RowLocks::shrink(const env::KeySpan& to) {
   std::vector<Bytes> outside;
   for (const auto& [key, row] : rows_) {
-    if (!env::contains(to, key)) outside.push_back(key);
+    if (!codec::contains(to, key)) outside.push_back(key);
   }
   std::vector<TaskId> waiters;
   for (const Bytes& key : outside) {
@@ -291,7 +292,7 @@ std::vector<proto::RowLock> RowLocks::list(const env::KeySpan& span, size_t most
                      .session = owners_.at(row[i].id).session});
     }
   };
-  const auto wanted = [&](const Bytes& key) { return out.size() < most && env::contains(span, key); };
+  const auto wanted = [&](const Bytes& key) { return out.size() < most && codec::contains(span, key); };
   if (awaited) {
     for (auto key = awaited_.lower_bound(span.start); key != awaited_.end() && wanted(*key); ++key) add(*key, rows_.at(*key));
   } else {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "replica/held_ids.hpp"
 
@@ -73,7 +74,7 @@ void LossRecovery::go_alone(const proto::GoAlone& order) {
   record.descriptor.replicas = {{order.as, self_.store, self_.node, proto::ReplicaRole::voter}};
   record.descriptor.next_replica = order.as.next();
   record.descriptor.epoch = {std::max(order.conf, record.descriptor.epoch.conf + 1), std::max(order.split, order.seen + 1)};
-  if (!order.end.empty() && env::contains(record.descriptor.span, order.end)) record.descriptor.span.end = order.end;
+  if (!order.end.empty() && codec::contains(record.descriptor.span, order.end)) record.descriptor.span.end = order.end;
   record.replica = order.as;
   record.tombstone = order.as.prev();
   record.hard = {raft->term(), {}, record.applied.index};

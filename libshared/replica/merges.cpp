@@ -6,6 +6,7 @@
 
 #include "base/advice.hpp"
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/neighbours.hpp"
 #include "replica/data_record.hpp"
@@ -63,7 +64,7 @@ void Merges::bring_up(const Replica& left, const proto::Absorb& right) {
 /// needs it.
 bool Merges::was_merged(const Replica& other, const proto::RangeDescriptor& into) const {
   const auto& here = other.descriptor();
-  const bool inside = here.id != into.id && env::contains(into.span, here.span.start) && here.epoch.split < into.epoch.split;
+  const bool inside = here.id != into.id && codec::contains(into.span, here.span.start) && here.epoch.split < into.epoch.split;
   if (!other.initialised() || !inside || other.is_being_installed() || !DDB_KEEPS("I4.merged")) return false;
   // M2: whoever was a member then has applied FREEZE, and does so again after any crash. This one had been left out before, and
   // slept through that.
@@ -71,7 +72,7 @@ bool Merges::was_merged(const Replica& other, const proto::RangeDescriptor& into
   const proto::Freeze& by = other.frozen()->by;
   const Replica* left = replicas_.find(by.left);
   if (left == nullptr || by.left == into.id || !DDB_KEEPS("C4.merged")) return true;
-  return env::contains(into.span, left->descriptor().span.start) || proto::is_newer(left->descriptor().epoch, by.left_epoch);
+  return codec::contains(into.span, left->descriptor().span.start) || proto::is_newer(left->descriptor().epoch, by.left_epoch);
 }
 
 bool Merges::overlaps(const proto::RangeDescriptor& range) const {

@@ -1,5 +1,6 @@
 #include "replica/replicas.hpp"
 
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::replica {
@@ -40,7 +41,7 @@ const Replica* Replicas::next_to(const Bytes& key) const {
 
 const Replica* Replicas::holder_of(BytesView key) const {
   const Replica* replica = next_to(Bytes{key});
-  return replica != nullptr && env::contains(replica->descriptor().span, key) ? replica : nullptr;
+  return replica != nullptr && codec::contains(replica->descriptor().span, key) ? replica : nullptr;
 }
 
 const Replica* Replicas::right_of(const Replica& replica) const {

@@ -4,6 +4,7 @@
 
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "mvcc/key.hpp"
 
@@ -30,7 +31,7 @@ bool newer(const proto::RangeInfo& mine, const proto::RangeInfo& theirs) {
 
 /// A range never begins anywhere else: who has its first key, and a later split version, has taken it in (M2).
 bool has_absorbed(const proto::RangeDescriptor& mine, const proto::RangeDescriptor& theirs) {
-  return env::contains(mine.span, theirs.span.start) && theirs.epoch.split < mine.epoch.split;
+  return codec::contains(mine.span, theirs.span.start) && theirs.epoch.split < mine.epoch.split;
 }
 
 std::vector<MappedRange> entries_of(const env::MetaRange& range) {

@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "raft/log.hpp"
 #include "replica/check_request.hpp"
@@ -633,7 +634,7 @@ proto::NodeStatusReply Store::status(const proto::NodeStatusRequest& of) const {
   const std::set<RangeId> named{of.ranges.begin(), of.ranges.end()};
   const auto is_wanted = [&](RangeId range, const env::KeySpan* span) {
     if ((of.ranges.empty() && of.keys.empty()) || named.contains(range)) return true;
-    return span != nullptr && std::ranges::any_of(of.keys, [&](const Bytes& key) { return env::contains(*span, key); });
+    return span != nullptr && std::ranges::any_of(of.keys, [&](const Bytes& key) { return codec::contains(*span, key); });
   };
   for (const auto& [range, replica] : replicas_) {
     if (is_wanted(range, replica->initialised() ? &replica->descriptor().span : nullptr))

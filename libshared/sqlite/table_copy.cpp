@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "codec/group_key.hpp"
 #include "codec/key.hpp"
 #include "codec/selector.hpp"
 #include "env/span.hpp"
@@ -44,7 +45,7 @@ std::optional<ReadResult> TableCopy::answer(const ReadRequest& request, uint64_t
 std::optional<ReadResult> TableCopy::get(const GetRequest& request, uint64_t& examined) const {
   std::vector<std::optional<Bytes>> values;
   for (const Bytes& key : request.keys) {
-    if (!env::contains(span_, key)) return std::nullopt;
+    if (!codec::contains(span_, key)) return std::nullopt;
     const auto found = rows_.find(key);
     values.push_back(found != rows_.end() ? std::optional{found->second} : std::nullopt);
   }

@@ -11,6 +11,7 @@
 #include "cli/text.hpp"
 #include "codec/archive.hpp"
 #include "codec/database_keys.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "keeper/shrink.hpp"
 #include "proto/collect.hpp"
@@ -84,7 +85,7 @@ class SpaceGatherer {
     Bytes key;
     codec::append_key_prefix(key, table, index);
     return std::ranges::any_of(
-        dropped_, [&](const env::KeySpan& span) { return span.member != 0 ? span.member == index : env::contains(span, key); });
+        dropped_, [&](const env::KeySpan& span) { return span.member != 0 ? span.member == index : codec::contains(span, key); });
   }
 
   /// Parts come in the order of their databases. One that was dropped has no tables.

@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/changes.hpp"
 #include "txn/large_attempt.hpp"
@@ -543,7 +544,7 @@ bool Coordinator::renews_leases(const std::vector<env::KeySpan>& spans, const en
 
 bool Coordinator::in_one_range(const std::vector<env::KeySpan>& spans) const {
   const env::KeySpan range = ranges_.range_of(anchor());
-  return std::ranges::all_of(*writes_, [&](const env::Write& write) { return env::contains(range, write.key); }) &&
+  return std::ranges::all_of(*writes_, [&](const env::Write& write) { return codec::contains(range, write.key); }) &&
          std::ranges::all_of(spans, [&](const env::KeySpan& span) { return env::contains(range, span); });
 }
 

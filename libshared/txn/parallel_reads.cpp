@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::txn {
@@ -39,7 +40,7 @@ class BatchRead : public std::enable_shared_from_this<BatchRead> {
   /// A span over several ranges is read up to the end of the first. In reverse it stays unread, and the result is null.
   RangePart* assign(const env::KeySpan& span) {
     auto at = parts_.lower_bound(span.start);
-    if (at == parts_.end() || !env::contains(at->second.range, span.start)) {
+    if (at == parts_.end() || !codec::contains(at->second.range, span.start)) {
       const env::KeySpan range = runner_.ranges.range_of(span.start);
       at = parts_.try_emplace(range.start, RangePart{range}).first;
     }

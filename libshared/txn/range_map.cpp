@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::txn {
@@ -29,7 +30,7 @@ const RangeMap::Route* RangeMap::find(BytesView key) const {
   auto next = routes_.upper_bound(Bytes{key});
   if (next == routes_.begin()) return nullptr;
   const Route& route = std::prev(next)->second;
-  return contains(route.descriptor.span, key) ? &route : nullptr;
+  return codec::contains(route.descriptor.span, key) ? &route : nullptr;
 }
 
 env::KeySpan RangeMap::range_of(BytesView key) const {
@@ -38,7 +39,7 @@ env::KeySpan RangeMap::range_of(BytesView key) const {
   if (next != routes_.end()) gap.end = next->first;
   if (next == routes_.begin()) return gap;
   const env::KeySpan& before = std::prev(next)->second.descriptor.span;
-  if (contains(before, key)) return before;
+  if (codec::contains(before, key)) return before;
   gap.start = before.end;
   return gap;
 }

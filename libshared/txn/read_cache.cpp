@@ -4,6 +4,7 @@
 
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::txn {
@@ -28,7 +29,7 @@ const proto::ReadLease* ReadCache::lease_of(BytesView key) const {
   const auto after = ranges_.upper_bound(key);
   if (after == ranges_.begin()) return nullptr;
   const proto::ReadLease& lease = std::prev(after)->second.lease;
-  return env::contains(lease.span, key) ? &lease : nullptr;
+  return codec::contains(lease.span, key) ? &lease : nullptr;
 }
 
 Timestamp ReadCache::unchanged_until(const env::KeySpan& span, Timestamp since) const {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 
 namespace ddb::txn {
@@ -41,7 +42,7 @@ void Recovery::unfreeze(const CasePtr& it) {
   calls_.call(left_key, proto::MergeRequest{left_key, {}, proto::Fence{}}, [this, it](Answer answer) {
     const auto* left = std::get_if<proto::SplitReply>(&answer.reply);
     const Bytes& key = it->locked.keys.front();
-    if (left == nullptr || env::contains(left->range.span, key)) return close(it);
+    if (left == nullptr || codec::contains(left->range.span, key)) return close(it);
     calls_.call(key, proto::MergeRequest{key, {}, proto::Unfreeze{left->range}}, [this, it](const Answer&) { close(it); });
   });
 }
@@ -109,7 +110,7 @@ void Recovery::finish_committed(const CasePtr& it, const RecoverReply& verdict) 
   LockSearch elsewhere{it->locked.attempt, verdict.commit_ts, {}};
   const Bytes& here = it->locked.keys.front();
   for (const env::KeySpan& span : verdict.spans) {
-    if (!env::contains(span, here) || span.start == here) {
+    if (!codec::contains(span, here) || span.start == here) {
       elsewhere.spans.push_back(span);
       continue;
     }

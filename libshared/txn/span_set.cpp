@@ -31,7 +31,7 @@ void SpanSet::add(env::KeySpan span) {
 }
 
 bool SpanSet::covers(BytesView key) const {
-  return std::ranges::any_of(spans_, [&](const env::KeySpan& span) { return span.start <= key && (span.end.empty() || key < span.end) && codec::is_of_member(key, span.member); });
+  return std::ranges::any_of(spans_, [&](const env::KeySpan& span) { return codec::contains(span, key); });
 }
 
 const std::vector<env::KeySpan>& SpanSet::spans() {

@@ -180,7 +180,7 @@ void Client::scan_piece(std::shared_ptr<Scan> scan) {
   read_piece(scan->rest.start, std::move(request), [this, scan, end](ddb::Result<ddb::proto::ReadReply> reply) {
     if (!reply && reply.error().code == ddb::Code::wrong_range) return scan_piece(scan);
     if (!reply) return scan->done(std::unexpected(reply.error()));
-    for (const ddb::Bytes& cut : reply->cuts) DDB_ASSERT(cut > reply->rest->start && ddb::env::contains(*reply->rest, cut));
+    for (const ddb::Bytes& cut : reply->cuts) DDB_ASSERT(cut > reply->rest->start && ddb::env::bounds(*reply->rest).contains(cut));
     for (const auto& row : reply->rows) note_seen(row.key, row.value);
     scan->rows.insert(scan->rows.end(), reply->rows.begin(), reply->rows.end());
     scan->rest.start = reply->rest ? reply->rest->start : end;

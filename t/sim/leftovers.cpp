@@ -33,7 +33,7 @@ bool is_left(ddb::env::State& rows, const ddb::env::KeySpan& span) {
   const auto stored = ddb::mvcc::stored_span(span);
   for (const Table table : {Table::data, Table::lock}) {
     const auto cursor = rows.cursor(table);
-    if (cursor->seek(stored.start) && ddb::env::contains(stored, cursor->key())) return true;
+    if (cursor->seek(stored.start) && ddb::env::bounds(stored).contains(cursor->key())) return true;
   }
   return false;
 }

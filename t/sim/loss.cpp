@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/neighbours.hpp"
 #include "proto/replicas.hpp"
@@ -32,7 +33,7 @@ std::map<ddb::RangeId, RangeDescriptor> newest_of(const std::vector<ddb::policy:
   ranges.erase(ddb::RangeId{});
   std::erase_if(ranges, [&, all = ranges](const auto& one) {
     return std::ranges::any_of(all, [&](const auto& other) {
-      return other.first != one.first && other.second.epoch.split > one.second.epoch.split && ddb::env::contains(other.second.span, one.second.span.start);
+      return other.first != one.first && other.second.epoch.split > one.second.epoch.split && ddb::codec::contains(other.second.span, one.second.span.start);
     });
   });
   return ranges;

@@ -242,7 +242,7 @@ bool Process::lose_rows() {
     value = ddb::replica::seal_record(key, record);
     const auto span = ddb::mvcc::stored_span(record.descriptor.span);
     for (const auto table : {ddb::env::Table::data, ddb::env::Table::lock, ddb::env::Table::txn}) {
-      std::erase_if(disk_.state[table], [&](const auto& row) { return ddb::env::contains(span, row.first) && world_.chance(0.3); });
+      std::erase_if(disk_.state[table], [&](const auto& row) { return ddb::env::bounds(span).contains(row.first) && world_.chance(0.3); });
     }
     lost = true;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/meta_keys.hpp"
 #include "proto/within.hpp"
@@ -75,7 +76,7 @@ bool Router::received(const ddb::proto::ClientReply& reply) {
   if (const auto* redirect = std::get_if<ddb::proto::Redirect>(&*body)) {
     map_.learn(*redirect, request.range);
     // Who has the key now may have moved away from whoever was asked. Gateways watch the map; here it is read.
-    const auto holds = [&](const auto& range) { return ddb::env::contains(range.span, request.key); };
+    const auto holds = [&](const auto& range) { return ddb::codec::contains(range.span, request.key); };
     if (std::ranges::none_of(redirect->descriptors, holds)) refresh();
     if (!redirect->leader || redirect->leader == request.replica) map_.suspect(request.range, request.replica);
   }

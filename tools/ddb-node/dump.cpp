@@ -188,14 +188,14 @@ class Dump {
     }
     RangeId range;
     store_.scan(table, span, [&](BytesView key, BytesView value) {
-      if (!range || !env::contains(spans_.at(range), key)) range = holder_of(key);
+      if (!range || !env::bounds(spans_.at(range)).contains(key)) range = holder_of(key);
       return print(range, key, value);
     });
   }
 
   RangeId holder_of(BytesView stored) const {
     for (const auto& [range, span] : spans_) {
-      if (env::contains(span, stored)) return range;
+      if (env::bounds(span).contains(stored)) return range;
     }
     return {};
   }

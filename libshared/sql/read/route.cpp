@@ -81,7 +81,7 @@ Bytes logical_place(const Bytes& key, const RouteLog& log) {
   if (member && std::ranges::count(log.accesses, member->table, &RouteAccess::table) > 0) return logical;
   for (const RouteAccess& access : log.accesses)
     for (const env::KeySpan& span : access.spans)
-      if (codec::is_logical(span.start) && env::contains(codec::stored_span(span), key)) return span.start;
+      if (codec::is_logical(span.start) && env::bounds(codec::stored_span(span)).contains(key)) return span.start;
   return logical;
 }
 

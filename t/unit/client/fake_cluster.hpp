@@ -128,7 +128,7 @@ struct FakeCluster {
   std::optional<proto::RangeReply> serve(const env::KeySpan& bounds, const proto::ReadRequest& request) {
     proto::ReadReply reply;
     for (const auto& key : request.keys) {
-      if (!contains(bounds, key)) return Error{Code::internal, "a key outside of the range", {}, {}};
+      if (!env::bounds(bounds).contains(key)) return Error{Code::internal, "a key outside of the range", {}, {}};
       reply.values.push_back(data.contains(key) ? std::optional{data[key]} : std::nullopt);
     }
     if (request.scan) scan(request, reply);
@@ -138,7 +138,7 @@ struct FakeCluster {
 
   void scan(const proto::ReadRequest& request, proto::ReadReply& reply) {
     for (const auto& [key, value] : data)
-      if (contains(*request.scan, key)) reply.rows.push_back({key, value});
+      if (env::bounds(*request.scan).contains(key)) reply.rows.push_back({key, value});
     if (request.reverse) std::ranges::reverse(reply.rows);
     if (reply.rows.size() <= request.rows_max) return;
     reply.rows.resize(request.rows_max);

@@ -196,8 +196,8 @@ TEST_CASE("what damaged pages have taken of long keys is told") {
   CHECK(kept.size() < rows.size());
   CHECK(kept.size() > rows.size() - 20);
   for (const auto& [key, value] : rows) {
-    const bool told =
-        std::ranges::any_of(copy->lost(), [&, &k = key](const auto& span) { return env::contains({span.start, span.end}, k); });
+    const bool told = std::ranges::any_of(
+        copy->lost(), [&, &k = key](const auto& span) { return env::Bounds{span.start, span.end}.contains(k); });
     CHECK((kept.contains(key) || told));
   }
   copy->discard();

@@ -85,8 +85,8 @@ TEST_CASE("what lies on damaged pages is lost, and told; all else is there") {
   size_t missing = 0;
   for (const auto& [key, value] : rows) {
     const auto found = store->state().get(env::Table::data, key);
-    const bool told =
-        std::ranges::any_of(lost, [&, &k = key](const env::TableSpan& span) { return env::contains({span.start, span.end}, k); });
+    const bool told = std::ranges::any_of(
+        lost, [&, &k = key](const env::TableSpan& span) { return env::Bounds{span.start, span.end}.contains(k); });
     CHECK(found.has_value() == !told);
     if (found) CHECK(*found == value);
     missing += !found;

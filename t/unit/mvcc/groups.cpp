@@ -103,7 +103,7 @@ TEST_CASE("GR6: a logical span has the same keys when it is stored, and wherever
       const env::KeySpan span{bound(), bound()};
       if (env::is_empty(span)) continue;
       std::vector<Bytes> wanted, found;
-      std::ranges::copy_if(keys, std::back_inserter(wanted), [&](const Bytes& key) { return env::contains(span, key); });
+      std::ranges::copy_if(keys, std::back_inserter(wanted), [&](const Bytes& key) { return codec::contains(span, key); });
       const bool reverse = random.one_in(2);
       for (std::optional rest = codec::stored_span(span); rest;) {
         rest->member = codec::stored_span(span).member;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "codec/group_key.hpp"
 #include "env/random.hpp"
 #include "mvcc/gc.hpp"
 #include "unit/support/memory_state.hpp"
@@ -42,7 +43,7 @@ struct Versions {
   std::vector<env::KeyValue> rows(const env::KeySpan& span, Timestamp ts) const {
     std::vector<env::KeyValue> rows;
     for (const auto& [key, versions] : model) {
-      if (!env::contains(span, key)) continue;
+      if (!codec::contains(span, key)) continue;
       const auto above = versions.upper_bound(ts);
       if (above == versions.begin() || !std::prev(above)->second) continue;
       rows.push_back({key, *std::prev(above)->second});
@@ -130,7 +131,7 @@ TEST_CASE("P4: a newer version in a span is found, a tombstone too") {
     const Timestamp ts{random.below(45)};
     bool expected = false;
     for (const auto& [key, history] : versions.model) {
-      expected |= env::contains(span, key) && history.rbegin()->first > ts;
+      expected |= codec::contains(span, key) && history.rbegin()->first > ts;
     }
     mvcc::Reader reader{versions.state};
     const auto newer = reader.newer_in(span, ts);

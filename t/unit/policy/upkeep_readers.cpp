@@ -1,6 +1,7 @@
 // More replicas for what is read too much (U10).
 #include <doctest/doctest.h>
 
+#include "codec/group_key.hpp"
 #include "unit/policy/upkeep_model.hpp"
 
 using namespace ddb;
@@ -17,7 +18,8 @@ struct HotCluster : ModelCluster {
     keys[50].past = past;
   }
   Range& hot() {
-    return *std::ranges::find_if(ranges, [&](const Range& range) { return env::contains(range.descriptor.span, keys[50].name); });
+    return *std::ranges::find_if(ranges,
+                                 [&](const Range& range) { return codec::contains(range.descriptor.span, keys[50].name); });
   }
   /// Of its readers.
   size_t changes() const {

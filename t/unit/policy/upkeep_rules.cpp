@@ -1,6 +1,7 @@
 // Upkeep brings ranges where rules want them, and leaves them alone where none can be kept (Y2, Y4).
 #include <doctest/doctest.h>
 
+#include "codec/group_key.hpp"
 #include "unit/policy/upkeep_model.hpp"
 
 using namespace ddb;
@@ -22,7 +23,7 @@ struct Regions : ModelCluster {
   /// Of the range that has the key: "eu3 us1", the leader's region first.
   std::string standing(const Bytes& key) {
     for (const Range& range : ranges) {
-      if (!env::contains(range.descriptor.span, key)) continue;
+      if (!codec::contains(range.descriptor.span, key)) continue;
       std::map<std::string, int> count;
       for (const auto& replica : range.descriptor.replicas) ++count[region_of(nodes[replica.node.value - 1].locality)];
       const auto* leader = proto::find_replica(range.descriptor, range.leader);

@@ -327,7 +327,7 @@ TEST_CASE("what a snapshot copies is all that was ever written, and nothing of t
   const auto spans = group.machine().spans(group.host().range);
   const auto covered = [&](env::Table table, BytesView key) {
     return std::any_of(spans.begin(), spans.end(), [&](const env::TableSpan& span) {
-      return span.table == table && env::contains(env::KeySpan{span.start, span.end}, key);
+      return span.table == table && env::Bounds{span.start, span.end}.contains(key);
     });
   };
   for (const auto table : {env::Table::range, env::Table::data}) {

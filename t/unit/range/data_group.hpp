@@ -12,6 +12,7 @@
 #include <set>
 
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "mvcc/key.hpp"
 #include "range/data_machine.hpp"
 #include "unit/support/memory_state.hpp"
@@ -57,7 +58,7 @@ class FakeHost final : public replica::MachineHost {
   bool has_trace(RangeId other) const override { return other == range.id || traces.contains(other); }
   const proto::RangeDescriptor* holder_of(BytesView key) const override {
     const auto holder = std::find_if(neighbours.begin(), neighbours.end(),
-                                     [&](const auto& other) { return env::contains(other.span, key); });
+                                     [&](const auto& other) { return codec::contains(other.span, key); });
     return holder == neighbours.end() ? nullptr : &*holder;
   }
   void split(const proto::RangeDescriptor& left, const proto::RangeDescriptor& right) override {

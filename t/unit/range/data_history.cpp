@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "codec/group_key.hpp"
 #include "env/random.hpp"
 #include "unit/range/data_group.hpp"
 
@@ -219,7 +220,7 @@ class History {
       for (const auto& [at, commit] : effects_by_time) {
         if (at > ts) break;
         for (const auto& write : commit.writes) {
-          if (!env::contains(span, write.key)) continue;
+          if (!codec::contains(span, write.key)) continue;
           rows.erase(Bytes{write.key});
           if (write.row) rows.emplace(write.key, *write.row);
         }

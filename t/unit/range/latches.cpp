@@ -114,7 +114,7 @@ TEST_CASE("latches: no two that conflict ever hold, all get their turn, in order
     if (a.all || b.all) return true;
     const auto covered = [](const Latches::Want& by, const Bytes& key) {
       return std::find(by.keys.begin(), by.keys.end(), key) != by.keys.end() ||
-             std::any_of(by.shared.begin(), by.shared.end(), [&](const auto& s) { return env::contains(s, key); });
+             std::any_of(by.shared.begin(), by.shared.end(), [&](const auto& s) { return env::bounds(s).contains(key); });
     };
     return std::any_of(a.keys.begin(), a.keys.end(), [&](const Bytes& k) { return covered(b, k); }) ||
            std::any_of(b.keys.begin(), b.keys.end(), [&](const Bytes& k) { return covered(a, k); });

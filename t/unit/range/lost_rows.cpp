@@ -17,7 +17,7 @@ void lose_rows(Node& node, RangeId range) {
   REQUIRE(replica::await_rows(record));
   node.durable[env::Table::range][key] = replica::seal_record(key, record);
   const auto rows = mvcc::stored_span(record.descriptor.span);
-  std::erase_if(node.durable[env::Table::data], [&](const auto& row) { return env::contains(rows, row.first); });
+  std::erase_if(node.durable[env::Table::data], [&](const auto& row) { return env::bounds(rows).contains(row.first); });
 }
 
 struct LossGroup : SplitGroup {

@@ -74,7 +74,7 @@ struct GroupedShop {
     const auto dropped = database.meta.range(env::dropped_prefix, prefix_end(env::dropped_prefix)).value();
     for (const env::MetaEntry& entry : dropped.entries) {
       const env::KeySpan span = codec::decode<env::Dropped>(entry.value)->spans.front();
-      std::erase_if(keys, [&](const Bytes& key) { return env::contains(span, key) && codec::is_of_member(key, span.member); });
+      std::erase_if(keys, [&](const Bytes& key) { return codec::contains(span, key); });
     }
     return keys;
   }

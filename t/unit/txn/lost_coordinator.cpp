@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "base/overloaded.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "txn/coordinator.hpp"
 
@@ -115,7 +116,7 @@ class Model {
     CHECK((record_ && record_->commit_ts));
     proto::FindLocksReply reply;
     for (const auto& [key, lock] : locks_) {  // one at a time
-      if (!env::contains(r.span, key)) continue;
+      if (!codec::contains(r.span, key)) continue;
       if (!reply.keys.empty()) reply.next = key;
       if (reply.next) break;
       if (lock.attempt == r.attempt) reply.keys.push_back(key);

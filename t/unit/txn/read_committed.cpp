@@ -1,3 +1,4 @@
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "unit/txn/one_range.hpp"
 
@@ -68,8 +69,8 @@ TEST_CASE(
     CHECK(request.writes == std::vector<Write>{{WriteKind::erase, env::lock_of("c"), {}, Timestamp{25}}});
     CHECK(request.read_ts == Timestamp{20});
     REQUIRE(request.read_spans.size() == 2);
-    CHECK(env::contains(request.read_spans[1], env::lock_of("c")));
-    CHECK(env::contains(request.read_spans[1], env::shared_lock_of("c")));
+    CHECK(codec::contains(request.read_spans[1], env::lock_of("c")));
+    CHECK(codec::contains(request.read_spans[1], env::shared_lock_of("c")));
   }
   SUBCASE("a statement that is done again has not read") {
     world.coordinator.next_statement(true);

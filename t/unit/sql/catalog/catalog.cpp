@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "env/dropped.hpp"
 #include "env/random.hpp"
 #include "env/span.hpp"
@@ -105,7 +106,7 @@ std::map<Bytes, env::Dropped> dropped(World& world) {
 size_t kept(World& world) {
   const auto left = dropped(world);
   const auto is_left = [&](const Bytes& key) {
-    return std::ranges::any_of(left, [&](const auto& entry) { return env::contains(entry.second.spans.at(0), key); });
+    return std::ranges::any_of(left, [&](const auto& entry) { return codec::contains(entry.second.spans.at(0), key); });
   };
   const auto all = world.kv.all();
   return static_cast<size_t>(std::ranges::count_if(all, [&](const auto& row) { return !is_left(row.key); }));
