@@ -104,6 +104,8 @@ test_expect_success 'SE2: after SIGHUP with keys that cannot serve a server goes
 test_expect_success 'SE2: a new authority and new keys, and no request fails' '
 	tended() { ! DDB_CERTS=keys/all ddb-split auto --once 2>office && grep "looked after by process $(cat auto.pid) " office; } &&
 	test_start auto env DDB_CERTS="$PWD/keys/all" ddb-split auto --every 500ms && test_within 30 tended &&
+	cp -r keys stale && test_start follow ddb-backup follow --certs keys/all saved && test_start feed ddb-changes --certs keys/all &&
+	test_start stale ddb-backup follow --timeout 2s --certs stale/all unsaved && has_begun() { ls saved/*.full unsaved/*.full; } && test_within 30 has_begun &&
 	{ echo "UPDATE t SET a = a + 1" | DDB_CERTS="$PWD/keys/all" ddb-bench sql --duration 8s --json - >bench.out & } && sleep 1 &&
 	before=$(openssl x509 -in keys/all.crt -noout -fingerprint) &&
 	ddb-keys -d keys authority && reload_all && ddb-keys -d keys renew all gate anna ada && reload_all && ddb-keys -d keys forget && reload_all &&
@@ -111,7 +113,15 @@ test_expect_success 'SE2: a new authority and new keys, and no request fails' '
 	test "$(ddb-keys -d keys list | grep -c ^ca)" = 1 && for name in oracle-1 node-1 route-1; do grep "has read its keys anew" "$cluster/$name/log" || return; done &&
 	port=$(cluster_port node-2) && echo | openssl s_client -connect "127.0.0.1:$port" -cert keys/all.crt -key keys/all.key -CAfile keys/ca.crt 2>&1 | grep "Verify return code: 0" &&
 	DDB_CERTS=keys/all ddb-route -c "SELECT a > 1 FROM t" && cluster_kill node-1 TERM && DDB_CERTS="$PWD/keys/all" cluster_up && DDB_CERTS=keys/all ddb-route -c "SELECT a > 1 FROM t" &&
-	kill -HUP "$(cat auto.pid)" && sleep 2 && tended && cat auto.err && ! grep -i -e certificate -e authority auto.err && test_stop auto && cluster_down
+	kill -HUP "$(cat auto.pid)" && sleep 2 && tended && cat auto.err && ! grep -i -e certificate -e authority auto.err && test_stop auto
+'
+
+test_expect_success 'SE2: clients that run for long take the new keys, and one that has none names the certificate' '
+	for name in node-2 node-3; do cluster_kill $name TERM && DDB_CERTS="$PWD/keys/all" cluster_up || return; done &&
+	DDB_CERTS=keys/all ddb-route -c "INSERT INTO t VALUES (-4711)" && moment=$(DDB_CERTS=keys/all ddb-oracle time --no-header --tsv | cut -f 1) &&
+	has_saved() { test "$(ddb-backup list --no-header saved | tail -n 1 | cut -f 6)" -gt "$moment"; } &&
+	test_within 60 has_saved && test_within 60 grep -q -e -4711 feed.out && test_within 60 grep certificate stale.err &&
+	for name in follow feed stale; do test_stop $name || true; done && cluster_down
 '
 
 if ! ip netns add "ddb-test-$$" 2>/dev/null; then

@@ -87,6 +87,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     const auto self = shared_from_this();
     heard = last_id;
     responsive = true;
+    refusal.reset();
     if (up) up(hello);
     for (auto& [id, waiting] : waiters)
       if (waiting.unsent) {
@@ -114,6 +115,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
 
   void went_down(const Error& reason) {
     responsive = false;
+    refusal = reason.code == Code::refused ? std::optional{reason} : std::nullopt;
     fail_all(reason);
   }
 
@@ -187,6 +189,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   Instant timer_at = never;
   uint64_t heard = 0;  // last_id when something last came from the server
   bool responsive = true;
+  std::optional<Error> refusal;
   uint64_t last_id = 0;
   Waiters waiters;
   std::unique_ptr<net::PeerLink> link;
@@ -220,6 +223,7 @@ uint64_t Channel::open_stream(RangeId range, Bytes body, Stream stream) {
 void Channel::cancel(uint64_t id) { impl_->waiters.erase(id); }
 bool Channel::up() const { return impl_->link->up(); }
 bool Channel::responsive() const { return impl_->responsive; }
+const std::optional<Error>& Channel::refusal() const { return impl_->refusal; }
 bool Channel::idle() const { return impl_->waiters.empty(); }
 size_t Channel::waiting() const { return impl_->waiters.size(); }
 const net::Address& Channel::address() const { return impl_->address; }

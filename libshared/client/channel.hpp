@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include "net/link.hpp"
 
@@ -45,6 +46,8 @@ class Channel {
   bool up() const;
   /// False from when it broke, could not be made or was given up as hung, until it is up again.
   bool responsive() const;
+  /// Why one side refused the last connection, such as a certificate; nullopt: neither did.
+  const std::optional<Error>& refusal() const;
   /// Nobody waits for anything from it.
   bool idle() const;
   size_t waiting() const;  // so many requests do

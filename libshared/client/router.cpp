@@ -216,6 +216,12 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     return fail(Code::unavailable, "no node of range " + std::to_string(route->descriptor.id.value) + " has a known address");
   }
 
+  const Channel* find_channel(NodeId node) {
+    const std::string* address = cache.map().address(node);
+    const auto found = address != nullptr ? channels.find(*address) : channels.end();
+    return found != channels.end() ? found->second.get() : nullptr;
+  }
+
   void dispatch(Request&& request, bool may_load) {
     const auto* route = cache.map().find(request.key);
     const auto near = request.near && route != nullptr ? choose_near(*route, request) : std::nullopt;
@@ -379,9 +385,13 @@ bool Router::leads_near(BytesView key) const {
 }
 
 bool Router::cannot_reach(NodeId node) const {
-  const std::string* address = impl_->cache.map().address(node);
-  const auto channel = address != nullptr ? impl_->channels.find(*address) : impl_->channels.end();
-  return channel != impl_->channels.end() && !channel->second->responsive();
+  const Channel* const channel = impl_->find_channel(node);
+  return channel != nullptr && !channel->responsive();
+}
+
+std::optional<Error> Router::refusal(NodeId node) const {
+  const Channel* const channel = impl_->find_channel(node);
+  return channel != nullptr ? channel->refusal() : std::nullopt;
 }
 
 Router::Answerer Router::answerer() const {

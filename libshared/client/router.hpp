@@ -41,6 +41,8 @@ class Router {
 
   /// The last attempt to connect to the node has failed, or it has stopped answering.
   bool cannot_reach(NodeId node) const;
+  /// Channel::refusal() of the connection to the node.
+  std::optional<Error> refusal(NodeId node) const;
 
   /// Of the answer whose callback is running.
   struct Answerer {

@@ -24,6 +24,14 @@ inline void name_range(Error& error, Router& router, const Bytes& key) {
     if (replica.role != proto::ReplicaRole::learner && replica.role != proto::ReplicaRole::removed) nodes.push_back(replica.node);
   const std::string range = "range " + std::to_string(route->descriptor.id.value) + " has no leader that answers";
   error.message = error.code == Code::unavailable ? range + " (" + error.message + ")" : error.message + "; " + range;
+  error.detail = key;
+  for (const NodeId node : nodes) {
+    const auto refusal = router.refusal(node);
+    if (!refusal || net::is_of_another_cluster(*refusal)) continue;  // then the node may really be lost
+    error.message += "; " + refusal->message;
+    if (error.hint.empty()) error.hint = "give both programs valid keys: see ddb-keys(1)";
+    return;
+  }
   const auto unreachable =
       static_cast<size_t>(std::ranges::count_if(nodes, [&](NodeId node) { return router.cannot_reach(node); }));
   const std::string who = nodes.size() == 1 ? "node " + brief_list(nodes) : "most of nodes " + brief_list(nodes, ", ", 9);
@@ -31,7 +39,6 @@ inline void name_range(Error& error, Router& router, const Bytes& key) {
   error.hint += 2 * unreachable >= nodes.size()
                     ? who + " must run: see ddb-status, and for nodes that are lost for good ddb-split recover-quorum"
                     : who + " can be reached: try again, and see ddb-status if it lasts";
-  error.detail = key;
 }
 
 }  // namespace ddb::client

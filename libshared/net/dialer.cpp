@@ -19,6 +19,7 @@ struct Dialer::Impl : std::enable_shared_from_this<Impl> {
 
   void dial() {
     const auto& keys = keys_for(options);
+    if (keys) keys->refresh(Loop::now());
     if (keys && !keys->loaded() && !address.is_local() && !keys->may_go_without(is_loopback(address))) return refuse();
     connection = connect_in_process(loop, address, options);
     if (connection) return loop.post([self = shared_from_this()] { self->finish(self->connection); });

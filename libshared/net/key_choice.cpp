@@ -161,6 +161,7 @@ KeyChoice choose_keys(const KeyFiles& found, const KeysInUse& in_use, int64_t un
   }
   KeysInUse next = choice.next;
   next.context = *std::move(made);
+  next.certificates = found.certificates();
   const std::string path = found.path(found.name + ".crt");
   const std::string from_now_on = objection(next, unix_seconds);
   if (!from_now_on.empty() && in_use.can_serve() && so_far.empty()) {

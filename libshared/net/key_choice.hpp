@@ -15,6 +15,7 @@ struct KeysInUse {
   std::shared_ptr<boost::asio::ssl::context> context{};  // null: none yet
   bool required = false;                                 // once seen, for good
   bool server = false;                                   // an authority alone is nothing to a server
+  Bytes certificates{};                                  // KeyFiles::certificates() of the files that `context` was made of
 
   bool can_serve() const;
 };

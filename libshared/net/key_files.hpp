@@ -22,6 +22,8 @@ struct KeyFiles {
   Result<Bytes> certificate{};
   Result<Bytes> key{};
 
+  /// Changes whenever the keys or the authorities are replaced.
+  Bytes certificates() const { return authority.value_or("") + certificate.value_or(""); }
   std::string path(const std::string& file) const { return directory + "/" + file; }
 };
 

@@ -17,6 +17,7 @@ namespace ssl = boost::asio::ssl;
 
 constexpr int looks_max = 4;  // at files that are being renewed: certificate and key are replaced one after the other
 constexpr auto look_again = std::chrono::milliseconds{50};
+constexpr Duration refresh_interval = std::chrono::seconds{1};
 
 int64_t unix_seconds() {
   return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch()).count();
@@ -48,6 +49,7 @@ Result<std::shared_ptr<Keys>> Keys::open(const std::string& place) {
     loaded = keys->reload();
   }
   if (!loaded) return std::unexpected(loaded.error());
+  keys->refreshed_ = Loop::now();
   return keys;
 }
 
@@ -59,16 +61,37 @@ Result<void> Keys::serve() {
 }
 
 Result<void> Keys::reload() {
-  KeyChoice choice = choose_keys(look_for_keys(place_), in_use_, unix_seconds());
+  KeyChoice choice = choose_keys(look_for_keys(place_), current(), unix_seconds());
+  const std::lock_guard lock{mutex_};
   in_use_ = std::move(choice.next);
   concern_ = std::move(choice.concern);
   return choice.taken;
 }
 
+void Keys::refresh(Instant now) {
+  Instant last = refreshed_;
+  if (now - last < refresh_interval || !refreshed_.compare_exchange_strong(last, now)) return;
+  const KeysInUse keys = current();
+  if (keys.server) return;
+  const KeyFiles files = look_for_keys(place_);
+  // SE4: the first keys wait until TLS is required, because some servers may not have theirs yet.
+  if (keys.context ? files.certificates() != keys.certificates : files.required) (void)reload();
+}
+
+KeysInUse Keys::current() const {
+  const std::lock_guard lock{mutex_};
+  return in_use_;
+}
+
+std::string Keys::concern() const {
+  const std::lock_guard lock{mutex_};
+  return concern_;
+}
+
 /// SE1, SE4.
 bool Keys::may_go_without(bool on_this_machine) const {
-  if (on_this_machine) return in_use_.server || missing();
-  return plain_allowed() || (missing() && !in_use_.required);
+  if (on_this_machine) return current().server || missing();
+  return plain_allowed() || (missing() && !current().required);
 }
 
 std::shared_ptr<Keys> Keys::unverified() {

@@ -7,11 +7,14 @@
 //                  seen it once does not forget it
 #pragma once
 
+#include <atomic>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 
 #include "base/result.hpp"
+#include "env/clock.hpp"
 #include "net/key_choice.hpp"
 #include "net/traffic_keys.hpp"
 #include "proto/peer_role.hpp"
@@ -33,19 +36,22 @@ class Keys {
   /// Reads the files anew: what is connected stays so, what connects from now on is judged by them. An error changes nothing but what
   /// `required` asks for.
   Result<void> reload();
+  /// Reloads the keys of a client that is about to connect, if the files have changed. It looks at most once a second (SE2).
+  /// Any thread may call it.
+  void refresh(Instant now);
 
   const std::string& place() const { return place_; }
-  bool loaded() const { return in_use_.context != nullptr; }
+  bool loaded() const { return current().context != nullptr; }
   /// There is a certificate to be shown: else the authority's alone, which is enough to connect.
-  bool can_serve() const { return in_use_.can_serve(); }
+  bool can_serve() const { return current().can_serve(); }
   /// What others have against the certificate, since open() or reload(); empty: nothing.
-  const std::string& concern() const { return concern_; }
+  std::string concern() const;
   /// Of connections that begin now; they keep it. Only when loaded().
-  const std::shared_ptr<boost::asio::ssl::context>& context() const { return in_use_.context; }
+  std::shared_ptr<boost::asio::ssl::context> context() const { return current().context; }
 
   /// Whoever speaks no TLS is spoken to without, on other machines as well: while a cluster turns it on (SE4).
   void allow_plain() { plain_allowed_ = true; }
-  bool plain_allowed() const { return plain_allowed_ && !in_use_.required; }
+  bool plain_allowed() const { return plain_allowed_ && !current().required; }
   /// As long as the directory is empty all is as if there were no keys: it is where they would be, and nobody has asked for them.
   void may_be_missing() { may_be_missing_ = true; }
   bool missing() const { return may_be_missing_ && !loaded(); }
@@ -65,8 +71,11 @@ class Keys {
 
  private:
   explicit Keys(std::string place) : place_{std::move(place)} {}
+  KeysInUse current() const;
 
   std::string place_;
+  std::atomic<Instant> refreshed_{};
+  mutable std::mutex mutex_;  // guards the next two
   KeysInUse in_use_;
   std::string concern_;
   TrafficLimits traffic_;

@@ -47,7 +47,8 @@ uint64_t open_descriptors() {
 /// Of the certificate in use, which may be older than the file.
 std::optional<std::time_t> certificate_end() {
   const auto& keys = Keys::in_use();
-  const X509* const certificate = keys && keys->loaded() ? SSL_CTX_get0_certificate(keys->context()->native_handle()) : nullptr;
+  const auto context = keys ? keys->context() : nullptr;
+  const X509* const certificate = context ? SSL_CTX_get0_certificate(context->native_handle()) : nullptr;
   std::tm end{};
   if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1) return std::nullopt;
   return timegm(&end);

@@ -74,7 +74,8 @@ std::vector<int64_t> ends_at(SSL_CTX* context, const std::string& text) {
 std::vector<keeper::KeyEnd> key_ends(const std::vector<Server>& servers) {
   const auto& keys = net::Keys::in_use();
   if (!keys || !keys->loaded()) return {};
-  SSL_CTX* const context = keys->context()->native_handle();
+  const auto held = keys->context();
+  SSL_CTX* const context = held->native_handle();
   std::vector<keeper::KeyEnd> all;
   std::optional<int64_t> authority;
   for (size_t first = 0; first < servers.size(); first += handshakes_at_once) {
@@ -95,7 +96,8 @@ std::vector<keeper::KeyEnd> key_ends(const std::vector<Server>& servers) {
 bool has_all_rights() {
   const auto& keys = net::Keys::in_use();
   if (!keys || !keys->loaded()) return true;
-  const X509* own = SSL_CTX_get0_certificate(keys->context()->native_handle());
+  const auto context = keys->context();
+  const X509* own = SSL_CTX_get0_certificate(context->native_handle());
   std::array<char, 32> rank{};
   if (own != nullptr) X509_NAME_get_text_by_NID(X509_get_subject_name(own), NID_organizationalUnitName, rank.data(), rank.size());
   return rank.data() == to_string(proto::PeerRole::member);
