@@ -120,7 +120,7 @@ paid_once() {
 }
 
 test_expect_success 'everything, into a new cluster' '
-	another_cluster whole && ddb-backup restore saved --to "$moment" && is_whole backup "$source" "" && paid_once &&
+	ddb-backup rehearse saved --scratch . && another_cluster whole && ddb-backup restore saved --to "$moment" && is_whole backup "$source" "" && paid_once &&
 	test "$(ddb-oracle get --no-header --tsv config/collect_age | cut -f 2)" = 900 &&
 	test "$(psql -XAt "$DDB_PG" -c "SELECT count(*) FROM pg_roles WHERE rolname IN ('\''keeper'\'', '\''guest'\'')")" = 2
 '

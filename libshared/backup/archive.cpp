@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "backup/chain_check.hpp"
+#include "backup/suspect.hpp"
 #include "backup/times.hpp"
 #include "sql/row/nameless_file.hpp"
 #include "wal/posix_fs.hpp"
@@ -37,8 +38,9 @@ std::unexpected<Error> foreign(const std::string& name) {
 /// Segments as they follow each other.
 class Chain {
  public:
-  /// `until`: zero: there is no end. Without a visitor's functions it only checks.
-  Chain(Timestamp until, Visitor visitor) : until_{until}, visitor_{std::move(visitor)} {}
+  /// `until`: zero: there is no end. Without a visitor's functions it only checks. It adds to `suspects`.
+  explicit Chain(Archive::Suspects& suspects, Timestamp until = {}, Visitor visitor = {})
+      : suspects_{suspects}, until_{until}, visitor_{std::move(visitor)} {}
 
   Timestamp position() const { return last_.to; }
   uint64_t cluster() const { return last_.cluster; }
@@ -61,6 +63,7 @@ class Chain {
       if (named != nullptr && ((!end && head.from != named->from) || head.to > named->to)) return not_as_named(file);
       end = head.to;
       if (auto fits = check(head, file.name(), offset); !fits) return fits;
+      if (auto why = suspicion(head, file.name())) suspects_.emplace(head.to, *std::move(why));
       const Part part{head.from ? Kind::incr : Kind::full, head.from, head.to};
       if (auto taken = take(head, reader); !taken) return taken;
       if (!visitor_.head) seen_.emplace_back(part).bytes = reader.bytes() - offset;
@@ -102,6 +105,7 @@ class Chain {
     }
   }
 
+  Archive::Suspects& suspects_;
   const Timestamp until_;
   const Visitor visitor_;
   Head last_;
@@ -152,7 +156,7 @@ Result<Parts> Archive::list() { return stream_ ? verify() : list_parts(path_); }
 
 Result<Parts> Archive::verify() {
   if (stream_) {
-    Chain chain{{}, {}};
+    Chain chain{suspects_};
     if (auto read = chain.read(*stream_, nullptr); !read) return std::unexpected(read.error());
     return std::move(chain.seen());
   }
@@ -162,7 +166,7 @@ Result<Parts> Archive::verify() {
   if (!parts) return parts;
   uint64_t cluster = 0;
   for (const Part& part : *parts) {
-    Chain chain{{}, {}};
+    Chain chain{suspects_};
     const auto read = read_part(path_, part, chain);
     if (!read && read.error().code == Code::not_found) continue;  // merged or pruned meanwhile
     if (!read) return std::unexpected(read.error());
@@ -201,7 +205,7 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
     const auto head = [&](Head& next) {
       return until && !next.from && next.to > until ? begins_later(path_, next.to) : visitor.head(next);
     };
-    Chain chain{until, {head, visitor.records}};
+    Chain chain{suspects_, until, {head, visitor.records}};
     if (auto read = chain.read(*stream_, nullptr); !read) return read;
     return check_arrival(path_, chain, until);
   }
@@ -214,7 +218,7 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
     if (first != parts->end()) return begins_later(path_, first->to);
     return fail(Code::bad_data, path_ + " has incremental backups only", "add the full backup that they follow");
   }
-  Chain chain{until, visitor};
+  Chain chain{suspects_, until, visitor};
   if (auto read = read_part(path_, *base, chain); !read) return read;
   for (int listings = 0; !chain.has_arrived();) {
     if (const Part* const next = part_after(*parts, chain.position())) {
@@ -281,7 +285,8 @@ Result<void> Archive::survey(const std::function<Result<void>(Head& head)>& visi
       trouble(head.error());
       continue;
     }
-    Chain chain{{}, {next_head, {}}};
+    if (auto why = suspicion(*head, path_ + "/" + base.name())) suspects_.emplace(head->to, *std::move(why));
+    Chain chain{suspects_, {}, {next_head, {}}};
     chain.start_behind(*head);
     seen = *std::move(head);
     for (const Part* next = nullptr; tell(), visited && (next = part_after(*parts, reached)) != nullptr;) {
@@ -303,10 +308,14 @@ Result<Parts> Archive::prune(Duration keep) {
   if (!parts) return parts;
   Parts old = outdated(*parts, keep);
   if (old.empty()) return old;
-  Chain chain{{}, {}};
+  Chain chain{suspects_};
   if (auto read = read_part(path_, *full_before(*parts, earlier(parts->back().to, keep)), chain); !read) {
     read.error().hint = "nothing was removed: take a new full backup, or remove that file";
     return std::unexpected(read.error());
+  }
+  if (const auto suspect = suspects_.find(chain.position()); suspect != suspects_.end()) {
+    suspect->second.hint = "nothing is removed until a full backup of this release is older than --keep";
+    return Parts{};
   }
   for (const Part& part : old) {
     const auto removed = wal::posix_files().remove(path_ + "/" + part.name());

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -38,8 +39,12 @@ class Archive {
   /// The heads of all chains, oldest first: a full backup's, and those of the increments that lead on from it. Of full backups in a
   /// directory it reads no more. A damaged file there ends its chain; `trouble` hears of it, and of increments that nothing leads to.
   Result<void> survey(const std::function<Result<void>(Head& head)>& visit, const std::function<void(const Error&)>& trouble);
-  /// Removes the files that outdated() names, once the full backup that replaces them is checked.
+  /// Removes the files that outdated() names, once the full backup that replaces them is checked; none if that one is suspect.
   Result<Parts> prune(Duration keep);
+
+  /// Why full backups that these calls have read may lack rows (J22), by their moments.
+  using Suspects = std::map<Timestamp, Error>;
+  const Suspects& suspects() const { return suspects_; }
 
  private:
   Archive(std::string path, std::optional<File> stream) : path_{std::move(path)}, stream_{std::move(stream)} {}
@@ -50,6 +55,7 @@ class Archive {
 
   std::string path_;
   std::optional<File> stream_;
+  Suspects suspects_;
 };
 
 /// Of the file's first segment.

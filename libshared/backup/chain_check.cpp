@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <ranges>
 
+#include "backup/archive.hpp"
 #include "backup/file.hpp"
 #include "backup/format.hpp"
+#include "backup/suspect.hpp"
 
 namespace ddb::backup {
 
@@ -32,6 +34,10 @@ Result<Timestamp> ChainCheck::last_moment() {
     if (!check(base)) {
       end = base.to.prev();
       continue;
+    }
+    if (const std::string path = directory_ + "/" + base.name(); std::exchange(base_, path) != path) {
+      const auto head = read_head(path);
+      suspect_ = head ? suspicion(*head, path) : head.error();
     }
     Timestamp reached = base.to;
     for (const Part* next = nullptr; (next = part_after(*parts, reached)) != nullptr && check(*next);) reached = next->to;

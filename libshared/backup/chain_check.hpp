@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -20,10 +21,14 @@ class ChainCheck {
 
   /// The last moment that a restore reaches with whole files; zero: none, or the directory is gone. Errors: io.
   Result<Timestamp> last_moment();
+  /// Why the full backup that last_moment() began with may lack rows (J22); nullopt: it is not suspect.
+  const std::optional<Error>& suspect() const { return suspect_; }
 
  private:
   const std::string directory_;
   std::map<std::string, uint64_t> whole_;  // sizes by name
+  std::string base_;                       // the path of that full backup
+  std::optional<Error> suspect_;
 };
 
 }  // namespace ddb::backup

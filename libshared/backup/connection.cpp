@@ -5,6 +5,7 @@
 
 #include "proto/schema_head.hpp"
 #include "sql/catalog/databases.hpp"
+#include "sql/session.hpp"
 
 namespace ddb::backup {
 
@@ -47,6 +48,16 @@ Result<std::unique_ptr<gateway::OpenDatabase>> Connection::open_database(uint64_
   const auto opened = database->open(kv_, catalog_options());
   if (!opened) return std::unexpected(opened.error());
   return database;
+}
+
+Result<void> Connection::with_session(uint64_t number, const std::function<Result<void>(sql::Session&)>& work) {
+  const auto database = open_database(number);
+  if (!database) return std::unexpected(database.error());
+  auto session = sql::Session::open(kv_, (*database)->catalog(), {.yield = [this] { sleep({}); }});
+  auto done = session ? work(**session) : std::unexpected(session.error());
+  if (session) session->reset();
+  (*database)->close();
+  return done;
 }
 
 sql::CatalogOptions Connection::catalog_options() {

@@ -11,6 +11,10 @@
 #include "server/worker.hpp"
 #include "sql/catalog/journal.hpp"
 
+namespace ddb::sql {
+class Session;
+}
+
 namespace ddb::backup {
 
 /// Belongs to one loop and its thread. All but run() and note() is for the job, which is a fiber.
@@ -27,6 +31,8 @@ class Connection {
 
   /// For SQL sessions in that database; zero is the main one. The caller closes it. Errors: of env::Meta.
   Result<std::unique_ptr<gateway::OpenDatabase>> open_database(uint64_t number);
+  /// Runs `work` in a session of that database, with all rights. Errors: those of `work` and of open_database().
+  Result<void> with_session(uint64_t number, const std::function<Result<void>(sql::Session&)>& work);
   sql::CatalogOptions catalog_options();
 
   /// Tells the user what is no error.

@@ -84,16 +84,17 @@ bool ends_segment(BytesView tail) {
          tail.size() - at - block_header_bytes == little_endian(tail.substr(at + 8, 4));
 }
 
-void RecordBlock::add(BytesView key, Timestamp ts, std::optional<BytesView> value) {
+void RecordBlock::add(BytesView key, Timestamp ts, std::optional<BytesView> value, bool is_new) {
   if (count_++ == 0) {
     bytes_.reserve(bytes_usual + block_slack_bytes);
     bytes_.resize(array_header_bytes_max);
   }
   codec::Packer packer{bytes_};
-  packer.array(3);
+  packer.array(is_new ? 4 : 3);
   packer.bin(key);
   packer.u64(ts.value);
   value ? packer.bin(*value) : packer.nil();
+  if (is_new) packer.boolean(true);
 }
 
 BytesView RecordBlock::payload() {

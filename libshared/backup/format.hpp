@@ -24,6 +24,18 @@ constexpr uint32_t format_version = 1;
 /// Keys and values of the metadata, by key.
 using Metadata = std::vector<env::KeyValue>;
 
+/// How many rows the nodes counted in a table (J21).
+struct RowCount {
+  uint64_t table = 0;
+  uint64_t rows_id = 0;  // sql::Table::rows, which changes when the table is truncated or moved
+  int64_t rows = 0;
+
+  bool operator==(const RowCount&) const = default;
+  static constexpr auto fields() { return FieldList<&RowCount::table, &RowCount::rows_id, &RowCount::rows>{}; }
+};
+/// Sorted by table.
+using RowCounts = std::vector<RowCount>;
+
 struct Head {
   uint32_t format = format_version;
   uint64_t cluster = 0;
@@ -34,11 +46,12 @@ struct Head {
   Metadata numbers{};                         // of rows and sequences, read after `to`
   Revision revision{};                        // of the metadata, before the definitions were read; zero: unknown
   std::vector<sql::JournalRecord> journal{};  // of an increment: the writes since `from`, and maybe some earlier ones (J17)
+  std::optional<RowCounts> counts{};          // at `to`; empty in an increment of `follow`; nullopt: written before release 0.4.0
 
   bool operator==(const Head&) const = default;
   static constexpr auto fields() {
     return FieldList<&Head::format, &Head::cluster, &Head::from, &Head::to, &Head::recovered, &Head::definitions, &Head::numbers,
-                     &Head::revision, &Head::journal>{};
+                     &Head::revision, &Head::journal, &Head::counts>{};
   }
 };
 
@@ -47,9 +60,10 @@ struct Record {
   Bytes key;
   Timestamp ts;                // zero in a full backup
   std::optional<Bytes> value;  // nullopt: erased
+  bool is_new = false;         // the key had no value before; only set in increments that have Head::counts
 
   bool operator==(const Record&) const = default;
-  static constexpr auto fields() { return FieldList<&Record::key, &Record::ts, &Record::value>{}; }
+  static constexpr auto fields() { return FieldList<&Record::key, &Record::ts, &Record::value, &Record::is_new>{}; }
 };
 
 enum class BlockKind : uint8_t { head = 1, records = 2, end = 3 };
@@ -60,7 +74,7 @@ class RecordBlock {
   static constexpr size_t bytes_usual = 256 << 10;
 
   /// The members of a Record.
-  void add(BytesView key, Timestamp ts, std::optional<BytesView> value);
+  void add(BytesView key, Timestamp ts, std::optional<BytesView> value, bool is_new = false);
   bool full() const { return bytes_.size() >= bytes_usual; }
   uint32_t count() const { return count_; }
   /// Valid until the next call.

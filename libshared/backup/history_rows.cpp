@@ -85,6 +85,7 @@ Result<HistoryRows> read_history(const std::string& path) {
       archive->survey([&](Head& head) { return history.add(head); }, [&](const Error& error) { rows.damage = error; });
   const auto losses = surveyed ? history.losses() : std::unexpected(surveyed.error());
   if (!losses) return std::unexpected(losses.error());
+  rows.suspects = archive->suspects();
   rows.spans.assign(history.spans().rbegin(), history.spans().rend());
   for (const Loss& loss : *losses | std::views::reverse) {
     const bool is_exact = loss.before == loss.after.prev();
@@ -107,6 +108,7 @@ Result<void> print_history(cli::Context& context, const std::string& path) {
     out.row(loss.event, shown(loss.from), loss.to ? shown(*loss.to) : none, loss.database.empty() ? none : loss.database,
             loss.object, loss.undo);
   }
+  for (const auto& [moment, why] : rows->suspects) context.note(to_string(why));
   return rows->damage ? std::unexpected(*rows->damage) : Result<void>{};
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/archive.hpp"
 #include "backup/history.hpp"
 #include "cli/tool.hpp"
 
@@ -24,6 +25,7 @@ struct HistoryRows {
   std::vector<RestorableSpan> spans;
   std::vector<LossRow> losses;
   std::optional<Error> damage;  // a file ends a chain
+  Archive::Suspects suspects{};
 };
 
 /// `path`: a directory, a file, or "-". Errors: of Archive and History.

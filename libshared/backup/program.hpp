@@ -18,6 +18,9 @@ class ClusterArguments {
   /// Runs a job there. `creates`: a directory that --data names need not hold a database yet.
   Result<void> run(cli::Context& context, bool creates, const std::function<Result<void>(Connection& connection)>& job) const;
 
+  /// Has the effect of --data.
+  void set_directory(const std::string& directory) { directory_ = directory; }
+
  private:
   std::string directory_;
   std::chrono::microseconds timeout_ = std::chrono::seconds{10};

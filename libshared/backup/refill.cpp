@@ -183,19 +183,14 @@ Result<void> check_refill(const TablePair& tables) {
 
 Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, uint64_t database,
                         const std::vector<TablePair>& tables) {
-  const auto open = connection.open_database(database);
-  if (!open) return std::unexpected(open.error());
-  const auto work = [&]() -> Result<uint64_t> {
-    const auto yield = [&] { connection.sleep({}); };
-    const auto session = sql::Session::open(connection.kv(), (*open)->catalog(), {.yield = yield});
-    if (!session) return std::unexpected(session.error());
-    Refill refill{**session, tables};
-    if (auto read = refill.read(archive, at, yield); !read) return std::unexpected(read.error());
-    return refill.insert();
-  };
-  auto count = work();
-  (*open)->close();
-  return count;
+  Result<uint64_t> count;
+  const auto done = connection.with_session(database, [&](sql::Session& session) {
+    Refill refill{session, tables};
+    auto read = refill.read(archive, at, [&] { connection.sleep({}); });
+    if (read) count = refill.insert();
+    return read;
+  });
+  return done ? count : std::unexpected(done.error());
 }
 
 }  // namespace ddb::backup

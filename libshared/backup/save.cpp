@@ -21,7 +21,9 @@
 #include "backup/hold.hpp"
 #include "backup/markers.hpp"
 #include "backup/moment.hpp"
+#include "backup/row_counts.hpp"
 #include "backup/scan.hpp"
+#include "backup/suspect.hpp"
 #include "backup/throttle.hpp"
 #include "backup/times.hpp"
 #include "cli/progress.hpp"
@@ -39,7 +41,7 @@ namespace ddb::backup {
 namespace {
 
 constexpr const char* last_backup_key = "backup/last";    // "SECONDS KIND BYTES", for ddb-status and the metrics
-constexpr const char* last_stream_key = "backup/stream";  // "TIMESTAMP RECOVERED" of the last one on standard output
+constexpr const char* last_stream_key = "backup/stream";  // "TIMESTAMP RECOVERED proven" of the last one on standard output
 constexpr const char* full_lock = "full";
 constexpr const char* increment_lock = "incr";
 constexpr Duration hold_while_running = std::chrono::minutes{10};
@@ -54,6 +56,13 @@ struct Base {
   Revision recovered;
   Revision revision{};                             // of the metadata; zero: unknown
   std::optional<std::vector<Revision>> written{};  // as SavedMetadata's; nullopt: unknown
+  RowCounts counts{};                              // at `at`, as far as they are known
+};
+
+/// What the counts in a segment's head are compared with (J21).
+struct Proof {
+  std::vector<DatabaseSchema> databases{};  // at the segment's end
+  Tally tally{};                            // the rows at its beginning, and the records so far
 };
 
 /// Compresses and writes a block on a thread, while the next one is read (J16).
@@ -70,8 +79,8 @@ class BackgroundWriter {
     return aside_.start([this, head] { return writer_.begin(head); });
   }
 
-  Result<void> add(BytesView key, Timestamp ts, std::optional<BytesView> value) {
-    block_.add(key, ts, value);
+  Result<void> add(BytesView key, Timestamp ts, std::optional<BytesView> value, bool is_new) {
+    block_.add(key, ts, value, is_new);
     return block_.full() ? hand_over(false) : Result<void>{};
   }
 
@@ -241,7 +250,9 @@ class Saver {
     if (!head) return fail(Code::not_found, head.error().message);
     if (head->cluster != connection_.cluster())
       return fail(Code::refused, options_.path + " has backups of another cluster", "name another directory");
-    return Base{parts->back().to, head->recovered};
+    Base base{parts->back().to, head->recovered};
+    if (head->counts && head->to == base.at) base.counts = *head->counts;
+    return base;
   }
 
   Result<Base> find_last_stream() {
@@ -249,8 +260,13 @@ class Saver {
     if (!last) return std::unexpected(last.error());
     Base base;
     std::istringstream text{last->entries.empty() ? "" : last->entries.front().value};
-    if (text >> base.at.value >> base.recovered.value && base.at) return base;
-    return fail(Code::not_found, "no backup has gone to standard output yet");
+    if (!(text >> base.at.value >> base.recovered.value) || !base.at)
+      return fail(Code::not_found, "no backup has gone to standard output yet");
+    if (std::string proven; text >> proven) return base;
+    const auto grouped = connection_.persist([&] { return grouped_tables(connection_.meta()); });
+    if (!grouped) return std::unexpected(grouped.error());
+    if (grouped->empty()) return base;
+    return fail(Code::not_found, "the last backup is suspect: release 0.3.0 may have left out grouped or spread tables");  // J22
   }
 
   void start_over(const std::string& why) {
@@ -264,7 +280,10 @@ class Saver {
     if (!base_ || is_stream()) return {};
     const auto last = chain_.last_moment();
     if (!last) return std::unexpected(last.error());
-    if (*last >= base_->at) return {};
+    if (*last >= base_->at) {
+      if (chain_.suspect()) start_over(chain_.suspect()->message);  // J22
+      return {};
+    }
     start_over(fmt::format("a backup is missing from {}, or is cut off", options_.path));
     // The full backup may take hours, or fail.
     const std::string text = fmt::format("{} {} 0", last->millis() / 1000, *last ? "broken" : "none");
@@ -325,10 +344,17 @@ class Saver {
     if (base_) connection_.sleep(std::min(closing_wait, options_.every / 2));
     Part part{base_ ? kind : Kind::full, head.from, head.to};
     auto written = base_ ? add_journal(connection_, std::move(journal), base_->revision, head) : Result<void>{};
+    auto proof = written ? count(part.kind, saved.definitions, head) : std::unexpected(written.error());
+    if (!proof) written = std::unexpected(proof.error());
     if (written) written = add_definitions(saved, numbers, head);
-    if (written) written = is_stream() ? to_stream(head, spans, part) : to_directory(head, spans, part);
+    const auto fill = [&](File& file) { return write(head, spans, *proof, file, part); };
+    if (written) written = is_stream() ? to_stream(fill) : publish(part, fill);
     if (!written && written.error().code == Code::too_old && base_ && !is_stream()) {
       start_over("the changes since " + shown(base_->at) + " are no longer kept");
+      return take(kind);
+    }
+    if (!written && written.error().code == Code::bad_data && base_ && !is_stream()) {
+      start_over(written.error().message);
       return take(kind);
     }
     if (!written) return std::unexpected(written.error());
@@ -343,6 +369,22 @@ class Saver {
     return moment;
   }
 
+  /// J21: puts the nodes' counts into the head. `follow` has no time to read every table for each increment.
+  Result<Proof> count(Kind kind, const Metadata& definitions, Head& head) {
+    head.counts.emplace();
+    if (kind == Kind::follow) return Proof{};
+    MetadataView view{definitions};
+    auto databases = read_schemas(view);
+    auto counts = databases ? count_rows(connection_, *databases, head.to) : std::unexpected(databases.error());
+    if (!counts) return std::unexpected(counts.error());
+    head.counts = *std::move(counts);
+    const auto before = base_ ? count_rows(connection_, *databases, base_->at, base_->counts) : RowCounts{};
+    if (!before) return std::unexpected(before.error());
+    Proof proof{*std::move(databases)};
+    proof.tally.add(*before);
+    return proof;
+  }
+
   /// An increment leaves them out if nothing has changed them.
   Result<void> add_definitions(SavedMetadata& saved, const ExactNumbers& numbers, Head& head) {
     const auto has_commits = base_ ? ExactNumbers::correct_journal(connection_, head) : false;
@@ -352,14 +394,10 @@ class Saver {
     return numbers.correct(connection_, head.to, *head.definitions);
   }
 
-  Result<void> to_stream(const Head& head, const std::vector<env::KeySpan>& spans, Part& part) {
+  Result<void> to_stream(const std::function<Result<void>(File&)>& fill) {
     File out{STDOUT_FILENO, "standard output"};
-    if (auto written = write(head, spans, out, part); !written) return written;
+    if (auto written = fill(out); !written) return written;
     return connection_.aside([&] { return out.is_regular() ? out.sync() : out.drain(); });
-  }
-
-  Result<void> to_directory(const Head& head, const std::vector<env::KeySpan>& spans, Part& part) {
-    return publish(part, [&](File& file) { return write(head, spans, file, part); });
   }
 
   /// The file appears whole, or not at all.
@@ -371,7 +409,7 @@ class Saver {
     return done;
   }
 
-  Result<void> write(const Head& head, const std::vector<env::KeySpan>& spans, File& file, Part& part) {
+  Result<void> write(const Head& head, const std::vector<env::KeySpan>& spans, Proof& proof, File& file, Part& part) {
     BackgroundWriter writer{connection_, file};
     Throttle throttle{options_.rate, net::Loop::now()};
     cli::Progress progress{"ddb-backup", "keys"};
@@ -379,20 +417,23 @@ class Saver {
         fmt::format("{} backup to {}", head.from ? "incremental" : "full", is_stream() ? "a stream" : options_.path);
     sql::WorkNotice notice{connection_.meta(), net::Loop::now, {.kind = "backup", .what = what, .unit = "ranges"}};
     uint64_t count = 0;
-    const auto add = [&](BytesView key, Timestamp ts, std::optional<BytesView> value) {
+    const auto add = [&](BytesView key, Timestamp ts, std::optional<BytesView> value, bool is_new) {
       if (throttle.passed(key.size() + (value ? value->size() : 0))) {
         if (const Duration pause = throttle.pause(net::Loop::now()); pause > Duration{}) connection_.sleep(pause);
       }
       progress.update(++count);
       if (count % keys_between_notices == 0 && notice.is_due()) tell_place(notice, key);
-      return writer.add(key, ts, value);
+      if (is_new || !value) proof.tally.add(key, is_new ? 1 : -1);
+      return writer.add(key, ts, value, is_new && head.from);
     };
-    const auto add_key = [&](env::KeyValue& pair) { return add(pair.key, {}, pair.value); };
-    const auto add_change = [&](const Change& change) { return add(change.key, change.ts, change.after); };
+    const auto add_key = [&](env::KeyValue& pair) { return add(pair.key, {}, pair.value, true); };
+    const auto add_change = [&](const Change& change) { return add(change.key, change.ts, change.after, !change.before); };
     auto done = writer.begin(head);
     for (auto span = spans.begin(); done && span != spans.end(); ++span)
       done = head.from ? scan_changes(connection_, *span, head.from, head.to, add_change)
                        : scan_keys(connection_, *span, head.to, add_key);
+    // A stream without its end cannot be taken for a backup.
+    if (done) done = compare_rows(proof.databases, *head.counts, proof.tally);
     if (!done) {
       writer.give_up();
       return done;
@@ -412,8 +453,10 @@ class Saver {
 
   Result<void> record(const Part& part) {
     std::vector<env::MetaOp> ops{
-        {last_backup_key, fmt::format("{} {} {}", part.to.millis() / 1000, name_of(part.kind), part.bytes), {}, {}}};
-    if (is_stream()) ops.push_back({last_stream_key, fmt::format("{} {}", base_->at.value, base_->recovered.value), {}, {}});
+        {last_backup_key, fmt::format("{} {} {}", part.to.millis() / 1000, name_of(part.kind), part.bytes), {}, {}},
+        {proven_key, "yes", {}, {}}};
+    if (is_stream())
+      ops.push_back({last_stream_key, fmt::format("{} {} proven", base_->at.value, base_->recovered.value), {}, {}});
     const auto done = connection_.persist([&] { return connection_.meta().txn({}, ops); });
     if (done) return {};
     return fail(done.error().code, "the backup is complete, but the cluster could not note that: " + done.error().message);

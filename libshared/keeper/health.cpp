@@ -283,6 +283,9 @@ class Diagnosis {
       const std::string left = kind == "none" ? "no moment" : "nothing of the last " + brief_time(age);
       warn("backup", "a backup file is missing or cut off: " + left + " can be restored",
            "ddb-backup has begun a full backup: see that it ends, and why the file went");
+    } else if (health_.backup->is_suspect) {
+      warn("backup", "the last backup is suspect: release 0.3.0 may have left out the rows of grouped or spread tables",
+           "ddb-backup full DIR with this release, and restart ddb-backup follow: ddb-upgrade(7)");
     } else if (age > limits_.backup_age.value_or(backup_age_usual)) {
       warn("backup", "the last backup is " + brief_time(age) + " old", remedy);
     }

@@ -71,6 +71,7 @@ struct LastBackup {
   int64_t at = 0;  // Unix seconds of the moment that was saved
   std::string kind{};
   uint64_t bytes = 0;
+  bool is_suspect = false;  // release 0.3.0 took it, and there are grouped or spread tables (J22)
 };
 /// "SECONDS KIND BYTES"; later words are ignored. nullopt: it is something else.
 std::optional<LastBackup> parse_last_backup(std::string_view text);

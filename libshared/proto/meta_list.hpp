@@ -60,6 +60,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"activity/", nothing, cluster, left_out, little, ignores},
       MetaKey{"advisory_lock/", nothing, database, left_out, little, ignores},
       MetaKey{"backup/last", nothing, cluster, left_out, little, ignores},
+      MetaKey{"backup/proven", nothing, cluster, left_out, little, ignores},
       MetaKey{"backup/stream", nothing, cluster, left_out, little, ignores},
       MetaKey{"claim/", nothing, cluster, left_out, little, knows},
       MetaKey{"clients/", nothing, database, left_out, little, ignores},

@@ -135,11 +135,12 @@ std::vector<std::pair<std::string, std::string>> facts_of(const ClusterHealth& h
 
 std::string backup_fact(const ClusterHealth& health) {
   if (!health.backup) return "none is recorded: see ddb-oncall(7)";
-  const auto& [at, kind, bytes] = *health.backup;
+  const auto& [at, kind, bytes, is_suspect] = *health.backup;
   if (kind == "none") return "none can be restored: a file is missing";
-  return fmt::format("{} ago ({}), restores up to {}Z", brief_time(std::chrono::seconds{health.now - at}),
-                     kind == "broken" ? "a later file is missing" : kind + ", " + brief_size(bytes),
-                     cli::utc(static_cast<uint64_t>(at) * 1000).substr(0, sizeof "2026-01-31T12:00:00" - 1));
+  return fmt::format(
+      "{} ago ({}), restores up to {}Z", brief_time(std::chrono::seconds{health.now - at}),
+      kind == "broken" ? "a later file is missing" : kind + ", " + brief_size(bytes) + (is_suspect ? ", suspect" : ""),
+      cli::utc(static_cast<uint64_t>(at) * 1000).substr(0, sizeof "2026-01-31T12:00:00" - 1));
 }
 
 }  // namespace ddb::status

@@ -6,6 +6,7 @@
 #include <map>
 #include <thread>
 
+#include "backup/suspect.hpp"
 #include "client/admin_client.hpp"
 #include "codec/archive.hpp"
 #include "codec/group_key.hpp"
@@ -173,13 +174,23 @@ class Looker {
         node.silent_for = policy::time_since(silent->second.since, *now);
     read_settings();
     read_gateways();
-    for (const auto& entry : read(last_backup_key).entries) health_.backup = keeper::parse_last_backup(entry.value);
+    read_backup();
     if (!so_far_) return;
     const auto levels = client::await<proto::OracleReply>(scheduler_, [&](client::Done<proto::OracleReply> done) {
       cluster_.oracle().call(proto::LevelRequest{}, std::move(done));
     });
     // UP4: an earlier release does not know the question.
     if (const auto* known = levels ? std::get_if<proto::LevelReply>(&*levels) : nullptr) health_.levels = *known;
+  }
+
+  void read_backup() {
+    const auto entries = read_under("backup/").entries;
+    const auto last = std::ranges::find(entries, last_backup_key, &env::MetaEntry::key),
+               proven = std::ranges::find(entries, backup::proven_key, &env::MetaEntry::key);
+    if (last != entries.end()) health_.backup = keeper::parse_last_backup(last->value);
+    if (!health_.backup || (proven != entries.end() && proven->mod_revision == last->mod_revision)) return;
+    const auto grouped = backup::grouped_tables(admin_client_.meta());
+    health_.backup->is_suspect = grouped && !grouped->empty();
   }
 
   /// One that was killed and started again is there twice, until its first lease has run out: the later one counts.

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <signal.h>
 
+#include <cstdlib>
 #include <functional>
 #include <optional>
 #include <string>
@@ -9,8 +10,10 @@
 #include "backup/background.hpp"
 #include "backup/history_rows.hpp"
 #include "backup/program.hpp"
+#include "backup/rehearsal.hpp"
 #include "backup/restore.hpp"
 #include "backup/save.hpp"
+#include "backup/scratch_directory.hpp"
 #include "backup/times.hpp"
 #include "pg/routine/library.hpp"
 
@@ -27,6 +30,7 @@ struct Arguments {
   uint32_t rate = 120;  // J16
   std::string keep;
   std::string to;
+  std::string scratch;
   backup::Wanted wanted;
 };
 
@@ -60,13 +64,31 @@ void print(cli::Output& out, const backup::Parts& parts) {
   }
 }
 
+/// J22: a suspect full backup is an error if its moment is `vital`, and otherwise a warning.
+Result<void> report_suspects(cli::Context& context, const backup::Archive& archive, Timestamp vital = {}) {
+  for (const auto& [moment, why] : archive.suspects()) {
+    if (moment == vital) return std::unexpected(why);
+    context.note(to_string(why));
+  }
+  return {};
+}
+
 Result<void> show(cli::Context& context, const Arguments& arguments,
                   const std::function<Result<backup::Parts>(backup::Archive&)>& work) {
   auto archive = backup::Archive::open(arguments.path);
   const auto parts = archive ? work(*archive) : std::unexpected(archive.error());
   if (!parts) return std::unexpected(parts.error());
   print(context.out(), *parts);
-  return {};
+  return report_suspects(context, *archive);
+}
+
+Result<void> verify(cli::Context& context, const Arguments& arguments) {
+  auto archive = backup::Archive::open(arguments.path);
+  const auto parts = archive ? archive->verify() : std::unexpected(archive.error());
+  if (!parts) return std::unexpected(parts.error());
+  print(context.out(), *parts);
+  const backup::Part* const newest = backup::full_before(*parts, Timestamp{UINT64_MAX});
+  return report_suspects(context, *archive, newest != nullptr ? newest->to : Timestamp{});
 }
 
 Result<void> prune(cli::Context& context, const Arguments& arguments) {
@@ -92,7 +114,29 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
     if (wanted.missing) context.note(fmt::format("rows added to tables that existed: {}", restored->added_rows));
     context.out().columns({"moment", "databases", "tables", "timestamp"});
     context.out().row(backup::shown(restored->at), restored->databases, restored->tables, restored->at);
+    return report_suspects(context, *archive);
+  });
+}
+
+Result<void> rehearse(cli::Context& context, const Arguments& arguments) {
+  auto archive = backup::Archive::open(arguments.path);
+  if (!archive) return std::unexpected(archive.error());
+  const auto job = [&](backup::Connection& connection) -> Result<void> {
+    const auto at = backup::read_moment(connection, "--to", arguments.to);
+    const auto done = at ? backup::rehearse(connection, *archive, *at) : std::unexpected(at.error());
+    if (!archive->suspects().empty()) return std::unexpected(archive->suspects().begin()->second);
+    if (!done) return std::unexpected(done.error());
+    const backup::Restored& restored = done->restored;
+    context.out().columns({"moment", "databases", "tables", "rows", "timestamp"});
+    context.out().row(backup::shown(restored.at), restored.databases, restored.tables, done->rows, restored.at);
     return {};
+  };
+  const char* const temporary = std::getenv("TMPDIR");
+  const std::string usual = temporary != nullptr && *temporary != '\0' ? temporary : "/var/tmp";
+  return backup::with_scratch_directory(arguments.scratch.empty() ? usual : arguments.scratch, [&](const std::string& path) {
+    backup::ClusterArguments scratch;
+    scratch.set_directory(path + "/data");
+    return scratch.run(context, true, job);
   });
 }
 
@@ -128,8 +172,13 @@ int main(int argc, char** argv) {
     return show(context, arguments, &backup::Archive::list);
   });
   reads("verify", "read the backups, and check that they are whole").with_output().action([&](cli::Context& context) {
-    return show(context, arguments, &backup::Archive::verify);
+    return verify(context, arguments);
   });
+  reads("rehearse", "restore into a scratch directory, check its rows and indexes, and remove it")
+      .with_output()
+      .option("--to", arguments.to, "as of this time, as for restore; default: the last moment")
+      .option("--scratch", arguments.scratch, "make the scratch directory in this one; default: $TMPDIR or /var/tmp")
+      .action([&](cli::Context& context) { return rehearse(context, arguments); });
   reads("history", "print what can be restored, and each DROP and TRUNCATE with the command that undoes it")
       .with_output()
       .action([&](cli::Context& context) { return backup::print_history(context, arguments.path); });
