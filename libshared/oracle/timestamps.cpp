@@ -17,6 +17,7 @@ static_assert(wall_millis_max < uint64_t{1} << 47);
 
 /// Time is steered by no more than this factor, either way (3).
 constexpr int steer = 2;
+constexpr Duration reach_min = milliseconds{4};
 
 Duration to_time(uint64_t wall_millis) { return milliseconds{std::min(wall_millis, wall_millis_max)}; }
 Duration to_time(Timestamp mark) { return milliseconds{mark.millis()}; }
@@ -44,7 +45,7 @@ void Clock::start(Timestamp mark, Instant now, uint64_t wall_millis) {
                                                                            : floor;
   running_ = true;
   time_ = std::max(floor, believed);
-  at_ = now;
+  at_ = started_ = now;
   mark_ = mark;
   next_ = DDB_KEEPS("O1.start") ? mark : Timestamp{};
 }
@@ -77,14 +78,20 @@ void Clock::skip_to(Timestamp ts) {
   time_ = std::max(time_, to_time(ts));
 }
 
+/// How far the next mark is ahead of time (5).
+Duration Clock::reach(uint64_t wall_millis) const {
+  const Duration lead = time_ - to_time(wall_millis), made_up = (at_ - started_) / steer;
+  return std::min(options_.window, std::max({options_.window - lead, made_up, reach_min}));
+}
+
 bool Clock::low(Instant now, uint64_t wall_millis) {
   advance(now, wall_millis);
-  return mark_ < Timestamp::of(to_millis(time_ + options_.window / 2), 0);
+  return mark_ < Timestamp::of(to_millis(time_ + reach(wall_millis) / 2), 0);
 }
 
 Timestamp Clock::next_mark(Instant now, uint64_t wall_millis) {
   advance(now, wall_millis);
-  return std::max(mark_, Timestamp::of(to_millis(time_ + options_.window), 0));
+  return std::max(mark_, Timestamp::of(to_millis(time_ + reach(wall_millis)), 0));
 }
 
 void Clock::raise(Timestamp mark) {

@@ -11,6 +11,8 @@
 // 4. Only the first reading of a leader can take the wall clock's word at once. One that has watched the marks
 //    go by since it came up knows how far time can have got, and believes no more. After a restart that is not
 //    known (all may have been down): up to `leap_max` above the mark is believed, beyond it nothing.
+// 5. A leader starts at the last mark, which is ahead of the wall clock. While it is ahead, its marks reach only as far
+//    beyond a window from the wall clock as it has made up since. Otherwise each restart would add a window.
 // Order never hangs on the clock, only how close a timestamp is to the hour on the wall.
 #pragma once
 
@@ -53,7 +55,7 @@ class Clock {
   void skip_to(Timestamp ts);
   Timestamp mark() const { return mark_; }
 
-  /// Less than half a window is left: time to make a higher mark durable, before anyone has to wait.
+  /// Less than half of a mark's reach is left: time to make a higher mark durable, before anyone has to wait.
   bool low(Instant now, uint64_t wall_millis);
   /// The mark to make durable next; never below the last.
   Timestamp next_mark(Instant now, uint64_t wall_millis);
@@ -62,6 +64,7 @@ class Clock {
 
  private:
   void advance(Instant now, uint64_t wall_millis);
+  Duration reach(uint64_t wall_millis) const;
 
   const ClockOptions options_;
   bool running_ = false;
@@ -69,6 +72,7 @@ class Clock {
   Timestamp mark_;
   Duration time_{};  // since the Unix epoch
   Instant at_{};     // when it was that
+  Instant started_{};
 
   struct Sighting {
     Timestamp mark;

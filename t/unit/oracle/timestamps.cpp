@@ -154,6 +154,23 @@ TEST_CASE("marks replayed from the log at a restart do not hold time in the past
   CHECK(clock.take(1, now, wall + hour_ms)->millis() == wall + hour_ms);
 }
 
+TEST_CASE("restarts in a row leave time no more than a window ahead of the wall clock") {
+  for (const Duration life : {10ms, 100ms, 2000ms}) {
+    Timestamp mark = Timestamp::of(wall, 0);
+    Duration time{};
+    for (int restart = 0; restart < 200; ++restart) {
+      Clock clock{{}};
+      clock.start(mark, start + time, wall + to_ms(time));
+      for (const Duration end = time + life; time < end; time += 5ms) {
+        if (clock.low(start + time, wall + to_ms(time))) clock.raise(clock.next_mark(start + time, wall + to_ms(time)));
+        REQUIRE(clock.take(1, start + time, wall + to_ms(time)));
+      }
+      mark = clock.mark();
+    }
+    CHECK(mark.millis() <= wall + to_ms(time + 3s));
+  }
+}
+
 // --- The machine ---
 
 TEST_CASE("timestamps come at once from below the mark, which moves on before anyone has to wait") {
