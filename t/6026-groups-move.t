@@ -64,6 +64,25 @@ test_expect_success 'GR9: the tables leave again' '
 	sql "PRAGMA ungroup_tables = '\''job, log, event'\''" && write_and_follow && test "$(sql "PRAGMA table_groups; PRAGMA integrity_check")" = ok
 '
 
+cat >outbox.sql <<'EOF'
+INSERT INTO outbox VALUES (2, 7); DELETE FROM outbox WHERE id = 2; PRAGMA group_tables = 'g(outbox.firm)';
+INSERT INTO outbox VALUES (3, 7); DELETE FROM outbox WHERE id = 3; PRAGMA spread_tables = outbox;
+INSERT INTO outbox VALUES (4, 7); DELETE FROM outbox WHERE id = 1; PRAGMA ungroup_tables = outbox;
+INSERT INTO outbox VALUES (5, 7); ALTER TABLE outbox ADD COLUMN more;
+EOF
+# The operations of a feed, with the ids of their rows.
+events() {
+	ddb-changes --once "$@" | grep '"outbox"' | sed -E 's/.*"op":"([a-z]+)"(.*"key":\{"id":([0-9]+))?.*/\1\3/' | paste -sd " "
+}
+
+test_expect_success 'J21: a feed has each change once, however often its table moves within a batch' '
+	sql "CREATE TABLE outbox (id INTEGER PRIMARY KEY, firm INT); INSERT INTO outbox VALUES (1, 7)" && events --cursor outbox && begun=$(now) &&
+	ddb-route outbox.sql && all="insert2 delete2 create copy1 insert3 delete3 create copy1 insert4 delete1 create copy4 insert5" &&
+	test "$(events --cursor outbox)" = "$all" && test "$(events --from "$begun" -t outbox)" = "create copy1 $all" &&
+	sql "DELETE FROM outbox WHERE id = 4; PRAGMA spread_tables = outbox; DELETE FROM outbox WHERE id = 5; DROP TABLE outbox" &&
+	test "$(events --cursor outbox)" = "delete4 create copy5 delete5 drop"
+'
+
 test_expect_success 'GR6: transactions stay serializable while their tables are spread and grouped' '
 	{ ddb-bench check -c 2 -d 15s --timeout 2m >checked 2>&1; echo $? >status; } &
 	checker=$!

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -10,6 +11,7 @@
 
 #include "backup/consumer.hpp"
 #include "backup/cursor.hpp"
+#include "backup/layouts.hpp"
 #include "backup/moment.hpp"
 #include "backup/scan.hpp"
 #include "backup/times.hpp"
@@ -34,14 +36,14 @@ constexpr const char* anew_hint = "begin anew with --snapshot, and without the o
 
 /// A change on its way through the sorter.
 struct SortedChange {
-  uint64_t table = 0;
+  uint64_t source = 0;  // its position in the batch
   Timestamp ts;
   Bytes key;
   std::optional<Bytes> before;
   std::optional<Bytes> after;
 
   static constexpr auto fields() {
-    return FieldList<&SortedChange::table, &SortedChange::ts, &SortedChange::key, &SortedChange::before, &SortedChange::after>{};
+    return FieldList<&SortedChange::source, &SortedChange::ts, &SortedChange::key, &SortedChange::before, &SortedChange::after>{};
   }
 };
 
@@ -56,37 +58,17 @@ Bytes order_of(const Change& change) {
 class Batch {
  public:
   Batch(Connection& connection, Lines& lines, Consumer& consumer, const Cursor& from, const Cursor& to)
-      : connection_{connection}, lines_{lines}, consumer_{consumer}, from_{from}, to_{to} {
-    const bool same = from.followed == to.followed;
-    for (const sql::Table& table : to.followed.tables) {
-      const sql::Table* const was = from.followed.find(table.id);
-      const bool anew = !same && (was == nullptr || !lines.keeps_rows(*was, table));
-      if (anew) anew_.push_back(&table);
-      if (!anew || lines.tells_history()) sources_.try_emplace(table.id, table, anew);
-    }
-    for (const sql::Table& table : from.followed.tables) {
-      const sql::Table* const is = to.followed.find(table.id);
-      if (is == nullptr || is->name != table.name) dropped_.push_back(&table);
-      if (is == nullptr && lines.tells_history()) sources_.try_emplace(table.id, table, false);
-    }
-  }
+      : connection_{connection}, lines_{lines}, consumer_{consumer}, from_{from}, to_{to} {}
 
   /// `all`: the keys of all tables, where one request to a range is to do for all of them; nullopt: a request for each.
   Result<void> read(const std::optional<env::KeySpan>& all) {
-    if (from_.at >= to_.at || sources_.empty()) return {};
-    const auto sort = [&](const Change& change) -> Result<void> {
-      const Bytes key = codec::logical_key(change.key);  // GR8
-      BytesView rest = key;
-      uint64_t table = 0, part = 0;
-      const auto source = codec::take_key_prefix(rest, table, part) ? sources_.find(table) : sources_.end();
-      if (source == sources_.end() || source->second.table.rows != part) return {};  // J2
-      has_changes_ = true;
-      return (source->second.anew ? of_new_tables_ : changes_)
-          .add(order_of(change), codec::encode(SortedChange{table, change.ts, key, change.before, change.after}));
-    };
+    if (auto planned = plan(); !planned) return planned;
+    if (from_.at >= to_.at || scanned_.empty()) return {};
+    const auto sort = [this](const Change& change) { return add_change(change); };
     if (all) return scan_changes(connection_, *all, from_.at, to_.at, sort);
-    for (const auto& [id, source] : sources_) {
-      if (auto done = scan_changes(connection_, sql::span_of_prefix(sql::row_prefix(source.table)), from_.at, to_.at, sort);
+    for (const auto& [id, position] : scanned_) {
+      const Source& source = sources_[position];
+      if (auto done = scan_changes(connection_, sql::span_of_prefix(sql::row_prefix(source.table)), source.from, source.to, sort);
           !done)
         return done;
     }
@@ -98,22 +80,89 @@ class Batch {
   Result<void> tell() {
     auto done = consumer_.write(lines_.begin(from_.followed, to_.followed));
     if (done) done = tell_changes(changes_, {});
+    for (auto source = sources_.begin(); done && source != sources_.end(); ++source) {
+      if (!source->own_changes) continue;
+      done = tell_rows(*source);
+      if (done) done = tell_changes(*source->own_changes, to_.at);
+    }
     for (auto table = dropped_.begin(); done && table != dropped_.end(); ++table)
       done = consumer_.write(lines_.drop(**table, to_.at));
-    for (auto table = anew_.begin(); done && table != anew_.end(); ++table) done = tell_rows(**table);
+    for (auto source = sources_.begin(); done && source != sources_.end(); ++source)
+      if (source->changes == &of_new_tables_) done = tell_rows(*source);
     if (done) done = tell_changes(of_new_tables_, to_.at);
     if (done) done = consumer_.write(lines_.end(from_.followed, to_.followed));
     return done ? consumer_.end_batch(lines_.resolved(to_.at)) : done;
   }
 
  private:
+  /// A table in one layout, whose changes in (from, to] are told.
   struct Source {
-    Source(const sql::Table& the_table, bool is_anew) : table{the_table}, decoder{table}, anew{is_anew} {}
+    Source(const sql::Table& the_table, Timestamp start, Timestamp end)
+        : table{the_table}, decoder{table}, from{start}, to{end} {}
 
     const sql::Table& table;
     sql::RowDecoder decoder;
-    bool anew;
+    Timestamp from, to;
+    sql::Sorter* changes = nullptr;
+    std::unique_ptr<sql::Sorter> own_changes;  // of a layout that the consumer has neither before the batch nor after it
   };
+
+  Result<void> plan() {
+    const bool same = from_.followed == to_.followed;
+    auto between = same || !lines_.tells_history() ? Descriptors{} : read_descriptors(connection_.meta(), from_.at, to_.at);
+    if (!between) return std::unexpected(between.error());
+    for (const sql::Table& table : to_.followed.tables) {
+      const sql::Table* const was = from_.followed.find(table.id);
+      if (!same && lines_.tells_history()) add_layouts(was, (*between)[table.id], &table);
+      else if (same || (was != nullptr && lines_.keeps_rows(*was, table))) add_source(table, from_.at, to_.at, &changes_);
+      else add_source(table, to_.at, to_.at, &of_new_tables_);
+    }
+    for (const sql::Table& table : from_.followed.tables) {
+      const sql::Table* const is = to_.followed.find(table.id);
+      if (is == nullptr || is->name != table.name) dropped_.push_back(&table);
+      if (is == nullptr && lines_.tells_history()) add_layouts(&table, (*between)[table.id], nullptr);
+    }
+    return {};
+  }
+
+  /// J21. The consumer knows a table by one name until it is told its last layout.
+  void add_layouts(const sql::Table* was, const std::vector<sql::Table>& between, const sql::Table* is) {
+    const std::vector<Layout> layouts = layouts_of(was, between, is, from_.at, to_.at);
+    for (const Layout& layout : layouts) {
+      const bool continues = was != nullptr && &layout == &layouts.front() && was->rows == layout.table.rows;
+      if (is != nullptr && &layout == &layouts.back()) {
+        add_source(*is, layout.from, layout.to, continues && lines_.keeps_rows(*was, *is) ? &changes_ : &of_new_tables_);
+      } else if (continues && (is == nullptr || was->columns == layout.table.columns)) {
+        add_source(*was, layout.from, layout.to, &changes_);
+      } else {
+        layouts_.emplace_back(layout).table.name = (was != nullptr ? was : is)->name;
+        add_source(layouts_.back().table, layout.from, layout.to, nullptr);
+      }
+    }
+  }
+
+  /// `changes` nullptr: it gets a sorter of its own.
+  void add_source(const sql::Table& table, Timestamp from, Timestamp to, sql::Sorter* changes) {
+    if (from < to) scanned_.emplace(table.id, sources_.size());
+    Source& source = sources_.emplace_back(table, from, to);
+    if (changes == nullptr) source.own_changes = std::make_unique<sql::Sorter>();
+    source.changes = changes != nullptr ? changes : source.own_changes.get();
+  }
+
+  Result<void> add_change(const Change& change) {
+    const Bytes key = codec::logical_key(change.key);  // GR8
+    BytesView rest = key;
+    uint64_t table = 0, part = 0;
+    if (!codec::take_key_prefix(rest, table, part)) return {};
+    for (auto [one, end] = scanned_.equal_range(table); one != end; ++one) {
+      const Source& source = sources_[one->second];
+      if (source.table.rows != part || change.ts <= source.from || change.ts > source.to) continue;  // J2
+      has_changes_ = true;
+      return source.changes->add(order_of(change),
+                                 codec::encode(SortedChange{one->second, change.ts, key, change.before, change.after}));
+    }
+    return {};
+  }
 
   /// `position` zero: that of each commit.
   Result<void> tell_changes(sql::Sorter& sorter, Timestamp position) {
@@ -123,7 +172,7 @@ class Batch {
       if (!*pair) return {};
       const auto sorted = codec::decode<SortedChange>((*pair)->value);
       if (!sorted) return std::unexpected(sorted.error());
-      Source& source = sources_.at(sorted->table);
+      Source& source = sources_.at(sorted->source);
       RowChange change{source.table, position ? position : sorted->ts, sorted->ts, {}, {}};
       for (const auto& [value, row] : {std::pair{&sorted->before, &change.before}, std::pair{&sorted->after, &change.after}}) {
         if (!*value) continue;
@@ -136,12 +185,11 @@ class Batch {
   }
 
   /// J9: a transaction stores the rows of its own tables before anybody knows of these, so a new table may have rows at `from`.
-  Result<void> tell_rows(const sql::Table& table) {
+  Result<void> tell_rows(Source& source) {
+    const sql::Table& table = source.table;
     if (auto written = consumer_.write(lines_.reset(table, to_.at)); !written) return written;
-    sql::RowDecoder decoder{table};
-    const Timestamp at = lines_.tells_history() ? from_.at : to_.at;
-    return scan_keys(connection_, sql::span_of_prefix(sql::row_prefix(table)), at, [&](const env::KeyValue& pair) {
-      const auto row = decoder.decode(pair.key, pair.value);
+    return scan_keys(connection_, sql::span_of_prefix(sql::row_prefix(table)), source.from, [&](const env::KeyValue& pair) {
+      const auto row = source.decoder.decode(pair.key, pair.value);
       return row ? consumer_.write(lines_.copy(table, to_.at, *row)) : std::unexpected(row.error());
     });
   }
@@ -151,9 +199,10 @@ class Batch {
   Consumer& consumer_;
   const Cursor& from_;
   const Cursor& to_;
-  std::map<uint64_t, Source> sources_;  // the tables whose changes are told, by id
+  std::deque<Layout> layouts_;  // that sources refer to
+  std::deque<Source> sources_;
+  std::multimap<uint64_t, size_t> scanned_;  // positions of the sources whose changes are told, by table id
   std::vector<const sql::Table*> dropped_;
-  std::vector<const sql::Table*> anew_;
   sql::Sorter changes_;
   sql::Sorter of_new_tables_;  // told after their rows
   bool has_changes_ = false;

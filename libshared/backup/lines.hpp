@@ -33,6 +33,8 @@ struct RowChange {
 /// Each call returns whole lines, or nothing. A batch is
 ///
 ///   begin, change..., drop..., (reset, copy...)..., change... of the tables that were reset, end, resolved
+///
+/// A layout that a table had only within the batch comes before the drops, as reset, copy..., change... (J21).
 class Lines {
  public:
   virtual ~Lines() = default;
