@@ -16,7 +16,7 @@ namespace ddb::backup {
 namespace {
 
 bool is_migrated(const sql::Schema& schema, const sql::Table& table) {
-  return !table.second.empty() || std::ranges::any_of(schema.open, [&](const sql::OpenMigration& open) {
+  return std::ranges::any_of(schema.open, [&](const sql::OpenMigration& open) {
     return std::ranges::count(open.next.tables, table.id, &sql::Table::id) + std::ranges::count(open.next.gone, table.id) > 0;
   });
 }
