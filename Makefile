@@ -52,7 +52,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec check proto regional raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg bench
+SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base

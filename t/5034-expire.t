@@ -85,6 +85,52 @@ test_expect_success 'triggers run with the rights of the owner of the table' '
 	test_expect_code 77 ddb-route expire own 2>err && grep "permission denied" err && ! has_rows 0
 '
 
+test_expect_success 'ddb-status shows a rule that fails, until it works' '
+	test_expect_code 1 ddb-status check >out && grep "table own, expiry by at after 1 day.*permission denied" out &&
+	lite "DROP TRIGGER sweeps" && ddb-route expire own && ! ddb-status check | grep "table own" &&
+	lite "INSERT INTO own VALUES (unixepoch())" && test_expect_code 1 ddb-route expire own && ddb-status jobs | grep "own.*in another form"
+'
+
+cat >shop.sql <<'EOF'
+CREATE TABLE cart (id int PRIMARY KEY, at timestamp DEFAULT now());
+CREATE TABLE line (id int PRIMARY KEY, cart int REFERENCES cart ON DELETE CASCADE);
+CREATE TABLE remark (line int REFERENCES line ON DELETE CASCADE);
+CREATE TABLE audit (n serial, who text DEFAULT current_user, said text);
+CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+	IF OLD.id = 4 THEN RAISE 'not this one'; END IF;
+	PERFORM pg_notify('gone', OLD.id::text), pg_advisory_xact_lock(1), txid_current(), pg_backend_pid(), inet_client_addr(), current_schema, version();
+	PERFORM FROM pg_class, pg_roles, pg_database, pg_stat_activity; RAISE NOTICE 'gone';
+	INSERT INTO audit (said) VALUES (concat_ws(' ', session_user, current_database(), current_setting('TimeZone'), now() > '2020-01-01'));
+	RETURN NULL;
+END $$;
+CREATE TRIGGER note AFTER DELETE OR UPDATE ON cart FOR EACH ROW EXECUTE FUNCTION note();
+ALTER TABLE cart ALTER at EXPIRE AFTER '1 hour';
+ALTER TABLE cart OWNER TO ada; ALTER TABLE audit OWNER TO ada;
+INSERT INTO cart VALUES (1, now() - interval '3 hours'), (2, DEFAULT); INSERT INTO line VALUES (1, 1); INSERT INTO remark VALUES (1);
+EOF
+
+test_expect_success 'JB5: nothing expires until the last foreign key of a dump is there' '
+	answer "CREATE DATABASE shop" && answer "CREATE DATABASE loaded" && answer "ALTER DATABASE shop SET timezone = '\''America/Los_Angeles'\''" &&
+	sql --dbname=shop --file=shop.sql 2>err && grep "has no time zone" err && pg_dump shop | grep -v "restrict " >dump.sql &&
+	last=$(grep -n "^ALTER TABLE ONLY public.remark" dump.sql | tail -n 1 | cut -d : -f 1) && head -n "$((last - 1))" dump.sql | sql --dbname=loaded &&
+	ddb-route expire --database loaded && ddb-status jobs | grep "^loaded.*until the foreign keys" &&
+	tail -n "+$last" dump.sql | sql --dbname=loaded && ddb-route expire --database loaded &&
+	test "$(lite "SELECT count(*) FROM remark; DROP TABLE remark" --database loaded)" = 0 && ddb-route expire --database loaded 2>err && test_cmp /dev/null err
+'
+
+test_expect_success 'JB4: times are in the zone of the database, and triggers have a session of the owner' '
+	lite "INSERT INTO cart VALUES (4, datetime(2451545))" --database shop &&
+	printf "%s\n" "LISTEN gone;" "\\! ddb-route expire --database shop" "SELECT pg_sleep(1);" | sql --dbname=shop >out 2>&1 && cat out &&
+	grep "1 expired rows stay: not this one" out && test "$(grep -c "notification \"gone\"" out)" = 1 &&
+	test "$(lite "SELECT group_concat(id), who, said FROM cart, audit" --database shop)" = "2,4	ada	ada shop America/Los_Angeles t"
+'
+
+test_expect_success 'JB5: nor does a row expire while a dump is loaded in batches' '
+	answer "CREATE DATABASE batched" && ddb-dump --database shop -t cart >cart.sql &&
+	is_held() { ddb-route expire --database batched 2>&1 | grep "until the load"; } &&
+	{ cat cart.sql && test_within 60 is_held >held; } | ddb-route --database batched --batch 1 && test -s held && ! is_held
+'
+
 test_expect_success 'it ends' 'test_stop pg && cluster_down'
 
 test_done

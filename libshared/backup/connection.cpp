@@ -54,6 +54,7 @@ sql::CatalogOptions Connection::catalog_options() {
   options.now = net::Loop::now;
   options.sleep = [this](Duration time) { sleep(time); };
   options.warning = [this](const std::string& line) { note(line); };
+  options.journal = &meta_;
   return options;
 }
 

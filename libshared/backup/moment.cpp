@@ -8,6 +8,7 @@
 #include "proto/meta_list.hpp"
 #include "proto/recovery.hpp"
 #include "sql/catalog/databases.hpp"
+#include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_store.hpp"
 
 namespace ddb::backup {
@@ -27,12 +28,18 @@ Result<std::vector<sql::NamedDatabase>> list_databases(env::Meta& meta) {
 }
 
 /// nullopt: somebody is committing rows and definitions, so the rows may be ahead of the schema (SC4).
-Result<std::optional<SchemaVersions>> read_versions(env::Meta& meta, std::optional<uint64_t> only) {
+Result<std::optional<SchemaVersions>> read_versions(Connection& connection, std::optional<uint64_t> only) {
+  env::Meta& meta = connection.meta();
   const auto databases = only ? std::vector{sql::NamedDatabase{{}, {sql::DatabaseKind::own, *only}}} : list_databases(meta);
   if (!databases) return std::unexpected(databases.error());
   SchemaVersions versions;
   for (const sql::NamedDatabase& database : *databases) {
-    const auto found = MetaOfDatabase{meta, database.record.number}.get().range(proto::schema_head_key, {});
+    const MetaOfDatabase own{meta, database.record.number};
+    auto found = own.get().range(proto::schema_head_key, prefix_end(proto::schema_doubt_key));
+    if (found && !found->entries.empty() && found->entries.back().key == proto::schema_doubt_key) {  // N7
+      const auto recovered = sql::SchemaCopy{own.get(), connection.kv()}.recover();
+      found = recovered ? own.get().range(proto::schema_head_key, {}) : std::unexpected(recovered.error());
+    }
     if (!found && found.error().code == Code::not_found && !only) continue;  // it is being dropped
     if (!found) return std::unexpected(found.error());
     const auto head =
@@ -58,13 +65,13 @@ Result<std::optional<Moment>> try_moment(Connection& connection, std::optional<u
                                          const std::function<Result<void>(const SchemaVersions&)>& read) {
   const auto recovered = read_recovered(connection.meta());
   if (!recovered) return std::unexpected(recovered.error());
-  const auto before = read_versions(connection.meta(), database);
+  const auto before = read_versions(connection, database);
   if (!before) return std::unexpected(before.error());
   if (!*before) return std::nullopt;
   const auto now = connection.kv().now();
   if (!now) return std::unexpected(now.error());
   if (auto done = read(**before); !done) return std::unexpected(done.error());
-  const auto after = read_versions(connection.meta(), database);
+  const auto after = read_versions(connection, database);
   if (!after) return std::unexpected(after.error());
   if (*after != *before) return std::nullopt;
   auto pin = connection.pin(*now);

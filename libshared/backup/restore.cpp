@@ -18,12 +18,14 @@
 #include "backup/renumbering.hpp"
 #include "backup/rights.hpp"
 #include "backup/sorted_load.hpp"
+#include "base/brief.hpp"
 #include "cli/progress.hpp"
 #include "codec/archive.hpp"
 #include "policy/place_rules.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/drafts.hpp"
+#include "sql/catalog/expiry_rule.hpp"
 #include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/regrouper.hpp"
 #include "sql/catalog/row_ids.hpp"
@@ -404,11 +406,23 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   return restored;
 }
 
+void note_expiry_rules(const Connection& connection, const Selected& selected) {
+  std::vector<std::string> names;
+  for (const DatabaseSchema& database : selected.databases)
+    for (const auto& [id, table] : database.schema.tables)
+      if (!sql::expiry_rules(table).empty()) names.push_back(table.name);
+  if (!names.empty())
+    connection.note(fmt::format(
+        "upkeep deletes the restored rows of {} that have expired: to keep them, run ddb-oracle put config/expire_interval 0",
+        brief_list(names, ", ")));
+}
+
 }  // namespace
 
 Result<Restored> restore(Connection& connection, Archive& archive, const Wanted& wanted) {
   auto selected = select(archive, wanted);
   if (!selected) return std::unexpected(selected.error());
+  if (wanted.scope() == Scope::tables) note_expiry_rules(connection, *selected);
   if (wanted.scope() == Scope::tables) return restore_tables(connection, archive, wanted, *std::move(selected));
   if (auto done = Restorer{connection, *selected, wanted.scope()}.run(archive); !done) return std::unexpected(done.error());
   Restored restored{selected->at, selected->databases.size()};

@@ -43,7 +43,7 @@ void append_key_prefix(Bytes& key, uint64_t table, uint64_t index);
 /// What the system keeps beside the tables has keys of this table, by kind in place of the index. On disk: never reuse.
 constexpr uint64_t system_table = 0;
 constexpr uint64_t transaction_names = 1;  // sql/catalog/named_txn.hpp; 2: proto/held_ids.hpp
-constexpr uint64_t schema_queue = 3;       // only locked, never written: sql/catalog/definition_locks.hpp; 4: database_numbers.hpp
+constexpr uint64_t schema_queue = 3;       // only locked, never written: sql/catalog/definition_locks.hpp; 4: database_numbers.hpp; 5: schema_copy.hpp
 
 /// Appends one part. TEXT is folded by the collation; a NaN must not get here (SQLite stores NULL).
 void append_key_part(Bytes& key, const ValueView& value, KeyOrder order = {});

@@ -72,6 +72,7 @@ class Diagnosis {
       disks();
       weak_ranges();
       services();
+      jobs();
       backup();
       clocks();
       if (health_.clocks) std::ranges::move(clock_problems(*health_.clocks), std::back_inserter(problems_));
@@ -270,6 +271,22 @@ class Diagnosis {
       warn("upkeep", "nobody looks after the ranges: they are neither cut nor repaired",
            "systemctl start ddb-auto, or ddb-up -a DIR, or ddb-split auto");
     }
+  }
+
+  void jobs() {
+    std::vector<const JobHealth*> failed, waiting;
+    for (const JobHealth& job : health_.jobs)
+      if (job.error || !job.is_running) (job.error ? failed : waiting).push_back(&job);
+    const auto others = [](size_t count) { return count == 1 ? "" : fmt::format(" (and {} more)", count - 1); };
+    if (!failed.empty()) {
+      const JobHealth& job = *failed.front();
+      warn("job",
+           fmt::format("{}{}{}: {}", job.title, job.is_undone ? " was undone" : "", others(failed.size()), job.error->message),
+           job.error->hint.empty() ? "ddb-status jobs" : job.error->hint + "; see ddb-status jobs");
+    }
+    if (!waiting.empty())
+      warn("job", fmt::format("{}{}: its gateway has left it unfinished", waiting.front()->title, others(waiting.size())),
+           health_.keeper.empty() ? "ddb-route finish" : "upkeep will finish it; see ddb-status jobs");
   }
 
   void backup() {

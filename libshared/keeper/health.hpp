@@ -85,6 +85,14 @@ struct TableKeys {
   env::KeySpan span{};
 };
 
+/// A schema change that is not done, or a rule of expiry that runs or has failed.
+struct JobHealth {
+  std::string title{};  // "table item, index by_name"
+  bool is_running = false;
+  bool is_undone = false;
+  std::optional<Error> error{};  // of its last run
+};
+
 /// One look at a cluster.
 struct ClusterHealth {
   uint64_t cluster = 0;
@@ -103,6 +111,7 @@ struct ClusterHealth {
   std::optional<LastBackup> backup{};
   std::vector<KeyEnd> keys{};
   std::optional<proto::ClocksStatus> clocks{};  // as the oracle's leader says
+  std::vector<JobHealth> jobs{};
 
   void add_mapped(const proto::RangeDescriptor& range);
   void add_replicas(const proto::NodeStatusReply& node);

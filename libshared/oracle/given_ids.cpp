@@ -26,7 +26,6 @@ constexpr uint64_t range_ids_spare = 100'000;
 constexpr uint64_t databases_spare = 100;
 constexpr uint64_t versions_spare = 1'000'000'000;  // of ranges' replicas and keys, which go on in leaps of a million
 constexpr uint64_t numbers_spare_max = 1 << 16;     // steps of a sequence: the largest block of sql/catalog/row_ids.hpp
-constexpr uint64_t columns_spare = 8;               // of a table: each takes a byte of every row
 
 constexpr const char* next_database_key = "databases/next";
 constexpr const char* tables_prefix = "schema/table/";
@@ -95,7 +94,7 @@ Bytes with_number(BytesView encoded, size_t position, uint64_t value) {
 
 // --- Heads of schemas.
 
-constexpr size_t next_id_position = 1;
+constexpr size_t version_position = 0, next_id_position = 1;
 static_assert(proto::schema_head_list[next_id_position].name == "next_id");
 
 /// The main schema may be there though nobody here has heard of it.
@@ -105,6 +104,8 @@ void skip_objects(env::State& state, const Bytes& database, IdChanges& out) {
   const auto entry = read_entry(state, database + proto::schema_head_key);
   if (!entry && !database.empty()) return;  // it is being dropped
   Bytes head = head_of(entry);
+  const Bytes doubt = database + proto::schema_doubt_key;  // N7
+  if (!read_entry(state, doubt)) out.put({}, doubt, codec::encode(number_at(head, version_position)));
   for (size_t i = 0; i < proto::schema_head_list.size(); ++i) {
     const uint64_t skipped = proto::schema_head_list[i].skipped;
     if (skipped != 0) head = with_number(head, i, number_at(head, i) + skipped);
@@ -127,7 +128,7 @@ void raise_objects(env::State& state, uint64_t highest, IdChanges& out) {
 void skip_columns(env::State& state, const Bytes& database, IdChanges& out) {
   each_entry(state, database + tables_prefix, [&](const MetaEntry& table) {
     const uint64_t next = number_at(table.value, next_column_position);
-    out.put(table, table.key, with_number(table.value, next_column_position, next + columns_spare));
+    out.put(table, table.key, with_number(table.value, next_column_position, next + proto::column_ids_spare));
   });
 }
 
@@ -217,7 +218,9 @@ void raise_numbers(env::State& state, const HeldIds& held, IdChanges& out) {
     const auto next = mark ? codec::decode<uint64_t>(mark->value) : Result<uint64_t>{1};
     const bool may_be_higher = highest.noted == 0 && never_repeats(known);
     const uint64_t wanted = std::max(may_be_higher ? Counting{}.beyond(highest.row + 1) : highest.row + 1, highest.noted);
-    if (known && next && *next < std::max(highest.row + 1, highest.noted)) out.put(mark, key, codec::encode(wanted));
+    // N7: a table that is unknown here may come back with the nodes' copy of the schema.
+    const bool may_exist = known || read_entry(state, database + proto::schema_doubt_key);
+    if (may_exist && next && *next < std::max(highest.row + 1, highest.noted)) out.put(mark, key, codec::encode(wanted));
   }
 }
 

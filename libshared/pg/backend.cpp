@@ -45,6 +45,8 @@ Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std
 
 Backend::~Backend() = default;
 
+Dispatcher& Backend::dispatcher() { return *parts_; }
+
 void Backend::feed(BytesView bytes) { parts_->conversation.reader().feed(bytes); }
 
 size_t Backend::waiting() const { return parts_->conversation.reader().waiting(); }

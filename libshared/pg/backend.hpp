@@ -10,6 +10,8 @@
 
 namespace ddb::pg {
 
+class Dispatcher;
+
 /// Not thread-safe. work() may be suspended where SQL is; feed() and interrupt() may be called meanwhile.
 class Backend {
  public:
@@ -39,6 +41,8 @@ class Backend {
   void leave_soon();
   /// Told before the connection is closed by the server.
   void say_goodbye(std::string sqlstate, std::string reason);
+  /// The parts that run statements, for a session that has no client.
+  Dispatcher& dispatcher();
 
  private:
   struct Parts;

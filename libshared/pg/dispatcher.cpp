@@ -5,8 +5,33 @@
 #include "base/overloaded.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/protocol/copy_out.hpp"
+#include "pg/type/types.hpp"
+#include "sql/catalog/alter_table.hpp"
 
 namespace ddb::pg {
+
+namespace {
+
+/// JB4: expiry cannot know the zones that sessions choose for themselves.
+bool expires_by_local_time(std::string_view statement, const sql::Schema& schema) {
+  const auto change = sql::parse_alter_table(statement);
+  if (!change || change->change != sql::AlterTable::Change::expire || change->text.empty()) return false;
+  const sql::Table* const table = schema.find_table(change->table);
+  const sql::Column* const column = table != nullptr ? table->find_column(change->name) : nullptr;
+  const uint32_t type = column != nullptr ? declared_type(column->type).oid : 0;
+  return type == oid::timestamp || type == oid::date;
+}
+
+void note_local_times(const AlterCommand& command, const sql::Schema& schema, Notices& notices) {
+  for (const AlterCommand::Action& action : command.actions) {
+    if (action.sql.empty() || !expires_by_local_time(action.sql, schema)) continue;
+    notices.notice(Severity::notice, "00000",
+                   "the column has no time zone: rows expire by UTC, or later by a zone that ALTER DATABASE or ALTER ROLE sets; "
+                   "use timestamptz if sessions set their own");
+  }
+}
+
+}  // namespace
 
 SqlResult<void> Dispatcher::ready_to_run(const Statement& statement) {
   if (auto may = planner.may_run(statement); !may) return may;
@@ -68,7 +93,11 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
           [&](const ReindexCommand& command) { return definers.relations.reindex(command); },
           [&](const TruncateCommand& command) { return definers.partitions.truncate(command, alone); },
           [&](const DropCommand& command) { return definers.partitions.drop(command, alone); },
-          [&](const AlterCommand& command) { return definers.tables.alter(command, alone); },
+          [&](const AlterCommand& command) {
+            std::string tag = definers.tables.alter(command, alone);
+            note_local_times(command, *schemas.present(), output);
+            return tag;
+          },
           [&](const DefineCommand& command) { return definers.run(*command.definition, alone); },
           [&](const TypeCommand& command) { return definers.types.define_type(command, alone); },
           [&](const DomainCommand& command) { return definers.types.define_domains(command, alone); },

@@ -104,10 +104,12 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"schema/table/", nothing, database, saved, vital, knows},
       MetaKey{"schema/trigger/", nothing, database, saved, vital, knows},
       MetaKey{"schema/version", objects, database, saved, vital, knows},
+      MetaKey{"schema/version_in_doubt", nothing, database, left_out, vital, ignores},
       MetaKey{"schema/view/", nothing, database, saved, vital, knows},
       MetaKey{"setting/", nothing, database, saved, little, knows},
       MetaKey{"setting_copy/", nothing, database, left_out, little, ignores},
       MetaKey{"statistics/", nothing, database, left_out, little, ignores},
+      MetaKey{"table_job/", nothing, cluster, left_out, little, ignores},
       MetaKey{"table_lock/", nothing, database, left_out, little, ignores},
       MetaKey{"upkeep/", nothing, cluster, left_out, little, ignores},
       MetaKey{"use/", nothing, database, left_out, little, ignores},
@@ -142,6 +144,8 @@ struct SchemaHeadField {
 
 /// More than a transaction takes at once (sql/catalog/draft.cpp). Small ids make short keys.
 constexpr uint64_t object_ids_spare = 1 << 16;
+/// Of each table. Every skipped id takes a byte of each row.
+constexpr uint32_t column_ids_spare = 8;
 
 /// By position. Fields of a later release are kept as they are.
 inline constexpr std::array schema_head_list{

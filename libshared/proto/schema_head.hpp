@@ -10,6 +10,8 @@
 namespace ddb::proto {
 
 inline constexpr const char* schema_head_key = "schema/version";
+/// N7: the last version that a recovered oracle knew, until somebody has compared it with the nodes' copy.
+inline constexpr const char* schema_doubt_key = "schema/version_in_doubt";
 
 /// What a program has to know to go by a schema (SC11).
 struct SchemaLevel {

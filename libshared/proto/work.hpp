@@ -15,7 +15,7 @@ inline constexpr const char* work_prefix = "work/";
 struct Work {
   std::string kind;  // one word: "index", "backup"
   std::string what;  // "index by_name of person"
-  std::string unit;  // of the next two, in the plural
+  std::string unit;  // of the next two, in the plural; empty: it counts nothing
   uint64_t done = 0;
   uint64_t total = 0;    // zero: unknown
   uint64_t seconds = 0;  // since it began

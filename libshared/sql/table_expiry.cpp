@@ -12,7 +12,7 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr Duration expiry_lock_timeout = std::chrono::milliseconds{250};
+constexpr int expiry_sample_rows = 100;
 constexpr size_t round_bytes_max = 32 << 20;
 
 class EachExpiryRow final : public RowSink {
@@ -29,6 +29,31 @@ class EachExpiryRow final : public RowSink {
 
  private:
   std::function<bool(std::span<const ValueView>)> take_;
+};
+
+class SessionDeleter final : public ExpiryDeleter {
+ public:
+  explicit SessionDeleter(Session& session) : session_{session} {}
+
+  SqlResult<Session*> begin() override {
+    const auto begun = session_.execute("BEGIN");
+    return begun ? SqlResult<Session*>{&session_} : std::unexpected(begun.error());
+  }
+  SqlResult<uint64_t> erase(std::string_view statement, std::span<const Parameter> parameters) override {
+    EachExpiryRow none{[](std::span<const ValueView>) { return true; }};
+    const auto done = session_.execute(statement, parameters, none);
+    return done ? SqlResult<uint64_t>{static_cast<uint64_t>(done->changes)} : std::unexpected(done.error());
+  }
+  SqlResult<void> commit() override {
+    const auto done = session_.execute("COMMIT");
+    return done ? SqlResult<void>{} : std::unexpected(done.error());
+  }
+  void rollback() override {
+    if (session_.in_transaction()) session_.rollback();
+  }
+
+ private:
+  Session& session_;
 };
 
 /// A table whose columns have all three names of the rowid is keyed by its times alone.
@@ -60,11 +85,14 @@ size_t bytes_of_value(const ValueView& value) {
 
 /// Other rows may do better.
 bool is_caused_by_rows(const Error& error) {
-  return error.code == Code::failed || error.code == Code::exists || error.code == Code::conflict || error.code == Code::busy ||
-         error.code == Code::deadlock || error.code == Code::too_long;
+  return error.code == Code::failed || error.code == Code::exists || is_contention(error) || error.code == Code::too_long;
 }
 
 }  // namespace
+
+bool is_contention(const Error& error) {
+  return error.code == Code::conflict || error.code == Code::busy || error.code == Code::deadlock;
+}
 
 TableExpiry::TableExpiry(Session& session, const Table& table, ExpiryRule rule, int64_t now, ExpiryOptions options)
     : session_{session},
@@ -73,12 +101,15 @@ TableExpiry::TableExpiry(Session& session, const Table& table, ExpiryRule rule, 
       rule_{std::move(rule)},
       cutoff_{now - std::chrono::microseconds{rule_.age}.count()},
       options_{std::move(options)},
+      deleter_{options_.deleter ? options_.deleter : std::make_shared<SessionDeleter>(session)},
       columns_{quote_name(rule_.column)} {
   for (const KeyColumn& key : table.key_columns()) columns_.push_back(key_column_name(table, key, rule_));
   if (has_index_on(table, *table.find_column(rule_.column))) order_ = 0;
 }
 
-bool TableExpiry::has_expired(const ValueView& value) const { return rule_.time_of(value).value_or(cutoff_) < cutoff_; }
+bool TableExpiry::has_expired(const ValueView& value) const {
+  return rule_.time_of(value, options_.to_utc).value_or(cutoff_) < cutoff_;
+}
 
 Result<void> TableExpiry::count() {
   EachExpiryRow sink{[&](std::span<const ValueView> row) {
@@ -96,7 +127,7 @@ Result<void> TableExpiry::erase() {
   for (bool is_included = true;;) {
     const auto rows = find(from, is_included);
     if (!rows) return std::unexpected(rows.error());
-    if (rows->empty()) return {};
+    if (rows->empty()) return counts_.expired == 0 ? check_form() : Result<void>{};
     const uint64_t deleted_before = counts_.deleted;
     for (std::span left{*rows}; !left.empty();) {
       const auto batch = left.first(std::min<size_t>(left.size(), options_.batch_rows));
@@ -111,6 +142,24 @@ Result<void> TableExpiry::erase() {
     is_included = counts_.deleted > deleted_before || from != rows->back()[order_];
     from = rows->back()[order_];
   }
+}
+
+/// A migration, or a change of the application, can leave a rule that never finds a row.
+Result<void> TableExpiry::check_form() {
+  bool has_other_form = false;
+  EachExpiryRow sink{[&](std::span<const ValueView> row) {
+    has_other_form = has_other_form || is_time_in_any_form(row[0]);
+    return !rule_.time_of(row[0]);
+  }};
+  const auto done = session_.execute(fmt::format("SELECT {0} FROM main.{1} WHERE {0} IS NOT NULL LIMIT {2}", columns_[0],
+                                                 quote_name(table_name_), expiry_sample_rows),
+                                     {}, sink);
+  if (sink.has_enough) return {};
+  if (!done) return std::unexpected(done.error().error);
+  if (!has_other_form) return {};
+  return fail(Code::failed,
+              "no row expires, because column " + rule_.column + " has its times in another form than the rule says",
+              "set the rule again, with the right unit after IN UNIX, or without that for dates");
 }
 
 /// The condition is only a bound for the nodes and indexes: the date of a text is less than a day from that in UTC.
@@ -145,7 +194,7 @@ Result<std::vector<TableExpiry::Row>> TableExpiry::find(const Value& from, bool 
 /// A batch that fails is halved, so that one row does not keep the others. False: stop.
 Result<bool> TableExpiry::erase_batch(std::span<const Row> rows) {
   const auto holds = try_batch(rows);
-  if (session_.in_transaction()) session_.rollback();
+  deleter_->rollback();
   if (!holds && !is_caused_by_rows(holds.error().error)) return std::unexpected(holds.error().error);
   if (options_.pace && !options_.pace(rows.size())) return false;
   if (holds) return *holds;
@@ -153,34 +202,35 @@ Result<bool> TableExpiry::erase_batch(std::span<const Row> rows) {
     const auto goes_on = erase_batch(rows.first(rows.size() / 2));
     return goes_on == true ? erase_batch(rows.subspan(rows.size() / 2)) : goes_on;
   }
-  if (counts_.failed++ == 0) counts_.first_failure = holds.error().error;
+  if (counts_.failed++ == 0 || is_contention(*counts_.first_failure)) counts_.first_failure = holds.error().error;
   return true;
 }
 
 /// False: the rule is not there any more.
 SqlResult<bool> TableExpiry::try_batch(std::span<const Row> rows) {
-  if (const auto begun = session_.execute("BEGIN"); !begun) return std::unexpected(begun.error());
-  session_.note_effect();  // a repetition might have another schema
-  const auto schema = session_.schema();
+  const auto session = deleter_->begin();
+  if (!session) return std::unexpected(session.error());
+  (*session)->note_effect();  // a repetition might have another schema
+  const auto schema = (*session)->schema();
   if (!schema) return std::unexpected(to_sql_error(schema.error()));
   const Table* const table = (*schema)->find_table(table_name_);
   if (table == nullptr || table->id != table_id_ || std::ranges::count(expiry_rules(*table), rule_) == 0) return false;
   // One statement has all rows if their key is one value.
   const auto has_null = [](const Row& row) { return codec::is_null(row[1]); };
   const size_t together = columns_.size() == 2 && std::ranges::none_of(rows, has_null) ? rows.size() : 1;
-  int64_t deleted = 0;
+  uint64_t deleted = 0;
   for (size_t i = 0; i < rows.size(); i += together) {
     const auto changes = erase_rows(rows.subspan(i, together));
     if (!changes) return std::unexpected(changes.error());
     deleted += *changes;
   }
-  if (const auto committed = session_.execute("COMMIT"); !committed) return std::unexpected(committed.error());
-  counts_.deleted += static_cast<uint64_t>(deleted);
+  if (const auto committed = deleter_->commit(); !committed) return std::unexpected(committed.error());
+  counts_.deleted += deleted;
   return true;
 }
 
 /// Each of the times has expired, so it does not matter which row has which. The plus keeps the planner to the key.
-SqlResult<int64_t> TableExpiry::erase_rows(std::span<const Row> rows) {
+SqlResult<uint64_t> TableExpiry::erase_rows(std::span<const Row> rows) {
   std::string list = "?";
   for (size_t i = 1; i < rows.size(); ++i) list += ", ?";
   std::string statement = fmt::format("DELETE FROM main.{} WHERE +{} IN ({})", quote_name(table_name_), columns_[0], list);
@@ -193,10 +243,7 @@ SqlResult<int64_t> TableExpiry::erase_rows(std::span<const Row> rows) {
     if (column > 0) statement += fmt::format(" AND {} IN ({})", columns_[column], list);
     for (const Row& row : rows) values.push_back({"", row[column]});
   }
-  EachExpiryRow none{[](std::span<const ValueView>) { return true; }};
-  const auto done = session_.execute(statement, values, none);
-  if (!done) return std::unexpected(done.error());
-  return done->changes;
+  return deleter_->erase(statement, values);
 }
 
 }  // namespace ddb::sql

@@ -27,6 +27,7 @@ uint64_t leading_number(BytesView text) {
 }
 
 Job job_with_progress(std::string kind, const std::string& what, uint64_t done, uint64_t total, std::string_view unit) {
+  if (unit.empty()) return {std::move(kind), what};
   if (total == 0) return {std::move(kind), fmt::format("{}: {} {}", what, done, unit), done, std::nullopt};
   return {std::move(kind), fmt::format("{}: {} of {} {}", what, done, total, unit), done, total};
 }
@@ -152,7 +153,8 @@ class Chronicler {
       const auto work = codec::decode<proto::Work>(entry.value);
       if (!work) continue;
       out_.jobs.push_back(job_with_progress(work->kind, work->what, work->done, work->total, work->unit));
-      out_.jobs.back().text += " in " + brief_time(std::chrono::seconds{std::min<uint64_t>(work->seconds, UINT32_MAX)});
+      out_.jobs.back().text += (work->unit.empty() ? " for " : " in ") +
+                               brief_time(std::chrono::seconds{std::min<uint64_t>(work->seconds, UINT32_MAX)});
     }
   }
 

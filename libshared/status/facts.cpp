@@ -124,6 +124,10 @@ std::vector<std::pair<std::string, std::string>> facts_of(const ClusterHealth& h
     facts.emplace_back("gateways", gateways.empty() ? "none serves clients"
                                                     : fmt::format("{}: {}", gateways.size(), brief_list(gateways, ", ")));
     facts.emplace_back("upkeep", health.keeper.empty() ? "by nobody" : "by " + health.keeper);
+    std::vector<std::string> running;
+    for (const keeper::JobHealth& job : health.jobs)
+      if (job.is_running) running.push_back(job.title);
+    if (!running.empty()) facts.emplace_back("jobs", brief_list(running, "; "));
     facts.emplace_back("versions", versions_fact(health));
     facts.emplace_back("release", release_fact(health));
     facts.emplace_back("backup", backup_fact(health));

@@ -16,6 +16,7 @@
 #include "policy/retired.hpp"
 #include "policy/thresholds.hpp"
 #include "proto/version.hpp"
+#include "sql/catalog/job_list.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/row/spans.hpp"
 #include "status/certificate_expiry.hpp"
@@ -118,6 +119,7 @@ class Looker {
     if (!so_far_) return so_far_;
     read_disks();
     read_tables();
+    read_jobs();
     return {};
   }
 
@@ -247,6 +249,16 @@ class Looker {
     for (const auto& [id, table] : stored->schema.tables) {
       health_.tables.push_back({table.name, sql::table_span(table)});
       if (table.group) health_.tables.back().span = codec::stored_span(sql::row_and_index_spans(table).front());
+    }
+  }
+
+  void read_jobs() {
+    const auto list = sql::list_jobs(admin_client_.meta(), sql::JobSearch::recorded, static_cast<uint64_t>(health_.now) * 1000);
+    if (!list) return;
+    for (const sql::Job& job : list->jobs) {
+      if (job.state == sql::JobState::scheduled && job.error() == nullptr) continue;
+      health_.jobs.push_back({job.title(), job.state == sql::JobState::running, job.state == sql::JobState::undone,
+                              job.record.last ? job.record.last->error : std::nullopt});
     }
   }
 

@@ -2,9 +2,10 @@
 #include <filesystem>
 
 #include "cli/ready.hpp"
-#include "expire.hpp"
 #include "filter.hpp"
 #include "import.hpp"
+#include "job_commands.hpp"
+#include "jobs/load_notice.hpp"
 #include "outcome.hpp"
 #include "pg/routine/library.hpp"
 #include "serve.hpp"
@@ -34,11 +35,13 @@ ddb::Result<void> with_cluster(ddb::cli::Context& context, const Where& where, B
   return (*cluster)->close(body(**cluster));
 }
 
-/// The same for SQL alone: then a gateway that serves will do as well.
+/// The same for SQL alone: then a gateway that serves will do as well. `loads`: `body` may create and fill tables in several transactions.
 template <class Body>
-ddb::Result<void> with_source(ddb::cli::Context& context, const Where& where, Body body) {
+ddb::Result<void> with_source(ddb::cli::Context& context, const Where& where, bool loads, Body body) {
   if (where.gateway.host.empty()) {
     return with_cluster(context, where, [&](ddb::server::Cluster& cluster) {
+      std::optional<ddb::jobs::LoadNotice> notice;
+      if (loads) notice.emplace(cluster.loop(), cluster.options());
       const auto source = ddb::gateway::own_gateway(cluster.loop(), cluster.options());
       return body(Workplace{cluster.loop(), *source, cluster.name()});
     });
@@ -172,7 +175,7 @@ int main(int argc, char** argv) {
       .required()
       .option("table", import.tables, "table for the rows; for a SQLite database: import only these tables")
       .action([&](cli::Context& context) {
-        return with_source(context, where, [&](const Workplace& at) { return route::import(context, at, import); });
+        return with_source(context, where, true, [&](const Workplace& at) { return route::import(context, at, import); });
       });
 
   route::ExpireOptions expire;
@@ -190,6 +193,15 @@ int main(int argc, char** argv) {
         if (!where.directory.empty() && !std::filesystem::is_directory(where.directory + "/oracle-1"))
           return fail(Code::not_found, "there is no database in " + where.directory);
         return with_cluster(context, where, [&](server::Cluster& cluster) { return route::expire(context, cluster, expire); });
+      });
+
+  tool.command("finish", "finish the schema changes whose gateways are gone")
+      .with_oracle_or_data(where.directory)
+      .option("-t,--timeout", where.timeout, "timeout of a request to the cluster")
+      .action([&](cli::Context& context) -> Result<void> {
+        if (!where.directory.empty() && !std::filesystem::is_directory(where.directory + "/oracle-1"))
+          return fail(Code::not_found, "there is no database in " + where.directory);
+        return with_cluster(context, where, [&](server::Cluster& cluster) { return route::finish(context, cluster); });
       });
 
   std::vector<std::string> gateways;
@@ -245,12 +257,13 @@ int main(int argc, char** argv) {
       return fail(Code::usage, "--metrics and --slow are for servers", "add --listen, --pg or --http");
     if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen, --pg and --http serve a cluster", "leave out -r");
     if (auto fits = check_node(serve.node, where, serves); !fits) return fits;
+    serve.runs_jobs = !where.directory.empty();
     serve.node.locality = where.locality;
     if (serves) {
       cli::ignore_hangups();
       cli::Log log;
       return with_cluster(context, where, [&](server::Cluster& cluster) { return route::serve(cluster, serve, log); }, &log);
     }
-    return with_source(context, where, [&](const Workplace& at) { return route::filter(context, at, filter); });
+    return with_source(context, where, filter.batch > 0, [&](const Workplace& at) { return route::filter(context, at, filter); });
   });
 }

@@ -21,6 +21,7 @@
 #include "gateway/gateway.hpp"
 #include "gateway/gateway_metrics.hpp"
 #include "gateway/rpc_server.hpp"
+#include "jobs/scheduler.hpp"
 #include "net/advertise.hpp"
 #include "net/log_pairs.hpp"
 #include "net/metrics_server.hpp"
@@ -34,6 +35,7 @@ namespace ddb::route {
 namespace {
 
 constexpr Duration open_retry = std::chrono::seconds{1};
+constexpr Duration jobs_interval = std::chrono::seconds{5};
 constexpr Duration decay_interval = std::chrono::seconds{1};
 constexpr Duration stop_patience = std::chrono::seconds{1};  // with a cluster that does not answer
 
@@ -494,7 +496,12 @@ class Daemon {
 }  // namespace
 
 Result<void> serve(server::Cluster& cluster, const ServeOptions& options, cli::Log& log) {
-  return Daemon{cluster.loop(), cluster.options(), options, log}.run();
+  jobs::Scheduler upkeep{cluster.loop(), cluster.options(), log, {.copies_schemas = false}};
+  if (options.runs_jobs) upkeep.repeat(jobs_interval);
+  Daemon daemon{cluster.loop(), cluster.options(), options, log};
+  auto served = daemon.run();
+  upkeep.stop();
+  return served;
 }
 
 }  // namespace ddb::route

@@ -28,6 +28,7 @@ struct ServeOptions {
   Duration slow{};       // statements that take so long are logged; zero: none
   Duration drain = std::chrono::seconds{5};  // for transactions to finish, once it is to stop
   Duration spin = net::default_spin;
+  bool runs_jobs = false;  // the database has no other upkeep
   server::NodeServerOptions node;  // of one in this process; without a directory: none. Its oracles are the cluster's
 };
 

@@ -8,7 +8,7 @@
 #include "cli/text.hpp"
 #include "client/fiber.hpp"
 #include "command.hpp"
-#include "expiry_job.hpp"
+#include "jobs/scheduler.hpp"
 #include "keeper/keeper.hpp"
 #include "local_indexes.hpp"
 #include "net/keys.hpp"
@@ -28,7 +28,7 @@ class Auto {
         loop_{session.cluster.loop()},
         fibers_{loop_},
         session_{session, fibers_},
-        expiry_{loop_, session.cluster.options(), log},
+        jobs_{loop_, session.cluster.options(), log, {.expires = options.is_daemon()}},
         keeper_{session_.hands,
                 {.dry_run = options.dry_run, .once = options.once},
                 {.spawn = [this](std::function<void()> body) { fibers_.spawn(std::move(body)); },
@@ -46,7 +46,11 @@ class Auto {
       fibers_.stop();  // whoever comes next goes on with what was begun
     });
     loop_.run_until([this] { return fibers_.count() == 0; });
-    expiry_.stop();
+    if (options_.once && !options_.dry_run && result_ && !is_stopping_) {
+      jobs_.start_round();
+      jobs_.wait();
+    }
+    jobs_.stop();
     if (options_.is_daemon() && result_) log_.info("event=stopped");
     return std::move(result_);
   }
@@ -67,6 +71,8 @@ class Auto {
   }
 
   void stop() {
+    is_stopping_ = true;
+    jobs_.stand_by();
     keeper_.stop();
     if (wake_) std::exchange(wake_, nullptr)();
   }
@@ -84,7 +90,7 @@ class Auto {
   /// Returns early at the end.
   void rest() {
     tell_office();
-    if (options_.is_daemon()) expiry_.look(session_.hands.meta(), in_office_);
+    in_office_ && !is_stopping_ ? jobs_.start_round() : jobs_.stand_by();
     // The first ones, in a cluster that turns TLS on, are taken when somebody says so: others may not have theirs yet.
     if (const auto& keys = net::Keys::in_use(); keys && keys->loaded()) take_keys();
     if (!options_.dry_run && ++rounds_ % rounds_to_renewal == 0) (void)renew_local_parts(session_);  // else the next time
@@ -111,10 +117,11 @@ class Auto {
   const AutoOptions options_;
   cli::Log& log_;
   bool in_office_ = false;  // as last told
+  bool is_stopping_ = false;
   net::Loop& loop_;
   client::Fibers fibers_;
   Session session_;
-  ExpiryJob expiry_;
+  jobs::Scheduler jobs_;
   keeper::Keeper keeper_;
   std::function<void()> wake_;
   std::string key_trouble_;  // the last one told

@@ -3,6 +3,7 @@
 
 #include "clocks.hpp"
 #include "event_rows.hpp"
+#include "job_rows.hpp"
 #include "report.hpp"
 #include "space.hpp"
 #include "status/look.hpp"
@@ -63,6 +64,14 @@ int main(int argc, char** argv) {
         if (health.no_metadata) return std::unexpected(*health.no_metadata);
         status::print_versions(context, health);
         return {};
+      });
+  std::string data;
+  tool.command("jobs", "print the unfinished schema changes, and the rules of expiry")
+      .with_oracle_or_data(data)
+      .option("dir", directory, "directory given to ddb-up; default: the cluster in $DDB_ORACLE")
+      .with_output()
+      .action([&](cli::Context& context) {
+        return status::print_jobs(context, data, [&] { return oracles_of(context, directory); });
       });
   status::SpaceOptions space;
   tool.command("space", "print what fills the disks, by table, database and node")

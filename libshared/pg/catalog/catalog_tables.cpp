@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/expiry_dependents.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"
@@ -125,10 +126,14 @@ std::vector<std::string> names_of_columns(const IndexView& index) {
 }
 
 /// What only ddb has, which pg_dump writes as ALTER COLUMN ... SET (options). It leaves their values as they are.
-Array column_options(const sql::Table& table, const sql::Column& column) {
+Array column_options(const Schema& schema, const sql::Table& table, const sql::Column& column) {
   Array out;
-  for (const sql::ExpiryRule& rule : sql::expiry_rules(table))
-    if (sql::same_name(rule.column, column.name)) out.emplace_back("ddb.expire_after=" + sql::quote_text(rule.text()));
+  for (const sql::ExpiryRule& rule : sql::expiry_rules(table)) {
+    if (!sql::same_name(rule.column, column.name)) continue;
+    out.emplace_back("ddb.expire_after=" + sql::quote_text(rule.text()));
+    const uint32_t awaited = std::max(rule.awaited, count_expiry_dependents(schema, table));  // JB5
+    if (awaited > 0) out.emplace_back("ddb.expire_awaits=" + sql::quote_text(std::to_string(awaited)));
+  }
   if (table.group && table.group->tenant == column.id) out.emplace_back("ddb.table_group=" + sql::quote_text(table.group->name));
   if (table.group && table.group->tenant == 0 && &column == &table.columns.front()) out.emplace_back("ddb.spread=true");
   return out;
@@ -148,7 +153,7 @@ void pg_attribute(Rows& out, const Schema& schema) {
     const sql::Table* const table = a.of_view ? nullptr : schema.find_table(a.relation_name);
     if (table == nullptr) continue;
     const sql::Column& column = table->columns.at(static_cast<size_t>(a.position) - 1);
-    const Array options = Partition::find(schema, table->name) ? Array{} : column_options(*table, column);
+    const Array options = Partition::find(schema, table->name) ? Array{} : column_options(schema, *table, column);
     out.set("attacl, attoptions",
             {shown_access(out.environment, schema, table->id, column.id), only_if(!options.empty(), options)});
   }

@@ -50,9 +50,15 @@ std::vector<std::string> ignored_options(const Node& root) {
 std::vector<std::string> own_options(const std::string& table, const Node& change) {
   const std::string column{change["name"].text()};
   const bool resets = change["subtype"].text() == "AT_ResetOptions";
+  const auto is_awaits = [](const Node& option) {
+    return option["defnamespace"].text() == "ddb" && option["defname"].text() == "expire_awaits";
+  };
+  std::string awaiting;
+  for (const Node& option : change["def"])
+    if (is_awaits(option)) awaiting = fmt::format(" awaiting {}", option["arg"].text());
   std::vector<std::string> out;
   for (const Node& option : change["def"]) {
-    if (option["defnamespace"].text() != "ddb") continue;
+    if (option["defnamespace"].text() != "ddb" || is_awaits(option)) continue;
     using Action = sql::GroupRequest::Action;
     const std::string name{option["defname"].text()}, value{option["arg"].text()};
     const Action action = resets || (name == "spread" && value == "false") ? Action::ungroup
@@ -63,8 +69,9 @@ std::vector<std::string> own_options(const std::string& table, const Node& chang
       stop("22023", "unrecognized parameter \"ddb." + name + "\"", "ddb has expire_after, table_group and spread");
     else
       out.push_back(fmt::format("ALTER TABLE {} ALTER COLUMN {} EXPIRE {}", sql::quote_name(table), sql::quote_name(column),
-                                resets ? "NEVER" : "AFTER " + sql::quote_text(value)));
+                                resets ? "NEVER" : "AFTER " + sql::quote_text(value + awaiting)));
   }
+  if (out.empty() && !awaiting.empty()) stop("22023", "parameter \"ddb.expire_awaits\" needs \"ddb.expire_after\" beside it");
   return out;
 }
 

@@ -128,7 +128,7 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
     const Column* const column = table.find_column(wanted.name);
     std::string text = altered_column(s, wanted, column != nullptr && column->id == table.rowid_alias);
     for (const ExpiryRule& rule : expiry_rules(table))  // it may have gone with the clause behind it
-      if (same_name(rule.column, wanted.name)) return with_expiry_rule(text, *column, rule.text());
+      if (same_name(rule.column, wanted.name)) return with_expiry_rule(text, *column, rule.stored_text());
     return text;
   }
   if (wanted.change == Change::expire) return with_expiry_rule(table.sql, *table.find_column(wanted.name), wanted.text);

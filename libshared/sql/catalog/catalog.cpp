@@ -215,7 +215,16 @@ Result<void> Catalog::look_for(std::string_view statement) {
 }
 
 std::string Catalog::gateway_name() const { return impl_->gateway.name(); }
-Result<void> Catalog::execute(std::string_view ddl) { return impl_->changer.execute(ddl); }
+Result<void> Catalog::execute(std::string_view ddl) {
+  const JobClaims::Scope scope{job_claims()};
+  return impl_->changer.execute(ddl);
+}
+Result<void> Catalog::finish_change(uint64_t table) {
+  const JobClaims::Scope scope{job_claims()};
+  const auto moved = impl_->regrouper.resume(table);
+  return moved ? impl_->changer.resume(table) : moved;
+}
+JobClaims& Catalog::job_claims() { return impl_->gateway.job_claims(); }
 Result<void> Catalog::change_access(const std::function<Result<void>(const Schema& now, Access& access)>& edit) {
   return impl_->changer.change_access(edit);
 }
@@ -232,9 +241,11 @@ std::unique_ptr<Draft> Catalog::draft(std::shared_ptr<const Schema> base) {
   return std::make_unique<Draft>(impl_->drafts, std::move(base));
 }
 Result<void> Catalog::commit(Draft& draft, const CommitRows& rows, bool placed) {
+  const JobClaims::Scope scope{job_claims()};
   return impl_->changer.commit(draft, rows, placed);
 }
 Result<void> Catalog::follow(const Draft& draft) {
+  const JobClaims::Scope scope{job_claims()};
   const auto followed = impl_->changer.follow(draft);
   const auto rejoined = impl_->regrouper.rejoin(draft.base(), *draft.schema());
   return followed ? rejoined : followed;
@@ -285,6 +296,7 @@ Result<void> Catalog::tick() {
     impl_->swept = now;
     done = impl_->drafts.sweep();
   }
+  if (done) done = job_claims().release_unused();
   if (done) impl_->statistics.tick();
   impl_->ticking = false;
   return done;

@@ -79,7 +79,8 @@ struct CatalogOptions {
   std::function<void(const std::string& line)> warning = {};   // hears what a schema change waits for, when that takes long
   /// Hears of each step, and then after each small transaction of it. May wait; an error ends the change where it is.
   std::function<Result<void>(const WorkProgress& progress)> on_work = {};
-  /// Of the cluster (journal.hpp); outlives the catalog. nullptr: dropped tables cannot be read, and truncations are not noted.
+  /// Of the cluster (journal.hpp); outlives the catalog. nullptr: dropped tables cannot be read, truncations are not noted, and the
+  /// nodes get no copy of the schema (N7).
   JournaledMeta* journal = nullptr;
   /// Runs a job in the background, where it may wait. Empty: only ANALYZE gathers statistics.
   std::function<void(std::function<void()>)> spawn = {};
@@ -89,6 +90,7 @@ class Catalog;
 class DatabaseNumbers;
 class InDoubtSchema;
 class Draft;
+class JobClaims;
 class OpenWriters;
 class Regrouper;
 class RowidFloors;
@@ -164,6 +166,9 @@ class Catalog {
   /// The caller holds no pin: within a transaction, draft() is for that.
   /// failed: SQLite's message. A UNIQUE violation in a backfill names the values, and leaves no index.
   Result<void> execute(std::string_view ddl);
+  /// Finishes the table's indexes, move or new primary key for a gateway that has left them (JB3). A change that the rows do not allow is
+  /// undone, with the error of execute(); after other errors it stays unfinished.
+  Result<void> finish_change(uint64_t table);
 
   /// Changes who may do what; everywhere, once it returns (SE10). `edit` may be called again.
   Result<void> change_access(const std::function<Result<void>(const Schema& now, Access& access)>& edit);
@@ -231,6 +236,7 @@ class Catalog {
   /// enough, until it calls `wake`, once.
   bool rest(std::function<void()> wake);
 
+  JobClaims& job_claims();
   RowIds& row_ids();
   RowidFloors& rowid_floors();
   OpenWriters& open_writers();

@@ -17,7 +17,9 @@
 #include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/find_database.hpp"
 #include "sql/catalog/given_numbers.hpp"
+#include "sql/catalog/job_record.hpp"
 #include "sql/catalog/rename_database.hpp"
+#include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_store.hpp"
 
 namespace ddb::sql {
@@ -52,8 +54,8 @@ std::unexpected<Error> changed_meanwhile() {
 /// All rows of all its tables.
 env::KeySpan rows_of(uint64_t number) { return {codec::database_start(number), codec::database_start(number + 1)}; }
 
-/// Placement rules of all databases are kept together, by the keys that they apply to.
-bool is_place_rule(BytesView key) { return key.starts_with(policy::place_prefix); }
+/// Placement rules and jobs of all databases are kept together, by the keys and tables that they apply to.
+bool is_cluster_wide(BytesView key) { return key.starts_with(policy::place_prefix) || key.starts_with(job_prefix); }
 
 env::MetaOp erase_place_rules(const env::KeySpan& rows) {
   return erase(policy::place_key(rows.start), policy::place_key(rows.end));
@@ -184,7 +186,8 @@ Result<void> Databases::drop(std::string_view name) {
       {{name_key(name), entry->mod_revision}},
       {put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})), erase(all, prefix_end(all)),
        erase_place_rules(rows_of(record->number)), SchemaStore::drop_span(rows_of(record->number), 0),
-       SchemaStore::drop_span(numbers, 0), SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0)});
+       SchemaStore::drop_span(numbers, 0), SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0),
+       SchemaStore::drop_span(SchemaCopy::span(record->number), 0)});
   if (!dropped) return std::unexpected(dropped.error());
   return dropped->succeeded ? Result<void>{} : changed_meanwhile();
 }
@@ -224,7 +227,7 @@ DatabaseMeta::DatabaseMeta(env::Meta& meta, uint64_t number) : meta_{meta}, pref
 
 /// An empty schema would begin with the main database's table ids.
 Result<env::MetaRange> DatabaseMeta::range(BytesView key, BytesView end) {
-  if (is_place_rule(key)) return meta_.range(key, end);
+  if (is_cluster_wide(key)) return meta_.range(key, end);
   auto range = meta_.range(outside(key), end.empty() ? Bytes{} : outside(end));
   if (!range) return range;
   for (auto& entry : range->entries) entry.key.erase(0, prefix_.size());
@@ -236,9 +239,10 @@ Result<env::MetaRange> DatabaseMeta::range(BytesView key, BytesView end) {
 }
 
 Result<env::MetaTxnResult> DatabaseMeta::txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
-  for (auto& compare : compares) compare.key.insert(0, prefix_);
+  for (auto& compare : compares)
+    if (!is_cluster_wide(compare.key)) compare.key.insert(0, prefix_);
   for (auto& op : ops) {
-    if (is_place_rule(op.key)) continue;
+    if (is_cluster_wide(op.key)) continue;
     op.key.insert(0, prefix_);
     if (!op.end.empty()) op.end.insert(0, prefix_);
   }

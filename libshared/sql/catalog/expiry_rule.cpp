@@ -8,6 +8,7 @@
 #include <chrono>
 
 #include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/shadow_catalog.hpp"
 
 namespace ddb::sql {
 
@@ -15,6 +16,7 @@ namespace {
 
 constexpr std::string_view expiry_mark = "/* ddb expire after ";
 constexpr std::string_view unix_mark = " in unix ";
+constexpr std::string_view awaiting_mark = " awaiting ";
 constexpr int64_t micros_per_second = 1'000'000;
 constexpr int64_t unix_seconds_min = 100'000'000;
 constexpr int64_t unix_seconds_max = 100'000'000'000;  // in the year 5138; below any time in milliseconds
@@ -34,18 +36,23 @@ class TimeReader {
   explicit TimeReader(std::string_view text) : rest_{text} {}
 
   /// 2026-01-31[{T| }12:00[:00[.123]][Z|+01[[:]00]]]
-  std::optional<int64_t> unix_micros() {
+  std::optional<int64_t> unix_micros(const LocalToUtc& to_utc) {
     using namespace std::chrono;
     const int years = digits(4, 9999);
     const auto months = static_cast<unsigned>(expect('-') ? digits(2, 12) : 0);
     const year_month_day date{year{years}, month{months}, day{static_cast<unsigned>(expect('-') ? digits(2, 31) : 0)}};
     if (!is_good_ || !date.ok() || years == 0) return std::nullopt;
     int64_t micros = microseconds{sys_days{date}.time_since_epoch()}.count();
+    bool has_zone = false;
     if (take('T') || take(' ')) {
       micros += time_of_day();
+      has_zone = !rest_.empty();
       micros -= zone_seconds() * micros_per_second;
+    } else {
+      micros += microseconds{days{1}}.count() - 1;  // JB4
     }
-    return is_good_ && rest_.empty() ? std::optional{micros} : std::nullopt;
+    if (!is_good_ || !rest_.empty()) return std::nullopt;
+    return has_zone || !to_utc ? micros : to_utc(micros);
   }
 
  private:
@@ -120,12 +127,16 @@ std::string ExpiryRule::text() const {
          (ticks == tick_units.end() ? "" : fmt::format("{}{}", unix_mark, ticks->name));
 }
 
+std::string ExpiryRule::stored_text() const {
+  return awaited == 0 ? text() : fmt::format("{}{}{}", text(), awaiting_mark, awaited);
+}
+
 int64_t ExpiryRule::number_min() const { return unix_seconds_min * ticks_per_second; }
 
-std::optional<int64_t> ExpiryRule::time_of(const ValueView& value) const {
+std::optional<int64_t> ExpiryRule::time_of(const ValueView& value, const LocalToUtc& to_utc) const {
   if (ticks_per_second == 0) {
     const auto* const text = std::get_if<std::string_view>(&value);
-    return text != nullptr ? TimeReader{*text}.unix_micros() : std::nullopt;
+    return text != nullptr ? TimeReader{*text}.unix_micros(to_utc) : std::nullopt;
   }
   const auto* const integer = std::get_if<int64_t>(&value);
   const auto* const real = std::get_if<double>(&value);
@@ -136,9 +147,16 @@ std::optional<int64_t> ExpiryRule::time_of(const ValueView& value) const {
 }
 
 Result<ExpiryRule> parse_expiry_rule(std::string_view text) {
-  const std::string lower = to_lower(text);
-  const size_t age_size = std::min(lower.find(unix_mark), lower.size());
+  std::string lower = to_lower(text);
   ExpiryRule rule;
+  if (const size_t mark = lower.find(awaiting_mark); mark != std::string::npos) {
+    const char* const end = lower.data() + lower.size();
+    const auto read = std::from_chars(lower.data() + mark + awaiting_mark.size(), end, rule.awaited);
+    if (read.ec != std::errc{} || read.ptr != end)
+      return fail(Code::usage, "a rule awaits a whole number of foreign keys and triggers");
+    lower.resize(mark);
+  }
+  const size_t age_size = std::min(lower.find(unix_mark), lower.size());
   if (age_size < lower.size()) {
     const auto* const ticks = std::ranges::find(tick_units, lower.substr(age_size + unix_mark.size()), &TimeUnit::name);
     if (ticks == tick_units.end()) return fail(Code::usage, "Unix times are in SECONDS, MILLISECONDS or MICROSECONDS");
@@ -172,6 +190,32 @@ std::vector<ExpiryRule> expiry_rules(const Table& table) {
   return rules;
 }
 
+bool is_time_in_any_form(const ValueView& value) {
+  ValueView number = value;
+  if (const auto* const text = std::get_if<std::string_view>(&value)) {
+    int64_t digits = 0;
+    if (std::from_chars(text->data(), text->data() + text->size(), digits).ec == std::errc{}) number = digits;
+  }
+  const auto is_in = [&](const TimeUnit& unit) {
+    return ExpiryRule{.column = {}, .ticks_per_second = unit.size}.time_of(number).has_value();
+  };
+  return ExpiryRule{}.time_of(value) || std::ranges::any_of(tick_units, is_in);
+}
+
+Result<void> check_expiry_retype(const Table& table, const Column& column, std::string_view type) {
+  const auto names_dates = [](const std::string& name) { return name.starts_with("date") || name.starts_with("time"); };
+  const bool becomes_date = names_dates(to_lower(type)) && !names_dates(to_lower(column.type));
+  Column after = column;
+  after.affinity = becomes_date ? Affinity::text : affinity_of_type(type);
+  for (const ExpiryRule& rule : expiry_rules(table)) {
+    if (rule.column != column.name || check_expiry_type(after, rule)) continue;
+    return fail(Code::refused,
+                fmt::format("rows expire by column {} after {}, which does not fit its new type", column.name, rule.text()),
+                "remove the rule by EXPIRE NEVER, change the type, and set a new rule");
+  }
+  return {};
+}
+
 /// A name alone gets NULL, which says nothing: a comment behind the definition would stay there when SQLite adds or drops a column.
 Result<std::string> with_expiry_rule(std::string_view create, const Column& column, std::string_view text) {
   std::string comment;
@@ -179,7 +223,7 @@ Result<std::string> with_expiry_rule(std::string_view create, const Column& colu
     const auto rule = parse_expiry_rule(text);
     if (!rule) return std::unexpected(rule.error());
     if (auto fits = check_expiry_type(column, *rule); !fits) return std::unexpected(fits.error());
-    comment = fmt::format(" {}{} */", expiry_mark, rule->text());
+    comment = fmt::format(" {}{} */", expiry_mark, rule->stored_text());
   }
   const ParsedStatement s = parse_statement(create);
   std::string out{create};

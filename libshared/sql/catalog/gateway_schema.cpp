@@ -6,6 +6,8 @@
 #include "base/assert.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/frozen_tables.hpp"
+#include "sql/catalog/journal.hpp"
+#include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/catalog/schema_merge.hpp"
 
@@ -92,9 +94,23 @@ void GatewaySchema::take_over(StoredSchema stored, const std::set<uint64_t>& fro
     for (const uint64_t table : changed_for_users(*before.of(side), *sides_.of(side))) changed_[table] = schema_->version;
 }
 
+Result<StoredSchema> GatewaySchema::load() {
+  auto stored = store_.load();
+  if (!stored || !stored->doubted_since || options_.journal == nullptr) return stored;
+  const auto recovered = SchemaCopy{meta_, options_.journal->kv()}.recover();
+  return recovered ? store_.load() : std::unexpected(recovered.error());
+}
+
+/// N7. The change stands even if this fails, and upkeep copies it later.
+void GatewaySchema::copy_to_nodes() {
+  if (options_.journal == nullptr) return;
+  const auto copied = SchemaCopy{meta_, options_.journal->kv()}.update();
+  if (!copied && options_.warning) options_.warning("the nodes have no copy of the new schema yet: " + copied.error().message);
+}
+
 Result<void> GatewaySchema::enter() {
   for (int attempt = 0; attempt < entry_attempts_max; ++attempt) {
-    auto stored = store_.load();
+    auto stored = load();
     if (!stored) return std::unexpected(stored.error());
     const auto frozen = frozen_tables(meta_, *stored);
     if (!frozen) return std::unexpected(frozen.error());
@@ -134,7 +150,7 @@ Result<void> GatewaySchema::refresh() {
     const std::lock_guard lock{mutex_};
     if (*stored == revision_) return {};
   }
-  auto loaded = store_.load();
+  auto loaded = load();
   surpassed_ = !loaded && loaded.error().code == Code::refused;
   if (!loaded) return std::unexpected(loaded.error());
   const auto frozen = frozen_tables(meta_, *loaded);
@@ -324,10 +340,12 @@ Result<bool> GatewaySchema::save(const StoredSchema& before, const Schema& after
   const auto open = make_way(before, after);
   if (!open) return std::unexpected(open.error());
   if (!*open) return false;
+  job_claims_.add_writes(before.schema, after, also.ops);
   const auto saved = store_.save(**open, after, dropped, std::move(also));
   if (!saved) return std::unexpected(saved.error());
   if (!*saved) return false;
   take_over({after, *saved, {}, store_.level_of(after)});
+  if (invalidates_schema(before.schema, after)) copy_to_nodes();
   return true;
 }
 

@@ -14,6 +14,7 @@
 #include "env/meta.hpp"
 #include "sql/catalog/catalog.hpp"
 #include "sql/catalog/gateway_lease.hpp"
+#include "sql/catalog/job_claims.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/catalog/sides.hpp"
 #include "sql/catalog/spin_lock.hpp"
@@ -66,9 +67,11 @@ class GatewaySchema {
   /// refused: a living gateway's program does not know `after`.
   Result<std::optional<StoredSchema>> make_way(StoredSchema before, const Schema& after);
   /// Publishes the version after `before`. False: another gateway's change came first.
-  Result<bool> save(const StoredSchema& before, const Schema& after, const std::vector<env::KeySpan>& dropped, AlsoInMeta also = {});
+  Result<bool> save(const StoredSchema& before, const Schema& after, const std::vector<env::KeySpan>& dropped,
+                    AlsoInMeta also = {});
   /// As SchemaStore::save_head. `frozen`: the tables of the transaction that it announces (SC15).
-  Result<Revision> save_head(const StoredSchema& before, StoredSchema after, AlsoInMeta also, const std::set<uint64_t>& frozen = {});
+  Result<Revision> save_head(const StoredSchema& before, StoredSchema after, AlsoInMeta also,
+                             const std::set<uint64_t>& frozen = {});
   /// The newest version there is, whoever is at it.
   Result<StoredSchema> newest();
   /// Until every living gateway is at this version; try_again when one stays behind for too long.
@@ -82,6 +85,7 @@ class GatewaySchema {
   Result<void> announce();
 
   SchemaStore& store() { return store_; }
+  JobClaims& job_claims() { return job_claims_; }
   /// Of this gateway, as long as it lives; see GatewayLease.
   LeaseId lease() const { return lease_.id(); }
   std::string name() const { return lease_.name(); }
@@ -102,6 +106,8 @@ class GatewaySchema {
     Instant ended{};       // when the outcome became known here; zero: it is not
   };
 
+  Result<StoredSchema> load();
+  void copy_to_nodes();
   Result<void> enter();
   Result<void> refresh();
   Pinned hold(Side side);  // under mutex_
@@ -119,13 +125,14 @@ class GatewaySchema {
   env::Meta& meta_;
   SchemaStore store_;
   GatewayLease lease_;
+  JobClaims job_claims_{meta_, lease_};
   Instant refreshed_{};  // tick() alone
   std::atomic<bool> told_of_change_ = false;
   std::atomic<bool> ahead_ = false;
   std::atomic<bool> surpassed_ = false;  // SC11
   std::atomic<bool> in_doubt_ = false;   // committing_ is not empty
   std::atomic<uint64_t> with_rows_ = 0;  // the last version that was or may have been committed together with rows
-  mutable SpinLock mutex_;  // of what follows
+  mutable SpinLock mutex_;               // of what follows
   std::shared_ptr<const Schema> schema_ = std::make_shared<const Schema>();
   Sides sides_ = sides_of(schema_);
   Revision revision_;
@@ -133,8 +140,9 @@ class GatewaySchema {
   Bytes committing_;
   SchemaLevel level_;
   std::map<uint64_t, Pin> pins_;
-  std::map<uint64_t, uint64_t> changed_;  // by table id: the version since which who touches it has something else to see or to do
-  std::map<uint64_t, Freeze> frozen_;     // by table id: those that are frozen, or were lately
+  std::map<uint64_t, uint64_t>
+      changed_;                        // by table id: the version since which who touches it has something else to see or to do
+  std::map<uint64_t, Freeze> frozen_;  // by table id: those that are frozen, or were lately
   uint64_t next_pin_ = 1;
 };
 

@@ -70,6 +70,23 @@ std::vector<const Table*> grouped_copies(const Table& table) {
   return copies;
 }
 
+bool is_regrouping(const Table& table) { return !table.second.empty() && table.second.front().primary_key == table.primary_key; }
+
+const Table& newer_copy(const Table& table) {
+  return !table.second.empty() && table.second.front().rows > table.rows ? table.second.front() : table;
+}
+
+std::optional<TableGroup> group_to_rejoin(const Table& was, const Schema& after) {
+  const Table* const is = was.group && !after.tables.contains(was.id) ? after.find_table(was.name) : nullptr;
+  if (is == nullptr || is->group) return std::nullopt;
+  TableGroup group{was.group->id, was.group->name};
+  if (was.group->tenant == 0) return group;
+  const Column* const tenant = is->find_column(was.column(was.group->tenant)->name);
+  if (tenant == nullptr) return std::nullopt;
+  group.tenant = tenant->id;
+  return group;
+}
+
 std::vector<uint64_t> ended_groups(const Schema& before, const Schema& after) {
   std::set<uint64_t> groups, rejoined;
   for (const auto& [id, table] : before.tables)

@@ -18,6 +18,12 @@ Result<void> inherit_group(Table& table, const Table& before, uint64_t& next_id)
 
 /// The table and its second copy, as far as they are in groups.
 std::vector<const Table*> grouped_copies(const Table& table);
+/// Whether the table has a second copy because it joins or leaves a group, and not for a new primary key.
+bool is_regrouping(const Table& table);
+/// The table or its second copy, whichever was made later.
+const Table& newer_copy(const Table& table);
+/// The group that the successor of a rebuilt table joins. Nullopt: `was` had none, was not rebuilt, or has lost its tenant column.
+std::optional<TableGroup> group_to_rejoin(const Table& was, const Schema& after);
 /// The ids of the groups that lose their last table. A table that is rebuilt under its name is about to join again, and counts as there.
 std::vector<uint64_t> ended_groups(const Schema& before, const Schema& after);
 

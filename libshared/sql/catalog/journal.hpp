@@ -43,6 +43,8 @@ class JournaledMeta final : public env::Meta {
   Result<void> keep_alive(LeaseId lease) override { return meta_.keep_alive(lease); }
   Result<void> revoke(LeaseId lease) override { return meta_.revoke(lease); }
 
+  env::Kv& kv() const { return kv_; }
+
   /// The commit at `at` has deleted all rows of these tables, of which there is at least one. A table that is emptied
   /// again and again is noted 16 times, and then every ten seconds: its notes would slow each commit, and displace the definitions.
   Result<void> note_emptied(Timestamp at, std::vector<uint64_t> tables);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/catalog/expiry_rule.hpp"
 #include "sql/catalog/in_doubt_schema.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -125,6 +126,8 @@ Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Parse
   if (generates && column->generated == Generated::no) return fail(Code::failed, "column " + column->name + " is not generated");
   if (generates ? !out.generated.insert(column->id).second : !out.values.emplace(column->id, wanted->value).second)
     return fail(Code::failed, "column " + column->name + " is changed twice");
+  if (auto fits = converts ? check_expiry_retype(table, *column, wanted->text) : Result<void>{}; !fits)
+    return std::unexpected(fits.error());
   if (converts) return replace_type(create, column->name, wanted->text, out.edits), true;
   const TokenSpan definition = column_definition(create, column->name);
   const size_t open = find_word(create, definition, "AS") + 1, end = skip_parentheses(create, open, definition.last);

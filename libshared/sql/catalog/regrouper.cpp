@@ -87,7 +87,9 @@ Result<void> check_unplaced(env::Meta& cluster, const Table& table) {
 /// One request under way.
 class Regrouping {
  public:
-  Regrouping(const Regrouper::Context& context, const GroupRequest& request) : context_{context}, request_{request} {}
+  /// `resumed`: the rows id of the copy that an abandoned move leads to; it takes no step once the table has no such copy. Zero: a new request.
+  Regrouping(const Regrouper::Context& context, const GroupRequest& request, uint64_t resumed = 0)
+      : context_{context}, request_{request}, resumed_{resumed} {}
 
   Result<void> run() {
     constexpr int rounds_max = 32;  // eleven suffice, unless another gateway has the opposite request
@@ -98,9 +100,9 @@ class Regrouping {
         done = prepare_all();
       }
       if (done) continue;
-      const Code code = done.error().code;
-      const bool is_lasting = code == Code::too_long || code == Code::exists || code == Code::bad_data || code == Code::failed;
-      if (round > 0 && !is_lasting) done.error().hint = "repeat the PRAGMA to go on; the tables can be used meanwhile";
+      const bool is_lasting = is_lasting_failure(done.error());
+      if (round > 0 && !is_lasting)
+        done.error().hint = "upkeep finishes the move, or repeat the PRAGMA; the tables can be used meanwhile";
       if (round == 0 || !is_lasting || !outcome_) return done;
       outcome_ = std::move(done);
     }
@@ -140,9 +142,10 @@ class Regrouping {
 
   /// False: the table is done, or waits for prepare_all().
   Result<bool> step(Table& table, const GroupRequest::Member& member, Schema& after, std::vector<env::KeySpan>& dropped) {
+    if (resumed_ != 0 && newer_copy(table).rows != resumed_) return false;
     const bool stays = !outcome_ || has_layout(table, member);
     if (table.second.empty()) return stays ? false : add_copy(table, member, after);
-    if (table.second.front().primary_key != table.primary_key)
+    if (!is_regrouping(table))
       return fail(Code::try_again, "table " + table.name + " is being clustered by its new primary key",
                   "try again when that has finished");
     const bool rises = !stays && has_layout(table.second.front(), member);
@@ -198,11 +201,17 @@ class Regrouping {
       const auto now = context_.gateway.schema();
       return now->tables.contains(table.id) && now->tables.at(table.id).version == table.version ? Result<void>{} : contested();
     };
-    return backfill_second(context_.kv, settled_, table, context_.backfill_rows, {.guard = guard});
+    const auto watch = context_.changer.watched("move of " + table.name, table, 1, guard);
+    const auto filled =
+        watch ? backfill_second(context_.kv, settled_, table, context_.backfill_rows, *watch) : std::unexpected(watch.error());
+    const auto now = context_.gateway.schema();
+    const bool is_overtaken = now->tables.contains(table.id) && now->tables.at(table.id).rows == table.second.front().rows;
+    return is_overtaken ? Result<void>{} : filled;
   }
 
   const Regrouper::Context& context_;
   const GroupRequest& request_;
+  const uint64_t resumed_;
   Result<void> outcome_;                   // after an error, the second copies are taken away
   std::map<uint64_t, uint64_t> prepared_;  // versions, by table
   // Of the last round.
@@ -241,21 +250,46 @@ Result<void> Regrouper::check(const GroupRequest& request, const Schema& schema)
 }
 
 Result<void> Regrouper::run(const GroupRequest& request) const {
+  JobClaims& claims = context_.gateway.job_claims();
+  const JobClaims::Scope scope{claims};
   auto checked = context_.changer.change_tables([&](const Schema& newest, auto&) -> Result<bool> {
     const auto fits = check(request, newest);
     return fits ? Result<bool>{false} : std::unexpected(fits.error());
   });
-  return checked ? Regrouping{context_, request}.run() : checked;
+  auto done = checked ? Regrouping{context_, request}.run() : checked;
+  // A rebuilt table must not return to its group later if it cannot, or if it was told to leave.
+  const bool cannot_rejoin = !done && request.id != 0 && (is_lasting_failure(done.error()) || done.error().code == Code::refused);
+  if (!cannot_rejoin && !(done && request.action == GroupAction::ungroup)) return done;
+  const auto schema = context_.gateway.schema();
+  for (const GroupRequest::Member& member : request.members)
+    if (const Table* const table = schema->find_table(member.table)) (void)claims.forget(rejoin_job_key(table->id));
+  return done;
+}
+
+Result<void> Regrouper::resume(uint64_t id) const {
+  const auto newest = context_.gateway.newest();
+  if (!newest) return std::unexpected(newest.error());
+  if (!newest->schema.tables.contains(id) || !is_regrouping(newest->schema.tables.at(id))) return {};
+  const Table& target = newer_copy(newest->schema.tables.at(id));
+  const GroupRequest request =
+      target.group ? group_requests({&target}).front() : GroupRequest{GroupAction::ungroup, {}, {{target.name, {}}}};
+  return Regrouping{context_, request, target.rows}.run();
+}
+
+Result<void> Regrouper::rejoin(uint64_t id, const TableGroup& group) const {
+  const auto newest = context_.gateway.newest();
+  if (!newest) return std::unexpected(newest.error());
+  Table table = newest->schema.tables.contains(id) ? newest->schema.tables.at(id) : Table{};
+  if (table.id == 0 || !grouped_copies(table).empty() || (group.tenant != 0 && table.column(group.tenant) == nullptr))
+    return context_.gateway.job_claims().forget(rejoin_job_key(id));
+  table.group = group;
+  return run(group_requests({&table}).front());
 }
 
 Result<void> Regrouper::rejoin(const Schema& before, const Schema& after) const {
   std::vector<const Table*> rebuilt;
-  for (const auto& [id, was] : before.tables) {
-    const Table* const is = was.group && !after.tables.contains(id) ? after.find_table(was.name) : nullptr;
-    if (is == nullptr || is->group) continue;
-    const Column* const tenant = was.column(was.group->tenant);
-    if (tenant == nullptr || is->find_column(tenant->name) != nullptr) rebuilt.push_back(&was);
-  }
+  for (const auto& [id, was] : before.tables)
+    if (group_to_rejoin(was, after)) rebuilt.push_back(&was);
   for (const GroupRequest& request : group_requests(rebuilt)) {
     auto done = run(request);
     if (done) continue;

@@ -37,10 +37,14 @@ class Regrouper {
   /// Whether run() would begin, as far as that does not depend on other schema changes. Errors: failed, refused.
   Result<void> check(const GroupRequest& request, const Schema& schema) const;
   /// Returns when the tables have their layout on all gateways. If a row cannot be copied, they keep the old one. After try_again or a
-  /// failure of the cluster, they may have two copies until a request names them again.
+  /// failure of the cluster, they may have two copies until resume() or another request finishes the move.
   Result<void> run(const GroupRequest& request) const;
   /// Tables that a transaction has rebuilt under their names join their groups again, if they still have the tenant column.
   Result<void> rejoin(const Schema& before, const Schema& after) const;
+  /// Does the same for one rebuilt table, whose gateway has left that undone.
+  Result<void> rejoin(uint64_t table, const TableGroup& group) const;
+  /// Moves the table to the newer of its two copies. Does nothing unless it is being moved. Errors: as run().
+  Result<void> resume(uint64_t table) const;
 
  private:
   const Context context_;

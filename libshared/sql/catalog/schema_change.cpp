@@ -6,6 +6,7 @@
 #include "sql/catalog/backfill.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/given_numbers.hpp"
+#include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/journal.hpp"
 #include "sql/catalog/past.hpp"
 #include "sql/catalog/sides.hpp"
@@ -49,12 +50,16 @@ Result<void> none_is_moving(const Schema& before, const Schema& after) {
   for (const auto& [id, table] : before.tables) {
     const auto at = after.tables.find(id);
     if (table.second.empty() || at == after.tables.end() || at->second == table) continue;
-    if (table.primary_key == table.second.front().primary_key)
-      return fail(Code::try_again, "table " + table.name + " is joining or leaving a group", "try again when that has finished; if its gateway is gone, repeat the PRAGMA");
+    if (is_regrouping(table))
+      return fail(Code::try_again, "table " + table.name + " is joining or leaving a group", "try again when that has finished; if its gateway is gone, upkeep or ddb-route finish does it");
     return fail(Code::try_again, "table " + table.name + " is being clustered by its new primary key",
-                "try again when that has finished; if its gateway is gone, repeat the ALTER TABLE");
+                "try again when that has finished; if its gateway is gone, upkeep or ddb-route finish does it");
   }
   return {};
+}
+
+bool is_lasting_failure(const Error& error) {
+  return error.code == Code::too_long || error.code == Code::exists || error.code == Code::bad_data || error.code == Code::failed;
 }
 
 const Index* SchemaChanger::find(const Schema& schema, IndexRef ref) {
@@ -415,6 +420,18 @@ Result<void> SchemaChanger::build(IndexRef ref) {
   }
 }
 
+/// Unlike build(), it keeps the index after a failure of the cluster: no client would hear that it is gone.
+Result<void> SchemaChanger::resume_index(IndexRef ref) {
+  const auto stepped = step(ref, IndexState::delete_only, IndexState::write_only);
+  auto filled = stepped ? fill(ref) : std::unexpected(stepped.error());
+  if (filled || !is_lasting_failure(filled.error())) return filled;
+  const auto schema = gateway_.schema();
+  const Index* const index = find(*schema, ref);
+  if (index == nullptr || index->state != IndexState::write_only) return {};  // a statement has taken over
+  const auto dropped = drop(ref);
+  return dropped ? filled : dropped;
+}
+
 Result<void> SchemaChanger::fill(IndexRef ref) {
   const auto settled = drafts_.settled();  // SC1: whoever writes keeps its entries up by now
   if (!settled) return std::unexpected(settled.error());
@@ -444,9 +461,13 @@ Result<void> SchemaChanger::fill(IndexRef ref) {
   return open(ref, index->moved);
 }
 
-/// `guard`, and whoever watches told of the work on the table's rows. `passes`: how often each of them counts.
 Result<WorkWatch> SchemaChanger::watched(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, const Table* copy) {
-  WorkWatch watch{.guard = std::move(guard)};
+  const auto schema = gateway_.schema();
+  const bool is_job = schema->tables.contains(table.id) && has_unfinished_change(schema->tables.at(table.id));  // else of a migration
+  WorkWatch watch{.guard = [this, is_job, key = change_job_key(table.id), allows = std::move(guard)] {
+    const auto allowed = allows();
+    return allowed && is_job ? gateway_.job_claims().claim(key) : allowed;
+  }};
   if (!options_.on_work) {
     if (options_.journal != nullptr) watch.went_on = notice_rows(*options_.journal, kv_, options_.now, step, table, passes);
     return watch;
@@ -456,7 +477,6 @@ Result<WorkWatch> SchemaChanger::watched(std::string step, const Table& table, u
   const env::KeySpan rows = span_of_prefix(row_prefix(table));
   const auto total = count_keys(**snapshot, rows);
   if (!total) return std::unexpected(total.error());
-  const auto schema = gateway_.schema();
   const Bytes copies = copy != nullptr && have_same_keys(*copy, table) ? row_prefix(*copy) : Bytes{};
   const std::string migration = schema->open.empty() ? "" : schema->open.front().name;
   watch.went_on = [this, passes, worked = uint64_t{0},
@@ -577,6 +597,27 @@ Result<void> SchemaChanger::add_primary_key(const AddPrimaryKey& key) {
   return exchanged;
 }
 
+Result<void> SchemaChanger::resume(uint64_t id) {
+  const Turn turn{changing_, options_};
+  const auto settled = drafts_.settled();  // SC1: all gateways write what is to be filled
+  if (!settled) return std::unexpected(settled.error());
+  if (!settled->schema.tables.contains(id)) return {};
+  const Table& table = settled->schema.tables.at(id);
+  if (!table.second.empty() && !is_regrouping(table)) {
+    const auto filled = fill_second(id);
+    auto exchanged = filled ? exchange(id, *filled) : std::unexpected(filled.error());
+    if (!exchanged && !is_lasting_failure(exchanged.error())) return exchanged;
+    const auto dropped = drop_second(id);
+    return dropped ? exchanged : dropped;
+  }
+  Result<void> done;
+  for (const Index& index : table.indexes) {
+    auto built = index.state == IndexState::public_ ? Result<void>{} : resume_index({id, index.id});
+    if (done) done = std::move(built);
+  }
+  return done;
+}
+
 Result<uint64_t> SchemaChanger::add_second(const AddPrimaryKey& key) {
   uint64_t id = 0;
   const auto added = publish([&](const Schema& before, Schema& after, Beside&) -> Result<bool> {
@@ -616,7 +657,9 @@ Result<uint64_t> SchemaChanger::fill_second(uint64_t id) {
     if (auto held = gateway_.ensure_lease(); !held) return held;
     return now().version == table.version ? Result<void>{} : given_up();
   };
-  if (auto filled = backfill_second(kv_, *schema, table, options_.backfill_rows, {.guard = guard}); !filled) return std::unexpected(filled.error());
+  const auto watch = watched("rebuild of " + table.name, table, 1, guard);
+  const auto filled = watch ? backfill_second(kv_, *schema, table, options_.backfill_rows, *watch) : std::unexpected(watch.error());
+  if (!filled && !has_exchanged(now())) return std::unexpected(filled.error());  // else another gateway was faster
   return table.version;
 }
 

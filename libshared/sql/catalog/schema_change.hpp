@@ -55,6 +55,9 @@ struct MigrationOrder {
 /// try_again: a table whose rows are being copied to another order is changed. It may be dropped.
 Result<void> none_is_moving(const Schema& before, const Schema& after);
 
+/// Whether a backfill has failed because of the rows or the definition, so that another attempt would fail as well.
+bool is_lasting_failure(const Error& error);
+
 /// Thread-safe: statements take turns.
 class SchemaChanger {
  public:
@@ -69,6 +72,10 @@ class SchemaChanger {
   /// `dropped` takes the spans to be cleared. `edit` may be called again.
   using EditTables = std::function<Result<bool>(Schema& after, std::vector<env::KeySpan>& dropped)>;
   Result<void> change_tables(const EditTables& edit);
+  /// As Catalog::finish_change(), for indexes and a new primary key.
+  Result<void> resume(uint64_t table);
+  /// The watch for a `step` that goes through the table's rows `passes` times: it asks `guard`, keeps the job claimed, and tells the progress.
+  Result<WorkWatch> watched(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, const Table* copy = nullptr);
   /// As Catalog's.
   Result<void> commit(Draft& draft, const CommitRows& rows, bool placed);
   Result<void> follow(const Draft& draft);
@@ -140,7 +147,7 @@ class SchemaChanger {
   std::optional<IndexRef> find_unfinished(std::string_view ddl) const;
   Result<void> build(IndexRef ref);
   Result<void> fill(IndexRef ref);
-  Result<WorkWatch> watched(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, const Table* copy = nullptr);
+  Result<void> resume_index(IndexRef ref);
   Result<void> open(IndexRef ref, uint64_t filled);
   Result<void> retire(IndexRef ref);
   Result<void> drop(IndexRef ref);

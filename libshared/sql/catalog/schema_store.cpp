@@ -57,6 +57,11 @@ Result<void> read_entry(const env::MetaEntry& entry, StoredSchema& stored) {
     stored.level = head->level;
     return {};
   }
+  if (entry.key == proto::schema_doubt_key) {
+    const auto version = codec::decode<uint64_t>(entry.value);
+    if (!version) return damaged(entry.key);
+    stored.doubted_since = *version;
+  }
   if (entry.key.starts_with(table_prefix)) return read_object(entry, stored.schema.tables);
   if (entry.key.starts_with(view_prefix)) return read_object(entry, stored.schema.views);
   if (entry.key.starts_with(trigger_prefix)) return read_object(entry, stored.schema.triggers);
@@ -102,11 +107,15 @@ bool same_objects(const Schema& a, const Schema& b) {
 Result<StoredSchema> SchemaStore::load() {
   const auto range = meta_.range(schema_prefix, prefix_end(schema_prefix));
   if (!range) return std::unexpected(range.error());
+  return decode_schema(range->entries);
+}
+
+Result<StoredSchema> decode_schema(const std::vector<env::MetaEntry>& entries) {
   StoredSchema stored;
-  const auto head = std::ranges::find(range->entries, version_key, &env::MetaEntry::key);
-  if (head != range->entries.end())  // what else there is may be beyond this program
+  const auto head = std::ranges::find(entries, SchemaStore::version_key, &env::MetaEntry::key);
+  if (head != entries.end())  // what else there is may be beyond this program
     if (auto done = read_entry(*head, stored); !done) return std::unexpected(done.error());
-  for (const auto& entry : range->entries)
+  for (const auto& entry : entries)
     if (auto done = read_entry(entry, stored); !done) return std::unexpected(done.error());
   return stored;
 }

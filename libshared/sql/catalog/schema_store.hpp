@@ -1,6 +1,7 @@
 // The schema in the metadata store: one key per object, one for the version, which every change compares and sets.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "base/result.hpp"
@@ -18,7 +19,12 @@ struct StoredSchema {
   /// is. Empty: none.
   Bytes committing;
   SchemaLevel level{};  // that who goes by it has to know: higher than that of `schema` for a moment, while that rises (SC11)
+  /// N7: the oracle was recovered at this version, and may have missed later ones. SchemaCopy::recover() comes before any use of rows.
+  std::optional<uint64_t> doubted_since{};
 };
+
+/// The schema that these keys of the metadata hold; others are ignored. Errors: as SchemaStore::load().
+Result<StoredSchema> decode_schema(const std::vector<env::MetaEntry>& entries);
 
 /// Equal but for the version and the next id.
 bool same_objects(const Schema& a, const Schema& b);

@@ -36,7 +36,9 @@ void WorkNotice::tell(uint64_t done, uint64_t total) {
 
 std::function<Result<void>(uint64_t rows)> notice_rows(env::Meta& meta, env::Kv& kv, std::function<Instant()> now,
                                                        const std::string& step, const Table& table, uint64_t passes) {
-  proto::Work work{.kind = step.starts_with("index ") ? "index" : "migration", .what = step, .unit = "rows"};
+  const std::string word = step.substr(0, step.find(' '));
+  proto::Work work{
+      .kind = word == "index" || word == "move" || word == "rebuild" ? word : "migration", .what = step, .unit = "rows"};
   if (work.kind == "index") work.what += " of " + table.name;
   return [&kv, passes, notice = std::make_shared<WorkNotice>(meta, std::move(now), std::move(work)),
           rows = span_of_prefix(row_prefix(table)), worked = uint64_t{0},

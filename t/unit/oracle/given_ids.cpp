@@ -222,7 +222,7 @@ TEST_CASE("N5: numbers go on above the largest block that may have been leased, 
   CHECK(one.group.get("rowid/4").empty());
   CHECK(one.tell(1, {.rows = {{4, 50}, {99, 7}}}));
   CHECK(one.number("rowid/4") == 51);
-  CHECK(one.group.get("rowid/99").empty());  // nobody knows the table
+  CHECK(one.number("rowid/99") == 8);  // N7: the table may come back with the copy of the schema
 }
 
 TEST_CASE("N5: decisions about ranges without a quorum go on above those that are lost") {
@@ -288,7 +288,7 @@ TEST_CASE("N5: what a sequence has given is noted at the stores: it goes on righ
   CHECK(one.tell(2, {.numbers = {{5, 80'000'001}}}));
   CHECK(one.tell(3, {.rows = {{5, 95'000'000}}, .numbers = {{5, 95'000'101}}}));
   CHECK(one.number("rowid/5") == 95'000'101);
-  CHECK(one.group.get("rowid/7").empty());
+  CHECK(one.number("rowid/7") == 3);
 }
 
 namespace {

@@ -162,3 +162,20 @@ TEST_CASE("expiry keeps a row whose time was renewed after it was found, and sto
   CHECK(one.expire({.batch_rows = 2, .pace = meanwhile}).deleted == 3);
   CHECK(one.run("SELECT group_concat(id) FROM t") == "3,5,6,7,8\n");
 }
+
+TEST_CASE("JB4: a date lasts until its end, and only times without a zone are local") {
+  Expiring one{R"(CREATE TABLE t (id INTEGER PRIMARY KEY, at TEXT); ALTER TABLE t ALTER at EXPIRE AFTER '5h';
+    INSERT INTO t (at) VALUES ('2026-01-29'), ('2026-01-30'), ('2026-01-31'), ('2026-01-31 04:00'), ('2026-01-31 04:00Z'))"};
+  one.expire({.to_utc = [](int64_t local) { return local + int64_t{8} * 3'600'000'000; }});
+  CHECK(one.run("SELECT group_concat(id) FROM t") == "2,3,4\n");
+  one.expire();
+  CHECK(one.run("SELECT group_concat(id) FROM t") == "3\n");
+}
+
+TEST_CASE("a column with a rule of expiry cannot get a type in which the rule finds no times") {
+  Expiring one{R"(CREATE TABLE t (n INT, s TEXT); ALTER TABLE t ALTER n EXPIRE AFTER '1h' IN UNIX SECONDS;
+    ALTER TABLE t ALTER s EXPIRE AFTER '1h')"};
+  for (const std::string change : {"n TYPE timestamptz USING n", "n TYPE TEXT USING n", "s TYPE INT USING unixepoch(s)"})
+    CHECK_MESSAGE(one.run("ALTER TABLE t ALTER " + change).contains("does not fit its new type"), change);
+  CHECK(one.run("ALTER TABLE t ALTER n TYPE REAL USING n; ALTER TABLE t ALTER s TYPE date USING date(s)") == "");
+}

@@ -1,4 +1,4 @@
-// The command expire: deletes or counts the rows that rules of expiry name.
+// The commands that run jobs without upkeep: expire and finish.
 #pragma once
 
 #include <optional>
@@ -21,5 +21,8 @@ struct ExpireOptions {
 
 /// Goes on after a table has failed, and then fails. not_found: a table or database that was named has no rule.
 Result<void> expire(cli::Context& context, server::Cluster& cluster, const ExpireOptions& options);
+
+/// Finishes the schema changes that no gateway runs. Goes on after one has failed, and then fails.
+Result<void> finish(cli::Context& context, server::Cluster& cluster);
 
 }  // namespace ddb::route

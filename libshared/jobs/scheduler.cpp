@@ -1,0 +1,134 @@
+#include "jobs/scheduler.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+
+#include "cli/daemon.hpp"
+#include "sql/catalog/schema_copy.hpp"
+
+namespace ddb::jobs {
+
+namespace {
+
+constexpr int expiry_rest_factor = 10;                       // a table without an index on its times is scanned by each run
+constexpr int search_rest_factor = 100;                      // there may be thousands of databases
+constexpr Duration stop_patience = std::chrono::seconds{2};  // for jobs to give their leases back
+
+std::vector<sql::Job> jobs_in_state(const sql::JobList& list, sql::JobState state) {
+  std::vector<sql::Job> jobs;
+  std::ranges::copy_if(list.jobs, std::back_inserter(jobs), [&](const sql::Job& job) { return job.state == state; });
+  return jobs;
+}
+
+}  // namespace
+
+void Scheduler::start_round() {
+  if (rounds_.is_busy()) return;
+  if (!rounds_.gateway) rounds_.gateway = std::make_unique<gateway::Gateway>(loop_, cluster_);
+  rounds_.is_stopping = false;
+  rounds_.gateway->fibers().spawn([this] {
+    const auto done = round();
+    if (!done && !rounds_.is_stopping) log_.warning(cli::as_event("trouble", "upkeep of tables: " + to_string(done.error())));
+  });
+}
+
+void Scheduler::repeat(Duration interval) {
+  timer_.after(interval, [this, interval] {
+    start_round();
+    repeat(interval);
+  });
+}
+
+Result<void> Scheduler::round() {
+  for (Lane* lane : {&changes_, &expiry_})
+    if (!lane->is_busy()) lane->gateway.reset();
+  env::Meta& meta = rounds_.gateway->meta();
+  const auto settings = read_expiry_settings(meta);
+  if (!settings) return std::unexpected(settings.error());
+  const Instant began = net::Loop::now();
+  const bool is_off = !duties_.expires || settings->interval == Duration{};
+  if (is_off) expiry_.is_stopping = true;
+  const Duration rest = std::max<Duration>(settings->interval, expiry_rest_factor * expiry_search_time_);
+  const bool expires = !is_off && !expiry_.gateway && (!expired_at_ || began >= *expired_at_ + rest);
+  const bool is_full = expires || began >= full_search_due_;
+  const auto list = sql::list_jobs(meta, is_full ? sql::JobSearch::all : sql::JobSearch::recorded, unix_millis());
+  if (!list) return std::unexpected(list.error());
+  if (rounds_.is_stopping) return {};
+  if (is_full) full_search_due_ = began + search_rest_factor * (net::Loop::now() - began);
+  if (!changes_.gateway) start(changes_, jobs_in_state(*list, sql::JobState::waiting), 0);
+  if (expires) {
+    expired_at_ = began;
+    expiry_search_time_ = {};
+    start(expiry_, jobs_in_state(*list, sql::JobState::scheduled), settings->rows_per_second);
+  }
+  return tidy(*list);
+}
+
+/// Erases obsolete records, and copies the schemas that have changed.
+Result<void> Scheduler::tidy(const sql::JobList& list) {
+  env::Meta& meta = rounds_.gateway->meta();
+  for (const env::MetaCompare& record : list.obsolete) {
+    const auto erased = meta.txn({record}, {{record.key, std::nullopt, {}, {}}});
+    if (!erased) return std::unexpected(erased.error());
+  }
+  for (const auto& [number, version] : list.databases) {
+    if (!duties_.copies_schemas || rounds_.is_stopping || copied_versions_[number] == version) continue;
+    sql::DatabaseMeta own{meta, number};
+    auto copied = sql::SchemaCopy{number == 0 ? meta : own, rounds_.gateway->kv()}.update();
+    if (!copied && copied.error().code != Code::not_found) return copied;  // else it was dropped
+    copied_versions_[number] = version;
+  }
+  return {};
+}
+
+void Scheduler::start(Lane& lane, std::vector<sql::Job> jobs, uint64_t rows_per_second) {
+  if (jobs.empty()) return;
+  lane = {std::make_unique<gateway::Gateway>(loop_, cluster_)};
+  lane.gateway->fibers().spawn([this, &lane, due = std::move(jobs), rows_per_second] {
+    run(lane, due, rows_per_second);
+    lane.gateway->close();
+    lane.gateway->fibers().stop();
+  });
+}
+
+void Scheduler::run(Lane& lane, const std::vector<sql::Job>& jobs, uint64_t rows_per_second) {
+  if (const auto opened = lane.gateway->open(); !opened)
+    return log_.warning(cli::as_event("trouble", "no job runs: " + to_string(opened.error())));
+  Runner runner{*lane.gateway, {.rows_per_second = rows_per_second, .is_stopping = [&lane] { return lane.is_stopping; }}};
+  for (const sql::Job& job : jobs) {
+    if (lane.is_stopping) return;
+    const RunResult result = runner.run(job);
+    if (result.done || !lane.is_stopping) tell(job, result);
+    if (job.kind != sql::JobKind::expiry) continue;
+    expired_at_ = net::Loop::now();
+    expiry_search_time_ += result.search_time;
+  }
+}
+
+void Scheduler::tell(const sql::Job& job, const RunResult& result) {
+  if (result.counts.deleted > 0)
+    log_.info(cli::as_event("expired", fmt::format("{} rows of {}", result.counts.deleted, job.place())));
+  if (const auto trouble = trouble_of(result)) log_.warning(cli::as_event("trouble", job.title() + ": " + to_string(*trouble)));
+  else if (job.kind != sql::JobKind::expiry) log_.info(cli::as_event("job_done", job.title()));
+}
+
+void Scheduler::stand_by() { rounds_.is_stopping = changes_.is_stopping = expiry_.is_stopping = true; }
+
+void Scheduler::wait() {
+  loop_.run_until([this] { return !rounds_.is_busy() && !changes_.is_busy() && !expiry_.is_busy(); });
+}
+
+void Scheduler::stop() {
+  stand_by();
+  if (rounds_.gateway) rounds_.gateway->fibers().stop();
+  timer_.after(stop_patience, [this] {
+    for (Lane* lane : {&changes_, &expiry_})
+      if (lane->gateway) lane->gateway->fibers().stop();
+  });
+  wait();
+  timer_.cancel();
+}
+
+}  // namespace ddb::jobs
