@@ -1,0 +1,275 @@
+"""The operations that a soak combines; their table is at the end.
+
+An operation runs in a thread, beside any others but not beside itself. It returns when it has had its effect, and leaves nothing
+that blocks another. If it raises TryAgain, it is called again. It changes no row of the model.
+"""
+
+import signal
+import time
+from collections.abc import Callable, Sequence
+from itertools import pairwise
+from pathlib import Path
+from random import Random
+from typing import NamedTuple
+
+from checker import INSPECT
+from harness import Fault, TryAgain
+from model import COLUMNS, SHOPS, TABLES
+from processes import NEVER_EXPECTED, Service, run, run_offline, started
+from world import World
+
+# A table with a placement rule cannot join a group.
+MOVABLE = [table for table in TABLES if table != "rate"]
+# A feed may send an altered table whole, and the check of feeds needs every update of `client`.
+ALTERABLE = [table for table in TABLES if table != "client"]
+
+
+def replace_index(world: World, random: Random) -> None:
+    table = random.choice(TABLES)
+    other = random.choice([column for column in COLUMNS[table] if column != "shop"])
+    inside, outside = f"{table}_inside", f"{table}_outside"  # of the table's group, if it has one
+    world.cluster.pg_sql(f"CREATE INDEX IF NOT EXISTS {inside} ON {table} (shop, {other})")
+    world.cluster.pg_sql(f"CREATE INDEX IF NOT EXISTS {outside} ON {table} ({other} DESC)")
+    world.cluster.pg_sql(f"DROP INDEX IF EXISTS {random.choice([inside, inside, outside])}")
+
+
+def replace_column(world: World, random: Random) -> None:
+    table = random.choice(ALTERABLE)
+    for column in "extra", "spare":
+        world.cluster.pg_sql(f"ALTER TABLE {table} ADD COLUMN IF NOT EXISTS {column} int DEFAULT 7")
+    world.cluster.pg_sql(f"ALTER TABLE {table} DROP COLUMN IF EXISTS {random.choice(['extra', 'spare'])}")
+
+
+def rebuild(world: World, random: Random) -> None:
+    table = random.choice(ALTERABLE)
+    column = COLUMNS[table][-1]
+    world.cluster.sql(f"ALTER TABLE {table} ALTER {column} TYPE {random.choice(['INT', 'BIGINT'])} USING {column} + 0")
+
+
+def migrate(world: World, random: Random) -> None:
+    table, name = random.choice(ALTERABLE), world.cluster.new_name("migration")
+    Path(f"{name}.sql").write_text(f"ALTER TABLE {table} ADD COLUMN {name} INT;\nUPDATE {table} SET {name} = shop + 1;\n")
+    world.cluster.run("ddb-migrate", "start", f"{name}.sql")
+    world.cluster.run("ddb-migrate", "advance", "50%")
+    world.harness.sleep(random.uniform(0.5, 2))
+    ending = random.choice(["finish", "finish", "abort"])
+
+    def close() -> None:
+        if any(not row["done"] for row in world.cluster.rows("ddb-migrate", "list")):
+            world.cluster.attempt("ddb-migrate", ending)
+
+    world.harness.retry(close)
+
+
+def join_statement(group: str, tables: Sequence[str]) -> str:
+    return f"PRAGMA group_tables = '{group}({', '.join(f'{table}.shop' for table in tables)})'"
+
+
+def group(world: World, random: Random) -> None:
+    world.cluster.pg_sql(join_statement(random.choice(["east", "west"]), random.sample(MOVABLE, 3)))
+
+
+def ungroup(world: World, random: Random) -> None:
+    world.cluster.sql(f"PRAGMA ungroup_tables = '{', '.join(random.sample(MOVABLE, 3))}'")
+
+
+def spread(world: World, random: Random) -> None:
+    world.cluster.sql(f"PRAGMA spread_tables = '{random.choice(MOVABLE)}'")
+
+
+def kill_move(world: World, random: Random) -> None:
+    cluster, table, name = world.cluster, random.choice(["account", "sale", "client"]), world.cluster.new_name("killed")
+
+    def is_moving() -> bool:
+        return any({name, "second copy"} <= set(row.values()) for row in cluster.rows("ddb-route", "-c", "PRAGMA table_groups"))
+
+    # An open writer holds the move up, so that the kill comes in the middle of it.
+    with cluster.session() as writer:
+        writer.run(f"BEGIN; INSERT INTO {table} (id, shop) VALUES (-1, -1)")
+        with started(world.harness, cluster.command("ddb-route", "-c", join_statement(name, [table]))) as mover:
+            world.harness.wait_until(lambda: mover.poll() is not None or is_moving(), "the move has not begun")
+            if mover.poll() is not None:
+                raise TryAgain(f"the move ended before the kill: {mover.communicate()[1].strip()}")
+    world.harness.wait_until(lambda: not is_moving(), f"nobody has finished the killed move of {table}")
+
+
+def toggle_cache(world: World, random: Random) -> None:
+    cached = world.cluster.rows("ddb-split", "place")
+    if cached:
+        world.cluster.attempt("ddb-split", "place", "rate", "--drop")
+    if not cached or random.random() < 0.5:
+        world.cluster.run("ddb-split", "place", "rate", "--cached")
+    world.harness.sleep(3)  # upkeep applies the rule
+
+
+def expire(world: World, random: Random) -> None:
+    due = f"SELECT id FROM visit WHERE ends < {int(time.time()) - 60}"
+    before = set(world.cluster.sql(due).split())
+    world.cluster.run("ddb-route", "expire", "--batch", random.choice([2, 200]))
+    if left := before.intersection(world.cluster.sql(due).split()):
+        raise TryAgain(f"expiry has left the visits {sorted(left)}")
+
+
+def split(world: World, random: Random) -> None:
+    if world.cluster.rows("ddb-split", "at", random.choice(TABLES), random.randrange(SHOPS))[0]["existed"]:
+        merge(world, random)  # or a long run would use up the keys
+        raise TryAgain("a range began there already")
+
+
+def merge(world: World, random: Random) -> None:
+    ranges = world.cluster.rows("ddb-split", "list")
+    fitting = [left["id"] for left, right in pairwise(ranges) if left["replicas"] == right["replicas"]]
+    if not fitting:
+        world.cluster.attempt("ddb-split", "at", random.choice(TABLES), random.randrange(1000))
+        raise TryAgain("no neighbours were on the same nodes")
+    world.cluster.attempt("ddb-split", "merge", random.choice(fitting))
+
+
+def drain(world: World, random: Random) -> None:
+    node = random.choice(world.cluster.rows("ddb-split", "list"))["leader"]
+    if node is None:
+        raise TryAgain("the range has no leader")
+    world.cluster.run("ddb-split", "drain", node, "--wait", "20s")
+    world.cluster.run("ddb-split", "undrain", node)
+
+
+def shrink(world: World, random: Random) -> None:
+    world.cluster.run("ddb-node", "shrink", "--gain", 0, random.randint(1, len(world.cluster.nodes)))
+
+
+def switch_clocks(world: World, random: Random) -> None:
+    was_off = world.cluster.rows("ddb-oracle", "clocks")[0]["state"] == "off"
+    if not was_off:
+        world.cluster.run("ddb-oracle", "clocks", "off")
+    if was_off or random.random() < 0.3:
+        world.cluster.run("ddb-oracle", "clocks", "on")
+
+
+def back_up(world: World, kind: str, directory: str, *options: str) -> list[int]:
+    """Returns the steps that the backup must have at least."""
+    lowest = world.model.acknowledged()
+    world.cluster.run("ddb-backup", kind, "--rate", 0, *options, directory)
+    return lowest
+
+
+def full_backup(world: World, random: Random) -> None:
+    directory = world.cluster.new_name("full")
+    world.checker.check_backup([directory], back_up(world, "full", directory))
+
+
+def incremental_backup(world: World, random: Random) -> None:
+    with world.pruning:
+        before = set(Path("chain").glob("[0-9]*"))
+        lowest = back_up(world, "incr", "chain")
+        if before and before.issuperset(Path("chain").glob("[0-9]*.incr")):
+            raise Fault("incr has given up its chain, and taken a full backup")
+        world.checker.check_backup(["chain"], lowest)
+
+
+def prune(world: World, random: Random) -> None:
+    lowest = back_up(world, "full", "chain", "--hold", "1h")
+    with world.pruning:
+        run_offline(world.harness, "ddb-backup", "prune", "--keep", "1s", "chain")
+        run_offline(world.harness, "ddb-backup", "verify", "chain")
+        world.checker.check_backup(["chain"], lowest)
+
+
+def restore_moment(world: World, random: Random) -> None:
+    world.harness.sleep(random.random())
+    lowest = world.model.acknowledged()
+    timestamp = int(world.cluster.rows("ddb-oracle", "time")[0]["timestamp"])
+    highest = world.model.begun()
+    world.wait_for_follower(timestamp)
+    if len(list(Path("followed").glob("[0-9]*.full"))) > 1:
+        raise Fault("follow has given up its chain, and taken a full backup")
+    world.checker.check_backup(["followed", "--to", str(timestamp)], lowest, highest)
+
+
+def restore_beside(world: World, random: Random) -> None:
+    name = world.cluster.new_name("beside")
+    lowest = back_up(world, "full", name)
+    try:
+        world.cluster.attempt("ddb-backup", "restore", name, "--database", "ddb", "--as", name)
+    except TryAgain:
+        world.cluster.pg_sql(f"DROP DATABASE IF EXISTS {name}")
+        raise
+    world.checker.check_output(f"the restored database {name}", world.cluster.run(*INSPECT, "--database", name), lowest)
+    world.cluster.pg_sql(f"DROP DATABASE IF EXISTS {name}")
+
+
+def rehearse(world: World, random: Random) -> None:
+    run_offline(world.harness, "ddb-backup", "rehearse", "followed")
+
+
+def dump(world: World, random: Random) -> None:
+    file, lowest = world.cluster.new_name("dump"), world.model.acknowledged()
+    Path(file).write_text(world.cluster.run("ddb-dump"))
+    world.checker.check_dump(file, lowest)
+
+
+def resume_feeds(world: World, random: Random) -> None:
+    with world.feeds.json.down(), world.feeds.sql.down(), world.follower.down():
+        world.harness.sleep(random.uniform(1, 5))
+    world.feeds.check()
+
+
+def rotate_keys(world: World, random: Random) -> None:
+    for step in ["authority"], ["renew", "soak"], ["forget"]:
+        world.cluster.change_keys(*step)
+        for server in world.cluster.servers:
+            server.reload()
+        world.harness.sleep(0.5)
+
+
+def interrupt(world: World, random: Random, among: Sequence[Service], how: signal.Signals = signal.SIGKILL) -> None:
+    world.harness.sleep(random.random())
+    with random.choice(among).down(how):
+        world.harness.sleep(random.uniform(0, 2))
+
+
+def pause(world: World, random: Random) -> None:
+    world.harness.sleep(random.random())
+    random.choice(world.cluster.servers).pause(random.choice([1, 2, 4, 12]))  # a gateway's leases last 10 seconds
+
+
+def compare_replicas(world: World) -> None:
+    command = world.cluster.command("ddb-split", "check", "--wait", "30s")
+    world.harness.retry(lambda: run(world.harness, command, faults=(1, *NEVER_EXPECTED)))
+
+
+class Operation(NamedTuple):
+    run: Callable[[World, Random], None]
+    summary: str
+
+
+OPERATIONS = {
+    "index": Operation(replace_index, "create two indexes, and drop one"),
+    "column": Operation(replace_column, "add two columns, and drop one"),
+    "rebuild": Operation(rebuild, "change a column's type, which rewrites its table"),
+    "migrate": Operation(migrate, "start a migration that copies a table, switch a gateway, and finish or abort"),
+    "group": Operation(group, "move tables into a group"),
+    "ungroup": Operation(ungroup, "move tables out of their groups"),
+    "spread": Operation(spread, "spread a table over buckets"),
+    "kill-move": Operation(kill_move, "kill a table's move, and wait until upkeep has finished it"),
+    "cache": Operation(toggle_cache, "begin or end the caching of a table in gateways"),
+    "expire": Operation(expire, "delete the rows that have expired"),
+    "split": Operation(split, "split a range"),
+    "merge": Operation(merge, "merge two ranges"),
+    "drain": Operation(drain, "move all replicas off a node"),
+    "shrink": Operation(shrink, "shrink a node's store"),
+    "clocks": Operation(switch_clocks, "turn regional clocks on or off"),
+    "full": Operation(full_backup, "take a full backup, and restore it"),
+    "incr": Operation(incremental_backup, "add an increment to a chain, and restore that"),
+    "prune": Operation(prune, "add a full backup to that chain, prune it, and restore it"),
+    "moment": Operation(restore_moment, "restore an exact moment from the files of follow"),
+    "beside": Operation(restore_beside, "restore the database into the cluster under another name, and drop it"),
+    "rehearse": Operation(rehearse, "have ddb-backup rehearse a restore from the files of follow"),
+    "dump": Operation(dump, "take a dump, and load it"),
+    "feeds": Operation(resume_feeds, "kill the feeds and follow, and resume them later"),
+    "keys": Operation(rotate_keys, "replace the authority and the keys"),
+    "kill-node": Operation(lambda w, r: interrupt(w, r, w.cluster.nodes), "kill a node"),
+    "kill-oracle": Operation(lambda w, r: interrupt(w, r, w.cluster.oracles), "kill an oracle"),
+    "kill-gateway": Operation(lambda w, r: interrupt(w, r, [*w.cluster.gateways, w.cluster.upkeep]), "kill a gateway or upkeep"),
+    "restart": Operation(lambda w, r: interrupt(w, r, w.cluster.servers, signal.SIGTERM), "restart a server with SIGTERM"),
+    "pause": Operation(pause, "suspend a server for up to 12 seconds"),
+}

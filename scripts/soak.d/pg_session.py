@@ -1,0 +1,49 @@
+"""A connection by PostgreSQL's protocol that notices a hanging statement, and the end of the run."""
+
+import select
+
+import psycopg2  # type: ignore
+from harness import Fault, Harness, TryAgain
+from model import Answer
+
+
+class SqlError(TryAgain):
+    def __init__(self, statement: str, code: str, message: str) -> None:
+        super().__init__(f"{statement}: {' '.join(message.split())} [{code}]")
+        self.code = code  # the SQLSTATE; 08006 for a lost connection
+
+
+class PgSession:
+    """Connects when it is first used, and again after close(). For one thread."""
+
+    def __init__(self, harness: Harness, address: str) -> None:
+        self._harness = harness
+        self._url = f"postgresql://soak@{address}/ddb?sslmode=disable&gssencmode=disable"
+        self._connection: psycopg2.extensions.connection = None
+
+    def run(self, statement: str) -> Answer:
+        try:
+            if self._connection is None:
+                self._connection = psycopg2.connect(self._url, async_=True)
+                self._wait("a login")
+            cursor = self._connection.cursor()
+            cursor.execute(statement)
+            self._wait(statement)
+            return sorted(cursor) if cursor.description else int(cursor.rowcount)
+        except psycopg2.Error as error:
+            failure = SqlError(statement, error.pgcode or "08006", str(error))
+            raise Fault(str(failure)) if failure.code.startswith("XX") else failure
+
+    def close(self) -> None:
+        if self._connection is not None:
+            self._connection.close()
+            self._connection = None
+
+    def _wait(self, what: str) -> None:
+        since = self._harness.seconds()
+        while (state := self._connection.poll()) != psycopg2.extensions.POLL_OK:
+            poller = select.poll()
+            poller.register(self._connection, select.POLLIN if state == psycopg2.extensions.POLL_READ else select.POLLOUT)
+            while not poller.poll(500):
+                self._harness.sleep(0)
+                self._harness.check_patience(since, f"no answer to {what}")
