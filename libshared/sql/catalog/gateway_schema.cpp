@@ -215,7 +215,7 @@ Result<GatewaySchema::Pinned> GatewaySchema::pin(const std::string& named) {
 Result<GatewaySchema::Pinned> GatewaySchema::pin(Side side) {
   if (auto held = ensure_lease(); !held) return std::unexpected(held.error());
   const std::lock_guard lock{mutex_};
-  if (auto may = can_read(*schema_, side, ahead_); !may) return std::unexpected(may.error());
+  if (!can_read(*schema_, side, ahead_)) return moved_on();  // the next attempt chooses its side again
   return hold(side);
 }
 

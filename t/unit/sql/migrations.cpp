@@ -2,6 +2,9 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include <functional>
+#include <utility>
+
 #include "env/random.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
@@ -35,6 +38,7 @@ struct TwoSchemas {
     options.sleep = [this](Duration by) {
       database.meta.advance(by);
       catch_up();
+      if (at_next_wait) std::exchange(at_next_wait, {})();
     };
     return *sql::Catalog::open(database.meta, database.kv, options);
   }
@@ -54,6 +58,7 @@ struct TwoSchemas {
     CHECK(run(*after, "PRAGMA migration = '" + wanted.name + "'").empty());
   }
 
+  std::function<void()> at_next_wait;
   Database database;
   std::unique_ptr<sql::Catalog> tool, other;
   std::unique_ptr<sql::Session> before, after;
@@ -133,6 +138,24 @@ TEST_CASE("a client has the schema that it was written for, or its gateway's") {
   CHECK(script(*world.before, "COMMIT; SELECT b FROM t;") == "1\n");
   REQUIRE(world.tool->finish_migration("m", {}, false));
   CHECK(world.tool->finish_migration("m", {}, false).error().code == Code::not_found);
+}
+
+TEST_CASE("a transaction whose schema a migration closes has a conflict, so that it is repeated") {
+  for (const bool finishes : {true, false}) {
+    CAPTURE(finishes);
+    TwoSchemas world;
+    script(*world.before, "CREATE TABLE t(a); INSERT INTO t VALUES(1);");
+    world.start(order("m", {"ALTER TABLE t ADD COLUMN b"}));
+    CHECK(run(*world.after, "PRAGMA migration = ''").empty());
+    REQUIRE(world.tool->serve_migration("m", {}, !finishes));
+    world.catch_up();
+    CHECK(script(*world.before, "BEGIN; UPDATE t SET a = 2; CREATE TABLE apart(a);").empty());
+    std::string said;
+    world.at_next_wait = [&] { said = run(*world.before, "COMMIT"); };
+    REQUIRE((finishes ? world.tool->finish_migration("m", {}, false) : world.tool->abort_migration("m", {})));
+    CHECK(said == "Error: the schema has changed since the transaction began\n");
+    CHECK(run(*world.before, "SELECT a FROM t") == "1\n");
+  }
 }
 
 TEST_CASE("random statements through both schemas agree with one table") {
