@@ -44,6 +44,12 @@ test_expect_success 'a transaction whose cached row has changed cannot commit' '
 	grep 40001 err
 '
 
+test_expect_success 'the rule keeps its name when a migration has copied the table' '
+	echo "ALTER TABLE item ADD gross INT; UPDATE item SET gross = price + 1;" >1-gross.sql &&
+	ddb-migrate start 1-gross.sql && ddb-migrate finish &&
+	test "$(ddb-split place --no-header | cut -f 1)" = item
+'
+
 test_expect_success 'without the rule, reads go to the leader again' '
 	ddb-split place item --drop && test_within 60 rises_by requests -ge 20 "SELECT price FROM item WHERE id = 1;"
 '

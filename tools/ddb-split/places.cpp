@@ -31,7 +31,7 @@ std::string text_of(const std::vector<policy::Quota>& quotas) {
 
 std::string name_of_prefix(Session& session, const Bytes& prefix) {
   sql::KeyName name = session.schemas.name_of(prefix);
-  if (name.table.empty()) name = session.schemas.name_of(prefix + '\0');  // a table's ends before the index
+  if (name.table.empty()) name = {session.schemas.name_of(prefix + '\0').table, {}};  // a table's ends before the index
   if (name.table.empty()) return to_hex(prefix);
   return name.literals.empty() ? name.table : name.table + " " + name.literals;
 }
