@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from deployment import Deployment
 from harness import Fault, Harness
 from model import DEFINITIONS, SNAPSHOT_QUERY, Model, parse_snapshot
-from processes import run_offline
+from processes import NEVER_EXPECTED, run, run_offline
 
 # Prints a line of names, the rows, and "ok".
 INSPECT = (
@@ -27,6 +27,11 @@ class Checker:
     def check_cluster(self) -> None:
         lowest = self._model.acknowledged()
         self.check_output("the cluster", self._cluster.run(*INSPECT), lowest)
+
+    def check_replicas(self) -> None:
+        """Takes up to a minute, because each node compares what it has flushed."""
+        command = self._cluster.command("ddb-split", "check", "--wait", "90s")
+        self._harness.retry(lambda: run(self._harness, command, faults=(1, *NEVER_EXPECTED)))
 
     def check_backup(self, source: Sequence[str], lowest: Sequence[int], highest: Sequence[int] = ()) -> None:
         self._check_load(f"a restore of {' '.join(source)}", ["ddb-backup", "restore", *source], lowest, highest)

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from checker import INSPECT
 from harness import Fault, TryAgain
 from model import COLUMNS, SHOPS, TABLES
-from processes import NEVER_EXPECTED, Service, run, run_offline, started
+from processes import Service, run_offline, started
 from world import World
 
 # A table with a placement rule cannot join a group.
@@ -230,11 +230,6 @@ def interrupt(world: World, random: Random, among: Sequence[Service], how: signa
 def pause(world: World, random: Random) -> None:
     world.harness.sleep(random.random())
     random.choice(world.cluster.servers).pause(random.choice([1, 2, 4, 12]))  # a gateway's leases last 10 seconds
-
-
-def compare_replicas(world: World) -> None:
-    command = world.cluster.command("ddb-split", "check", "--wait", "30s")
-    world.harness.retry(lambda: run(world.harness, command, faults=(1, *NEVER_EXPECTED)))
 
 
 class Operation(NamedTuple):

@@ -13,7 +13,7 @@ from random import Random
 from typing import NoReturn
 
 from harness import Harness
-from operations import OPERATIONS, compare_replicas
+from operations import OPERATIONS
 from pairs import Pairs
 from recovery import recover_after_missed_move
 from world import World
@@ -119,10 +119,11 @@ def soak(world: World, pairs: Pairs, options: argparse.Namespace) -> None:
             if harness.seconds() >= options.seconds and pairs.all_have_run() and (pairs.all_have_met() or not options.all_pairs):
                 break
     harness.say("the clients have stopped: comparing the cluster, its replicas, feeds, backups and a dump")
+    replicas = harness.spawn("replicas", world.checker.check_replicas)
     check_cluster_and_feeds(world, options.without)
     copies = [name for name in ("full", "incr", "moment", "dump") if name not in options.without]
     run_together(world, copies, f"{options.seed} end", 0)
-    compare_replicas(world)
+    harness.join([replicas])
     if not options.no_recovery:
         harness.say("recovering an oracle that has missed a move")
         recover_after_missed_move(world, random)
