@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 
 #include "shell/layout.hpp"
@@ -66,6 +67,21 @@ void ColumnType::see(const WrittenValue& value, size_t line, const NumberStyle& 
   fractions_ = fractions_ || needs == Needs::real;
   if (text && text_.line == 0) text_ = {line, value.text.substr(0, shown_bytes_max), ambiguous};
   if (needs == Needs::long_integer && long_integer_.line == 0) long_integer_ = {line, value.text};
+  if (typed || style.decimal != '\0') return;
+  const char mark = sure_decimal_mark(trimmed(value.text));
+  commas_ = commas_ || mark == ',';
+  points_ = points_ || mark == '.';
+  if (needs == Needs::real && thousands_.line == 0 && look_of(trimmed(value.text)) == NumberLook::thousands)
+    thousands_ = {line, value.text, true};
+}
+
+void ColumnType::compare_with(std::span<const ColumnType> all) {
+  if (doubt().line == 0) return;
+  if (std::ranges::any_of(all, &ColumnType::commas_)) {
+    texts_ = ambiguous_ = 1;
+    text_ = thousands_;
+  }
+  points_ = std::ranges::any_of(all, [](const ColumnType& one) { return one.points_ && one.texts_ == 0; });
 }
 
 std::string_view ColumnType::declaration() const {

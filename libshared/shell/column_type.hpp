@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -25,11 +26,19 @@ class ColumnType {
   };
   Exception exception() const;
 
+  /// The first value such as 1.200 of a REAL column in which no other shows that points stand before decimals; line zero: none.
+  Exception doubt() const { return points_ || declaration() != "REAL" ? Exception{} : thousands_; }
+  /// Settles a doubt() by the other columns of the file: beside decimal commas this one is TEXT.
+  void compare_with(std::span<const ColumnType> all);
+
  private:
   size_t numbers_ = 0;
   size_t texts_ = 0;
   size_t ambiguous_ = 0;  // of these
   bool fractions_ = false;
+  bool commas_ = false;  // some value has a decimal comma for sure
+  bool points_ = false;  // some value has a decimal point for sure
+  Exception thousands_;
   Exception text_;
   Exception long_integer_;  // that a REAL would round
 };

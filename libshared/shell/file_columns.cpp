@@ -16,4 +16,10 @@ void FileColumns::see(const Record& record, const NumberStyle& style, bool json)
   }
 }
 
+ColumnType FileColumns::type(size_t place) const {
+  ColumnType out = place < types_.size() ? types_[place] : ColumnType{};
+  out.compare_with(types_);
+  return out;
+}
+
 }  // namespace ddb::shell

@@ -19,7 +19,7 @@ class FileColumns {
   /// The names of JSON's members, each once, in the order in which they came.
   const std::vector<std::string>& members() const { return members_; }
   /// `place`: of a field, or among members().
-  ColumnType type(size_t place) const { return place < types_.size() ? types_[place] : ColumnType{}; }
+  ColumnType type(size_t place) const;
 
  private:
   std::vector<std::string> members_;

@@ -227,6 +227,7 @@ Result<void> Import::create_table(const std::vector<std::string>& names) {
     if (const auto first = type.exception(); first.line > 0)
       tell(first.line, fmt::format("column {} is TEXT, to keep \"{}\" as it is{}", name, first.text,
                                    first.ambiguous ? ": --decimal , or --decimal . reads it as a number" : ""));
+    if (const auto first = type.doubt(); first.line > 0) tell(first.line, read_as_fraction(name, first.text));
   }
   const auto made = load_.execute(ddl + ")");
   return made ? Result<void>{} : stop(made.error().error);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "shell/remedy.hpp"
+#include "shell/written_number.hpp"
 
 namespace ddb::shell {
 
@@ -23,6 +24,10 @@ bool is_in_quotes(std::string_view text) { return text.size() > 1 && text.starts
 }  // namespace
 
 std::string unnamed_column(size_t place) { return fmt::format("column{}", place + 1); }
+
+std::string read_as_fraction(std::string_view column, std::string_view text) {
+  return fmt::format("column {}: \"{}\" is read as a fraction: if its point separates thousands, say --decimal ,", column, text);
+}
 
 ImportColumns::ImportColumns(const sql::Table& table) : table_{table.name} {
   for (const sql::Column& column : table.columns) {
@@ -145,6 +150,7 @@ void ImportColumns::place(Record& record, Column& column, WrittenValue field, co
   // In a spreadsheet's TSV they are not of the text; in ours they are.
   if (reading.format == RecordFormat::tsv && is_in_quotes(field.text) && !std::exchange(column.quotes_told, true))
     reading.tell(record.line, fmt::format("column {}: {} keeps its quotes: --csv removes them", column.name, field.text));
+  watch_decimal_marks(record.line, column, field, reading);
   const std::string digits = field.text.substr(0, 40);  // of a number that loses some
   ColumnValue made = value_in(column.kind, std::move(field), reading.numbers);
   const auto* const text = std::get_if<std::string>(&made.value);
@@ -162,6 +168,28 @@ void ImportColumns::place(Record& record, Column& column, WrittenValue field, co
                  fmt::format("column {}: {} has more digits than the column can store, and is rounded", column.name, digits));
   record.names.push_back(column.name);
   record.values.push_back(std::move(made.value));
+}
+
+/// Warns of 1.200 in a file with decimal commas, whichever comes first.
+void ImportColumns::watch_decimal_marks(size_t line, Column& column, const WrittenValue& field, const ImportReading& reading) {
+  if (reading.numbers.decimal != '\0' || reading.numbers.semicolons || field.kind == WrittenValue::Kind::literal) return;
+  bool is_news = !commas_ && field.text.contains(',') && sure_decimal_mark(field.text) == ',';
+  commas_ = commas_ || is_news;
+  const bool is_numeric =
+      column.kind == ColumnKind::number || column.kind == ColumnKind::real || column.kind == ColumnKind::decimal;
+  if (is_numeric && !column.points_settled && field.text.contains('.')) {
+    const NumberLook look = look_of(field.text);
+    column.points_settled = look == NumberLook::number;
+    if (look == NumberLook::thousands && column.thousands.empty()) {
+      column.thousands = field.text;
+      column.thousands_line = line;
+      is_news = true;
+    }
+  }
+  if (!is_news || !commas_) return;
+  for (Column& one : columns_)
+    if (!one.thousands.empty() && !std::exchange(one.points_settled, true))
+      reading.tell(one.thousands_line, read_as_fraction(one.name, one.thousands));
 }
 
 /// Text is text, of which the column's affinity alone makes numbers.

@@ -22,6 +22,8 @@ struct ImportReading {
 
 /// The name for a field that has none, by its place from 0: column1, as in VALUES.
 std::string unnamed_column(size_t place);
+/// The warning about a value such as 1.200.
+std::string read_as_fraction(std::string_view column, std::string_view text);
 
 class ImportColumns {
  public:
@@ -49,12 +51,16 @@ class ImportColumns {
     bool told = false;      // that it has got something else than it is for
     bool quotes_told = false;
     bool digits_told = false;
+    bool points_settled = false;  // they stand before decimals, or the user has been warned
+    std::string thousands = {};   // its first value such as 1.200
+    size_t thousands_line = 0;
     size_t record = 0;  // the last one that had a value for it
   };
   size_t place_of(std::string_view name) const;
   bool is_no_row(const Record& record, const ImportReading& reading);
   void fit(Record& record, const ImportReading& reading);
   void place(Record& record, Column& column, WrittenValue field, const ImportReading& reading);
+  void watch_decimal_marks(size_t line, Column& column, const WrittenValue& field, const ImportReading& reading);
   void place_as_shell(Record& record, Column& column, WrittenValue field, const ImportReading& reading);
   void tell_of_text(const Record& record, Column& column, std::string_view text, std::string_view wanted,
                     const ImportReading& reading);
@@ -64,6 +70,7 @@ class ImportColumns {
   std::vector<Column> columns_;
   bool named_ = false;
   bool empty_lines_told_ = false;
+  bool commas_ = false;  // some field has had a decimal comma
   size_t records_ = 0;
 };
 

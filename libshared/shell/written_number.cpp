@@ -88,4 +88,15 @@ NumberLook look_of(std::string_view text) {
   return with_comma || number_of(text, '.') ? NumberLook::otherwise : NumberLook::text;
 }
 
+char sure_decimal_mark(std::string_view text) {
+  constexpr size_t number_bytes = 40, unit_bytes = 5;
+  if (text.size() > number_bytes || text.find_first_of(".,") == std::string_view::npos) return '\0';
+  const size_t first = text.find_first_of("0123456789"), end = text.find_last_of("0123456789") + 1;
+  if (first > unit_bytes || text.size() - end > unit_bytes || text.find_first_of("[{(") != std::string_view::npos) return '\0';
+  const std::string_view number = text.substr(first, end - first);
+  const bool with_comma = number_of(number, ',').has_value();
+  const char mark = with_comma ? ',' : '.';
+  return with_comma != number_of(number, '.').has_value() && number.contains(mark) ? mark : '\0';
+}
+
 }  // namespace ddb::shell

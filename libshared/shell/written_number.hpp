@@ -20,4 +20,8 @@ NumberLook look_of(std::string_view text);
 /// stand between thousands. nullopt: it is none in that spelling.
 std::optional<std::string> number_of(std::string_view text, char decimal);
 
+/// What must stand before the decimals of a number, which may have a unit or a currency: ',' of "20,5 kg", and '.' of "1,234.50".
+/// Zero: it has no decimals, can be read in both ways, or is no number.
+char sure_decimal_mark(std::string_view text);
+
 }  // namespace ddb::shell

@@ -88,8 +88,11 @@ struct Importer {
 }  // namespace
 
 TEST_CASE("CSV: quotes, empty fields, line ends, blobs, no newline at the end") {
-  check_records(RecordFormat::csv, "a,\"b\"\r\n,\"\"\n\"x\"\"y\",\"two\nlines, one field\"\n1,5\" nail,z", "1:a,'b';2:NULL,'';3:'x\"y','two\nlines, one field';5:1,5\" nail,z;");
-  check_records(RecordFormat::csv, "a\n\"b\" c,d\n\xff\ne\n", "1:a;2!field 1 goes on behind its closing quote;3!it is not UTF-8: iconv -f WINDOWS-1252 -t UTF-8 makes it so, if that is what it is;4:e;");
+  check_records(RecordFormat::csv, "a,\"b\"\r\n,\"\"\n\"x\"\"y\",\"two\nlines, one field\"\n1,5\" nail,z",
+                "1:a,'b';2:NULL,'';3:'x\"y','two\nlines, one field';5:1,5\" nail,z;");
+  check_records(RecordFormat::csv, "a\n\"b\" c,d\n\xff\ne\n",
+                "1:a;2!field 1 goes on behind its closing quote;3!it is not UTF-8: iconv -f WINDOWS-1252 -t UTF-8 makes it so, "
+                "if that is what it is;4:e;");
   check_records(RecordFormat::csv, "a\n\"b\nc\n", "1:a;2!a quote that begins a field is never closed;");
   check_records(RecordFormat::csv, "\\x00ff,\"\\x00ff\",\\x0,\\xyz\n", "1:x00ff,'\\x00ff',\\x0,\\xyz;");
   check_records(RecordFormat::csv, "1, \"a, b\" ,c\n2, d ,\" e\"\n", "1:1,'a, b',c;2:2, d ,' e';");
@@ -98,13 +101,17 @@ TEST_CASE("CSV: quotes, empty fields, line ends, blobs, no newline at the end") 
 
 TEST_CASE("CSV whose records end in another character has no quotes") {
   RecordReader reader{{.separator = '\x1f', .end = '\x1e'}};
-  reader.feed("a\x1f\"b\n\x1e" "c\x1f\r\x1e");
+  reader.feed(
+      "a\x1f\"b\n\x1e"
+      "c\x1f\r\x1e");
   CHECK(show(reader.next()->fields[1]) == "\"b\n");
   CHECK(show(reader.next()->fields[1]) == "\r");
 }
 
 TEST_CASE("TSV: the escapes that our own output has, and no others") {
-  check_records(RecordFormat::tsv, "a\\tb\t\\N\t\\x00ff\t\\\\x41\t\r\n\"q\"\nc:\\dir\n\\x1\n", "1:a\tb,NULL,x00ff,\\x41,;2:\"q\";3!field 1 has a backslash that means nothing;4!field 1 has a backslash that means nothing;");
+  check_records(RecordFormat::tsv, "a\\tb\t\\N\t\\x00ff\t\\\\x41\t\r\n\"q\"\nc:\\dir\n\\x1\n",
+                "1:a\tb,NULL,x00ff,\\x41,;2:\"q\";3!field 1 has a backslash that means nothing;4!field 1 has a backslash that "
+                "means nothing;");
 }
 
 TEST_CASE("JSON lines: types, escapes, nested values as text") {
@@ -114,17 +121,22 @@ TEST_CASE("JSON lines: types, escapes, nested values as text") {
 {"a":01x}
 {"a":"\ud83d"}
 {"a":1} 2
-{"a":9e999,"b":"\\x00fF","c":"\u005cx00","d":"\\x0"})", "1:a=1,b=-2.5,c=NULL,d=true;2:a=9223372036854775808,b='{\"x\":[1, 2]}',c='\xf0\x9f\x98\x80" "A\n';3!it is an array: jq -c '.[]' makes lines of its objects;4!it is not a JSON object;5!it is not a JSON object;6!it is not a JSON object;7:a=9e999,b=x00ff,c='\\x00',d='\\x0';");
+{"a":9e999,"b":"\\x00fF","c":"\u005cx00","d":"\\x0"})",
+                "1:a=1,b=-2.5,c=NULL,d=true;2:a=9223372036854775808,b='{\"x\":[1, 2]}',c='\xf0\x9f\x98\x80"
+                "A\n';3!it is an array: jq -c '.[]' makes lines of its objects;4!it is not a JSON object;5!it is not a JSON "
+                "object;6!it is not a JSON object;7:a=9e999,b=x00ff,c='\\x00',d='\\x0';");
 }
 
 TEST_CASE("JSON objects in an array, or over several lines, have numbers in place of lines") {
-  check_records(RecordFormat::json, " [{\"a\":1},\r\n {\"a\":\"]}\\\"\"} ,{\"a\":{\"b\":[2]}}]\n", "1:a=1;2:a=']}\"';3:a='{\"b\":[2]}';");
+  check_records(RecordFormat::json, " [{\"a\":1},\r\n {\"a\":\"]}\\\"\"} ,{\"a\":{\"b\":[2]}}]\n",
+                "1:a=1;2:a=']}\"';3:a='{\"b\":[2]}';");
   check_records(RecordFormat::json, "{\n  \"a\": 1\n}\n{\n  \"a\": 2}\n", "1:a=1;2:a=2;");
   check_records(RecordFormat::json, "[]", "");
   check_records(RecordFormat::json, "[{\"a\":1},{\"a\" 2},{\"a\":3}]", "1:a=1;2!it is not a JSON object;3:a=3;");
   check_records(RecordFormat::json, "[{\"a\":1},{\"a\":", "1:a=1;2!an object that begins here is never closed;");
   check_records(RecordFormat::json, "[{\"a\":1},", "1:a=1;2!the array has no end;");
-  check_records(RecordFormat::json, "{\"a\":1\n{\"a\":2}\n", "1!it is not a JSON object;2:a=2;");  // a damaged line, and no object over several
+  check_records(RecordFormat::json, "{\"a\":1\n{\"a\":2}\n",
+                "1!it is not a JSON object;2:a=2;");  // a damaged line, and no object over several
 }
 
 TEST_CASE("a record that is too long is bad, takes no memory, and the next one is read") {
@@ -157,9 +169,10 @@ TEST_CASE("bad rows are told with line and reason, and keep no others out, up to
   REQUIRE(importer.run({.table = {}, .bad_max = 7}, text));
   CHECK(importer.counts.rows == 2);
   CHECK(importer.counts.bad == 7);
-  CHECK(importer.troubles == "f:3: UNIQUE constraint failed: t.id: a row with (1) is already there\nf:4: CHECK constraint failed: name <> 'bad'\n"
-                             "f:5: NOT NULL constraint failed: t.name\nf:6: datatype mismatch: t.id takes integers only\nf:7: it has 3 fields, not 2\n"
-                             "f:8: it has 1 fields, not 2\nf:9: field 2 goes on behind its closing quote\n");
+  CHECK(importer.troubles ==
+        "f:3: UNIQUE constraint failed: t.id: a row with (1) is already there\nf:4: CHECK constraint failed: name <> 'bad'\n"
+        "f:5: NOT NULL constraint failed: t.name\nf:6: datatype mismatch: t.id takes integers only\nf:7: it has 3 fields, not 2\n"
+        "f:8: it has 1 fields, not 2\nf:9: field 2 goes on behind its closing quote\n");
 }
 
 TEST_CASE("one bad row more than allowed ends the import; its batch stays out, and the hint says where to go on") {
@@ -182,7 +195,8 @@ TEST_CASE("a quote too many, which takes other rows for text, ends the import ho
     Importer importer;
     const auto stopped = importer.run({.table = {}, .bad_max = 9}, "id,name\n1,a\n2,\"b\n3,c\n4,d\n" + behind);
     REQUIRE_FALSE(stopped);
-    CHECK(stopped.error().message == (behind.empty() ? "f:3: a quote that begins a field is never closed" : "f:3: field 2 goes on behind its closing quote"));
+    CHECK(stopped.error().message == (behind.empty() ? "f:3: a quote that begins a field is never closed"
+                                                     : "f:3: field 2 goes on behind its closing quote"));
     CHECK(stopped.error().hint == "1 rows are in, of the lines before 3: go on with --from 3");
     CHECK(importer.rows() == 1);
   }
@@ -240,11 +254,14 @@ TEST_CASE("a number that may mean two is bad until the user says what stands bef
     REQUIRE(importer.load->execute("CREATE TABLE p (id INTEGER PRIMARY KEY, price REAL, day DATE)"));
     options.table = "p";
     const auto done = importer.run(options, text);
-    const auto sum = importer.load->execute("UPDATE p SET id = id WHERE price IN (1.5, 1234.5, 1234.0) AND typeof(price) = 'real'");
+    const auto sum =
+        importer.load->execute("UPDATE p SET id = id WHERE price IN (1.5, 1234.5, 1234.0) AND typeof(price) = 'real'");
     return (done ? "" : done.error().message + ": ") + importer.troubles + std::to_string(sum->changes);
   };
   const std::string german = "id;price;day\n1;1,5;2024-02-01\n2;1.234,5;2024-01-02\n3;1.234;\n";
-  CHECK(run({}, german) == "a row is bad: f:2: column price: \"1,5\" may mean two numbers: say what stands before decimals, --decimal , or --decimal .\n0");
+  CHECK(run({}, german) ==
+        "a row is bad: f:2: column price: \"1,5\" may mean two numbers: say what stands before decimals, --decimal , or "
+        "--decimal .\n0");
   CHECK(run({.decimal = ','}, german) == "3");
   CHECK(run({}, "id,price\n1,1.5\n2,\"1,234.5\"\n").starts_with("a row is bad: f:3: column price: \"1,234.5\" may mean"));
   CHECK(run({.decimal = '.'}, "id,price\n1,1.5\n2,\"1,234.5\"\n") == "2");
@@ -267,7 +284,9 @@ TEST_CASE("a column that is computed takes nothing, and members that are there t
   REQUIRE(importer.run({.table = "g"}, "a,twice,b\n1,5,x\n2,5,y\n"));
   REQUIRE(importer.run({.table = "g", .header = false}, "3,6,z\n"));
   REQUIRE(importer.run({.table = "g", .header = false}, "4,w\n"));
-  CHECK(importer.troubles == "f:2: column twice is computed: what the file has for it is passed over\nf:1: column twice is computed: what the file has for it is passed over\n");
+  CHECK(importer.troubles ==
+        "f:2: column twice is computed: what the file has for it is passed over\nf:1: column twice is computed: what the file "
+        "has for it is passed over\n");
   CHECK(importer.load->execute("UPDATE g SET a = a WHERE twice = a * 2 AND b IN ('x', 'y', 'z', 'w')")->changes == 4);
   CHECK_FALSE(importer.run({.table = "g", .format = RecordFormat::json}, "{\"a\":7,\"A\":8}\n"));
   CHECK(importer.troubles.ends_with("f:1: it has A twice\n"));
@@ -284,9 +303,11 @@ TEST_CASE("a line of separators alone is no row, unless its empty texts may be m
 
 TEST_CASE("as the sqlite3 shell's .import: blanks are texts, missing fields NULL, fields too many go, and the rest goes on") {
   Importer importer;
-  REQUIRE(importer.run({.table = {}, .separator = '|', .header = false, .as_shell = true, .bad_max = UINT64_MAX}, "1|a\n2|\n2|again\n3\n4|b|c\n5|\\x00\n"));
-  CHECK(importer.troubles == "f:4: expected 2 columns but found 1 - filling the rest with NULL\nf:5: expected 2 columns but found 3 - extras ignored\n"
-                             "f:3: UNIQUE constraint failed: t.id: a row with (2) is already there\nf:4: NOT NULL constraint failed: t.name\n");
+  REQUIRE(importer.run({.table = {}, .separator = '|', .header = false, .as_shell = true, .bad_max = UINT64_MAX},
+                       "1|a\n2|\n2|again\n3\n4|b|c\n5|\\x00\n"));
+  CHECK(importer.troubles ==
+        "f:4: expected 2 columns but found 1 - filling the rest with NULL\nf:5: expected 2 columns but found 3 - extras ignored\n"
+        "f:3: UNIQUE constraint failed: t.id: a row with (2) is already there\nf:4: NOT NULL constraint failed: t.name\n");
   CHECK(importer.rows() == 4);
   CHECK(importer.load->execute("UPDATE t SET id = id WHERE name IN ('', '\\x00')")->changes == 2);
 }
@@ -363,21 +384,47 @@ TEST_CASE("an inferred type keeps every value") {
   CHECK(type("0;\n-5;\n\"7\";\n9223372036854775807;\n") == "INTEGER");
   CHECK(type("1;\n1.50;\n0.30000000000000004;\n1e-05;\n-.5;\n") == "REAL");
   CHECK(type("1,5;\n1.234,5;\n", ',') == "REAL");
-  for (const std::string kept : {"007", "-01", "00.5", "+4930123", "9223372036854775808", "100000000000000000000", "0.12345678901234567890",
-                                 "1e400", "1e-400", "1,5", "1.234", "true", "NaN", "0x10", "2024-01-02", "\\x00"})
+  for (const std::string kept :
+       {"007", "-01", "00.5", "+4930123", "9223372036854775808", "100000000000000000000", "0.12345678901234567890", "1e400",
+        "1e-400", "1,5", "1.234", "true", "NaN", "0x10", "2024-01-02", "\\x00"})
     CHECK_MESSAGE(type("1;\n" + kept + ";\n") == "TEXT", kept);
   CHECK(type("9007199254740993;\n0.5;\n") == "TEXT");
   CHECK(type("") == "TEXT");
   CHECK(created("a;b\n1,5;x\n", {}, true).ends_with("\"1,5\" as it is: --decimal , or --decimal . reads it as a number"));
   CHECK(created("n\n1\n2\nNA\n", {}, true) == "n TEXT, 3; f:4: column n is TEXT, to keep \"NA\" as it is");
-  CHECK(created("{\"a\":1,\"s\":\"1\"}\n{\"r\":0.5,\"A\":null}\n", {.format = RecordFormat::json}, true) == "a INTEGER, s TEXT, r REAL, 2");
+  CHECK(created("{\"a\":1,\"s\":\"1\"}\n{\"r\":0.5,\"A\":null}\n", {.format = RecordFormat::json}, true) ==
+        "a INTEGER, s TEXT, r REAL, 2");
   CHECK(created("a\n1\n\"open\n2\n", {}, true) == "f:3: a quote that begins a field is never closed");
+}
+
+TEST_CASE("1.200 is not taken for a fraction in silence, unless the file shows decimal points") {
+  for (const char* const text : {"a\tb\n20,5\t1.200\n3\t15\n", "a|b\n3|1.200\n1.020,50 EUR|15\n", "a,b\n\"20,5\",1.200\n"}) {
+    CHECK(created(text, {}, true).contains("f:2: column b is TEXT, to keep \"1.200\""));
+    CHECK(created(text, {.decimal = ','}, true).contains("b INTEGER"));
+    Importer importer;
+    REQUIRE(importer.load->execute("CREATE TABLE p (a TEXT, b INTEGER)"));
+    REQUIRE(importer.run({.table = "p"}, text));
+    CHECK(importer.troubles.starts_with("f:2: column b: \"1.200\" is read as a fraction"));
+  }
+  CHECK(created("b\n1.200\n15\n", {}, true).starts_with("b REAL, 2; f:2: column b: \"1.200\" is read as a fraction"));
+  CHECK(created("b\n1.200\n0.125\n", {}, true) == "b REAL, 2");
+  CHECK(created("a,b\n2.5,1.200\n", {}, true) == "a REAL, b REAL, 1");
+}
+
+TEST_CASE("lines may end anywhere in JSON, also before a nested object") {
+  check_records(RecordFormat::json, "{\"a\":[{},\n{},\n{}]}\n", "1:a='[{},\n{},\n{}]';");
+  check_records(RecordFormat::json, "{\"a\":\n{\"b\":1}}\n{\"a\":2}", "1:a='{\"b\":1}';2:a=2;");
+  check_records(RecordFormat::json, "{\"a\":[1,\n{\"a\":2}\n{\"a\":3}\n", "1!it is not a JSON object;2:a=2;3:a=3;");
+  for (const char* const text : {"{\"a\":1}\n{\n\"a\":2}\n", "{\"a\":1} {\"a\":2}\n", "{\"a\":1},\n{\"a\":2}\n"})
+    CHECK(created(text, {.format = RecordFormat::json}) == "a, 2");
 }
 
 TEST_CASE("a record that is too long ends the import before its own end") {
   const std::string piece(1 << 16, 'x');
-  for (const auto& [format, start] : {std::pair{RecordFormat::json, "{\"name\":\""}, {RecordFormat::json, "[{\"name\":\""},
-                                      {RecordFormat::csv, "id,name\n1,\""}, {RecordFormat::tsv, ""}}) {
+  for (const auto& [format, start] : {std::pair{RecordFormat::json, "{\"name\":\""},
+                                      {RecordFormat::json, "[{\"name\":\""},
+                                      {RecordFormat::csv, "id,name\n1,\""},
+                                      {RecordFormat::tsv, ""}}) {
     Importer importer;
     Import import{*importer.load, *importer.careful, {.table = "t", .format = format}};
     size_t pieces = 0;
