@@ -30,6 +30,7 @@ constexpr bool is_zoned(uint32_t type) {
 class Conversions {
  public:
   explicit Conversions(const Context& context);
+  const sql::Schema& schema() const { return context_.schema; }
 
   /// $number. Its type is unknown until something converts it.
   Value parameter(size_t number);

@@ -189,6 +189,22 @@ std::optional<Fit> fit_of(const Signature& signature, std::span<const Value> giv
   stop("42883", fmt::format("function {}({}) does not exist", name, words), offset);
 }
 
+/// Extensions that ddb lacks give these operations a meaning for their types, which that for texts or numbers must not replace.
+void check_not_of_extension(const Signature& chosen, const Value& argument, const sql::Schema& schema, size_t offset) {
+  static constexpr std::array<std::string_view, 3> vectors{"vector", "halfvec", "sparsevec"};
+  static constexpr std::array<std::string_view, 6> operations{"+", "-", "*", "||", "sum", "avg"};
+  const bool of_trigrams = chosen.sql == "similarity_dist";
+  if (argument.type() == oid::unknown || is_string(argument.type()) || (!of_trigrams && argument.type() != dynamic)) return;
+  const auto table = schema.tables.find(argument.kind.table);
+  const auto place = static_cast<size_t>(argument.kind.place - 1);
+  const bool is_column = table != schema.tables.end() && place < table->second.columns.size();
+  const std::string type = is_column ? sql::to_lower(table->second.columns[place].type) : words_of(argument.type());
+  const bool is_vector = std::ranges::count(vectors, type.substr(0, type.find('('))) > 0;
+  if (of_trigrams ? !type.empty() : is_vector && std::ranges::count(operations, chosen.name) > 0)
+    unsupported(fmt::format("{} of type {}", chosen.name, type), offset,
+                of_trigrams ? "for the distance of trigrams, cast it to text" : "compute it in the client");
+}
+
 /// "$1 + $2" and its like are operators to SQLite, too.
 std::optional<Level> infix_level(std::string_view sql) {
   if (sql.size() > 8 || !sql.starts_with("$1 ") || !sql.ends_with(" $2")) return std::nullopt;
@@ -300,6 +316,7 @@ Resolved resolve(std::string_view name, std::vector<Value> arguments, Conversion
   };
   if (!choose(signatures_of(name), false) && !choose(sqlite_signatures_of(name), false)) choose(signatures_of(name), true);
   if (best == nullptr) no_such(name, arguments, offset);
+  for (const Value& argument : arguments) check_not_of_extension(*best, argument, conversions.schema(), offset);
   if (conversions.refuses_mutable() && is_mutable(*best, arguments)) conversions.note_mutable(offset);
   // One check of the result does for a chain of sums.
   const bool sums = infix_level(best->sql) >= Level::sums && is_integer(best->returns.front().second);
