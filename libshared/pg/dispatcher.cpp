@@ -141,8 +141,10 @@ Tag Dispatcher::discard(const DiscardCommand& command) {
     (void)state.locks.give_all_back();
     must(connection.follow_role(transaction.is_open()));
   }
-  for (const sql::Table& table : std::vector{schemas.temporary_tables()})
-    must(executor.execute_own("DROP TABLE IF EXISTS temp." + sql::quote_name(table.name)));
+  for (const sql::Table& table : std::vector{schemas.temporary_tables()}) {
+    const std::string kind = connection->temporary_text(table.name).empty() ? "VIEW" : "TABLE";
+    must(executor.execute_own("DROP " + kind + " IF EXISTS temp." + sql::quote_name(table.name)));
+  }
   schemas.edit_temporary_routines().clear();
   schemas.edit_temporary_triggers().clear();
   return command.all ? "DISCARD ALL" : "DISCARD TEMP";

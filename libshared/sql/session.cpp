@@ -6,6 +6,7 @@
 #include <array>
 #include <chrono>
 
+#include "sql/parse/sources.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/pragma.hpp"
 #include "sql/read/as_of.hpp"
@@ -373,6 +374,16 @@ SqlResult<void> Session::check_deferred() {
 void Session::find_roles_in(Catalog& main) { impl_->options.roles = &main; }
 void Session::empty_at_commit() { impl_->executor.empty_at_commit(); }
 std::string Session::temporary_text(std::string_view table) const { return impl_->executor.temporary().text_of(table); }
+
+std::vector<std::string> Session::shadowed_relations(std::string_view sql) const {
+  if (!impl_->executor.temporary().used()) return {};
+  const ParsedStatement s = parse_statement(sql);
+  std::vector<std::string> names{s.head.dml.table};
+  for (const SourceName& source : sources_of(s))
+    if (source.schema == source.name) names.push_back(s.name(source.name));
+  std::erase_if(names, [&](const std::string& name) { return !impl_->executor.temporary().owns("", name); });
+  return names;
+}
 void Session::lock_reads(env::LockMode mode) {
   if (impl_->open || is_running()) impl_->executor.lock_reads(mode);
 }

@@ -198,6 +198,8 @@ class Session {
   void empty_at_commit();
   /// The temporary table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
   std::string temporary_text(std::string_view table) const;
+  /// The relations that a query or change names without a schema, and for which SQLite takes temporary ones.
+  std::vector<std::string> shadowed_relations(std::string_view sql) const;
   /// It has changed some row whose key begins so.
   bool has_changed(BytesView prefix) const;
   /// SET ROLE: whose rights statements have from now on. Not in a transaction.

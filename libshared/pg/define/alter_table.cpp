@@ -10,6 +10,7 @@
 #include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
+#include "pg/define/targets.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/namespaces.hpp"
@@ -198,7 +199,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   const bool conditional = bool{node["missing_ok"]};
   const Node& given = node["def"];
   (void)node["behavior"];
-  const bool has_index = schema_.find_table_of_index(name) != nullptr;
+  const bool has_index = schema_.find_table_of_index(beside(schema_, table.name, name)) != nullptr;
   const bool needs_ddb = kind == "AT_AlterColumnType" || kind == "AT_ColumnDefault" || kind.ends_with("NotNull") ||
                          (kind == "AT_AddConstraint" && given["contype"].text() != "CONSTR_UNIQUE") ||
                          (kind == "AT_DropConstraint" && !conditional && !has_index);
@@ -316,6 +317,7 @@ Command alter_table(const Text& text, const Node& root) {
   for (size_t i = 0; i < root["cmds"].size(); ++i) {
     const Node& change = root["cmds"].at(i);
     const Part part = i < parts.size() ? parts[i] : Part{};
+    if (skips_change(change, whole.object, text.schema())) continue;
     if (auto step = own_step(text, root, change, part)) {
       end_plain_steps();
       whole.steps.push_back(*std::move(step));

@@ -5,9 +5,13 @@
 #include <array>
 
 #include "pg/define/readers.hpp"
+#include "pg/define/targets.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/translate/respelling.hpp"
+#include "pg/translate/temporary_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg::define {
 
@@ -61,7 +65,10 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
     append(columns, sql::quote_name(name ? name.text() : column.name) + " " + result_declaration(column.kind, text.schema()));
   }
   out.definition += " (" + columns + ")";
-  if (out.fills) out.insertion = "INSERT INTO " + sql::quote_name(out.table) + " " + query;
+  if (out.fills)
+    out.insertion =
+        "INSERT INTO " + bound_name(out.table) + " " +
+        with_relation_bound(query, relation["relname"].text(), text.schema(), text.existing("", relation["relname"].text()));
   return out;
 }
 
@@ -69,8 +76,9 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
 
 std::string view_text(const Text& text, const std::string& head, Part query) {
   auto written = stored_query(text.words(query), text.reading(), true);
-  if (!written && written.error().sqlstate == "42P01" && !text.reading().path) {  // to SQLite its table may come later
-    if (means_the_same(text, query)) return head + " AS " + must(in_sqlite(text.text(query)));
+  if (!written && written.error().sqlstate == "42P01" && !has_namespaces(text.schema())) {  // to SQLite its table may come later
+    if (means_the_same(text, query))
+      return head + " AS " + must(in_sqlite(with_temporary_names(text.text(query), text.reading())));
     Reading reading = text.reading();
     reading.awaits_tables = true;
     if (auto later = stored_query(text.words(query), reading, true)) written = std::move(later);
@@ -86,14 +94,19 @@ Command create_view(const Text& text, const Node& root) {
   if (const Node& option = root["options"].at(0))
     unsupported(fmt::format("a view with {}", option["defname"].text()), option.offset());
   root["query"].skip();
-  const std::string name = text.new_name(relation, bool{root["replace"]});
-  const std::string head =
-      (text.is_temporary(relation) ? "CREATE TEMP VIEW " : "CREATE VIEW ") + plain_name(name) + column_list(root["aliases"]);
-  std::string sql = view_text(text, head, {text.behind(relation.offset(), "AS"), text.end()});
+  const std::string body = view_text(text, "", {text.behind(relation.offset(), "AS"), text.end()});
+  const bool temporary = text.is_temporary(relation) || names_temporary(body, text.schema());
+  if (temporary && !text.is_temporary(relation) && relation["schemaname"])
+    stop("42P16", "cannot create temporary relation in non-temporary schema");
+  std::string name = text.new_name(relation, bool{root["replace"]});
+  if (temporary) name = stored_name(temporary_schema, relation["relname"].text());
+  if (root["replace"] && has_other_case(text.schema(), name)) name = unused_spelling(text.schema(), name);
+  const std::string head = (temporary ? "CREATE TEMP VIEW " : "CREATE VIEW ") + plain_name(name) + column_list(root["aliases"]);
+  std::string sql = head + body;
   if (!root["replace"]) return CreateCommand{.sql = std::move(sql)};
   // The new query has to be good before the old one goes.
   return ScriptCommand{"CREATE VIEW",
-                       {"EXPLAIN QUERY PLAN " + sql.substr(head.size() + std::string_view{" AS "}.size()),
+                       {"EXPLAIN QUERY PLAN " + body.substr(std::string_view{" AS "}.size()),
                         "DROP VIEW IF EXISTS " + sql::quote_name(name), std::move(sql)}};
 }
 
@@ -108,8 +121,9 @@ Command create_as(const Text& text, const Node& root) {
   CreateAsCommand table = table_of_query(text, into, text.words(query), bool{root["if_not_exists"]});
   if (root["objtype"].text() != "OBJECT_MATVIEW") return table;
   const std::string head = "CREATE VIEW " + sql::quote_name(query_name(table.table)) + column_list(into["colNames"]);
-  return MaterializedCommand{
-      .names = {table.table}, .table = table, .view = view_text(text, head, query), .conditional = table.conditional};
+  const std::string view = view_text(text, head, query);
+  if (names_temporary(view, text.schema())) stop("0A000", "materialized views must not use temporary tables or views");
+  return MaterializedCommand{.names = {table.table}, .table = table, .view = view, .conditional = table.conditional};
 }
 
 Command select_into(const Text& text, const Node& into) {

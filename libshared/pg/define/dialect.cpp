@@ -7,7 +7,9 @@
 #include <list>
 
 #include "pg/define/readers.hpp"
+#include "pg/define/targets.hpp"
 #include "pg/translate/respelling.hpp"
+#include "pg/translate/temporary_names.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/rewriter.hpp"
 
@@ -120,7 +122,8 @@ class Dialect {
     if (head && head.root().is("ViewStmt")) return create_view(text_, head.root());
     if (head && head.root().is("CreateTableAsStmt")) return create_as(text_, head.root());
     if (!is(at_, "view")) return std::nullopt;
-    return CreateCommand{.sql = view_text(text_, text_.words({0, text_.find(0, "AS")}), {query, text_.end()})};  // IF NOT EXISTS
+    const std::string words = with_temporary_names(text_.words({0, text_.find(0, "AS")}), text_.reading());  // IF NOT EXISTS
+    return CreateCommand{.sql = view_text(text_, words, {query, text_.end()})};
   }
 
   std::optional<Command> alter() {
@@ -128,6 +131,7 @@ class Dialect {
     at_ += conditional ? 2 : 0;
     accept("only");
     const auto [space, called] = relation();
+    if (skips_relation(space, called, conditional, text_.reading())) return NoCommand{"ALTER TABLE"};
     TableChanges changes{text_.schema(), text_.existing(space, called), conditional};
     const std::vector<Part> parts = text_.items(offset(at_));
     if (parts.empty() || parts.back().end < text_.end()) return std::nullopt;
@@ -138,6 +142,8 @@ class Dialect {
         changes.change(whole.text(), whole.root()["cmds"].at(0), {whole.text().tokens()[3].offset, whole.text().end()});
       } else if (is(at_, "update") && is(at_ + 1, "expressions") && offset(at_ + 2) >= part.end) {
         changes.update_expressions();
+      } else if (is(at_, "rename") && is(at_ + 1, "to") && offset(at_ + 3) >= part.end) {
+        changes.pass("RENAME TO " + plain_name(beside(text_.schema(), changes.table.name, text_.name_at(at_ + 2))));
       } else if (!accept("add")) {
         changes.pass(text_.words(part));
       } else {

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "pg/define/readers.hpp"
+#include "pg/define/targets.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/foreign_key.hpp"
@@ -68,17 +69,12 @@ std::optional<Command> drop_relations(const Text& text, const Node& root) {
   if (!is_relation_kind(kind)) return std::nullopt;
   root.skip();
   DropCommand out{kind, {}, bool{root["missing_ok"]}, root["behavior"].text() == "DROP_CASCADE"};
-  for (const Node& names : root["objects"]) out.names.push_back(text.named(names));
+  for (const Node& names : root["objects"])
+    if (!skips_object(root, names, text.reading())) out.names.push_back(text.named(names));
   if (kind == "MATVIEW")
     return MaterializedCommand{
         .kind = MaterializedCommand::Kind::drop, .names = out.names, .conditional = out.if_exists, .cascades = out.cascades};
-  // SQLite's own schemas tell a temporary object from a stored one of the same name.
-  const Node& first = root["objects"].at(0);
-  const std::string_view space = out.names.size() == 1 && first.size() == 2 ? first.at(0).text() : "";
-  if ((space != "main" && space != "temp" && space != "pg_temp") || find_namespace(text.schema(), space) != nullptr) return out;
-  return ScriptCommand{"DROP " + kind,
-                       {fmt::format("DROP {} {}{}.{}", kind, out.if_exists ? "IF EXISTS " : "", space == "main" ? "main" : "temp",
-                                    sql::quote_name(first.back().text()))}};
+  return out;
 }
 
 std::optional<Command> rename_or_move(const Text& text, const Node& root) {
@@ -91,6 +87,7 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   if (kind == "VIEW" ||
       (text.schema().find_view(name) != nullptr && text.schema().find_table(name) == nullptr && kind == "TABLE"))
     unsupported(moves ? "ALTER VIEW ... SET SCHEMA" : "ALTER VIEW ... RENAME", 0, "drop it, and create it again");
+  if (moves && has_temporary(text.schema(), name)) stop("0A000", "cannot move objects into or out of temporary schemas");
   const std::string wanted =
       unused_spelling(text.schema(), moves ? text.new_name(root["newschema"].text(), root["relation"]["relname"].text(), false)
                                            : beside(text.schema(), name, root["newname"].text()));

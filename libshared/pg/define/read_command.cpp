@@ -4,6 +4,7 @@
 #include <array>
 
 #include "pg/define/command_readers.hpp"
+#include "pg/define/targets.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/namespaces.hpp"
@@ -50,7 +51,7 @@ std::string role_name(const Node& role) {
 }
 
 std::string existing_name(std::string_view space, std::string_view name, const Reading& reading) {
-  if (space == "pg_catalog" || space == "pg_temp") return std::string{name};
+  if (space == "pg_catalog") return std::string{name};
   return DefinitionSource{"", reading.schema, reading.path}.existing(space, name);
 }
 
@@ -61,7 +62,7 @@ std::string existing_name(const Node& names, const Reading& reading) {
 }
 
 std::string created_name(std::string_view space, std::string_view name, const Reading& reading) {
-  if (space.empty() && reading.path && !reading.path->empty()) space = reading.path->front();
+  if (space.empty() && reading.path) return stored_name(creation_schema(*reading.path), name);
   if (space.empty() || space == "public" || space == "pg_catalog") return std::string{name};
   if (space != "pg_temp" && find_namespace(reading.schema, space) == nullptr)
     stop("3F000", "schema \"" + std::string{space} + "\" does not exist");
@@ -80,6 +81,7 @@ SqlResult<std::shared_ptr<Statement>> command_statement(const Node& root, const 
   if (kind == nullptr) return nullptr;
   return define::caught([&] {
     if (kind->read == nullptr) define::unsupported(kind->refused, kind->remedy);
+    if (auto skipped = define::check_targets(root, reading)) return Statement::of_command(reading.text, *std::move(skipped));
     Command command = kind->read(root, reading);
     if (const std::string_view clause = root.unread(); !clause.empty())
       define::unsupported(std::string{clause} + " in this statement");

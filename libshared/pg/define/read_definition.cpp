@@ -4,6 +4,7 @@
 #include <array>
 
 #include "pg/define/readers.hpp"
+#include "pg/define/targets.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/letters.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -15,6 +16,7 @@ namespace define {
 namespace {
 
 std::optional<Command> command_of_tree(const Text& text, const Node& root) {
+  if (auto skipped = check_targets(root, text.reading())) return skipped;
   if (root.is("CreateStmt")) return create_table(text, root);
   if (root.is("AlterTableStmt")) return alter_table(text, root);
   if (root.is("IndexStmt")) return create_index(text, root);

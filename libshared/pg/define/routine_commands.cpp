@@ -1,11 +1,13 @@
 // Functions, procedures, the triggers that call them, rules and DO. A routine and a trigger are stored as their text: this gives the
 // names in it their stored form, and ../translate/routine.cpp reads it, now and whenever it is used.
 #include "pg/define/command_readers.hpp"
+#include "pg/define/targets.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/catalog/twin_names.hpp"
 
 namespace ddb::pg::commands {
 
@@ -35,7 +37,8 @@ std::string sole_routine(const Node& function, std::string_view kind, const Read
 
 /// Of the name that begins at `offset`.
 void store_name(size_t offset, const std::string& stored, const Reading& reading, sql::Edits& edits) {
-  if (stored.contains('.')) edits.replace(offset, source_of(reading).behind_name(offset), sql::quote_name(stored));
+  if (stored.contains('.') || sql::is_twin(stored))
+    edits.replace(offset, source_of(reading).behind_name(offset), sql::quote_name(stored));
 }
 
 /// CREATE FUNCTION, PROCEDURE or AGGREGATE.
@@ -84,7 +87,8 @@ Command drop_routines(const Node& node, const Reading& reading) {
   node.skip();
   const std::string kind = object_of(node, "removeType");
   DropFunctionCommand out{.tag = "DROP " + kind, .names = {}, .if_exists = says(node, "missing_ok"), .cascades = cascades(node)};
-  for (const Node& function : node["objects"]) out.names.push_back(named_routine(function, kind, reading));
+  for (const Node& function : node["objects"])
+    if (!define::skips_object(node, function, reading)) out.names.push_back(named_routine(function, kind, reading));
   return RoutineCommand{std::move(out)};
 }
 

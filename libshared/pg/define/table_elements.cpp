@@ -151,7 +151,7 @@ class ElementWriter {
     const bool as_in_sqlite = column.spelled == "integer" && column.find("DEFAULT") == nullptr;
     const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
     const std::string sequence = !options.name.empty() ? options.name
-                                 : serial              ? sequence_name(table_.name, column.name)
+                                 : serial              ? serial_sequence_name(column.name)
                                                        : identity_sequence_name(column.name);
     std::string out = plain_name(column.name) + " " + (column.domain.empty() ? "" : domain_mark(column.domain));
     if (counts) out += "INTEGER" + (type == oid::int8 ? "" : key_mark(type == oid::int2 ? oid::int2 : oid::int4));
@@ -171,9 +171,16 @@ class ElementWriter {
     return column.rest.empty() ? out : out + " " + column.rest;
   }
 
-  /// The sequences of temporary tables are shared by all sessions.
+  bool is_temporary() const { return place_of(schema_, table_.name).schema == temporary_schema; }
+
+  /// The sequences of temporary tables are shared by all sessions, but not with a stored table of the same name.
+  std::string serial_sequence_name(const std::string& column) const {
+    if (!is_temporary()) return sequence_name(table_.name, column);
+    const std::string name{place_of(schema_, table_.name).name};
+    return sequence_name(schema_.find_table(name) == nullptr ? name : name + "_temp", column);
+  }
   std::string identity_sequence_name(const std::string& column) const {
-    return table_.id >= temporary_ids ? sequence_name(table_.name, column) : free_sequence_name(schema_, table_.name, column);
+    return is_temporary() ? serial_sequence_name(column) : free_sequence_name(schema_, table_.name, column);
   }
 
   /// `column`: nullptr for one of the table. `continues`: SQLite's ON CONFLICT follows. Empty: nothing of it stands in the table's text.
@@ -234,7 +241,9 @@ class ElementWriter {
     const auto place = [&](const std::string& name) { return std::ranges::find(path, place_of(schema, name).schema); };
     const bool itself = sql::without_twin_marks(table_.name) == other ||
                         (!parent["schemaname"] && parent["relname"].text() == place_of(schema, table_.name).name &&
-                         (schema.find_table(other) == nullptr || place(table_.name) < place(other)));
+                         (is_temporary() || schema.find_table(other) == nullptr || place(table_.name) < place(other)));
+    if (!itself && !is_temporary() && has_temporary(schema, other))
+      stop("42P16", "constraints on permanent tables may reference only permanent tables");
     std::string out = node["fk_attrs"] ? "FOREIGN KEY (" + name_list(names_of(node["fk_attrs"])) + ") " : "";
     out += "REFERENCES " + plain_name(itself ? table_.name : other);
     if (node["pk_attrs"]) out += " (" + name_list(names_of(node["pk_attrs"])) + ")";
@@ -341,8 +350,9 @@ std::string Unique::on(const std::string& table) const {
 }
 
 std::string Unique::create_text(const std::string& index, const std::string& table) const {
-  return (deferrable || deferred || !exclusion.empty() ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(index) +
-         on(table);
+  const bool lacks_prefix = table.starts_with(temporary_prefix) && !index.starts_with(temporary_prefix);
+  return (deferrable || deferred || !exclusion.empty() ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") +
+         sql::quote_name(lacks_prefix ? stored_name(temporary_schema, index) : index) + on(table);
 }
 
 Elements table_elements(const sql::Schema& schema, std::span<const Element> elements, sql::Table& table, bool strict) {

@@ -57,11 +57,11 @@ size_t Text::item_end(size_t offset) const {
 }
 
 std::string Text::new_name(std::string_view space, std::string_view name, bool temporary) const {
-  if (temporary || space == "public" || (space == "main" && find_namespace(schema(), space) == nullptr)) return std::string{name};
+  if (temporary) return stored_name(temporary_schema, name);
+  if (space == "public" || (space == "main" && find_namespace(schema(), space) == nullptr)) return std::string{name};
   if (space.empty())
-    return !reading_.path || reading_.path->empty() || place_of(schema(), name).name != name
-               ? std::string{name}
-               : stored_name(reading_.path->front(), name);
+    return !reading_.path || place_of(schema(), name).name != name ? std::string{name}
+                                                                   : stored_name(creation_schema(*reading_.path), name);
   if (find_namespace(schema(), space) == nullptr) stop("3F000", fmt::format("schema \"{}\" does not exist", space));
   return stored_name(space, name);
 }
@@ -79,11 +79,8 @@ std::string Text::named(const Node& names, size_t behind) const {
   return existing(names.at(names.size() - behind - 2).text(), names.at(names.size() - behind - 1).text());
 }
 
-/// SQLite calls their schema temp.
 bool Text::is_temporary(const Node& relation) const {
-  const std::string_view space = relation["schemaname"].text();
-  return relation["relpersistence"].text() == "t" || space == "pg_temp" ||
-         (space == "temp" && find_namespace(schema(), space) == nullptr);
+  return is_temporary_space(schema(), relation["schemaname"].text()) || relation["relpersistence"].text() == "t";
 }
 
 sql::Table table_named(const sql::Schema& schema, const std::string& name) {
@@ -94,8 +91,7 @@ sql::Table table_named(const sql::Schema& schema, const std::string& name) {
 }
 
 std::string beside(const sql::Schema& schema, const std::string& other, std::string_view name) {
-  const std::string_view space = place_of(schema, other).schema;
-  return space == temporary_schema ? std::string{name} : stored_name(space, name);
+  return stored_name(place_of(schema, other).schema, name);
 }
 
 std::string unused_spelling(const sql::Schema& schema, const std::string& stored) {

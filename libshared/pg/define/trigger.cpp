@@ -8,6 +8,7 @@
 #include "pg/query/table_functions.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"
+#include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/write/routines.hpp"
@@ -18,7 +19,7 @@ namespace {
 
 class TriggerWriter {
  public:
-  explicit TriggerWriter(const Text& text) : text_{text}, edits_{text.statement()} {}
+  explicit TriggerWriter(const Text& text) : text_{text}, body_{text.reading()}, edits_{text.statement()} {}
 
   std::optional<std::string> write() {
     const size_t last = text_.token_at(text_.end()) - 1;
@@ -27,12 +28,13 @@ class TriggerWriter {
     const bool qualified = text_.word(offset(on), 2) == ".";
     const std::string space = qualified ? text_.name_at(on + 1) : "";
     const std::string table = text_.existing(space, text_.name_at(on + (qualified ? 3 : 1)));
-    if (space != "main" && space != "temp") edits_.replace(offset(on + 1), text_.behind_name(offset(on + 1)), plain_name(table));
+    if (space != "main") edits_.replace(offset(on + 1), text_.behind_name(offset(on + 1)), plain_name(table));
     for (const char* const row : {"NEW", "OLD"}) {
       rows_.push_back(queries::source_of(table_named(text_.schema(), table), row));
       rows_.back().name = sql::to_lower(row), rows_.back().joined = true;
     }
     const bool is_temporary = place_of(text_.schema(), table).schema == temporary_schema, has_condition = when + 1 < begin;
+    if (!is_temporary && body_.path) std::erase(*body_.path, temporary_schema);
     if (is_temporary && has_condition)
       edits_.insert(text_.tokens()[when].end(), fmt::format(" {} AND (", sql::temporary_trigger_guard));
     if (has_condition) rewrite(when + 1, begin, true);
@@ -64,7 +66,7 @@ class TriggerWriter {
       if ((text_.word(offset(i)) == "new" || text_.word(offset(i)) == "old") && text_.at(i + 1) == "." && text_.at(i + 2) == "*")
         unsupported("NEW.* or OLD.* in this trigger", "name the columns");
     try {
-      const Parsed parsed{casts ? respelled_tokens(said, text_.schema()).apply() : said, text_};
+      const Parsed parsed{casts ? respelled_tokens(said, text_.schema()).apply() : said, Text{body_}};
       const Node& node = condition ? sole_expression(parsed).node : parsed.root();
       std::string sql = parsed.text().reading().part(node, rows_, queries::Stored::loosely).sql;
       check_read(node);
@@ -75,8 +77,7 @@ class TriggerWriter {
     } catch (const queries::Refusal& refusal) {
       if (casts || !refusal.error.sqlstate.starts_with("42")) throw;
       // It may be in SQLite's dialect, or name a table that is yet to come.
-      for (size_t i = first; i < end; ++i)
-        if (text_.word(offset(i)) == "public" && text_.word(offset(i), 1) == ".") edits_.replace(offset(i), offset(i + 2), "");
+      edits_.replace(part.begin, part.end, must(in_sqlite(with_temporary_names(text_.text(part), body_))));
     }
   }
 
@@ -92,6 +93,7 @@ class TriggerWriter {
   }
 
   const Text& text_;
+  Reading body_;  // that of a stored trigger finds no temporary relations
   sql::Edits edits_;
   std::vector<queries::Source> rows_;
 };

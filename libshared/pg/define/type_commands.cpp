@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "pg/define/command_readers.hpp"
+#include "pg/define/targets.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/folding.hpp"
@@ -92,7 +93,8 @@ Command create_range(const Node& node, const Reading& reading) {
 Command drop_types(const Node& node, const Reading& reading) {
   node.skip();
   TypeCommand out{.kind = Change::drop, .names = {}, .labels = {}, .conditional = says(node, "missing_ok")};
-  for (const Node& type : node["objects"]) out.names.push_back(existing_name(type["names"], reading));
+  for (const Node& type : node["objects"])
+    if (!define::skips_object(node, type, reading)) out.names.push_back(existing_name(type["names"], reading));
   return out;
 }
 
@@ -108,7 +110,8 @@ Command create_domain(const Node& node, const Reading& reading) {
 Command drop_domains(const Node& node, const Reading& reading) {
   node.skip();
   DomainCommand out{.domains = {}, .if_exists = says(node, "missing_ok"), .cascades = cascades(node)};
-  for (const Node& type : node["objects"]) out.domains.push_back({existing_name(type["names"], reading), {}});
+  for (const Node& type : node["objects"])
+    if (!define::skips_object(node, type, reading)) out.domains.push_back({existing_name(type["names"], reading), {}});
   return out;
 }
 

@@ -88,7 +88,7 @@ std::vector<std::string> rebuilt_with_key(const sql::Schema& schema, const sql::
 
 std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
   if (schemas().has_partitions() && Partition::find(*schema(), command.table)) return partitions_.alter_partition(command, alone);
-  if (command.if_exists && schema()->find_table(command.table) == nullptr)
+  if (command.if_exists && with_temporaries()->find_table(command.table) == nullptr)
     return skip(true, "42P01", is_missing("relation", command.table)), "ALTER TABLE";
   // A key's sequence and index are called as their table is: when that was renamed, they were.
   const std::string rename = "ALTER TABLE " + sql::quote_name(command.table) + " RENAME TO ";
@@ -108,7 +108,8 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
       switch_triggers(command.table, *relief);
       continue;
     }
-    const auto schema = this->schema();
+    const bool temporary = command.table.starts_with(temporary_prefix);
+    const auto schema = temporary ? with_temporaries() : this->schema();
     const auto* table = schema->find_table(command.table);
     std::string sql = said;
     std::string constraint = called;
@@ -126,7 +127,7 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
       const std::string name = "CONSTRAINT " + sql::quote_name(called);
       if (const size_t at = sql.find(name); at != sql.npos) sql.replace(at, name.size(), "CONSTRAINT " + sql::quote_name(whole));
     }
-    const bool index = !constraint.empty() && schema->find_table_of_index(constraint) != nullptr;
+    const bool index = !constraint.empty() && table != nullptr && schema->find_table_of_index(constraint) == table;
     const bool there = constraint.empty()
                            ? table != nullptr && table->find_column(column) != nullptr
                            : index || std::ranges::count(constraints_of(*schema), constraint, &ConstraintView::name) > 0;
@@ -136,7 +137,7 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
       continue;
     }
     if (index && !new_name.empty()) {
-      relations_.rename_index({.index = constraint, .name = new_name});
+      relations_.rename_index({.index = constraint, .name = temporary ? stored_name(temporary_schema, new_name) : new_name});
       continue;
     }
     if (!dropped.empty() && table != nullptr && table->find_column(dropped) == nullptr)
@@ -149,7 +150,7 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
     const sql::Table* const rows = all ? all->find_table(command.table) : nullptr;
     if (rows != nullptr) types_.follow_row_type(*rows, adds);
     std::vector<std::string> statements;
-    if (!dropped.empty() && table != nullptr) statements = what_goes_with(*table, dropped);
+    if (!dropped.empty() && table != nullptr && !temporary) statements = what_goes_with(*table, dropped);
     if (!makes.empty()) {
       const std::string name =
           free_name(makes, [&](const std::string& one) { return schema->find_table_of_index(one) != nullptr; });
@@ -159,7 +160,7 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
       statements.push_back("DROP INDEX " + sql::quote_name(constraint));
     }
     if (!index && makes.empty() && !sql.empty()) statements.push_back(sql);
-    if (!dropped.empty() && table != nullptr)
+    if (!dropped.empty() && table != nullptr && !temporary)
       std::ranges::move(drops_of_sequence(*schema, *table, dropped), std::back_inserter(statements));
     run_together(statements, sole);
   }

@@ -10,7 +10,8 @@ namespace ddb::pg {
 
 void Definer::skip(bool conditional, const char* sqlstate, const std::string& message) {
   if (!conditional) stop(sqlstate, message);
-  notice(Severity::notice, message.ends_with("already exists") ? sqlstate : "00000", message + ", skipping");
+  notice(Severity::notice, message.ends_with("already exists") ? sqlstate : "00000",
+         without_temporary_prefixes(message) + ", skipping");
 }
 
 bool Definer::is_superuser() const {

@@ -11,6 +11,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
 #include "sql/catalog/add_primary_key.hpp"
 #include "sql/catalog/alter_table.hpp"
@@ -164,7 +165,7 @@ void PartitionDefiner::share_foreign_keys(const sql::Schema& schema, const Parti
     if (one.table == &all.table()) parents.push_back(std::move(one));
     else if (one.table == schema.find_table(name)) own.push_back(std::move(one));
   }
-  const std::string alter = "ALTER TABLE " + sql::quote_name(all.table().name);
+  const std::string alter = "ALTER TABLE " + bound_name(all.table().name);
   std::vector<std::string> changes;
   for (const ConstraintView& one : parents)
     if (one.name.ends_with(shared_key_suffix) && std::ranges::count(own, one.text, &ConstraintView::text) == 0)
@@ -327,7 +328,7 @@ std::string PartitionDefiner::drop(const DropCommand& command, bool alone) {
   for (const std::string& name : command.names) {
     for (const Partition& one : partitions_of(*schema, name)) views.names.push_back(one.name);
     const auto partition = Partition::find(*schema, name);
-    if (!partition || schema->find_table(name)->id != partition->id) continue;  // a temporary table hides it
+    if (!partition) continue;
     if (command.kind != "TABLE")
       stop("42809", "\"" + name + "\" is not a " + sql::to_lower(command.kind), "Use DROP TABLE to remove a table.");
     std::erase(others.names, name);

@@ -10,6 +10,7 @@
 #include "pg/define/names.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/qualified_names.hpp"
+#include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/row_security.hpp"
 #include "sql/catalog/sequence.hpp"
@@ -80,6 +81,8 @@ sql::Policy PolicyDefiner::checked(const std::string& table, sql::Policy policy)
     if (expression->empty()) continue;
     if (const auto path = schemas().search_path(*schema)) *expression = with_schemas(*expression, table, *schema, *path);
     const auto query = planner().read(policy_query(*schema, table, *expression));
+    if (query && names_temporary((*query)->sql(), *with_temporaries()))
+      stop("0A000", "a policy cannot read a temporary relation", "name the stored one with its schema");
     const auto planned = query ? planner().describe(**query) : std::unexpected(query.error());
     // Other roles run it, and hear of what ddb lacks; a dump with such a policy can still be loaded.
     if (!planned && !is_named({"42501", "0A000", "42P17"}, planned.error().sqlstate)) must(unplaced(planned));

@@ -203,10 +203,9 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
   }
   if (command.cascades) std::ranges::move(drops_of_defaults(*schema, command.names), std::back_inserter(statements));
   for (const auto& name : command.if_exists ? std::vector<std::string>{} : command.names) {
-    const bool there = command.kind == "TABLE" ? with_temporaries()->find_table(name) != nullptr
-                       : command.kind == "VIEW"
-                           ? schema->find_view(name) != nullptr || session().describe("SELECT * FROM " + sql::quote_name(name))
-                           : true;
+    const bool there = command.kind == "TABLE"  ? with_temporaries()->find_table(name) != nullptr
+                       : command.kind == "VIEW" ? has_relation(*with_temporaries(), name)
+                                                : true;
     if (!there) stop("42P01", is_missing(sql::to_lower(command.kind), name));
   }
   for (const auto& name : kind == "TABLE" ? children_first(command.names, *schema) : command.names) {
@@ -216,6 +215,9 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
       dropped_sequences_.insert(name);
       continue;
     }
+    const sql::Table* const table = schema->find_table(name);
+    if (command.kind == "SEQUENCE" && (table != nullptr ? !sql::Sequence::of(*table) : has_temporary(*with_temporaries(), name)))
+      stop("42809", "\"" + name + "\" is not a sequence", "Use DROP TABLE to remove a table.");
     if (command.if_exists && kind == "TABLE" && with_temporaries()->find_table(name) == nullptr) {
       skip(true, "42P01", is_missing(sql::to_lower(command.kind), name));
       continue;
@@ -292,7 +294,7 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
 
 /// By making it anew. One that its table gives its name has that already, as when the table was renamed.
 std::string RelationDefiner::rename_index(const RenameIndexCommand& command) {
-  const auto schema = this->schema();
+  const auto schema = command.index.starts_with(temporary_prefix) ? with_temporaries() : this->schema();
   const sql::Table* table = schema->find_table_of_index(command.index);
   if (table == nullptr) {
     if (relation_number(*schema, command.name) || command.if_exists) return "ALTER INDEX";
@@ -353,7 +355,7 @@ std::string RelationDefiner::refresh_materialized(const MaterializedCommand& com
   if (!has_relation(*now, name)) stop("42P01", is_missing("relation", name));
   if (find_query(*now, name) == nullptr) stop("42809", "\"" + name + "\" is not a materialized view");
   execute_own("DELETE FROM " + sql::quote_name(name));
-  const std::string insertion = "INSERT INTO " + sql::quote_name(name) + " SELECT * FROM " + sql::quote_name(query_name(name));
+  const std::string insertion = "INSERT INTO " + bound_name(name) + " SELECT * FROM " + bound_name(query_name(name));
   if (command.filled) execute_own(must(planner().read(insertion))->sql());
   return "REFRESH MATERIALIZED VIEW";
 }

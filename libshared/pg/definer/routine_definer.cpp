@@ -22,12 +22,11 @@ namespace ddb::pg {
 
 namespace {
 
-constexpr std::string_view temporary_prefix = "pg_temp.";
-
 bool is_called(const sql::Trigger& trigger, std::string_view name, std::string_view table) {
   if (!sql::same_name(trigger.table, table)) return false;
-  const auto command = trigger_command(trigger);  // those of SQLite's clients have none
-  return sql::same_name(trigger.name, name) || (command && sql::same_name(command->name, name));
+  if (const auto command = trigger_command(trigger)) return command->name == name || trigger.name == name;
+  // One of SQLite's clients, or one whose definition a release has stored with an open comment.
+  return sql::same_name(trigger.name, name) || trigger.name.starts_with(fmt::format("{} on {}, ", name, trigger.table));
 }
 
 std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view name, std::string_view table) {
@@ -144,6 +143,11 @@ std::string stored_rule(std::string_view name, std::string_view table) {
   return "rule " + std::string{name} + " on " + std::string{table};
 }
 
+bool has_trigger_in_other_case(const sql::Schema& schema, const std::string& name) {
+  return std::ranges::any_of(
+      schema.triggers, [&](const auto& entry) { return sql::same_name(entry.second.name, name) && entry.second.name != name; });
+}
+
 }  // namespace
 
 std::vector<TriggerCommand> RoutineDefiner::take_triggers(const AlterCommand& command) {
@@ -187,6 +191,8 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
   const bool exists = stored != nullptr;
   if (exists && !command.replaces) stop("42723", "function \"" + routine.name + "\" already exists with same argument types");
   const auto before = exists ? Routine::of(*stored) : std::nullopt;
+  if (before && before->name != routine.name)
+    stop("42723", exists_already("function", before->name), "the names of functions must differ in more than case");
   if (before && before->aggregate.has_value() != routine.aggregate.has_value()) stop("42809", "cannot change routine kind");
   std::vector statements{routine.create_text()};
   if (exists) statements.insert(statements.begin(), "DROP VIEW " + sql::quote_name(stored->name));
@@ -323,7 +329,8 @@ std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alon
   else if (command.statements.empty()) text += " SELECT 1;";
   std::vector statements{
       must(trigger_in_sqlite({text += " END", *schema, state().settings.zone(), schemas().search_path(*schema)}))};
-  if (command.replaces) statements.insert(statements.begin(), "DROP TRIGGER IF EXISTS " + name);
+  if (command.replaces && !has_trigger_in_other_case(*schema, stored_rule(command.name, command.table)))
+    statements.insert(statements.begin(), "DROP TRIGGER IF EXISTS " + name);
   const auto done = define::caught([&] { run_together(statements, alone); });
   if (!done && done.error().error.message.contains("already exists"))
     stop("42710", exists_already("rule \"" + command.name + "\" for relation", command.table));
@@ -331,8 +338,9 @@ std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alon
 }
 
 std::string RoutineDefiner::define_routine(const DropRuleCommand& command, bool alone) {
-  if (!define::caught(
-          [&] { run_together({"DROP TRIGGER " + sql::quote_name(stored_rule(command.name, command.table))}, alone); }))
+  if (has_trigger_in_other_case(*schema(), stored_rule(command.name, command.table)) || !define::caught([&] {
+        run_together({"DROP TRIGGER " + sql::quote_name(stored_rule(command.name, command.table))}, alone);
+      }))
     skip(command.if_exists, "42704", is_missing("rule \"" + command.name + "\" for relation", command.table));
   return "DROP RULE";
 }

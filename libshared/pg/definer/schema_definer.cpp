@@ -47,7 +47,8 @@ std::string SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone
   const auto schema = this->schema();
   bool dropped = false;
   for (const std::string& name : command.names) {
-    if (name != "public" && find_namespace(*schema, name) == nullptr) {
+    const sql::View* const space = find_namespace(*schema, name);
+    if (name != "public" && (space == nullptr || namespace_of(*space) != name)) {
       skip(command.conditional, "3F000", is_missing("schema", name));
       continue;
     }

@@ -113,11 +113,8 @@ Tag Executor::run_in_transaction(const Statement& statement, std::span<const sql
   if (statement.written.is_call) return "CALL";
   if (is_savepoint(statement)) transaction_.follow_savepoint(statement);
   if (statement.kind == StatementKind::create || statement.kind == StatementKind::drop ||
-      statement.kind == StatementKind::alter) {
-    const sql::Head head = sql::parse_statement(statement.sql()).head;
-    if (head.temporary && !head.object.empty()) schemas_.note_temporary(head.object.back());
-    else schemas_.doubt_temporaries();
-  }
+      statement.kind == StatementKind::alter || statement.kind == StatementKind::explain)
+    schemas_.note_definition(statement.sql());
   return tag_of(*result);
 }
 
@@ -208,8 +205,8 @@ SqlResult<sql::StatementResult> Executor::execute_change(const std::string& sql,
 
 SqlResult<void> Executor::execute_own(const std::string& sql) {
   if (auto added = planner_.add_functions_for(sql); !added) return added;
-  if (sql.starts_with("DROP") || sql.starts_with("ALTER")) schemas_.doubt_temporaries();  // it may be one of them
   auto done = connection_->execute(sql);
+  if (done && (sql.starts_with("CREATE") || sql.starts_with("DROP") || sql.starts_with("ALTER"))) schemas_.note_definition(sql);
   if (done) return {};
   done.error().position.reset();
   reword(done.error(), state_.timed_out);

@@ -9,6 +9,7 @@
 #include "pg/execute/setting_commands.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/translate/folding.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
@@ -114,7 +115,8 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_explained_execute(std::strin
 
 SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const Statement& whole, const std::string& query) {
   auto made = read(query);
-  if (!made && made.error().position) made.error().position->offset += whole.text.rfind(query);
+  if (!made && made.error().position)
+    made.error().position->offset += without_comments(whole.text).rfind(without_comments(query));
   if (!made) return made;
   if ((*made)->written.minds_locks)
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
@@ -179,13 +181,19 @@ SqlResult<void> Planner::may_run(const Statement& statement) const {
   return {};
 }
 
+/// A prepared statement is valid while this pointer stays the same.
+std::shared_ptr<const sql::Schema> Planner::schema_of_names() {
+  if (!connection_.is_open()) return state_.surroundings.schema();
+  return schemas_.temporary_tables().empty() ? connection_->present_schema() : schemas_.with_temporaries();
+}
+
 SqlResult<std::shared_ptr<Statement>> Planner::planned(std::string_view text, std::vector<uint32_t> types) {
-  const auto present = connection_.is_open() ? connection_->present_schema() : state_.surroundings.schema();
+  const auto present = schema_of_names();
   auto made = read(text, types);
   if (!made) return made;
   Statement& statement = **made;
   statement.origin = {.schema = present, .path = {}, .types = types};
-  if (schemas_.search_path(*present)) statement.origin.path = state_.settings.get("search_path");
+  if (!statement.is_sql() || schemas_.search_path(*present)) statement.origin.path = state_.settings.get("search_path");
   statement.parameter_types = std::move(types);
   if (auto runs = may_run(statement); !runs) return std::unexpected(runs.error());
   if (auto described = describe(statement); !described) return std::unexpected(described.error());
@@ -198,11 +206,10 @@ SqlResult<std::shared_ptr<Statement>> Planner::statement_to_run(const std::strin
   if (!found) return std::unexpected(found.error());
   std::shared_ptr<Statement> kept = **found;
   const Statement::Origin& origin = kept->origin;
-  if (transaction_.has_failed() || !connection_.is_open() || kept->kind < sql::StatementKind::select ||
-      kept->kind > sql::StatementKind::erase)
+  if (transaction_.has_failed() || std::holds_alternative<BeginCommand>(kept->command) ||
+      std::holds_alternative<EndCommand>(kept->command))
     return kept;
-  if (origin.schema.lock() == connection_->present_schema() &&
-      (!origin.path || origin.path == state_.settings.get("search_path")))
+  if (origin.schema.lock() == schema_of_names() && (!origin.path || origin.path == state_.settings.get("search_path")))
     return kept;
   auto again = planned(kept->text, origin.types);
   // The client goes on sending and expecting the types that it was told.

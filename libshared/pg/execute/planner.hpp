@@ -50,6 +50,7 @@ class Planner {
   SqlResult<std::optional<std::string>> with_checks(const std::string& sql, bool may_upsert);
 
  private:
+  std::shared_ptr<const sql::Schema> schema_of_names();
   SqlResult<std::shared_ptr<Statement>> read_explained_execute(std::string_view text, size_t at);
   SqlResult<std::shared_ptr<Statement>> planned(std::string_view text, std::vector<uint32_t> types);
   SqlResult<sql::Session::Description> describe_sql(const std::string& sql);

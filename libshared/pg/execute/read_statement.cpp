@@ -2,12 +2,37 @@
 
 #include "pg/define/read_command.hpp"
 #include "pg/define/read_definition.hpp"
+#include "pg/translate/folding.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/translate/respelling.hpp"
+#include "pg/translate/temporary_names.hpp"
 #include "pg/type/values.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::pg {
+
+namespace {
+
+bool may_have_comments(std::string_view text) { return text.contains("/*") || text.contains("--"); }
+
+/// Stored definitions keep facts in comments, so their readers see none of the client's. Null: it is no command and no definition.
+SqlResult<std::shared_ptr<Statement>> statement_of_tree(const Node& root, const Reading& reading) {
+  const auto read = [&](const Reading& one) {
+    auto command = command_statement(root, one);
+    return !command || *command ? command : definition_statement(root, one);
+  };
+  if (!may_have_comments(reading.text)) return read(reading);
+  const std::string text = without_comments(reading.text);
+  Reading plain = reading;
+  plain.text = text;
+  auto made = read(plain);
+  if (!made || !*made || (*made)->is_sql()) return made;
+  auto statement = Statement::of_command(reading.text, (*made)->command);
+  statement->warnings = (*made)->warnings;
+  return statement;
+}
+
+}  // namespace
 
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
   auto written = read_query(reading, std::move(tree), false);
@@ -18,15 +43,16 @@ SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, Sq
 SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try {
   if (auto checked = check_utf8(reading.text); !checked) return std::unexpected(checked.error());
   auto tree = Tree::of(reading.text);
+  // libpg_query refuses a comment within NOT IN, WITH TIME ZONE and other pairs of words for which it looks ahead.
+  if (!tree && may_have_comments(reading.text)) tree = Tree::of(without_comments(reading.text));
   if (is_query(reading.text) && !(tree && into_clause(tree->root()))) return query_statement(reading, std::move(tree));
   if (tree)
-    for (const auto reader : {command_statement, definition_statement})
-      if (auto read = reader(tree->root(), reading); !read || *read) return read;
+    if (auto read = statement_of_tree(tree->root(), reading); !read || *read) return read;
   if (!tree)
     for (const auto reader : {respelled_command, definition_in_dialect})
       if (auto read = reader(reading, tree.error()); !read || *read) return read;
   if (tree && tree->root().is("MergeStmt")) return refuse("0A000", "MERGE is not supported", "write INSERT ... ON CONFLICT");
-  auto sql = in_sqlite(reading.text);  // PRAGMA and its like
+  auto sql = in_sqlite(with_temporary_names(reading.text, reading));  // PRAGMA and its like
   if (!sql) return std::unexpected(sql.error());
   return Statement::of(reading.text, {.sql = *std::move(sql), .by_tree = false});
 } catch (const sql::MissingLibrary& error) {  // for a collation or a literal

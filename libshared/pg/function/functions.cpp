@@ -286,8 +286,12 @@ std::optional<int64_t> find_relation(const Call& call, std::string_view name) {
   const auto schema = call.schema();
   if (name.contains("public.")) return relation_number(*schema, name);
   const std::string bare = unqualified(std::string{name}), own = name.ends_with('"') ? '"' + bare + '"' : bare;
-  for (const std::string& one : search_path(call))
-    if (const auto found = one == "public" ? std::nullopt : relation_number(*schema, stored_name(one, own))) return found;
+  if (const size_t point = bare.find('.'); point != std::string::npos && is_temporary_space(*schema, bare.substr(0, point)))
+    return relation_number(*schema, stored_name(temporary_schema, bare.substr(point + 1)));
+  const Environment& session = call.environment();
+  for (const std::string& one :
+       path_with_temporaries(session.settings->get("search_path").value_or("public"), session.user, *schema))
+    if (const auto found = one == "pg_catalog" ? std::nullopt : relation_number(*schema, stored_name(one, own))) return found;
   return relation_number(*schema, name);
 }
 std::optional<std::string> shown_relation(const Call& call, int64_t number) {

@@ -6,6 +6,7 @@
 #include "pg/protocol/copy.hpp"
 #include "pg/protocol/rows.hpp"
 #include "pg/session/shown_value.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
 
@@ -68,7 +69,7 @@ Tag copy_out(const Statement& statement, const CopyCommand& command, const Setti
              sql::Session& session, Output& output) {
   std::string names;
   for (const auto& column : command.columns) names += (names.empty() ? "" : ", ") + sql::quote_name(column);
-  const std::string all = "SELECT " + (names.empty() ? "*" : names) + " FROM " + sql::quote_name(command.table);
+  const std::string all = "SELECT " + (names.empty() ? "*" : names) + " FROM " + bound_name(command.table);
   const auto query = define::must(command.query.empty() ? planner.read(all) : planner.inner_query(statement, command.query));
   CopyRows rows{settings, output, command, *query};
   define::must(planner.add_functions_for(query->sql()));

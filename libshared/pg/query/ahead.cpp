@@ -126,7 +126,7 @@ Value Writer::ahead(Value value) const {
 /// RT1. A temporary table has no snapshot, so the statement reads a copy if one of its functions may write there.
 std::string Writer::unchanging(const sql::Table& table, std::string stored) const {
   const auto may_write = [&](const Callee& one) {
-    return sql::may_name(one.body, table.name) || sql::may_name(one.body, "execute");
+    return sql::may_name(one.body, place_of(context_.schema, table.name).name) || sql::may_name(one.body, "execute");
   };
   const auto leads_there = [&](const Callee& called) { return std::ranges::any_of(with_callees(called), may_write); };
   if (table.id < temporary_ids || std::ranges::none_of(volatile_calls_, leads_there)) return stored;

@@ -2,6 +2,7 @@
 
 #include "pg/query/value.hpp"
 #include "pg/type/namespaces.hpp"
+#include "pg/type/system_relations.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
@@ -14,20 +15,19 @@ bool names_relation_first(std::string_view function) {
 }
 
 std::string Context::stored_name(std::string_view space, std::string_view name) const {
-  const auto is_temporary = [&] { return place_of(schema, name).schema == temporary_schema; };
-  if (space.empty() && is_temporary()) return std::string{name};
-  if (!space.empty()) {
-    const bool own = space == "temp" || space.starts_with("pg_temp") ? is_temporary() : space == "main" && !is_temporary();
-    return own && find_namespace(schema, space) == nullptr ? std::string{name}
-                                                           : sql::twin_or_same(schema, pg::stored_name(space, name));
-  }
+  if (is_temporary_space(schema, space)) return pg::stored_name(temporary_schema, name);
+  if (space == "main" && find_namespace(schema, space) == nullptr) return std::string{name};
+  if (!space.empty()) return sql::twin_or_same(schema, pg::stored_name(space, name));
+  std::string in_other_case;
   for (const std::string& one : path) {
+    if (one == "pg_catalog" && find_system_relation(name) != nullptr) break;
     std::string found = sql::twin_or_same(schema, pg::stored_name(one, name));
-    if (schema.find_table(found) != nullptr || schema.find_view(found) != nullptr ||
-        schema.find_table_of_index(found) != nullptr || sql::find_sequence(schema, sql::quote_name(found)))
-      return found;
+    if (one.starts_with("pg_") && !has_temporary(schema, found)) continue;
+    const std::string spelling = sql::stored_spelling(schema, found);
+    if (spelling == found || (spelling.empty() && sql::find_sequence(schema, sql::quote_name(found)))) return found;
+    if (!spelling.empty() && in_other_case.empty()) in_other_case = std::move(found);
   }
-  return sql::twin_or_same(schema, std::string{name});
+  return in_other_case.empty() ? sql::twin_or_same(schema, std::string{name}) : in_other_case;
 }
 
 std::string Context::stored_text(std::string_view text) const {

@@ -39,7 +39,7 @@ struct Context {
   bool view = false;                          // the query is stored, and other clients may run it
   bool awaits_tables = false;                 // a relation that does not exist may come later, with columns of any type (TY3)
   Stored stored = Stored::no;
-  std::span<const std::string> path = {};  // the schemas that are searched for names; empty: public
+  std::span<const std::string> path = {};  // the schemas that are searched for names; empty: public, and nothing temporary
   std::string_view alias_prefix = {};      // of all aliases, if it becomes a part of another statement
   /// Empty: they are not known.
   std::function<std::vector<NamedKind>(const sql::View&)> columns_of_view = {};

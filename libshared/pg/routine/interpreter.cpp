@@ -196,7 +196,7 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
     for (const queries::Column& column : source.columns) fields.push_back({column.name, queries::variable_kind(column.kind)});
     out->row = {.type = source.type, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))};
   } else {
-    out->row = cache.values.declared(sql::quote_name(stored.table), {}).kind;
+    out->row = cache.values.declared(bound_name(stored.table), {}).kind;
   }
   const auto built_in = schema.find_view(command.function + "()") == nullptr ? built_in_trigger(command) : std::nullopt;
   out->function = built_in

@@ -8,6 +8,7 @@
 #include "pg/execute/read_statement.hpp"
 #include "pg/function/call.hpp"
 #include "pg/function/library.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/routine/interpreter.hpp"
 #include "pg/translate/query_reader.hpp"
@@ -34,9 +35,8 @@ class PlainHost : public Host {
  public:
   const std::string& settings() override { return path_; }
   Reading reading(const sql::Schema& schema) override {
-    const bool has_spaces =
-        std::ranges::any_of(schema.views, [](const auto& entry) { return !namespace_of(entry.second).empty(); });
-    return {.text = {}, .schema = schema, .path = has_spaces ? std::optional{path_of(path_, "", schema)} : std::nullopt};
+    return {
+        .text = {}, .schema = schema, .path = has_namespaces(schema) ? std::optional{path_of(path_, "", schema)} : std::nullopt};
   }
   SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override {
     auto statement = is_query(reading.text) ? query_statement(reading, Tree::of(reading.text)) : nullptr;
@@ -81,6 +81,14 @@ class SessionHost final : public PlainHost, public sql::Routines {
 
   std::shared_ptr<const sql::Schema> schema() override { return session_.present_schema(); }
   SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) override {
+    for (const std::string& name : session_.shadowed_relations(statement.sql()))
+      if (!may_mean_temporary(statement.text, name))
+        return std::unexpected(SqlError{{Code::usage,
+                                         "temporary relation " + name + " hides the stored one that a function or trigger needs",
+                                         "drop or rename it",
+                                         {}},
+                                        "0A000",
+                                        std::nullopt});
     if (statement.has_table_functions) prepare_for(statement.sql());
     if (statement.locks()) session_.lock_reads(statement.written.lock_mode);
     auto done = session_.execute(statement.sql(), parameters, rows);
@@ -94,6 +102,19 @@ class SessionHost final : public PlainHost, public sql::Routines {
   SqlResult<void> yield() override { return execute("SELECT 1"); }  // each statement yields in time, and hears of an interrupt
 
  private:
+  /// True if PostgreSQL would take a temporary relation too: pg_temp is searched first, and the name never has a schema.
+  bool may_mean_temporary(std::string_view statement, std::string_view name) {
+    const Tokens tokens = scan(statement);
+    bool is_named = false;
+    for (size_t i = 0; i < tokens.size(); ++i) {
+      if (!tokens.is_name(i)) continue;
+      const bool is_it = sql::same_name(tokens.name(i), name);
+      if (is_it ? tokens.is(i - 1, ".") : schema()->find_view(tokens.name(i)) != nullptr)
+        return false;  // a view may stand for it
+      is_named = is_named || is_it;
+    }
+    return is_named && !name.contains('.') && !settings().contains("pg_temp");
+  }
   SqlResult<void> execute(const std::string& sql) {
     const auto done = session_.execute(sql);
     return done ? SqlResult<void>{} : std::unexpected(done.error());

@@ -5,6 +5,7 @@
 
 #include "pg/query/conversions.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg::routines {
 
@@ -66,7 +67,8 @@ Rows rows_of(Host& host, Statement& statement, std::span<const sql::Parameter> p
 
 Reading Values::reading(std::string_view space) const {
   Reading out = host_.reading(*schema_);
-  if (out.path && !space.empty() && std::ranges::count(*out.path, space) == 0) out.path->emplace_back(space);
+  const bool is_created = find_namespace(*schema_, space) != nullptr;
+  if (out.path && is_created && std::ranges::count(*out.path, space) == 0) out.path->emplace_back(space);
   return out;
 }
 

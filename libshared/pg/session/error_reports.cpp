@@ -108,7 +108,8 @@ Report ErrorReports::report_of(const SqlError& error, std::string_view near) {
     for (size_t at = report.message.find(stored); at != std::string::npos; at = report.message.find(stored, at))
       report.message.replace(at, stored.size(), "\"");
   }
-  report.message = sql::without_twin_marks(std::move(report.message));
+  report.message = sql::without_twin_marks(without_temporary_prefixes(std::move(report.message)));
+  report.detail = without_temporary_prefixes(std::move(report.detail));
   return report;
 }
 

@@ -27,7 +27,7 @@ std::shared_ptr<const sql::Schema> trusted_part(const sql::Schema& schema, const
 }  // namespace
 
 std::string policy_query(const sql::Schema& schema, const std::string& table, std::string_view expression) {
-  return fmt::format("SELECT 1 FROM {} AS {} WHERE ({}\n)", sql::quote_name(table), sql::quote_name(place_of(schema, table).name),
+  return fmt::format("SELECT 1 FROM {} AS {} WHERE ({}\n)", bound_name(table), sql::quote_name(place_of(schema, table).name),
                      expression);
 }
 

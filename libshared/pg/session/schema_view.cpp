@@ -40,16 +40,29 @@ std::shared_ptr<const sql::Schema> SchemaView::present_and_known() {
 }
 
 std::optional<std::vector<std::string>> SchemaView::search_path(const sql::Schema& schema) const {
-  if (std::ranges::none_of(schema.views, [](const auto& entry) { return !namespace_of(entry.second).empty(); }))
-    return std::nullopt;
-  return path_of(state_.settings.get("search_path").value_or("public"), state_.environment.user, schema);
+  const std::string setting = state_.settings.get("search_path").value_or("public");
+  const bool is_usual = setting == "\"$user\", public" || setting == "public";
+  if (is_usual && temporaries_.empty() && !has_namespaces(schema)) return std::nullopt;
+  return path_with_temporaries(setting, state_.environment.user, schema);
+}
+
+void SchemaView::note_definition(std::string_view sql) {
+  doubt_temporaries();
+  if (!sql.contains(temporary_prefix)) return;
+  for (const sql::Token& token : sql::tokenize(sql))
+    if (const std::string name = sql::unquote(sql.substr(token.offset, token.size)); name.starts_with(temporary_prefix))
+      note_temporary(name);
 }
 
 void SchemaView::note_temporary(const std::string& table) {
   const std::string text = connection_->temporary_text(table), name = sql::to_lower(table);
   if (const auto known = temporary_texts_.find(name); known != temporary_texts_.end() && known->second == text) return;
   temporary_texts_.erase(name);
-  const auto found = connection_->describe("SELECT * FROM temp." + sql::quote_name(table));
+  auto found = connection_->describe("SELECT * FROM temp." + sql::quote_name(table));
+  // A view that cannot be read, for lack of a right or of its table, is there without columns.
+  if (!found && !found.error().error.message.ends_with(table) &&
+      !connection_->shadowed_relations("SELECT * FROM " + sql::quote_name(table)).empty())
+    found = sql::Session::Description{};
   std::erase_if(temporaries_, [&](const sql::Table& one) { return sql::same_name(one.name, table); });
   with_.reset();
   if (!found) std::erase_if(temporary_triggers_, [&](const sql::Trigger& one) { return sql::same_name(one.table, table); });

@@ -30,13 +30,13 @@ class SchemaView {
   std::shared_ptr<const sql::Schema> present_and_known();
   /// As of the last of those calls.
   bool has_partitions() const { return partitioned_; }
-  /// nullopt: there is no schema beside public.
+  /// With the temporary schema. nullopt: public is searched, and there is no other schema.
   std::optional<std::vector<std::string>> search_path(const sql::Schema& schema) const;
 
   const std::vector<sql::Table>& temporary_tables() const { return temporaries_; }
-  /// A temporary table or view of this name may have been created, changed or dropped.
-  void note_temporary(const std::string& table);
-  /// Any of them may have been.
+  /// Follows a statement in SQLite's words that may have created, changed or dropped temporary relations.
+  void note_definition(std::string_view sql);
+  /// Any temporary relation may have been changed or dropped.
   void doubt_temporaries() { temporaries_sure_ = false; }
   /// The caller may change these. Functions are those of pg_temp; triggers are those of temporary tables.
   std::vector<sql::View>& edit_temporary_routines() { return with_.reset(), temporary_routines_; }
@@ -48,6 +48,7 @@ class SchemaView {
   void roll_back();
 
  private:
+  void note_temporary(const std::string& table);
   std::shared_ptr<const sql::Schema> shown(std::shared_ptr<const sql::Schema> seen);
   std::shared_ptr<const sql::Schema> joined(std::shared_ptr<const sql::Schema> all);
   std::shared_ptr<const sql::Schema> known(std::shared_ptr<const sql::Schema> all);

@@ -1,7 +1,6 @@
 #include "pg/translate/definition_source.hpp"
 
 #include "pg/query/context.hpp"
-#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
 
@@ -38,14 +37,6 @@ size_t DefinitionSource::find(size_t offset, std::string_view word) const {
 
 std::string DefinitionSource::existing(std::string_view schema, std::string_view name) const {
   return queries::Context{.schema = schema_, .path = path_ ? *path_ : std::span<const std::string>{}}.stored_name(schema, name);
-}
-
-SqlResult<std::string> DefinitionSource::created(const Node& relation) const {
-  std::string schema{relation["schemaname"].text()};
-  if (schema.empty()) schema = path_ && !path_->empty() ? path_->front() : "public";
-  if (schema != "public" && find_namespace(schema_, schema) == nullptr)
-    return refuse("3F000", "schema \"" + schema + "\" does not exist");
-  return stored_name(schema, relation["relname"].text());
 }
 
 }  // namespace ddb::pg

@@ -43,8 +43,6 @@ class DefinitionSource {
   /// The stored name of a relation or type, whether it exists or not.
   std::string existing(std::string_view schema, std::string_view name) const;
   std::string existing(const Node& relation) const { return existing(relation["schemaname"].text(), relation["relname"].text()); }
-  /// The stored name of a new one. 3F000.
-  SqlResult<std::string> created(const Node& relation) const;
 
   const Tokens& tokens() const { return tokens_; }
   size_t token_at(size_t offset) const { return tokens_.index_at(offset); }

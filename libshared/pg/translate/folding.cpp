@@ -77,6 +77,16 @@ std::string folded(std::string_view statement) {
   return out;
 }
 
+std::string without_comments(std::string_view statement) {
+  std::string out{statement};
+  for (size_t at = 0; const Token& token : scan(statement)) {
+    for (; at < token.offset; ++at)
+      if (out[at] != '\n') out[at] = ' ';
+    at = token.end();
+  }
+  return out;
+}
+
 bool quote_as_names(std::string& sql) {
   if (!sql.contains('"')) return true;
   const std::vector<sql::Token> tokens = sql::tokenize(sql);

@@ -9,6 +9,8 @@ namespace ddb::pg {
 /// A statement in which names without quotes are in lower case, as PostgreSQL takes them, comments within comments are part of these, and
 /// literals that go on in the next line are one. Nothing moves: an offset means the same in both texts.
 std::string folded(std::string_view statement);
+/// A statement with spaces in place of its comments. Offsets and lines stay.
+std::string without_comments(std::string_view statement);
 
 /// In `name` instead of "name", which SQLite takes for a text where no column is called so. Definitions have it in their expressions
 /// alone. Offsets stay. False: a name has both ` and ] in it, and cannot be written so.

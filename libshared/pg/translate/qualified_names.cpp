@@ -124,4 +124,15 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
   return edits.apply();
 }
 
+std::string with_relation_bound(std::string_view query, std::string_view name, const sql::Schema& schema,
+                                std::string_view stored) {
+  if (sql::stored_spelling(schema, stored).empty()) return std::string{query};
+  sql::Edits edits{query};
+  find_mentions(query, schema, [&](const Mention& one, size_t offset) {
+    if (one.kind == Mention::Of::relation && one.space.empty() && one.name == name)
+      edits.insert(offset, sql::quote_name(place_of(schema, stored).schema) + ".");
+  });
+  return edits.apply();
+}
+
 }  // namespace ddb::pg

@@ -20,4 +20,8 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
 /// as that of pg_dump does, what lies there is called public.item.
 std::string shown_to(std::string_view definition, const sql::Schema& schema, const std::vector<std::string>& path);
 
+/// A query in which the relation `name`, where it has no schema, goes on meaning `stored` after another of that name has been created.
+std::string with_relation_bound(std::string_view query, std::string_view name, const sql::Schema& schema,
+                                std::string_view stored);
+
 }  // namespace ddb::pg

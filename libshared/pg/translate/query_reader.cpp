@@ -10,7 +10,9 @@
 #include "pg/translate/domain.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
+#include "pg/translate/temporary_names.hpp"
 #include "pg/translate/view_source.hpp"
+#include "pg/type/namespaces.hpp"
 #include "sql/read/as_of.hpp"
 
 namespace ddb::pg {
@@ -28,8 +30,8 @@ std::string_view verb_of(std::string_view statement) {
   return statement.substr(first.offset, first.size);
 }
 
-SqlResult<Written> unread(std::string_view statement) {
-  auto sql = in_sqlite(statement);
+SqlResult<Written> unread(const Reading& reading) {
+  auto sql = in_sqlite(with_temporary_names(reading.text, reading));
   if (!sql) return std::unexpected(sql.error());
   return Written{.sql = *std::move(sql), .by_tree = false};
 }
@@ -143,13 +145,14 @@ class QueryReader {
     return std::ranges::any_of(scan(reading.text), [&](const Token& token) {
       if (token.kind != sql::TokenKind::word && token.kind != sql::TokenKind::quoted) return false;
       const std::string name = sql::unquote(reading.text.substr(token.offset, token.size));
-      return names.stored_name("", name) != name;
+      const std::string stored = names.stored_name("", name);
+      return stored != name && !has_temporary(reading.schema, stored);
     });
   }
 
   /// `of_past`: the schema was another one then.
   static SqlResult<Written> as_it_is(const Reading& reading, SqlError error, bool parsed, bool of_past) {
-    auto written = unread(reading.text);
+    auto written = unread(reading);
     if (!written || of_past || (!reading.describe && !parsed)) return written;
     if (!reading.describe) return std::unexpected(std::move(error));
     // The session carries out such a change itself, and cannot describe it.
@@ -177,7 +180,7 @@ class QueryReader {
     Reading inner = reading;
     inner.text.remove_prefix(tokens[query].offset);
     const bool nested = tokens.is(query, "EXPLAIN");
-    auto written = is_query(inner.text) && !nested ? read(inner) : unread(inner.text);
+    auto written = is_query(inner.text) && !nested ? read(inner) : unread(inner);
     if (!written && written.error().position) written.error().position->offset += tokens[query].offset;
     if (!written) return written;
     written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : tokens.is(1, "ROUTE") ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");

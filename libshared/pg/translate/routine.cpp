@@ -8,6 +8,7 @@
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/definition_source.hpp"
+#include "pg/translate/folding.hpp"
 #include "pg/type/definitions.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
@@ -161,6 +162,22 @@ std::vector<size_t> row_columns(const sql::ParsedStatement& s, size_t first = 0)
   return out;
 }
 
+bool has_comment_mark(std::string_view text) { return text.contains("*/") || text.contains("/*"); }
+
+/// The same statement without anything that begins or ends a comment, except in quoted names.
+std::string fit_for_comment(std::string_view statement) {
+  const std::string text = without_comments(statement);
+  sql::Edits edits{text};
+  for (const Token& token : scan(text)) {
+    if (token.kind != TokenKind::string || !has_comment_mark(text.substr(token.offset, token.size))) continue;
+    std::string escaped = " E";
+    for (const char c : sql::quote_text(literal(text, token)))
+      escaped += c == '*' ? "\\052" : c == '\\' ? "\\\\" : std::string{c};
+    edits.replace(token.offset, token.end(), escaped);
+  }
+  return edits.apply();
+}
+
 }  // namespace
 
 SqlResult<Routine> Routine::read(std::string definition) {
@@ -209,6 +226,8 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
                      .deferred = static_cast<bool>(node["initdeferred"])};
   if (table["schemaname"] && table["schemaname"].text() != "pg_temp")
     out.table = pg::stored_name(table["schemaname"].text(), table["relname"].text());
+  if (fit_for_comment(out.definition).contains("*/"))
+    return refuse("0A000", "a name with */ in it is not supported in a trigger");
   if ((events & truncates) != 0) return refuse("0A000", "triggers on TRUNCATE are not supported");
   if (node["transitionRels"]) return refuse("0A000", "REFERENCING is not supported in triggers");
   if (timing == instead && (node["whenClause"] || node["columns"]))
@@ -228,6 +247,7 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
 std::string routine_name(const Node& names, const sql::Schema& schema, const std::optional<std::vector<std::string>>& path) {
   if (names.size() > 1 || !path) return spelled_name(names);
   for (const std::string& space : *path) {
+    if (space.starts_with("pg_")) continue;  // a temporary function is only found with its schema
     const std::string stored = stored_name(space, names.back().text()), begin = stored + "(";
     if (std::ranges::any_of(schema.views, [&](const auto& entry) { return entry.second.name.starts_with(begin); })) return stored;
   }
@@ -292,15 +312,15 @@ std::vector<std::string> DropFunctionCommand::Name::views_in(const sql::Schema& 
   std::vector<std::string> found;
   for (const auto& [id, view] : schema.views) {
     const auto routine = Routine::of(view);
-    if (routine && sql::same_name(routine->name, name) && (!types || routine->signature() == *types)) found.push_back(view.name);
+    if (routine && routine->name == name && (!types || routine->signature() == *types)) found.push_back(view.name);
   }
   return found;
 }
 
 std::string TriggerCommand::create_text(const std::string& event, bool temporary) const {
   const std::string stored = fmt::format("{} on {}, {}", name, table, sql::to_lower(event.substr(0, event.find(' '))));
-  std::string said = definition, columns;
-  for (size_t at = said.find("*/"); at != said.npos; at = said.find("*/")) said.replace(at, 2, "* ");
+  const std::string said = fit_for_comment(definition);
+  std::string columns;
   // SQLite follows the renaming of the columns that the condition names, and keeps them from being dropped.
   const sql::ParsedStatement s = sql::parse_statement(condition);
   for (const size_t column : row_columns(s)) columns += fmt::format(", {}.{}", s.at(column - 2), sql::quote_name(s.name(column)));

@@ -5,6 +5,7 @@
 #include "pg/type/array.hpp"
 #include "pg/type/definitions.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/range.hpp"
 #include "pg/type/scan.hpp"
@@ -142,6 +143,7 @@ std::optional<MadeType> made_type(const sql::Schema& schema, std::string_view na
   if (const auto known = Composite::find(schema, name)) return MadeType{known->name, known->type()};
   if (const auto known = RangeType::find(schema, name)) return MadeType{known->name, known->type()};
   const sql::Table* const table = schema.find_table(name);  // PostgreSQL's own types come before it
+  if (name.starts_with(temporary_prefix)) name.remove_prefix(temporary_prefix.size());
   const bool rows = table != nullptr && checked_type(name) == oid::unknown;
   return rows ? std::optional{MadeType{table->name, type_of_composite(table->name)}} : std::nullopt;
 }

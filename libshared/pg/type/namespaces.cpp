@@ -9,8 +9,9 @@
 namespace ddb::pg {
 
 Place place_of(const sql::Schema& schema, std::string_view stored) {
-  for (auto at = schema.tables.rbegin(); at != schema.tables.rend() && at->first >= temporary_ids; ++at)
-    if (sql::same_name(at->second.name, stored)) return {temporary_schema, stored};
+  if (stored.starts_with(temporary_prefix) && schema.find_view(stored) == nullptr &&
+      (schema.find_table(stored) == nullptr || has_temporary(schema, stored)))
+    return {temporary_schema, stored.substr(temporary_prefix.size())};
   const size_t point = stored.find('.');
   const bool in_public = point == stored.npos || find_namespace(schema, stored.substr(0, point)) == nullptr;
   Place out = in_public ? Place{"public", stored} : Place{stored.substr(0, point), stored.substr(point + 1)};
@@ -20,7 +21,26 @@ Place place_of(const sql::Schema& schema, std::string_view stored) {
 }
 
 std::string stored_name(std::string_view schema, std::string_view name) {
+  if (schema == temporary_schema) return std::string{temporary_prefix}.append(name);
   return (schema == "public" ? std::string{} : std::string{schema} + ".") + std::string{name};
+}
+
+std::string bound_name(std::string_view stored) { return "public." + sql::quote_name(stored); }
+
+bool has_temporary(const sql::Schema& schema, std::string_view stored) {
+  const sql::Table* table = schema.find_table(stored);
+  if (table == nullptr) table = schema.find_table_of_index(stored);
+  return table != nullptr && table->id >= temporary_ids;
+}
+
+bool is_temporary_space(const sql::Schema& schema, std::string_view space) {
+  return space == "pg_temp" || space == temporary_schema || (space == "temp" && find_namespace(schema, space) == nullptr);
+}
+
+std::string without_temporary_prefixes(std::string message) {
+  for (size_t at = message.find(temporary_prefix); at != std::string::npos; at = message.find(temporary_prefix, at))
+    message.erase(at, temporary_prefix.size());
+  return message;
 }
 
 std::string shown_place(const Place& place, bool with_schema) {
@@ -34,8 +54,9 @@ std::string shown_name(const sql::Schema& schema, std::string_view stored, const
     return other != place.schema && (schema.find_table(name) != nullptr || schema.find_view(name) != nullptr);
   };
   const auto found = std::ranges::find(path, place.schema);
-  const bool visible = place.schema == temporary_schema ||
-                       (found != path.end() ? std::none_of(path.begin(), found, hides) : place.schema == "public");
+  const bool is_first = found != path.end() ? std::none_of(path.begin(), found, hides) : place.schema == "public";
+  const bool visible =
+      place.schema == temporary_schema || (is_first && !has_temporary(schema, stored_name(temporary_schema, place.name)));
   return visible ? std::string{place.name} : std::string{place.schema} + "." + std::string{place.name};
 }
 
@@ -52,6 +73,10 @@ std::string create_namespace(const std::string& name) {
   return "CREATE VIEW " + sql::quote_name(name + ".") + " (schema_name) AS SELECT " + sql::quote_text(name);
 }
 
+bool has_namespaces(const sql::Schema& schema) {
+  return std::ranges::any_of(schema.views, [](const auto& entry) { return !namespace_of(entry.second).empty(); });
+}
+
 std::vector<std::string> path_of(std::string_view setting, std::string_view user, const sql::Schema& schema) {
   std::vector<std::string> out;
   const sql::ParsedStatement s = sql::parse_statement(setting);
@@ -62,6 +87,24 @@ std::vector<std::string> path_of(std::string_view setting, std::string_view user
     if (name == "public" || find_namespace(schema, name) != nullptr) out.push_back(std::move(name));
   }
   return out;
+}
+
+std::vector<std::string> path_with_temporaries(std::string_view setting, std::string_view user, const sql::Schema& schema) {
+  std::vector<std::string> out = path_of(setting, user, schema);
+  if (schema.tables.empty() || schema.tables.rbegin()->first < temporary_ids) return out;
+  for (const sql::Token& token : sql::tokenize(setting)) {
+    if (!sql::same_name(sql::unquote(setting.substr(token.offset, token.size)), "pg_temp")) continue;
+    const auto place = std::ssize(path_of(setting.substr(0, token.offset), user, schema));
+    out.insert(out.begin() + place, {"pg_catalog", std::string{temporary_schema}});
+    return out;
+  }
+  out.emplace(out.begin(), temporary_schema);
+  return out;
+}
+
+std::string creation_schema(const std::vector<std::string>& path) {
+  const auto found = std::ranges::find_if(path, [](const std::string& space) { return !space.starts_with("pg_"); });
+  return found == path.end() ? "public" : *found;
 }
 
 }  // namespace ddb::pg

@@ -4,9 +4,6 @@
 
 namespace ddb::sql {
 
-namespace {
-
-/// The stored name of what SQLite takes a name for; empty: nothing.
 std::string stored_spelling(const Schema& schema, std::string_view name) {
   if (const Table* const table = schema.find_table(name)) return table->name;
   if (const View* const view = schema.find_view(name)) return view->name;
@@ -20,8 +17,6 @@ std::string stored_spelling(const Schema& schema, std::string_view name) {
   }
   return {};
 }
-
-}  // namespace
 
 bool is_twin(std::string_view name) { return name.contains('~') && without_twin_marks(std::string{name}) != name; }
 

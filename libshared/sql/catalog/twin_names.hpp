@@ -13,6 +13,8 @@ namespace ddb::sql {
 
 constexpr std::array<std::string_view, 3> twin_marks{"~2~", "~3~", "~4~"};
 
+/// The stored name of the table, view or index that SQLite takes a name for; empty: none.
+std::string stored_spelling(const Schema& schema, std::string_view name);
 /// Whether a stored name has a mark.
 bool is_twin(std::string_view name);
 /// The stored name of the table, view, index or sequence that is a twin and is spelled as `name`; else `name`.

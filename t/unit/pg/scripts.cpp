@@ -80,6 +80,9 @@ TEST_CASE("script: EXCLUDE and MATCH FULL") { run_script("exclusions"); }
 TEST_CASE("script: relations that are temporary, have no columns, or have names that differ only in case") {
   run_script("relations");
 }
+TEST_CASE("script: temporary relations hide stored ones only from names without a schema") { run_script("shadows"); }
+TEST_CASE("script: DROP, ALTER and TRUNCATE take names exactly") { run_script("targets"); }
+TEST_CASE("script: comments in definitions") { run_script("comments"); }
 TEST_CASE("script: changes through views") { run_script("views"); }
 TEST_CASE("script: prepared statements follow definitions") { run_script("prepared"); }
 TEST_CASE("script: volatile functions") { run_script("volatility"); }

@@ -1,0 +1,157 @@
+#include "pg/define/targets.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "pg/define/names.hpp"
+#include "pg/define/refusals.hpp"
+#include "pg/parse/scan.hpp"
+#include "pg/translate/definition_source.hpp"
+#include "pg/translate/routine.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/letters.hpp"
+#include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/catalog/twin_names.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+/// SQLite's clients keep the capitals of a name that has no double quotes in its definition. PostgreSQL would have folded those.
+bool is_other_case(std::string_view given, std::string_view actual, std::string_view definition) {
+  if (given == actual || !sql::same_name(given, actual)) return false;
+  if (given != sql::to_lower(actual)) return true;
+  const sql::ParsedStatement s = sql::parse_statement(definition);
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is_name(i) && s.name(i) == actual) return s.at(i).starts_with('"');
+  return true;
+}
+
+bool is_searched(std::string_view stored, const Reading& reading) {
+  return !reading.path || std::ranges::count(*reading.path, place_of(reading.schema, stored).schema) > 0;
+}
+
+bool near_miss(bool if_exists, const char* sqlstate, const std::string& kind, std::string_view name, const std::string& other) {
+  if (!if_exists) stop(sqlstate, is_missing(kind, std::string{name}), fmt::format("if you mean {}, write it so", other));
+  return true;
+}
+
+/// The relation or type that only a query would take this name for; empty: none.
+std::string nearly_named(std::string_view space, std::string_view name, const Reading& reading) {
+  const sql::Schema& schema = reading.schema;
+  const std::string stored = DefinitionSource{"", schema, reading.path}.existing(space, name);
+  const std::string actual = sql::stored_spelling(schema, stored);
+  if (actual.empty() && !sql::find_sequence(schema, sql::quote_name(stored))) return {};
+  const sql::Table* const indexed = schema.find_table_of_index(stored);  // the index of a constraint may lack its table's schema
+  const bool is_found = !space.empty() || place_of(schema, name).schema != "public" || is_searched(stored, reading) ||
+                        (indexed != nullptr && is_searched(indexed->name, reading));
+  return is_found && !has_other_case(schema, stored) ? "" : qualified_name(schema, actual.empty() ? stored : actual);
+}
+
+bool skips_type(const Node& names, bool if_exists, const Reading& reading) {
+  const std::string other = nearly_named(names.at(names.size() - 2).text(), names.back().text(), reading);
+  return !other.empty() && near_miss(if_exists, "42704", "type", names.back().text(), other);
+}
+
+bool skips_routine(const Node& names, bool if_exists, const Reading& reading) {
+  const std::string stored = routine_name(names, reading.schema, reading.path);
+  const std::vector<queries::Callee> found = routines_named(names, reading.schema, reading.path);
+  if (found.empty()) return false;
+  if (std::ranges::count(found, stored, &queries::Callee::name) > 0 && (names.size() > 1 || is_searched(stored, reading)))
+    return false;
+  return near_miss(if_exists, "42883", "function", names.back().text(), qualified_name(reading.schema, found.front().name));
+}
+
+}  // namespace
+
+bool has_other_case(const sql::Schema& schema, const std::string& stored) {
+  if (const sql::Table* const table = schema.find_table(stored)) return is_other_case(stored, table->name, table->sql);
+  if (const sql::View* const view = schema.find_view(stored)) return is_other_case(stored, view->name, view->sql);
+  const sql::Table* const table = schema.find_table_of_index(stored);
+  return table != nullptr &&
+         std::ranges::any_of(table->indexes, [&](const sql::Index& one) { return is_other_case(stored, one.name, one.sql); });
+}
+
+bool skips_relation(std::string_view space, std::string_view name, bool if_exists, const Reading& reading) {
+  const std::string other = nearly_named(space, name, reading);
+  return !other.empty() && near_miss(if_exists, "42P01", "relation", name, other);
+}
+
+bool skips_object(const Node& drop, const Node& object, const Reading& reading) {
+  const std::string_view kind = drop["removeType"].text();
+  const bool if_exists = bool{drop["missing_ok"]};
+  if (object["objname"]) return skips_routine(object["objname"], if_exists, reading);
+  if (object["names"]) return skips_type(object["names"], if_exists, reading);
+  if (kind == "OBJECT_SCHEMA" || kind == "OBJECT_EXTENSION") return false;
+  const bool is_of_table = kind == "OBJECT_TRIGGER" || kind == "OBJECT_RULE" || kind == "OBJECT_POLICY";
+  const size_t last = object.size() - (is_of_table ? 2 : 1);
+  const std::string other = nearly_named(object.at(last - 1).text(), object.at(last).text(), reading);
+  return !other.empty() &&
+         near_miss(if_exists, kind == "OBJECT_INDEX" ? "42704" : "42P01", "relation", object.at(last).text(), other);
+}
+
+bool skips_change(const Node& change, const std::string& relation, const sql::Schema& schema) {
+  const bool renames = change.is("RenameStmt");
+  const std::string_view kind = change[renames ? "renameType" : "subtype"].text(),
+                         name = change[renames ? "subname" : "name"].text();
+  if (name.empty() || kind == "OBJECT_POLICY") return false;
+  const bool of_constraint = kind.ends_with("Constraint") || kind == "OBJECT_TABCONSTRAINT";
+  const sql::Table* const table = schema.find_table(relation);
+  std::string other;
+  const auto compare = [&](std::string_view actual, std::string_view definition) {
+    if (is_other_case(name, actual, definition)) other = sql::quote_name(actual);
+  };
+  if (table == nullptr) {
+    const Composite type = Composite::find(schema, relation).value_or(Composite{});
+    for (const auto& attribute : type.attributes) compare(attribute.name, "");
+  } else if (of_constraint) {
+    const sql::ParsedStatement s = sql::parse_statement(table->sql);
+    compare(place_of(schema, table->name + "_pkey").name, "");
+    for (const sql::Index& index : table->indexes) compare(place_of(schema, index.name).name, index.sql);
+    for (const sql::NamedConstraint& one : sql::named_constraints(s, *table, sql::foreign_keys(schema, *table)))
+      compare(place_of(schema, one.name).name, table->sql);
+    for (size_t i = 0; i < s.tokens.size(); ++i) {
+      if (!s.is(i, "CONSTRAINT")) continue;
+      if (s.name(i + 1) == name) return false;
+      compare(s.name(i + 1), table->sql);
+    }
+  } else if (const sql::Column* const column = table->find_column(name)) {
+    compare(column->name, table->sql);
+  }
+  if (other.empty()) return false;
+  change.skip();
+  return near_miss(!renames && change["missing_ok"], of_constraint ? "42704" : "42703", of_constraint ? "constraint" : "column",
+                   name, other);
+}
+
+std::optional<Command> check_targets(const Node& root, const Reading& reading) {
+  const auto skips = [&](const Node& relation) {
+    return relation["relname"] &&
+           skips_relation(relation["schemaname"].text(), relation["relname"].text(), bool{root["missing_ok"]}, reading);
+  };
+  bool is_skipped = false;
+  if (root.is("DropStmt")) {
+    is_skipped = std::ranges::all_of(root["objects"], [&](const Node& one) { return skips_object(root, one, reading); });
+  } else if (root.is("TruncateStmt")) {
+    is_skipped = std::ranges::any_of(root["relations"], skips);
+  } else if (root.is("AlterEnumStmt")) {
+    is_skipped = skips_type(root["typeName"], false, reading);
+  } else if (root.is("AlterOwnerStmt")) {
+    is_skipped = root["object"]["objname"] && skips_routine(root["object"]["objname"], false, reading);
+  } else if (root.type().starts_with("Alter") || root.is("RenameStmt") || root.is("RefreshMatViewStmt") ||
+             root.is("CreatePolicyStmt") || ((root.is("CreateTrigStmt") || root.is("RuleStmt")) && root["replace"])) {
+    is_skipped = skips(root["relation"]) || skips(root["sequence"]) || skips(root["table"]);
+    if (!is_skipped && root.is("RenameStmt") && root["relation"])
+      is_skipped =
+          skips_change(root, DefinitionSource{"", reading.schema, reading.path}.existing(root["relation"]), reading.schema);
+  }
+  if (!is_skipped) return std::nullopt;
+  root.skip();
+  const Tokens words = scan(reading.text);
+  return NoCommand{upper_letters(fmt::format("{} {}{}", words.text(0), words.text(1), words.is(2, "VIEW") ? " VIEW" : ""))};
+}
+
+}  // namespace ddb::pg::define
