@@ -48,8 +48,14 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
           [&](const ResetCommand& command) { return settings.reset(command); },
           [&](const ShowCommand& command) { return settings.show(command, rows); },
           [&](const DiscardCommand& command) { return discard(command); },
-          [&](const ListenCommand& command) { return notifications.listen(command); },
-          [&](const NotifyCommand& command) { return must(notifications.notify(command.channel, command.payload)), "NOTIFY"; },
+          [&](const ListenCommand& command) {
+            if (!alone) must(transaction.begin_implicit());
+            return notifications.listen(command);
+          },
+          [&](const NotifyCommand& command) {
+            if (!alone) must(transaction.begin_implicit());
+            return must(notifications.notify(command.channel, command.payload)), "NOTIFY";
+          },
 
           [&](const PrepareCommand& command) {
             return must(planner.prepare(command.name, command.types, command.text)), "PREPARE";

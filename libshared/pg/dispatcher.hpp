@@ -36,12 +36,12 @@ class Dispatcher : public Performer {
   PreparedStatements prepared;
   Planner planner{state, connection, schemas, transaction, prepared};
   SharedStatements shared{{state, schemas, transaction, planner, prepared}};
-  Executor executor{{state, connection, schemas, transaction, switches, errors, output, planner}};
+  Executor executor{{state, connection, schemas, transaction, switches, errors, planner}};
   Locking locking{{state, connection, schemas, transaction, planner, executor}};
   SettingCommands settings{state.settings, connection, transaction, output};
   Portals portals{{state, connection, transaction, planner, executor, output}};
 
-  Runner runner{{state, connection, transaction, notifications, monitor, *this}};
+  Runner runner{{state, connection, transaction, monitor, *this}};
   Definers definers{{state, connection, schemas, transaction, switches, output, planner, executor, *this}, forms};
   routines::ClientHost host{{state, connection, schemas, transaction, errors, output, planner, executor, *this}};
   routines::Interpreter interpreter{host};

@@ -70,13 +70,14 @@ SqlResult<StatementResult> Session::Impl::control_within(const ParsedStatement& 
 /// At read committed it is repeated by itself if it has a snapshot of its own.
 SqlResult<StatementResult> Session::Impl::run_within(const Request& request, Delivery& delivery) {
   const env::LockMode locks = executor.next_locks();
+  const AttemptScope scope{attempt_watcher};
   for (int tries = 1;;) {
     const size_t locked = executor.transaction().locked_keys();
     delivery.restart();
     auto outcome = executor.run(request, delivery, true);
     const bool again = !outcome && worth_restarting(outcome.error().error) && outcome.error().error.code != Code::deadlock &&
                        executor.renews_snapshot() && executor.may_repeat_alone() && !delivery.started() &&
-                       tries < options.attempts_max;
+                       tries < options.attempts_max && scope.undo();
     if (!again) return deliver(std::move(outcome), delivery);
     if (executor.transaction().locked_keys() == locked) ++tries;
     executor.repeat_statement();

@@ -155,6 +155,7 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
   // attempts it locks them, and keeps its place in the queue, as a transaction does (K13).
   constexpr int tries_without_locks = 2;
   std::optional<env::HeldLocks> locks;
+  const AttemptScope scope{attempt_watcher};
   for (int tries = 1;; ++tries) {
     delivery.restart();
     auto outcome = attempt(request, delivery, *at, std::move(locks));
@@ -167,7 +168,7 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
     const Error& why = outcome.error().error;
     // Another gateway's row may have brought the very rowid that was drawn here.
     const bool again = ((worth_restarting(why) && !*at) || executor.drew_taken_rowid(why)) && !delivery.started() &&
-                       tries < options.attempts_max;
+                       tries < options.attempts_max && scope.undo();
     locks.reset();
     if (again && tries >= tries_without_locks)
       locks = why.code != Code::deadlock && executor.in_transaction() ? executor.transaction().pass_locks() : env::HeldLocks{};
@@ -260,11 +261,13 @@ SqlResult<StatementResult> Session::execute(std::string_view sql, std::span<cons
     impl_->options.yield();
     impl_->yielded = began;
   }
+  const AttemptScope scope{impl_->open || is_running() ? nullptr : impl_->attempt_watcher};
   auto result = impl_->execute({sql, parameters, nullptr}, delivery);
   // Whoever has seen rows of another gateway's transaction may ask for its tables before they are known here.
   if (!result && !impl_->open && !is_running() && !delivery.started() && result.error().error.message.starts_with("no such ")) {
     const auto before = impl_->catalog.schema();
-    if (impl_->catalog.newest_schema() && impl_->catalog.schema() != before) result = impl_->execute({sql, parameters, nullptr}, delivery);
+    if (impl_->catalog.newest_schema() && impl_->catalog.schema() != before && scope.undo())
+      result = impl_->execute({sql, parameters, nullptr}, delivery);
   }
   if (counts)
     impl_->catalog.count_statement(*impl_->executor.present_schema(), std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began),
@@ -411,6 +414,7 @@ Result<OpenWriters::Blockers> Session::open_writers(const std::set<uint64_t>& ta
 bool Session::waits_for_lock() const { return impl_->executor.lock_limits.waiting; }
 uint64_t Session::rows_examined() const { return impl_ ? impl_->executor.lock_limits.counts.rows_examined : 0; }
 void Session::note_effect() { impl_->has_effect = true; }
+void Session::watch_attempts(AttemptWatcher& watcher) { impl_->attempt_watcher = &watcher; }
 void Session::identify(uint64_t session) { impl_->executor.lock_limits.session = session; }
 bool Session::has_changed(BytesView prefix) const {
   if (!impl_->executor.in_transaction()) return false;

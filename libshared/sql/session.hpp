@@ -20,6 +20,7 @@ struct sqlite3;
 
 namespace ddb::sql {
 
+class AttemptWatcher;
 class Catalog;
 class PausingRows;
 class PolicyReader;
@@ -174,6 +175,8 @@ class Session {
   uint64_t rows_examined() const;
   /// The running statement, or the caller, has done something that SQL cannot undo or repeat: the open transaction is never repeated.
   void note_effect();
+  /// Tells `watcher`, which must outlive the session's last statement, whenever a statement may be repeated, and when it is.
+  void watch_attempts(AttemptWatcher& watcher);
   /// For a function that the running statement has called: the timestamp that it reads at, for AS OF SYSTEM TIME in other sessions. The
   /// transaction is not repeated afterwards. Errors: of env::KvTxn.
   Result<Timestamp> snapshot();

@@ -7,6 +7,7 @@
 
 #include "sql/access/statement.hpp"
 #include "sql/parse/savepoints.hpp"
+#include "sql/attempt.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/catalog.hpp"
 #include "sql/catalog/named_txn.hpp"
@@ -268,6 +269,7 @@ struct Session::Impl {
   std::vector<Done> log;
   Executor::Counters counters_at_begin;
   bool has_effect = false;  // see Session::note_effect()
+  AttemptWatcher* attempt_watcher = nullptr;
   size_t log_bytes = 0;
   bool replayable = false;  // the log has all that it has done, and all that the client has seen
   static constexpr size_t log_bytes_max = 1 << 20;

@@ -8,6 +8,7 @@ namespace ddb::sql {
 SqlResult<StatementResult> Session::Impl::in_open(const Request& request, Delivery& delivery) {
   const bool commits_reads = executor.isolation == env::Isolation::read_committed;
   const env::LockMode locks = executor.next_locks();
+  const AttemptScope scope{attempt_watcher};
   for (int tries = 1;;) {
     if (auto begun = executor.begin(as_of); !begun) return std::unexpected(to_sql_error(begun.error()));
     if (executor.next_locks() != locks) executor.lock_reads(locks);
@@ -16,14 +17,15 @@ SqlResult<StatementResult> Session::Impl::in_open(const Request& request, Delive
     if (result) return result;
     const Error& why = result.error().error;
     const bool again = worth_restarting(why) && !as_of && (why.code != Code::deadlock || !options.tells_deadlocks);
-    const bool alone = again && commits_reads && why.code != Code::deadlock && tries < options.attempts_max;
-    if (alone && executor.in_transaction() && executor.may_repeat_alone() && !delivery.started()) {
+    const bool is_unseen = again && !delivery.started() && scope.undo();
+    const bool alone = is_unseen && commits_reads && why.code != Code::deadlock && tries < options.attempts_max;
+    if (alone && executor.in_transaction() && executor.may_repeat_alone()) {
       if (executor.transaction().locked_keys() == locked) ++tries;  // rows that it has locked cannot change under the next try
       executor.repeat_statement();
       continue;
     }
     if (executor.transaction_lost()) close();
-    if (!again || delivery.started()) replayable = false;  // the client learns about the failure, or has some rows
+    if (!is_unseen) replayable = false;  // the client learns about the failure, or has some rows
     if (!again) return result;
     const auto before = executor.shared_schema();
     if (auto restarted = restart(result.error()); !restarted) return std::unexpected(restarted.error());
@@ -101,8 +103,10 @@ SqlResult<void> Session::Impl::replay(env::HeldLocks locks) {
   if (!std::ranges::all_of(log, [&](const Done& done) { return may_repeat(done.sql, before); }))
     return refuse("the transaction would not come out the same");
   const Executor::Counters counters = std::exchange(executor.counters, counters_at_begin);
+  const AttemptScope scope{attempt_watcher};
   SqlResult<void> same;
   for (size_t i = 0; same && i < log.size(); ++i) same = replay(log[i]);
+  (void)scope.undo();  // the client has had their notices
   executor.counters = counters;
   return same;
 }

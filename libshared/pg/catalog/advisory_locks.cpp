@@ -18,13 +18,21 @@ Bytes key_of(const std::string& name) { return Bytes{key_prefix} + name; }
 
 }  // namespace
 
+void AdvisoryLocks::hold(const std::string& name, Held& held, bool until_commit) {
+  if (!until_commit) {
+    ++held.by_session;
+    counts_.emplace_back(name, 1);
+  } else if (!std::exchange(held.by_transaction, true)) {
+    of_transaction_.push_back(name);
+  }
+}
+
 Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
   if (room_.meta == nullptr) return fail(Code::refused, "there are no advisory locks here");
-  const auto count = [&](Held& held) { return ++(until_commit ? held.by_transaction : held.by_session); };
   const auto lease = room_.lease();
   if (!lease) return std::unexpected(lease.error());
   if (const auto held = held_.find(name); held != held_.end()) {
-    if (held->second.lease == *lease) return count(held->second) > 0;
+    if (held->second.lease == *lease) return hold(name, held->second, until_commit), true;
     held_.erase(held);
     return fail(Code::conflict, "advisory lock " + name + " was lost: the gateway was out of touch for too long",
                 "restart the transaction");
@@ -42,7 +50,8 @@ Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
   } else if (!put->succeeded) {
     return false;
   }
-  return count(held_.try_emplace(name, Held{.revision = revision, .lease = *lease}).first->second) > 0;
+  hold(name, held_.try_emplace(name, Held{.revision = revision, .lease = *lease}).first->second, until_commit);
+  return true;
 }
 
 Result<void> AdvisoryLocks::wait_for(const std::string& name, bool until_commit, std::optional<Duration> patience) {
@@ -141,11 +150,11 @@ Result<bool> AdvisoryLocks::has_lost() {
   return lost > 0 || (tables_.lease() && tables_.lease() != *now);
 }
 
-/// Those that only the transaction has, as many as one request takes. Where one was lost none is erased.
+/// Erases the unused ones, as many as one request takes. Where one was lost none is erased.
 void AdvisoryLocks::erase_together() {
   std::vector<std::map<std::string, Held>::iterator> ending;
   for (auto lock = held_.begin(); lock != held_.end(); ++lock)
-    if (lock->second.by_session == 0) ending.push_back(lock);
+    if (lock->second.is_unused()) ending.push_back(lock);
   for (size_t first = 0; ending.size() > 1 && first < ending.size(); first += erased_together) {
     std::vector<env::MetaCompare> there;
     std::vector<env::MetaOp> changes;
@@ -163,28 +172,45 @@ void AdvisoryLocks::erase_together() {
 Result<bool> AdvisoryLocks::give_back(const std::string& name) {
   const auto lock = held_.find(name);
   if (lock == held_.end() || lock->second.by_session == 0) return false;
-  if (--lock->second.by_session > 0 || lock->second.by_transaction > 0) return true;
-  return erase(lock);
+  --lock->second.by_session;
+  counts_.emplace_back(name, -1);
+  return lock->second.is_unused() ? erase(lock) : true;
 }
 
 Result<void> AdvisoryLocks::give_all_back() {
-  for (auto& [name, held] : held_) held.by_session = 0;
-  return end_those_of_transaction();
+  for (auto& [name, held] : held_) counts_.emplace_back(name, -static_cast<int64_t>(std::exchange(held.by_session, 0)));
+  return erase_unused();
 }
 
-Result<void> AdvisoryLocks::end_transaction() {
-  const auto tables = tables_.end_transaction();
-  const auto others = end_those_of_transaction();
+Result<void> AdvisoryLocks::unlock_since(const Mark& mark) {
+  auto tables = tables_.unlock_since(mark.tables);
+  if (of_transaction_.size() <= mark.of_transaction) return tables;
+  for (; of_transaction_.size() > mark.of_transaction; of_transaction_.pop_back())
+    if (const auto lock = held_.find(of_transaction_.back()); lock != held_.end()) lock->second.by_transaction = false;
+  const auto others = erase_unused();
   return tables ? others : tables;
 }
 
-Result<void> AdvisoryLocks::end_those_of_transaction() {
+bool AdvisoryLocks::count_as_at(const Mark& mark) {
+  const size_t kept = std::min(mark.counts, counts_.size());
+  std::map<std::string, int64_t> added;
+  for (const auto& [name, count] : std::span{counts_}.subspan(kept)) added[name] += count;
+  std::erase_if(added, [](const auto& one) { return one.second == 0; });
+  if (!std::ranges::all_of(added, [&](const auto& one) { return take(one.first, true).value_or(false); })) return false;
+  for (const auto& [name, count] : added) {
+    uint64_t& held = held_.at(name).by_session;
+    held = static_cast<uint64_t>(std::max<int64_t>(static_cast<int64_t>(held) - count, 0));  // a lost lock has lost its count
+  }
+  counts_.resize(kept);
+  return true;
+}
+
+Result<void> AdvisoryLocks::erase_unused() {
   Result<void> done;
   erase_together();
   for (auto lock = held_.begin(); lock != held_.end();) {
     const auto next = std::next(lock);
-    lock->second.by_transaction = 0;
-    if (lock->second.by_session == 0) {
+    if (lock->second.is_unused()) {
       if (const auto erased = erase(lock); !erased) done = std::unexpected(erased.error());
     }
     lock = next;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.hpp"
@@ -40,9 +41,21 @@ class AdvisoryLocks {
   Result<void> wait_for(const std::string& name, bool until_commit, std::optional<Duration> patience = {});
   /// False: the session has not taken it, or not so often, or has lost it.
   Result<bool> give_back(const std::string& name);
+  /// Releases the session's locks. Those of its transaction stay.
   Result<void> give_all_back();
-  /// Those that were taken until then, LOCK TABLE's among them.
-  Result<void> end_transaction();
+
+  struct Mark {
+    size_t of_transaction = 0;
+    size_t tables = 0;
+    size_t counts = 0;
+  };
+  Mark mark() const { return {of_transaction_.size(), tables_.mark(), counts_.size()}; }
+  /// Releases the locks that the transaction has taken since the mark, LOCK TABLE's among them. Those of the session stay.
+  Result<void> unlock_since(const Mark& mark);
+  Result<void> end_transaction() { return unlock_since({}); }
+  /// Makes the session hold each lock as often as at the mark, which is of the running statement. Locks that it has taken since pass to
+  /// the transaction, so a repetition need not wait for them again. False: it has released one, and cannot get it back at once.
+  bool count_as_at(const Mark& mark);
 
   /// Of LOCK TABLE; interrupt() ends a wait of theirs, too.
   TableLocks& tables() { return tables_; }
@@ -77,17 +90,20 @@ class AdvisoryLocks {
   /// A wait ends soon; the next statement may wait again. From the loop's thread.
   void interrupt() { interrupted_ = true; }
   /// `holds_rows`: the session has row locks, so others may wait for it.
-  void begin_statement(bool holds_rows = false) { interrupted_ = false, holds_rows_ = holds_rows; }
+  void begin_statement(bool holds_rows = false) { interrupted_ = false, holds_rows_ = holds_rows, counts_.clear(); }
 
  private:
   struct Held {
     uint64_t by_session = 0;  // how often
-    uint64_t by_transaction = 0;
+    bool by_transaction = false;
     Revision revision;
     LeaseId lease;
+
+    bool is_unused() const { return by_session == 0 && !by_transaction; }
   };
   bool holds_any() const { return holds_rows_ || lease(); }
-  Result<void> end_those_of_transaction();
+  void hold(const std::string& name, Held& held, bool until_commit);
+  Result<void> erase_unused();
   Result<void> wait_while(const std::function<Result<bool>()>& is_blocked, std::optional<Duration> patience);
   void erase_together();
   Result<bool> erase(std::map<std::string, Held>::iterator lock);
@@ -95,6 +111,8 @@ class AdvisoryLocks {
   LockContext room_;
   uint32_t owner_;
   std::map<std::string, Held> held_;
+  std::vector<std::string> of_transaction_;              // names, in the order of taking
+  std::vector<std::pair<std::string, int64_t>> counts_;  // what the running statement has added to Held::by_session
   TableLocks tables_;
   bool interrupted_ = false;
   bool holds_rows_ = false;

@@ -371,22 +371,17 @@ void Settings::return_to(const State& state) {
   state_->before_local = state.before_local;
 }
 
-void Settings::roll_back_to(std::string_view savepoint) {
-  const auto* const then = savepoints_.roll_back_to(savepoint);
-  if (then != nullptr && *then != state_) return_to(**then);
+void Settings::undo_to(const Mark& mark) {
+  if (mark != state_) return_to(*mark);
 }
 
-void Settings::release(std::string_view savepoint) {
-  const auto* const then = savepoints_.roll_back_to(savepoint);
-  if (then != nullptr && *then != state_) {
-    touch();
-    state_->values.at("transaction_read_only") = (*then)->values.at("transaction_read_only");
-  }
-  savepoints_.release(savepoint);
+void Settings::release(const Mark& savepoint) {
+  if (savepoint == state_) return;
+  touch();
+  state_->values.at("transaction_read_only") = savepoint->values.at("transaction_read_only");
 }
 
 void Settings::end(bool committed) {
-  savepoints_.clear();
   const auto at_begin = std::exchange(at_begin_, nullptr);
   if (!at_begin || at_begin == state_) return;
   if (!committed) return_to(*at_begin);

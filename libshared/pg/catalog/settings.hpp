@@ -13,7 +13,7 @@
 #include "pg/type/encoding.hpp"
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
-#include "sql/parse/savepoints.hpp"
+#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 
@@ -24,6 +24,8 @@ constexpr std::string_view server_version = "15.0 (ddb)";
 SqlResult<std::vector<std::pair<std::string, std::string>>> command_line(std::string_view options);
 
 class Settings {
+  struct State;
+
  public:
   Settings();
 
@@ -84,10 +86,12 @@ class Settings {
   /// SET is undone by ROLLBACK, also to a savepoint; SET LOCAL by the end of the transaction in any case. A setting that the transaction was
   /// the first to name stays, without a value.
   bool begin();  // false: a transaction has begun before, and goes on
-  void savepoint(std::string_view name) { savepoints_.set(name, state_); }
-  /// As in PostgreSQL, transaction_read_only gets the value that it had at the savepoint.
-  void release(std::string_view savepoint);
-  void roll_back_to(std::string_view savepoint);
+  /// All values at some point.
+  using Mark = std::shared_ptr<const State>;
+  Mark mark() const { return state_; }
+  /// RELEASE. As in PostgreSQL, transaction_read_only gets the value that it had at the savepoint.
+  void release(const Mark& savepoint);
+  void undo_to(const Mark& mark);
   void end(bool committed);
 
  private:
@@ -117,7 +121,6 @@ class Settings {
   uint64_t version_ = 0;
   bool touched_ = false;             // since take_changes()
   std::shared_ptr<const State> at_begin_;  // of the open transaction; nullptr: none is
-  sql::Savepoints<std::shared_ptr<const State>> savepoints_;
   std::map<std::string, std::string, std::less<>> told_;   // reported ones, as the client knows them
 };
 

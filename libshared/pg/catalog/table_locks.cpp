@@ -197,19 +197,8 @@ Result<std::vector<TableLocks::Listed>> TableLocks::all() const {
   return out;
 }
 
-Result<void> TableLocks::roll_back_to(std::string_view savepoint) {
-  const Held* const held = savepoints_.roll_back_to(savepoint);
-  return held == nullptr ? Result<void>{} : give_back(*held);
-}
-
-Result<void> TableLocks::fail() {
-  const Held* const held = savepoints_.last();
-  return give_back(held == nullptr ? Held{} : *held);
-}
-
-Result<void> TableLocks::end_transaction() {
-  savepoints_.clear();
-  return give_back({});
+Result<void> TableLocks::unlock_since(size_t kept) {
+  return give_back({held_.begin(), held_.begin() + static_cast<ptrdiff_t>(std::min(kept, held_.size()))});
 }
 
 /// All but `kept`. Where the store does not answer, the next call tries again.

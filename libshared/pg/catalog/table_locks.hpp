@@ -23,7 +23,6 @@
 #include "pg/define/lock_mode.hpp"
 #include "proto/range.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
-#include "sql/parse/savepoints.hpp"
 
 namespace ddb::pg {
 
@@ -70,14 +69,10 @@ class TableLocks {
   Result<Answer> take(std::span<const TableLock> wanted, std::optional<Duration> patience, const bool& interrupted,
                       bool holds_others = false);
 
-  void savepoint(std::string_view name) { savepoints_.set(name, held_); }
-  void release(std::string_view savepoint) { savepoints_.release(savepoint); }
-  /// Gives back what came behind it.
-  Result<void> roll_back_to(std::string_view savepoint);
-  /// A statement failed: what came behind the last savepoint goes.
-  Result<void> fail();
-  bool has_savepoint() const { return savepoints_.last() != nullptr; }
-  Result<void> end_transaction();
+  size_t mark() const { return held_.size(); }
+  /// Gives back what it has taken since mark() returned `kept`.
+  Result<void> unlock_since(size_t kept);
+  Result<void> end_transaction() { return unlock_since(0); }
   /// That all it has ends with; zero: it has none.
   LeaseId lease() const { return held_.empty() ? LeaseId{} : lease_; }
 
@@ -92,7 +87,7 @@ class TableLocks {
   Result<std::vector<Listed>> all() const;
 
  private:
-  using Held = std::vector<TableLock>;  // each once
+  using Held = std::vector<TableLock>;  // each once, in the order of taking
 
   Result<void> give_back(Held kept);
 
@@ -102,7 +97,6 @@ class TableLocks {
   LeaseId lease_;     // of its gateway, since it has some
   bool sure_ = true;  // its entry says that, and no more
   std::vector<uint32_t> blockers_;
-  sql::Savepoints<Held> savepoints_;
   std::string key_;  // of its entry, which may be there; empty: it is not
 };
 

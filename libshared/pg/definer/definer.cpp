@@ -84,7 +84,7 @@ void Definer::move_rows(const std::string& sql) {
 }
 
 void Definer::after_commit(std::function<void()> action) {
-  transaction_.after_commit(
+  transaction_.effects().after_commit(
       [this, run = std::move(action)] { connection_.policies().needing_all_rows([&] { return run(), true; }); });
 }
 

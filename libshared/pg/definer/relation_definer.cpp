@@ -125,7 +125,7 @@ bool RelationDefiner::index_partition(const std::string& create) {
 void RelationDefiner::note_at_commit(const std::string& sql) {
   if (sql.empty()) return;
   if (sql.starts_with("DELETE")) session().empty_at_commit();
-  else if (transaction().is_open()) transaction().before_commit(sql);
+  else if (transaction().is_open()) transaction().effects().before_commit(sql);
   else execute_own(sql);
 }
 
@@ -178,7 +178,7 @@ std::string RelationDefiner::truncate(const TruncateCommand& command, bool alone
       const std::string sequence = key ? sql::quote_name(table->name + "_" + column.name + "_seq") : sql::drawn_by(column);
       const auto found = sequence.empty() ? std::nullopt : sql::find_sequence(*schema, sequence);
       if (!found || (!key && !found->sequence.owned)) continue;
-      must(transaction().restarts().note(sequence));
+      must(transaction().effects().restarts().note(sequence));
       statements.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(sequence), found->sequence.start));
     }
   }
@@ -273,7 +273,7 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
   const std::string& name = command.sequence;
   const auto restarts = [](const std::string& one) { return one.starts_with("SELECT setval("); };
   if (!command.creates && !is_own(alone) && std::ranges::any_of(command.script.statements, restarts))
-    must(transaction().restarts().note(sql::quote_name(name)));
+    must(transaction().effects().restarts().note(sql::quote_name(name)));
   if (!numbers_a_column(name)) {
     const auto schema = this->schema();
     if (!command.creates && command.conditional && schema->find_table(name) == nullptr)

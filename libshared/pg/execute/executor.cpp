@@ -94,15 +94,15 @@ Tag Executor::run_sql(const Statement& statement, std::span<const sql::Parameter
 
 /// A function may turn the statement's transaction into the implicit one (routine/client_host.hpp), which the session does not repeat.
 Tag Executor::run_alone(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
-  const size_t said = notices_.mark();
+  const Effects::Mark before = transaction_.effects().mark();
   state_.settings.begin();
   Tag tag = run_in_transaction(statement, parameters, rows);
-  if (!transaction_.is_open()) return state_.settings.end(tag.has_value()), tag;
+  if (!transaction_.is_open()) return transaction_.effects().end_transaction(tag.has_value()), tag;
   if (!rows.weak_from_this().expired()) return tag;  // it may have paused, and Sync commits
   if (const auto ended = tag ? transaction_.end_implicit() : SqlResult<void>{}; !ended) tag = std::unexpected(ended.error());
   if (tag || tag.error().sqlstate != "40001" || rows.sent() > 0) return tag;
   transaction_.fail();
-  notices_.take_back(said);
+  if (!transaction_.effects().repeat_from(before)) return tag;
   return atomically(true, [&] { return run_in_transaction(statement, parameters, rows); }, &rows);
 }
 
@@ -218,7 +218,7 @@ SqlResult<void> Executor::execute_own(const std::string& sql) {
 
 Tag Executor::atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows) {
   const bool own = alone && !transaction_.is_open();
-  const size_t said = notices_.mark();
+  const Effects::Mark before = transaction_.effects().mark();
   for (int attempt = 1;; ++attempt) {
     if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
     if (auto isolated = connection_.isolate(); !isolated) return std::unexpected(isolated.error());
@@ -229,7 +229,7 @@ Tag Executor::atomically(bool alone, const std::function<Tag()>& run, const Rece
     const bool has_sent = rows != nullptr && rows->sent() > 0;
     if (!own || error.sqlstate != "40001" || attempt == transaction_attempts_max || has_sent) return std::unexpected(error);
     transaction_.fail();
-    notices_.take_back(said);  // its notices come again
+    if (!transaction_.effects().repeat_from(before)) return std::unexpected(error);
   }
 }
 

@@ -19,7 +19,6 @@ struct ExecutorUses {
   Transaction& transaction_;
   TriggerSwitches& switches_;
   ErrorReports& errors_;
-  Notices& notices_;
   Planner& planner_;
 };
 

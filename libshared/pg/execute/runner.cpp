@@ -16,7 +16,7 @@ Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters
   state_.locks.begin_statement(connection_->has_locks() || statement.locks() || changes_rows(statement));
   auto tag = timed([&] { return measure(statement, parameters, rows, alone); });
   if (!transaction_.is_open()) {
-    notifications_.end_transaction(tag.has_value());
+    transaction_.effects().end_transaction(tag.has_value());
     (void)connection_.isolate();  // a default may have changed, and what comes next may be no SQL of the client's
   }
   if (tag) rows.finish();

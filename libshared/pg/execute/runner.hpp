@@ -12,7 +12,6 @@ struct RunnerUses {
   SessionState& state_;
   SqlConnection& connection_;
   Transaction& transaction_;
-  Notifications& notifications_;
   Monitor& monitor_;
   Performer& performer_;
 };

@@ -46,7 +46,7 @@ bool writes(const Statement& statement) {
 bool is_setting(const Command& command) { return is_one_of<SetCommand, ResetCommand, ShowCommand, DiscardCommand>(command); }
 
 bool is_transactional(const Command& command) {
-  return is_one_of<SqlCommand, DoCommand, BeginCommand, SetCommand, LockCommand>(command);
+  return is_one_of<SqlCommand, DoCommand, BeginCommand, SetCommand, LockCommand, ListenCommand, NotifyCommand>(command);
 }
 
 bool is_definition(const Statement& statement) {

@@ -10,6 +10,7 @@ bool Output::flush() {
   ++flushes_;
   constexpr size_t kept_bytes_max = 1024;  // by a client that rests
   gone_ = !state_.surroundings.send(out_);
+  sent_bytes_ += out_.size();
   out_.clear();
   if (out_.capacity() > kept_bytes_max) out_.shrink_to_fit();
   return !gone_;

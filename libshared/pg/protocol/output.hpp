@@ -24,8 +24,8 @@ class Output final : public Notices {
   bool flush_batch() { return out_.size() < output_batch_bytes || flush(); }
   /// How often bytes have been sent.
   uint64_t flushes() const { return flushes_; }
-  size_t mark() const override { return out_.size(); }
-  void take_back(size_t mark) override { out_.resize(std::min(mark, out_.size())); }
+  size_t mark() const override { return sent_bytes_ + out_.size(); }
+  void take_back(size_t mark) override { out_.resize(std::min(mark - std::min(mark, sent_bytes_), out_.size())); }
 
   bool is_heard(Severity severity) const override;
   /// In the client's encoding.
@@ -43,6 +43,7 @@ class Output final : public Notices {
  private:
   const SessionState& state_;
   Bytes out_;
+  size_t sent_bytes_ = 0;  // marks count these too, or one from before a flush would cut a message
   uint64_t flushes_ = 0;
   bool gone_ = false;  // the client
   bool leaves_ = false;

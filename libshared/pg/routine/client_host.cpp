@@ -45,10 +45,9 @@ SqlResult<uint64_t> ClientHost::run(Statement& statement, std::span<const sql::P
 
 SqlResult<void> ClientHost::savepoint(Savepoint what, const std::string& name) {
   if (const auto done = connection_->execute(verb_of(what) + name); !done) return std::unexpected(done.error());
-  if (what == Savepoint::set) state_.settings.savepoint(name), transaction_.restarts().savepoint(name);
-  if (what == Savepoint::release) state_.settings.release(name), transaction_.restarts().release(name);
-  if (what == Savepoint::roll_back)
-    state_.settings.roll_back_to(name), transaction_.restarts().roll_back_to(name), schemas_.doubt_temporaries();
+  if (what == Savepoint::set) transaction_.effects().savepoint(name);
+  if (what == Savepoint::release) transaction_.effects().release(name);
+  if (what == Savepoint::roll_back) transaction_.effects().roll_back_to(name), schemas_.doubt_temporaries();
   return {};
 }
 

@@ -40,15 +40,14 @@ std::vector<Notification> read_notifications(BytesView bytes) {
 
 Tag Notifications::listen(const ListenCommand& command) {
   if (!command.listens) {
-    if (command.channel.empty()) channels_.clear();
-    else channels_.erase(command.channel);
+    listens_.push_back(command);
     return "UNLISTEN";
   }
   if (!state_.surroundings.listen || state_.surroundings.locks.meta == nullptr)
     return refuse("0A000", "LISTEN is not supported here");
   if (const auto heard = state_.surroundings.listen(state_.surroundings.locks); !heard)
     return std::unexpected(sql::to_sql_error(heard.error()));
-  channels_.insert(command.channel);
+  listens_.push_back(command);
   return "LISTEN";
 }
 
@@ -62,9 +61,25 @@ SqlResult<void> Notifications::notify(std::string channel, std::string payload) 
   return {};
 }
 
+void Notifications::undo_to(const Mark& mark) {
+  listens_.resize(std::min(listens_.size(), mark.listens));
+  notifications_.resize(std::min(notifications_.size(), mark.notifications));
+}
+
+void Notifications::apply(const ListenCommand& command) {
+  if (command.listens) channels_.insert(command.channel);
+  else if (command.channel.empty()) channels_.clear();
+  else channels_.erase(command.channel);
+}
+
 void Notifications::end_transaction(bool committed) {
+  if (!committed) return undo_to({});
+  if (!listens_.empty()) {
+    for (const ListenCommand& command : std::exchange(listens_, {})) apply(command);
+    std::erase_if(heard_, [&](const Notification& one) { return !channels_.contains(one.channel); });
+  }
+  if (notifications_.empty()) return;
   const auto all = std::exchange(notifications_, {});
-  if (!committed || all.empty()) return;
   const auto sent = state_.surroundings.locks.meta->txn(
       {}, {{.key = notification_key, .value = notifications_text(all), .end = {}, .lease = {}}});
   if (!sent)

@@ -31,10 +31,18 @@ class Notifications {
  public:
   Notifications(const SessionState& state, Notices& notices) : state_{state}, notices_{notices} {}
 
-  /// LISTEN and UNLISTEN.
+  /// LISTEN and UNLISTEN. They take effect when the transaction commits.
   Tag listen(const ListenCommand& command);
   /// Sent when the transaction commits; twice the same is once.
   SqlResult<void> notify(std::string channel, std::string payload);
+
+  struct Mark {
+    size_t listens = 0;
+    size_t notifications = 0;
+  };
+  Mark mark() const { return {listens_.size(), notifications_.size()}; }
+  /// Drops each listen() and notify() since the mark.
+  void undo_to(const Mark& mark);
   void end_transaction(bool committed);
 
   /// Keeps it for take_heard(), if the client listens to its channel.
@@ -43,9 +51,12 @@ class Notifications {
   std::vector<Notification> take_heard() { return std::exchange(heard_, {}); }
 
  private:
+  void apply(const ListenCommand& command);
+
   const SessionState& state_;
   Notices& notices_;
   std::set<std::string> channels_;
+  std::vector<ListenCommand> listens_;       // of the transaction
   std::vector<Notification> notifications_;  // of the transaction
   std::vector<Notification> heard_;
 };

@@ -21,12 +21,7 @@ SqlResult<void> SequenceRestarts::note(const std::string& sequence) {
   return {};
 }
 
-void SequenceRestarts::roll_back_to(std::string_view name) {
-  if (const size_t* const kept = savepoints_.roll_back_to(name)) undo_to(*kept);
-}
-
 void SequenceRestarts::end_transaction(bool committed) {
-  savepoints_.clear();
   if (committed) undo_.clear();
   undo_to(0);
 }

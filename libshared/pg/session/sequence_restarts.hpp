@@ -3,11 +3,9 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "pg/session/sql_connection.hpp"
-#include "sql/parse/savepoints.hpp"
 
 namespace ddb::pg {
 
@@ -18,18 +16,14 @@ class SequenceRestarts {
 
   /// Before the restart. `sequence`: as nextval() takes it.
   SqlResult<void> note(const std::string& sequence);
-  void savepoint(std::string_view name) { savepoints_.set(name, undo_.size()); }
-  void release(std::string_view name) { savepoints_.release(name); }
-  /// Both after the session has done so.
-  void roll_back_to(std::string_view name);
+  size_t mark() const { return undo_.size(); }
+  /// Undoes the restarts since mark() returned `kept`. Call it, and end_transaction(), after the session has rolled back.
+  void undo_to(size_t kept);
   void end_transaction(bool committed);
 
  private:
-  void undo_to(size_t kept);
-
   SqlConnection& connection_;
   std::vector<std::string> undo_;  // statements, the last one first
-  sql::Savepoints<size_t> savepoints_;
 };
 
 }  // namespace ddb::pg

@@ -62,6 +62,7 @@ SqlResult<void> SqlConnection::open() {
   if (!opened) return std::unexpected(sql::to_sql_error(opened.error()));
   session_ = *std::move(opened);
   session_->identify(state_.surroundings.process);
+  if (attempt_watcher_ != nullptr) session_->watch_attempts(*attempt_watcher_);
   return {};
 }
 

@@ -41,6 +41,7 @@ class SqlConnection {
   void extend(Extension extension) { extensions_.push_back(std::move(extension)); }
   /// The same.
   void use(sql::Routines& routines) { routines_ = &routines; }
+  void use(sql::AttemptWatcher& watcher) { attempt_watcher_ = &watcher; }
   /// Does nothing if it is open.
   SqlResult<void> open();
   bool is_open() const { return session_ != nullptr; }
@@ -75,6 +76,7 @@ class SqlConnection {
   SessionState& state_;
   std::vector<Extension> extensions_;
   sql::Routines* routines_ = nullptr;
+  sql::AttemptWatcher* attempt_watcher_ = nullptr;
   Policies policies_;
   std::unique_ptr<sql::Session> session_;
   std::optional<TableFunctions> table_functions_;  // of its connection

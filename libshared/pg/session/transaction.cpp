@@ -50,15 +50,16 @@ sql::SqlResult<sql::StatementResult> Transaction::commit_session() {
   if (*lost)
     return refuse("40001", "the transaction has lost its locks: the gateway was out of touch for too long",
                   "Others may have them: run it again.");
-  if (!before_commit_.empty()) schemas_.doubt_temporaries();
-  for (const std::string& statement : std::exchange(before_commit_, {}))
+  for (const std::string& statement : effects_.take_before_commit()) {
+    schemas_.doubt_temporaries();
     if (auto done = connection_->execute(statement); !done) return done;
+  }
   connection_->only_under(state_.locks.lease());  // the lease may end after has_lost()
   mind_changed_settings();
   auto committed = connection_->execute("COMMIT");
   if (!committed) return committed;
   for (std::string& warning : committed->warnings) notices_.notice(Severity::warning, "01000", std::move(warning));
-  for (const auto& action : std::exchange(after_commit_, {})) action();
+  for (const auto& action : effects_.take_after_commit()) action();
   return committed;
 }
 
@@ -85,28 +86,21 @@ void Transaction::forget_transaction(bool committed) {
   ran_version_.reset();
   enter(Phase::idle);
   on_end_();
-  restarts_.end_transaction(committed);
-  (void)state_.locks.end_transaction();
-  before_commit_.clear();
-  after_commit_.clear();
-  notifications_.end_transaction(committed);
-  state_.settings.end(committed);
+  effects_.end_transaction(committed);
   if (!committed) schemas_.roll_back();
-  switches_.end_transaction(committed);
   (void)connection_.isolate();  // no transaction is open: it cannot refuse
 }
 
 void Transaction::abandon() {
   if (!is_open()) return;
   connection_->rollback();
-  restarts_.end_transaction(false);
+  effects_.end_transaction(false);
 }
 
 void Transaction::fail() {
   if (in_block()) {
     enter(Phase::failed);
-    (void)(state_.locks.tables().has_savepoint() ? state_.locks.tables().fail()
-                                                 : state_.locks.end_transaction());  // others need not wait for the ROLLBACK
+    effects_.unlock_since_savepoint();
     if (connection_.is_open()) connection_->unlock_since_savepoint();
   } else if (is_implicit()) {
     connection_->rollback();
@@ -174,13 +168,9 @@ Tag Transaction::end(const EndCommand& command) {
 
 void Transaction::follow_savepoint(const Statement& statement) {
   const std::string name = sql::parse_statement(statement.sql()).head.transaction.savepoint;
-  if (statement.kind == sql::StatementKind::savepoint)
-    return state_.locks.tables().savepoint(name), state_.settings.savepoint(name), restarts_.savepoint(name);
-  if (statement.kind == sql::StatementKind::release)
-    return state_.locks.tables().release(name), state_.settings.release(name), restarts_.release(name);
-  (void)state_.locks.tables().roll_back_to(name);
-  state_.settings.roll_back_to(name);
-  restarts_.roll_back_to(name);
+  if (statement.kind == sql::StatementKind::savepoint) return effects_.savepoint(name);
+  if (statement.kind == sql::StatementKind::release) return effects_.release(name);
+  effects_.roll_back_to(name);
   enter(Phase::block);
   schemas_.doubt_temporaries();
 }

@@ -16,14 +16,11 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "pg/define/statement.hpp"
+#include "pg/session/effects.hpp"
 #include "pg/session/key_forms.hpp"
-#include "pg/session/notifications.hpp"
 #include "pg/session/schema_view.hpp"
-#include "pg/session/sequence_restarts.hpp"
-#include "pg/session/trigger_switches.hpp"
 
 namespace ddb::pg {
 
@@ -39,9 +36,8 @@ class Transaction {
         connection_{connection},
         schemas_{schemas},
         forms_{forms},
-        switches_{switches},
-        notifications_{notifications},
-        notices_{notices} {}
+        notices_{notices},
+        effects_{state, connection, switches, notifications, notices} {}
 
   bool is_open() const { return phase_ != Phase::idle; }
   bool is_implicit() const { return phase_ == Phase::implicit; }
@@ -69,12 +65,8 @@ class Transaction {
 
   /// The client has gone.
   void abandon();
-  SequenceRestarts& restarts() { return restarts_; }
+  Effects& effects() { return effects_; }
 
-  /// Runs this SQL just before the commit.
-  void before_commit(std::string sql) { before_commit_.push_back(std::move(sql)); }
-  /// Calls this once the commit has succeeded, before locks are released.
-  void after_commit(std::function<void()> action) { after_commit_.push_back(std::move(action)); }
   /// Calls this whenever a transaction has ended.
   void on_end(std::function<void()> action) { on_end_ = std::move(action); }
 
@@ -92,14 +84,10 @@ class Transaction {
   SqlConnection& connection_;
   SchemaView& schemas_;
   KeyForms& forms_;
-  TriggerSwitches& switches_;
-  Notifications& notifications_;
   Notices& notices_;
-  SequenceRestarts restarts_{connection_};
+  Effects effects_;
   Phase phase_ = Phase::idle;
   std::optional<uint64_t> ran_version_;  // of the settings, as of the first query or change
-  std::vector<std::string> before_commit_;
-  std::vector<std::function<void()>> after_commit_;
   std::function<void()> on_end_ = [] {};
 };
 

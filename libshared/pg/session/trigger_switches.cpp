@@ -5,14 +5,18 @@
 namespace ddb::pg {
 
 void TriggerSwitches::set(std::string_view table, DisableTriggers disabled, bool in_transaction) {
-  if (!at_begin_ && in_transaction) at_begin_ = tables_;
+  if (in_transaction) undo_.emplace_back(table, tables_[sql::to_lower(table)]);
   if (disabled.of_triggers) tables_[sql::to_lower(table)] = disabled;
   else tables_.erase(sql::to_lower(table));
 }
 
+void TriggerSwitches::undo_to(size_t kept) {
+  for (; undo_.size() > kept; undo_.pop_back()) set(undo_.back().first, undo_.back().second, false);
+}
+
 void TriggerSwitches::end_transaction(bool committed) {
-  if (at_begin_ && !committed) tables_ = *std::move(at_begin_);
-  at_begin_.reset();
+  if (committed) undo_.clear();
+  undo_to(0);
 }
 
 bool TriggerSwitches::any() {

@@ -3,8 +3,9 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "pg/session/sql_connection.hpp"
 
@@ -16,6 +17,9 @@ class TriggerSwitches {
   TriggerSwitches(const Settings& settings, SqlConnection& connection) : settings_{settings}, connection_{connection} {}
 
   void set(std::string_view table, DisableTriggers disabled, bool in_transaction);
+  size_t mark() const { return undo_.size(); }
+  /// Undoes each set() since mark() returned `kept`.
+  void undo_to(size_t kept);
   void end_transaction(bool committed);
   /// False: mind() has nothing to do.
   bool any();
@@ -28,8 +32,8 @@ class TriggerSwitches {
  private:
   const Settings& settings_;
   SqlConnection& connection_;
-  std::map<std::string, DisableTriggers> tables_;                   // by name in lower case
-  std::optional<std::map<std::string, DisableTriggers>> at_begin_;  // of a transaction that has changed them
+  std::map<std::string, DisableTriggers> tables_;              // by name in lower case
+  std::vector<std::pair<std::string, DisableTriggers>> undo_;  // what each set() of the transaction has replaced
   DisableTriggers told_;
   uint64_t version_ = 0;  // of the settings, as of replica_
   bool replica_ = false;

@@ -105,7 +105,7 @@ TEST_CASE("TL2: the last of a circle is told of it") {
   rooms.during = [&] {
     if (told++ > 0) return;
     CHECK(two.take(first, {}, goes_on)->outcome == Outcome::deadlock);
-    REQUIRE(two.fail());
+    REQUIRE(two.end_transaction());
   };
   CHECK(one.take(second, {}, goes_on)->outcome == Outcome::taken);
   CHECK(told == 1);
@@ -139,17 +139,15 @@ TEST_CASE("savepoints give back what came behind them") {
     return taken;
   };
   REQUIRE(try_lock(one, 1, LockMode::exclusive) == Outcome::taken);
-  one.savepoint("s");
+  const size_t mark = one.mark();
   REQUIRE(try_lock(one, 2, LockMode::exclusive) == Outcome::taken);
-  one.savepoint("t");
   REQUIRE(try_lock(one, 3, LockMode::exclusive) == Outcome::taken);
-  one.release("t");
   CHECK(!free(3));
-  REQUIRE(one.fail());
+  REQUIRE(one.unlock_since(mark));
   CHECK(!free(1));
   CHECK(free(2));
   REQUIRE(try_lock(one, 3, LockMode::exclusive) == Outcome::taken);
-  REQUIRE(one.roll_back_to("S"));
+  REQUIRE(one.unlock_since(mark));
   CHECK(free(3));
   CHECK(!free(1));
   REQUIRE(one.end_transaction());
