@@ -166,8 +166,11 @@ Result<void> Executor::open() {
   });
   stages_.use_texts(options_.table_text);
   stages_.watch_by(options_.watcher);
-  checks_.refer_by([this](bool on) {
-    if (txn_) txn_->reader().refer(on);
+  checks_.refer_by([this](ForeignKeyChecks::Lookup lookup) {
+    if (txn_) txn_->reader().refer(lookup == ForeignKeyChecks::Lookup::by_row_key);
+    const bool by_index = lookup == ForeignKeyChecks::Lookup::by_index;  // as FOR KEY SHARE, which leaves the entries unlocked
+    read_tables_->lock_rows(by_index ? env::LockMode::key_share : env::LockMode::none);
+    read_tables_->lock_several(by_index || locks_found_);
   });
   checks_.postpone_by([this](uint64_t child, bool begins) {
     const bool postpones = isolation == env::Isolation::read_committed && (draft_ ? !draft_->owns(child) : locks_all_);

@@ -580,9 +580,9 @@ Result<void> ForeignKeyChecks::check(const std::set<Demand>& demands, bool may_p
     if (known == keys_.end()) continue;  // dropped since, and its table's rows with it
     const ForeignKey& key = known->second;
     if (key.parent == nullptr || key.mismatch) return not_there(key);
-    refer_(refers_to_rows(key));
+    refer_(key.beyond ? Lookup::none : refers_to_rows(key) ? Lookup::by_row_key : Lookup::by_index);
     const auto orphaned = without_parent(key, first, behind);
-    refer_(false);
+    refer_(Lookup::none);
     if (!orphaned) return std::unexpected(orphaned.error());
     const auto search = [&] { return check_children(key, *orphaned); };
     if (auto checked = may_postpone ? search_children(id, *orphaned, search) : search(); !checked) return checked;

@@ -52,8 +52,10 @@ class ForeignKeyChecks {
   explicit ForeignKeyChecks(sqlite3* db, std::string place = "main") : db_{db}, place_{std::move(place)}, parents_{db, place_} {}
 
   void tell_by(MayTell may_tell) { may_tell_ = std::move(may_tell); }
-  /// Is told when rows are read only to see that they are there, by all of their key, and when no longer.
-  void refer_by(std::function<void(bool)> refer) { refer_ = std::move(refer); }
+  /// How a query finds parents, whose rows it has to lock (K5). None: no such query runs.
+  enum class Lookup : uint8_t { none, by_row_key, by_index };
+  /// `refer` is called before and after each query that looks for parents.
+  void refer_by(std::function<void(Lookup)> refer) { refer_ = std::move(refer); }
   /// FK6. Is called with true before a search in this child table, and returns whether it has suspended validation; if so, with false after it.
   void postpone_by(std::function<bool(uint64_t child, bool begins)> postpone) { postpone_ = std::move(postpone); }
   /// The schema must outlive its use. Its constraints are read once a row changes: hundreds of definitions may come first.
@@ -144,7 +146,7 @@ class ForeignKeyChecks {
 
   sqlite3* db_;
   MayTell may_tell_;
-  std::function<void(bool)> refer_ = [](bool) {};
+  std::function<void(Lookup)> refer_ = [](Lookup) {};
   std::function<bool(uint64_t, bool)> postpone_ = [](uint64_t, bool) { return false; };
   std::string place_;
   ParentSet parents_;

@@ -42,6 +42,8 @@ class Reader {
   /// K5: runs `take`, which locks `keys` as `how` says, and the rows that entries among them name. If one is another transaction's, it waits
   /// for that one without the others, and runs `take` again. So the holder of a row can commit, although its entries are among the keys.
   Result<void> lock_together(std::span<const Bytes> keys, env::Lock how, const std::function<Result<void>()>& take);
+  /// The rows that lock() and get_locked() of one key have locked since forget_locks(), with their modes.
+  const std::map<Bytes, env::LockMode, std::less<>>& locked() const { return locked_; }
   /// Some of its locks were given back.
   void forget_locks() {
     locked_.clear();

@@ -347,16 +347,34 @@ Result<bool> Transaction::check_together(std::vector<Bytes> parent_rows, std::ve
                                        {.keys = std::move(inserted), .lock = claiming}}};
   const auto& [rows, entries, claims] = groups;
   const env::LockMark mark = txn_.lock_mark();
-  const auto is_read = reads_.get_together(groups);
+  auto fits = reads_.get_together(groups);
   const auto exists = &std::optional<Bytes>::has_value;
-  if (!is_read || !*is_read || !std::ranges::all_of(rows.values, exists) || !std::ranges::all_of(entries.values, exists) ||
-      std::ranges::any_of(claims.values, exists)) {
+  if (fits.value_or(false))
+    fits = std::ranges::all_of(rows.values, exists) && std::ranges::all_of(entries.values, exists) &&
+           std::ranges::none_of(claims.values, exists);
+  if (fits.value_or(false)) fits = lock_parents_of(entries);
+  if (!fits.value_or(false)) {
     txn_.unlock_since(mark);
-    return is_read ? Result<bool>{false} : is_read;
+    return fits;
   }
   locked_absent_ += claims.keys.size();
   for (const Bytes& key : claims.keys) buffer_.set_checked(key);
   return true;
+}
+
+/// K5: others lock a parent's row, whichever index has led them to it. False: that needs a wait.
+Result<bool> Transaction::lock_parents_of(const env::KeyGroup& entries) {
+  env::KeyGroup rows{.keys = {}, .lock = env::LockMode::key_share, .validated = true};
+  for (size_t i = 0; i < entries.keys.size(); ++i) {
+    auto row = row_key_of_entry(*schema_, entries.keys[i], *entries.values[i]);
+    if (!row) return false;  // the index is newer than schema_
+    if (buffer_.find(*row) == nullptr && !reader_.locked().contains(*row)) rows.keys.push_back(*std::move(row));
+  }
+  if (rows.keys.empty()) return true;
+  std::ranges::sort(rows.keys);
+  rows.keys.erase(std::ranges::unique(rows.keys).begin(), rows.keys.end());
+  const auto is_read = reads_.get_together({&rows, 1});
+  return is_read.value_or(false) ? std::ranges::all_of(rows.values, &std::optional<Bytes>::has_value) : is_read;
 }
 
 /// K5: who frees a unique value has locked its row, not its entry.

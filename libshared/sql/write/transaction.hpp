@@ -201,7 +201,7 @@ class Transaction {
   Result<void> check_absent(const std::vector<Bytes>& keys, bool inserts = false);
 
   /// K18: checks in one round trip that the parents exist, as rows or as entries of unique indexes, and marks the `inserted` keys as
-  /// checked if it has done check_absent(inserted, true) on the way.
+  /// checked if it has done check_absent(inserted, true) on the way. The rows behind entries are locked in a second round trip.
   /// False: it cannot confirm all that without waiting, and has kept no new lock; the caller then checks one after the other.
   Result<bool> check_together(std::vector<Bytes> parent_rows, std::vector<Bytes> parent_entries, std::vector<Bytes> inserted);
 
@@ -225,6 +225,7 @@ class Transaction {
  private:
   Result<void> place_buffered();
   Result<void> find_present(const std::vector<Bytes>& keys, bool locks);
+  Result<bool> lock_parents_of(const env::KeyGroup& entries);
   struct Savepoint {
     std::string name;
     WriteBuffer::Mark mark;
