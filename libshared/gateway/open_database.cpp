@@ -35,7 +35,8 @@ Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
   sleep_ = options.sleep;
   options.refresh_interval = std::max(options.refresh_interval, rest_interval);
   // Before the catalog's requests, so that they leave together. The first tick finds what these miss until it is open.
-  watch(sql::OpenWriters::question_key, {}, [this](BytesView) {
+  watch(sql::OpenWriters::question_key, {}, [this](BytesView question) {
+    if (catalog_) catalog_->open_writers().hear(question);
     if (catalog_) catalog_->open_writers().look_soon();
     look_now();
   });

@@ -825,6 +825,11 @@ void Executor::count(const SqlResult<int64_t>& changed, const SqlResult<void>& f
 
 SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   if (txn_->only_reads()) return std::unexpected(only_reads());
+  if (const uint64_t table = bound.plan->table; table != 0) {  // before it locks a row that a TRUNCATE would wait for
+    OpenWriters& writers = catalog_.open_writers();
+    if (auto passed = txn_->pass_gate(writers, table); !passed) return std::unexpected(in_words(passed.error()));
+    writers.add(txn_->writer(), static_cast<uint32_t>(lock_limits.session), table, !one_statement_);
+  }
   WriteBuffer& buffer = txn_->buffer();
   const WriteBuffer::Mark mark = buffer.mark();
   Outcome outcome;
@@ -851,7 +856,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   for (const uint64_t table : stages_.take_written()) {
     if (transaction_lost_) break;
     txn_->touch(table);
-    if (!one_statement_) catalog_.open_writers().add(txn_->writer(), static_cast<uint32_t>(lock_limits.session), table);
+    if (table != bound.plan->table) catalog_.open_writers().add(txn_->writer(), static_cast<uint32_t>(lock_limits.session), table, !one_statement_);
     optimizer_->note_changes(table, rows_changed);
   }
   rows_since_ |= draft_ != nullptr;

@@ -167,7 +167,7 @@ class Session {
   /// Others may have to wait for the open transaction.
   bool has_locks() const;
   /// As OpenWriters::of(): the other transactions that a TRUNCATE of these tables waits for. If there are any, the next read is at a
-  /// fresh timestamp (K2).
+  /// fresh timestamp (K2). Later writers wait for the open transaction.
   Result<std::function<Result<std::vector<uint32_t>>()>> open_writers(const std::set<uint64_t>& tables);
   /// The running statement waits for another transaction's lock. From any thread.
   bool waits_for_lock() const;

@@ -83,7 +83,28 @@ Result<Timestamp> Session::snapshot() {
   return reader.read_ts() ? reader.read_ts() : impl_->executor.now();
 }
 
+/// Where writers take turns, one that waited at a gate would keep the TRUNCATE from its turn.
+bool Session::Impl::uses_gates() const { return !as_of && !executor.is_read_only() && !(turn && turn->is_required()); }
+
+/// Only of tables that the role may truncate, or anybody could stop their writers.
+Result<void> Session::Impl::close_gates(std::set<uint64_t> tables) {
+  if (!open || !uses_gates() || executor.waits()) return {};
+  if (auto begun = executor.begin(); !begun) return begun;
+  std::erase_if(tables, [&](uint64_t table) { return !executor.may(Right::truncate, table); });
+  if (tables.empty()) return {};
+  Transaction& transaction = executor.transaction();
+  const bool has_read = transaction.begun();
+  if (!executor.is_running()) {
+    executor.lock_limits.interrupted = false;
+    transaction.next_statement(false);  // or a wait would have the last one's reads validated
+  }
+  if (auto closed = transaction.close_gates(tables); !closed) return closed;
+  if (!has_read) transaction.read_anew();  // writers may commit until their gateways have heard of the gates
+  return {};
+}
+
 Result<OpenWriters::Blockers> Session::Impl::open_writers(const std::set<uint64_t>& tables) {
+  if (auto closed = close_gates(tables); !closed) return std::unexpected(closed.error());
   const OpenWriters::Ticket none;
   auto blockers = catalog.open_writers().of(tables, executor.in_transaction() ? executor.transaction().writer() : none);
   if (!blockers || !executor.in_transaction() || as_of || executor.waits() ||
@@ -111,6 +132,17 @@ SqlResult<void> Session::Impl::await_writers(uint64_t table) {
   return std::unexpected(to_sql_error(waited.error()));
 }
 
+/// The gate has to stay closed from before the wait until the commit, which takes an explicit transaction.
+SqlResult<StatementResult> Session::Impl::truncate_alone(const ParsedStatement& s, Delivery& delivery) {
+  for (int tries = 1;; ++tries) {
+    if (auto begun = begin(s); !begun) return begun;
+    auto done = truncate(s, delivery);
+    if (auto committed = done ? commit(s) : done; !committed) done = std::move(committed);
+    close();
+    if (done || !worth_restarting(done.error().error) || tries >= options.attempts_max) return done;
+  }
+}
+
 /// TRUNCATE [TABLE] name does what DELETE does without WHERE, by a right of its own. What is planned for it is to serve
 /// nobody else.
 SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Delivery& delivery) {
@@ -132,6 +164,7 @@ SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Del
   if (table == nullptr) return run_muted();
   const bool may_all = (*rights)->everything();
   if (!may_all && !(*rights)->may(Right::truncate, table->id)) return denied_as(denied("table", table->name, Right::truncate));
+  if (!open && !executor.is_running() && options.awaits_writers && uses_gates()) return truncate_alone(s, delivery);
   if (auto waited = await_writers(table->id); !waited) return std::unexpected(waited.error());
   if (may_all) return run_muted();
   executor.act_as(executor.role());  // a plan of the same DELETE may have policies

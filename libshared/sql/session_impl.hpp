@@ -210,6 +210,9 @@ struct Session::Impl {
   SqlResult<void> may_administer(std::string_view what);
   Result<OpenWriters::Blockers> open_writers(const std::set<uint64_t>& tables);
   SqlResult<void> await_writers(uint64_t table);
+  bool uses_gates() const;
+  Result<void> close_gates(std::set<uint64_t> tables);
+  SqlResult<StatementResult> truncate_alone(const ParsedStatement& s, Delivery& delivery);
   SqlResult<StatementResult> truncate(const ParsedStatement& s, Delivery& delivery);
   /// Somebody has to own what a statement has made.
   SqlResult<void> own_new(const Schema& before, const std::vector<std::string>& names);

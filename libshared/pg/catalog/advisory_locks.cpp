@@ -77,6 +77,7 @@ Result<void> AdvisoryLocks::wait_out(const std::function<Result<std::vector<uint
     waited_out_ = *std::move(now);
     return !waited_out_.empty();
   };
+  holds_rows_ = true;  // TRUNCATE has locked the gates of its tables
   auto waited = wait_while(is_blocked, patience);
   waited_out_.clear();
   return waited;

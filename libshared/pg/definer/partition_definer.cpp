@@ -346,15 +346,15 @@ std::string PartitionDefiner::truncate(const TruncateCommand& command, bool alon
   const auto schema = this->schema();
   TruncateCommand others = command;
   if (std::erase_if(others.tables, [&](const std::string& name) { return Partition::find(*schema, name).has_value(); }) == 0)
-    return relations_.truncate(command, alone);
+    return atomically(alone, [&] { return relations_.truncate(command); });
   std::vector<std::string> stored = others.tables;  // all of them before the first read
   for (const std::string& name : command.tables)
     if (const auto partition = Partition::find(*schema, name)) stored.push_back(partition->parent);
-  relations_.await_writers(stored);
   return atomically(alone, [&]() -> std::string {
+    relations_.await_writers(stored);
     for (const std::string& name : command.tables)
       if (const auto partition = Partition::find(*this->schema(), name)) delete_rows(*partition);
-    return relations_.truncate(others, false);
+    return relations_.truncate(others);
   });
 }
 

@@ -156,10 +156,13 @@ void RelationDefiner::await_writers(const std::vector<std::string>& tables) {
   for (const std::string& name : tables)
     if (const sql::Table* const table = schema->find_table(name); table != nullptr && table->id < temporary_ids)
       ids.insert(table->id);
-  must(state().locks.wait_out(must(session().open_writers(ids)), state().settings.lock_timeout()));
+  auto waited =
+      define::caught([&] { must(state().locks.wait_out(must(session().open_writers(ids)), state().settings.lock_timeout())); });
+  if (!waited) reword(waited.error(), state().timed_out);
+  must(waited);
 }
 
-std::string RelationDefiner::truncate(const TruncateCommand& command, bool alone) {
+std::string RelationDefiner::truncate(const TruncateCommand& command) {
   const auto schema = this->schema();
   std::vector<std::string> tables = command.tables;
   for (auto others = references_to(tables, *schema); !others.empty(); others = references_to(tables, *schema)) {
@@ -182,7 +185,7 @@ std::string RelationDefiner::truncate(const TruncateCommand& command, bool alone
       statements.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(sequence), found->sequence.start));
     }
   }
-  run_together(statements, alone);
+  execute(statements);
   return "TRUNCATE TABLE";
 }
 

@@ -28,7 +28,8 @@ class RelationDefiner : public Definer {
   /// See define/materialized.hpp.
   std::string define_materialized(const MaterializedCommand& command, bool alone);
   /// Of tables that are no partitions.
-  std::string truncate(const TruncateCommand& command, bool alone);
+  /// Needs an open transaction.
+  std::string truncate(const TruncateCommand& command);
   /// Waits for open transactions that have changed these tables.
   void await_writers(const std::vector<std::string>& tables);
   /// Of relations that are no partitions, and have none.

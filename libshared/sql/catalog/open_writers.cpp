@@ -4,6 +4,7 @@
 #include <string>
 
 #include "codec/archive.hpp"
+#include "codec/key.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
 #include "sql/catalog/gateway_schema.hpp"
 
@@ -12,6 +13,7 @@ namespace ddb::sql {
 namespace {
 
 constexpr BytesView writers_prefix = "writers/of/";
+constexpr size_t gates_max = 10'000;  // that a gateway remembers: nobody passes those of dropped tables
 constexpr Duration writers_silence_max = std::chrono::seconds{2};
 constexpr Duration writers_nap_min = std::chrono::milliseconds{2};
 constexpr Duration writers_nap_max = std::chrono::milliseconds{50};
@@ -41,7 +43,34 @@ void OpenWriters::Remove::operator()(const Writer* writer) const {
   from->open_.erase(uint64_t{writer->number});
 }
 
-void OpenWriters::add(Ticket& ticket, uint32_t session, uint64_t table) {
+Bytes OpenWriters::gate_key(uint64_t table) {
+  Bytes key;
+  codec::append_key_prefix(key, codec::system_table, codec::schema_queue);
+  codec::append_key_part(key, static_cast<int64_t>(table));
+  return key;
+}
+
+OpenWriters::Gate OpenWriters::gate_of(uint64_t table) const {
+  const std::lock_guard lock{mutex_};
+  const auto found = gates_.find(table);
+  return found == gates_.end() ? nullptr : found->second;
+}
+
+void OpenWriters::open_gate(uint64_t table, const Gate& gate) {
+  const std::lock_guard lock{mutex_};
+  if (const auto found = gates_.find(table); found != gates_.end() && found->second == gate) gates_.erase(found);
+}
+
+void OpenWriters::hear(BytesView question) {
+  const auto tables = codec::decode<std::vector<uint64_t>>(question);
+  if (!tables) return;
+  const auto gate = std::make_shared<const std::set<uint64_t>>(tables->begin(), tables->end());
+  const std::lock_guard lock{mutex_};
+  if (gates_.size() > gates_max) gates_.clear();
+  for (const uint64_t table : *gate) gates_[table] = gate;
+}
+
+void OpenWriters::add(Ticket& ticket, uint32_t session, uint64_t table, bool stays_open) {
   const bool is_new = ticket == nullptr;
   {
     const std::lock_guard lock{mutex_};
@@ -51,7 +80,7 @@ void OpenWriters::add(Ticket& ticket, uint32_t session, uint64_t table) {
     }
     if (std::ranges::count(ticket->tables, table) == 0) ticket->tables.push_back(table);
   }
-  if (!is_new) return;
+  if (!is_new || !stays_open) return;
   const LeaseId lease = gateway_.lease();
   if (enlisted_ == lease.value) return;
   const Bytes key = writers_key(lease);
@@ -86,7 +115,10 @@ Result<void> OpenWriters::tick() {
   const Revision question = found->entries.empty() ? Revision{} : found->entries.front().mod_revision;
   if (question == answered_ && is_enlisted) return {};
   // Only a new question adds names. Otherwise a busy gateway would never stop answering.
-  if (std::exchange(heard_, question) != question) named_ = list();
+  if (std::exchange(heard_, question) != question) {
+    if (question) hear(found->entries.front().value);  // the watch may be late, and whoever is not named has to wait
+    named_ = list();
+  }
   const auto put = meta_.txn({}, {{writers_key(lease), codec::encode(Answer{question, named_}), {}, lease}});
   if (!put) return failed(put.error());
   answered_ = question;
@@ -103,10 +135,12 @@ Result<OpenWriters::Answers> OpenWriters::read(bool of_others) {
   return answers;
 }
 
-Result<OpenWriters::Answers> OpenWriters::ask() {
+Result<OpenWriters::Answers> OpenWriters::ask(const std::set<uint64_t>& tables) {
+  const Bytes question = codec::encode(std::vector<uint64_t>{tables.begin(), tables.end()});
+  hear(question);
+  const auto asked = meta_.txn({}, {{question_key, question, {}, {}}});
   auto answers = read(true);
   if (!answers || answers->size() == 1) return answers;
-  const auto asked = meta_.txn({}, {{question_key, Bytes{}, {}, {}}});
   if (!asked && asked.error().code == Code::unknown_outcome)
     return fail(Code::try_again, "the oracle does not answer", "try again");
   if (!asked) return std::unexpected(asked.error());
@@ -121,7 +155,7 @@ Result<OpenWriters::Answers> OpenWriters::ask() {
 }
 
 Result<OpenWriters::Blockers> OpenWriters::of(const std::set<uint64_t>& tables, const Ticket& own) {
-  const auto answers = tables.empty() ? Answers{} : ask();
+  const auto answers = tables.empty() ? Answers{} : ask(tables);
   if (!answers) return std::unexpected(answers.error());
   std::set<std::pair<Bytes, uint64_t>> awaited;
   for (const auto& [gateway, answer] : *answers)

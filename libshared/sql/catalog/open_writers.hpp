@@ -1,11 +1,15 @@
-// The transactions that a TRUNCATE waits for. New rows are in their gateways until the commit, so row locks alone would not find them.
+// The transactions that a TRUNCATE waits for, and those that wait for it. New rows are in their gateways until the commit, so row locks alone would not find them.
 //
 //   metadata key         value
-//   writers/asked        none: a write asks the gateways
+//   writers/asked        the ids of the tables, or nothing: a write asks the gateways
 //   writers/of/<lease>   a gateway's last answer; it has one from its first open writer on
 //
-// Writers send nothing for this. A gateway answers when it is asked, and again when a transaction that it has named ends. As with row
-// locks, safety does not depend on it: a writer that is missed commits after the TRUNCATE.
+// Writers send nothing for this. A gateway answers when it is asked, and again when a transaction that it has named ends.
+//
+// Before it asks, a TRUNCATE locks the *gate* of each table, a key that is never written. A gateway that has heard the question sends new
+// writers of these tables to the gate, until one has passed it. Otherwise a busy table would change under every attempt.
+//
+// As with row locks, safety does not depend on this: a writer that is missed commits after the TRUNCATE, or makes it fail with a conflict.
 #pragma once
 
 #include <atomic>
@@ -57,10 +61,20 @@ class OpenWriters {
   /// What wait() finds deadlocks with. The owner of the catalog adds the row locks, before any session runs.
   WaitContext& wait_context() { return *wait_context_; }
 
-  /// An open transaction has changed the table.
-  void add(Ticket& ticket, uint32_t session, uint64_t table);
-  /// Of the transactions, other than `own`, that have changed one of the tables by now. Later ones do not count, or a busy table would never
-  /// be truncated; nor do those of a gateway that is silent for two seconds.
+  /// The tables of one TRUNCATE.
+  using Gate = std::shared_ptr<const std::set<uint64_t>>;
+  static Bytes gate_key(uint64_t table);
+  /// The TRUNCATE that new writers of the table may have to wait for; nullptr: none.
+  Gate gate_of(uint64_t table) const;
+  /// A writer has got the lock on gate_key(), after gate_of() had returned `gate`.
+  void open_gate(uint64_t table, const Gate& gate);
+  /// Takes a value of question_key.
+  void hear(BytesView question);
+
+  /// A transaction changes the table. `stays_open`: it has more statements than this one, so other gateways learn at once that they have to ask here.
+  void add(Ticket& ticket, uint32_t session, uint64_t table, bool stays_open = true);
+  /// Of the transactions, other than `own`, that have changed one of the tables by now. Later ones are sent to the gates. Those of a gateway
+  /// that is silent for two seconds do not count.
   Result<Blockers> of(const std::set<uint64_t>& tables, const Ticket& own);
   /// Until there are none. Also fails with busy after `timeout`, deadlock (TL4), and failed: "interrupted".
   Result<void> wait(const Blockers& blockers, uint32_t session, std::optional<Duration> timeout,
@@ -77,7 +91,7 @@ class OpenWriters {
 
   std::vector<Writer> list() const;
   Result<Answers> read(bool of_others);
-  Result<Answers> ask();
+  Result<Answers> ask(const std::set<uint64_t>& tables);
 
   env::Meta& meta_;
   GatewaySchema& gateway_;
@@ -92,6 +106,7 @@ class OpenWriters {
   mutable std::mutex mutex_;   // of what follows
   std::map<uint64_t, Writer> open_;
   uint64_t last_number_ = 0;
+  std::map<uint64_t, Gate> gates_;  // by table
 };
 
 }  // namespace ddb::sql

@@ -180,6 +180,37 @@ Result<void> Transaction::lock_definition(uint64_t object) {
   return {};
 }
 
+/// The lock is shared, so that a writer whom one TRUNCATE waits for can run another.
+Result<void> Transaction::close_gates(const std::set<uint64_t>& tables) {
+  std::vector<Bytes> keys;
+  for (const uint64_t table : tables) keys.push_back(OpenWriters::gate_key(table));
+  if (auto locked = txn_.lock(keys, definition_lock(env::LockMode::share)); !locked) return std::unexpected(locked.error());
+  closed_gates_.insert(tables.begin(), tables.end());
+  return {};
+}
+
+/// Whether a TRUNCATE of these tables may have to wait for this transaction, or is its own.
+bool Transaction::is_ahead_of(const std::set<uint64_t>& truncated) const {
+  const auto is_truncated = [&](uint64_t table) { return truncated.contains(table); };
+  return has_taken_locks_ || std::ranges::any_of(closed_gates_, is_truncated) ||
+         (writer_ != nullptr && std::ranges::any_of(writer_->tables, is_truncated)) ||
+         std::ranges::any_of(reader_.locked(), [&](const auto& row) { return is_truncated(OwnTables::table_of(row.first)); });
+}
+
+Result<void> Transaction::pass_gate(OpenWriters& writers, uint64_t table) {
+  for (auto gate = writers.gate_of(table); gate != nullptr && !is_ahead_of(*gate); gate = writers.gate_of(table)) {
+    const bool has_read = txn_.begun();
+    const Bytes key = OpenWriters::gate_key(table);
+    const env::LockMark mark = txn_.lock_mark();
+    if (auto locked = txn_.lock({&key, 1}, definition_lock(env::LockMode::no_key_update)); !locked)
+      return std::unexpected(locked.error());
+    writers.open_gate(table, gate);
+    txn_.unlock_since(mark);
+    if (!has_read) read_anew();
+  }
+  return {};
+}
+
 Result<void> Transaction::write_guard(const Bytes& key) {
   txn_.next_statement(false);  // or a wait would have the last one's reads validated
   if (auto locked = txn_.lock({&key, 1}, {env::LockMode::update, env::LockMode::update}); !locked)

@@ -165,6 +165,10 @@ class Transaction {
   void touch(uint64_t table) { reads_.touch(table); }
   /// Its entry among the open writers.
   OpenWriters::Ticket& writer() { return writer_; }
+  /// For TRUNCATE: keeps new writers of these tables waiting until the transaction ends (open_writers.hpp).
+  Result<void> close_gates(const std::set<uint64_t>& tables);
+  /// Before a change of the table: waits for another transaction's TRUNCATE, unless that may be waiting for this one.
+  Result<void> pass_gate(OpenWriters& writers, uint64_t table);
   /// Others may have to wait for it.
   bool has_locks() const { return locked_keys() > 0 || writer_ != nullptr; }
   /// As OwnTables's.
@@ -183,7 +187,10 @@ class Transaction {
   void next_statement(bool again);
   /// K13: the locks of a transaction that is repeated pass to the repetition, before that reads.
   env::HeldLocks pass_locks() { return txn_.pass_locks(); }
-  Result<void> take_locks(env::HeldLocks locks) { return txn_.begin(std::move(locks)); }
+  Result<void> take_locks(env::HeldLocks locks) {
+    has_taken_locks_ = true;
+    return txn_.begin(std::move(locks));
+  }
   size_t locked_keys() const { return txn_.lock_mark().locked; }
   /// K7: unlocks what it has locked since the newest savepoint, or all.
   void unlock_since_savepoint();
@@ -226,6 +233,7 @@ class Transaction {
   Result<void> place_buffered();
   Result<void> find_present(const std::vector<Bytes>& keys, bool locks);
   Result<bool> lock_parents_of(const env::KeyGroup& entries);
+  bool is_ahead_of(const std::set<uint64_t>& truncated) const;
   struct Savepoint {
     std::string name;
     WriteBuffer::Mark mark;
@@ -258,6 +266,8 @@ class Transaction {
   Reader reader_{reads_, buffer_};
   std::vector<Savepoint> savepoints_;
   OpenWriters::Ticket writer_;
+  std::set<uint64_t> closed_gates_;        // by table
+  bool has_taken_locks_ = false;           // over from an earlier attempt
   size_t locked_absent_ = 0;               // keys
   std::pair<uint64_t, size_t> checked_{};  // the schema version that so many touched tables fit
 };
