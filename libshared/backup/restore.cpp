@@ -224,14 +224,13 @@ class Restorer {
 
   Result<void> load(Archive& archive) {
     SortedLoad load{connection_.kv()};
-    Markers markers;
-    // The saved cluster has its markers, but for those that were forgotten on purpose.
-    const bool takes_markers = scope_ == Scope::everything || selected_.cluster != connection_.cluster();
+    Markers markers{scope_ == Scope::everything, selected_.cluster == connection_.cluster()};
+    for (const Target& target : targets_) markers.add_database(target.saved.number, target.number);
     cli::Progress progress{"ddb-backup", "keys"};
     uint64_t count = 0;
     const auto take = [&](Record& record, bool is_first) -> Result<void> {
       auto key = key_of(record.key);
-      if (!key) return takes_markers ? markers.add(record) : Result<void>{};
+      if (!key) return markers.add(record);
       ++count;
       return load.add(*std::move(key), std::move(record.value), is_first);
     };
@@ -241,7 +240,7 @@ class Restorer {
     };
     if (auto walked = archive.walk_keys(selected_.at, take, pause); !walked) return walked;
     if (auto loaded = load.finish(); !loaded) return loaded;
-    return markers.write(connection_, scope_ == Scope::everything);
+    return markers.write(connection_);
   }
 
   /// The database's keys beside its schema.

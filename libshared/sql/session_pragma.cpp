@@ -174,9 +174,10 @@ SqlResult<StatementResult> Session::Impl::pragma_transaction_id(const ParsedStat
     named.reset();
   }
   if (!s.head.pragma.assigns && !named) return deliver(std::move(outcome), delivery);
-  const auto found = find_outcome(kv, named ? named->name() : name);
+  const uint64_t database = catalog.numbers().database();
+  const auto found = named ? named->outcome() : find_outcome(kv, TxnName{name, database});
   if (!found) return std::unexpected(to_sql_error(found.error()));
-  if (!named) named = std::make_unique<NamedKv>(kv, name, found->read_ts);
+  if (!named) named = std::make_unique<NamedKv>(kv, name, found->read_ts, database);
   executor.commit_through(named.get());
   outcome.columns = {{s.head.pragma.name, ""}, {"outcome", ""}};
   outcome.rows = {{Value{named->name()}, Value{found->known ? std::string{name_of(found->known->outcome)} : "open"}}};
@@ -185,7 +186,7 @@ SqlResult<StatementResult> Session::Impl::pragma_transaction_id(const ParsedStat
 
 /// What fails under a name may fail because the transaction was committed before: a row that it inserts is there.
 SqlError Session::Impl::in_view_of_name(SqlError error) {
-  const auto found = find_outcome(kv, named->name());
+  const auto found = named->outcome();
   if (!found || !found->known) return error;
   const std::string outcome{name_of(found->known->outcome)};
   return to_sql_error({Code::refused, "transaction " + named->name() + " was " + outcome + " before: nothing more was done", {}, {}});

@@ -13,6 +13,7 @@
 #include "shell/completion.hpp"
 #include "shell/file_input.hpp"
 #include "shell/meter.hpp"
+#include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/named_txn.hpp"
 
 namespace ddb::route {
@@ -88,15 +89,16 @@ class Filter {
   /// What is committed under this name already is a success as well: so a run can be repeated until it succeeds.
   Result<void> run_named(const std::string& name) {
     env::Kv& kv = source_.own()->kv();
-    const auto before = sql::find_outcome(kv, name);
+    const uint64_t database = source_.own()->catalog().numbers().database();
+    const auto before = sql::find_outcome(kv, sql::TxnName{name, database});
     if (!before) return std::unexpected(before.error());
     if (before->known) return taken(name, *before->known);
-    sql::NamedKv named{kv, name, before->read_ts};
+    sql::NamedKv named{kv, name, before->read_ts, database};
     auto done = run_session(&named);
     if (done) done = named.finish();
     if (done) return done;
     // Whatever failed may have failed because another run was faster, or only the answer to the commit was lost.
-    const auto now = sql::find_outcome(kv, name);
+    const auto now = named.outcome();
     return now && now->known ? taken(name, *now->known) : done;
   }
 

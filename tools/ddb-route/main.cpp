@@ -144,6 +144,7 @@ int main(int argc, char** argv) {
   tool.command("outcome", "print the outcome of a named transaction, and make it final")
       .with_oracle()
       .with_output()
+      .option("--database", outcome.database, "database of the transaction; default: any")
       .flag("--forget", outcome.forget, "remove the name, as if it had never been used")
       .option("-t,--timeout", where.timeout, "timeout of a request to the cluster")
       .option("name", outcome.name, "name given to --txn-id")

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <string>
 
 #include "cli/tool.hpp"
@@ -10,6 +11,7 @@ namespace ddb::route {
 
 struct OutcomeOptions {
   std::string name;
+  std::optional<std::string> database;  // empty: the main one; nullopt: all
   bool forget = false;
 };
 

@@ -32,6 +32,7 @@ class DatabaseNumbers {
 
   /// `meta`: the database's own. `database`: zero for the main one.
   DatabaseNumbers(env::Meta& meta, env::Kv& kv, uint64_t database) : meta_{meta}, kv_{kv}, database_{database} {}
+  uint64_t database() const { return database_; }
 
   struct Value {
     int64_t number = 0;     // zero until it is set

@@ -1,5 +1,7 @@
 #include "sql/catalog/named_txn.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/field_list.hpp"
@@ -15,8 +17,9 @@ constexpr int marker_attempts_max = 10;  // of a marker's change that meets conf
 struct Marker {
   uint8_t outcome = 0;
   Timestamp since;
+  bool is_echo = false;
 
-  static constexpr auto fields() { return FieldList<&Marker::outcome, &Marker::since>{}; }
+  static constexpr auto fields() { return FieldList<&Marker::outcome, &Marker::since, &Marker::is_echo>{}; }
 };
 
 Bytes marker_key(std::string_view name) {
@@ -49,6 +52,71 @@ Result<NameLookup> look(env::KvTxn& txn, std::string_view name) {
     lookup.known = *known;
   }
   return lookup;
+}
+
+/// The markers of a name in all databases; the shared one comes first.
+Result<std::vector<env::KeyValue>> all_markers(env::KvTxn& txn, std::string_view name) {
+  std::vector<env::KeyValue> all;
+  for (std::optional rest{env::KeySpan{marker_key(name), outcome_key(TxnName{std::string{name}, INT64_MAX})}}; rest;) {
+    auto page = txn.scan({.span = *std::move(rest)});
+    if (!page) return std::unexpected(page.error());
+    std::ranges::move(page->rows, std::back_inserter(all));
+    rest = std::move(page->rest);
+  }
+  return all;
+}
+
+struct NameState {
+  std::optional<KnownOutcome> known{};
+  std::optional<TxnOutcome> echo{};
+};
+
+Result<NameState> state_everywhere(env::KvTxn& txn, std::string_view name) {
+  const auto all = all_markers(txn, name);
+  if (!all) return std::unexpected(all.error());
+  NameState state;
+  for (const env::KeyValue& marker : *all) {
+    if (is_echo(marker.value)) continue;
+    const auto known = decode_marker(marker.value);
+    if (!known) return std::unexpected(known.error());
+    if (known->outcome == TxnOutcome::committed || marker.key == marker_key(name)) state.known = *known;
+  }
+  return state;
+}
+
+Result<NameState> state_of_name(env::KvTxn& txn, const TxnName& name) {
+  if (!name.database) return state_everywhere(txn, name.name);
+  const auto values = txn.get(std::vector{marker_key(name.name), outcome_key(name)});
+  if (!values) return std::unexpected(values.error());
+  NameState state;
+  for (const std::optional<Bytes>& value : *values) {
+    if (!value) continue;
+    const auto known = decode_marker(*value);
+    if (!known) return std::unexpected(known.error());
+    if (is_echo(*value)) state.echo = known->outcome;
+    else state.known = *known;
+  }
+  return state;
+}
+
+/// Adds the writes that decide an open name. They belong to the transaction that has read `state`, and validates that.
+void add_markers(const TxnName& name, const NameState& state, const KnownOutcome& known, std::vector<env::Write>& writes) {
+  Marker marker{static_cast<uint8_t>(known.outcome), known.since};
+  writes.push_back({env::WriteKind::put, outcome_key(name), codec::encode(marker)});
+  if (!name.database || state.echo == TxnOutcome::committed || state.echo == known.outcome) return;
+  marker.is_echo = true;
+  writes.push_back({env::WriteKind::put, marker_key(name.name), codec::encode(marker)});
+}
+
+/// Calls `body` with a new transaction, and again after a conflict.
+template <class Body>
+std::invoke_result_t<Body, env::KvTxn&> with_marker_txn(env::Kv& kv, const Body& body) {
+  for (int attempt = 1;; ++attempt) {
+    const auto txn = kv.begin({});
+    if (!txn) return std::unexpected(txn.error());
+    auto done = body(**txn);
+    if (done || done.error().code != Code::conflict || attempt == marker_attempts_max) return done;
+  }
 }
 
 }  // namespace
@@ -103,6 +171,80 @@ bool has_outcome(const Error& refusal, std::string_view name) {
   return (refusal.code == Code::exists || refusal.code == Code::conflict) && refusal.detail == marker_key(name);
 }
 
+Bytes outcome_key(const TxnName& name) {
+  Bytes key = marker_key(name.name);
+  if (name.database) codec::append_key_part(key, static_cast<int64_t>(*name.database));
+  return key;
+}
+
+std::optional<TxnName> name_of_marker(BytesView key) {
+  uint64_t table = 0, kind = 0;
+  if (!codec::take_key_prefix(key, table, kind) || table != codec::system_table || kind != codec::transaction_names) return std::nullopt;
+  const auto name = codec::take_key_part(key);
+  if (!name || !std::holds_alternative<std::string>(*name)) return std::nullopt;
+  if (key.empty()) return TxnName{std::get<std::string>(*name)};
+  const auto database = codec::take_key_part(key);
+  if (!database || !std::holds_alternative<int64_t>(*database)) return std::nullopt;
+  return TxnName{std::get<std::string>(*name), static_cast<uint64_t>(std::get<int64_t>(*database))};
+}
+
+bool is_echo(BytesView value) { return codec::decode<Marker>(value).value_or(Marker{}).is_echo; }
+
+Result<NameLookup> find_outcome(env::Kv& kv, const TxnName& name) {
+  return with_marker_txn(kv, [&](env::KvTxn& txn) -> Result<NameLookup> {
+    const auto state = state_of_name(txn, name);
+    if (!state) return std::unexpected(state.error());
+    return NameLookup{state->known, txn.read_ts()};
+  });
+}
+
+Result<KnownOutcome> settle_outcome(env::Kv& kv, const TxnName& name) {
+  return with_marker_txn(kv, [&](env::KvTxn& txn) -> Result<KnownOutcome> {
+    const auto state = state_of_name(txn, name);
+    if (!state) return std::unexpected(state.error());
+    if (state->known) return *state->known;
+    const KnownOutcome aborted{TxnOutcome::aborted, txn.read_ts()};
+    std::vector<env::Write> writes;
+    add_markers(name, *state, aborted, writes);
+    if (const auto closed = txn.commit(std::move(writes)); !closed) return std::unexpected(closed.error());
+    return aborted;
+  });
+}
+
+Result<void> forget_outcome(env::Kv& kv, const TxnName& name) {
+  return with_marker_txn(kv, [&](env::KvTxn& txn) -> Result<void> {
+    const auto all = all_markers(txn, name.name);
+    if (!all) return std::unexpected(all.error());
+    const auto is_of_other = [&](const env::KeyValue& marker) {
+      return name.database && marker.key != outcome_key(name) && marker.key != marker_key(name.name);
+    };
+    const bool keeps_echo = std::ranges::any_of(*all, is_of_other);
+    std::vector<env::Write> writes;
+    for (const env::KeyValue& marker : *all)
+      if (!is_of_other(marker) && !(keeps_echo && is_echo(marker.value))) writes.push_back({env::WriteKind::erase, marker.key, {}});
+    const auto erased = txn.commit(std::move(writes));
+    return erased ? Result<void>{} : std::unexpected(erased.error());
+  });
+}
+
+Result<Timestamp> NamedKv::commit(env::KvTxn& txn, std::vector<env::Write> writes) {
+  const auto decided = [&] {
+    return fail(Code::refused, "transaction " + name() + " has an outcome already", "PRAGMA transaction_id and ddb-route outcome tell it");
+  };
+  txn.validate_reads(true);  // P12
+  const auto state = state_of_name(txn, name_);
+  if (!state) return std::unexpected(state.error());
+  if (state->known) return decided();
+  add_markers(name_, *state, {TxnOutcome::committed, since_}, writes);
+  auto committed = txn.commit(std::move(writes));
+  committed_ = committed.has_value();
+  if (committed) return committed;
+  Error& error = committed.error();
+  if (error.code == Code::conflict && outcome().value_or(NameLookup{}).known) return decided();
+  if (error.code == Code::unknown_outcome) error.hint = "run it again under the same name, or ask ddb-route outcome";
+  return committed;
+}
+
 class NamedKv::Txn final : public env::KvTxn {
  public:
   Txn(NamedKv& named, std::unique_ptr<env::KvTxn> txn) : named_{named}, txn_{std::move(txn)} {}
@@ -130,19 +272,7 @@ class NamedKv::Txn final : public env::KvTxn {
   void trace(std::vector<env::ReadTrace>* to) override { txn_->trace(to); }
 
   Result<Timestamp> commit(std::vector<env::Write> writes) override {
-    return writes.empty() ? txn_->commit({}) : commit_marked(std::move(writes));
-  }
-
-  Result<Timestamp> commit_marked(std::vector<env::Write> writes) {
-    writes.push_back(named_.marker_);
-    auto committed = txn_->commit(std::move(writes));
-    named_.committed_ = committed.has_value();
-    if (committed) return committed;
-    Error& error = committed.error();
-    if (has_outcome(error, named_.name_))
-      return fail(Code::refused, "transaction " + named_.name_ + " has an outcome already", "PRAGMA transaction_id and ddb-route outcome tell it");
-    if (error.code == Code::unknown_outcome) error.hint = "run it again under the same name, or ask ddb-route outcome";
-    return committed;
+    return writes.empty() ? txn_->commit({}) : named_.commit(*txn_, std::move(writes));
   }
 
  private:
@@ -150,8 +280,8 @@ class NamedKv::Txn final : public env::KvTxn {
   std::unique_ptr<env::KvTxn> txn_;
 };
 
-NamedKv::NamedKv(env::Kv& kv, std::string_view name, Timestamp since)
-    : kv_{kv}, name_{name}, marker_{committed_marker(name, since)} {}
+NamedKv::NamedKv(env::Kv& kv, std::string_view name, Timestamp since, uint64_t database)
+    : kv_{kv}, name_{std::string{name}, database}, since_{since} {}
 
 Result<std::unique_ptr<env::KvTxn>> NamedKv::begin(const env::TxnOptions& options) {
   auto txn = kv_.begin(options);
@@ -161,9 +291,7 @@ Result<std::unique_ptr<env::KvTxn>> NamedKv::begin(const env::TxnOptions& option
 
 Result<void> NamedKv::finish() {
   if (committed_) return {};
-  auto txn = kv_.begin({});
-  if (!txn) return std::unexpected(txn.error());
-  const auto done = Txn{*this, *std::move(txn)}.commit_marked({});
+  const auto done = with_marker_txn(kv_, [&](env::KvTxn& txn) { return commit(txn, {}); });
   return done ? Result<void>{} : std::unexpected(done.error());
 }
 
