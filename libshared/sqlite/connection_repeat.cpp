@@ -92,9 +92,11 @@ void Connection::end_statement(Effect effect, const Answer& answer) {
     kv.end_statement(!answer.columns().empty());
     keeps_lock_ = keeps_lock_ || (effect > Effect::changes && write_lock_->is_held());
     using enum WriteLock::Lending;
-    const bool keeps = keeps_lock_ || write_lock_->writers() == Writers::single || kv.exposure() == SessionKv::Exposure::rows;
+    const Writers writers = write_lock_->writers();
+    const bool is_exposed = keeps_lock_ || kv.exposure() == SessionKv::Exposure::rows;
+    const bool keeps = writers == Writers::single || history_.is_immediate() || (writers == Writers::concurrent && is_exposed);
     const bool is_safe = kv.exposure() == SessionKv::Exposure::none && !rows_.drew_autoincrement();
-    write_lock_->end_statement(keeps ? never : is_safe ? when_idle : within_thread);  // WL3, WL4
+    write_lock_->end_statement(keeps ? never : is_exposed ? when_stalled : is_safe ? when_idle : within_thread);  // WL3, WL4
   } else {
     if (before_definitions_)
       data_version_.note_own_definitions(std::exchange(before_definitions_, nullptr), seat_.database->catalog().schema());

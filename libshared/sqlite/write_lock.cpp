@@ -12,6 +12,8 @@ namespace {
 constexpr Duration writer_patience = std::chrono::seconds{30};
 /// If this thread has left the other writer idle, only another one could end it, or have it give up its rows (WL5).
 constexpr Duration writer_patience_within_thread = 3 * WriteLock::least_wait;
+/// WL4: after this time a holder is stalled although another thread could continue it. It is below the usual busy timeout of 5 s.
+constexpr Duration idle_before_stalled = std::chrono::seconds{3};
 
 /// Queries that differ only in their literals have the same.
 uint64_t digest_of_shape(std::string_view query) {
@@ -40,7 +42,11 @@ Result<void> WriteLock::take(Duration wait) {
   if (WriteLock* const holder = lock_ ? nullptr : lender()) {
     if (!shared_.has_other_writers || net::Loop::now() - holder->idle_since_ >= idle_before_lending) holder->lend();
   }
-  if (auto taken = lock_ ? Result<void>{} : acquire(wait); !taken) return taken;
+  if (!lock_) {
+    net::Timer timer{home_.loop()};
+    if (wait > least_wait && shared_.holder != nullptr) watch_holder(timer, self);
+    if (auto taken = acquire(wait); !taken) return taken;
+  }
   state_ = State::held;
   shared_.lenders.erase(this);
   if (writers() != Writers::concurrent) seat_.database->catalog().row_ids().begin_turn();  // WL2
@@ -68,7 +74,19 @@ Result<void> WriteLock::acquire(Duration wait) {
 WriteLock* WriteLock::lender() const {
   WriteLock* const holder = shared_.holder;
   if (holder == nullptr || !holder->is_idle_ || holder->thread_ != std::this_thread::get_id()) return nullptr;
-  return holder->lending_ != Lending::never || is_lent() ? holder : nullptr;
+  return holder->lending_ == Lending::within_thread || holder->lending_ == Lending::when_idle || is_lent() ? holder : nullptr;
+}
+
+/// WL4: makes a stalled holder lend the lock, for as long as `timer` exists. A timer lets the waiter keep its place in the queue.
+void WriteLock::watch_holder(net::Timer& timer, std::thread::id waiter) {
+  timer.after(idle_before_lending, [this, &timer, waiter] {
+    if (WriteLock* const holder = shared_.holder; holder != nullptr && holder->is_idle_) {
+      const bool may = holder->lending_ == Lending::when_stalled ? holder->thread_ == waiter : holder->lending_ != Lending::never;
+      const Duration idle = net::Loop::now() - holder->idle_since_;
+      if (may && (!shared_.has_other_writers || idle >= idle_before_stalled)) holder->lend();
+    }
+    watch_holder(timer, waiter);
+  });
 }
 
 bool WriteLock::shares_thread_with_lender() const {

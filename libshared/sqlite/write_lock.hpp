@@ -12,6 +12,8 @@
 //      has drawn no AUTOINCREMENT id. So two programs can keep changes of different rows open.
 // WL4. A thread would wait in vain for a holder that it has left idle itself. That holder lends the lock unless it has shown unlocked rows.
 //      It does so even then to a transaction that has lent the lock before, which must be able to end.
+//      For a connection with a busy timeout, a holder of its process that stays idle is *stalled*, and lends in more cases: see Lending.
+//      Otherwise a program whose holder waits for that connection would stand still for the whole timeout.
 // WL5. Who waits for the lock does not keep the holder waiting for a row: it gives up its rows, and is repeated. A first write that meets a
 //      locked row gives the lock back instead, because the owner of that row may have lent it, and was there first.
 // WL6. In a process that writes, a transaction takes the lock for a short time before its first query, unless the last one that began so
@@ -65,7 +67,13 @@ class WriteLock {
   /// The same at the end of a transaction.
   void end_transaction();
 
-  enum class Lending : uint8_t { never, within_thread, when_idle };
+  /// To whom an idle holder lends the lock.
+  enum class Lending : uint8_t {
+    never,
+    within_thread,  // WL4; once it is stalled, also to other threads
+    when_idle,      // WL3
+    when_stalled,   // WL4: only then, and only within its thread
+  };
   /// Around each statement of an open transaction.
   void begin_statement();
   void end_statement(Lending lending);
@@ -79,6 +87,7 @@ class WriteLock {
   WriteLock* lender() const;
   bool shares_thread_with_lender() const;
   void lend_if_idle();
+  void watch_holder(net::Timer& timer, std::thread::id waiter);
 
   ClusterClient& home_;
   const Seat& seat_;
