@@ -731,8 +731,9 @@ Result<void> Stages::write_change(Stage& stage, const RowView* before, const Row
                                           : stage.writer.update(*before, stored, *after, *buffer_);
   if (!written) return written;
   constexpr size_t freed_max = 10'000;  // rows of one table and statement; an INSERT does not wait for the others
-  if (notes_freed_ && before != nullptr && (after == nullptr || stage.writer.has_freed()) &&
-      freed_[table.id].size() < freed_max) {
+  // A commit waits for the new children of a row that it erases (K8), but not of one that only loses the value that they refer to.
+  const bool frees = before != nullptr && (after == nullptr || stage.writer.has_freed());
+  if (frees && (notes_freed_ || (after != nullptr && foreign_keys_.involves(table.id))) && freed_[table.id].size() < freed_max) {
     if (auto key = row_key(table, *before)) freed_[table.id].push_back(*std::move(key));
   }
   if (tells_beyond) {

@@ -90,7 +90,7 @@ class Stages {
   bool is_shadow_table(uint64_t table) const { return stages_.is_shadow_table(table); }
 
   /// One user statement, its foreign key actions included, is a begin and an end. In between, each run on the stages
-  /// stands between begin_run and end_run, which empties them. `stays_open`: its transaction does, so lock_freed() has work to do.
+  /// stands between begin_run and end_run, which empties them. `stays_open`: its transaction does, so lock_freed() has more to do.
   void begin_statement(bool stays_open);
   /// What was looked up holds no longer: a nested statement reads at a later time, or writes.
   void forget_absent() { absent_.clear(); }
