@@ -75,6 +75,12 @@ SqlResult<std::unique_ptr<env::KvTxn>> Executor::lock_definition(const ParsedSta
     const uint64_t object = object_changed_by(s, *present_schema());
     if (object == 0 || object == locked || (draft_ && draft_->owns(object))) return own;
     auto waited = txn_ ? txn_->lock_definition(object) : lock_alone(kv_, lock_limits, object, mode_alone(s, *before), own);
+    // SC12 ends the wait with a conflict if the holder has committed rows too, and this gateway has heard of that before the lock came.
+    const bool may_go_on = txn_ && !draft_ && isolation == env::Isolation::read_committed;
+    if (!waited && waited.error().code == Code::conflict && may_go_on && before->version < catalog_.schema(migration)->version) {
+      if (auto adopted = adopt_newest(); !adopted) return std::unexpected(in_words(adopted.error()));
+      continue;
+    }
     // The schema is in the oracle, so a table can be dropped although its range does not answer.
     if (!waited && waited.error().code != Code::unavailable) return std::unexpected(in_words(waited.error()));
     const auto newest = catalog_.newest_schema();
