@@ -64,6 +64,24 @@ test_expect_success 'clients without options name a transaction in SQL, and repe
 	test "$(outcome "order 9")" = committed && answer "DELETE FROM payment WHERE name = '\''o'\''"
 '
 
+# add_once DATABASE NAME: prints the number of payments afterwards.
+add_once() {
+	ddb-route --database "$1" --txn-id "$2" -c "INSERT INTO paid VALUES (1)" && ddb-route --database "$1" --no-header -c "SELECT count(*) FROM paid"
+}
+
+test_expect_success 'each database has its own names, and a restored one those of its backup' '
+	for one in a b; do sqlite3 $one.db "CREATE TABLE paid (n)" && ddb-sqlite adopt $one.db || return 1; done &&
+	test "$(add_once a one) $(add_once b one) $(add_once b one)" = "1 1 1" &&
+	test "$(add_once a own) $(outcome own)" = "2 committed" &&
+	ddb-route --database b -c "PRAGMA transaction_id = own" | grep open &&
+	test_expect_code 1 ddb-route outcome --database b own && test_expect_code 77 add_once b own &&
+	test_expect_code 1 ddb-route outcome --database "" own && ddb-route outcome --database a own &&
+	test_expect_code 64 ddb-route outcome --database none own && test_expect_code 77 add_once a two &&
+	ddb-route outcome --forget --database b own && test "$(add_once a own) $(add_once b own)" = "2 2" &&
+	ddb-backup full saved && test "$(add_once a later)" = 3 && ddb-backup restore saved --database a --as c &&
+	test "$(add_once c own) $(add_once c later)" = "2 3"
+'
+
 test_expect_success 'a forgotten name is new' '
 	ddb-route outcome --forget two >out && test_cmp /dev/null out &&
 	pay two | ddb-route --txn-id two && test "$(outcome two)" = committed

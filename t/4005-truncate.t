@@ -29,6 +29,7 @@ truncator() {
 	test_within 30 somebody_waits
 }
 somebody_waits() { ddb-oracle get --prefix lock_wait/ | grep lock_wait/; }
+waits_at_gate() { echo "SELECT 4711 FROM pg_locks WHERE NOT granted;" | postgresql | grep 4711; }
 
 test_expect_success 'a cluster' '
 	cluster_up -n 1 -m 1 &&
@@ -48,5 +49,11 @@ for client in shell postgresql; do
 		! wait "$truncator" && grep deadlock truncator.out && wait "$writer"
 	'
 done
+
+test_expect_success 'a new writer waits for a TRUNCATE outside of a transaction, and keeps its row' '
+	writer postgresql "COMMIT;" && { echo "TRUNCATE t;" | remote & truncator=$!; } && test_within 30 somebody_waits &&
+	{ echo "INSERT INTO t VALUES (2);" | remote & late=$!; } && test_within 30 waits_at_gate &&
+	touch go && wait "$writer" && wait "$truncator" && wait "$late" && test "$(echo "SELECT a FROM t;" | shell)" = 2
+'
 
 test_done

@@ -43,6 +43,10 @@ test_expect_success 'writers take turns' '
 	sqlite3 turns.db VACUUM && ddb-sqlite adopt turns.db && ddb-sqlite run -- $python "$top/t/sqlite/writers.py" turns.db
 '
 
+test_expect_success 'writers that overlap do not wait for each other in vain' '
+	sqlite3 overlaps.db VACUUM && ddb-sqlite adopt overlaps.db && ddb-sqlite run -- $python "$top/t/sqlite/overlaps.py" overlaps.db
+'
+
 test_expect_success 'a database that an earlier release has adopted has concurrent writers, which lose nothing' '
 	sqlite3 early.db VACUUM && ddb-sqlite adopt early.db &&
 	ddb-oracle del --yes "$(ddb-oracle get --prefix database/ | grep -o "^[^[:space:]]*/sqlite_writers" | tail -n 1)" &&

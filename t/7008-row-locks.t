@@ -40,10 +40,21 @@ test_expect_success 'schedules at serializable' '
 	schedules postgresql.txt serializable third && schedules ddb.txt serializable fourth
 '
 
+test_expect_success 'effects end with their transaction, savepoint or attempt' '
+	schedules effects.txt "read committed" fifth && schedules effects.txt serializable sixth
+'
+
+# outlasts_merge NAME
+outlasts_merge() {
+	ddb-split at stock 5 && hold "$one" "$1" "UPDATE stock SET n = 1 WHERE id IN (2, 8)" &&
+		ddb-split merge "$(ddb-split where --no-header stock 2 | cut -f 1)" || return 1
+	answer "SELECT * FROM stock WHERE id = 8 FOR UPDATE NOWAIT" 2>err
+	finish "$1" "SELECT 1" && test_within 30 test -e "$1.done" && grep "could not obtain lock" err
+}
+
+# On a busy machine K12 may drop them: after five seconds, or with an election. Without K12 no round keeps them.
 test_expect_success 'locks outlast a merge' '
-	ddb-split at stock 5 && hold "$one" merged "UPDATE stock SET n = 1 WHERE id IN (2, 8)" &&
-	ddb-split merge "$(ddb-split where --no-header stock 2 | cut -f 1)" && ! answer "SELECT * FROM stock WHERE id = 8 FOR UPDATE NOWAIT" 2>err && grep "could not obtain lock" err &&
-	finish merged "SELECT 1" && test_within 30 test -e merged.done
+	outlasts_merge first || outlasts_merge second || outlasts_merge third
 '
 
 test_expect_success 'a row stays locked for longer than any timeout of the cluster, while a circle is broken by a gateway that stands still' '

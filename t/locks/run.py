@@ -11,6 +11,7 @@ run before each. A line is "SESSION: SQL => ANSWER":
     B: => UPDATE 1                         the answer that B waited for
     B: SELECT f() => runs                  its answer is looked at later
     AB: => 40P01                           exactly one of them gets this error, and the other one none
+    A: HEARD => one two                    the payloads of its notifications so far, or "nothing"; NOTICES: the same of notices
 
 {A} is the process id of A. A title that ends in "[LEVEL]" is only run at that isolation level. Prints what differs.
 """
@@ -34,7 +35,23 @@ class Session:
         self.ask(f"SET default_transaction_isolation = '{isolation}'")
         self.pending: Future[str] = Future()
 
+    def heard(self) -> str:
+        """Notifications arrive in order, so one of its own ends the list."""
+        self.ask(f"LISTEN last{self.pid}; NOTIFY last{self.pid}")
+        heard, end = self.connection.notifies, time.monotonic() + WAIT_SECONDS
+        while not (heard and heard[-1].channel.startswith("last")):
+            if time.monotonic() > end:
+                return "error none: its own notification is lost"
+            time.sleep(0.02)
+            self.connection.poll()
+        self.connection.notifies = []
+        return " ".join(one.payload for one in heard[:-1]) or "nothing"
+
     def ask(self, sql: str) -> str:
+        if sql == "HEARD":
+            return self.heard()
+        if sql == "NOTICES":
+            return " ".join(notice.split()[1] for notice in self.connection.notices) or "nothing"
         try:
             with self.connection.cursor() as cursor:
                 cursor.execute(sql)

@@ -105,6 +105,16 @@ class Turns(Case):
         self.assert_busy("INSERT INTO note (who) VALUES (2)")
         self.one.execute("COMMIT")
 
+    def test_unless_it_would_wait_in_vain_for_its_own_thread(self) -> None:
+        """WL4."""
+        self.one.execute("CREATE VIRTUAL TABLE box USING rtree(id, a, b)")
+        for sql in "SELECT sum(n) FROM account", "CREATE TABLE made (a)", "INSERT INTO box VALUES (1, 1, 2)":
+            script(self.other, f"BEGIN; INSERT INTO note (who) VALUES (1); {sql}")
+            self.one.execute("INSERT INTO event (who) VALUES (2)")
+            self.other.execute("COMMIT")
+        self.assertEqual(self.column("SELECT count(*) FROM note, event, box"), [9])
+        script(self.one, "DROP TABLE made; DROP TABLE box")
+
     def test_nor_beside_one_that_has_searched_or_drawn_an_autoincrement_id(self) -> None:
         for table, sql in ("note", "DELETE FROM note WHERE who = 2"), ("event", "INSERT INTO event (who) VALUES (1)"):
             script(self.one, f"BEGIN; {sql}")

@@ -106,6 +106,21 @@ TEST_CASE("a forgotten name is new") {
   CHECK(begin(named)->commit({row}));
 }
 
+TEST_CASE("a name that an earlier release has committed counts in every database, and that release sees those of today") {
+  test::MemoryKv kv;
+  NamedKv first{kv, "old", Timestamp{1}, 1}, second{kv, "new", Timestamp{1}, 2};
+  const auto under_way = begin(first);
+  REQUIRE(begin(kv)->commit({sql::committed_marker("old", Timestamp{1})}));
+  CHECK(under_way->commit({row}).error().code == Code::refused);
+  CHECK(sql::find_outcome(kv, sql::TxnName{"old", 2})->known);
+
+  CHECK(sql::settle_outcome(kv, sql::TxnName{"new", 1})->outcome == TxnOutcome::aborted);
+  REQUIRE(begin(second)->commit({row}));
+  REQUIRE(sql::forget_outcome(kv, sql::TxnName{"new", 1}));
+  CHECK(sql::settle_outcome(kv, "new")->outcome == TxnOutcome::committed);
+  CHECK_FALSE(sql::find_outcome(kv, sql::TxnName{"new", 1})->known);
+}
+
 TEST_CASE("names have bounds") {
   CHECK_FALSE(sql::check_txn_name(""));
   CHECK(sql::check_txn_name(std::string(sql::txn_name_bytes_max, 'x')));
