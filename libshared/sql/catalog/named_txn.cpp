@@ -179,7 +179,8 @@ Bytes outcome_key(const TxnName& name) {
 
 std::optional<TxnName> name_of_marker(BytesView key) {
   uint64_t table = 0, kind = 0;
-  if (!codec::take_key_prefix(key, table, kind) || table != codec::system_table || kind != codec::transaction_names) return std::nullopt;
+  if (!codec::take_key_prefix(key, table, kind) || table != codec::system_table || kind != codec::transaction_names)
+    return std::nullopt;
   const auto name = codec::take_key_part(key);
   if (!name || !std::holds_alternative<std::string>(*name)) return std::nullopt;
   if (key.empty()) return TxnName{std::get<std::string>(*name)};
@@ -221,7 +222,8 @@ Result<void> forget_outcome(env::Kv& kv, const TxnName& name) {
     const bool keeps_echo = std::ranges::any_of(*all, is_of_other);
     std::vector<env::Write> writes;
     for (const env::KeyValue& marker : *all)
-      if (!is_of_other(marker) && !(keeps_echo && is_echo(marker.value))) writes.push_back({env::WriteKind::erase, marker.key, {}});
+      if (!is_of_other(marker) && !(keeps_echo && is_echo(marker.value)))
+        writes.push_back({env::WriteKind::erase, marker.key, {}});
     const auto erased = txn.commit(std::move(writes));
     return erased ? Result<void>{} : std::unexpected(erased.error());
   });
@@ -229,7 +231,8 @@ Result<void> forget_outcome(env::Kv& kv, const TxnName& name) {
 
 Result<Timestamp> NamedKv::commit(env::KvTxn& txn, std::vector<env::Write> writes) {
   const auto decided = [&] {
-    return fail(Code::refused, "transaction " + name() + " has an outcome already", "PRAGMA transaction_id and ddb-route outcome tell it");
+    return fail(Code::refused, "transaction " + name() + " has an outcome already",
+                "PRAGMA transaction_id and ddb-route outcome tell it");
   };
   txn.validate_reads(true);  // P12
   const auto state = state_of_name(txn, name_);
