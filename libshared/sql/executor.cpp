@@ -166,8 +166,11 @@ Result<void> Executor::open() {
   });
   stages_.use_texts(options_.table_text);
   stages_.watch_by(options_.watcher);
-  checks_.refer_by([this](bool on) {
-    if (txn_) txn_->reader().refer(on);
+  checks_.refer_by([this](ForeignKeyChecks::Lookup lookup) {
+    if (txn_) txn_->reader().refer(lookup == ForeignKeyChecks::Lookup::by_row_key);
+    const bool by_index = lookup == ForeignKeyChecks::Lookup::by_index;  // as FOR KEY SHARE, which leaves the entries unlocked
+    read_tables_->lock_rows(by_index ? env::LockMode::key_share : env::LockMode::none);
+    read_tables_->lock_several(by_index || locks_found_);
   });
   checks_.postpone_by([this](uint64_t child, bool begins) {
     const bool postpones = isolation == env::Isolation::read_committed && (draft_ ? !draft_->owns(child) : locks_all_);
@@ -822,6 +825,11 @@ void Executor::count(const SqlResult<int64_t>& changed, const SqlResult<void>& f
 
 SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   if (txn_->only_reads()) return std::unexpected(only_reads());
+  if (const uint64_t table = bound.plan->table; table != 0) {  // before it locks a row that a TRUNCATE would wait for
+    OpenWriters& writers = catalog_.open_writers();
+    if (auto passed = txn_->pass_gate(writers, table); !passed) return std::unexpected(in_words(passed.error()));
+    writers.add(txn_->writer(), static_cast<uint32_t>(lock_limits.session), table, !one_statement_);
+  }
   WriteBuffer& buffer = txn_->buffer();
   const WriteBuffer::Mark mark = buffer.mark();
   Outcome outcome;
@@ -848,7 +856,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   for (const uint64_t table : stages_.take_written()) {
     if (transaction_lost_) break;
     txn_->touch(table);
-    if (!one_statement_) catalog_.open_writers().add(txn_->writer(), static_cast<uint32_t>(lock_limits.session), table);
+    if (table != bound.plan->table) catalog_.open_writers().add(txn_->writer(), static_cast<uint32_t>(lock_limits.session), table, !one_statement_);
     optimizer_->note_changes(table, rows_changed);
   }
   rows_since_ |= draft_ != nullptr;

@@ -7,6 +7,7 @@
 
 #include "sql/access/statement.hpp"
 #include "sql/parse/savepoints.hpp"
+#include "sql/attempt.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/catalog.hpp"
 #include "sql/catalog/named_txn.hpp"
@@ -209,6 +210,9 @@ struct Session::Impl {
   SqlResult<void> may_administer(std::string_view what);
   Result<OpenWriters::Blockers> open_writers(const std::set<uint64_t>& tables);
   SqlResult<void> await_writers(uint64_t table);
+  bool uses_gates() const;
+  Result<void> close_gates(std::set<uint64_t> tables);
+  SqlResult<StatementResult> truncate_alone(const ParsedStatement& s, Delivery& delivery);
   SqlResult<StatementResult> truncate(const ParsedStatement& s, Delivery& delivery);
   /// Somebody has to own what a statement has made.
   SqlResult<void> own_new(const Schema& before, const std::vector<std::string>& names);
@@ -268,6 +272,7 @@ struct Session::Impl {
   std::vector<Done> log;
   Executor::Counters counters_at_begin;
   bool has_effect = false;  // see Session::note_effect()
+  AttemptWatcher* attempt_watcher = nullptr;
   size_t log_bytes = 0;
   bool replayable = false;  // the log has all that it has done, and all that the client has seen
   static constexpr size_t log_bytes_max = 1 << 20;

@@ -125,7 +125,7 @@ bool RelationDefiner::index_partition(const std::string& create) {
 void RelationDefiner::note_at_commit(const std::string& sql) {
   if (sql.empty()) return;
   if (sql.starts_with("DELETE")) session().empty_at_commit();
-  else if (transaction().is_open()) transaction().before_commit(sql);
+  else if (transaction().is_open()) transaction().effects().before_commit(sql);
   else execute_own(sql);
 }
 
@@ -156,10 +156,13 @@ void RelationDefiner::await_writers(const std::vector<std::string>& tables) {
   for (const std::string& name : tables)
     if (const sql::Table* const table = schema->find_table(name); table != nullptr && table->id < temporary_ids)
       ids.insert(table->id);
-  must(state().locks.wait_out(must(session().open_writers(ids)), state().settings.lock_timeout()));
+  auto waited =
+      define::caught([&] { must(state().locks.wait_out(must(session().open_writers(ids)), state().settings.lock_timeout())); });
+  if (!waited) reword(waited.error(), state().timed_out);
+  must(waited);
 }
 
-std::string RelationDefiner::truncate(const TruncateCommand& command, bool alone) {
+std::string RelationDefiner::truncate(const TruncateCommand& command) {
   const auto schema = this->schema();
   std::vector<std::string> tables = command.tables;
   for (auto others = references_to(tables, *schema); !others.empty(); others = references_to(tables, *schema)) {
@@ -178,11 +181,11 @@ std::string RelationDefiner::truncate(const TruncateCommand& command, bool alone
       const std::string sequence = key ? sql::quote_name(table->name + "_" + column.name + "_seq") : sql::drawn_by(column);
       const auto found = sequence.empty() ? std::nullopt : sql::find_sequence(*schema, sequence);
       if (!found || (!key && !found->sequence.owned)) continue;
-      must(transaction().restarts().note(sequence));
+      must(transaction().effects().restarts().note(sequence));
       statements.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(sequence), found->sequence.start));
     }
   }
-  run_together(statements, alone);
+  execute(statements);
   return "TRUNCATE TABLE";
 }
 
@@ -275,7 +278,7 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
   const std::string& name = command.sequence;
   const auto restarts = [](const std::string& one) { return one.starts_with("SELECT setval("); };
   if (!command.creates && !is_own(alone) && std::ranges::any_of(command.script.statements, restarts))
-    must(transaction().restarts().note(sql::quote_name(name)));
+    must(transaction().effects().restarts().note(sql::quote_name(name)));
   if (!numbers_a_column(name)) {
     const auto schema = this->schema();
     if (!command.creates && command.conditional && schema->find_table(name) == nullptr)

@@ -180,6 +180,37 @@ Result<void> Transaction::lock_definition(uint64_t object) {
   return {};
 }
 
+/// The lock is shared, so that a writer whom one TRUNCATE waits for can run another.
+Result<void> Transaction::close_gates(const std::set<uint64_t>& tables) {
+  std::vector<Bytes> keys;
+  for (const uint64_t table : tables) keys.push_back(OpenWriters::gate_key(table));
+  if (auto locked = txn_.lock(keys, definition_lock(env::LockMode::share)); !locked) return std::unexpected(locked.error());
+  closed_gates_.insert(tables.begin(), tables.end());
+  return {};
+}
+
+/// Whether a TRUNCATE of these tables may have to wait for this transaction, or is its own.
+bool Transaction::is_ahead_of(const std::set<uint64_t>& truncated) const {
+  const auto is_truncated = [&](uint64_t table) { return truncated.contains(table); };
+  return has_taken_locks_ || std::ranges::any_of(closed_gates_, is_truncated) ||
+         (writer_ != nullptr && std::ranges::any_of(writer_->tables, is_truncated)) ||
+         std::ranges::any_of(reader_.locked(), [&](const auto& row) { return is_truncated(OwnTables::table_of(row.first)); });
+}
+
+Result<void> Transaction::pass_gate(OpenWriters& writers, uint64_t table) {
+  for (auto gate = writers.gate_of(table); gate != nullptr && !is_ahead_of(*gate); gate = writers.gate_of(table)) {
+    const bool has_read = txn_.begun();
+    const Bytes key = OpenWriters::gate_key(table);
+    const env::LockMark mark = txn_.lock_mark();
+    if (auto locked = txn_.lock({&key, 1}, definition_lock(env::LockMode::no_key_update)); !locked)
+      return std::unexpected(locked.error());
+    writers.open_gate(table, gate);
+    txn_.unlock_since(mark);
+    if (!has_read) read_anew();
+  }
+  return {};
+}
+
 Result<void> Transaction::write_guard(const Bytes& key) {
   txn_.next_statement(false);  // or a wait would have the last one's reads validated
   if (auto locked = txn_.lock({&key, 1}, {env::LockMode::update, env::LockMode::update}); !locked)
@@ -347,16 +378,34 @@ Result<bool> Transaction::check_together(std::vector<Bytes> parent_rows, std::ve
                                        {.keys = std::move(inserted), .lock = claiming}}};
   const auto& [rows, entries, claims] = groups;
   const env::LockMark mark = txn_.lock_mark();
-  const auto is_read = reads_.get_together(groups);
+  auto fits = reads_.get_together(groups);
   const auto exists = &std::optional<Bytes>::has_value;
-  if (!is_read || !*is_read || !std::ranges::all_of(rows.values, exists) || !std::ranges::all_of(entries.values, exists) ||
-      std::ranges::any_of(claims.values, exists)) {
+  if (fits.value_or(false))
+    fits = std::ranges::all_of(rows.values, exists) && std::ranges::all_of(entries.values, exists) &&
+           std::ranges::none_of(claims.values, exists);
+  if (fits.value_or(false)) fits = lock_parents_of(entries);
+  if (!fits.value_or(false)) {
     txn_.unlock_since(mark);
-    return is_read ? Result<bool>{false} : is_read;
+    return fits;
   }
   locked_absent_ += claims.keys.size();
   for (const Bytes& key : claims.keys) buffer_.set_checked(key);
   return true;
+}
+
+/// K5: others lock a parent's row, whichever index has led them to it. False: that needs a wait.
+Result<bool> Transaction::lock_parents_of(const env::KeyGroup& entries) {
+  env::KeyGroup rows{.keys = {}, .lock = env::LockMode::key_share, .validated = true};
+  for (size_t i = 0; i < entries.keys.size(); ++i) {
+    auto row = row_key_of_entry(*schema_, entries.keys[i], *entries.values[i]);
+    if (!row) return false;  // the index is newer than schema_
+    if (buffer_.find(*row) == nullptr && !reader_.locked().contains(*row)) rows.keys.push_back(*std::move(row));
+  }
+  if (rows.keys.empty()) return true;
+  std::ranges::sort(rows.keys);
+  rows.keys.erase(std::ranges::unique(rows.keys).begin(), rows.keys.end());
+  const auto is_read = reads_.get_together({&rows, 1});
+  return is_read.value_or(false) ? std::ranges::all_of(rows.values, &std::optional<Bytes>::has_value) : is_read;
 }
 
 /// K5: who frees a unique value has locked its row, not its entry.
