@@ -27,7 +27,7 @@ Duration Failures::wait(const std::string& role, const std::string& address, Ins
   Known& known = found->second;
   if (now - known.last >= forgotten_after) return known_.erase(found), Duration{};
   const Duration step = std::min(wait_max, first_wait * (1 << std::min(known.count - 1, 10u)));
-  const Instant turn = std::max(now, known.free);
+  const Instant turn = std::clamp(known.free, now, now + wait_max);
   known.free = turn + step;
   return turn - now;
 }
@@ -53,10 +53,10 @@ Result<std::optional<uint64_t>> Authenticator::recognize(const LoginAttempt& who
   const sql::Role* const role = access ? access->find(who.role) : nullptr;
   // A certificate that can read all rows directly needs no password for SQL.
   const bool runs_the_cluster = who.party && who.party->rank > proto::PeerRole::user;
-  if (room_.method == Method::trust || runs_the_cluster) return role == nullptr ? sql::everybody : role->id;
+  if (method() == Method::trust || runs_the_cluster) return role == nullptr ? sql::everybody : role->id;
   const bool known = (who.party && who.party->name == who.role) || (!who.local_user.empty() && who.local_user == who.role);
   if (known && role != nullptr && role->login) return role->id;
-  if (room_.method == Method::password) return std::nullopt;
+  if (method() == Method::password) return std::nullopt;
   return fail(Code::refused, "certificate authentication failed for user \"" + who.role + "\"",
               "it takes a certificate of that name: ddb-keys user " + who.role);
 }

@@ -34,11 +34,12 @@ struct LoginAttempt {
 class Failures {
  public:
   static constexpr Duration first_wait = std::chrono::milliseconds{100};
-  static constexpr Duration wait_max = std::chrono::seconds{30};
+  static constexpr Duration wait_max = std::chrono::seconds{8};  // drivers often give up after ten
   static constexpr Duration forgotten_after = std::chrono::minutes{10};
   static constexpr size_t known_max = 10'000;
 
-  /// Returns the delay of the next attempt, and queues later attempts behind it.
+  /// Returns the delay of the next attempt, and queues later attempts behind it. No delay exceeds wait_max: otherwise a pool with an
+  /// old password would lock the right one out.
   Duration wait(const std::string& role, const std::string& address, Instant now);
   void failed(const std::string& role, const std::string& address, Instant now);
   void succeeded(const std::string& role, const std::string& address) { known_.erase({role, address}); }
@@ -59,10 +60,11 @@ class Authenticator {
     std::function<std::shared_ptr<const sql::Access>()> access;  // returns the roles; nullptr if there are none
     std::function<Bytes(size_t)> random;
     std::function<int64_t()> unix_seconds;
+    std::function<bool()> trust_has_ended = {};  // true: `password` has taken the place of `trust` (SE7)
   };
   explicit Authenticator(Room room) : room_{std::move(room)} {}
 
-  Method method() const { return room_.method; }
+  Method method() const { return room_.trust_has_ended && room_.trust_has_ended() ? Method::password : room_.method; }
 
   /// Returns the role's id, sql::everybody for all rights, or nullopt if the client must pass SCRAM. Errors: refused, naming what
   /// is missing.

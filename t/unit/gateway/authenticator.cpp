@@ -110,8 +110,8 @@ TEST_CASE("SE11: who fails waits, each time longer, and by himself") {
   CHECK(last > 5s);
   CHECK(failures.wait("ada", "10.0.0.1", now) == 0s);
   CHECK(failures.wait("bob", "::1", now) == 0s);
-  Duration together{};  // many at once do not wait side by side
+  Duration together{};  // a pool with an old password does not lock the right one out
   for (int i = 0; i < 3; ++i) together = failures.wait("ada", "::1", now);
-  CHECK(together > 2 * Failures::wait_max - 1s);
+  CHECK(together == Failures::wait_max);
   CHECK(failures.wait("ada", "::1", now + Failures::forgotten_after) == 0s);
 }
