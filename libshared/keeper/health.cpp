@@ -266,6 +266,11 @@ class Diagnosis {
       warn("gateway", fmt::format("{} of {} gateways serve clients", health_.gateways.size(), limits_.gateways),
            "on their machines: systemctl start ddb-route@1");
     }
+    if (const auto& strays = health_.stray_roles; !strays.empty()) {
+      const std::string more = strays.size() > 1 ? fmt::format(", and so have {} more", strays.size() - 1) : "";
+      warn("roles", fmt::format("database {} has a second list of roles, whose grants reach other roles{}", strays.front(), more),
+           fmt::format("ddb-route --database {} -c 'PRAGMA stray_roles', and see ddb-access(7)", strays.front()));
+    }
     if (health_.keeper.empty()) {
       warn("upkeep", "nobody looks after the ranges: they are neither cut nor repaired",
            "systemctl start ddb-auto, or ddb-up -a DIR, or ddb-split auto");

@@ -99,6 +99,7 @@ struct ClusterHealth {
   Duration repair_after{};                                // U13
   std::vector<std::string> gateways{};                    // addresses of those that serve clients
   std::map<std::string, std::string> gateway_versions{};  // of these, by address; empty: an earlier release
+  std::vector<std::string> stray_roles{};                 // databases that have a second list of roles
   std::optional<proto::LevelReply> levels{};
   std::optional<LastBackup> backup{};
   std::vector<KeyEnd> keys{};

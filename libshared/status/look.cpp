@@ -16,6 +16,7 @@
 #include "policy/retired.hpp"
 #include "policy/thresholds.hpp"
 #include "proto/version.hpp"
+#include "sql/catalog/databases.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/row/spans.hpp"
 #include "status/certificate_expiry.hpp"
@@ -118,6 +119,7 @@ class Looker {
     if (!so_far_) return so_far_;
     read_disks();
     read_tables();
+    read_stray_roles();
     return {};
   }
 
@@ -233,6 +235,27 @@ class Looker {
       const auto answers = keeper::ask_status(admin_client_, {member});
       oracle.full = answers.front() && answers.front()->full;
     }
+  }
+
+  /// Asks for several databases at a time, because a cluster may have thousands.
+  void read_stray_roles() {
+    constexpr size_t pending_max = 64;
+    const auto databases = sql::Databases{admin_client_.meta()}.list();
+    size_t pending = 0;
+    for (const sql::NamedDatabase& database : databases.value_or(std::vector<sql::NamedDatabase>{})) {
+      if (database.record.kind != sql::DatabaseKind::own) continue;
+      const Bytes key = sql::DatabaseMeta{admin_client_.meta(), database.record.number}.outside(sql::SchemaStore::access_key);
+      ++pending;
+      cluster_.oracle().range(key, {}, [this, &pending, name = database.name](Result<env::MetaRange> found) {
+        --pending;
+        if (!found || found->entries.empty()) return;
+        const auto access = codec::decode<sql::Access>(found->entries.front().value);
+        if (access && !access->roles.empty()) health_.stray_roles.push_back(name);
+      });
+      loop_.run_until([&] { return pending < pending_max; });
+    }
+    loop_.run_until([&] { return pending == 0; });
+    std::ranges::sort(health_.stray_roles);
   }
 
   /// A schema may be large, and is of use only to say what a range in trouble holds.

@@ -25,7 +25,6 @@ constexpr std::string_view table_prefix = "schema/table/";
 constexpr std::string_view view_prefix = "schema/view/";
 constexpr std::string_view trigger_prefix = "schema/trigger/";
 constexpr std::string_view migration_prefix = "schema/migration/";
-constexpr std::string_view access_key = "schema/access";
 
 Bytes object_key(std::string_view prefix, uint64_t id) { return Bytes{prefix} + std::to_string(id); }
 Bytes dropped_key(const env::KeySpan& span) { return Bytes{env::dropped_prefix} + to_hex(span.start); }
@@ -60,7 +59,7 @@ Result<void> read_entry(const env::MetaEntry& entry, StoredSchema& stored) {
   if (entry.key.starts_with(table_prefix)) return read_object(entry, stored.schema.tables);
   if (entry.key.starts_with(view_prefix)) return read_object(entry, stored.schema.views);
   if (entry.key.starts_with(trigger_prefix)) return read_object(entry, stored.schema.triggers);
-  if (entry.key == access_key) {
+  if (entry.key == SchemaStore::access_key) {
     auto access = codec::decode<Access>(entry.value);
     if (!access) return damaged(entry.key);
     stored.schema.access = std::make_shared<const Access>(*std::move(access));

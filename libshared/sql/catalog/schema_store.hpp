@@ -57,6 +57,7 @@ class SchemaStore {
   Result<bool> has_migration(std::string_view name);
 
   static constexpr const char* version_key = proto::schema_head_key;
+  static constexpr std::string_view access_key = "schema/access";
   /// What puts `span` on the list of what the stores clear, once no gateway is below `version`.
   static env::MetaOp drop_span(const env::KeySpan& span, uint64_t version);
 
