@@ -91,6 +91,35 @@ test_expect_success 'SE12: the audit says who did what, and no password' '
 	grep "role=\"ada\" .*kind=\"SELECT\" object=\"t\" outcome=ok" audit.log && grep "role=\"ada\" .*kind=\"CREATE TABLE\" object=\"x\" outcome=refused" audit.log && ! grep hidden audit.log gate.err
 '
 
+test_expect_success 'tools that work in another database use the roles of the cluster' '
+	sql boss boss -c "CREATE DATABASE shop" -c "CREATE DATABASE copy" &&
+	ddb-route --database shop -c "CREATE TABLE pay (n INT); INSERT INTO pay VALUES (5); CREATE USER clerk PASSWORD '\''c'\''; GRANT SELECT ON pay TO clerk" &&
+	test "$(remote clerk c --database shop -c "SELECT n FROM pay")" = 5 && test_expect_code 77 remote ada hidden --database shop -c "SELECT n FROM pay"
+'
+
+test_expect_success 'a dump keeps owners and grants, and opens no function whose owner is missing' '
+	sql boss boss -c "\\c shop" -c "CREATE FUNCTION paid() RETURNS int LANGUAGE sql SECURITY DEFINER RETURN (SELECT n FROM pay)" -c "ALTER FUNCTION paid OWNER TO clerk" &&
+	ddb-dump --database shop >shop.sql && ddb-route --database copy shop.sql && ddb-dump --database copy | test_cmp shop.sql - &&
+	test "$(sql ada hidden -c "\\c copy" -c "SELECT paid()")" = 5 && ddb-route --database copy -c "REVOKE ALL ON pay FROM clerk" &&
+	test_expect_code 1 sql ada hidden -c "\\c copy" -c "SELECT paid()" 2>err && grep "denied for table pay" err &&
+	sed s/clerk/gone/g shop.sql | ddb-route 2>err && test "$(grep -c "not restored: role .gone." err)" = 1 &&
+	test_expect_code 1 sql ada hidden -c "SELECT paid()" 2>err && grep "denied for function" err
+'
+
+test_expect_success 'an owner loads a dump, and an adopted database keeps the PRAGMA of SQLite' '
+	sql boss boss -c "CREATE DATABASE own OWNER ada" && remote ada hidden --database own shop.sql &&
+	ddb-route --database own -c "CREATE TABLE tree (id INTEGER PRIMARY KEY, up REFERENCES tree); GRANT INSERT ON tree TO clerk" &&
+	orphan="PRAGMA foreign_keys = OFF; INSERT INTO tree VALUES (1, 2)" && test_expect_code 77 remote clerk c --database own -c "$orphan" &&
+	ddb-dump --database own -t tree --sqlite app.db && ddb-sqlite adopt app.db && ddb-route --database app -c "GRANT INSERT ON tree TO clerk" &&
+	remote clerk c --database app -c "$orphan"
+'
+
+test_expect_success 'a connection limit holds' '
+	ddb-route -c "CREATE USER single PASSWORD '\''s'\'' CONNECTION LIMIT 1" &&
+	sql single s -c "\\! ddb-route -r 127.0.0.1:$rpc -U single -c \"SELECT 1\"; psql -X -h 127.0.0.1 -p $pg -U single -l; true" 2>err &&
+	grep "^psql.*too many connections" err && grep "^ddb-route.*too many connections" err
+'
+
 test_expect_success 'a role that owns something stays, and says what' '
 	sql boss boss -c "GRANT CREATE ON SCHEMA public TO ada" && sql ada hidden -c "CREATE TABLE hers (a int)" && test_expect_code 1 sql boss boss -c "DROP ROLE ada" 2>err && cat err && grep "owner of table hers" err &&
 	sql boss boss -c "DROP TABLE hers" -c "DROP OWNED BY ada" -c "DROP ROLE ada" && test_expect_code 2 sql ada hidden -c "SELECT 1" && test_stop gate

@@ -28,6 +28,23 @@ test_expect_success 'a server that listens on a wildcard advertises the address 
 	ddb-oracle stores | grep -F $own:7121 && ddb-oracle get "" --prefix | grep -aF $own:5432
 '
 
+# answer ROLE PASSWORD
+answer() {
+	PGPASSWORD=$2 psql -wXAt -h $own -p 7141 -U "$1" -c 'SELECT 1' ddb
+}
+with_psql() {
+	if command -v psql >/dev/null; then test_expect_success "$@"; else test_skip "$1" 'no psql: install postgresql-client'; fi
+}
+
+with_psql 'SE7: a gateway stops trusting its clients when TLS becomes required' '
+	mkdir later && ddb-keys -d made authority && ddb-keys -d made gateway gate $own &&
+	ddb-route --data alone -c "CREATE USER ann PASSWORD '\''right'\''" &&
+	test_start turning ddb-route --data alone --certs later --insecure --pg $own:7141 && test_within 60 grep event=started turning.err &&
+	grep event=trust turning.err && answer guest any &&
+	cp -p made/ca.crt made/gate.* later && touch later/required && kill -HUP "$(cat turning.pid)" && test_within 20 grep "keys anew" turning.err &&
+	test_expect_code 2 answer guest any && answer ann right && test_stop turning
+'
+
 test_expect_success 'if it cannot know that address, it says so' '
 	test_start lone ddb-oracle serve --insecure --data lone --listen 0.0.0.0:7102 &&
 	test_within 30 grep "registered as 127.0.0.1:7102" lone.err && grep "give --advertise" lone.err && test_stop lone &&

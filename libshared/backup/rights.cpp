@@ -16,7 +16,11 @@ void RoleMap::copy_rights(const sql::Access& from, sql::Access& to) {
     if (const auto role = present_id(owner.role)) to.owners.push_back({owner.object, *role});
   }
   for (const sql::Grant& grant : from.grants) {
-    if (const auto role = present_id(grant.role)) to.grants.emplace_back(grant).role = *role;
+    const auto role = present_id(grant.role);
+    if (!role) continue;
+    sql::Grant& copy = to.grants.emplace_back(grant);
+    copy.role = *role;
+    for (sql::GrantSource& source : copy.sources) source.grantor = present_id(source.grantor).value_or(sql::GrantSource::unknown);
   }
   for (const sql::DefaultGrant& grant : from.defaults) {
     const auto maker = present_id(grant.maker), role = present_id(grant.role);

@@ -92,6 +92,8 @@ Result<void> Gateway::open(const std::string& address, const std::string& databa
   if (!main) return std::unexpected(main.error());
   if (auto opened = (*main)->open(kv_, catalog_options()); !opened) return opened;
   main_ = *std::move(main);
+  if (const auto access = schema()->access; access && !access->roles.empty() && !main_->name().empty() && cluster_.options().warning)
+    cluster_.options().warning("database " + database + " has a second list of roles, whose rights reach other roles: PRAGMA stray_roles lists them");
   look_after_others();
   return {};
 }
@@ -106,6 +108,18 @@ Result<std::shared_ptr<OpenDatabase>> Gateway::open_other(const std::string& dat
   auto found = others_.find(database, is_new);
   if (!looking_ && !looker_.pending()) look_after_others();
   return found;
+}
+
+/// Most programs that work in another database never name a role, and so take no lease on the main one.
+Result<sql::Catalog*> Gateway::role_catalog() {
+  if (main_ && main_->name().empty()) return &catalog();
+  if (!roles_) {
+    auto main = find({});
+    if (auto opened = main ? (*main)->open(kv_, catalog_options()) : std::unexpected(main.error()); !opened) return std::unexpected(opened.error());
+    if (roles_) (*main)->close();  // another session was faster
+    else roles_ = *std::move(main);
+  }
+  return &roles_->catalog();
 }
 
 void Gateway::look_after_others() {
@@ -125,6 +139,8 @@ void Gateway::close() {
   others_.close();
   if (main_) main_->close();
   main_.reset();
+  if (roles_) roles_->close();
+  roles_.reset();
   const Instant until = net::Loop::now() + clear_up_max;
   while (cluster_.router().under_way() > 0 && net::Loop::now() < until && sleep(poll)) {
   }
@@ -146,7 +162,8 @@ Result<std::unique_ptr<sql::Session>> Gateway::with_turns(OpenDatabase& database
 }
 
 Result<std::unique_ptr<sql::Session>> Gateway::session_without_turns(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options) {
-  if (main_ && &database != main_.get()) options.roles = &catalog();
+  if (!database.name().empty()) options.open_roles = [this] { return role_catalog(); };
+  options.is_adopted = database.is_adopted();
   return numbered(sql::Session::open(kv, database.catalog(), completed(std::move(options))));
 }
 

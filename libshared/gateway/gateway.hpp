@@ -59,7 +59,7 @@ class Gateway {
   OpenDatabase& main() { return *main_; }
   /// In a fiber.
   OtherDatabases& others() { return others_; }
-  /// In one of them, which outlives it. Without has_main() it knows no roles.
+  /// In one of them, which outlives it.
   Result<std::unique_ptr<sql::Session>> session_in(OpenDatabase& database, sql::SessionOptions options);
   /// The same for a caller that takes the database's write lock itself. All other sessions do so by WL8.
   Result<std::unique_ptr<sql::Session>> session_without_turns(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options);
@@ -84,6 +84,7 @@ class Gateway {
   sql::SessionOptions completed(sql::SessionOptions options);
   Result<std::unique_ptr<sql::Session>> with_turns(OpenDatabase& database, Result<std::unique_ptr<sql::Session>> session);
   Result<std::unique_ptr<OpenDatabase>> find(const std::string& database);
+  Result<sql::Catalog*> role_catalog();
   void look_after_others();
 
   net::Loop& loop_;
@@ -95,6 +96,7 @@ class Gateway {
   sql::JournaledMeta meta_;
   std::string address_;
   std::unique_ptr<OpenDatabase> main_;
+  std::unique_ptr<OpenDatabase> roles_;  // the main database, if main_ is not, from when a session first needs a role
   OtherDatabases others_;
   net::Timer looker_;
   bool is_embedded_ = false;  // in a program that has called open_other()

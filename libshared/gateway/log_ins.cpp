@@ -1,5 +1,7 @@
 #include "gateway/log_ins.hpp"
 
+#include <algorithm>
+
 namespace ddb::gateway {
 
 LoginAttempt newcomer_at(const net::Connection& connection) {
@@ -21,16 +23,21 @@ Result<std::optional<uint64_t>> LogIns::recognize(const LoginAttempt& who) {
 
 Result<uint64_t> LogIns::judge(const LoginAttempt& who, const Result<std::string>& proof) {
   const Duration wait = failures_.wait(who.role, who.address, room_.now());
-  if (wait > Failures::wait_max) {
-    tell(false, who, "too many log-ins have failed");
-    return fail(Code::refused, "too many log-ins of \"" + who.role + "\" have failed", "wait a minute");
-  }
   if (wait > Duration::zero()) room_.sleep(wait);
   const auto admitted = proof ? door_.admit(who) : std::unexpected(Authenticator::turned_away(who.role));
   if (admitted) failures_.succeeded(who.role, who.address);
   else failures_.failed(who.role, who.address, room_.now());
   tell(admitted.has_value(), who, admitted ? "password" : admitted.error().message);
   return admitted;
+}
+
+Result<void> LogIns::check_limit(uint64_t id, uint32_t session) const {
+  const auto access = room_.sessions != nullptr ? room_.door.access() : nullptr;
+  const sql::Role* const role = access ? access->find(id) : nullptr;
+  if (role == nullptr || role->superuser || role->connections_max < 0) return {};
+  const auto counts = [&](const Activity& other) { return other.role == id && other.process != session; };
+  if (std::ranges::count_if(room_.sessions->list(), counts) < role->connections_max) return {};
+  return fail(Code::refused, "too many connections for role \"" + role->name + "\"", "close one, or raise its CONNECTION LIMIT");
 }
 
 Result<uint64_t> LogIns::log_in(const LoginAttempt& who, const std::optional<std::string>& password) {

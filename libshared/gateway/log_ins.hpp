@@ -2,9 +2,12 @@
 #pragma once
 
 #include "gateway/authenticator.hpp"
+#include "gateway/sessions.hpp"
 #include "net/connection.hpp"
 
 namespace ddb::gateway {
+
+class DefaultLimits;
 
 /// Who is at the other end of a connection, but for the role that he names.
 LoginAttempt newcomer_at(const net::Connection& connection);
@@ -22,6 +25,8 @@ class LogIns {
     std::function<void(bool in, const LoginAttempt& who, const std::string& how)> told = {};
     /// Of what those who came in did, as sql::SessionOptions::audit; empty: nobody wants to know.
     std::function<void(const LoginAttempt& who, std::string_view tag, std::string_view object, const Error* error)> audit = {};
+    const Sessions* sessions = nullptr;  // nullptr: connections are not limited
+    DefaultLimits* limits = nullptr;     // nullptr: sessions have none
   };
   explicit LogIns(Room room) : room_{std::move(room)}, door_{room_.door} {}
 
@@ -35,6 +40,10 @@ class LogIns {
   /// A whole log-in, for protocols that send the password itself; it is needed only if recognize() does not know the client.
   /// May suspend the caller. Errors: refused.
   Result<uint64_t> log_in(const LoginAttempt& who, const std::optional<std::string>& password);
+
+  /// refused: the role has reached its CONNECTION LIMIT on this thread, without the session of that number.
+  Result<void> check_limit(uint64_t id, uint32_t session) const;
+  DefaultLimits* limits() const { return room_.limits; }
 
   uint64_t failed() const { return failed_; }
   /// For the session of somebody who came in; he is copied.

@@ -39,6 +39,8 @@ class OpenDatabase {
   const std::string& name() const { return name_; }
   /// The rule as it is now. The main database is never adopted.
   Writers writers() const { return writers_.value_or(Writers::concurrent); }
+  /// ddb-sqlite has made it from a file, and has stored a rule for its writers.
+  bool is_adopted() const { return writers_.has_value(); }
   /// What is put under a key of meta()'s, from a revision on until close(), each value in its turn. If the watch falls so far behind that
   /// changes are no longer kept, it goes on with what comes then.
   void watch(BytesView key, Revision from, std::function<void(BytesView value)> heard);

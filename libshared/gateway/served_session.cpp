@@ -4,6 +4,10 @@
 #include <utility>
 
 #include "cli/text.hpp"
+#include "codec/database_keys.hpp"
+#include "gateway/default_limits.hpp"
+#include "sql/parse/schema.hpp"
+#include "sql/parse/sql_error.hpp"
 
 namespace ddb::gateway {
 
@@ -16,7 +20,7 @@ void ServedSession::log_in(uint64_t role, const LoginAttempt& who, std::string d
 }
 
 void ServedSession::set_timeout(Duration timeout) {
-  timeout_ = timeout;
+  timeout_ = timeout > Duration{} ? timeout : default_timeout_;
   alarm_.cancel();
 }
 
@@ -27,9 +31,28 @@ sql::SqlResult<sql::Session*> ServedSession::open() {
   if (context_.log_ins != nullptr) with.audit = context_.log_ins->audit_of(who_);
   auto session = opener_(std::move(with));
   if (!session) return std::unexpected(sql::SqlError{session.error(), {}, {}});
+  if (auto limited = apply_limits(**session); !limited) return std::unexpected(limited.error());
   session_ = *std::move(session);
   session_->identify(id_);
   return session_.get();
+}
+
+sql::SqlResult<void> ServedSession::apply_limits(sql::Session& session) {
+  if (context_.log_ins == nullptr || context_.log_ins->limits() == nullptr) return {};
+  if (auto fits = context_.log_ins->check_limit(account_->role, id_); !fits)
+    return std::unexpected(sql::SqlError{fits.error(), "53300", {}});
+  const bool is_main = session.present_schema()->next_id >> codec::database_id_bits == 0;  // whatever the account calls it
+  const auto limits = context_.log_ins->limits()->of(is_main ? "" : account_->database, who_.role, net::Loop::now());
+  if (!limits) return std::unexpected(sql::to_sql_error(limits.error()));
+  sql::SqlResult<sql::StatementResult> done;
+  if (limits->read_only) done = session.execute("PRAGMA query_only = ON");
+  if (done && !limits->role.empty()) done = session.execute("SET ROLE " + sql::quote_name(limits->role));
+  if (!done) return std::unexpected(done.error());
+  if (limits->lock_timeout > Duration{}) session.lock_timeout(limits->lock_timeout);
+  default_timeout_ = limits->statement_timeout;
+  if (timeout_ == Duration{}) timeout_ = default_timeout_;
+  watch_deadline();
+  return {};
 }
 
 sql::SqlResult<sql::StatementResult> ServedSession::execute(std::string_view text, std::span<const sql::Parameter> parameters,

@@ -35,7 +35,7 @@ class ServedSession {
 
   /// Says whose session it is. Before open() and execute(), and not once is_open().
   void log_in(uint64_t role, const LoginAttempt& who, std::string database, SessionOpener opener);
-  /// Of each statement from now on, counted from its arrival; zero: none.
+  /// Of each statement from now on, counted from its arrival; zero: the role's statement_timeout, if it has one.
   void set_timeout(Duration timeout);
 
   /// The session, which is opened at its first use.
@@ -61,6 +61,7 @@ class ServedSession {
  private:
   sql::SqlResult<sql::StatementResult> admit_and_execute(std::string_view text, std::span<const sql::Parameter> parameters,
                                                          sql::RowSink& rows);
+  sql::SqlResult<void> apply_limits(sql::Session& session);
   void watch_deadline();
   bool is_late() const;
   bool waits_for_lock() const { return session_ && session_->waits_for_lock(); }
@@ -75,6 +76,7 @@ class ServedSession {
   Gate::Pass pass_{context_.gate};
   net::Timer alarm_{context_.loop};
   Duration timeout_{};
+  Duration default_timeout_{};
   bool abandoned_ = false;
   const int64_t connected_at_ = unix_microseconds();
   int64_t transaction_at_ = 0;

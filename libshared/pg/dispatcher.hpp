@@ -28,7 +28,7 @@ class Dispatcher : public Performer {
   SchemaView schemas{state, connection};
   ErrorReports errors{schemas};
   KeyForms forms{state, output};
-  TriggerSwitches switches{state.settings, connection};
+  TriggerSwitches switches{state, connection};
   Notifications notifications{state, output};
   Transaction transaction{state, connection, schemas, forms, switches, notifications, output};
   Monitor monitor{state, connection, transaction, output};

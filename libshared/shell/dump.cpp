@@ -42,6 +42,7 @@ class Dump {
       if (auto told = setting(name); !told) return told;
     for (const auto& [id, sql] : others())
       if (auto told = first.contains(id) ? Result<void>{} : sink_.statement(sql); !told) return told;
+    if (auto told = rights(); !told) return told;
     if (auto told = groups(); !told) return told;
     return module_tables();
   }
@@ -54,6 +55,29 @@ class Dump {
       if (wanted(table.name)) tables.push_back(&table);
     for (const sql::GroupRequest& request : sql::group_requests(tables))
       if (auto told = sink_.statement(request.text()); !told) return told;
+    return {};
+  }
+
+  /// SQLite ignores these statements. A file has no place for them, which matters for functions: everybody may call a new one.
+  Result<void> rights() {
+    struct Listed final : sql::RowSink {
+      Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+      Result<void> row(std::span<const sql::ValueView> values) override {
+        found.emplace(std::get<std::string_view>(values[0]), std::get<std::string_view>(values[1]));
+        return {};
+      }
+      std::map<std::string, std::string> found;
+    } listed;
+    if (!sink_.keeps_rights() && !options_.left_out) return {};
+    if (auto read = session_.execute("PRAGMA rights", {}, listed); !read) return std::unexpected(error_of(read.error()));
+    for (const auto& [name, statements] : listed.found) {
+      if (!wanted(name) || (schema_->find_table(name) == nullptr && schema_->find_view(name) == nullptr)) continue;
+      if (sink_.keeps_rights()) {
+        if (auto told = sink_.statement("PRAGMA rights=" + sql::quote_text(statements)); !told) return told;
+      } else if (name.ends_with(')')) {
+        options_.left_out("left out, because SQLite has no roles: the owner and rights of function " + name);
+      }
+    }
     return {};
   }
 

@@ -24,6 +24,8 @@ class DumpSink {
   virtual Result<void> row(std::span<const sql::ValueView> values) = 0;
   /// SQLite itself runs the statements, so they may edit sqlite_schema.
   virtual bool is_sqlite_file() const { return false; }
+  /// It takes owners and grants, as PRAGMA rights.
+  virtual bool keeps_rights() const { return false; }
 };
 
 struct DumpOptions {
@@ -65,6 +67,7 @@ class DumpText final : public DumpSink {
   Result<void> rows_of(std::string_view insert, size_t columns) override;
   Result<void> row(std::span<const sql::ValueView> values) override;
   Result<void> end();
+  bool keeps_rights() const override { return true; }
 
  private:
   std::function<Result<void>(std::string_view)> write_;

@@ -666,6 +666,7 @@ SqlResult<Outcome> Executor::run_planned(const Request& request, RowSink& sink, 
     counters.changes = 0;
     return std::unexpected(read_only_session());
   }
+  if (auto may = bound->plan->changes() ? permits_waivers(*bound->plan, request.sql) : SqlResult<void>{}; !may) return std::unexpected(may.error());
   if (auto may = is_nested() && bound->plan->changes() ? may_write_within() : SqlResult<void>{}; !may) return std::unexpected(may.error());
   const Plan& plan = *bound->plan;
   const Restore is_running{bound->plan->is_running, true};

@@ -202,7 +202,7 @@ class Executor {
   /// Before a nested definition. 0A000.
   SqlResult<void> may_define_within();
   /// As Session::as_owner().
-  SqlResult<void> as_owner(uint64_t view, const std::function<void(uint64_t)>& body);
+  SqlResult<void> as_owner(uint64_t object, const std::function<void(uint64_t)>& body);
   /// Triggers that wait for the commit; false: only those that are no longer deferred.
   SqlResult<void> run_deferred_triggers(bool all = true);
   ProgramTriggers& program_triggers() { return triggers_; }
@@ -223,7 +223,16 @@ class Executor {
   uint64_t role() const { return role_; }
   /// As they are now (SE10), whatever schema the transaction sees. refused: the role is gone.
   Result<const Rights*> rights();
-  const Access& roles() const;
+  /// The same for any role.
+  Result<Rights> rights_of(uint64_t role);
+  /// The catalog of the main database, which has the roles. Errors: of env::Meta.
+  Result<Catalog*> role_catalog();
+  /// The cluster's roles as they are now. Errors: of env::Meta.
+  Result<std::shared_ptr<const Access>> roles();
+  /// As Session::may_lock_rows().
+  SqlResult<void> may_lock_rows(const std::string& relation, const Rights& rights, int depth = 0);
+  /// PRAGMA foreign_keys, by the session's role.
+  void use_foreign_keys(bool on);
   /// In lower case, the tables, views and indexes of the present schema that the role has no right to at all, which nobody tells it of (SE9).
   /// nullptr: it sees everything.
   std::shared_ptr<const std::set<std::string>> hidden();
@@ -248,6 +257,8 @@ class Executor {
   LockLimits lock_limits;
   std::string migration;           // PRAGMA migration: that the client was written for; empty: it does not say
   bool foreign_keys = true;        // PRAGMA foreign_keys
+  uint64_t keys_waived_by = everybody;      // the role that has turned foreign keys off (SE17)
+  uint64_t triggers_waived_by = everybody;  // the role that has turned triggers off
   bool asked_for_foreign_keys = false;  // it has been set to ON
   bool query_only = false;         // PRAGMA query_only
   bool defer_foreign_keys = false; // PRAGMA defer_foreign_keys, until the transaction ends
@@ -354,6 +365,7 @@ class Executor {
   Result<void> catch_up();
   bool minds(const InDoubtSchema& doubt) const;
   SqlResult<void> permits(const ParsedStatement& s);
+  SqlResult<void> permits_waivers(Plan& plan, std::string_view sql);
   SqlResult<std::shared_ptr<Plan>> make_secured_plan(const ParsedStatement& s, SqlError refusal);
   SqlResult<void> admits(const Plan& plan);
   Result<void> still_permits();

@@ -12,10 +12,6 @@
 
 namespace ddb::sql {
 
-namespace {
-const Access no_access;
-}
-
 void Executor::act_as(uint64_t role) {
   role_ = role;
   planner_.plan_for(role);
@@ -37,9 +33,33 @@ void Executor::act_as(uint64_t role) {
   if (schema_) planner_.use_schema(*schema_);  // plans were made for another one
 }
 
-const Access& Executor::roles() const {
-  const auto schema = options_.roles != nullptr ? options_.roles->schema() : present_schema();
-  return schema->access ? *schema->access : no_access;
+Result<Catalog*> Executor::role_catalog() {
+  if (options_.roles != nullptr) return options_.roles;
+  return options_.open_roles ? options_.open_roles() : &catalog_;
+}
+
+Result<std::shared_ptr<const Access>> Executor::roles() {
+  const auto main = role_catalog();
+  return main ? (*main)->access() : std::unexpected(main.error());
+}
+
+Result<Rights> Executor::rights_of(uint64_t role) {
+  if (role == everybody) return Rights{};
+  const auto all = roles();
+  const auto grants = all ? catalog_.access() : all;
+  if (!grants) return std::unexpected(grants.error());
+  auto told = Rights::of(**all, *grants, role);
+  if (!told) return fail(Code::refused, "this session's role does not exist any more", "log in as another");
+  if (draft_) {
+    std::set<uint64_t> own;
+    const auto schema = present_schema(), shared = catalog_.schema(migration);
+    for (const auto& [id, table] : schema->tables)
+      if (!shared->tables.contains(id)) own.insert(id);
+    for (const auto& [id, view] : schema->views)
+      if (!shared->views.contains(id)) own.insert(id);
+    told->add_own(std::move(own));
+  }
+  return *std::move(told);
 }
 
 /// When they change, plans are judged anew.
@@ -47,23 +67,14 @@ Result<const Rights*> Executor::rights() {
   if (role_ == everybody) return &rights_;
   auto grants = catalog_.access();
   if (!grants) return std::unexpected(grants.error());
-  auto roles = options_.roles != nullptr ? options_.roles->access() : grants;
+  auto roles = options_.roles != nullptr || options_.open_roles ? this->roles() : grants;
   if (!roles) return std::unexpected(roles.error());
   const auto same = [](const auto& a, const auto& b) { return a == b || (a && *a == *b); };
   const bool unchanged = same(roles_, *roles) && same(grants_, *grants);
   const auto schema = present_schema();
   if (unchanged && rights_in_ == schema) return &rights_;
-  auto told = Rights::of(**roles, *grants, role_);
-  if (!told) return fail(Code::refused, "this session's role does not exist any more", "log in as another");
-  if (draft_) {
-    std::set<uint64_t> own;
-    const auto shared = catalog_.schema(migration);
-    for (const auto& [id, table] : schema->tables)
-      if (!shared->tables.contains(id)) own.insert(id);
-    for (const auto& [id, view] : schema->views)
-      if (!shared->views.contains(id)) own.insert(id);
-    told->add_own(std::move(own));
-  }
+  auto told = rights_of(role_);
+  if (!told) return std::unexpected(told.error());
   if (!unchanged) {
     ++rights_changes_;
     if (schema_) planner_.use_schema(*schema_);
@@ -168,6 +179,46 @@ SqlResult<void> Executor::permits(const ParsedStatement& s) {
                                    {}},
                                   "42501",
                                   std::nullopt});
+}
+
+void Executor::use_foreign_keys(bool on) {
+  foreign_keys = asked_for_foreign_keys = on;
+  keys_waived_by = on || options_.is_adopted ? everybody : role_;
+}
+
+/// SE17. The verdict stays with the plan, so a load pays for it once for each table.
+SqlResult<void> Executor::permits_waivers(Plan& plan, std::string_view sql) {
+  Waivers waivers;
+  if (!foreign_keys) waivers.foreign_keys = keys_waived_by;
+  if (!stages_.uses_triggers()) waivers.triggers = triggers_waived_by;
+  if (!waivers.need_rights() || waivers == plan.waivers || plan.kind > StatementKind::erase) return {};
+  const auto of_keys = rights_of(keys_waived_by), of_triggers = rights_of(triggers_waived_by);
+  if (!of_keys || !of_triggers) return std::unexpected(to_sql_error((of_keys ? of_triggers : of_keys).error()));
+  if (!of_keys->everything() || !of_triggers->everything()) {
+    const Authorizer::Waiving by{waivers.foreign_keys ? &*of_keys : nullptr, waivers.triggers ? &*of_triggers : nullptr};
+    if (auto may = judge().permits_waivers(parse_statement(sql), schema_, by); !may) return may;
+  }
+  plan.waivers = waivers;
+  return {};
+}
+
+/// A view's rows are those of its tables, which are locked with the rights of the view's owner.
+SqlResult<void> Executor::may_lock_rows(const std::string& relation, const Rights& rights, int depth) {
+  constexpr int depth_max = 32;  // the authorizer refuses deeper views
+  if (rights.everything() || depth > depth_max || (depth == 0 && temporary_.owns("", relation))) return {};
+  const auto schema = present_schema();
+  const Table* const table = schema->find_table(relation);
+  const View* const view = table == nullptr ? schema->find_view(relation) : nullptr;
+  if (table == nullptr && view == nullptr) return {};
+  if (!rights.may_some(Right::update, table != nullptr ? table->id : view->id))
+    return std::unexpected(SqlError{denied(table != nullptr ? "table" : "view", relation, Right::update), "42501", std::nullopt});
+  if (view == nullptr) return {};
+  const auto owner = rights_of(rights.has_made(view->id) ? role_ : grants_->owner_of(view->id));
+  if (!owner) return std::unexpected(to_sql_error(owner.error()));
+  const ParsedStatement s = parse_statement(view->sql);
+  for (const SourceName& source : sources_of(s))
+    if (auto may = may_lock_rows(s.name(source.name), *owner, depth + 1); !may) return may;
+  return {};
 }
 
 /// SE13. The plan is kept for the statement's own text, and like every plan only as long as the schema, the role and its rights stay.

@@ -48,8 +48,9 @@ SqlResult<StatementResult> Session::query_within(std::string_view sql, std::span
 
 bool Session::is_running() const { return impl_ && impl_->executor.is_running(); }
 
-SqlResult<void> Session::as_owner(uint64_t view, const std::function<void(uint64_t)>& body) {
-  return impl_->executor.as_owner(view, body);
+SqlResult<void> Session::as_owner(uint64_t object, const std::function<void(uint64_t)>& body) {
+  if (auto settled = impl_->settle(); !settled) return settled;
+  return impl_->executor.as_owner(object, body);
 }
 
 /// BEGIN keeps the transaction of the running statement open behind it.
@@ -241,11 +242,12 @@ std::optional<SqlResult<Value>> Executor::marked_call(std::vector<ValueView>& ar
   return refuse("the query stops for a call");
 }
 
-SqlResult<void> Executor::as_owner(uint64_t view, const std::function<void(uint64_t)>& body) {
+SqlResult<void> Executor::as_owner(uint64_t object, const std::function<void(uint64_t)>& body) {
   const auto grants = catalog_.access();
   if (!grants) return std::unexpected(to_sql_error(grants.error()));
   // One that is not committed has no owner yet, which would mean all rights.
-  const uint64_t role = catalog_.schema(migration)->views.contains(view) ? (*grants)->owner_of(view) : role_;
+  const auto shared = catalog_.schema(migration);
+  const uint64_t role = shared->views.contains(object) || shared->tables.contains(object) ? (*grants)->owner_of(object) : role_;
   if (role == role_) return body(role), SqlResult<void>{};
   const auto become = [this](uint64_t next) {
     role_ = next;

@@ -10,6 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "sql/access/rights.hpp"
 #include "sql/by_key.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -73,6 +74,7 @@ struct Plan {
   Assigned assigned{};                          // known if there are any
   std::optional<RowChange> rows{};              // it runs row by row
   uint64_t role = everybody;                    // whose rights it was made with
+  Waivers waivers{};                            // under which it was last found to be allowed
   bool is_running = false;
   std::shared_ptr<Plan> next{};                 // of the same text: for another role, or for a run within this one's
 

@@ -117,8 +117,8 @@ SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool
   const std::string& name = s.head.pragma.name;
   // As in SQLite, foreign_keys is a no-op inside a transaction.
   if (name == "foreign_keys") {
-    if (s.head.pragma.assigns && !in_transaction) executor.asked_for_foreign_keys = is_true(s.head.pragma.value);
-    return switch_setting(s, executor.foreign_keys, !in_transaction);
+    if (s.head.pragma.assigns && !in_transaction) executor.use_foreign_keys(is_true(s.head.pragma.value));
+    return switch_setting(s, executor.foreign_keys, false);
   }
   if (name == "disabled_mechanisms") return pragma_mechanisms(s, executor);
   if (name == "query_only") return switch_setting(s, executor.query_only, true);

@@ -58,7 +58,7 @@ SqlResult<StatementResult> Session::Impl::execute_any(const Request& request, De
     case StatementKind::insert:
     case StatementKind::update:
     case StatementKind::erase:
-      if (s.head.dml.table.starts_with("sqlite_") || s.head.dml.table.starts_with("SQLITE_")) {
+      if (same_name(std::string_view{s.head.dml.table}.substr(0, 7), "sqlite_")) {
         if (auto may = may_administer("a change of SQLite's own tables"); !may) return std::unexpected(may.error());
       }
       if (auto changed = change_system_table(s)) return *std::move(changed);
@@ -99,12 +99,11 @@ SqlResult<StatementResult> Session::Impl::execute_parsed(const ParsedStatement& 
         return std::unexpected(may.error());
       }
       const auto before = catalog.schema();
+      const auto drafted = executor.present_schema();
       auto defined = define(s);
       const bool makes = defined && s.head.kind == StatementKind::create && !s.head.object.empty();
-      if (makes && open) {
-        if (!before_making) before_making = before;
-        own_names.push_back(s.head.object.back());
-      }
+      if (makes && open && !before_making) before_making = before;
+      if (defined && open) note_maker(s, *drafted);
       note_for_audit(s.head.tag, s, defined);
       const auto owned = makes && !open ? own_new(*before, {s.head.object.back()}) : SqlResult<void>{};
       return owned ? std::move(defined) : std::unexpected(owned.error());
@@ -351,10 +350,13 @@ Result<void> Session::migration(const std::string& name) {
   if (auto settled = impl_->settle(); !settled) return std::unexpected(settled.error().error);
   return impl_->choose_migration(name);
 }
-Result<void> Session::mind(bool foreign_keys, bool triggers) {
+Result<void> Session::mind(bool foreign_keys, bool triggers, uint64_t by) {
   if (auto settled = impl_->settle(); !settled) return std::unexpected(settled.error().error);
   impl_->executor.foreign_keys = foreign_keys;
-  return impl_->executor.use_triggers(triggers);
+  impl_->executor.keys_waived_by = foreign_keys ? everybody : by;
+  auto used = impl_->executor.use_triggers(triggers);
+  if (used) impl_->executor.triggers_waived_by = triggers ? everybody : by;
+  return used;
 }
 SqlResult<void> Session::defer_constraints(bool defer) {
   if (auto settled = impl_->settle(); !settled) return settled;

@@ -23,6 +23,7 @@ namespace ddb::sql {
 class Catalog;
 class PausingRows;
 class PolicyReader;
+class Rights;
 class Routines;
 class RowWatcher;
 class WriteTurn;
@@ -76,6 +77,10 @@ struct SessionOptions {
   std::function<void(TriggerPass)> triggers_run = {};
   uint64_t role = everybody;   // whose rights statements have; everybody: all that there are
   Catalog* roles = nullptr;    // of the main database, which has them, if this is another; outlives the session
+  /// In place of `roles`: opens the main database when a statement first needs a role. May suspend the caller.
+  std::function<Result<Catalog*>()> open_roles = {};
+  /// The database was a SQLite file, so PRAGMA foreign_keys needs no rights (SE17).
+  bool is_adopted = false;
   RowWatcher* watcher = nullptr;  // outlives the session
   Routines* routines = nullptr;   // the same; nullptr: as make_routines() says
   PolicyReader* policies = nullptr;  // the same; nullptr: statements that row-level security applies to are refused (SE13)
@@ -118,8 +123,8 @@ class Session {
   /// A statement has called a function or a trigger, so execute() and describe() are nested in it (write/routines.hpp). They cannot end the
   /// transaction then. BEGIN keeps that open behind the statement, which definitions need.
   bool is_running() const;
-  /// The statements of `body` have the rights of the view's owner, whom it is told. refused: that role is gone.
-  SqlResult<void> as_owner(uint64_t view, const std::function<void(uint64_t role)>& body);
+  /// The statements of `body` have the rights of the owner of a table or view, whom it is told. refused: that role is gone.
+  SqlResult<void> as_owner(uint64_t object, const std::function<void(uint64_t role)>& body);
   /// For a function that the running statement has called: a query in the same transaction. Other statements are refused.
   SqlResult<Description> describe_within(std::string_view sql);
   SqlResult<StatementResult> query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink);
@@ -186,8 +191,9 @@ class Session {
   /// Later changes commit only while the gateway has this lease, because the client's locks depend on it; otherwise they fail with conflict.
   /// Zero: the client has no locks.
   void only_under(LeaseId lease);
-  /// Whether foreign keys are kept, and triggers run, for rows that are changed from now on. Between statements.
-  Result<void> mind(bool foreign_keys, bool triggers);
+  /// Whether foreign keys are kept, and triggers run, for rows that are changed from now on. Between statements. Changes are refused
+  /// if they would skip a foreign key or trigger of a table that the role `by` does not own (SE17).
+  Result<void> mind(bool foreign_keys, bool triggers, uint64_t by = everybody);
   /// SET CONSTRAINTS ALL: looks at the deferred foreign keys now, and from now on after each statement; or at the commit again.
   SqlResult<void> defer_constraints(bool defer);
   /// The same for one UNIQUE by its name; that of a foreign key lets all of them wait for the commit, or does nothing.
@@ -202,6 +208,12 @@ class Session {
   bool has_changed(BytesView prefix) const;
   /// SET ROLE: whose rights statements have from now on. Not in a transaction.
   void act_as(uint64_t role);
+  /// The present rights of the session's role; valid until the next call of the session. refused: the role is gone.
+  Result<const Rights*> rights();
+  /// 42501: the role lacks UPDATE, which FOR UPDATE and its weaker forms need, on one of these tables or views.
+  SqlResult<void> may_lock_rows(std::span<const std::string> relations);
+  /// Makes a role the owner of the database, at once. The caller has checked the right to do so. Errors: of env::Meta.
+  Result<void> give_database(uint64_t role);
   /// As the option `roles`, from the next statement on.
   void find_roles_in(Catalog& main);
   /// In lower case, tables, views and indexes that nobody is to tell the client of: the role has no right to them at all (SE9). nullptr:

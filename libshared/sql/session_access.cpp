@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/access/grants.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/session_impl.hpp"
 
@@ -143,14 +144,24 @@ SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Del
   return done;
 }
 
+SqlResult<void> Session::Impl::find_roles() {
+  const auto main = executor.role_catalog();
+  if (!main) return std::unexpected(to_sql_error(main.error()));
+  if (*main != &catalog) options.roles = *main;
+  return {};
+}
+
 /// In a transaction it happens when that has committed, with what it has made; what is wrong with it is said now.
 SqlResult<StatementResult> Session::Impl::change_access(const ParsedStatement& s, const AccessStatement& statement) {
   StatementResult result = result_of(s);
   result.tag = statement.tag;
   result.kind = StatementKind::other;
+  if (auto found = find_roles(); !found) return std::unexpected(found.error());
   if (statement.kind == AccessKind::self) {
+    const auto roles = executor.roles();
+    if (!roles) return std::unexpected(to_sql_error(roles.error()));
     std::string state;
-    const auto next = role_to_be(s, executor.roles(), options.role, state);
+    const auto next = role_to_be(s, **roles, options.role, state);
     if (!next) return std::unexpected(SqlError{next.error(), state, std::nullopt});
     executor.act_as(*next);
     return result;
@@ -160,7 +171,8 @@ SqlResult<StatementResult> Session::Impl::change_access(const ParsedStatement& s
   const auto waits = open ? put_off_access(s, statement.kind) : false;
   if (!waits) return std::unexpected(waits.error());
   if (*waits) return result;
-  if (auto done = change_access_now(s.cut({0, s.tokens.size()}), statement.kind); !done) return std::unexpected(done.error());
+  if (auto done = change_access_now({std::string{s.cut({0, s.tokens.size()})}, statement.kind, executor.role()}); !done)
+    return std::unexpected(done.error());
   return result;
 }
 
@@ -196,7 +208,7 @@ SqlResult<bool> Session::Impl::put_off_access(const ParsedStatement& s, AccessKi
   const Access& known = options.roles != nullptr ? **roles : access;
   if (may) may = apply(s, {.schema = *schema, .roles = known, .rights = **rights, .salt = drawn_salt()}, access, state);
   if (!may) return std::unexpected(SqlError{may.error(), state, std::nullopt});
-  granted.push_back({std::string{s.cut({0, s.tokens.size()})}, kind});
+  granted.push_back({std::string{s.cut({0, s.tokens.size()})}, kind, executor.role()});
   replayable = false;
   return true;
 }
@@ -204,9 +216,9 @@ SqlResult<bool> Session::Impl::put_off_access(const ParsedStatement& s, AccessKi
 /// After the commit of a database whose roles the main one keeps. Returns the errors.
 std::vector<std::string> Session::Impl::drop_roles_elsewhere(const std::vector<Granted>& statements) {
   std::vector<std::string> wrong;
-  for (const auto& [text, kind] : statements)
-    if (kind == AccessKind::roles && options.roles != nullptr)
-      if (const auto done = change_access_now(text, kind); !done) wrong.push_back(done.error().error.message);
+  for (const Granted& statement : statements)
+    if (statement.kind == AccessKind::roles && options.roles != nullptr)
+      if (const auto done = change_access_now(statement); !done) wrong.push_back(done.error().error.message);
   return wrong;
 }
 
@@ -223,51 +235,69 @@ void Session::Impl::note_for_audit(std::string_view tag, const ParsedStatement& 
   options.audit(tag, object, done ? nullptr : &done.error().error);
 }
 
-SqlResult<void> Session::Impl::change_access_now(std::string_view text, AccessKind kind) {
-  const auto rights = executor.rights();
-  if (!rights) return std::unexpected(to_sql_error(rights.error()));
-  const ParsedStatement s = parse_statement(text);
-  Catalog& keeper = kind == AccessKind::roles && options.roles != nullptr ? *options.roles : catalog;
+SqlResult<void> Session::Impl::change_access_now(const Granted& statement) {
+  const auto rights = executor.rights_of(statement.role);
+  const auto known = rights ? executor.roles() : std::unexpected(rights.error());
+  if (!known) return std::unexpected(to_sql_error(known.error()));
+  const ParsedStatement s = parse_statement(statement.text);
+  Catalog& keeper = statement.kind == AccessKind::roles && options.roles != nullptr ? *options.roles : catalog;
   const Bytes salt = drawn_salt();
   if (salt.empty()) return refuse("the system has no random numbers");
   std::string state = "HY000";
   const auto done = keeper.change_access([&](const Schema& now, Access& access) {
-    const Access roles = options.roles != nullptr ? executor.roles() : access;
-    return apply(s, {.schema = now, .roles = roles, .rights = **rights, .salt = salt}, access, state);
+    const Access roles = options.roles != nullptr && statement.kind != AccessKind::roles ? **known : access;
+    return apply(s, {.schema = now, .roles = roles, .rights = *rights, .salt = salt}, access, state);
   });
   if (done) return {};
   const bool own = done.error().code == Code::refused || done.error().code == Code::usage;
   return std::unexpected(own ? SqlError{done.error(), state, std::nullopt} : to_sql_error(done.error()));
 }
 
+/// An object without an owner would run its triggers and queries with all rights, so the maker follows it through a rename.
+void Session::Impl::note_maker(const ParsedStatement& s, const Schema& before) {
+  const auto after = executor.present_schema();
+  if (s.head.kind == StatementKind::create && !s.head.object.empty()) {
+    const std::string& name = s.head.object.back();
+    const auto has_it = [&](const Schema& schema) {
+      return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr;
+    };
+    if (!has_it(before) && has_it(*after)) makers[to_lower(name)] = executor.role();
+  }
+  if (s.head.kind != StatementKind::alter) return;
+  const uint64_t id = object_changed_by(s, before);
+  if (!before.tables.contains(id) || !after->tables.contains(id)) return;
+  if (const auto maker = makers.find(to_lower(before.tables.at(id).name)); maker != makers.end())
+    makers[to_lower(after->tables.at(id).name)] = maker->second;
+}
+
 bool Session::Impl::changes_access() const {
   const auto access = catalog.schema()->access;
-  const bool owns = !own_names.empty() && (executor.role() != everybody || (access && !access->defaults.empty()));
+  const bool owns = std::ranges::any_of(
+      makers, [&](const auto& made) { return made.second != everybody || (access && !access->defaults.empty()); });
   return owns || !granted.empty() || (access && !rebuilt.empty());
 }
 
 /// Uses the schema and roles of the commit, because what a GRANT names may have been dropped since.
 Result<void> Session::Impl::edit_access(const Schema& after, Access& access, std::string& state) {
   inherit_access(rebuilt, after, access);
-  std::vector<uint64_t> objects;
-  for (const std::string& name : own_names) {
+  for (const auto& [name, maker] : makers) {
     const Table* const table = after.find_table(name);
     const View* const view = after.find_view(name);
-    if (table != nullptr && !before_making->tables.contains(table->id)) objects.push_back(table->id);
-    if (view != nullptr && !before_making->views.contains(view->id)) objects.push_back(view->id);
+    if (table != nullptr && !before_making->tables.contains(table->id)) own(access, after, {table->id}, maker);
+    if (view != nullptr && !before_making->views.contains(view->id)) own(access, after, {view->id}, maker);
   }
-  own(access, after, objects, executor.role());
-  const auto rights = executor.rights();
-  if (!rights) return std::unexpected(rights.error());
+  Result<Rights> rights;
   const auto elsewhere = options.roles != nullptr ? options.roles->access() : nullptr;
   if (!elsewhere) return std::unexpected(elsewhere.error());
-  for (const auto& [text, kind] : granted) {
+  for (const auto& [text, kind, role] : granted) {
     if (kind == AccessKind::roles && *elsewhere) continue;
+    if (rights->role() != role) rights = executor.rights_of(role);
+    if (!rights) return std::unexpected(rights.error());
     const ParsedStatement s = parse_statement(text);
     const Bytes salt = kind == AccessKind::roles ? drawn_salt() : Bytes{};
     if (kind == AccessKind::roles && salt.empty()) return fail(Code::failed, "the system has no random numbers");
     const auto apply_in = [&](const Schema& schema) {
-      return apply(s, {.schema = schema, .roles = *elsewhere ? **elsewhere : access, .rights = **rights, .salt = salt}, access,
+      return apply(s, {.schema = schema, .roles = *elsewhere ? **elsewhere : access, .rights = *rights, .salt = salt}, access,
                    state);
     };
     auto may = apply_in(after);
@@ -296,6 +326,22 @@ SqlResult<void> Session::Impl::own_new(const Schema& before, const std::vector<s
   return owned ? SqlResult<void>{} : std::unexpected(to_sql_error(owned.error()));
 }
 
+SqlResult<void> Session::may_lock_rows(std::span<const std::string> relations) {
+  const auto own = rights();
+  if (!own) return std::unexpected(to_sql_error(own.error()));
+  for (const std::string& relation : relations)
+    if (auto may = impl_->executor.may_lock_rows(relation, **own); !may) return may;
+  return {};
+}
+
+Result<void> Session::give_database(uint64_t role) {
+  return impl_->catalog.change_access([role](const Schema&, Access& access) {
+    set_owner(access, the_database, role);
+    return Result<void>{};
+  });
+}
+
+Result<const Rights*> Session::rights() { return impl_->executor.rights(); }
 void Session::act_as(uint64_t role) { impl_->executor.act_as(role); }
 std::shared_ptr<const std::set<std::string>> Session::hidden() const { return impl_->executor.hidden(); }
 }  // namespace ddb::sql

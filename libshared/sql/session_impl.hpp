@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -113,6 +114,12 @@ struct Session::Impl {
   StatementSqlResult pragma_migration(const ParsedStatement& s, Delivery& delivery);
   StatementSqlResult pragma_isolation(const ParsedStatement& s, Delivery& delivery);
 
+  // PRAGMAs about rights (session_rights.cpp).
+  StatementSqlResult pragma_rights(const ParsedStatement& s, Delivery& delivery);
+  StatementSqlResult restore_rights(const ParsedStatement& s);
+  StatementSqlResult pragma_stray_roles(const ParsedStatement& s, Delivery& delivery);
+  std::set<std::string> unrestored;  // the warnings of restore_rights() so far: a missing role is reported once
+
   // PRAGMA transaction_id (V6).
   StatementSqlResult pragma_transaction_id(const ParsedStatement& s, Delivery& delivery);
   SqlError in_view_of_name(SqlError error);
@@ -196,11 +203,16 @@ struct Session::Impl {
   struct Granted {
     std::string text;
     AccessKind kind;
+    uint64_t role;  // that has said it
   };
   StatementSqlResult change_access(const ParsedStatement& s, const AccessStatement& statement);
   SqlResult<bool> put_off_access(const ParsedStatement& s, AccessKind kind);
   std::vector<std::string> drop_roles_elsewhere(const std::vector<Granted>& statements);
-  SqlResult<void> change_access_now(std::string_view text, AccessKind kind);
+  SqlResult<void> change_access_now(const Granted& statement);
+  /// Sets options.roles, if another database has them.
+  SqlResult<void> find_roles();
+  /// After a definition in a transaction. `before`: the schema that it began with.
+  void note_maker(const ParsedStatement& s, const Schema& before);
   /// Whether the open transaction changes roles' rights, and how.
   bool changes_access() const;
   Result<void> edit_access(const Schema& after, Access& access, std::string& state);
@@ -251,7 +263,7 @@ struct Session::Impl {
   std::vector<Granted> granted;                  // GRANT and the like, which take effect with its commit
   Savepoints<size_t> granted_at;                 // how many there were
   std::shared_ptr<const Schema> before_making;   // before its first CREATE
-  std::vector<std::string> own_names;              // names of what it has created
+  std::map<std::string, uint64_t> makers;        // the roles that have created tables and views in it, by their names in lower case
   std::vector<Successor> rebuilt;                // which inherit owners and grants with its commit
 
   std::vector<std::pair<uint64_t, int64_t>> set_back_in_transaction;  // tables, with their highest numbers before

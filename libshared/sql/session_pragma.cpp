@@ -63,6 +63,8 @@ SqlResult<StatementResult> Session::Impl::pragma(const ParsedStatement& s, Deliv
   if (name == "transaction_isolation") return pragma_isolation(s, delivery);
   if (name == "migration") return pragma_migration(s, delivery);
   if (name == "transaction_id") return pragma_transaction_id(s, delivery);
+  if (name == "rights") return s.head.pragma.assigns ? restore_rights(s) : pragma_rights(s, delivery);
+  if (name == "stray_roles") return pragma_stray_roles(s, delivery);
   if (name == "statistics") return deliver(pragma_statistics(s, executor, catalog.statistics()), delivery);
   if (name == "table_groups" || is_group_request(s.head.pragma)) return pragma_groups(s, delivery);
   if (name == "foreign_key_check") return foreign_key_check(s, delivery);

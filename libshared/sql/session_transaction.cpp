@@ -20,7 +20,7 @@ void Session::Impl::close() {
   granted.clear();
   granted_at.clear();
   before_making.reset();
-  own_names.clear();
+  makers.clear();
   rebuilt.clear();
 }
 

@@ -18,6 +18,7 @@
 #include "gateway_threads.hpp"
 #include "gateway/all_gateways.hpp"
 #include "gateway/database_lock.hpp"
+#include "gateway/default_limits.hpp"
 #include "gateway/gateway.hpp"
 #include "gateway/gateway_metrics.hpp"
 #include "gateway/rpc_server.hpp"
@@ -192,12 +193,21 @@ class Daemon {
     return name == "password" ? gateway::Method::password : name == "certificate" ? gateway::Method::certificate : gateway::Method::trust;
   }
 
+  bool serves_other_machines() const {
+    const auto is_near = [](const net::Address& address) { return address.host.empty() || net::is_loopback(address); };
+    return !is_near(options_.listen) || !is_near(options_.pg) || !is_near(options_.http);
+  }
+
+  /// SE7: the file `required` ends --insecure, and with it the trust that nobody has asked for by name. A SIGHUP may bring it.
+  std::function<bool()> end_of_trust() const {
+    if (!options_.auth.empty() || !serves_other_machines() || !net::Keys::in_use()) return {};
+    return [keys = net::Keys::in_use()] { return !keys->plain_allowed(); };
+  }
+
   /// SE7.
   Result<gateway::Method> choose_method() const {
     if (!options_.auth.empty() && options_.auth != "trust") return method_of(options_.auth);
-    const auto is_near = [](const net::Address& address) { return address.host.empty() || net::is_loopback(address); };
-    const bool open = !is_near(options_.listen) || !is_near(options_.pg) || !is_near(options_.http);
-    if (!open || options_.insecure) return gateway::Method::trust;
+    if (!serves_other_machines() || options_.insecure) return gateway::Method::trust;
     if (options_.auth.empty()) return gateway::Method::password;
     return fail(Code::refused, "refuses to trust every client that reaches this machine", "give --auth password or certificate, or --insecure on a network that you trust");
   }
@@ -208,19 +218,22 @@ class Daemon {
     return {.door = {.method = method,
                      .access = [this] { return access(); },
                      .random = random_bytes,
-                     .unix_seconds = [] { return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch()).count(); }},
+                     .unix_seconds = [] { return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch()).count(); },
+                     .trust_has_ended = end_of_trust()},
             .now = net::Loop::now,
             .sleep = [this](Duration time) { gateway_.sleep(time); },
-            .told = [this, method](bool in, const gateway::LoginAttempt& who, const std::string& how) {
+            .told = [this](bool in, const gateway::LoginAttempt& who, const std::string& how) {
               if (!options_.audit.empty()) first_.audit_.info(fmt::format("log-in {} outcome={}", named(who), in ? "ok" : "refused"));
               const auto pairs = [&] { return fmt::format("role={} address={}", net::log_value(who.role), who.address.empty() ? "local" : who.address); };
               if (!in) log_.warning(fmt::format("event=log_in_refused {} reason={}", pairs(), net::log_value(how)));
-              else if (method != gateway::Method::trust) log_.debug(fmt::format("event=log_in {} by={}", pairs(), net::log_value(how)));
+              else if (log_ins_->method() != gateway::Method::trust) log_.debug(fmt::format("event=log_in {} by={}", pairs(), net::log_value(how)));
             },
             .audit = options_.audit.empty() ? decltype(gateway::LogIns::Room::audit){}
                                             : [this](const gateway::LoginAttempt& who, std::string_view tag, std::string_view object, const Error* error) {
                                                 first_.audit_.info(fmt::format("statement {} kind=\"{}\" object={} outcome={}", named(who), tag, sql::quote_name(object), error == nullptr ? "ok" : name_of(error->code)));
-                                              }};
+                                              },
+            .sessions = &sessions_,
+            .limits = &limits_};
   }
 
   /// Whoever asks to come in chooses the name, and is not to add words of his own to the line.
@@ -231,6 +244,8 @@ class Daemon {
     const auto method = choose_method();
     if (!method) return std::unexpected(method.error());
     log_ins_.emplace(room(*method));
+    if (is_first() && serves_other_machines() && log_ins_->method() == gateway::Method::trust)
+      log_.warning(cli::as_event("trust", "every client that reaches this machine has all rights: give --auth password"));
     const auto refused = [this](const std::string& line) { ++refused_, log_.warning(line); };
     const auto spawn = [this](std::function<void()> body) { gateway_.fibers().spawn(std::move(body)); };
     const auto sleep = [this](Duration time) { gateway_.sleep(time); };
@@ -476,6 +491,9 @@ class Daemon {
   gateway::Statements statements_{loop_, slow_log()};
   gateway::Gate gate_{loop_, gateway_.fibers(), statements_};
   gateway::AllGateways gateways_{{.meta = gateway_.meta(), .loop = loop_, .scheduler = gateway_.fibers(), .sleep = [this](Duration time) { gateway_.sleep(time); }}};
+  gateway::DefaultLimits limits_{gateway_.meta(), [this](std::function<void()> changed) {
+                                   gateway_.main().watch(gateway::session_defaults_key, {}, [changed](BytesView) { changed(); });
+                                 }};
   std::optional<gateway::LogIns> log_ins_;
   std::unique_ptr<gateway::RpcServer> rpc_;
   std::unique_ptr<pg::Server> pg_;

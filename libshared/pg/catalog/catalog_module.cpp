@@ -17,10 +17,13 @@ struct KeptRows {
   std::shared_ptr<const sql::Schema> of;
   std::shared_ptr<const sql::Access> roles;
   std::string user;
+  uint64_t role = sql::everybody;
   std::string zone;  // in which views show their moments
   std::shared_ptr<const sql::ListRows> rows;
 
-  bool made_from(const KeptRows& now) const { return of == now.of && roles == now.roles && user == now.user && zone == now.zone; }
+  bool made_from(const KeptRows& now) const {
+    return of == now.of && roles == now.roles && user == now.user && role == now.role && zone == now.zone;
+  }
 };
 
 /// nullptr: it never has a row here.
@@ -39,6 +42,7 @@ int add(sqlite3* db, Environment* environment, const SystemRelation& relation) {
     KeptRows now{.of = environment->schema(),
                  .roles = environment->access ? environment->access() : nullptr,
                  .user = environment->user,
+                 .role = environment->role,
                  .zone = environment->settings->get("TimeZone").value_or(""),
                  .rows = nullptr};
     if (!table->is_volatile && kept->made_from(now)) return kept->rows;

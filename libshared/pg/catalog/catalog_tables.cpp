@@ -10,6 +10,7 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/extensions.hpp"
+#include "sql/access/grants.hpp"
 #include "sql/catalog/expiry_rule.hpp"
 #include "sql/catalog/row_security.hpp"
 #include "sql/parse/head.hpp"
@@ -277,9 +278,13 @@ void pg_extension(Rows& out, const Schema& schema) {
     if (one.is_installed(schema)) out.add({one.oid, one.name, owner, catalog_namespace, !one.is_language(), one.version});
 }
 
-void pg_database(Rows& out, const Schema&) {
+/// Each database stores its own owner, so only that of the present one is known. pg_dump asks for no other.
+void pg_database(Rows& out, const Schema& schema) {
+  const uint64_t role = schema.access ? sql::database_owner(*schema.access) : sql::everybody;
+  const int64_t own = roles_of(out.environment).find(role) != nullptr ? role_oid(role) : owner;
   for (const auto& [name, oid] : databases_of(out.environment))
-    out.add({oid, name, owner, 6, "c", false, true, -1, 0, 1, 1663, "C.UTF-8", "C.UTF-8"});
+    out.add(
+        {oid, name, name == out.environment.database ? own : owner, 6, "c", false, true, -1, 0, 1, 1663, "C.UTF-8", "C.UTF-8"});
 }
 
 void pg_tablespace(Rows& out, const Schema&) { out.add({1663, "pg_default", owner}); }

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "pg/catalog/session_defaults.hpp"
+#include "gateway/session_defaults.hpp"
 #include "pg/catalog/values.hpp"
 
 namespace ddb::pg {
@@ -11,6 +11,7 @@ namespace ddb::pg {
 namespace {
 
 using namespace catalog;
+using gateway::read_defaults, gateway::SessionDefaults;
 
 struct ShownRole {
   int64_t oid;
@@ -35,9 +36,10 @@ Datum valid_until(const sql::Role& role) {
   return fmt::format("{:%Y-%m-%d %H:%M:%S}+00", fmt::gmtime(static_cast<std::time_t>(role.valid_until)));
 }
 
-/// Nobody may see one. The views that everybody reads in PostgreSQL have stars.
-Datum hidden_password(const Rows& out) {
-  return only_if(out.relation.name == "pg_roles" || out.relation.name == "pg_user", "********");
+/// Only superusers see verifiers. The views that everybody reads in PostgreSQL have stars.
+Datum shown_password(const Rows& out, const sql::Role& role) {
+  if (out.relation.name == "pg_roles" || out.relation.name == "pg_user") return "********";
+  return only_if(is_superuser(out.environment) && !role.verifier.empty(), role.verifier);
 }
 
 /// And pg_authid.
@@ -46,7 +48,7 @@ void pg_roles(Rows& out, const Schema&) {
     out.add("oid, rolname, rolsuper, rolinherit, rolcanlogin", {oid, role.name, role.superuser, role.inherits, role.login});
     out.set("rolcreaterole, rolcreatedb", {role.creates_roles || role.superuser, role.creates_databases || role.superuser});
     out.set("rolreplication, rolbypassrls", {false, role.superuser || role.bypasses_policies});
-    out.set("rolconnlimit, rolpassword, rolvaliduntil", {role.connections_max, hidden_password(out), valid_until(role)});
+    out.set("rolconnlimit, rolpassword, rolvaliduntil", {role.connections_max, shown_password(out, role), valid_until(role)});
   }
 }
 
@@ -55,7 +57,7 @@ void pg_user(Rows& out, const Schema&) {
   for (const auto& [oid, role] : shown_roles(out.environment))
     if (role.login)
       out.add({role.name, oid, role.creates_databases || role.superuser, role.superuser, false,
-               role.superuser || role.bypasses_policies, hidden_password(out), valid_until(role)});
+               role.superuser || role.bypasses_policies, shown_password(out, role), valid_until(role)});
 }
 
 /// Of those who may not.

@@ -128,6 +128,9 @@ struct SequenceCommand {
 struct DisableTriggers {
   bool of_keys = false;
   bool of_triggers = false;
+  uint64_t by = sql::everybody;  // the role that has said so
+
+  bool operator==(const DisableTriggers&) const = default;
 };
 /// ALTER TABLE, one change after the other.
 struct AlterCommand {

@@ -9,7 +9,7 @@
 
 namespace ddb::pg {
 
-constexpr std::string_view query_suffix = "$query";
+constexpr std::string_view query_suffix = sql::materialized_query_suffix;
 
 /// What the view of its query is called.
 inline std::string query_name(std::string_view materialized) { return std::string{materialized}.append(query_suffix); }

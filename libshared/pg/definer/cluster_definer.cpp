@@ -6,6 +6,7 @@
 
 #include "base/overloaded.hpp"
 #include "pg/define/names.hpp"
+#include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/rights.hpp"
 
@@ -26,49 +27,80 @@ std::string ClusterDefiner::define_database(const DatabaseCommand& command, bool
   std::string tag = command.creates ? "CREATE DATABASE" : "DROP DATABASE";
   if (!state().surroundings.databases.connect) stop("0A000", tag + " is not supported here");
   if (!is_own(alone)) stop("25001", tag + " cannot run inside a transaction block");
-  if (!command.creates && command.name == state().environment.database) stop("55006", "cannot drop the currently open database");
-  const auto access = state().roles();
-  const sql::Role* const role = login_role(access);
-  if (!is_superuser() && (role == nullptr || !role->creates_databases))
-    stop("42501", command.creates ? "permission denied to create database" : "must be owner of database " + command.name,
-         "it takes CREATEDB");
-  const DatabaseRoom& databases = state().surroundings.databases;
-  if (const auto done = command.creates ? databases.create(command.name) : databases.drop(command.name); !done) {
-    if (!command.if_exists || done.error().code != Code::not_found) stop(database_error(done.error()));
-    return skip(true, "3D000", is_missing("database", command.name)), tag;
-  }
-  // Scripts name owners that there are elsewhere.
-  const sql::Role* const named = access ? access->find(command.owner) : nullptr;
-  const sql::Role* const owner = named == nullptr ? role : named;
-  if (!command.creates) forget_defaults([&](const SessionDefaults& one) { return one.database == command.name; });
-  else if (owner != nullptr && !owner->superuser) own_database(command.name, owner->name);
+  if (command.creates) create_database(command);
+  else drop_database(command);
   return tag;
 }
 
-void ClusterDefiner::check_exists(const std::string& database) const {
-  const auto& names = state().surroundings.databases.names;
-  if (names && std::ranges::count(of_database(names()), database) == 0) stop("3D000", is_missing("database", database));
+void ClusterDefiner::create_database(const DatabaseCommand& command) {
+  const auto access = state().roles();
+  const sql::Role* const named = access ? access->find(command.owner) : nullptr;  // scripts name owners that there are elsewhere
+  check_may_give(named);
+  if (const auto done = state().surroundings.databases.create(command.name); !done) stop(database_error(done.error()));
+  const sql::Role* const owner = named == nullptr ? present_role(access) : named;
+  if (owner != nullptr && !owner->superuser) own_database(command.name, owner->id);
 }
 
-/// Who had it before may do there what he could.
-std::string ClusterDefiner::give_database(const DatabaseCommand& command) {
-  if (!is_superuser()) stop("42501", "must be owner of database " + command.name, "a superuser can do it");
-  if (command.name != state().environment.database) check_exists(command.name);
+void ClusterDefiner::drop_database(const DatabaseCommand& command) {
+  if (command.name == state().environment.database) stop("55006", "cannot drop the currently open database");
+  if (!is_superuser() && !exists(command.name)) return skip(command.if_exists, "3D000", is_missing("database", command.name));
+  check_owns(command.name);
+  if (const auto done = state().surroundings.databases.drop(command.name); !done) {
+    if (!command.if_exists || done.error().code != Code::not_found) stop(database_error(done.error()));
+    return skip(true, "3D000", is_missing("database", command.name));
+  }
+  forget_defaults([&](const SessionDefaults& one) { return one.database == command.name; });
+}
+
+bool ClusterDefiner::exists(const std::string& database) const {
+  const auto& names = state().surroundings.databases.names;
+  return !names || std::ranges::count(of_database(names()), database) > 0;
+}
+
+void ClusterDefiner::check_exists(const std::string& database) const {
+  if (!exists(database)) stop("3D000", is_missing("database", database));
+}
+
+bool ClusterDefiner::acts_as(uint64_t role) const {
   const auto access = state().roles();
-  const sql::Role* const owner = access ? access->find(command.owner) : nullptr;
-  if (owner != nullptr && !owner->superuser) own_database(command.name, owner->name);
+  const auto rights = access ? sql::Rights::of(*access, access, state().environment.role) : std::nullopt;
+  return role != sql::everybody && rights && rights->acts_as(role);
+}
+
+void ClusterDefiner::check_owns(const std::string& database) const {
+  if (is_superuser()) return;
+  const auto& connect = state().surroundings.databases.connect;
+  const Connected other = connect ? of_database(connect(database)) : Connected{};
+  const auto grants = other.schema ? other.schema()->access : state().roles();
+  if (!grants || !acts_as(sql::database_owner(*grants))) stop("42501", "must be owner of database " + database);
+}
+
+void ClusterDefiner::check_may_give(const sql::Role* owner) const {
+  if (is_superuser()) return;
+  const auto access = state().roles();
+  const sql::Role* const self = present_role(access);
+  if (self == nullptr || !self->creates_databases) stop("42501", "permission denied to create database", "it takes CREATEDB");
+  if (owner != nullptr && !acts_as(owner->id)) stop("42501", "must be member of role \"" + owner->name + "\"");
+}
+
+std::string ClusterDefiner::give_database(const DatabaseCommand& command) {
+  if (command.name != state().environment.database) check_exists(command.name);
+  check_owns(command.name);
+  const auto access = state().roles();
+  const sql::Role* const owner = !access ? nullptr : command.owner.empty() ? present_role(access) : access->find(command.owner);
+  if (owner == nullptr || !state().surroundings.databases.connect) return "ALTER DATABASE";
+  if (owner->id != state().environment.role) check_may_give(owner);
+  own_database(command.name, owner->id);
   return "ALTER DATABASE";
 }
 
-/// Who makes a database may do in it what he likes.
-void ClusterDefiner::own_database(const std::string& name, const std::string& role) {
+void ClusterDefiner::own_database(const std::string& name, uint64_t role) {
   const Connected made = of_database(state().surroundings.databases.connect(name));
   const auto here = state().surroundings.databases.connect(state().environment.database);
   if (!made.open_session && (!here || here->open_session))
     stop("0A000", "\"" + name + "\" is the main database", "connect to it");
   const auto session = must(made.open_session ? made.open_session({}) : state().surroundings.open_session({}));
-  must(session->execute(
-      fmt::format("GRANT ALL ON DATABASE {} TO {} WITH GRANT OPTION", sql::quote_name(name), sql::quote_name(role))));
+  must(session->give_database(role));
 }
 
 std::string ClusterDefiner::change_access(const AccessCommand& command) {
@@ -78,6 +110,13 @@ std::string ClusterDefiner::change_access(const AccessCommand& command) {
   must(session().execute(command.sql));
   const sql::Role* const renamed = access ? access->find(command.renamed) : nullptr;
   if (renamed != nullptr && sql::is_md5_verifier(renamed->verifier)) notice("MD5 password cleared because of role rename");
+  const auto after = state().roles();
+  if (const sql::Role* const now = renamed != nullptr ? after->find(renamed->id) : nullptr;
+      now != nullptr && state().environment.cluster != nullptr)
+    edit_defaults([&](std::vector<SessionDefaults>& known) {
+      for (SessionDefaults& one : known)
+        if (one.role == renamed->name) one.role = now->name;
+    });
   if (command.hashed)
     notice(Severity::warning, "01P01",
            "setting an MD5-encrypted password: whoever has read it can log in by it, so set the password itself soon");
@@ -104,6 +143,8 @@ std::string ClusterDefiner::define_defaults(DefaultsCommand command) {
                         [&](const ResetCommand& reset) { name = reset.name; }},
              command.setting);
   const bool all = sql::equal_nocase(name, "all") && std::holds_alternative<ResetCommand>(command.setting);
+  if (value && sql::same_name(name, "session_replication_role") && !is_superuser())
+    stop("42501", "permission denied to set parameter \"session_replication_role\"");
   if (!all) {
     Settings tried = state().settings;  // it is to be possible, and to be kept as it would be shown
     must(value ? tried.begin_with(name, *value) : tried.reset(name));
@@ -127,23 +168,17 @@ void ClusterDefiner::forget_defaults(const std::function<bool(const SessionDefau
     edit_defaults([&](std::vector<SessionDefaults>& known) { std::erase_if(known, gone); });
 }
 
-/// As PostgreSQL 15: a database's owner is who may create databases here; everybody decides about himself.
+/// As PostgreSQL 15: a database's settings are its owner's; a role's are its own, or for CREATEROLE unless it is a superuser.
 void ClusterDefiner::may_define_defaults(const DefaultsCommand& command) const {
   const auto access = state().roles();
-  const sql::Role* const self = login_role(access);
+  const sql::Role* const self = present_role(access);
   if (!command.role.empty() && access && !access->roles.empty() && access->find(command.role) == nullptr)
     stop("42704", is_missing("role", command.role));
   if (!command.database.empty()) check_exists(command.database);
-  const bool own = self != nullptr && self->name == command.role;
-  const auto rights =
-      self == nullptr ? std::nullopt : sql::Rights::of(*access, state().surroundings.schema()->access, state().login_role);
-  const bool owner = command.role.empty() && command.database == state().environment.database && rights &&
-                     rights->may_grant(static_cast<sql::Rightset>(sql::Right::create), sql::the_database);
-  const bool any =
-      self != nullptr && (command.role.empty() ? !command.database.empty() && self->creates_databases : self->creates_roles);
-  if (is_superuser() || own || owner || any) return;
-  stop("42501",
-       command.role.empty() && !command.database.empty() ? "must be owner of database " + command.database : "permission denied");
+  if (is_superuser()) return;
+  if (command.role.empty() && !command.database.empty()) return check_owns(command.database);
+  const sql::Role* const target = self != nullptr ? access->find(command.role) : nullptr;
+  if (target == nullptr || (target != self && (!self->creates_roles || target->superuser))) stop("42501", "permission denied");
 }
 
 }  // namespace ddb::pg

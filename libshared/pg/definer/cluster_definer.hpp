@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "pg/catalog/session_defaults.hpp"
+#include "gateway/session_defaults.hpp"
 #include "pg/definer/definer.hpp"
 
 namespace ddb::pg {
@@ -19,9 +19,19 @@ class ClusterDefiner : public Definer {
   std::string define_defaults(DefaultsCommand command);
 
  private:
+  using SessionDefaults = gateway::SessionDefaults;
+
+  void create_database(const DatabaseCommand& command);
+  void drop_database(const DatabaseCommand& command);
   std::string give_database(const DatabaseCommand& command);
   void check_exists(const std::string& database) const;
-  void own_database(const std::string& name, const std::string& role);
+  bool exists(const std::string& database) const;
+  /// 42501: the present role does not own the database, which has to exist.
+  void check_owns(const std::string& database) const;
+  /// 42501: the present role may not create a database for this owner, or give it one. nullptr: for itself.
+  void check_may_give(const sql::Role* owner) const;
+  bool acts_as(uint64_t role) const;
+  void own_database(const std::string& name, uint64_t role);
   void edit_defaults(const std::function<void(std::vector<SessionDefaults>&)>& change);
   void forget_defaults(const std::function<bool(const SessionDefaults&)>& gone);
   void may_define_defaults(const DefaultsCommand& command) const;

@@ -5,6 +5,7 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/names.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/access/rights.hpp"
 
 namespace ddb::pg {
 
@@ -13,9 +14,21 @@ void Definer::skip(bool conditional, const char* sqlstate, const std::string& me
   notice(Severity::notice, message.ends_with("already exists") ? sqlstate : "00000", message + ", skipping");
 }
 
-bool Definer::is_superuser() const {
-  const auto roles = state_.roles();
-  return state_.login_role == sql::everybody || (login_role(roles) != nullptr && login_role(roles)->superuser);
+bool Definer::is_superuser() const { return pg::is_superuser(state_.environment); }
+
+void Definer::check_owner(const sql::Table& table, const std::string& kind) {
+  if (table.id < temporary_ids && !must(connection_->rights())->owns(table.id))
+    stop("42501", "must be owner of " + kind + " " + table.name);
+}
+
+void Definer::as_owner(const sql::Table& table, const std::function<void()>& body) {
+  const uint64_t caller = state_.environment.role;
+  SqlResult<void> done;
+  must(connection_.as_owner(table.id, false, [&] {
+    if (state_.environment.role != caller) connection_->note_effect();  // the session would repeat the statements as the caller
+    done = define::caught(body);
+  }));
+  must(done);
 }
 
 std::string Definer::atomically(bool alone, const std::function<std::string()>& run) {
@@ -68,9 +81,8 @@ void Definer::switch_triggers(const std::string& table, const DisableTriggers& r
   const auto schema = with_temporaries();
   const sql::Table* const found = schema->find_table(table);
   if (found == nullptr) stop("42P01", is_missing("relation", table));
-  if (!is_superuser() && owner_oid(*schema, found->id) != role_oid(state_.login_role))
-    stop("42501", "must be owner of table " + table);
-  switches_.set(table, relief, transaction_.is_open());
+  check_owner(*found, "table");
+  switches_.set(table, {relief.of_keys, relief.of_triggers, state_.environment.role}, transaction_.is_open());
 }
 
 void Definer::move_rows(const std::string& sql) {

@@ -46,10 +46,14 @@ class Definer {
   /// An object is missing, or is there already. That is only a notice if the statement is `conditional`, by IF EXISTS or IF NOT EXISTS.
   void skip(bool conditional, const char* sqlstate, const std::string& message);
   /// nullptr: the client has logged in without one, or it is gone.
-  const sql::Role* login_role(const std::shared_ptr<const sql::Access>& roles) const {
-    return roles ? roles->find(state_.login_role) : nullptr;
+  const sql::Role* present_role(const std::shared_ptr<const sql::Access>& roles) const {
+    return roles ? roles->find(state_.environment.role) : nullptr;
   }
   bool is_superuser() const;
+  /// 42501: the present role does not own the table. `kind`: what the message calls it.
+  void check_owner(const sql::Table& table, const std::string& kind);
+  /// Runs `body` with the rights and the name of a table's owner.
+  void as_owner(const sql::Table& table, const std::function<void()>& body);
 
   /// Whether the statement is all there is in its transaction, and so has to commit it.
   bool is_own(bool alone) const { return alone && !transaction_.is_open(); }

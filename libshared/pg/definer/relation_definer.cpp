@@ -328,12 +328,12 @@ std::string RelationDefiner::reindex(const ReindexCommand& command) {
 
 std::string RelationDefiner::define_materialized(const MaterializedCommand& command, bool alone) {
   using Step = MaterializedCommand::Kind;
+  if (command.kind == Step::refresh) return refresh_materialized(command, alone);
   const bool own = is_own(alone);
   begin();
-  std::string tag = command.kind == Step::create    ? create_materialized(command)
-                    : command.kind == Step::refresh ? refresh_materialized(command)
-                    : command.kind == Step::drop    ? drop_materialized(command)
-                                                    : rename_materialized(command);
+  std::string tag = command.kind == Step::create ? create_materialized(command)
+                    : command.kind == Step::drop ? drop_materialized(command)
+                                                 : rename_materialized(command);
   if (own) commit();
   return tag;
 }
@@ -347,15 +347,38 @@ std::string RelationDefiner::create_materialized(const MaterializedCommand& comm
   return command.table.fills ? made : tag;
 }
 
-std::string RelationDefiner::refresh_materialized(const MaterializedCommand& command) {
+/// Releases before 0.4.0 gave only the table to a new owner, and not the view with its query.
+void RelationDefiner::match_owners(const std::string& materialized) {
+  const auto committed = state().surroundings.schema();
+  const auto roles = state().roles();
+  const sql::Table* const table = committed->find_table(materialized);
+  const sql::View* const query = find_query(*committed, materialized);
+  if (table == nullptr || query == nullptr || !committed->access || !roles) return;
+  const sql::Role* const owner = roles->find(committed->access->owner_of(table->id));
+  if (owner == nullptr || owner->superuser || owner->id == committed->access->owner_of(query->id)) return;
+  const std::string change = sql::quote_name(materialized) + " OWNER TO " + sql::quote_name(owner->name);
+  if (transaction().is_open() || !is_superuser())
+    stop("55000", "the query of materialized view \"" + materialized + "\" has another owner",
+         "a superuser can ALTER MATERIALIZED VIEW " + change);
+  must(session().execute("ALTER TABLE " + change));
+}
+
+std::string RelationDefiner::refresh_materialized(const MaterializedCommand& command, bool alone) {
   const std::string& name = command.names.front();
   const auto now = schema();
+  const sql::Table* const table = now->find_table(name);
   if (!has_relation(*now, name)) stop("42P01", is_missing("relation", name));
-  if (find_query(*now, name) == nullptr) stop("42809", "\"" + name + "\" is not a materialized view");
-  execute_own("DELETE FROM " + sql::quote_name(name));
+  if (table == nullptr || find_query(*now, name) == nullptr) stop("42809", "\"" + name + "\" is not a materialized view");
+  check_owner(*table, "materialized view");
+  match_owners(name);
   const std::string insertion = "INSERT INTO " + sql::quote_name(name) + " SELECT * FROM " + sql::quote_name(query_name(name));
-  if (command.filled) execute_own(must(planner().read(insertion))->sql());
-  return "REFRESH MATERIALIZED VIEW";
+  return atomically(alone, [&] {
+    as_owner(*table, [&] {
+      execute_own("DELETE FROM " + sql::quote_name(name));
+      if (command.filled) execute_own(must(planner().read(insertion))->sql());
+    });
+    return "REFRESH MATERIALIZED VIEW";
+  });
 }
 
 std::string RelationDefiner::drop_materialized(const MaterializedCommand& command) {
@@ -383,6 +406,9 @@ std::string RelationDefiner::rename_materialized(const MaterializedCommand& comm
   execute({"ALTER TABLE " + sql::quote_name(name) + " RENAME TO " + sql::quote_name(next),
            "DROP VIEW " + sql::quote_name(query->name),
            "CREATE VIEW " + sql::quote_name(query_name(next)) + " " + std::string{s.cut({3, s.tokens.size()})}});
+  const auto roles = state().roles();
+  if (const sql::Role* const owner = roles && now->access ? roles->find(now->access->owner_of(query->id)) : nullptr)
+    execute_own("ALTER VIEW " + sql::quote_name(query_name(next)) + " OWNER TO " + sql::quote_name(owner->name));
   return tag;
 }
 

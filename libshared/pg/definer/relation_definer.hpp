@@ -41,7 +41,8 @@ class RelationDefiner : public Definer {
   void drop_views_of(const std::string& gone);
   bool numbers_a_column(std::string_view sequence);
   std::string create_materialized(const MaterializedCommand& command);
-  std::string refresh_materialized(const MaterializedCommand& command);
+  std::string refresh_materialized(const MaterializedCommand& command, bool alone);
+  void match_owners(const std::string& materialized);
   std::string drop_materialized(const MaterializedCommand& command);
   std::string rename_materialized(const MaterializedCommand& command);
 

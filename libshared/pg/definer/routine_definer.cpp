@@ -331,9 +331,10 @@ std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alon
 }
 
 std::string RoutineDefiner::define_routine(const DropRuleCommand& command, bool alone) {
-  if (!define::caught(
-          [&] { run_together({"DROP TRIGGER " + sql::quote_name(stored_rule(command.name, command.table))}, alone); }))
-    skip(command.if_exists, "42704", is_missing("rule \"" + command.name + "\" for relation", command.table));
+  const auto dropped =
+      define::caught([&] { run_together({"DROP TRIGGER " + sql::quote_name(stored_rule(command.name, command.table))}, alone); });
+  if (!dropped && dropped.error().sqlstate == "42501") must(dropped);
+  if (!dropped) skip(command.if_exists, "42704", is_missing("rule \"" + command.name + "\" for relation", command.table));
   return "DROP RULE";
 }
 

@@ -6,7 +6,8 @@
 
 #include "pg/define/names.hpp"
 #include "pg/translate/view_source.hpp"
-#include "sql/access/statement.hpp"
+#include "sql/access/listing.hpp"
+#include "sql/access/rights.hpp"
 
 namespace ddb::pg {
 
@@ -25,18 +26,6 @@ bool lists_rows_of(const sql::View& view, const std::string& relation) {
          speaks_of(view.sql, relation) && !lists_all(kept_query(view));
 }
 
-void add_grants(const sql::Grant& grant, const std::string& view, const sql::Access& roles, std::vector<std::string>& out) {
-  using enum sql::Right;
-  if (has(grant.rights, restricted)) out.push_back("REVOKE EXECUTE ON FUNCTION " + view + " FROM PUBLIC");
-  const sql::Role* const role = roles.find(grant.role);
-  if (role == nullptr && grant.role != sql::everybody) return;
-  for (const sql::Right right : {select, insert, update, erase, truncate, references, trigger, execute})
-    if (has(grant.rights, right))
-      out.push_back(fmt::format("GRANT {} ON {}{} TO {}{}", to_string(right), right == execute ? "FUNCTION " : "", view,
-                                role == nullptr ? "PUBLIC" : sql::quote_name(role->name),
-                                has(grant.grantable, right) ? " WITH GRANT OPTION" : ""));
-}
-
 }  // namespace
 
 std::vector<std::string> kept_by_successor(const sql::View& view, const sql::Schema& schema, const SessionState& state) {
@@ -45,8 +34,7 @@ std::vector<std::string> kept_by_successor(const sql::View& view, const sql::Sch
   if (!schema.access) return out;
   const auto roles = state.roles() ? state.roles() : std::make_shared<const sql::Access>();
   const std::string name = sql::quote_name(view.name);
-  for (const sql::Grant& grant : schema.access->grants)
-    if (grant.object == view.id && grant.column == sql::all_columns) add_grants(grant, name, *roles, out);
+  std::ranges::move(sql::granting_statements(schema, *roles, view.id), std::back_inserter(out));
   const uint64_t owner = schema.access->owner_of(view.id);
   if (const sql::Role* const role = owner != state.environment.role ? roles->find(owner) : nullptr)
     out.push_back(fmt::format("ALTER VIEW {} OWNER TO {}", name, sql::quote_name(role->name)));

@@ -154,6 +154,7 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   const bool changes = changes_rows(statement);
   const auto of_caller = changes && connection_->is_running() ? std::optional{switches_.told()} : std::nullopt;
   auto ready = planner_.add_functions_for(statement);
+  if (ready && statement.locks()) ready = connection_->may_lock_rows(statement.written.locked);  // it may be a part of another
   if (ready && changes) ready = planner_.check_target(statement);
   if (ready && !connection_->is_running()) ready = connection_.isolate();
   if (ready && changes && switches_.any()) ready = switches_.mind(sql::parse_statement(statement.sql()).head.dml.table);

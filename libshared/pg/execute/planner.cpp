@@ -119,6 +119,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const Statement& whol
   if ((*made)->written.minds_locks)
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
   if (!(*made)->is_sql() || (*made)->kind != sql::StatementKind::select) return refuse("42601", "a SELECT is expected here");
+  if (auto runs = may_run(**made); !runs) return std::unexpected(runs.error());
   return made;
 }
 
@@ -176,7 +177,11 @@ SqlResult<void> Planner::may_run(const Statement& statement) const {
   if (state_.settings.parsed().read_only && writes(statement)) {
     return refuse("25006", "cannot execute this statement in a read-only transaction");
   }
-  return {};
+  if (statement.written.locked.empty()) return {};
+  if (state_.settings.parsed().read_only && statement.kind != StatementKind::explain)
+    return refuse("25006", "cannot lock rows in a read-only transaction");
+  if (auto opened = connection_.open(); !opened) return opened;
+  return connection_->may_lock_rows(statement.written.locked);
 }
 
 SqlResult<std::shared_ptr<Statement>> Planner::planned(std::string_view text, std::vector<uint32_t> types) {

@@ -1,5 +1,8 @@
 #include "pg/execute/statement_traits.hpp"
 
+#include "sql/access/statement.hpp"
+#include "sql/catalog/database_numbers.hpp"
+#include "sql/parse/group_request.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
@@ -15,6 +18,11 @@ bool is_one_of(const Command& command) {
 
 bool defines(StatementKind kind) { return kind >= StatementKind::create && kind <= StatementKind::alter; }
 
+bool stores(const sql::PragmaHead& pragma) {
+  return pragma.assigns && (sql::DatabaseNumbers::has(pragma) || sql::is_group_request(pragma) || pragma.name == "rights" ||
+                            pragma.name == "stray_roles");
+}
+
 }  // namespace
 
 uint64_t rows_in_tag(std::string_view tag) {
@@ -29,6 +37,7 @@ bool writes(const Statement& statement) {
   if (statement.is_sql() && (statement.kind == StatementKind::pragma || statement.kind == StatementKind::select ||
                              statement.kind == StatementKind::explain)) {
     const sql::ParsedStatement s = sql::parse_statement(statement.sql());
+    if (statement.kind == StatementKind::pragma && stores(s.head.pragma)) return true;
     for (size_t i = 0; i < s.tokens.size(); ++i) {
       if ((s.is(i, "nextval") || s.is(i, "setval")) && s.symbol(i + 1, "(")) return true;
       if (statement.kind == StatementKind::pragma && s.symbol(i, "=")) return true;
@@ -38,9 +47,17 @@ bool writes(const Statement& statement) {
   }
   if (const auto* script = std::get_if<ScriptCommand>(&statement.command))
     return script->tag != "ANALYZE" && script->tag != "VACUUM";
-  return changes_rows(statement) || defines(statement.kind) ||
-         is_one_of<TruncateCommand, CreateAsCommand, TypeCommand, MaterializedCommand, DefineCommand, CreateCommand>(
-             statement.command);
+  if (statement.is_sql() && statement.kind == StatementKind::other) {
+    const sql::ParsedStatement s = sql::parse_statement(statement.sql());
+    const auto access = sql::access_statement(s);
+    return access ? access->kind != sql::AccessKind::self : s.is(0, "TRUNCATE");
+  }
+  if (changes_rows(statement) || defines(statement.kind)) return true;
+  // A new kind of command counts as a write until it is listed. COPY, DO and EXECUTE are judged by what they run.
+  return !is_setting(statement.command) &&
+         !is_one_of<SqlCommand, LockCommand, BeginCommand, EndCommand, SetTransactionCommand, NoCommand, ConstraintsCommand,
+                    CopyCommand, DeclareCommand, FetchCommand, CloseCommand, PrepareCommand, ExecuteCommand, DeallocateCommand,
+                    ListenCommand, NotifyCommand, DoCommand, ReindexCommand>(statement.command);
 }
 
 bool is_setting(const Command& command) { return is_one_of<SetCommand, ResetCommand, ShowCommand, DiscardCommand>(command); }

@@ -6,7 +6,8 @@
 #include <array>
 #include <utility>
 
-#include "pg/catalog/session_defaults.hpp"
+#include "gateway/session_defaults.hpp"
+#include "pg/catalog/catalog.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -109,6 +110,9 @@ void Login::let_in(const Result<std::string>& proof) {
 }
 
 void Login::welcome(uint64_t role) {
+  if (const gateway::LogIns* const log_ins = state_.surroundings.log_ins)
+    if (const auto fits = log_ins->check_limit(role, state_.surroundings.process); !fits)
+      return output_.say_goodbye("53300", fits.error().message);
   state_.login_role = state_.environment.role = role;
   welcomed_ = true;
   if (state_.environment.database.empty()) state_.environment.database = state_.environment.user;
@@ -118,6 +122,7 @@ void Login::welcome(uint64_t role) {
   if (!is_new) return turn_away(is_new.error());
   monitor_.open_account();
   state_.settings.initialize("session_authorization", state_.environment.user);
+  if (!is_superuser(state_.environment)) state_.settings.initialize("is_superuser", "off");
   put_authentication_ok(output_.bytes());
   (void)state_.settings.take_changes();
   for (const auto& [name, value] : state_.settings.reported()) put_parameter_status(output_.bytes(), name, value);
@@ -138,11 +143,13 @@ SqlResult<void> Login::begin_with_defaults(std::vector<std::string>& refused) {
     if (auto set = state_.settings.begin_with(isolation, state_.surroundings.isolation); !set) return set;
   }
   if (state_.environment.cluster == nullptr) return {};
-  const auto all = read_defaults(*state_.environment.cluster);
+  const auto all = gateway::read_defaults(*state_.environment.cluster);
   if (!all) return std::unexpected(sql::to_sql_error(all.error()));
   for (const auto& [name, value] : settings_of(*all, state_.environment.database, state_.environment.user)) {
     if (asked_.contains(sql::to_lower(name))) continue;
     if (const auto set = state_.settings.begin_with(name, value); !set) refused.push_back(set.error().error.message);
+    if (sql::same_name(name, "session_replication_role") && value == "replica")
+      state_.replica_by = sql::everybody;  // a superuser has said so
   }
   return {};
 }

@@ -26,6 +26,19 @@ void add_locked_names(const Node& source, const Node& clause, std::vector<std::s
   if (!clause["lockedRels"] || std::ranges::any_of(clause["lockedRels"], is_it)) names.push_back(name);
 }
 
+/// Appends the relations of a source that are among `named`, or all if that is absent. A subquery stands for those of its FROM.
+void add_locked_sources(const Node& source, const Node* named, std::vector<const Node*>& out) {
+  if (source.is("JoinExpr"))
+    return add_locked_sources(source["larg"], named, out), add_locked_sources(source["rarg"], named, out);
+  if (source.is("RangeTableSample")) return add_locked_sources(source["relation"], named, out);
+  const std::string_view name = source["alias"] ? source["alias"]["aliasname"].text() : source["relname"].text();
+  if (named != nullptr &&
+      std::ranges::none_of(*named, [&](const Node& one) { return sql::same_name(one["relname"].text(), name); }))
+    return;
+  if (source.is("RangeVar")) out.push_back(&source);
+  for (const Node& inner : source["subquery"]["fromClause"]) add_locked_sources(inner, nullptr, out);
+}
+
 /// Whether the condition has `column = ...`.
 bool fixes_column(const Node& node, std::string_view column) {
   const bool equals = node.is("A_Expr") && node["kind"].text().starts_with("AEXPR_OP") && node["name"].back().text() == "=";
@@ -41,6 +54,8 @@ void Writer::note_locks(const Node& select) {
     minds_locks_ = minds_locks_ || never_waits(clause);
     if (never_waits(clause) && !select["fromClause"] && (select["larg"] || select["valuesLists"]))
       stop("0A000", "FOR UPDATE is not allowed with UNION/INTERSECT/EXCEPT or VALUES");
+    for (const Node& source : select["fromClause"])
+      add_locked_sources(source, clause["lockedRels"] ? &clause["lockedRels"] : nullptr, locked_sources_);
     clause.skip();
   }
 }

@@ -51,7 +51,8 @@ Written Writer::statement(const Node& node) {
               .minds_locks = minds_locks_,
               .stars = std::move(stars_),
               .is_call = calls,
-              .changing_with = changing_with()};
+              .changing_with = changing_with(),
+              .locked = std::move(locked_)};
   if (calls && select.body.empty()) return out;
   for (Target& target : select.targets) {
     if (target.value.type() == dynamic) target.value.kind.type = oid::unknown;

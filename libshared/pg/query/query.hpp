@@ -67,6 +67,7 @@ struct Written {
   bool is_call = false;                      // CALL: it has no rows if `columns` is empty
   bool by_tree = true;                       // else SQLite reads it as the client wrote it, and nothing is known of it
   std::vector<WithPart> changing_with = {};  // in the order of `sql`; empty: no part changes rows
+  std::vector<std::string> locked = {};      // the stored tables and views that FOR UPDATE and its weaker forms apply to
 };
 
 /// Of SELECT, VALUES, INSERT, UPDATE and DELETE. `size`: of its text, which bounds the work (54001). Any thread.

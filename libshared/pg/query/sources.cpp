@@ -2,6 +2,7 @@
 #include "pg/query/marks.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/catalog/row_security.hpp"
 #include "sql/catalog/sequence.hpp"
@@ -124,6 +125,8 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
                                                                         : nullptr;
   Source source{.name = name, .columns = {}, .star = alias + ".*"};
   std::string stored = sql_name(own);
+  const bool is_stored = table != nullptr ? table->id < temporary_ids : view != nullptr;
+  if (is_stored && common == commons_.rend() && std::ranges::count(locked_sources_, &node) > 0) locked_.push_back(own);
   if (common != commons_.rend()) {
     stored = common->sql_name;
     if (context_.awaits_tables && common->columns.empty()) source.alias = alias;

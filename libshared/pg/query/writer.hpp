@@ -426,6 +426,8 @@ class Writer {
   const Node* tested_ = nullptr;  // the last one that was read as a condition, and not for its value
   bool calls_vary_ = false;       // a user's function in the statement may have effects, or another value each time
   env::LockMode lock_mode_ = env::LockMode::none;
+  std::vector<const Node*> locked_sources_;  // names in FROM that a locking clause applies to
+  std::vector<std::string> locked_;          // as Written::locked
   bool minds_locks_ = false;
   std::vector<LockingQuery> locking_;
   size_t lock_marks_ = 0;

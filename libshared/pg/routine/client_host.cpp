@@ -29,11 +29,7 @@ Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> pa
   if (is_plain) return executor_.run_sql(statement, parameters, rows, true);
   if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
   if (!reads_or_changes) connection_->note_effect();  // K13: the session cannot do it again
-  const auto role = state_.settings.get("role");
-  auto tag = performer_.perform(statement, parameters, rows, false);
-  if (definers_ == 0 || role == state_.settings.get("role")) return tag;
-  (void)state_.settings.set("role", *role);
-  return refuse("42501", "cannot set parameter \"role\" within security-definer function");
+  return performer_.perform(statement, parameters, rows, false);
 }
 
 SqlResult<uint64_t> ClientHost::run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
@@ -56,6 +52,7 @@ SqlResult<void> ClientHost::within(const Routine& routine, uint64_t id, const st
   Settings& settings = state_.settings;
   const bool begins = settings.begin();  // a paused query goes on outside of any statement
   std::vector<std::pair<std::string, std::string>> before;
+  const bool was_replica = routine.definer && settings.get("session_replication_role") == "replica";
   SqlResult<void> done;
   for (const auto& [name, value] : routine.settings) {
     const std::string present = settings.get(name).value_or("");
@@ -63,26 +60,11 @@ SqlResult<void> ClientHost::within(const Routine& routine, uint64_t id, const st
     done = settings.set(name, value, true);
     if (done) before.emplace_back(name, present);
   }
-  if (done && routine.definer) done = as_owner(id, body);
+  if (done && routine.definer) done = connection_.as_owner(id, was_replica, body);
   else if (done) body();
   for (const auto& [name, value] : before | std::views::reverse) (void)settings.set(name, value, true);
   if (begins && !transaction_.is_open()) settings.end(true);
   return done;
-}
-
-SqlResult<void> ClientHost::as_owner(uint64_t id, const std::function<void()>& body) {
-  return connection_->as_owner(id, [&](uint64_t role) {
-    Environment& environment = state_.environment;
-    const auto roles = state_.roles();
-    const sql::Role* const owner = roles ? roles->find(role) : nullptr;
-    const std::string user = std::exchange(environment.user, owner != nullptr ? owner->name : environment.user);
-    const uint64_t caller = std::exchange(environment.role, role);
-    ++definers_;
-    body();
-    --definers_;
-    environment.user = user;
-    environment.role = caller;
-  });
 }
 
 SqlResult<void> ClientHost::yield() {

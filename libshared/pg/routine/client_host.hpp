@@ -43,11 +43,9 @@ class ClientHost final : public Host, private ClientHostUses {
 
  private:
   Tag perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
-  SqlResult<void> as_owner(uint64_t id, const std::function<void()>& body);
 
   std::string path_and_zone_, settings_;
   std::optional<uint64_t> version_;  // of the client's settings, as of path_and_zone_
-  int definers_ = 0;                 // SECURITY DEFINER functions that run
 };
 
 }  // namespace ddb::pg::routines

@@ -82,6 +82,8 @@ class SessionHost final : public PlainHost, public sql::Routines {
   std::shared_ptr<const sql::Schema> schema() override { return session_.present_schema(); }
   SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) override {
     if (statement.has_table_functions) prepare_for(statement.sql());
+    if (auto may = statement.locks() ? session_.may_lock_rows(statement.written.locked) : SqlResult<void>{}; !may)
+      return std::unexpected(may.error());
     if (statement.locks()) session_.lock_reads(statement.written.lock_mode);
     auto done = session_.execute(statement.sql(), parameters, rows);
     if (done) return done->kind == sql::StatementKind::select ? done->rows : static_cast<uint64_t>(done->changes);

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "pg/catalog/catalog.hpp"
 #include "pg/type/defaults.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -89,6 +90,10 @@ SqlResult<void> SqlConnection::follow_role(bool in_transaction) {
   if (std::exchange(role_version_, state_.settings.version()) == state_.settings.version()) return {};
   std::string named = *state_.settings.get("role");
   if (named == role_setting_) return {};
+  if (owners_ > 0) {
+    (void)state_.settings.set("role", role_setting_);
+    return refuse("42501", "cannot set parameter \"role\" within security-definer function");
+  }
   const auto access = state_.roles();
   const std::string wanted = sql::equal_nocase(named, "none") ? state_.environment.login : named;
   const sql::Role* const role = access ? access->find(wanted) : nullptr;
@@ -100,8 +105,27 @@ SqlResult<void> SqlConnection::follow_role(bool in_transaction) {
   }
   state_.environment.user = wanted;
   state_.environment.role = role == nullptr || self ? state_.login_role : role->id;
+  state_.settings.initialize("is_superuser", is_superuser(state_.environment) ? "on" : "off");
   role_setting_ = std::move(named);
   return {};
+}
+
+SqlResult<void> SqlConnection::as_owner(uint64_t object, bool was_replica, const std::function<void()>& body) {
+  return session_->as_owner(object, [&](uint64_t role) {
+    Environment& environment = state_.environment;
+    const auto roles = state_.roles();
+    const sql::Role* const owner = roles ? roles->find(role) : nullptr;
+    const std::string user = std::exchange(environment.user, owner != nullptr ? owner->name : environment.user);
+    const uint64_t caller = std::exchange(environment.role, role);
+    const auto replica_by = state_.replica_by;
+    if (was_replica && !replica_by) state_.replica_by = caller;
+    ++owners_;
+    body();
+    --owners_;
+    state_.replica_by = replica_by;
+    environment.user = user;
+    environment.role = caller;
+  });
 }
 
 SqlResult<void> SqlConnection::follow_settings() {

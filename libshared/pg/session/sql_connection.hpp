@@ -55,6 +55,9 @@ class SqlConnection {
 
   /// Gives the session the rights of the role that the setting `role` names. 22023, 42501: the setting is as before.
   SqlResult<void> follow_role(bool in_transaction);
+  /// Runs `body`, which must not throw, as the owner of a function or relation. It cannot change the role. `was_replica`: the caller
+  /// has set session_replication_role, which so does not get the owner's rights. refused: the owner is gone.
+  SqlResult<void> as_owner(uint64_t object, bool was_replica, const std::function<void()>& body);
   /// Passes on the settings that the session keeps itself. Only between transactions. 22023: it refuses a value.
   SqlResult<void> follow_settings();
   /// Passes on transaction_isolation. 25001: the open transaction has begun with another level.
@@ -88,6 +91,7 @@ class SqlConnection {
   std::optional<uint64_t> told_version_;
   std::string role_setting_ = "none";
   uint64_t role_version_ = 0;
+  int owners_ = 0;  // calls of as_owner() that are running
 };
 
 }  // namespace ddb::pg

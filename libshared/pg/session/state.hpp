@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "gateway/all_gateways.hpp"
@@ -53,6 +54,7 @@ struct SessionState {
   AdvisoryLocks locks;
   gateway::LoginAttempt login;
   uint64_t login_role = sql::everybody;  // SET ROLE changes only environment.role
+  std::optional<uint64_t> replica_by;    // the role that answers for session_replication_role (SE17); nullopt: the present one
   bool timed_out = false;                // the running statement has exceeded statement_timeout
 };
 

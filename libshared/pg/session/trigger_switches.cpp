@@ -16,24 +16,24 @@ void TriggerSwitches::end_transaction(bool committed) {
 }
 
 bool TriggerSwitches::any() {
-  if (version_ != settings_.version()) {
-    version_ = settings_.version();
-    replica_ = settings_.get("session_replication_role") == "replica";
+  if (version_ != state_.settings.version()) {
+    version_ = state_.settings.version();
+    replica_ = state_.settings.get("session_replication_role") == "replica";
   }
   return replica_ || !tables_.empty() || told_.of_keys || told_.of_triggers;
 }
 
 SqlResult<void> TriggerSwitches::mind(std::string_view table) {
   const auto found = tables_.find(sql::to_lower(table));
-  const DisableTriggers wanted = replica_                 ? DisableTriggers{true, true}
+  const DisableTriggers wanted = replica_ ? DisableTriggers{true, true, state_.replica_by.value_or(state_.environment.role)}
                                  : found == tables_.end() ? DisableTriggers{}
                                                           : found->second;
   return tell_session(wanted);
 }
 
 SqlResult<void> TriggerSwitches::tell_session(DisableTriggers wanted) {
-  if (wanted.of_keys == told_.of_keys && wanted.of_triggers == told_.of_triggers) return {};
-  if (auto minded = connection_->mind(!wanted.of_keys, !wanted.of_triggers); !minded)
+  if (wanted == told_) return {};
+  if (auto minded = connection_->mind(!wanted.of_keys, !wanted.of_triggers, wanted.by); !minded)
     return std::unexpected(sql::to_sql_error(minded.error()));
   told_ = wanted;
   return {};

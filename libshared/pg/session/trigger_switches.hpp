@@ -1,5 +1,5 @@
 // ALTER TABLE ... DISABLE TRIGGER and session_replication_role, for one session. They suspend checks of foreign keys too, so that
-// fixtures and pg_dump --disable-triggers load rows in any order.
+// fixtures and pg_dump --disable-triggers load rows in any order. The SQL session allows this only to owners (SE17).
 #pragma once
 
 #include <map>
@@ -13,7 +13,7 @@ namespace ddb::pg {
 /// Not thread-safe.
 class TriggerSwitches {
  public:
-  TriggerSwitches(const Settings& settings, SqlConnection& connection) : settings_{settings}, connection_{connection} {}
+  TriggerSwitches(const SessionState& state, SqlConnection& connection) : state_{state}, connection_{connection} {}
 
   void set(std::string_view table, DisableTriggers disabled, bool in_transaction);
   void end_transaction(bool committed);
@@ -26,7 +26,7 @@ class TriggerSwitches {
   DisableTriggers told() const { return told_; }
 
  private:
-  const Settings& settings_;
+  const SessionState& state_;
   SqlConnection& connection_;
   std::map<std::string, DisableTriggers> tables_;                   // by name in lower case
   std::optional<std::map<std::string, DisableTriggers>> at_begin_;  // of a transaction that has changed them

@@ -20,10 +20,8 @@ namespace ddb::pg {
 
 namespace {
 
-using sql::TokenKind;
+using sql::definer_mark, sql::TokenKind;
 
-/// Earlier releases ignored SECURITY DEFINER and OWNER TO, so a function without this mark must not get its owner's rights.
-constexpr std::string_view definer_mark = "/* as owner */ ";
 constexpr std::string_view text_column = "function_text";
 
 /// A stored text with its tree. It holds names as they are stored, so it needs no schema.

@@ -85,6 +85,13 @@ Right fired_by(const ParsedStatement& trigger) {
   return Right::update;
 }
 
+/// What the key's action does to the child's rows after this change of the parent's. nullopt: nothing.
+std::optional<Right> caused_in_child(const ForeignKey& key, Right change) {
+  const KeyAction action = change == Right::erase ? key.on_delete : key.on_update;
+  if (change == Right::insert || action == KeyAction::no_action || action == KeyAction::restrict_) return std::nullopt;
+  return change == Right::erase && action == KeyAction::cascade ? Right::erase : Right::update;
+}
+
 }  // namespace
 
 struct Authorizer::Impl final : Examiner {
@@ -98,7 +105,7 @@ struct Authorizer::Impl final : Examiner {
   std::unique_ptr<PrivateDb> db;
   std::unique_ptr<ReadColumns> reads;  // made for the first statement that needs it
   std::shared_ptr<const Schema> schema;
-  std::vector<ForeignKey> keys;          // of the schema, if it has triggers
+  std::vector<ForeignKey> keys;          // of the schema, if it has triggers or checks were waived
   std::vector<std::string> own_objects;  // definitions of the session's temporary objects
   std::set<Touch> touched;
   bool of_trigger_alone = false;  // record only accesses by triggers
@@ -279,9 +286,7 @@ struct Authorizer::Impl final : Examiner {
       const auto [right, table] = out[i];
       if (replaces || says_replace(table->sql)) add(Right::erase, table);
       for (const ForeignKey& key : keys) {
-        const KeyAction action = right == Right::erase ? key.on_delete : key.on_update;
-        if (key.parent == table && right != Right::insert && action != KeyAction::no_action && action != KeyAction::restrict_)
-          add(right == Right::erase && action == KeyAction::cascade ? Right::erase : Right::update, key.child);
+        if (const auto next = key.parent == table ? caused_in_child(key, right) : std::nullopt) add(*next, key.child);
       }
     }
     return out;
@@ -323,6 +328,41 @@ struct Authorizer::Impl final : Examiner {
       const auto inside = touched_by_trigger(s, *trigger, name);
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
       if (auto done = allowed(*inside, roles, *rights, depth); !done) return done;
+    }
+    return {};
+  }
+
+  static std::unexpected<SqlError> deny_waiver(const std::string& table, const char* checks, const char* remedy) {
+    return std::unexpected(SqlError{
+        {Code::refused, "must be owner of table " + table + " to skip its " + checks, remedy, {}}, "42501", std::nullopt});
+  }
+
+  /// A foreign key belongs to its child table. Appends the changes that REPLACE and the keys' actions cause.
+  SqlResult<void> waive_keys(Right right, const Table& table, const Rights* by, std::vector<Touch>& caused) const {
+    if (replaces || says_replace(table.sql)) caused.push_back({Right::erase, table.name, {}});
+    for (const ForeignKey& key : keys) {
+      const bool as_child = key.child == &table && right != Right::erase,
+                 as_parent = key.parent == &table && right != Right::insert;
+      if (by != nullptr && (as_child || as_parent) && !by->owns(key.child->id))
+        return deny_waiver(key.child->name, "foreign keys",
+                           "turn them on: PRAGMA foreign_keys = ON, RESET session_replication_role, or ENABLE TRIGGER ALL");
+      if (const auto next = by == nullptr && as_parent ? caused_in_child(key, right) : std::nullopt)
+        caused.push_back({*next, key.child->name, {}});
+    }
+    return {};
+  }
+
+  /// Appends the accesses of the triggers that fire.
+  SqlResult<void> waive_triggers(const Touch& change, uint64_t object, const Rights* by, std::vector<Touch>& caused) {
+    for (const Trigger* trigger : schema->triggers_of(change.object)) {
+      const std::string sql = runnable_sql(*trigger);
+      const ParsedStatement s = parse_statement(sql);
+      if (fired_by(s) != change.right || SecurityNote::of(*trigger) || (by != nullptr && by->owns(object))) continue;
+      if (by != nullptr)
+        return deny_waiver(change.object, "triggers", "turn them on: RESET session_replication_role, or ENABLE TRIGGER ALL");
+      const auto inside = touched_by_trigger(s, *trigger, change.object);
+      if (!inside) return std::unexpected(to_sql_error(inside.error()));
+      caused.insert(caused.end(), inside->begin(), inside->end());
     }
     return {};
   }
@@ -511,6 +551,29 @@ SqlResult<Secured> Authorizer::secured(const ParsedStatement& s, PolicyReader& r
   if (schema == nullptr)
     return std::unexpected(to_sql_error({Code::try_again, "cannot determine what the statement reads", {}, {}}));
   return impl_->without_stand_ins(with_policies(s, *schema, *impl_->all_roles, *impl_->self, *impl_, reader));
+}
+
+SqlResult<void> Authorizer::permits_waivers(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema,
+                                            const Waiving& by) {
+  const auto used = impl_->use(schema);
+  impl_->replaces = false;
+  const auto touched = used ? impl_->touched_by(std::string{s.cut({0, s.tokens.size()})}) : std::unexpected(used.error());
+  if (!touched) return std::unexpected(to_sql_error(touched.error()));
+  if (impl_->keys.empty()) impl_->keys = foreign_keys(*schema);
+  std::set<std::tuple<Right, uint64_t, bool>> seen;  // the last: under REPLACE, which a trigger may bring in
+  for (std::vector<Touch> left{touched->begin(), touched->end()}; !left.empty();) {
+    const Touch change = std::move(left.back());
+    left.pop_back();
+    const Table* const table = schema->find_table(change.object);
+    const View* const view = table == nullptr ? schema->find_view(change.object) : nullptr;
+    if (change.right == Right::select || (table == nullptr && view == nullptr)) continue;
+    const uint64_t object = table != nullptr ? table->id : view->id;
+    if (!seen.emplace(change.right, object, impl_->replaces).second) continue;
+    auto may = impl_->waive_triggers(change, object, by.triggers, left);
+    if (may && table != nullptr) may = impl_->waive_keys(change.right, *table, by.foreign_keys, left);
+    if (!may) return may;
+  }
+  return {};
 }
 
 bool lacks_policies(const SqlError& error) {

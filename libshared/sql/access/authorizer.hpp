@@ -63,6 +63,15 @@ class Authorizer {
   /// Right after permits() has found that the statement lacks_policies(). Errors: as with_policies().
   SqlResult<Secured> secured(const ParsedStatement& s, PolicyReader& reader);
 
+  /// The rights of the roles that have turned checks off. nullptr: the checks are on.
+  struct Waiving {
+    const Rights* foreign_keys = nullptr;
+    const Rights* triggers = nullptr;
+  };
+  /// SE17. Errors: 42501 if the change, or one that it causes, would skip a check of a table that the waiving role does not own;
+  /// SQLite's error if it cannot be prepared.
+  SqlResult<void> permits_waivers(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema, const Waiving& by);
+
  private:
   struct Impl;
   std::unique_ptr<Impl> impl_;

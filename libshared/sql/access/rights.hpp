@@ -12,6 +12,16 @@ namespace ddb::sql {
 /// Not everybody may call this function.
 bool is_restricted(const Access& grants, uint64_t function);
 
+/// The roles that have turned checks off in a session (SE17). nullopt: the checks are on.
+struct Waivers {
+  std::optional<uint64_t> foreign_keys{};
+  std::optional<uint64_t> triggers{};
+
+  /// False: nothing is off, or only by sessions without a role.
+  bool need_rights() const { return foreign_keys.value_or(everybody) != everybody || triggers.value_or(everybody) != everybody; }
+  bool operator==(const Waivers&) const = default;
+};
+
 class Rights {
  public:
   /// `roles`: of the main database; `grants`: of the one that is worked in. nullopt: there is no such role.

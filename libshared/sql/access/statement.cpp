@@ -6,8 +6,10 @@
 #include <array>
 #include <charconv>
 #include <ctime>
+#include <set>
 #include <utility>
 
+#include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/scram.hpp"
 #include "sql/catalog/sequence.hpp"
@@ -39,12 +41,13 @@ constexpr Rightset of_databases = Right::create | Right::connect | Right::tempor
 constexpr auto of_functions = static_cast<Rightset>(Right::execute);
 constexpr Rightset of_schemas = Right::create | Right::usage;
 
-/// Adds to a grant, or takes away from it; what is empty goes.
-template <class Entry, class Same>
-void change(std::vector<Entry>& all, Entry wanted, bool gives, bool option_alone, Same same) {
-  auto found = std::ranges::find_if(all, [&](const Entry& one) { return same(one, wanted); });
+/// Adds to a default grant, or takes away from it; what is empty goes.
+void change_default(std::vector<DefaultGrant>& all, const DefaultGrant& wanted, bool gives, bool option_alone) {
+  const auto found = std::ranges::find_if(all, [&](const DefaultGrant& one) {
+    return one.maker == wanted.maker && one.sequences == wanted.sequences && one.role == wanted.role;
+  });
   if (gives) {
-    if (found == all.end()) return all.push_back(std::move(wanted));
+    if (found == all.end()) return all.push_back(wanted);
     found->rights |= wanted.rights;
     found->grantable |= wanted.grantable;
     return;
@@ -336,6 +339,7 @@ class Statement : TokenCursor {
     if (!members) return std::unexpected(members.error());
     const bool admin = gives && word("WITH") && word(1, "ADMIN") && (at_ += 3, true);
     granted_by();
+    if (!gives && !accept("CASCADE")) accept("RESTRICT");
     for (const uint64_t group : *groups) {
       if (auto may = may_admit(group); !may) return may;
       for (const uint64_t member : *members) {
@@ -364,6 +368,7 @@ class Statement : TokenCursor {
     const bool admin = by != nullptr &&
                        std::ranges::any_of(by->member_of, [&](const Membership& one) { return one.role == group && one.admin; });
     const Role* const target = room_.roles.find(group);
+    if (admin && target != nullptr && target->superuser) return refuse("42501", "must be superuser to alter superusers");
     if (admin || (by != nullptr && by->creates_roles && target != nullptr && !target->superuser)) return {};
     return refuse("42501", "must have admin option on role \"{}\"", name_of(group));
   }
@@ -418,9 +423,12 @@ class Statement : TokenCursor {
     return out;
   }
 
+  /// Dumps may name a grantor that does not exist here.
   void granted_by() {
     if (!word("GRANTED") || !word(1, "BY")) return;
-    at_ += 3;
+    at_ += 2;
+    const Role* const named = room_.roles.find(name());
+    if (named != nullptr && !named->superuser && named->id != room_.rights.role()) named_grantor_ = named->id;
   }
 
   struct Target {
@@ -521,12 +529,17 @@ class Statement : TokenCursor {
     if (!to) return std::unexpected(to.error());
     const bool option = gives && word("WITH") && word(1, "GRANT") && (at_ += 3, true);
     granted_by();
-    if (!accept("CASCADE")) accept("RESTRICT");
+    const bool cascades = accept("CASCADE");
+    if (!cascades) accept("RESTRICT");
     if (auto done = ended(); !done) return done;
     if (makers != nullptr) return by_default(gives, option_alone, option, *rights, of_new_sequences, *makers, *to);
     for (const Target& target : on) {
       for (const uint64_t role : *to) {
         if (auto done = grant_on(target, gives, option_alone, option, *rights, role); !done) return done;
+      }
+      if (!gives && revoke_abandoned(access_, target.id) && !cascades) {
+        sqlstate_ = "2BP01";
+        return fail(Code::refused, "dependent privileges exist", "use CASCADE to revoke them too");
       }
     }
     return {};
@@ -538,11 +551,13 @@ class Statement : TokenCursor {
         return refuse("42501", "permission denied for {} {}", target.kind, target.name);
       const bool restricts = rights == of_functions && role == everybody;  // which takes an entry, and not the right
       if (restricts && (option || option_alone)) return refuse("0LP01", "grant options can only be granted to roles");
+      const bool owns = room_.rights.owns(target.id);
+      if (restricts && !owns) return refuse("42501", "must be owner of function {}", target.name);
       if (restricts) rights = static_cast<Rightset>(Right::restricted);
-      change(access_.grants,
-             Grant{.object = target.id, .column = column, .role = role, .rights = rights, .grantable = option ? rights : 0},
-             gives != restricts, option_alone,
-             [](const Grant& a, const Grant& b) { return a.object == b.object && a.column == b.column && a.role == b.role; });
+      const Grant said{target.id, column, role, option_alone ? 0 : rights, option || option_alone ? rights : 0};
+      if (gives == restricts) revoke_grant(access_, said, room_.rights);
+      else if (owns && gives && named_grantor_) add_grant(access_, said, *named_grantor_);
+      else add_grant(access_, said, room_.rights);
       return {};
     };
     const Rightset whole = wanted.all ? target.possible : wanted.rights;
@@ -550,11 +565,6 @@ class Statement : TokenCursor {
     if (whole != 0) {
       if (auto done = one(whole, all_columns); !done) return done;
     }
-    // As in PostgreSQL, what is taken from the whole is taken from its columns.
-    for (Grant& grant : access_.grants)
-      if (!gives && !option_alone && grant.object == target.id && grant.role == role && grant.column != all_columns)
-        grant.rights &= ~whole;
-    std::erase_if(access_.grants, [](const Grant& grant) { return grant.rights == 0; });
     for (const auto& [right, columns] : wanted.of_columns) {
       for (const std::string& called : columns) {
         const auto column = column_of(target, called);
@@ -575,12 +585,7 @@ class Statement : TokenCursor {
       if (!room_.rights.acts_as(maker))
         return refuse("42501", "permission denied to change default privileges of \"{}\"", name_of(maker));
       for (const uint64_t role : to)
-        change(access_.defaults,
-               DefaultGrant{
-                   .maker = maker, .sequences = sequences, .role = role, .rights = rights, .grantable = option ? rights : 0},
-               gives, option_alone, [](const DefaultGrant& a, const DefaultGrant& b) {
-                 return a.maker == b.maker && a.sequences == b.sequences && a.role == b.role;
-               });
+        change_default(access_.defaults, {maker, sequences, role, rights, option ? rights : 0}, gives, option_alone);
     }
     return {};
   }
@@ -606,11 +611,6 @@ class Statement : TokenCursor {
 
   // Owners.
 
-  void set_owner(uint64_t object, uint64_t role) {
-    std::erase_if(access_.owners, [&](const Owner& one) { return one.object == object; });
-    if (role != everybody) access_.owners.push_back({object, role});
-  }
-
   /// ... SET (audit = true), or RESET (audit)
   Result<void> audit(const Object& target) {
     const bool sets = accept("SET");
@@ -635,7 +635,9 @@ class Statement : TokenCursor {
     if (!next) return std::unexpected(next.error());
     if (!room_.rights.owns(target->id)) return refuse("42501", "must be owner of {}", target->name);
     if (!room_.rights.acts_as(*next)) return refuse("42501", "must be member of role \"{}\"", name_of(*next));
-    set_owner(target->id, *next);
+    set_owner(access_, target->id, *next);
+    const View* const query = room_.schema.find_view(target->name + std::string{materialized_query_suffix});
+    if (query != nullptr && room_.rights.owns(query->id)) set_owner(access_, query->id, *next);
     return ended();
   }
 
@@ -662,12 +664,17 @@ class Statement : TokenCursor {
     if (!whose) return std::unexpected(whose.error());
     for (const uint64_t role : *whose) {
       if (!room_.rights.acts_as(role)) return refuse("42501", "permission denied to drop objects");
-      const auto owned = std::ranges::find_if(
-          access_.owners, [&](const Owner& owner) { return owner.role == role && !named(owner.object).empty(); });
+      const auto owned = std::ranges::find_if(access_.owners, [&](const Owner& owner) {
+        return owner.role == role && owner.object != the_database && !named(owner.object).empty();
+      });
       if (owned != access_.owners.end())
         return refuse("0A000", "DROP OWNED does not drop tables: {} is one, drop it or REASSIGN OWNED first",
                       named(owned->object));
+      std::set<uint64_t> passed_on;
+      for (const Grant& grant : access_.grants)
+        if (grant.role == role && grant.grantable != 0) passed_on.insert(grant.object);
       std::erase_if(access_.grants, [&](const Grant& grant) { return grant.role == role; });
+      for (const uint64_t object : passed_on) revoke_abandoned(access_, object);
       std::erase_if(access_.defaults, [&](const DefaultGrant& grant) { return grant.role == role || grant.maker == role; });
     }
     if (!accept("CASCADE")) accept("RESTRICT");
@@ -677,6 +684,7 @@ class Statement : TokenCursor {
   const AccessRoom& room_;
   Access& access_;
   std::string& sqlstate_;
+  std::optional<uint64_t> named_grantor_;  // by GRANTED BY, with which an owner restores what another role has granted
 };
 
 }  // namespace
@@ -745,8 +753,7 @@ void own(Access& access, const Schema& schema, const std::vector<uint64_t>& obje
     const bool sequence = table != schema.tables.end() && Sequence::of(table->second);
     for (const DefaultGrant& grant : access.defaults)
       if (grant.maker == maker && grant.sequences == sequence)
-        access.grants.push_back(
-            {.object = object, .column = all_columns, .role = grant.role, .rights = grant.rights, .grantable = grant.grantable});
+        add_grant(access, {object, all_columns, grant.role, grant.rights, grant.grantable}, GrantSource::owner);
   }
 }
 

@@ -36,6 +36,12 @@ constexpr uint64_t everybody = 0;     // as a role: PUBLIC; as an owner: nobody 
 constexpr uint64_t the_database = 0;  // as an object
 constexpr uint32_t all_columns = 0;
 
+/// Ends the name of the view that holds the query of a materialized view. Both have the same owner.
+constexpr std::string_view materialized_query_suffix = "$query";
+/// In the view that holds a function: the function runs with its owner's rights. Releases that ignore SECURITY DEFINER and OWNER TO
+/// write no such mark, so their functions do not get these rights.
+constexpr std::string_view definer_mark = "/* as owner */ ";
+
 struct Membership {
   uint64_t role = 0;
   bool admin = false;  // may make others members
@@ -66,21 +72,35 @@ struct Role {
   }
 };
 
+/// The part of a grant that one role has given.
+struct GrantSource {
+  static constexpr uint64_t owner = 0;             // as a grantor: the object's owner, or a superuser
+  static constexpr uint64_t unknown = UINT64_MAX;  // as a grantor: releases before 0.4.0 record none
+
+  uint64_t grantor = owner;
+  Rightset rights = 0;
+  Rightset grantable = 0;
+
+  bool operator==(const GrantSource&) const = default;
+  static constexpr auto fields() { return FieldList<&GrantSource::grantor, &GrantSource::rights, &GrantSource::grantable>{}; }
+};
+
 struct Grant {
   uint64_t object = the_database;  // a table, view or sequence, by its id
   uint32_t column = all_columns;
   uint64_t role = everybody;
   Rightset rights = 0;
-  Rightset grantable = 0;  // those of them that the role may grant to others
+  Rightset grantable = 0;              // those of them that the role may grant to others
+  std::vector<GrantSource> sources{};  // add up to `rights` and `grantable`; empty: the grantor is unknown
 
   bool operator==(const Grant&) const = default;
   static constexpr auto fields() {
-    return FieldList<&Grant::object, &Grant::column, &Grant::role, &Grant::rights, &Grant::grantable>{};
+    return FieldList<&Grant::object, &Grant::column, &Grant::role, &Grant::rights, &Grant::grantable, &Grant::sources>{};
   }
 };
 
 struct Owner {
-  uint64_t object = 0;
+  uint64_t object = the_database;
   uint64_t role = everybody;
 
   bool operator==(const Owner&) const = default;

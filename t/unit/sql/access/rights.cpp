@@ -1,6 +1,7 @@
 // SE9, SE10: who may do what, each way around.
 #include <doctest/doctest.h>
 
+#include "sql/access/grants.hpp"
 #include "sql/access/scram.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/pausing_rows.hpp"
@@ -606,4 +607,43 @@ TEST_CASE_FIXTURE(Town, "SE9: a table that is rebuilt keeps its owner and its gr
   CHECK(run(*ada, "ALTER TABLE house ADD COLUMN garden").empty());
   CHECK(run(*bob, "SELECT garden FROM house") == no_house);
   CHECK(run(*ada, "DROP VIEW cheap").empty());
+}
+
+TEST_CASE_FIXTURE(Town, "SE16: grant options in a cycle do not support each other") {
+  CHECK(run(*mayor, "GRANT SELECT ON secret TO ada WITH GRANT OPTION").empty());
+  CHECK(run(*ada, "GRANT SELECT ON secret TO bob WITH GRANT OPTION").empty());
+  CHECK(run(*bob, "GRANT SELECT (what) ON secret TO readers, bob WITH GRANT OPTION").empty());
+  CHECK(run(*mayor, "REVOKE SELECT ON secret FROM ada CASCADE").empty());
+  CHECK(database.catalog->schema()->access->grants.empty());
+}
+
+TEST_CASE_FIXTURE(Town, "SE16: grants of earlier releases have no grantor, and tell who owns a database") {
+  CHECK(run(*mayor, "GRANT ALL ON DATABASE town TO bob WITH GRANT OPTION").empty());
+  CHECK(run(*mayor, "GRANT SELECT ON secret TO ada, bob WITH GRANT OPTION").empty());
+  CHECK(sql::database_owner(*database.catalog->schema()->access) == sql::everybody);
+  REQUIRE(database.catalog->change_access([](const sql::Schema&, sql::Access& access) {
+    for (sql::Grant& grant : access.grants) grant.sources.clear();
+    return Result<void>{};
+  }));
+  const auto stored = database.catalog->schema()->access;
+  CHECK(sql::database_owner(*stored) == stored->find("bob")->id);
+  CHECK(run(*ada, "REVOKE SELECT ON secret FROM bob").empty());
+  CHECK(run(*bob, "SELECT what FROM secret") == no_secret);
+  CHECK(run(*ada, "SELECT what FROM secret") == "gold\n");
+}
+
+TEST_CASE_FIXTURE(Town, "a second list of roles is reported with whom its grants reach") {
+  test::Database shop;
+  CHECK(test::script(*shop.session(),
+                     "CREATE TABLE pay(n); CREATE ROLE app; CREATE ROLE clerk; GRANT SELECT, INSERT ON pay TO clerk")
+            .empty());
+  sql::SessionOptions options;
+  options.roles = database.catalog.get();
+  const auto session = shop.session(options);
+  CHECK(run(*session, "PRAGMA stray_roles") == "app|ada||\nclerk|bob|pay|SELECT, INSERT\n");
+  for (sql::Session* const one : {session.get(), mayor.get()}) {
+    CHECK(run(*one, "PRAGMA stray_roles = forget").empty());
+    CHECK(run(*one, "PRAGMA stray_roles").empty());
+  }
+  CHECK(database.catalog->schema()->access->roles.size() == 3);
 }

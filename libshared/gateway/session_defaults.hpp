@@ -14,7 +14,9 @@
 #include "base/result.hpp"
 #include "env/meta.hpp"
 
-namespace ddb::pg {
+namespace ddb::gateway {
+
+inline constexpr std::string_view session_defaults_key = "pg/defaults";
 
 struct SessionDefaults {
   struct Setting {
@@ -48,4 +50,4 @@ SessionDefaults& defaults_for(std::vector<SessionDefaults>& all, const std::stri
 std::vector<SessionDefaults::Setting> settings_of(const std::vector<SessionDefaults>& all, std::string_view database,
                                                   std::string_view role);
 
-}  // namespace ddb::pg
+}  // namespace ddb::gateway

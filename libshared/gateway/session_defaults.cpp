@@ -1,15 +1,15 @@
-#include "pg/catalog/session_defaults.hpp"
+#include "gateway/session_defaults.hpp"
 
 #include <algorithm>
 
 #include "codec/archive.hpp"
 #include "sql/parse/schema.hpp"
 
-namespace ddb::pg {
+namespace ddb::gateway {
 
 namespace {
 
-const Bytes defaults_key = "pg/defaults";
+const Bytes defaults_key = Bytes{session_defaults_key};
 
 struct Read {
   std::vector<SessionDefaults> all;
@@ -73,4 +73,4 @@ std::vector<SessionDefaults::Setting> settings_of(const std::vector<SessionDefau
   return std::move(mine.settings);
 }
 
-}  // namespace ddb::pg
+}  // namespace ddb::gateway

@@ -1,0 +1,64 @@
+#include "gateway/default_limits.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "sql/catalog/databases.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::gateway {
+
+namespace {
+
+constexpr Duration limits_age_max = std::chrono::minutes{1};  // a watch that falls behind misses changes
+constexpr std::string_view unnamed_main{"\0", 1};             // no client of PostgreSQL can send this name
+
+/// Times are stored as SHOW prints them: a whole number and its unit.
+Duration stored_time(std::string_view text) {
+  int32_t count = 0;
+  const char* const end = text.data() + text.size();
+  const std::string_view unit{std::from_chars(text.data(), end, count).ptr, end};
+  if (unit == "d") return std::chrono::days{count};
+  if (unit == "h") return std::chrono::hours{count};
+  if (unit == "min") return std::chrono::minutes{count};
+  if (unit == "s") return std::chrono::seconds{count};
+  return std::chrono::milliseconds{count};
+}
+
+}  // namespace
+
+Result<void> DefaultLimits::read() {
+  const uint64_t as_of = changes_;
+  auto all = read_defaults(meta_);
+  if (!all) return std::unexpected(all.error());
+  if (!std::ranges::all_of(*all, &std::string::empty, &SessionDefaults::database)) {
+    const auto databases = sql::Databases{meta_}.list();
+    if (!databases) return std::unexpected(databases.error());
+    for (const SessionDefaults& one : std::vector{*all}) {
+      const auto named = std::ranges::find(*databases, one.database, &sql::NamedDatabase::name);
+      if (named != databases->end() && named->record.kind == sql::DatabaseKind::main)
+        all->emplace_back(one).database = unnamed_main;
+    }
+  }
+  all_ = *std::move(all);
+  read_as_of_ = as_of;
+  return {};
+}
+
+Result<SessionLimits> DefaultLimits::of(const std::string& database, const std::string& role, Instant now) {
+  if (watch_) std::exchange(watch_, nullptr)([this] { ++changes_; });
+  if (read_as_of_ != changes_ || now - read_at_ > limits_age_max) {
+    read_at_ = now;
+    if (const auto done = read(); !done && read_as_of_ != changes_) return std::unexpected(done.error());
+  }
+  SessionLimits limits;
+  for (const auto& [name, value] : settings_of(all_, database.empty() ? unnamed_main : std::string_view{database}, role)) {
+    if (sql::same_name(name, "default_transaction_read_only")) limits.read_only = value == "on";
+    if (sql::same_name(name, "statement_timeout")) limits.statement_timeout = stored_time(value);
+    if (sql::same_name(name, "lock_timeout")) limits.lock_timeout = stored_time(value);
+    if (sql::same_name(name, "role") && !sql::same_name(value, "none")) limits.role = value;
+  }
+  return limits;
+}
+
+}  // namespace ddb::gateway

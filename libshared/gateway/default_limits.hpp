@@ -1,0 +1,43 @@
+// The settings of ALTER ROLE and ALTER DATABASE ... SET that restrict a session, for clients of RPC and HTTP.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "env/clock.hpp"
+#include "gateway/session_defaults.hpp"
+
+namespace ddb::gateway {
+
+struct SessionLimits {
+  bool read_only = false;
+  Duration statement_timeout{};  // zero: none
+  Duration lock_timeout{};       // zero: none
+  std::string role{};            // for SET ROLE; empty: the one that has logged in
+};
+
+/// Caches the settings, because HTTP opens a session for each request. Belongs to one loop and its thread.
+class DefaultLimits {
+ public:
+  /// `meta` is the cluster's, and outlives this. `watch` is called once, and has its argument called when the settings change.
+  DefaultLimits(env::Meta& meta, std::function<void(std::function<void()>)> watch) : meta_{meta}, watch_{std::move(watch)} {}
+
+  /// An empty `database` is the main one, with the settings of all its names. May suspend the caller. Errors: as read_defaults().
+  Result<SessionLimits> of(const std::string& database, const std::string& role, Instant now);
+
+ private:
+  Result<void> read();
+
+  env::Meta& meta_;
+  std::function<void(std::function<void()>)> watch_;
+  std::vector<SessionDefaults> all_;
+  uint64_t changes_ = 0;                // that the watch has reported
+  std::optional<uint64_t> read_as_of_;  // changes_, when the read of all_ began
+  Instant read_at_{};
+};
+
+}  // namespace ddb::gateway

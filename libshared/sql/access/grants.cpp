@@ -1,0 +1,140 @@
+#include "sql/access/grants.hpp"
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <tuple>
+#include <utility>
+
+namespace ddb::sql {
+
+namespace {
+
+void set_sources(Grant& grant, std::vector<GrantSource> sources) {
+  std::erase_if(sources, [](const GrantSource& source) { return source.rights == 0; });
+  grant.rights = grant.grantable = 0;
+  for (const GrantSource& source : sources) {
+    grant.rights |= source.rights;
+    grant.grantable |= source.grantable;
+  }
+  grant.sources = std::move(sources);
+}
+
+void erase_empty_grants(Access& access) {
+  std::erase_if(access.grants, [](const Grant& grant) { return grant.rights == 0; });
+}
+
+/// The grant options on one object that come from its owner, directly or through other roles. A cycle does not support itself.
+class RootedOptions {
+ public:
+  RootedOptions(const Access& access, uint64_t object) : owner_{access.owner_of(object)} {
+    for (bool grown = true; std::exchange(grown, false);) {
+      for (const Grant& grant : access.grants) {
+        if (grant.object != object) continue;
+        Rightset& held = held_[{grant.role, grant.column}];
+        const Rightset before = held;
+        for (const GrantSource& source : grantors_of(grant)) held |= source.grantable & of(source.grantor, grant.column);
+        grown = grown || held != before;
+      }
+    }
+  }
+
+  Rightset of(uint64_t grantor, uint32_t column) {
+    if (grantor == GrantSource::owner || grantor == GrantSource::unknown || grantor == owner_) return ~Rightset{0};
+    Rightset all = 0;
+    for (const uint64_t role : {grantor, everybody})
+      for (const uint32_t part : {column, all_columns}) all |= held_[{role, part}];
+    return all;
+  }
+
+ private:
+  const uint64_t owner_;
+  std::map<std::pair<uint64_t, uint32_t>, Rightset> held_;  // by role and column
+};
+
+}  // namespace
+
+std::vector<GrantSource> grantors_of(const Grant& grant) {
+  if (!grant.sources.empty()) return grant.sources;
+  return {{GrantSource::unknown, grant.rights, grant.grantable}};
+}
+
+void add_grant(Access& access, const Grant& wanted, uint64_t grantor) {
+  const auto key = [](const Grant& grant) { return std::tuple{grant.object, grant.column, grant.role}; };
+  auto grant = std::ranges::find(access.grants, key(wanted), key);
+  if (grant == access.grants.end()) grant = access.grants.insert(grant, Grant{wanted.object, wanted.column, wanted.role});
+  std::vector<GrantSource> sources = grantors_of(*grant);
+  auto source = std::ranges::find(sources, grantor, &GrantSource::grantor);
+  if (source == sources.end()) source = sources.insert(source, GrantSource{.grantor = grantor});
+  source->rights |= wanted.rights;
+  source->grantable |= wanted.grantable;
+  set_sources(*grant, std::move(sources));
+}
+
+void add_grant(Access& access, const Grant& wanted, const Rights& by) {
+  if (by.owns(wanted.object)) return add_grant(access, wanted, GrantSource::owner);
+  std::map<uint64_t, Rightset> options;  // by the role that holds them
+  for (const Grant& held : access.grants)
+    if (held.object == wanted.object && by.acts_as(held.role) && (held.column == all_columns || held.column == wanted.column))
+      options[held.role == everybody ? by.role() : held.role] |= held.grantable;
+  Rightset left = wanted.rights;
+  const auto give_as = [&](uint64_t grantor) {
+    const Rightset part = left & options[grantor];
+    if (part != 0) add_grant(access, {wanted.object, wanted.column, wanted.role, part, wanted.grantable & part}, grantor);
+    left &= ~part;
+  };
+  give_as(by.role());
+  for (const uint64_t group : options | std::views::keys) give_as(group);
+}
+
+void revoke_grant(Access& access, const Grant& unwanted, const Rights& by) {
+  const bool owns = by.owns(unwanted.object);
+  for (Grant& grant : access.grants) {
+    if (grant.object != unwanted.object || grant.role != unwanted.role) continue;
+    if (unwanted.column != all_columns && grant.column != unwanted.column) continue;
+    std::vector<GrantSource> sources = grantors_of(grant);
+    for (GrantSource& source : sources) {
+      const bool gave = source.grantor != GrantSource::owner && by.acts_as(source.grantor);
+      if (!owns && !gave && source.grantor != GrantSource::unknown) continue;
+      source.rights &= ~unwanted.rights;
+      source.grantable &= source.rights & ~unwanted.grantable;
+    }
+    set_sources(grant, std::move(sources));
+  }
+  erase_empty_grants(access);
+}
+
+bool revoke_abandoned(Access& access, uint64_t object) {
+  RootedOptions options{access, object};
+  bool found = false;
+  for (Grant& grant : access.grants) {
+    if (grant.object != object || grant.sources.empty()) continue;
+    std::vector<GrantSource> sources = grant.sources;
+    for (GrantSource& source : sources) {
+      source.rights &= options.of(source.grantor, grant.column);
+      source.grantable &= source.rights;
+    }
+    found = found || sources != grant.sources;
+    set_sources(grant, std::move(sources));
+  }
+  erase_empty_grants(access);
+  return found;
+}
+
+uint64_t database_owner(const Access& grants) {
+  if (const uint64_t owner = grants.owner_of(the_database); owner != everybody) return owner;
+  constexpr Rightset all = Right::create | Right::connect | Right::temporary;
+  const auto gives_all = [](const GrantSource& one) {
+    return one.grantor == GrantSource::unknown && (one.grantable & all) == all;
+  };
+  for (const Grant& grant : grants.grants | std::views::reverse)  // former owners have kept their grants
+    if (grant.object == the_database && std::ranges::any_of(grantors_of(grant), gives_all)) return grant.role;
+  return everybody;
+}
+
+void set_owner(Access& access, uint64_t object, uint64_t role) {
+  std::erase_if(access.owners, [&](const Owner& one) { return one.object == object; });
+  if (role != everybody) access.owners.push_back({object, role});
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,33 @@
+// Adds and revokes grants, and keeps track of who has passed a right on to whom (SE16).
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "sql/access/rights.hpp"
+
+namespace ddb::sql {
+
+/// Who has given which part of the grant. Never empty.
+std::vector<GrantSource> grantors_of(const Grant& grant);
+
+/// Adds the rights of `wanted` as given by `grantor`.
+void add_grant(Access& access, const Grant& wanted, uint64_t grantor);
+/// Adds the rights of `wanted` in the name of the roles whose grant options `by` uses. Rights::may_grant() must hold.
+void add_grant(Access& access, const Grant& wanted, const Rights& by);
+
+/// Removes the rights and grant options of `unwanted`; those of a whole table also from its columns. An owner removes them whoever
+/// gave them; other roles remove only what they gave, or what has an unknown grantor.
+void revoke_grant(Access& access, const Grant& unwanted, const Rights& by);
+
+/// Removes the rights on an object that no chain of grant options leads to from its owner. Returns whether there were any.
+bool revoke_abandoned(Access& access, uint64_t object);
+
+/// The owner of the database that has these grants; everybody: only superusers. Releases before 0.4.0 record no owner, but
+/// grant it all rights on the database with the grant option.
+uint64_t database_owner(const Access& grants);
+
+/// everybody: only superusers own the object.
+void set_owner(Access& access, uint64_t object, uint64_t role);
+
+}  // namespace ddb::sql
