@@ -338,10 +338,13 @@ std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alon
 }
 
 std::string RoutineDefiner::define_routine(const DropRuleCommand& command, bool alone) {
-  if (has_trigger_in_other_case(*schema(), stored_rule(command.name, command.table)) || !define::caught([&] {
-        run_together({"DROP TRIGGER " + sql::quote_name(stored_rule(command.name, command.table))}, alone);
-      }))
-    skip(command.if_exists, "42704", is_missing("rule \"" + command.name + "\" for relation", command.table));
+  const std::string trigger = stored_rule(command.name, command.table);
+  if (!has_trigger_in_other_case(*schema(), trigger)) {
+    const auto dropped = define::caught([&] { run_together({"DROP TRIGGER " + sql::quote_name(trigger)}, alone); });
+    if (dropped) return "DROP RULE";
+    if (dropped.error().sqlstate == "42501") must(dropped);
+  }
+  skip(command.if_exists, "42704", is_missing("rule \"" + command.name + "\" for relation", command.table));
   return "DROP RULE";
 }
 

@@ -1,5 +1,5 @@
 // ALTER TABLE ... DISABLE TRIGGER and session_replication_role, for one session. They suspend checks of foreign keys too, so that
-// fixtures and pg_dump --disable-triggers load rows in any order.
+// fixtures and pg_dump --disable-triggers load rows in any order. The SQL session allows this only to owners (SE17).
 #pragma once
 
 #include <map>
@@ -14,7 +14,7 @@ namespace ddb::pg {
 /// Not thread-safe.
 class TriggerSwitches {
  public:
-  TriggerSwitches(const Settings& settings, SqlConnection& connection) : settings_{settings}, connection_{connection} {}
+  TriggerSwitches(const SessionState& state, SqlConnection& connection) : state_{state}, connection_{connection} {}
 
   void set(std::string_view table, DisableTriggers disabled, bool in_transaction);
   size_t mark() const { return undo_.size(); }
@@ -30,7 +30,7 @@ class TriggerSwitches {
   DisableTriggers told() const { return told_; }
 
  private:
-  const Settings& settings_;
+  const SessionState& state_;
   SqlConnection& connection_;
   std::map<std::string, DisableTriggers> tables_;              // by name in lower case
   std::vector<std::pair<std::string, DisableTriggers>> undo_;  // what each set() of the transaction has replaced
