@@ -49,28 +49,62 @@ test_expect_success 'processes and files of a test are gone after it' '
 	test_within 5 test_gone "$pid" && ! test -e "$directory"
 '
 
-# Tests for scripts/run-tests, of one line each: N.t passes from its Nth run on.
+test_expect_success 'a process that has got the id of an ended one is left alone' '
+	test_start other sleep 99 && inner "cp \"$trash/other.pid\" . && touch -d \"1 minute ago\" other.pid; test_done" &&
+	test_expect_code 143 test_stop other
+'
+
 mkdir -p suite/scripts suite/t
 cp "$top/scripts/run-tests" suite/scripts/
-for passes in 1 2 9; do
-	printf '#!/bin/sh\necho >>%s.runs\n[ "$(wc -l <%s.runs)" -ge %s ] && echo "ok 1" || echo "not ok 1"\necho 1..1\n' \
-		"$passes" "$passes" "$passes" >"suite/t/$passes.t"
-	chmod +x "suite/t/$passes.t"
-done
-flaky='t/2.t: flaky: it failed beside others, and passed alone'
+cp -r "$top/t/lib" suite/t/
 
-test_expect_success 'what fails beside others and passes alone is flaky, and fails no run' '
-	suite/scripts/run-tests t/1.t t/2.t >said && tail -n 2 said >last &&
-	printf "%s\n" "$flaky" "2 passed, 0 failed" >expected && test_cmp expected last
+# plant NAME COMMANDS [SETTING]: a test for scripts/run-tests, in which `flaky` fails only the first time.
+plant() {
+	printf '%s\n' "${3-}" '. t/lib/tap.sh' "flaky() { ! mkdir \"\$top/$1.ran\"; }" "$2" test_done >"suite/t/$1.t"
+}
+# summary_is STATUS LINE...: of the planted tests, which are removed.
+summary_is() {
+	test_expect_code "$1" env BUILD=build suite/scripts/run-tests >said
+	status=$?
+	shift
+	rm -rf suite/t/*.t suite/*.ran && tail -n $# said >last && printf '%s\n' "$@" | test_cmp - last && return "$status"
+}
+
+test_expect_success 'a case or a set-up that passes only alone is named as flaky, and fails no run' '
+	plant a "test_expect_consistent sum true; test_expect_success wait flaky" &&
+	plant b "test_set_up start flaky; test_expect_success sum \"test \$test_failed = 0\"" test_retry=no &&
+	summary_is 0 "t/a.t: FLAKY, passed only when retried: not ok 2 - wait" "t/b.t: FLAKY, passed only when retried: not ok 1 - start" \
+		"2 passed, 0 failed, 0 skipped"
 '
 
 test_expect_success 'what fails twice has failed' '
-	rm -f suite/*.runs && test_expect_code 1 suite/scripts/run-tests >said && tail -n 3 said >last &&
-	printf "%s\n" "$flaky" "t/9.t: failed" "2 passed, 1 failed" >expected && test_cmp expected last
+	plant a "test_expect_success no false" && summary_is 1 "t/a.t: FAILED twice: not ok 1 - no" "0 passed, 1 failed, 0 skipped"
+'
+
+test_expect_success 'a verdict on consistency is not retried: of a file, of a case, before a set-up, broken off, or killed' '
+	plant a "test_expect_success sum flaky" test_retry=no && plant b "test_expect_consistent sum flaky; test_set_up start false" &&
+	plant c "test_expect_consistent sum \"flaky || kill \$\$\"" && plant d "test_expect_consistent sum \"flaky || kill -KILL \$\$\"" &&
+	TMPDIR=$trash summary_is 1 "0 passed, 4 failed, 0 skipped" && test "$(grep -c "FAILED, and is never retried" said)" = 4 && ! grep RETRY said
+'
+
+test_expect_success 'skips are counted and say what they need, notes are shown, and lint is left out' '
+	plant a "test_skip_all \"no psql\"" && plant b "test_skip Rails \"no ruby\"; test_note \"1 of 2 tried\"" && plant c exit test_lint=yes &&
+	summary_is 0 "t/a.t: skipped: no psql" "t/b.t: skipped \"Rails\": no ruby" "t/b.t: 1 of 2 tried" "1 passed, 0 failed, 1 skipped"
+'
+
+test_expect_success 'the processor time of a test includes that of a server whose parent has ended' '
+	plant a "(perl -e \"1 until (times)[0] + (times)[1] > 0.5\" &) | cat; test_expect_success yes true" &&
+	summary_is 0 "1 passed, 0 failed, 0 skipped" && awk "\$1 == \"t/a.t\" && \$3 >= 0.5" suite/build/test-times.tsv | grep .
+'
+
+test_expect_success 'large sizes and long cases run only on demand' '
+	sized="test_size 10 100; test_expect_long slow true; test_done" &&
+	DDB_TEST_LONG= inner "$sized" && grep -x 10 said && grep "^ok 1 - slow # SKIP" said &&
+	DDB_TEST_LONG=1 inner "$sized" && grep -x 100 said && grep -x "ok 1 - slow" said
 '
 
 test_expect_success 'tests that compute begin first, then those that may take longest' '
-	mkdir -p order/t && cp -r suite/scripts order && for name in a b c; do
+	mkdir -p order/t && cp -r suite/scripts suite/t order && for name in a b c; do
 		printf "#!/bin/sh\necho $name >>ran\necho ok 1\necho 1..1\n" >order/t/$name.t && chmod +x order/t/$name.t || return
 	done && echo test_seconds=900 >>order/t/b.t && echo test_computes=9 >>order/t/c.t &&
 	DDB_TEST_JOBS=1 order/scripts/run-tests && printf "%s\n" c b a >expected && test_cmp expected order/ran

@@ -8,12 +8,14 @@
 #   cluster_kill node-2 [signal]    kills it (KILL) and waits until it is gone
 #   cluster_leader                  the name of the node that leads (the last table's) range; waits for an election
 #   cluster_agree [nodes]           all replicas have applied the same and hold the same rows
+#   cluster_check_start [options]   starts all workloads of ddb-bench check, and waits until they run
+#   cluster_check_verdict           ends them when each has succeeded 20 more times; all their answers fit together
 #   cluster_unlisted_keys           metadata keys that libshared/proto/meta_list.hpp has no line for
 # shellcheck shell=sh
 
 cluster=$trash/cluster
 
-# Whether nobody listens, or lately did, on any of 60 ports from this one on.
+# Whether nobody listens, or lately did, on any of 100 ports from this one on.
 cluster_ports_free() {
 	awk -v from="$1" '
 		BEGIN { for (i = 0; i < 16; i++) digit[substr("0123456789ABCDEF", i + 1, 1)] = i }
@@ -21,12 +23,12 @@ cluster_ports_free() {
 			split($2, local, ":")
 			port = 0
 			for (i = 1; i <= 4; i++) port = port * 16 + digit[substr(local[2], i, 1)]
-			if (port >= from && port < from + 60) used = 1
+			if (port >= from && port < from + 100) used = 1
 		}
 		END { exit used }' /proc/net/tcp
 }
 
-# The first of 60 ports that are this test's until it ends: also while nobody listens there yet, or any more. Runs in a subshell, for its lock.
+# The first of 100 ports that are this test's until it ends: also while nobody listens there yet, or any more. Runs in a subshell, for its lock.
 cluster_free_base() {
 	exec 9<"${TMPDIR:-/tmp}" && flock 9
 	test_base=$((10000 + $$ % 200 * 100))
@@ -81,6 +83,24 @@ cluster_agree() {
 			NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
 			{ lines++; seen[$column["range"] " " $column["applied"] " " $column["hash"]]; ranges[$column["range"]] }
 			END { for (s in seen) states++; for (r in ranges) count++; exit !(lines >= wanted * count && states == count && count > 0) }' "$trash/replicas"
+}
+
+# cluster_check_progressed LINE: from that line of the history on, each of the seven workloads has succeeded 20 times.
+cluster_check_progressed() {
+	# The lines of registers name no workload.
+	tail -n "+$1" history.jsonl | awk -F '"' '$6 == "ok" && ++count[$8 == "workload" ? $10 : ""] == 20 { workloads++ } END { exit workloads != 7 }'
+}
+
+cluster_check_start() {
+	: >history.jsonl && test_start check ddb-bench check --duration 1h --history history.jsonl "$@" && test_within 60 cluster_check_progressed 1
+}
+
+cluster_check_verdict() {
+	cluster_verdict=0
+	test_within 30 cluster_check_progressed "$(wc -l <history.jsonl)" || { echo "a workload makes no progress" && cluster_verdict=1; }
+	test_stop check TERM || cluster_verdict=1
+	cat check.out check.err
+	[ "$cluster_verdict" -eq 0 ] && [ "$(grep -cw valid check.out)" -eq 7 ] && ! grep "last reads failed" check.err
 }
 
 # figure NAME: of the gateway, now.

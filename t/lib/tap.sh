@@ -2,6 +2,8 @@
 # which goes at the end, puts bin/ and scripts/ into PATH, and ends what the test started.
 #
 #   test_expect_success 'title' 'commands joined by &&'
+#   test_expect_consistent 'title' '...'  the same for a verdict on consistency: if it fails, scripts/run-tests does not retry the file
+#   test_set_up 'title' '...'           the same for what later cases build on: if it fails, the file ends, and may be retried
 #   test_expect_code 64 command...      inside one: the command must exit so
 #   test_cmp expected actual            inside one: files are equal, else show how they differ
 #   test_start name command...          a process in the background: name.pid, name.out, name.err
@@ -11,17 +13,22 @@
 #   test_gone pid                       the process has ended
 #   test_skip 'title' 'reason'          instead of test_expect_success
 #   test_skip_all 'reason'              instead of everything
+#   test_note 'text'                    a line for the summary of scripts/run-tests
+#   test_size 10 100                    prints the first, or under scripts/check --long the second
+#   test_expect_long 'title' '...'      a case that only scripts/check --long runs
 #   test_done                           last line
 #
 # A test that hangs is ended after test_seconds (set it before sourcing; 300). One that computes all the time, and waits for no event, says
-# there for about how many seconds, as test_computes=60.
+# there for about how many seconds, as test_computes=60. With test_retry=no there, each case but those of test_set_up is a verdict on consistency.
 # shellcheck shell=sh
 
 set -u
 
 if [ -z "${DDB_TEST_TIMED-}" ]; then
-	# Linux shares processors among sessions first, and each server has its own: without one, a test that computes would hardly run beside them.
-	DDB_TEST_TIMED=1 exec ${test_computes:+setsid --wait nice -n 5} timeout --kill-after=20 "${test_seconds:-300}" /bin/sh "$0" "$@"
+	test_seconds=${test_seconds:-300}
+	[ -z "${DDB_TEST_LONG-}${DDB_TEST_SANITIZED-}" ] || test_seconds=$((4 * test_seconds))
+	# Linux shares processors among sessions first, and each server has its own: without one, a test and its clients would hardly run beside them.
+	DDB_TEST_TIMED=1 exec setsid --wait ${test_computes:+nice -n 5} timeout --kill-after=20 "$test_seconds" /bin/sh "$0" "$@"
 fi
 unset DDB_TEST_TIMED
 
@@ -41,12 +48,21 @@ test_processors=$(nproc)
 test_count=0
 test_failed=0
 test_finished=
+test_final= # a verdict on consistency has failed
+test_judging=${test_retry:+yes} # what runs now is such a verdict
 
-# Ends every process that a test has noted in DIR/.../pid or NAME.pid, by id, and nothing else.
+# Ends every process that a test has noted in DIR/.../pid or NAME.pid, by id, and nothing else. A whole run uses each id several times, so
+# a process that is younger than the note is another's.
 test_end_processes() {
-	find "$trash" \( -name pid -o -name '*.pid' \) -type f -exec cat {} + 2>/dev/null | while read -r test_pid; do
-		kill -KILL "$test_pid" 2>/dev/null
-	done
+	test_booted=$(sed -n 's/^btime //p' /proc/stat)
+	find "$trash" \( -name pid -o -name '*.pid' \) -type f -printf '%Ts %p\n' 2>/dev/null | while read -r test_noted test_file; do
+		while read -r test_pid || [ -n "$test_pid" ]; do
+			read -r test_stat <"/proc/$test_pid/stat" || continue
+			# shellcheck disable=SC2086  # the fields after its name; the 20th is its start, in hundredths of a second since the boot
+			set -- ${test_stat##*) }
+			[ $((test_booted + ${20} / 100)) -gt $((test_noted + 2)) ] || kill -KILL "$test_pid"
+		done <"$test_file"
+	done 2>/dev/null
 }
 
 test_cleanup() {
@@ -56,9 +72,10 @@ test_cleanup() {
 	test_end_processes
 	cd "$top" || exit 1
 	[ -n "${DDB_TEST_KEEP-}" ] && rm -f "$trash/ports" && echo "# kept: $trash" || rm -rf "$trash"
+	[ -n "$test_finished" ] || test_status=1 test_final=$test_final$test_judging
+	{ [ -n "$test_finished" ] && [ "$test_failed" -eq 0 ]; } || [ -n "$test_final" ] || echo '# may be retried'
 	if [ -z "$test_finished" ]; then
 		echo "not ok - $0 ended before test_done" # "Bail out!" would end all other tests, too
-		exit 1
 	fi
 	exit "$test_status"
 }
@@ -86,10 +103,36 @@ test_expect_success() {
 		echo "ok $test_count - $1"
 	else
 		test_failed=$((test_failed + 1))
+		test_final=$test_final$test_judging
 		echo "not ok $test_count - $1"
 		test_diagnose "$2"
 	fi
 	cd "$trash" || exit 1  # wherever the body went
+}
+
+test_expect_consistent() {
+	test_judging=yes
+	test_expect_success "$@"
+	test_judging=${test_retry:+yes}
+}
+
+test_set_up() {
+	test_judging='' test_failed_before=$test_failed
+	test_expect_success "$@"
+	[ "$test_failed" -eq "$test_failed_before" ] || test_done
+	test_judging=${test_retry:+yes}
+}
+
+test_expect_long() {
+	if [ -n "${DDB_TEST_LONG-}" ]; then test_expect_success "$@"; else test_skip "$1" 'run scripts/check --long large'; fi
+}
+
+test_size() {
+	if [ -n "${DDB_TEST_LONG-}" ]; then echo "$2"; else echo "$1"; fi
+}
+
+test_note() {
+	echo "# note: $1"
 }
 
 test_expect_code() {
@@ -161,6 +204,10 @@ test_skip_all() {
 }
 
 test_done() {
+	# A cluster hides the death of one server.
+	[ -z "${DDB_TEST_SANITIZED-}" ] || test_expect_consistent 'no sanitizer has reported a fault' '
+		! grep -rIE -A 25 --exclude=.output "ERROR: [A-Za-z]*Sanitizer|: runtime error: " "$trash"
+	'
 	test_finished=1
 	echo "1..$test_count"
 	[ "$test_failed" -eq 0 ] || exit 1
