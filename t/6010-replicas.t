@@ -21,12 +21,6 @@ is_empty() {
 		$column["address"] ~ ":" port "$" { found = 1 }
 		END { exit found }'
 }
-valid() {
-	awk -F '\t' '
-		NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
-		$column["verdict"] != "valid" || $column["ok"] < 20 { bad = 1 }
-		END { exit bad || NR != 8 }' "$1"
-}
 
 test_expect_success 'three nodes, a table in three ranges, and a fourth node that comes later' '
 	cluster_up -m 1 &&
@@ -82,9 +76,8 @@ around() {
 	done
 }
 
-test_expect_success 'every replica moves under load, and no answer is wrong' '
-	test_start check ddb-bench check -d 40s --timeout 8s --history h.jsonl && around && wait "$(cat check.pid)" && rm -f check.pid &&
-	cat check.out && valid check.out
+test_expect_consistent 'every replica moves under load, and no answer is wrong' '
+	cluster_check_start --timeout 8s && around && cluster_check_verdict
 '
 
 test_expect_success 'killed at any moment, the tool goes on when it is run again' '

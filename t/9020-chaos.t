@@ -1,16 +1,9 @@
 #!/bin/sh
 # Chaos: members are killed, stopped, started again and cut off from each other under load that checks what it is told; no answer is wrong.
 test_seconds=900
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
-
-# Every workload is valid and did something.
-valid() {
-	awk -F '\t' '
-		NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
-		$column["verdict"] != "valid" || $column["ok"] < 20 { bad = 1 }
-		END { exit bad || NR != 8 }' "$1"
-}
 
 # Every member that ddb-up knows is up.
 all_up() {
@@ -31,19 +24,19 @@ fi
 
 # hit SEED KINDS: into "hits". On a busy machine each hit takes longer, so it goes on until there have been three, of two kinds.
 hit() {
-	ddb-chaos --duration 18 --calm 1 --down 3 --seed "$1" --kinds "$2" "$cluster" >hits || return
+	ddb-chaos --duration "$(test_size 8 18)" --calm 1 --down 3 --seed "$1" --kinds "$2" "$cluster" >hits || return
 	for more in 1 2 3 4 5 6; do
 		[ "$(wc -l <hits)" -le 3 ] || [ "$(cut -f 2 hits | sort -u | wc -l)" -le 2 ] || break
 		ddb-chaos --duration 1 --calm 1 --down 3 --seed "$(($1 + more))" --kinds "$2" "$cluster" >further && sed 1d further >>hits || return
 	done
 }
 
-test_expect_success 'a cluster of three, with two gateways' 'cluster_up -n 3 -m 3 -g 2'
+test_set_up 'a cluster of three, with two gateways' 'cluster_up -n 3 -m 3 -g 2'
 
 test_expect_success 'no violation while members are killed, stopped and restarted' '
-	test_start check ddb-bench check -d 25s --timeout 5s --history h.jsonl &&
+	cluster_check_start --timeout 5s &&
 	hit 5 "$kinds" &&
-	wait "$(cat check.pid)" && rm -f check.pid && cat hits check.out && valid check.out
+	cat hits && cluster_check_verdict
 '
 
 test_expect_success 'it did what it says' '
@@ -59,6 +52,15 @@ one_gone() {
 	done
 	return 1
 }
+
+test_expect_success 'it kills nobody while a ddb-up is at work, as that of another ddb-chaos' '
+	gateways=$(cat "$cluster"/route-?/pid) && exec 8>"$cluster/lock" && flock 8 &&
+	test_start beside ddb-chaos --duration 1 --calm 0 --down 0 --members route --kinds kill "$cluster" 8>&- &&
+	test_within 30 grep kill beside.out && sleep 1 && all_up
+	status=$?
+	flock --unlock 8 && exec 8>&-
+	wait "$(cat beside.pid)" && rm beside.pid && test "$status" -eq 0 && test "$(cat "$cluster"/route-?/pid)" != "$gateways"
+'
 
 test_expect_success 'ended early, it leaves everything up' '
 	test_start chaos ddb-chaos --kinds kill --members node --calm 0 --down 600 "$cluster" && test_within 20 one_gone &&
@@ -118,9 +120,9 @@ if ip netns add "ddb-test-$$" 2>/dev/null; then
 		cluster_up -N -g 2 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY)" && test "$(wc -l <"$cluster/namespaces")" = 8
 	'
 	test_expect_success 'no violation while processes are cut off, one way and both, and cut in two' '
-		test_start check ddb-bench check -d 25s --timeout 5s --history h.jsonl &&
+		cluster_check_start --timeout 5s &&
 		hit 3 cut,partition,mute,deaf &&
-		wait "$(cat check.pid)" && rm -f check.pid && cat hits check.out && valid check.out &&
+		cat hits && cluster_check_verdict &&
 		test "$(wc -l <hits)" -gt 3
 	'
 	test_expect_success 'who is cut off is not heard, and when it is ended early all hear each other again' '

@@ -2,34 +2,44 @@
 # Ranges split, merge and move, tables are indexed and copied by migrations, members are killed, paused and replaced by new ones, all at the same time, under load that checks what it
 # is told: no answer is wrong, and nothing is lost.
 test_seconds=900
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-valid() {
-	awk -F '\t' '
-		NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
-		$column["verdict"] != "valid" || $column["ok"] < 20 { bad = 1 }
-		END { exit bad || NR != 8 }' "$1"
-}
 did() {
 	cut -f 2 hits | grep -qx "$1"
 }
 
-test_expect_success 'five nodes, three oracles, two gateways' '
+# chaos KINDS SEED: for some seconds, and then until each kind has happened, however slow the machine is. A kind may miss its turn, or fail beside a kill.
+chaos() {
+	kinds=$1 seconds=$(test_size 12 25)
+	for seed in $(seq "$2" $(($2 + 30))); do
+		ddb-chaos --duration "$seconds" --calm 1 --down 2 --seed "$seed" --kinds "$kinds" "$cluster" 2>"$1.said" ||
+			grep -q "nothing has happened" "$1.said" || break
+		kinds=$(sed -n 's/^ddb-chaos: no \([a-z]*\): .*/\1/p' "$1.said" | paste -sd ,) seconds=2
+		[ -n "$kinds" ] || return 0
+	done
+	cat "$1.said"
+	return 1
+}
+
+test_set_up 'five nodes, three oracles, two gateways' '
 	cluster_up -n 5 -g 2 && ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT);
 		INSERT INTO item SELECT value, '\''item'\'' FROM generate_series(1, 1000)"
 '
 
-test_expect_success 'no violation while everything changes' '
-	test_start check ddb-bench check -d 35s --timeout 8s --history h.jsonl &&
-	test_start ranges ddb-chaos --duration 25 --calm 1 --kinds split,merge,lead,move,replicas "$cluster" &&
-	test_start schema ddb-chaos --duration 15 --calm 1 --seed 3 --kinds schema "$cluster" &&
-	ddb-chaos --duration 20 --calm 1 --down 2 --seed 7 --kinds kill,stop "$cluster" >hits &&
-	{ did stop || ddb-chaos --duration 1 --calm 1 --down 2 --kinds stop "$cluster" >>hits; } && # a restart may have taken all the time
-	wait "$(cat ranges.pid)" && wait "$(cat schema.pid)" && rm -f ranges.pid schema.pid;
-	status=$?; cat hits ranges.out ranges.err schema.out schema.err; wait "$(cat check.pid)" && rm -f check.pid && cat check.out && valid check.out &&
-	test "$status" -eq 0 && test "$(wc -l <hits)" -gt 2 && test "$(cut -f 2 ranges.out | sort -u | wc -l)" -gt 3 && test "$(wc -l <schema.out)" -gt 1
+# The pieces of item give a merge neighbours with as many replicas.
+test_set_up 'a load that checks its answers' 'ddb-split even item 6 && cluster_check_start --timeout 8s'
+
+test_expect_success 'every kind of change and fault happens' '
+	test_start ranges chaos split,merge,lead,move,replicas 1 && test_start schema chaos schema 3 && test_start faults chaos kill,stop 7 &&
+	status=0 && for name in ranges schema faults; do
+		wait "$(cat $name.pid)" || status=1
+		rm $name.pid && cat $name.out
+	done && return $status
 '
+
+test_expect_success 'no violation meanwhile' cluster_check_verdict
 
 test_expect_success 'a node and an oracle are replaced by new ones' '
 	ddb-chaos --duration 1 --calm 1 --members node --kinds replace "$cluster" >hits && cat hits && did replace &&
