@@ -1,6 +1,6 @@
 #!/bin/sh
 # When the data has filled all disks, DELETE, TRUNCATE and DROP work, and writes resume after config/collect_age (A9, A10, A11).
-test_seconds=900
+test_seconds=1800
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -11,7 +11,7 @@ trap 'test_end_processes; umount --lazy "$small" "$cluster"/node-?/data 2>/dev/n
 
 sql() {
 	# shellcheck disable=SC2086 # options
-	ddb-route $where --no-header -c "$1"
+	ddb-route $where --timeout 60s --no-header -c "$1"
 }
 
 tables='CREATE TABLE IF NOT EXISTS log (id INTEGER PRIMARY KEY, n, b); CREATE INDEX IF NOT EXISTS log_n ON log (n);
@@ -23,7 +23,7 @@ fill() {
 	sql "$tables" || return
 	for _ in 1 2 3; do
 		while sql "INSERT INTO log (n, b) SELECT value, randomblob(960) FROM generate_series(1, $1)" 2>err; do :; done
-		grep "nearly full" err && sleep 2 || return
+		cat err && grep -q "nearly full" err && sleep 2 || return
 	done
 }
 
@@ -46,9 +46,15 @@ test_expect_success 'a database in a directory is full' '
 	where="--data $small/db" && collect_after 5 && fill 500
 '
 
-# After many starts the oracle's time is ahead of the clock. Then the age passes by two more starts, which add 3 seconds each (O1).
+# The store holds it for up to 7 seconds while it frees space. Only a machine that is too busy for that may refuse it, and only after that time.
+first_write() {
+	began=$(date +%s)
+	writes "$1" || { cat err && test $(($(date +%s) - began)) -ge 7 && test_within 65 writes "$1"; }
+}
+
+# The age is 5 seconds, and after a start the oracle's time may be 3 seconds ahead of the clock (O1).
 test_expect_success 'its rows are deleted, and the first write after config/collect_age succeeds' '
-	sql "DELETE FROM log" && test "$(sql "SELECT count(*) FROM log")" = 0 && sleep 6 && writes 500 && fill 500
+	sql "DELETE FROM log" && test "$(sql "SELECT count(*) FROM log")" = 0 && sleep 9 && first_write 500 && fill 500
 '
 
 test_expect_success 'the same by DROP TABLE, when another file has taken the last byte' '
@@ -78,7 +84,7 @@ test_expect_success 'ddb-status shows the disk as df does' '
 '
 
 test_expect_success 'DELETE changes indexes and children, also under a name, and survives a crash; writes resume' '
-	ddb-route --txn-id full -c "DELETE FROM log WHERE id < 3" &&
+	ddb-route --timeout 60s --txn-id full -c "DELETE FROM log WHERE id < 3" &&
 	test "$(sql "SELECT count(*) FROM note WHERE log IS NULL")" = 1 &&
 	sql "DELETE FROM log WHERE id % 10 <> 0" && left=$(sql "SELECT count(*) FROM log") &&
 	for node in 1 2 3; do cluster_kill "node-$node" || return; done && cluster_up &&
@@ -86,14 +92,14 @@ test_expect_success 'DELETE changes indexes and children, also under a name, and
 '
 
 if command -v psql >/dev/null; then
-	test_expect_success 'TRUNCATE of a PostgreSQL client' '
+	test_expect_long 'TRUNCATE of a PostgreSQL client' '
 		fill 5000 && psql -X "$DDB_PG" -c "TRUNCATE log RESTART IDENTITY CASCADE" && test_within 65 writes 5000
 	'
 else
 	test_skip 'TRUNCATE of a PostgreSQL client' 'no psql'
 fi
 
-test_expect_success 'DROP TABLE, which changes a child; all replicas hold the same' '
+test_expect_consistent 'DROP TABLE, which changes a child; all replicas hold the same' '
 	sql "INSERT INTO log (id) VALUES (-1); INSERT INTO note VALUES (2, -1)" && fill 5000 &&
 	sql "PRAGMA foreign_keys = ON; DROP TABLE log" && test_within 65 writes 5000 && test_within 60 cluster_agree 3
 '

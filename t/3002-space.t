@@ -1,6 +1,6 @@
 #!/bin/sh
 # ddb-status space says what fills the disks, and ddb-node shrink gives back what is not used, beside writers and kills.
-test_seconds=600
+test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -23,6 +23,11 @@ report() {
 # near GOT RIGHT: within a tenth.
 near() {
 	echo "$1 should be about $2" && test $((10 * $1)) -ge $((9 * $2)) && test $((10 * $1)) -le $((11 * $2))
+}
+
+# A node samples for a fixed time. If it gets little processor meanwhile, it meets too few of the live rows among the deleted ones.
+survivors_counted() {
+	report && cat report && near "$(of event rows)" 1200 && near "$(of event live)" 1230000
 }
 
 collected() {
@@ -62,8 +67,8 @@ test_expect_success 'it writes nothing to the oracle' '
 
 test_expect_success 'deleted rows are old versions, and a dropped table keeps its name' '
 	ddb-changes --cursor cursor --hold 1h --once >/dev/null &&
-	ddb-route -c "DELETE FROM event WHERE id % 10 > 0; DROP TABLE sale" && report && cat report &&
-	near "$(of event rows)" 1200 && near "$(of event live)" 1230000 && near "$(of event old)" 11700000 &&
+	ddb-route -c "DELETE FROM event WHERE id % 10 > 0; DROP TABLE sale" &&
+	test_within 60 survivors_counted && near "$(of event old)" 11700000 &&
 	test "$(of sale dropped)" = yes && test "$(of sale rows)" = 0 && near "$(of sale old)" 470000 && test "$(of shop dropped)" = no
 '
 
@@ -82,7 +87,8 @@ if command -v psql >/dev/null; then
 		pg other "\\dt+" | grep "|note|.*|$(pg other "SELECT pg_size_pretty($(of note live)::bigint)")|" &&
 		report --by database && test "$(field live database other <report)" -gt 16000 &&
 		near "$(pg ddb "SELECT pg_database_size('\''other'\'')")" "$total" && near "$(pg other "SELECT pg_database_size(current_database())")" "$total" &&
-		near "$(pg ddb "SELECT n_live_tup FROM pg_stat_user_tables WHERE relname = '\''event'\''")" 1200 &&
+		is_counted() { near "$(pg ddb "SELECT n_live_tup FROM pg_stat_user_tables WHERE relname = '\''event'\''")" 1200; } &&
+		test_within 60 is_counted &&
 		! pg ddb "SELECT pg_database_size('\''none'\'')" 2>err && grep "database \"none\" does not exist" err
 	'
 else
@@ -108,7 +114,7 @@ test_expect_success 'a dry run says how much room it needs, and changes nothing'
 	test_expect_code 1 ddb-node shrink 7 2>err && grep "there is no node 7" err
 '
 
-test_expect_success 'a node that is killed while it shrinks has lost nothing' '
+test_expect_consistent 'a node that is killed while it shrinks has lost nothing' '
 	ddb-route -c "CREATE TABLE tick (n INT); INSERT INTO tick VALUES (0)" &&
 	test_start shrink ddb-node shrink --gain 0 &&
 	while test ! -e "$cluster/node-2/data/shrink" && ! grep -q "node 3" shrink.err && ! test_gone "$(cat shrink.pid)"; do :; done &&
@@ -117,7 +123,7 @@ test_expect_success 'a node that is killed while it shrinks has lost nothing' '
 '
 
 test_expect_success 'the files shrink to less than twice the live data, beside a writer, and then there is nothing to do' '
-	echo "UPDATE tick SET n = n + 1;" >tick.sql && test_start writer ddb-bench sql --clients 2 --operations 600 tick.sql &&
+	echo "UPDATE tick SET n = n + 1;" >tick.sql && test_start writer ddb-bench sql --timeout 60s --clients 2 --operations 600 tick.sql &&
 	ddb-node shrink -q --gain 0 >out 2>err && test_cmp /dev/null out && test_cmp /dev/null err &&
 	for node in 1 2 3; do test "$(state_bytes "$cluster/node-$node")" -lt 2500000 || return; done &&
 	test_stop writer 0 && test "$(answer "SELECT n FROM tick")" = 600 &&

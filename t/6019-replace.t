@@ -57,9 +57,11 @@ test_expect_success 'the former nodes are forgotten, and their directories refus
 	test_expect_code 77 ddb-node serve --data node-2.lost 2>err && grep "written off" err
 '
 
+# Upkeep names a range's trouble once. With a short repair_after, it would call the nodes silent before their successors have started.
 test_expect_success 'two of three are not replaced: the cluster waits, and goes on when one directory is found' '
-	lose node-1 node-3 && node 1 && node 3 && test_within 60 grep "is replaced by.*too few to agree" auto.out &&
-	! ddb-route -t 3s -c "INSERT INTO t VALUES (0)" && nodes_are 3,5,6,7,8 && readiness 1 "replacing node 3" &&
+	ddb-oracle put config/repair_after 3600 && lose node-1 node-3 && node 1 && node 3 && test_within 60 grep "is replaced by.*too few to agree" auto.out &&
+	ddb-oracle put config/repair_after 1 &&
+	! ddb-route -t 3s -c "INSERT INTO t VALUES (0)" && nodes_are 3,5,6,7,8 && test_within 30 readiness 1 "replacing node 3" &&
 	{ ddb-split recover-quorum 2>err; cat err; grep -E "node 3 does not answer|do not answer .3 at" err; } &&
 	restore node-1 && node 1 && test_within 90 nodes_are 3,6,8 && has_rows
 '
