@@ -1,24 +1,72 @@
 #!/bin/sh
-# Databases that earlier versions have written open and hold what they held. Their copies lie beside the repository, where there are any:
-# NAME.tar.zst, and NAME.sql.zst with what ddb-dump says of it. NAME.check.sql prints NAME.check.out through psql. Those in undecided/ were
-# killed in a large commit, and those in backups/ are directories of ddb-backup.
-test_seconds=600
+# What earlier releases have stored opens, and holds what it held. scripts/store-sample makes and describes the samples in t/stored.
+#
+# Larger ones may lie in $DDB_STORED: NAME.tar.zst, and NAME.sql.zst with what ddb-dump says of it. NAME.check.sql prints NAME.check.out through
+# psql. Those in undecided/ were killed in a large commit, and those in backups/ are directories of ddb-backup.
+test_seconds=900
+test_retry=no
 . t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+
+for program in zstd psql; do
+	command -v $program >/dev/null || test_skip_all "no $program"
+done
+unset PGTZ
+
+# extract FILE DIR: the ids of a sample's processes are others' by now.
+extract() {
+	mkdir "$2" && zstd -dc "$1" | tar x -C "$2" --exclude=pid
+}
+
+# serve DIR: in place of the cluster before, and on our own ports, for another test may have those of the sample.
+serve() {
+	{ [ ! -e "$cluster" ] || cluster_down; } && cluster=$trash/$1 && cluster_up -a
+}
+
+# answers_as_then SAMPLE
+answers_as_then() {
+	ddb-route --no-header <"$1/sqlite.sql" >now && test_cmp "$1/sqlite.out" now &&
+		{ [ ! -e "$1/pg.sql" ] || { psql -XAtq --set=ON_ERROR_STOP=1 "$DDB_PG" <"$1/pg.sql" >now && test_cmp "$1/pg.out" now; }; }
+}
+
+# takes_writes [OPTION...]
+takes_writes() {
+	ddb-route "$@" --no-header -c "INSERT INTO item (code) VALUES ('added'); CREATE INDEX added ON item (unit);
+		SELECT id > 24 FROM item WHERE code = 'added'; PRAGMA integrity_check" >now && printf '1\nok\n' | test_cmp - now
+}
+
+for sample in "$top"/t/stored/*.tar.zst; do
+	name=$(basename "$sample" .tar.zst)
+	test_expect_success "$name: a database of one process" '
+		extract "$sample" "$name" && ddb-route --data "$name/one" --no-header <"$name/sqlite.sql" >now && test_cmp "$name/one.out" now &&
+		takes_writes --data "$name/one"
+	'
+	test_expect_success "$name: a killed cluster" 'serve "$name/cluster" && answers_as_then "$name"'
+	[ ! -e "$name/cursor" ] || test_expect_success "$name: a feed goes on from its cursor" '
+		ddb-changes --cursor "$name/cursor" --once >now && grep -vw resolved now | test_cmp "$name/changes.out" -
+	'
+	test_expect_success "$name: the cluster takes writes" takes_writes
+	[ ! -e "$name/backup" ] || test_expect_success "$name: a backup and its increment are restored" '
+		ddb-backup restore "$name/backup" --data "$name/restored" && serve "$name/restored" && answers_as_then "$name" && takes_writes
+	'
+done
 
 stored=${DDB_STORED-}
 for place in "$top/../shared/stored" "$top/../../shared/stored"; do
 	[ -n "$stored" ] || [ ! -d "$place" ] || stored=$place
 done
-[ -n "$stored" ] && command -v zstd >/dev/null || test_skip_all 'no databases of earlier versions here'
+if [ -z "$stored" ]; then
+	test_skip 'larger samples' 'set DDB_STORED to their directory'
+	test_done
+fi
 
 # unpack FILE: into $name, with $name.sql. $from is the file's name without its ending.
 unpack() {
-	from=${1%.tar.zst} && name=$(echo "${from#"$stored"/}" | tr / -) &&
-		mkdir "$name" && zstd -dc "$1" | tar x -C "$name" && zstd -dc "$from.sql.zst" >"$name.sql"
+	from=${1%.tar.zst} && name=$(echo "${from#"$stored"/}" | tr / -) && extract "$1" "$name" && zstd -dc "$from.sql.zst" >"$name.sql"
 }
 
 passes_checks() {
-	[ -e "$from.check.sql" ] && command -v psql >/dev/null || return 0
+	[ -e "$from.check.sql" ] || return 0
 	(cd "${from%/*}" && psql -XAt "$DDB_PG" -f "${from##*/}.check.sql") 2>&1 | grep -v "^NOTICE: .* was never created" >checked
 	test_cmp "$from.check.out" checked
 }
@@ -33,8 +81,8 @@ for database in "$stored"/*.tar.zst "$stored"/undecided/*.tar.zst; do
 		'
 	else
 		test_expect_success "$name, with servers" '
-			said=$(ddb-up "$name") && eval "$said" && ddb-dump >now && test_cmp "$name.sql" now && passes_checks &&
-			ddb-route -c "CREATE TABLE added (a); INSERT INTO added VALUES (1)" && ddb-down "$name"
+			serve "$name" && ddb-dump >now && test_cmp "$name.sql" now && passes_checks &&
+			ddb-route -c "CREATE TABLE added (a); INSERT INTO added VALUES (1)" && cluster_down && rm -r "$name"
 		'
 	fi
 done
