@@ -235,34 +235,39 @@ debug:
 	$(Q)$(MAKE) BUILD=build-debug CXXFLAGS="-O0 -g3 -D_GLIBCXX_ASSERTIONS -rdynamic" tests
 
 # With AddressSanitizer and UndefinedBehaviorSanitizer: unit tests, the simulator, and programs under a part of the tests.
-SAN := BUILD=build-san ALLOCATOR= CXXFLAGS="-O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all"
+SAN_OPTIMIZE ?= -O1
+SAN := BUILD=build-san ALLOCATOR= CXXFLAGS="$(SAN_OPTIMIZE) -g1 -fsanitize=address,undefined -fno-sanitize-recover=all"
 SAN_SEEDS  ?= 20
-SAN_TESTS  ?= t/5000-sql.t t/5005-as-of.t t/7101-roll-out.t
+SAN_TESTS  ?= $(wildcard $(patsubst %,t/%-*.t,1006 5000 5005 5007 5020 5030 5031 5032 5034 6025 7003 7004 7005 7101 8003))
 FUZZ_COUNT ?= 1000000
 
 san:
-	$(Q)$(MAKE) $(SAN) run-checkers run-programs
+	$(Q)$(MAKE) --keep-going $(SAN) run-checkers run-programs
 
 # With ThreadSanitizer: what has threads. Not the state: it damages its own pages in tests, and has its signals tell it.
 TSAN := BUILD=build-tsan ALLOCATOR= CXXFLAGS="-O1 -g1 -fsanitize=thread -Wno-error=tsan -DBOOST_ASIO_DISABLE_FENCED_BLOCK"
 tsan:
-	$(Q)$(MAKE) $(TSAN) run-threads
+	$(Q)$(MAKE) --keep-going $(TSAN) run-threads
 
 fuzz:
-	$(Q)$(MAKE) $(SAN) run-fuzzers
+	$(Q)$(MAKE) --keep-going $(SAN) run-fuzzers
 
 .PHONY: debug tsan run-checkers run-programs run-threads run-fuzzers
-run-checkers: $(CHECKERS)
-	$(Q)set -e; for unit in $(filter $(BUILD)/unit-%,$^); do echo $$unit; $$unit; done; $(BUILD)/sim --seeds $(SAN_SEEDS)
+run-checkers: $(addprefix run-unit-,$(UNIT_DIRS)) run-sim run-sim-sql
+run-threads: run-unit-wal run-unit-net
+run-fuzzers: $(FUZZERS:$(BUILD)/%=run-%)
+
+run-unit-%: $(BUILD)/unit-% FORCE
+	$(call say,RUN,$<) $<
+
+run-sim run-sim-sql: run-%: $(BUILD)/% FORCE
+	$(call say,RUN,$<) $< --seeds $(SAN_SEEDS)
+
+run-fuzz-%: $(BUILD)/fuzz-% FORCE
+	$(call say,RUN,$<) $< --count $(FUZZ_COUNT)
 
 run-programs: all
-	$(Q)BUILD=$(BUILD) prove $(SAN_TESTS)
-
-run-threads: $(addprefix $(BUILD)/unit-,wal net)
-	$(Q)set -e; for unit in $^; do echo $$unit; $$unit; done
-
-run-fuzzers: $(FUZZERS)
-	$(Q)set -e; for fuzzer in $^; do echo $$fuzzer; $$fuzzer --count $(FUZZ_COUNT); done
+	$(Q)BUILD=$(BUILD) DDB_TEST_SANITIZED=1 DDB_TEST_JOBS=3 scripts/run-tests $(SAN_TESTS)
 
 bindir         := $(DESTDIR)$(PREFIX)/bin
 libdir         := $(DESTDIR)$(PREFIX)/lib/ddb

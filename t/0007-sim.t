@@ -1,51 +1,57 @@
 #!/bin/sh
 # The simulator: a set of seeds, each a whole cluster under every fault. More by hand: build/sim --seeds 10000.
 test_seconds=1800
-test_computes=190
+test_computes=50
+test_retry=no
 . t/lib/tap.sh
 
+# seeds COUNT: all of them in a long run, otherwise a quarter.
+seeds() {
+	echo "${DDB_SIM_SEEDS:-$(test_size $(($1 / 4)) "$1")}"
+}
+
 test_expect_success 'no seed finds a violation' '
-	cd "$top" && "$test_build/sim" --seeds "${DDB_SIM_SEEDS:-120}"
+	cd "$top" && "$test_build/sim" --seeds "$(seeds 120)"
 '
 
 test_expect_success 'nor with a disk that loses rows: they come from the others' '
-	"$test_build/sim" --bad-disk --seeds "${DDB_SIM_SEEDS:-30}"
+	"$test_build/sim" --bad-disk --seeds "$(seeds 30)"
 '
 
 test_expect_success 'GR3: faults hit a split for load while its parts move' '
-	"$test_build/sim" --busy --restful --seconds 5 --seeds "${DDB_SIM_SEEDS:-12}"
+	"$test_build/sim" --busy --restful --seconds 5 --seeds "$(seeds 12)"
 '
 
 test_expect_success 'at steady load the upkeep of ranges comes to rest' '
-	"$test_build/sim" --restful --seeds "${DDB_SIM_SEEDS:-60}"
+	"$test_build/sim" --restful --seeds "$(seeds 60)"
 '
 
 test_expect_success 'nor while nodes stand in regions, and rules for where ranges are come and go' '
-	"$test_build/sim" --ruled --seeds "${DDB_SIM_SEEDS:-40}" && "$test_build/sim" --ruled --seed 1127
+	"$test_build/sim" --ruled --seeds "$(seeds 40)" && "$test_build/sim" --ruled --seed 1127
 '
 
 test_expect_success 'nor where all replicas tell the present now and then' '
-	"$test_build/sim" --ahead --seeds "${DDB_SIM_SEEDS:-40}" && "$test_build/sim-sql" --ahead --seeds "${DDB_SIM_SEEDS:-40}"
+	"$test_build/sim" --ahead --seeds "$(seeds 40)" && "$test_build/sim-sql" --ahead --seeds "$(seeds 40)"
 '
 
 test_expect_success 'nor where feeds pass the locks of large commits' '
-	"$test_build/sim" --feeds --seeds "${DDB_SIM_SEEDS:-20}"
+	"$test_build/sim" --feeds --seeds "$(seeds 20)"
 '
 
 test_expect_success 'RC3, RC4: nor with regional clocks anywhere within their bounds, while ranges change their region' '
-	"$test_build/sim" --clocks --seeds "${DDB_SIM_SEEDS:-12}" && "$test_build/sim" --clocks --ruled --ahead --feeds --seeds "${DDB_SIM_SEEDS:-8}"
+	"$test_build/sim" --clocks --seeds "$(seeds 12)" && "$test_build/sim" --clocks --ruled --ahead --feeds --seeds "$(seeds 8)"
 '
 
 test_expect_success 'RC2, RC6, RC9: with clocks outside of their bounds no write is lost, and transactions are serializable' '
-	"$test_build/sim" --false-clocks --feeds --seeds "${DDB_SIM_SEEDS:-12}" && "$test_build/sim-sql" --false-clocks --seeds "${DDB_SIM_SEEDS:-8}"
+	"$test_build/sim" --false-clocks --feeds --seeds "$(seeds 12)" && "$test_build/sim-sql" --false-clocks --seeds "$(seeds 8)"
 '
 
 test_expect_success 'nor where the oracle loses most of its members: no id, no version and no number of a sequence is given again' '
-	"$test_build/sim" --alone --seeds "${DDB_SIM_SEEDS:-19}" && "$test_build/sim-sql" --alone --seeds "${DDB_SIM_SEEDS:-25}"
+	"$test_build/sim" --alone --seeds "$(seeds 19)" && "$test_build/sim-sql" --alone --seeds "$(seeds 25)"
 '
 
 test_expect_success 'SQL gateways lag and die while schemas change, and rows and entries fit together' '
-	"$test_build/sim-sql" --seeds "${DDB_SIM_SEEDS:-60}"
+	"$test_build/sim-sql" --seeds "$(seeds 60)"
 '
 
 test_expect_success 'a seed replays exactly' '

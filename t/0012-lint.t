@@ -2,10 +2,12 @@
 # C++ that is new since the first release passes the linter, by .clang-tidy: what changed since the last one, or, by `make lint`, all of it.
 test_seconds=3000
 test_computes=480
+test_lint=yes
+test_retry=no
 . t/lib/tap.sh
 
 first=763055b
-last=60fb23d2
+last=fc55d6bd
 git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 clang_tidy=$(command -v clang-tidy-19) || test_skip_all 'no clang-tidy 19, the first that knows std::expected'
 

@@ -3,7 +3,9 @@
 # says. scripts/check builds the simulator alone for this, `make mutants` the unit tests too. What takes the simulator long is dropped by
 # DDB_MUTANTS=all only. After a change of the cores other seeds notice, and the search takes time: DDB_REWRITE=1 writes them into the table.
 test_seconds=1800
+[ "${DDB_MUTANTS-}" != all ] || test_seconds=14400
 test_computes=30
+test_retry=no
 . t/lib/tap.sh
 
 mutants=$top/build-mutants
@@ -37,6 +39,7 @@ noticed() { # RULE SEED
 }
 
 sed '/^#/d; /^$/d' "$table" >rules
+cases_before=$test_count
 while read -r rule by what rest; do
 	if [ "$by" = sim ] && { [ "$what" -le "$quick" ] || [ "$rest" = always ]; }; then
 		test_expect_success "$rule: the simulator notices" '
@@ -48,5 +51,8 @@ while read -r rule by what rest; do
 		'
 	fi
 done <rules
+
+tried=$((test_count - cases_before)) all=$(wc -l <rules) untested=$(grep -c '^[^ ]* none' rules)
+test_note "$tried of $all mutants tried; $((all - tried - untested)) more need scripts/check --long mutants, and $untested have no test"
 
 test_done

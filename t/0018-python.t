@@ -1,6 +1,8 @@
 #!/bin/sh
 # Python under t/ and scripts/ satisfies flake8 and black, and under scripts/ also mypy --strict.
 test_computes=15
+test_lint=yes
+test_retry=no
 . t/lib/tap.sh
 
 for tool in flake8 black mypy; do

@@ -1,6 +1,7 @@
 #!/bin/sh
 # One store under a real process: kills, damage, missing files. The oracle alone is the least that has a store.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

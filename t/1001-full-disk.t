@@ -53,7 +53,7 @@ test_expect_success 'killed, and started on the full disk: reads go on' '
 	before=$(count) && cluster_kill node-1 && cluster_up && test "$(count)" -eq "$before" && refused
 '
 
-test_expect_success 'space is back: so are writes, and nothing is lost' '
+test_expect_consistent 'space is back: so are writes, and nothing is lost' '
 	rm "$disk/filler" && cluster_up && before=$(count) &&
 	test_within 30 insert && test "$(count)" -eq $((before + 1))
 '

@@ -1,5 +1,6 @@
 #!/bin/sh
 # An old copy of a data directory is not let in, however often it is started (A6).
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Rows that are not what they should be, though their pages are what was written, are found, and their replica serves nobody (H1).
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

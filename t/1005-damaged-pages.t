@@ -1,6 +1,7 @@
 #!/bin/sh
 # Pages that the disk does not give back as they were written: no answer is wrong, the process lives, and the replica is rebuilt.
 test_seconds=900
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -53,7 +54,7 @@ is_mended() { # ROUND
 		test_within 60 rebuilt && rows_are "$1" && test "$pid" = "$(cluster_pid "$leader")" && ! test_gone "$pid"
 }
 
-test_expect_success 'a cluster with a table on its disks' '
+test_set_up 'a cluster with a table on its disks' '
 	cluster_up && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, text TEXT);
 		INSERT INTO t SELECT value, '\''a row of t, first '\'' || value FROM generate_series(1, 3000)" && settle && rows_are first
 '

@@ -55,7 +55,7 @@ test_expect_success 'any one address is enough' '
 
 test_start watch ddb-oracle watch seq --from 1 -n 60
 
-test_expect_success 'leaders killed, one after the other: writes and time go on' '
+test_expect_consistent 'leaders killed, one after the other: writes and time go on' '
 	n=0 && last=$(now) &&
 	for victim in 1 2 3; do
 		lead=$(leader) && { test_stop "member-$lead" KILL 2>/dev/null || true; } &&
@@ -67,12 +67,12 @@ test_expect_success 'leaders killed, one after the other: writes and time go on'
 	done
 '
 
-test_expect_success 'a watch that lived through it has missed nothing' '
+test_expect_consistent 'a watch that lived through it has missed nothing' '
 	test_within 20 test_gone "$(cat watch.pid)" &&
 	seq 60 >expected && tail -n +2 watch.out | cut -f 4 >actual && test_cmp expected actual
 '
 
-test_expect_success 'a leader that stands still and wakes up neither gives old time nor reads old data' '
+test_expect_consistent 'a leader that stands still and wakes up neither gives old time nor reads old data' '
 	lead=$(leader) && pid=$(cat "member-$lead.pid") && old=$(now) &&
 	kill -STOP "$pid" && test_within 20 ddb-oracle put k 1 >/dev/null && later=$(now) &&
 	kill -CONT "$pid" &&

@@ -20,7 +20,7 @@ test_expect_success 'the command gets its arguments, its status is told, and the
 	test_expect_code 64 ddb-oracle lock job 2>err && cat err && test_expect_code 143 ddb-oracle lock job sh -c "kill \$\$"
 '
 
-test_expect_success 'one at a time, however many want it' '
+test_expect_consistent 'one at a time, however many want it' '
 	for i in 1 2 3 4; do
 		test_start "job-$i" ddb-oracle lock job sh -c "mkdir there && echo \$DDB_LOCK_REVISION >>revisions && sleep 0.3 && rmdir there" || return
 	done &&

@@ -80,6 +80,6 @@ if [ -n "${DDB_SOAK-}" ]; then
 	sed 's/^/# /' figures
 fi
 
-test_expect_success 'all replicas hold the same' 'test_within 60 cluster_agree && cluster_down'
+test_expect_consistent 'all replicas hold the same' 'test_within 60 cluster_agree && cluster_down'
 
 test_done

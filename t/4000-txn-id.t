@@ -1,6 +1,7 @@
 #!/bin/sh
 # ddb-route --txn-id and ddb-route outcome: what an interrupted commit came to, decided once and for all.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -15,7 +16,7 @@ outcome() {
 	ddb-route outcome --no-header "$1" | cut -f 2
 }
 
-test_expect_success 'a cluster, where every payment is in several ranges' '
+test_set_up 'a cluster, where every payment is in several ranges' '
 	cluster_up &&
 	ddb-route -c "CREATE TABLE account (id INTEGER PRIMARY KEY, balance INT); INSERT INTO account VALUES (1, 0), (2, 0);
 		CREATE TABLE payment (name TEXT PRIMARY KEY)" &&

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Gateways killed under load: what they leave is decided and cleared away without anybody meeting it (V4), and nothing is half done.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -11,7 +12,7 @@ figure() {
 		{ print $column[name] }'
 }
 
-test_expect_success 'a cluster, where every transfer is in two ranges' '
+test_set_up 'a cluster, where every transfer is in two ranges' '
 	cluster_up -g 2 &&
 	ddb-route -c "CREATE TABLE account (id INTEGER PRIMARY KEY, balance INT);
 		WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 199) INSERT INTO account SELECT i, 100 FROM n" &&

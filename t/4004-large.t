@@ -1,6 +1,7 @@
 #!/bin/sh
 # Large transactions, whose rows are stored once (T1 to T6): whole or not at all, whoever is killed.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

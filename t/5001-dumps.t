@@ -16,6 +16,10 @@ row_of() {
 
 for dump in "$data"/*.sql; do
 	name=$(basename "$dump" .sql)
+	if [ -z "${DDB_TEST_LONG-}" ] && [ "$(wc -c <"$dump")" -gt 1000000 ]; then
+		test_skip "$name" 'run scripts/check --long large'
+		continue
+	fi
 	database=$trash/$name.db
 	cluster=$trash/$name
 

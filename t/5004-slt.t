@@ -34,7 +34,7 @@ test_expect_success 'wrong usage' '
 '
 
 if [ -d "$shared/slt" ]; then
-	test_expect_success 'files of the public corpus' '
+	test_expect_long 'files of the public corpus' '
 		ddb-slt "$shared"/slt/evidence/in1.test "$shared"/slt/evidence/slt_lang_[c-u]*.test "$shared"/slt/select[1235].test "$shared"/slt/index/orderby/10/*.test >out 2>err &&
 		test_cmp /dev/null err && awk "{ all += \$2 } END { exit all < 14000 }" out
 	'

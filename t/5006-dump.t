@@ -127,6 +127,10 @@ data=$(cd "$top" && cd "${DDB_SHARED:-../shared}/data" 2>/dev/null && pwd)
 for dump in "$data"/*.sql; do
 	[ -n "$data" ] || continue
 	name=$(basename "$dump" .sql)
+	if [ -z "${DDB_TEST_LONG-}" ] && [ "$(wc -c <"$dump")" -gt 1000000 ]; then
+		test_skip "$name" 'run scripts/check --long large'
+		continue
+	fi
 	cluster=$trash/$name
 
 	test_expect_success "$name goes and comes back identical" '

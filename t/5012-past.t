@@ -47,7 +47,7 @@ test_expect_success 'what is recent is answered nearby, and each session finds i
 	ddb-route -c "UPDATE account SET balance = 100"
 '
 
-test_expect_success 'while money moves and leaders stand still or die, no sum is ever wrong, and none changes' '
+test_expect_consistent 'while money moves and leaders stand still or die, no sum is ever wrong, and none changes' '
 	{ echo "UPDATE account SET balance = balance + CASE id % 2 WHEN 1 THEN -1 ELSE 1 END WHERE id IN (:client * 2 + 1, 20 - :client * 2)" |
 		ddb-bench sql --clients 4 --duration 25s --timeout 5s - >moves.out 2>&1 & echo $! >moves.pid; } &&
 	for round in 1 2 3 4 5 6; do

@@ -126,7 +126,7 @@ has_changed() { now=$(fingerprint) && test "$now" != "$before"; }
 goes_on() { test_within 60 fingerprint && before=$(fingerprint) && test_within 60 has_changed; }
 index_is_cut() { test "$(ddb-split list --tsv | grep -c "notes.notes_idx")" -ge 2; }
 
-test_expect_success 'index and rows stay equal while ranges split and a node is killed' '
+test_expect_consistent 'index and rows stay equal while ranges split and a node is killed' '
 	for writer in 1 2; do
 		{ echo ".bail off" && awk -v seed="$writer" -f note.awk; } >"$writer.sql" &&
 		test_start "writer-$writer" sh -c "exec ddb-route --no-header --timeout 30s <$writer.sql" || return

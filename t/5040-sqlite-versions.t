@@ -23,7 +23,7 @@ refused() {
 
 test_expect_success 'SQL tests with the newest SQLite' '
 	(cd "$top" && with_newest "$test_build/unit-sql" -sf="*sqlite_versions*,*differential*" &&
-		with_newest "$test_build/unit-pg" -sf="*scripts*,*shared_functions*,*query/query*")
+		with_newest "$test_build/unit-pg" -sf="$(test_size "" "*scripts*,")*shared_functions*,*query/query*")
 '
 
 test_expect_success 'a cluster' 'cluster_up -n 1 -m 1 && pg_up'

@@ -105,7 +105,7 @@ test_expect_success 'splits under writes, a node killed right after each' '
 	done
 '
 
-test_expect_success 'nothing that was acknowledged is lost, and all replicas agree' '
+test_expect_consistent 'nothing that was acknowledged is lost, and all replicas agree' '
 	test_stop writer
 	ddb-route --no-header -c "SELECT id FROM log" | sort >there && sort acked >wanted && test -s wanted &&
 	comm -23 wanted there >lost && test_cmp /dev/null lost &&

@@ -18,7 +18,7 @@ errors() {
 test_expect_success 'a cluster, its keys written, and how quick it is' '
 	cluster_up &&
 	ddb-bench kv -c 64 -r 50 -k $keys -d 1s >/dev/null &&
-	ddb-bench kv -c 64 -r 50 -k $keys -d 8s --no-preload >before && cat before
+	ddb-bench kv -c 64 -r 50 -k $keys -d "$(test_size 1s 8s)" --no-preload >before && cat before
 '
 
 test_expect_success 'split 64 ways meanwhile: no error' '
@@ -34,6 +34,6 @@ test_expect_success 'split 64 ways meanwhile: no error' '
 # How quick it stays is for people to judge: within 5 times is the aim, and machines differ.
 echo "# p99 of the slower of reads and writes: before $(p99 before) us, during $(p99 during) us"
 
-test_expect_success 'all replicas agree' 'test_within 60 cluster_agree && cluster_down'
+test_expect_consistent 'all replicas agree' 'test_within 60 cluster_agree && cluster_down'
 
 test_done

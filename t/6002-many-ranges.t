@@ -1,6 +1,7 @@
 #!/bin/sh
 # A hundred ranges: transactions over all of them, what their gateways leave behind, and the same after every process was killed.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -106,7 +106,7 @@ at_gateway() {
 	sed -n "s/.*event=serving .* address=//p" "gateway-$1.err"
 }
 
-test_expect_success 'answers stay right at gateways of two regions, while rules for their tables come and go' '
+test_expect_consistent 'answers stay right at gateways of two regions, while rules for their tables come and go' '
 	gateway_in eu && gateway_in us && test_start check ddb-bench check -d 20s --rpc "$(at_gateway eu),$(at_gateway us)" &&
 	for workload in bank register list_append set; do test_within 30 ddb-route -c "SELECT count(*) FROM check_$workload" || return; done &&
 	ddb-split place check_bank --region eu --readers us && ddb-split place check_register --global --lead us && ddb-split place check_list_append --region us,eu --survive region &&

@@ -33,7 +33,7 @@ moves_of_checked_tables() {
 		FROM sqlite_schema t, pragma_table_info(t.name) c WHERE t.type = 'table' AND t.name LIKE 'check%' AND c.cid = 0 HAVING count(*) > 0" | grep .
 }
 
-test_expect_success 'GR9: a move whose process is killed is finished by the next, and a feed follows' '
+test_expect_consistent 'GR9: a move whose process is killed is finished by the next, and a feed follows' '
 	cluster_up -n 1 -m 1 -t 1 &&
 	sql "CREATE TABLE job (id INTEGER PRIMARY KEY, firm INT); CREATE TABLE log (firm INT, n INT);
 		CREATE TABLE event (id INTEGER PRIMARY KEY, at INT); CREATE INDEX event_at ON event (at);
@@ -64,7 +64,7 @@ test_expect_success 'GR9: the tables leave again' '
 	sql "PRAGMA ungroup_tables = '\''job, log, event'\''" && write_and_follow && test "$(sql "PRAGMA table_groups; PRAGMA integrity_check")" = ok
 '
 
-test_expect_success 'GR6: transactions stay serializable while their tables are spread and grouped' '
+test_expect_consistent 'GR6: transactions stay serializable while their tables are spread and grouped' '
 	{ ddb-bench check -c 2 -d 15s --timeout 2m >checked 2>&1; echo $? >status; } &
 	checker=$!
 	test_within 60 moves_of_checked_tables && while [ ! -e status ]; do moves_of_checked_tables | ddb-route >>moved; sleep 1; done

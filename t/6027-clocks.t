@@ -59,7 +59,7 @@ test_expect_success 'they are off by default, and the status shows the stated er
 	grep "regional ones off; errors up to 2.0 ms; they would save" out
 '
 
-test_expect_success 'RC7: on, off and on again under load, with a new leader of the oracle and of the ranges: all is strictly serializable' '
+test_expect_consistent 'RC7: on, off and on again under load, with a new leader of the oracle and of the ranges: all is strictly serializable' '
 	test_start check ddb-bench check --duration 20s --clients 1 register list-append bank set &&
 	ddb-oracle clocks on && test_within 10 own_clocks 4 && sleep 2 &&
 	ddb-oracle clocks off && own_clocks 0 && ddb-oracle clocks on && sleep 1 &&
@@ -71,7 +71,7 @@ test_expect_success 'RC7: on, off and on again under load, with a new leader of 
 	cluster_unlisted_keys >unlisted && test_cmp /dev/null unlisted
 '
 
-test_expect_success 'RC9: beside writers, an index is complete, and AS OF, a backup and a feed each have one moment' '
+test_expect_consistent 'RC9: beside writers, an index is complete, and AS OF, a backup and a feed each have one moment' '
 	sql "CREATE TABLE debit (id INTEGER PRIMARY KEY, v INT); CREATE TABLE credit (id INTEGER PRIMARY KEY, v INT)" &&
 	echo "BEGIN; INSERT INTO debit (v) VALUES (:n); INSERT INTO credit (v) VALUES (:n); COMMIT" >pairs.sql &&
 	test_start pairs ddb-bench sql --clients 2 --pause 10ms --duration 5m pairs.sql &&
@@ -85,7 +85,7 @@ test_expect_success 'RC9: beside writers, an index is complete, and AS OF, a bac
 	ddb-backup restore --data restored saved && test "$(ddb-route --data restored --no-header -c "$balanced")" = 1
 '
 
-test_expect_success 'RC6: a gateway and a node without a bound use the oracle, and status, log and metrics say so' '
+test_expect_consistent 'RC6: a gateway and a node without a bound use the oracle, and status, log and metrics say so' '
 	cluster_kill node-3 TERM && cluster_kill route-1 TERM && (unset DDB_CLOCK && cluster_up) &&
 	test_start route ddb-route --listen "127.0.0.1:$((cluster_base + 54))" --metrics "127.0.0.1:$((cluster_base + 55))" &&
 	test_within 30 warns "and 1 more wait for the oracle.s timestamps\|node 3 waits" && state_is on &&

@@ -80,12 +80,12 @@ test_expect_success 'with them, nothing waits for another region in eu' 'ddb-ora
 test_expect_success 'nor in us' 'stays_home 2 us'
 test_expect_success 'nor in apac' 'stays_home 3 apac'
 
-test_expect_success 'a transaction over two regions waits for the other one, and the third one sees it at once' '
+test_expect_consistent 'a transaction over two regions waits for the other one, and the third one sees it at once' '
 	trips 1 2 "BEGIN; UPDATE us SET v = :n WHERE id = 2; UPDATE apac SET v = :n WHERE id = 2; COMMIT" &&
 	test "$(ddb-route --no-header -c "SELECT us.v = apac.v FROM us JOIN apac USING (id) WHERE id = 2")" = 1
 '
 
-test_expect_success 'RC4: histories through the gateways of all regions are strictly serializable' '
+test_expect_consistent 'RC4: histories through the gateways of all regions are strictly serializable' '
 	ddb-bench check --duration 5s --clients 3 register list-append && test "$(ddb-oracle clocks --no-header | cut -f 1)" = on
 '
 

@@ -108,7 +108,7 @@ con = sqlite3.connect(\"app.db\"); con.execute(\"SELECT 1\").fetchall(); open(\"
 	ddb-sqlite run -- sqlite3 app.db "SELECT count(*) FROM item" >out && echo 3 >expected && test_cmp expected out
 '
 
-test_expect_success 'a disk that fills while it goes back loses nothing' '
+test_expect_consistent 'a disk that fills while it goes back loses nothing' '
 	ddb-sqlite run -- sqlite3 app.db "CREATE TABLE big (b); INSERT INTO big SELECT hex(zeroblob(500)) FROM generate_series(1, 300)" &&
 	test_expect_code 74 sh -c "trap \"\" XFSZ; ulimit -f 64; exec ddb-sqlite return app.db" && ddb-sqlite run -- sqlite3 app.db "SELECT count(*) FROM big" >out &&
 	echo 300 >expected && test_cmp expected out && ddb-sqlite run -- sqlite3 app.db "DROP TABLE big"

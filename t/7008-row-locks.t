@@ -77,7 +77,7 @@ test_expect_success 'SC15: a transaction that has written a table fails when its
 	grep 40001 err && test "$(answer "SELECT a FROM crate")" = t
 '
 
-test_expect_success 'SC15, SC16: a table is rebuilt while two gateways write it, and has every row that they committed' '
+test_expect_consistent 'SC15, SC16: a table is rebuilt while two gateways write it, and has every row that they committed' '
 	/usr/bin/python3 "$top/t/locks/rebuild.py" "port=$one" "port=$two"
 '
 

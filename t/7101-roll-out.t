@@ -55,7 +55,7 @@ test_expect_success 'PostgreSQL clients say it by a setting' '
 	PGHOST=$PWD PGPORT=5432 psql --no-psqlrc --set=ON_ERROR_STOP=1 -At && test_stop pg
 '
 
-test_expect_success 'neither release has met an error, and all rows and entries fit together, on both sides' '
+test_expect_consistent 'neither release has met an error, and all rows and entries fit together, on both sides' '
 	sleep 1 && { test_stop old; test_stop new; cat old.err new.err; } &&
 	! grep -vE "interrupted|ends inside" old.err && ! grep -vE "interrupted|ends inside" new.err &&
 	for migration in 0001-base 0002-cents; do test "$(ddb-route --no-header --migration $migration -c "PRAGMA integrity_check")" = ok || return; done

@@ -1,6 +1,7 @@
 #!/bin/sh
 # ddb-migrate with a table that the two schemas cannot share: it is there twice, and two releases write it, each in its own form.
 test_seconds=900
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -21,7 +22,7 @@ release() { # NAME SEED COLUMNS VALUES ASSIGNMENT, with ID and NEXT for numbers
 names_before() { ddb-route --no-header --migration 0001-base -c "SELECT id, name, age FROM person ORDER BY id"; }
 names_after() { ddb-route --no-header --migration 0002-names -c "SELECT id, first || ' ' || last, age FROM person ORDER BY id"; }
 
-test_expect_success 'a table with a column that is to be parted' '
+test_set_up 'a table with a column that is to be parted' '
 	cluster_up && mkdir migrations &&
 	echo "CREATE TABLE person (id INTEGER PRIMARY KEY, name TEXT NOT NULL, age INT); CREATE UNIQUE INDEX by_name ON person (name);" >migrations/0001-base.sql &&
 	ddb-migrate start --finish | grep "0001-base.*done" &&

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Histories: what clients heard fits together, whatever happened to the servers meanwhile.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -44,7 +45,7 @@ else
 	test_skip 'the checker agrees with others about their histories' "no $shared"
 fi
 
-test_expect_success 'a cluster of three' 'cluster_up -n 3 -m 3'
+test_set_up 'a cluster of three' 'cluster_up -n 3 -m 3'
 
 # Load in the background while the leader of something is hit.
 load() {

@@ -1,6 +1,7 @@
 #!/bin/sh
 # The checker's verdicts: on histories that others have judged, on broken ones, and on what is no history.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 
 shared=${DDB_SHARED:-$top/../shared}/histories

@@ -1,5 +1,6 @@
 #!/bin/sh
 # ddb-bench check: workloads on a live cluster whose answers fit together, and that notice when they do not.
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -16,7 +17,7 @@ valid() {
 	done
 }
 
-test_expect_success 'a cluster' 'cluster_up -n 1 -m 1'
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1'
 
 test_expect_success 'every workload over SQL' '
 	ddb-bench check -d 3s --history h.jsonl >out 2>err && test_cmp /dev/null err &&

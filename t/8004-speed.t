@@ -66,28 +66,28 @@ test_expect_success 'every query has the answer of PostgreSQL and SQLite, and no
 	test "$(grep -c "^q[0-9]*.equal" table)" = 24 && ! grep -w error table && test -z "$(ls "$TMPDIR")"
 '
 
-test_expect_success 'a short run against ddb alone measures every workload, and leaves nothing' '
+test_expect_long 'a short run against ddb alone measures every workload, and leaves nothing' '
 	"$speed" --alone --seconds 1 --rounds 1 --scale 1 --tsv >table &&
 	awk -F "\t" "NR > 1 && \$4 > 0 { print \$1 }" table | sort | uniq -c | tr -s " " | tr "\n" "," >measured &&
 	test "$(cat measured)" = " 3 select, 1 shop, 3 tpcb, 3 update," &&
 	test -z "$(ls "$TMPDIR")"
 '
 
-test_expect_success 'replicated, YCSB runs on both sides, and nothing is left' '
+test_expect_long 'replicated, YCSB runs on both sides, and nothing is left' '
 	DDB_BASEPORT=$(cluster_free_base) "$speed" --replicated --ycsb --only ycsb-a:8 --seconds 1 --rounds 1 --scale 1 --tsv >table &&
 	awk -F "\t" "NR > 1 && \$4 > 0 && \$5 > 0 && \$11 > 0 && \$12 > 0 { print \$1, \$2 }" table >measured &&
 	echo "ycsb-a 8" | test_cmp - measured &&
 	test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
 '
 
-test_expect_success 'sliced, both sides are measured, without percentiles' '
+test_expect_long 'sliced, both sides are measured, without percentiles' '
 	"$speed" --sliced --only select:8 --seconds 2 --rounds 1 --scale 1 --tsv >table &&
 	awk -F "\t" "NR > 1 && \$4 > 0 && \$5 > 0 { print \$1, \$2, \$11 }" table >measured &&
 	echo "select 8 -" | test_cmp - measured && test -z "$(ls "$TMPDIR")"
 '
 
 # On a busy machine a backup may not have saved a megabyte within the second: it gives way.
-test_expect_success 'writers are measured beside backups and alone, and nothing is left' '
+test_expect_long 'writers are measured beside backups and alone, and nothing is left' '
 	"$speed" --backup --only :8 --seconds 1 --rounds 1 --scale 1 --tsv >table &&
 	awk -F "\t" "NR > 1 && (\$4 > 0 || \$1 == \"backup-MB\") { print \$1, \$5 != \"-\" }" table >measured &&
 	printf "%s\n" "update 1" "update-p99 1" "backup-MB 0" | test_cmp - measured &&

@@ -35,7 +35,7 @@ test_expect_success 'tpcc load fills nine tables that are consistent' '
 '
 
 for isolation in serializable read-committed; do
-	test_expect_success "tpcc run at $isolation: all five transactions, no error, and still consistent" '
+	test_expect_consistent "tpcc run at $isolation: all five transactions, no error, and still consistent" '
 		before=$(answer "SELECT count(*) FROM tpcc_history") &&
 		ddb-bench tpcc run -c 4 -n 150 --isolation "$isolation" --timeout 2m >out 2>err && cat out && test_cmp /dev/null err &&
 		test "$(operations)" = "new-order payment order-status delivery stock-level all" && test "$(figure all operations)" = 150 &&

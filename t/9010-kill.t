@@ -1,14 +1,15 @@
 #!/bin/sh
 # kill -9 of every kind of process at random moments, under load: nothing that was acknowledged is lost, nothing happens twice.
 test_seconds=900
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-kills=${DDB_TEST_KILLS:-50}
+kills=${DDB_TEST_KILLS:-$(test_size 12 50)}
 seed=${DDB_TEST_SEED:-$(od -An -N 2 -tu2 /dev/urandom | tr -d ' ')}
 echo "# $kills kills, DDB_TEST_SEED=$seed"
 
-test_expect_success 'a cluster' '
+test_set_up 'a cluster' '
 	cluster_up &&
 	ddb-route -c "CREATE TABLE written (id INTEGER PRIMARY KEY); CREATE TABLE counter (n INT); INSERT INTO counter VALUES (0)"
 '

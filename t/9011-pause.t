@@ -1,10 +1,11 @@
 #!/bin/sh
 # A leader that is stopped for five seconds and comes back believes nothing of what it believed: no stale read, no time twice.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-test_expect_success 'a cluster, and a reader that knows its leader' '
+test_set_up 'a cluster, and a reader that knows its leader' '
 	cluster_up && ddb-route -c "CREATE TABLE r (id INTEGER PRIMARY KEY, v INT); INSERT INTO r VALUES (1, 0)" &&
 	mkfifo ask && { ddb-route --no-header <ask >answers 2>errors & echo $! >reader.pid; }
 '

@@ -1,6 +1,7 @@
 #!/bin/sh
 # A process that stands still at any step of a definition, a migration or a commit, for longer than its lease, does no harm when it goes on.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 command -v psql >/dev/null || test_skip_all "psql is missing"
@@ -15,7 +16,7 @@ stop_after() {
 	wait "$(cat "watch-$3.pid")" && { kill -STOP "$(cat "$3.pid")" || test_gone "$(cat "$3.pid")"; } 2>/dev/null && : >"$3.stopped"
 }
 
-test_expect_success 'a cluster, with a database for each step, so that none waits for another' '
+test_set_up 'a cluster, with a database for each step, so that none waits for another' '
 	cluster_up && unset DDB_RPC && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, v INT)" &&
 	ddb-route -c "INSERT INTO t SELECT value, 0 FROM generate_series(1, 1000)" && ddb-split at t 500 >/dev/null &&
 	for number in 1 2 3 4 5 6 7; do

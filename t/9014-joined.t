@@ -19,7 +19,7 @@ test_expect_success 'a gateway reaches its own node without a socket' '
 	dials node-1 node-2 && ! dials node-1 node-1
 '
 
-test_expect_success 'answers fit together while leaders are killed and stopped' '
+test_expect_consistent 'answers fit together while leaders are killed and stopped' '
 	test_start check ddb-bench check -d 600s -c 4 --history history bank list-append && test_within 30 test -s history &&
 	for signal in KILL TERM KILL; do
 		leader=$(cluster_leader) && cluster_kill "$leader" "$signal" && cluster_up &&

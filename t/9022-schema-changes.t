@@ -1,6 +1,7 @@
 #!/bin/sh
 # Indexes and columns come and go while gateways write, and while a node and gateways are killed: rows and entries always fit together.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -27,7 +28,7 @@ fits() {
 	ddb-route --no-header -c "PRAGMA integrity_check" >found && cat found && test "$(cat found)" = ok
 }
 
-test_expect_success 'a table in three ranges, and four gateways that write' '
+test_set_up 'a table in three ranges, and four gateways that write' '
 	cluster_up && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, a INT, b INT); INSERT INTO t SELECT value, value % 100, 0 FROM generate_series(1, 3000)" &&
 	ddb-split even t 3 && for writer in 1 2 3 4; do start_writer "$writer" || return; done
 '

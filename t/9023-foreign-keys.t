@@ -2,6 +2,7 @@
 # Foreign keys that cascade, triggers that count, and unique columns: alone as in sqlite3, to the last error; and while gateways change
 # the same few rows at the same time, never a row that breaks a rule.
 test_seconds=600
+test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -9,6 +9,7 @@ fi
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
+[ -n "${DDB_TEST_LONG-}" ] || test_skip_all 'it installs Debian: run scripts/check --long large'
 command -v dh >/dev/null || test_skip_all 'no debhelper'
 command -v debootstrap >/dev/null || test_skip_all 'no debootstrap'
 net=ddbd$$
