@@ -125,7 +125,7 @@ class Batch {
     return {};
   }
 
-  /// J21. The consumer knows a table by one name until it is told its last layout.
+  /// J23. The consumer knows a table by one name until it is told its last layout.
   void add_layouts(const sql::Table* was, const std::vector<sql::Table>& between, const sql::Table* is) {
     const std::vector<Layout> layouts = layouts_of(was, between, is, from_.at, to_.at);
     for (const Layout& layout : layouts) {

@@ -1,4 +1,4 @@
-// Where a table had its rows during a time. A move, a new primary key or a migration copies them to other keys (J21).
+// Where a table had its rows during a time. A move, a new primary key or a migration copies them to other keys (J23).
 #pragma once
 
 #include <map>

@@ -34,7 +34,7 @@ struct RowChange {
 ///
 ///   begin, change..., drop..., (reset, copy...)..., change... of the tables that were reset, end, resolved
 ///
-/// A layout that a table had only within the batch comes before the drops, as reset, copy..., change... (J21).
+/// A layout that a table had only within the batch comes before the drops, as reset, copy..., change... (J23).
 class Lines {
  public:
   virtual ~Lines() = default;
