@@ -24,25 +24,25 @@ constexpr Duration expiry_nap_max = std::chrono::milliseconds{100};
 constexpr const char* nameless = "ddb";  // for the main database, and for the user if a table has no owner
 
 /// The defaults of sessions that can reach the database. The main one has every name that no other has (DB1).
-Result<std::vector<pg::SessionDefaults>> defaults_in(gateway::Gateway& gateway, const std::string& database) {
-  auto defaults = pg::read_defaults(gateway.meta());
+Result<std::vector<gateway::SessionDefaults>> defaults_in(gateway::Gateway& gateway, const std::string& database) {
+  auto defaults = gateway::read_defaults(gateway.meta());
   if (!defaults || defaults->empty()) return defaults;
   const auto all = gateway.others().list();
   if (!all) return std::unexpected(all.error());
-  std::erase_if(*defaults, [&](const pg::SessionDefaults& one) {
+  std::erase_if(*defaults, [&](const gateway::SessionDefaults& one) {
     const auto named = std::ranges::find(*all, one.database, &sql::NamedDatabase::name);
     const bool is_own = named != all->end() && named->record.kind == sql::DatabaseKind::own;
     return !one.database.empty() && (is_own ? one.database : "") != database;
   });
-  for (pg::SessionDefaults& one : *defaults)
+  for (gateway::SessionDefaults& one : *defaults)
     if (database.empty() && !one.database.empty()) one.database = nameless;
   return defaults;
 }
 
 /// JB4: gives the latest moment that a local time means in UTC, or in any zone that sessions begin with.
-Result<sql::LocalToUtc> latest_reading(const std::vector<pg::SessionDefaults>& defaults) {
+Result<sql::LocalToUtc> latest_reading(const std::vector<gateway::SessionDefaults>& defaults) {
   std::map<std::string, pg::Zone> zones;
-  for (const pg::SessionDefaults& one : defaults) {
+  for (const gateway::SessionDefaults& one : defaults) {
     for (const auto& [name, value] : one.settings) {
       if (!sql::same_name(name, "timezone")) continue;
       pg::Settings settings;
@@ -60,10 +60,10 @@ Result<sql::LocalToUtc> latest_reading(const std::vector<pg::SessionDefaults>& d
 }
 
 PgDeleter::Login login_of(uint64_t owner, const sql::Schema& main, const sql::Job& job,
-                          const std::vector<pg::SessionDefaults>& defaults) {
+                          const std::vector<gateway::SessionDefaults>& defaults) {
   const sql::Role* const role = main.access ? main.access->find(owner) : nullptr;
   const std::string user = role != nullptr ? role->name : nameless, database = job.database.empty() ? nameless : job.database;
-  return {owner, user, database, pg::settings_of(defaults, database, user)};
+  return {owner, user, database, gateway::settings_of(defaults, database, user)};
 }
 
 bool has_rule_of(const sql::Job& job, const sql::Schema& schema) {
