@@ -70,6 +70,8 @@ class Dump {
     } listed;
     if (!sink_.keeps_rights() && !options_.left_out) return {};
     if (auto read = session_.execute("PRAGMA rights", {}, listed); !read) return std::unexpected(error_of(read.error()));
+    // A loaded table is closed to other roles, but a loaded function is open to all. Its owner needs the tables' rights too.
+    if (std::ranges::none_of(listed.found, [](const auto& one) { return one.first.ends_with(')'); })) return {};
     for (const auto& [name, statements] : listed.found) {
       if (!wanted(name) || (schema_->find_table(name) == nullptr && schema_->find_view(name) == nullptr)) continue;
       if (sink_.keeps_rights()) {
