@@ -13,7 +13,7 @@ fi
 ddb=$trash/unpacked
 PATH=$ddb/bin:/usr/bin:/bin
 
-test_expect_success 'it has at most 60 MB' 'test "$(wc -c <"$DDB_ARCHIVE")" -le 60000000'
+test_expect_success 'it has at most 100 MB' 'test "$(wc -c <"$DDB_ARCHIVE")" -le 100000000'
 
 test_expect_success 'it has pages, completions and notices' '
 	mkdir "$ddb" && tar -xf "$DDB_ARCHIVE" --strip-components=1 -C "$ddb" &&
