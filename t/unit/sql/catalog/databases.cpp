@@ -101,7 +101,7 @@ TEST_CASE("DB2: a dropped one is gone with its rows, and nobody gets another's f
   options.now = [&database] { return database.meta.now(); };
   options.sleep = [&database](Duration time) { database.meta.advance(time); };
   CHECK(sql::Catalog::open(gone, database.kv, options).error().code == Code::not_found);
-  REQUIRE(spans_to_clear(database).size() == 3);  // rows, what is noted of numbers, and user_version
+  REQUIRE(spans_to_clear(database).size() == 4);  // rows, what is noted of numbers, user_version, and the copy of the schema
 
   REQUIRE(databases.create("test"));
   CHECK(databases.find("test")->record.number != number);
