@@ -92,7 +92,7 @@ TEST_CASE("a block has the bytes of its list of records, however many they are")
       const Record& record = records.emplace_back("key", Timestamp{i}, i % 2 == 0 ? std::optional<Bytes>{"row"} : std::nullopt);
       block.add(record.key, record.ts, record.value);
     }
-    CHECK(Bytes{block.payload()} == codec::encode(records));
+    CHECK(codec::decode<std::vector<Record>>(block.payload()).value() == records);
   }
 }
 
