@@ -13,11 +13,6 @@ namespace ddb::shell {
 
 namespace {
 
-std::string temporary_directory() {
-  const char* const chosen = std::getenv("TMPDIR");
-  return chosen != nullptr && *chosen != '\0' ? chosen : "/var/tmp";  // /tmp may be in memory
-}
-
 std::unexpected<Error> cannot_keep_copy() {
   const char* const why = std::strerror(errno);
   return fail(Code::io, fmt::format("cannot write a copy to {}: {}", temporary_directory(), why),
@@ -25,6 +20,11 @@ std::unexpected<Error> cannot_keep_copy() {
 }
 
 }  // namespace
+
+std::string temporary_directory() {
+  const char* const chosen = std::getenv("TMPDIR");
+  return chosen != nullptr && *chosen != '\0' ? chosen : "/var/tmp";  // /tmp may be in memory
+}
 
 Result<std::unique_ptr<TemporaryFile>> TemporaryFile::create() {
   std::string path = temporary_directory() + "/ddb-XXXXXX";

@@ -9,6 +9,9 @@
 
 namespace ddb::shell {
 
+/// The directory for large temporary files: $TMPDIR, or /var/tmp.
+std::string temporary_directory();
+
 /// Errors: io.
 class TemporaryFile {
  public:

@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 #include <signal.h>
 
-#include <cstdlib>
 #include <functional>
 #include <optional>
 #include <string>
@@ -16,6 +15,7 @@
 #include "backup/scratch_directory.hpp"
 #include "backup/times.hpp"
 #include "pg/routine/library.hpp"
+#include "shell/temporary_file.hpp"
 
 namespace {
 
@@ -131,9 +131,8 @@ Result<void> rehearse(cli::Context& context, const Arguments& arguments) {
     context.out().row(backup::shown(restored.at), restored.databases, restored.tables, done->rows, restored.at);
     return {};
   };
-  const char* const temporary = std::getenv("TMPDIR");
-  const std::string usual = temporary != nullptr && *temporary != '\0' ? temporary : "/var/tmp";
-  return backup::with_scratch_directory(arguments.scratch.empty() ? usual : arguments.scratch, [&](const std::string& path) {
+  const std::string parent = arguments.scratch.empty() ? shell::temporary_directory() : arguments.scratch;
+  return backup::with_scratch_directory(parent, [&](const std::string& path) {
     backup::ClusterArguments scratch;
     scratch.set_directory(path + "/data");
     return scratch.run(context, true, job);
