@@ -167,7 +167,7 @@ void Raft::Impl::become_leader() {
   campaigns_ = 0;
   change_role(Role::leader);
   leader_ = id();
-  lead_.emplace();
+  lead_ = Leadership{};
   lead_->own = log_.last().index.next();
   lead_->since = now_;
   for (LogIndex i = hard_.commit.next(); i < lead_->own; i = i.next())
