@@ -79,7 +79,8 @@ Error handshake_error(SSL* session, const std::string& peer, const boost::system
                        ERR_GET_REASON(static_cast<unsigned long>(error.value())) < SSL_AD_REASON_OFFSET;
   const bool cut = error == boost::asio::error::eof || error == ssl::error::stream_truncated || error == boost::asio::error::connection_reset;
   if (foreign || cut) return {Code::bad_data, peer + " does not seem to support TLS: " + reason_of(error), "for a cluster without keys, leave out --certs", {}};
-  return {Code::refused, peer + ": " + reason_of(error), {}, {}};
+  const bool by_tls = error.category() == boost::asio::error::get_ssl_category();
+  return {by_tls ? Code::refused : Code::unavailable, peer + ": " + reason_of(error), {}, {}};
 }
 
 /// The unencrypted sockets of a loop that have something to send. Frames go first, because they give other servers work that can run

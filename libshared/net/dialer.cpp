@@ -11,6 +11,9 @@
 
 namespace ddb::net {
 
+/// A server that dies looks like one without TLS: it resets the connection that it has accepted, and then the one in its listener's queue.
+constexpr int resets_by_a_dying_server = 2;
+
 struct Dialer::Impl : std::enable_shared_from_this<Impl> {
   Impl(Loop& the_loop, const Address& the_address, const ConnectionOptions& the_options,
        std::function<void(Result<ConnectionPtr>)> on_done)
@@ -52,8 +55,7 @@ struct Dialer::Impl : std::enable_shared_from_this<Impl> {
       if (secured) return self->finish(made);
       const bool foreign = secured.error().code == Code::bad_data;
       self->plain = foreign && keys->may_go_without(is_loopback(self->address));
-      // One that ends in the middle of a handshake looks the same: whoever listens there the next moment tells.
-      const bool again = self->plain || (foreign && !std::exchange(self->doubted, true));
+      const bool again = self->plain || (foreign && ++self->foreign_answers <= resets_by_a_dying_server);
       again ? self->dial() : self->finish(std::unexpected(secured.error()));
     });
   }
@@ -93,7 +95,7 @@ struct Dialer::Impl : std::enable_shared_from_this<Impl> {
   Timer timeout;
   ConnectionPtr connection;  // during its handshake, or until `done` has its turn
   bool plain = false;        // the other side speaks no TLS
-  bool doubted = false;      // as it seemed, once
+  int foreign_answers = 0;   // handshakes that ended as if it did not
 };
 
 Dialer::Dialer(Loop& loop, const Address& address, Duration timeout, const ConnectionOptions& options,

@@ -35,7 +35,7 @@ struct Link::Impl : std::enable_shared_from_this<Impl> {
   void start() {
     send(proto::Hello{.version = proto::protocol_version, .cluster = identity.cluster, .store = identity.store});
     connection->limit_frames(hello_bytes_max);
-    silence.after(hello_timeout, [this] { end({Code::bad_data, connection->peer() + " does not say Hello", {}, {}}); });
+    silence.after(hello_timeout, [this] { end({Code::unavailable, connection->peer() + " does not say Hello", {}, {}}); });
     connection->start({.frame = [self = shared_from_this()](BytesView payload) { self->received(payload); },
                        .closed = [self = shared_from_this()](const Error& reason) { self->ended(reason); },
                        .packet = [self = shared_from_this()](proto::Packet&& packet) { self->take(std::move(packet)); }});

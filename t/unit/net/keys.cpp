@@ -183,6 +183,25 @@ TEST_CASE("SE1: with keys a client speaks TLS, or not at all; a server speaks to
   CHECK(dial(none));
 }
 
+TEST_CASE("a server that dies during a handshake is unavailable, and not one without TLS") {
+  const TwoKeys both;
+  Loop loop;
+  int resets = 0;
+  std::unique_ptr<Listener> dying;
+  dying = *Listener::open(loop, any_port, {}, [&](ConnectionPtr one) {
+    if (++resets == 2) loop.post([&dying, queued = std::move(one)] { dying.reset(); });
+  });
+  std::optional<Result<ConnectionPtr>> dialed;
+  const Dialer dialer{
+      loop, dying->address(), std::chrono::seconds{20}, {.keys = both.open("ada")}, [&](Result<ConnectionPtr> done) {
+        dialed = std::move(done);
+      }};
+  run_until(loop, [&] { return dialed.has_value(); }, std::chrono::seconds{30});
+  CHECK(resets == 2);
+  REQUIRE(!*dialed);
+  CHECK(dialed->error().code == Code::unavailable);
+}
+
 TEST_CASE("a user's certificate is no gateway's") {
   const TwoKeys both;
   Loop loop;
