@@ -79,6 +79,14 @@ test_expect_success 'locks outlast a split and a new leader, and whoever waits g
 	release COMMIT && wait "$eight" && test "$(cat eight)" = 11 && ! wait "$five" && grep "duplicate key" five && test_within 20 waits 0
 '
 
+test_expect_success 'FOR UPDATE locks rows in a cursor and in COPY' '
+	hold "DECLARE c CURSOR FOR SELECT id * 111 FROM stock WHERE id + 0 IN (2, 3) ORDER BY id FOR UPDATE; FETCH c; FETCH c;
+		DECLARE d CURSOR FOR SELECT id * 111 FROM stock WHERE id = 4 FOR SHARE; FETCH ALL d;
+		COPY (SELECT id * 111 FROM stock WHERE id + 0 = 6 FOR UPDATE) TO STDOUT" &&
+	free=$(ask 2 "COPY (SELECT id FROM stock WHERE id = 1 FOR UPDATE) TO STDOUT" && ask 2 "SELECT id FROM stock ORDER BY id FOR UPDATE SKIP LOCKED") &&
+	release COMMIT && cat held.out && test "$(echo $free)" = "1 1 5 7 8 9" && test "$(grep -cE "222|333|444|666" held.out)" = 4
+'
+
 test_expect_success 'a client that vanishes frees its rows' '
 	hold "DELETE FROM stock WHERE id = 1" && ! ask 2 "SELECT * FROM stock WHERE id = 1 FOR SHARE NOWAIT" 2>err &&
 	kill -KILL "$holder" && exec 3>&- && ask 2 "UPDATE stock SET n = 3 WHERE id = 1" && test "$(ask 1 "SELECT n FROM stock WHERE id = 1")" = 3

@@ -39,7 +39,7 @@ class Dispatcher : public Performer {
   Executor executor{{state, connection, schemas, transaction, switches, errors, planner}};
   Locking locking{{state, connection, schemas, transaction, planner, executor}};
   SettingCommands settings{state.settings, connection, transaction, output};
-  Portals portals{{state, connection, transaction, planner, executor, output}};
+  Portals portals{{state, connection, transaction, planner, executor, locking, output}};
 
   Runner runner{{state, connection, transaction, monitor, *this}};
   Definers definers{{state, connection, schemas, transaction, switches, output, planner, executor, *this}, forms};

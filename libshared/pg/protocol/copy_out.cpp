@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "pg/define/refusals.hpp"
 #include "pg/protocol/copy.hpp"
 #include "pg/protocol/rows.hpp"
@@ -13,12 +15,13 @@ namespace ddb::pg {
 namespace {
 
 /// Rows in COPY's format.
-class CopyRows final : public sql::RowSink {
+class CopyRows final : public Receiver {
  public:
   CopyRows(const Settings& settings, Output& output, const CopyCommand& command, const Statement& statement)
       : settings_{settings}, output_{output}, command_{command}, statement_{statement} {}
 
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override {
+    if (std::exchange(begun_, true)) return {};  // the query is retried
     fields_ = fields_of(statement_, columns, {Format::binary}, {});
     put_copy_response(output_.bytes(), 'H', fields_.size(), command_.binary ? Format::binary : Format::text);
     Bytes line;
@@ -30,9 +33,11 @@ class CopyRows final : public sql::RowSink {
   Result<void> row(std::span<const sql::ValueView> values) override {
     values = values.first(fields_.size());  // see no_columns
     if (auto put = command_.binary ? put_binary_row(values) : put_line(values); !put) return std::unexpected(put.error().error);
+    ++sent_;
     if (!output_.flush_batch()) return ddb::fail(Code::io, "the client is gone");
     return {};
   }
+  uint64_t sent() const override { return sent_; }
 
  private:
   SqlResult<void> put_line(std::span<const sql::ValueView> values) {
@@ -61,22 +66,25 @@ class CopyRows final : public sql::RowSink {
   const Statement& statement_;
   const Encoding encoding_ = encoding_of(command_, settings_.encoding());
   std::vector<Field> fields_;
+  bool begun_ = false;
+  uint64_t sent_ = 0;
 };
 
 }  // namespace
 
-Tag copy_out(const Statement& statement, const CopyCommand& command, const Settings& settings, Planner& planner,
-             sql::Session& session, Output& output) {
+Tag copy_out(const Statement& statement, const CopyCommand& command, const Settings& settings, Planner& planner, Locking& locking,
+             sql::Session& session, Output& output, bool alone) {
   std::string names;
   for (const auto& column : command.columns) names += (names.empty() ? "" : ", ") + sql::quote_name(column);
   const std::string all = "SELECT " + (names.empty() ? "*" : names) + " FROM " + bound_name(command.table);
   const auto query = define::must(command.query.empty() ? planner.read(all) : planner.inner_query(statement, command.query));
   CopyRows rows{settings, output, command, *query};
   define::must(planner.add_functions_for(query->sql()));
-  const auto result = define::must(define::unplaced(session.execute(query->sql(), {}, rows)));
+  if (query->locks()) define::must(locking.run(*query, {}, rows, alone));
+  else define::must(define::unplaced(session.execute(query->sql(), {}, rows)));
   if (command.binary) put_copy_data(output.bytes(), "\xff\xff");
   put_plain(output.bytes(), 'c');
-  return fmt::format("COPY {}", result.rows);
+  return fmt::format("COPY {}", rows.sent());
 }
 
 }  // namespace ddb::pg

@@ -76,7 +76,8 @@ Tag Portals::declare(const Statement& declaration, const DeclareCommand& command
   if (!transaction_.in_block() && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
   const auto query = must(planner_.inner_query(declaration, command.query));
-  auto statement = Statement::of_sql(query->sql(), query->written.columns);
+  const bool locks = query->locks() && transaction_.is_open();
+  auto statement = locks ? Statement::of(query->text, query->written) : Statement::of_sql(query->sql(), query->written.columns);
   must(planner_.describe(*statement));
   Portal portal{.statement = std::move(statement), .hold = command.hold, .scrolls = command.scrolls, .declared = true};
   if (command.hold) must(hold_rows(portal));
@@ -86,8 +87,11 @@ Tag Portals::declare(const Statement& declaration, const DeclareCommand& command
 
 SqlResult<void> Portals::start(Portal& portal, PortalRows& rows) {
   portal.started = true;
-  const auto result = executor_.execute_sql(*portal.statement, {}, rows);
-  return result ? SqlResult<void>{} : std::unexpected(rows.take_refusal().value_or(result.error()));
+  const auto outcome = [&](const auto& result) {
+    return result ? SqlResult<void>{} : std::unexpected(rows.take_refusal().value_or(result.error()));
+  };
+  const Statement& query = *portal.statement;
+  return query.locks() ? outcome(locking_.run(query, {}, rows, false)) : outcome(executor_.execute_sql(query, {}, rows));
 }
 
 /// All of a cursor's rows wait from now on.
@@ -103,7 +107,7 @@ Tag Portals::fetch(const FetchCommand& command) {
   if (!found) return refuse("34000", "cursor \"" + command.cursor + "\" does not exist");
   Portal& portal = **found;
   const bool forward = !portal.scrolls && !command.move && command.way == FetchCommand::Way::forward && command.count > 0;
-  if (!portal.started && forward) {  // the others are computed when they are asked for
+  if (!portal.started && forward && !portal.statement->locks()) {  // the others are computed when they are asked for
     portal.describe = true;
     const auto rows = portal.later =
         std::make_shared<PortalRows>(state_, connection_, output_, portal, static_cast<uint64_t>(command.count));

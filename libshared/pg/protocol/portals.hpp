@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "pg/execute/executor.hpp"
+#include "pg/execute/locking.hpp"
 #include "pg/protocol/portal.hpp"
 #include "pg/routine/cursors.hpp"
 
@@ -17,6 +18,7 @@ struct PortalsUses {
   const Transaction& transaction_;
   Planner& planner_;
   Executor& executor_;
+  Locking& locking_;
   Output& output_;
 };
 
