@@ -118,6 +118,7 @@ bool PageCursor::check_neighbours() {
 /// From `level` down, to the first or last row below that page.
 bool PageCursor::settle(size_t level, uint64_t number, bool at_end) {
   before_ = {};
+  placed_ = false;  // a page that is not in memory ends the move halfway
   for (;; ++level) {
     if (!enter(level, number)) return false;
     path_[level].index = at_end ? path_[level].nodes - 1 : 0;

@@ -11,6 +11,7 @@
 #include "base/assert.hpp"
 #include "lmdb/environment.hpp"
 #include "lmdb/page_cursor.hpp"
+#include "lmdb/residency.hpp"
 #include "wal/posix_fs.hpp"
 
 namespace ddb::lmdb {
@@ -23,7 +24,6 @@ constexpr BytesView signature_key = "sums";  // among the names of tables: the n
 constexpr uint64_t room_step = 16 << 10;     // pages, in the file of sums
 constexpr uint64_t freed_max = 4096;         // pages that wait for the sums to be synced before they are used anew
 constexpr uint64_t few_pages = 4;            // of a long value: not worth asking whether they are in memory
-constexpr uint64_t ahead_pages_max = 32;     // in one request: the kernel cuts it to the disk's read-ahead, by default 128 KiB
 
 }  // namespace
 
@@ -152,18 +152,10 @@ void Pages::set_sum(uint64_t number, uint32_t sum) {
 
 void Pages::read_ahead(uint64_t first, uint64_t count) const {
   const uint64_t all = pages_.load(std::memory_order_relaxed);
-  if (first >= all) return;
-  const uint64_t end = first + std::min(count, all - first);
-  for (; first < end; first += ahead_pages_max)
-    ::madvise(const_cast<char*>(at(first).data()), std::min(end - first, ahead_pages_max) * page_bytes_, MADV_WILLNEED);
+  if (first < all) prefetch({at(first).data(), std::min(count, all - first) * page_bytes_});
 }
 
-/// True where the kernel does not tell.
-bool Pages::is_in_memory(uint64_t number) const {
-  unsigned char state = 1;
-  if (number < pages_.load(std::memory_order_relaxed)) ::mincore(const_cast<char*>(at(number).data()), 1, &state);
-  return (state & 1) != 0;
-}
+bool Pages::is_in_memory(uint64_t number) const { return number >= pages_.load(std::memory_order_relaxed) || is_resident(at(number)); }
 
 /// Of a long value, over all its pages: only the first has a header.
 uint32_t Pages::sum_of(uint64_t number) const {
@@ -188,6 +180,8 @@ bool Pages::is_whole(uint64_t number, uint16_t kind) const {
 
 std::optional<BytesView> Pages::read(uint64_t number, uint16_t kind) const {
   if (number < 2 || !is_there(number)) return std::nullopt;
+  require_resident(at(number));
+  if (number < known_.load(std::memory_order_relaxed)) require_resident({reinterpret_cast<const char*>(sums_ + number), sizeof *sums_});
   const uint32_t expected = sum(number);
   const BytesView page = at(number);
   const bool sound = expected == 0 ? is_whole(number, kind) : expected == sum_of(number) && load<uint16_t>(page, 10) == kind;
@@ -195,6 +189,7 @@ std::optional<BytesView> Pages::read(uint64_t number, uint16_t kind) const {
 }
 
 std::optional<BytesView> Pages::read_long(uint64_t first, size_t size) const {
+  if (is_there(first)) require_resident({at(first).data(), page_header_bytes + size});
   const auto page = read(first, overflow_page);
   if (!page || page_header_bytes + size > load<uint32_t>(*page, 12) * page_bytes_) return std::nullopt;
   return BytesView{page->data() + page_header_bytes, size};

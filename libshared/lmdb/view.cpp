@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "base/below.hpp"
+#include "lmdb/residency.hpp"
 
 namespace ddb::lmdb {
 
@@ -241,11 +242,11 @@ std::optional<BytesView> View::get(env::Table table, BytesView key) const {
     if (found->erased()) return std::nullopt;
     return found->value();
   }
-  return snapshot_.get(table, key);
+  return unless_missed([&] { return snapshot_.get(table, key); });
 }
 
 std::unique_ptr<env::Cursor> View::cursor(env::Table table, BytesView end) const {
-  return std::make_unique<MergeCursor>(snapshot_, generations_, table, end);
+  return std::make_unique<MissableCursor<MergeCursor>>(std::in_place, snapshot_, generations_, table, end);
 }
 
 }  // namespace ddb::lmdb

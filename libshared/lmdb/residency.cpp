@@ -1,0 +1,95 @@
+#include "lmdb/residency.hpp"
+
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <chrono>
+#include <span>
+#include <thread>
+
+#include "base/assert.hpp"
+
+namespace ddb::lmdb {
+
+namespace {
+
+constexpr uint32_t looks_after_miss = 100'000;
+constexpr uint32_t unchecked_between_samples = 60;  // the period is prime, so it does not resonate with the depth of a tree
+constexpr size_t prefetch_bytes_max = 128 << 10;    // in one call: the kernel cuts it to the disk's read-ahead, by default this
+
+size_t memory_page_bytes() {
+  static const auto bytes = static_cast<size_t>(::sysconf(_SC_PAGESIZE));
+  return bytes;
+}
+
+/// Extends the bytes down to the start of a page, as the kernel's calls demand.
+std::span<char> from_page_start(BytesView mapped) {
+  const size_t before = reinterpret_cast<uintptr_t>(mapped.data()) % memory_page_bytes();
+  return {const_cast<char*>(mapped.data()) - before, mapped.size() + before};
+}
+
+}  // namespace
+
+void ResidencyCheck::open(uint32_t misses_max) {
+  DDB_ASSERT(current_ == nullptr);
+  current_ = this;
+  misses_max_ = misses_max;
+}
+
+std::vector<BytesView> ResidencyCheck::close() {
+  current_ = nullptr;
+  misses_ = 0;
+  return std::exchange(wanted_, {});
+}
+
+void ResidencyCheck::look_at(BytesView mapped) {
+  if (is_resident(mapped)) {
+    if (looks_left_ > 0) --looks_left_;
+    else unchecked_ = unchecked_between_samples;
+    return;
+  }
+  want(mapped);
+  throw NotResident{};
+}
+
+void ResidencyCheck::want(BytesView mapped) {
+  looks_left_ = looks_after_miss;
+  unchecked_ = 0;
+  wanted_.push_back(mapped);
+}
+
+bool is_resident(BytesView mapped) {
+  std::array<unsigned char, 64> states{};
+  const std::span<char> all = from_page_start(mapped);
+  const size_t step = states.size() * memory_page_bytes();
+  for (size_t at = 0; at < all.size(); at += step) {
+    const size_t bytes = std::min(step, all.size() - at);
+    if (::mincore(all.data() + at, bytes, states.data()) != 0) return true;
+    const auto told = std::span{states}.first((bytes - 1) / memory_page_bytes() + 1);
+    if (std::ranges::any_of(told, [](unsigned char state) { return (state & 1) == 0; })) return false;
+  }
+  return true;
+}
+
+void prefetch(BytesView mapped) {
+  if (ResidencyCheck* const check = ResidencyCheck::current()) {
+    if (!is_resident(mapped)) check->want(mapped);
+    return;
+  }
+  const std::span<char> all = from_page_start(mapped);
+  for (size_t at = 0; at < all.size(); at += prefetch_bytes_max)
+    ::madvise(all.data() + at, std::min(prefetch_bytes_max, all.size() - at), MADV_WILLNEED);
+}
+
+void await_resident(BytesView mapped) {
+  const std::span<char> all = from_page_start(mapped);
+  if (::madvise(all.data(), all.size(), MADV_POPULATE_READ) == 0 || errno != EINVAL) return;
+  // Linux before 5.14 has no call that waits.
+  using namespace std::chrono_literals;
+  for (auto pause = 50us; pause < 50ms && !is_resident(mapped); pause += pause / 4) std::this_thread::sleep_for(pause);
+}
+
+}  // namespace ddb::lmdb
