@@ -6,6 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "codec/archive.hpp"
+#include "proto/disk_notice.hpp"
+
 namespace ddb::client {
 
 namespace {
@@ -14,6 +17,7 @@ constexpr Instant never = Instant::max();
 constexpr size_t body_bytes_max = proto::frame_bytes_max - 64;  // a ClientRequest adds less than that
 constexpr size_t early_bytes_max = 1 << 10;  // SE5: a server takes only small frames before it has read the Hello
 constexpr size_t early_requests_max = 32;
+constexpr Duration disk_notice_lasts = std::chrono::seconds{2};
 
 // A machine that is cut off acknowledges nothing, one that is merely busy does: so the first is left long before a request's time is up.
 constexpr Duration unanswered_max = std::chrono::milliseconds{700};
@@ -31,6 +35,8 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     Stream reply;                            // of a stream; else `done`
     Done<Bytes> done;
     Instant deadline = never;
+    bool waits_for_disk = false;             // as the node has said
+    Extend extend;                           // may be empty
     std::optional<proto::ClientRequest> unsent;  // waits for the link to come up
     bool left_early = false;                     // a copy of it has left with the Hello
   };
@@ -100,6 +106,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     auto* reply = std::get_if<proto::ClientReply>(&packet);
     if (reply == nullptr) return;  // nothing else is meant for a client
     heard = last_id;
+    if (reply->id == proto::DiskNotice::reply_id) return hear_of_disk(reply->body);
     const auto found = waiters.find(reply->id);
     if (found == waiters.end()) return;  // it gave up
     const auto self = shared_from_this();
@@ -110,6 +117,19 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
       auto done = std::move(found->second.done);
       waiters.erase(found);
       done(std::move(reply->body));
+    }
+  }
+
+  void hear_of_disk(BytesView body) {
+    const auto notice = codec::decode<proto::DiskNotice>(body);
+    if (!notice) return;
+    slow_until = net::Loop::now() + disk_notice_lasts;
+    for (const uint64_t id : notice->requests) {
+      const auto found = waiters.find(id);
+      if (found == waiters.end()) continue;
+      Waiting& waiting = found->second;
+      waiting.waits_for_disk = true;
+      if (waiting.extend && !notice->is_stalled) waiting.deadline = std::max(waiting.deadline, waiting.extend());
     }
   }
 
@@ -150,6 +170,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     const auto self = shared_from_this();
     const Instant now = net::Loop::now();
     const Error silent{Code::unavailable, to_string(address) + " does not answer in time", {}, {}};
+    const Error slow{Code::unavailable, "its disk is slow", {}, {}};
     timer_at = never;
     bool hung = false;
     std::vector<Waiting> late;
@@ -168,7 +189,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
       link->redial();
     }
     for (auto& waiting : late) {
-      const Error error = reason_for(waiting, silent);
+      const Error error = reason_for(waiting, waiting.waits_for_disk ? slow : silent);
       end(std::move(waiting), error);
     }
     if (hung) fail_all(silent);
@@ -189,6 +210,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   Instant timer_at = never;
   uint64_t heard = 0;  // last_id when something last came from the server
   bool responsive = true;
+  Instant slow_until{};
   std::optional<Error> refusal;
   uint64_t last_id = 0;
   Waiters waiters;
@@ -203,13 +225,14 @@ Channel::Channel(net::Loop& loop, const net::Identity& identity, const net::Addr
 
 Channel::~Channel() { impl_->stop(); }
 
-void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand, proto::Queueing queueing) {
+void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand, proto::Queueing queueing, Extend extend) {
   if (auto fits = impl_->check(body); !fits) {
     impl_->loop.post([done = std::move(done), error = std::move(fits.error())]() mutable { done(std::unexpected(std::move(error))); });
     return;
   }
   Impl::Waiting waiting;
   waiting.done = std::move(done);
+  waiting.extend = std::move(extend);
   waiting.deadline = net::Loop::now() + timeout;
   impl_->add(range, std::move(body), std::move(waiting), errand, queueing);
 }
@@ -224,6 +247,7 @@ void Channel::cancel(uint64_t id) { impl_->waiters.erase(id); }
 bool Channel::up() const { return impl_->link->up(); }
 bool Channel::responsive() const { return impl_->responsive; }
 const std::optional<Error>& Channel::refusal() const { return impl_->refusal; }
+bool Channel::has_slow_disk() const { return up() && net::Loop::now() < impl_->slow_until; }
 bool Channel::idle() const { return impl_->waiters.empty(); }
 size_t Channel::waiting() const { return impl_->waiters.size(); }
 const net::Address& Channel::address() const { return impl_->address; }

@@ -15,6 +15,9 @@ namespace ddb::client {
 template <class T>
 using Done = std::move_only_function<void(Result<T>&&)>;
 
+/// OV9: called whenever a node says that the request waits for its disk. Returns until when the answer is awaited, at least.
+using Extend = std::function<Instant()>;
+
 struct ChannelOptions {
   net::PeerLinkOptions link{};
   size_t waiting_max = 65'536;  // requests without an answer; more get try_again
@@ -33,10 +36,10 @@ class Channel {
   Channel(const Channel&) = delete;
   Channel& operator=(const Channel&) = delete;
 
-  /// Calls back with the body of the reply, or an error after `timeout` at the latest. A process from which nothing
+  /// Calls back with the body of the reply, or an error after `timeout`, unless `extend` puts that off. A process from which nothing
   /// was heard all that time is hung: the connection is given up, and other requests on it fail as well.
   void request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand = proto::Errand::goes_on,
-               proto::Queueing queueing = {});
+               proto::Queueing queueing = {}, Extend extend = {});
 
   /// A request with many replies. No time limit. Returns its id, for cancel() and WatchCancelRequest.
   uint64_t open_stream(RangeId range, Bytes body, Stream stream);
@@ -46,6 +49,8 @@ class Channel {
   bool up() const;
   /// False from when it broke, could not be made or was given up as hung, until it is up again.
   bool responsive() const;
+  /// OV9: the node has said in the last seconds that requests wait for its disk.
+  bool has_slow_disk() const;
   /// Why one side refused the last connection, such as a certificate; nullopt: neither did.
   const std::optional<Error>& refusal() const;
   /// Nobody waits for anything from it.

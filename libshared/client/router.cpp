@@ -29,6 +29,7 @@ constexpr uint64_t answers_per_note = 16;  // of the present: to note each would
 constexpr Duration near_patience = std::chrono::milliseconds{300};
 constexpr Duration near_leader_max = std::chrono::milliseconds{5};
 constexpr uint32_t long_page_rows = 2048;  // backups ask for at least so many
+constexpr size_t extended_bytes_min = 16 << 10;  // OV9: of a request with so many keys that reading them may take seconds
 constexpr uint32_t near_in_a_row = 1024;  // then others have their turn, and it is found out how near they are
 
 /// The first repetition goes at once: most likely the answer named the new leader. The pauses grow by a quarter each, so whatever
@@ -123,6 +124,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     std::vector<ReplicaId> silent{};  // near ones, asked in vain
     proto::Errand errand;
     Instant expires;
+    Extend extend;
   };
 
   Impl(RangeCache& the_cache, net::Loop& the_loop, const net::Identity& the_identity, const RouterOptions& the_options)
@@ -246,6 +248,14 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     round_trips.note(to_string(to.address()), now - sent, now);
   }
 
+  /// OV9: each notice gives the request the time of one more attempt. A read is not worth waiting for after it expires (OV4).
+  Extend extension_of(const Request& request, size_t bytes) const {
+    const bool is_large = bytes >= extended_bytes_min || std::holds_alternative<proto::ValidateRequest>(*request.body);
+    if (is_large && request.extend) return [this, extend = request.extend] { return std::min(extend(), net::Loop::now() + options.attempt_timeout); };
+    const Instant end = std::holds_alternative<proto::ReadRequest>(*request.body) ? std::min(request.deadline, request.expires) : request.deadline;
+    return [this, end] { return std::min(end, net::Loop::now() + options.attempt_timeout); };
+  }
+
   void transmit(const Target& target, const txn::RangeMap::Route& route, Request&& request) {
     const Instant now = net::Loop::now();
     const Duration left = request.deadline - now;
@@ -263,6 +273,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
       const Duration useful = request.expires > now ? std::min(timeout, request.expires - now) : timeout;
       queueing.timeout_ms = static_cast<uint32_t>(std::chrono::ceil<std::chrono::milliseconds>(useful).count());
     }
+    Extend extend = extension_of(request, encoded.size());
     target.channel->request(route.descriptor.id, std::move(encoded), timeout,
                             [this, range = route.descriptor.id, to = target, sent = now,
                              request = std::move(request)](Result<Bytes> body) mutable {
@@ -271,7 +282,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
                               learn(range, to.replica, body.has_value(), reply);
                               if (reply) learn_ahead(range, request.near, *reply);
                               answered(std::move(request), std::move(reply), to);
-                            }, errand, queueing);
+                            }, errand, queueing, std::move(extend));
   }
 
   void send_to_leader(Request& request, const SentOn& on) {
@@ -358,12 +369,12 @@ Router::Router(RangeCache& cache, net::Loop& loop, const net::Identity& identity
 Router::~Router() = default;
 
 void Router::send(const Bytes& key, std::shared_ptr<const RangeRequestBody> body, uint32_t repeats, Instant deadline,
-                  Done<RangeReply> done, proto::Errand errand, Instant expires) {
+                  Done<RangeReply> done, proto::Errand errand, Instant expires, Extend extend) {
   ++impl_->under_way;
   const bool near = is_for_anybody(*body);
   Impl::Request request{
       .key = key, .body = std::move(body), .deadline = deadline, .done = std::move(done), .near = near, .errand = errand,
-      .expires = expires};
+      .expires = expires, .extend = std::move(extend)};
   const Duration pause = pause_before(repeats);
   if (pause == Duration::zero()) return impl_->dispatch(std::move(request), true);
   impl_->later.after(std::min(pause, std::max(deadline - net::Loop::now(), Duration{0})),
@@ -387,6 +398,11 @@ bool Router::leads_near(BytesView key) const {
 bool Router::cannot_reach(NodeId node) const {
   const Channel* const channel = impl_->find_channel(node);
   return channel != nullptr && !channel->responsive();
+}
+
+bool Router::has_slow_disk(NodeId node) const {
+  const Channel* const channel = impl_->find_channel(node);
+  return channel != nullptr && channel->has_slow_disk();
 }
 
 std::optional<Error> Router::refusal(NodeId node) const {

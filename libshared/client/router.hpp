@@ -33,14 +33,17 @@ class Router {
   /// U11: what a node refuses that has too much to do is sent again after a while, if that is no large part of all that is sent. Else,
   /// after the same while, the refusal is the answer, to be passed on: see proto::time_to_come_back.
   /// OV4: after `expires`, the node may answer a read with try_again instead of evaluating it.
+  /// OV9: a request that waits for a node's disk is not repeated. If it is a large one, `extend` may give it a new deadline.
   void send(const Bytes& key, std::shared_ptr<const proto::RangeRequestBody> body, uint32_t repeats, Instant deadline,
-            Done<proto::RangeReply> done, proto::Errand errand = proto::Errand::goes_on, Instant expires = Instant::max());
+            Done<proto::RangeReply> done, proto::Errand errand = proto::Errand::goes_on, Instant expires = Instant::max(), Extend extend = {});
 
   /// The node that is believed to lead the range of `key` has answered within a few milliseconds lately.
   bool leads_near(BytesView key) const;
 
   /// The last attempt to connect to the node has failed, or it has stopped answering.
   bool cannot_reach(NodeId node) const;
+  /// Channel::has_slow_disk() of the connection to the node.
+  bool has_slow_disk(NodeId node) const;
   /// Channel::refusal() of the connection to the node.
   std::optional<Error> refusal(NodeId node) const;
 

@@ -22,6 +22,15 @@ inline void name_range(Error& error, Router& router, const Bytes& key) {
   std::vector<NodeId> nodes;
   for (const auto& replica : route->descriptor.replicas)
     if (replica.role != proto::ReplicaRole::learner && replica.role != proto::ReplicaRole::removed) nodes.push_back(replica.node);
+  const auto unreachable =
+      static_cast<size_t>(std::ranges::count_if(nodes, [&](NodeId node) { return router.cannot_reach(node); }));
+  const auto slow = std::ranges::find_if(nodes, [&](NodeId node) { return router.has_slow_disk(node); });
+  if (slow != nodes.end() && 2 * unreachable < nodes.size()) {  // OV9
+    error.message +=
+        "; range " + std::to_string(route->descriptor.id.value) + " waits for a slow disk at node " + std::to_string(slow->value);
+    error.hint += std::string{error.hint.empty() ? "" : "; "} + "raise --timeout, or give the nodes more memory or faster disks";
+    return;
+  }
   const std::string range = "range " + std::to_string(route->descriptor.id.value) + " has no leader that answers";
   error.message = error.code == Code::unavailable ? range + " (" + error.message + ")" : error.message + "; " + range;
   error.detail = key;
@@ -32,8 +41,6 @@ inline void name_range(Error& error, Router& router, const Bytes& key) {
     if (error.hint.empty()) error.hint = "give both programs valid keys: see ddb-keys(1)";
     return;
   }
-  const auto unreachable =
-      static_cast<size_t>(std::ranges::count_if(nodes, [&](NodeId node) { return router.cannot_reach(node); }));
   const std::string who = nodes.size() == 1 ? "node " + brief_list(nodes) : "most of nodes " + brief_list(nodes, ", ", 9);
   error.hint += error.hint.empty() ? "" : "; ";
   error.hint += 2 * unreachable >= nodes.size()

@@ -98,6 +98,11 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
     deadline = net::Loop::now() + cluster.options().timeout + time_for(longest_request);
     repeated.reset();
   }
+  /// OV9: nodes are at work for the call, so its timeout starts anew. Returns the deadline.
+  Instant extend_clock() {
+    if (interrupted == nullptr || !*interrupted) deadline = std::max(deadline, net::Loop::now() + cluster.options().timeout);
+    return deadline;
+  }
 
   // What the coordinator wants done.
   void pump();
@@ -282,7 +287,7 @@ void Txn::Impl::send(txn::Send wanted) {
   cluster.router().send(wanted.key, std::move(wanted.body), wanted.repeats, deadline,
                         [self = shared_from_this(), token = wanted.token](Result<proto::RangeReply>&& reply) {
                           self->answered(token, std::move(reply));
-                        }, wanted.errand, expires);
+                        }, wanted.errand, expires, [this] { return extend_clock(); });
 }
 
 void Txn::Impl::count_answer(uint64_t token, const Result<proto::RangeReply>& reply) {
@@ -298,6 +303,8 @@ void Txn::Impl::answered(uint64_t token, Result<proto::RangeReply>&& reply) {
   if (counts != nullptr) count_answer(token, reply);
   if (statement && is_blocked(reply)) statement->was_blocked = true;
   const bool unanswered = !reply || std::holds_alternative<proto::Redirect>(*reply);
+  const auto* page = reply ? std::get_if<proto::ReadReply>(&*reply) : nullptr;
+  if (page != nullptr && page->rest) extend_clock();  // a scan gets on, even if its caller gets no row yet
   if (!unanswered && token == repeated_token) repeated.reset();
   if (reply) {
     coordinator.reply(token, std::move(*reply));
