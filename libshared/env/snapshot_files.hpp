@@ -26,6 +26,8 @@ class SnapshotFiles {
   virtual void make(uint64_t id, Bytes record_key, std::vector<TableSpan> spans) = 0;
   /// Goes over what the last flush holds of `spans`, piece by piece under one reader (H1). Answer: Store::scanned.
   virtual void scan(uint64_t id, std::vector<TableSpan> spans) = 0;
+  /// Whether the megabyte from `offset` on can be read without waiting for the disk. If not, it is fetched: ask again later.
+  virtual bool is_cached(uint64_t /*id*/, uint64_t /*offset*/) { return true; }
   virtual Result<Bytes> read(uint64_t id, uint64_t offset, size_t size) = 0;  // shorter at the end of the file only
   /// Makes the file for what is to arrive, and keeps room for it (I2). store_full: also if there is none for its rows then.
   virtual Result<void> reserve(uint64_t id, uint64_t size) = 0;

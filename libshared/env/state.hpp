@@ -9,6 +9,7 @@
 
 #include "base/bytes.hpp"
 #include "base/field_list.hpp"
+#include "env/fetcher.hpp"
 
 namespace ddb::env {
 
@@ -111,6 +112,15 @@ class State {
   /// erased since the last flush has to be passed one by one, up to the next key that is there.
   virtual std::unique_ptr<Cursor> cursor(Table table, BytesView end = {}) = 0;
   virtual void apply(const WriteBatch& batch) = 0;
+
+  /// Null: all reads wait for the disk.
+  Fetcher* fetcher() const { return fetcher_; }
+  void set_fetcher(Fetcher* fetcher) { fetcher_ = fetcher; }
+  /// Reads of the attempt under way that found nothing because they would have waited for the disk (env/disk_wait.hpp).
+  uint32_t misses() const { return fetcher_ != nullptr ? fetcher_->misses() : 0; }
+
+ private:
+  Fetcher* fetcher_ = nullptr;
 };
 
 }  // namespace ddb::env

@@ -111,9 +111,6 @@ class DiskEngine final : public Engine, private env::State {
   void finish(Flush& flush) override;
   void take_back(Flush& flush) override;
   void follow() override;
-  bool fetch(const env::TableSpan& span, size_t leaves, bool reverse) override {
-    return reader_->cursor(span.table).fetch({span.start, span.end, leaves, reverse});
-  }
   Result<Sampled> sample(const SampleRequest& request, const std::function<void(const SampledRow&)>& visit) override {
     return sample_rows(reader_->txn(), {current_.get(), flushing_.get()}, request, visit);
   }

@@ -9,7 +9,7 @@
 //
 // Threads of the host, and what each calls:
 //   any one thread   open(), adopt(); then, before the others start: recovered()
-//   core             state(), fetch(), sample(), overlay_bytes(), cut(), finish(), take_back(), follow(), snapshot()
+//   core             state(), sample(), overlay_bytes(), cut(), finish(), take_back(), follow(), snapshot()
 //   log writer       log().append(), log().next_batch()
 //   flusher          Flush::step() until done, and its destruction; maintain()
 //   any              Snapshot (one thread at a time), log().pins(), shrink(), shrink_status()
@@ -54,7 +54,7 @@ struct Identity {
 
 struct StoreOptions {
   wal::Options log;
-  uint64_t map_bytes = uint64_t{1} << 40;  // address space for LMDB, not disk; multiple of 4096
+  uint64_t map_bytes = uint64_t{1} << 40;  // address space for LMDB, not disk; multiple of 4096; see map_size.hpp
   // A transaction of a flush ends once it has so many operations and writes so many pages, about (A2). Zero operations: there is one.
   uint32_t slice_ops = 500;
   uint32_t slice_pages = 500;
@@ -163,9 +163,6 @@ class Engine {
   virtual std::vector<proto::LogBatch> recovered() = 0;
 
   virtual env::State& state() = 0;
-  /// Whether the first `leaves` leaf pages of the span, or its last ones, are in memory. If not, the disk begins to read what is known to
-  /// be missing. Does not wait; call it again to go on.
-  virtual bool fetch(const env::TableSpan& span, size_t leaves, bool reverse) = 0;
   /// Visits a random sample of the span's rows, as state() has them. bad_data: a page is damaged.
   virtual Result<Sampled> sample(const SampleRequest& request, const std::function<void(const SampledRow&)>& visit) = 0;
   virtual size_t overlay_bytes() const = 0;  // both memtables; to be bounded (A8)

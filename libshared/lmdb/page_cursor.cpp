@@ -6,6 +6,7 @@
 #include "base/below.hpp"
 #include "lmdb/branch_cache.hpp"
 #include "lmdb/pages.hpp"
+#include "lmdb/residency.hpp"
 
 namespace ddb::lmdb {
 
@@ -116,13 +117,14 @@ bool PageCursor::check_neighbours() {
 }
 
 /// From `level` down, to the first or last row below that page.
-bool PageCursor::settle(size_t level, uint64_t number, bool at_end) {
+bool PageCursor::settle(size_t level, uint64_t number, bool at_end, bool scans) {
   before_ = {};
   placed_ = false;  // a page that is not in memory ends the move halfway
   for (;; ++level) {
     if (!enter(level, number)) return false;
     path_[level].index = at_end ? path_[level].nodes - 1 : 0;
     if (is_leaf(level)) break;
+    if (scans && is_leaf(level + 1)) read_ahead(level, at_end);
     number = node_of(level).number;
   }
   placed_ = true;
@@ -132,7 +134,7 @@ bool PageCursor::settle(size_t level, uint64_t number, bool at_end) {
 /// The walk has come to a node of this level that refers to a leaf or to a long value. The longer it has lasted, the more of those
 /// that follow are asked for. One look tells whether that is needed, so a walk in memory pays for few system calls.
 void PageCursor::read_ahead(size_t level, bool back) {
-  constexpr size_t nodes_max = 128;
+  constexpr size_t nodes_max = 256;
   constexpr uint64_t pages_max = 1024;
   const bool leaf = is_leaf(level);
   Passed& passed = leaf ? long_values_ : leaves_;
@@ -151,42 +153,20 @@ void PageCursor::read_ahead(size_t level, bool back) {
     pages += count;
     runs.emplace_back(first, count);
   }
-  if (pages_.is_in_memory(runs.back().first)) return;
+  // Where only some pages are in memory, each of the others would cost an attempt (OV6).
+  const ResidencyCheck* const check = ResidencyCheck::current();
+  if ((check == nullptr || check->is_sampling()) && pages_.is_in_memory(runs.back().first)) return;
+  if (!leaf && level > 0 && nodes == (back ? at.index + 1 : at.nodes - at.index)) {  // the next branch, too
+    const Level& above = path_[level - 1];
+    if (const size_t next = back ? above.index - 1 : above.index + 1; next < above.nodes)
+      runs.emplace_back(node_at(above.page, false, next).number, 1);
+  }
   std::ranges::sort(runs);
   for (auto run = runs.begin(); run != runs.end();) {
     auto [first, count] = *run;
     for (++run; run != runs.end() && run->first == first + count; ++run) count += run->second;
     pages_.read_ahead(first, count);
   }
-}
-
-bool PageCursor::fetch_below(size_t level, uint64_t number, Wanted& wanted) {
-  const bool leaf = is_leaf(level);
-  if (leaf) --wanted.leaves;
-  if (!pages_.is_in_memory(number)) {
-    pages_.read_ahead(number, 1);
-    if (!leaf) wanted.leaves = 0;  // its own may be enough
-    return false;
-  }
-  // Only short reads look for long values: that costs the leaf's checksum.
-  if ((leaf && wanted.leaves != 1) || !enter(level, number)) return true;
-  const Level& at = path_[level];
-  const size_t from = leaf ? 0 : 1;
-  const size_t first = lower_bound(at, leaf, from, wanted.start) - from;
-  const size_t end = wanted.end.empty() ? at.nodes : lower_bound(at, leaf, from, wanted.end);
-  bool is_ready = true;
-  for (size_t i = first; i < end && wanted.leaves > 0; ++i) {
-    const PageNode node = node_at(at.page, leaf, wanted.reverse ? first + end - 1 - i : i);
-    if (!leaf) {
-      is_ready &= fetch_below(level + 1, node.number, wanted);
-    } else if ((node.flags & elsewhere) != 0) {
-      const uint64_t value = load<uint64_t>(node.value, 0), more = (page_header_bytes + node.number - 1) / pages_.page_bytes();
-      --wanted.leaves;
-      is_ready = pages_.is_in_memory(value + more);
-      if (!is_ready) pages_.read_ahead(value, more + 1);
-    }
-  }
-  return is_ready;
 }
 
 [[gnu::noinline]] bool PageCursor::step(bool back, bool scans) {
@@ -204,7 +184,7 @@ bool PageCursor::fetch_below(size_t level, uint64_t number, Wanted& wanted) {
       read_ahead(level, back);
       next_leaf_ = !back && at.index + 1 < at.nodes ? pages_.address(node_at(at.page, false, at.index + 1).number) : nullptr;
     }
-    return settle(level + 1, node_of(level).number, back);
+    return settle(level + 1, node_of(level).number, back, scans);
   }
   return valid_ = false;
 }

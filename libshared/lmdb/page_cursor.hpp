@@ -26,15 +26,6 @@ class PageCursor {
   bool next();
   bool prev() { return step(true, true); }
 
-  struct Wanted {
-    BytesView start;
-    BytesView end;  // empty: no bound
-    size_t leaves;  // at most; a long value counts as one
-    bool reverse;
-  };
-  /// As Engine::fetch(). Damage is left for the read to find. The cursor is invalid afterwards.
-  bool fetch(Wanted wanted) { return !start() || fetch_below(0, tree_.root, wanted); }
-
   /// Of the page that the last seek() found, and of its parents: those that LMDB may merge them with.
   bool check_neighbours();
   /// The leaf that the last move ended at; nullptr: none. Tells one from another.
@@ -66,10 +57,9 @@ class PageCursor {
   PageNode node_of(size_t level) const { return node_at(path_[level].page, is_leaf(level), path_[level].index); }
   bool start();
   bool enter(size_t level, uint64_t number);
-  bool settle(size_t level, uint64_t number, bool at_end);
+  bool settle(size_t level, uint64_t number, bool at_end, bool scans = false);
   bool step(bool back, bool scans = false);
   void read_ahead(size_t level, bool back);
-  bool fetch_below(size_t level, uint64_t number, Wanted& wanted);
   bool take();
   bool take_long();
   bool lose(size_t level, uint64_t number);

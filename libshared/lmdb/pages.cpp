@@ -155,7 +155,9 @@ void Pages::read_ahead(uint64_t first, uint64_t count) const {
   if (first < all) prefetch({at(first).data(), std::min(count, all - first) * page_bytes_});
 }
 
-bool Pages::is_in_memory(uint64_t number) const { return number >= pages_.load(std::memory_order_relaxed) || is_resident(at(number)); }
+bool Pages::is_in_memory(uint64_t number) const {
+  return number >= pages_.load(std::memory_order_relaxed) || is_resident(at(number));
+}
 
 /// Of a long value, over all its pages: only the first has a header.
 uint32_t Pages::sum_of(uint64_t number) const {
@@ -181,7 +183,8 @@ bool Pages::is_whole(uint64_t number, uint16_t kind) const {
 std::optional<BytesView> Pages::read(uint64_t number, uint16_t kind) const {
   if (number < 2 || !is_there(number)) return std::nullopt;
   require_resident(at(number));
-  if (number < known_.load(std::memory_order_relaxed)) require_resident({reinterpret_cast<const char*>(sums_ + number), sizeof *sums_});
+  if (number < known_.load(std::memory_order_relaxed))
+    require_resident({reinterpret_cast<const char*>(sums_ + number), sizeof *sums_});
   const uint32_t expected = sum(number);
   const BytesView page = at(number);
   const bool sound = expected == 0 ? is_whole(number, kind) : expected == sum_of(number) && load<uint16_t>(page, 10) == kind;

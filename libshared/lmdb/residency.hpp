@@ -27,6 +27,7 @@ class ResidencyCheck {
 
   uint32_t misses() const { return misses_; }  // since open(); zero once it is closed
   void count_miss() { ++misses_; }
+  bool is_sampling() const { return looks_left_ == 0; }
   bool is_saturated() const { return misses_ >= misses_max_; }
 
   void require(BytesView mapped) {

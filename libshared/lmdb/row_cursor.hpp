@@ -18,7 +18,6 @@ class RowCursor {
   bool seek_before(BytesView key);  // last key < `key`
   bool next() { return long_rows_ ? next_of_two() : rows_.next(); }
   bool prev();
-  bool fetch(PageCursor::Wanted wanted) { return rows_.fetch(wanted); }  // of rows with short keys
 
   bool valid() const { return is_long_ ? long_rows_->valid() : rows_.valid(); }
   BytesView key() const { return is_long_ ? long_rows_->key() : rows_.key(); }

@@ -70,6 +70,7 @@ class Sampler {
     if (tree.root == no_page) return {};
     std::vector<Draw> level{{.page = tree.root}};
     for (size_t below = tree.depth; below > 1; --below) {
+      if (!request_.waits) (void)fetch(level);  // all branches of the level at once
       std::vector<Draw> children;
       for (const Draw& branch : level) add_children(branch, keys, children);
       level = thin(std::move(children), below == 2 ? request_.leaves : std::max(request_.leaves / 2, sampled_branches_min));

@@ -19,7 +19,8 @@ class Ascending {
   /// As State::get(), until the next call. `key` is not below the last one.
   std::optional<BytesView> get(BytesView key) {
     if (cursor_ == nullptr) return state_.get(table_, key);
-    if (!is_placed_) cursor_->seek(key);
+    // After a miss the keys that follow are still sought, so that the disk reads their pages together.
+    if (!is_placed_ || (!cursor_->valid() && state_.misses() > 0)) cursor_->seek(key);
     is_placed_ = true;
     for (int steps = 0; cursor_->valid(); ++steps) {
       const int order = cursor_->key().compare(key);

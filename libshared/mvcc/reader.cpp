@@ -30,8 +30,10 @@ std::unexpected<Error> damaged_key(BytesView encoded) { return std::unexpected(d
 /// Gathers rows until a bound is reached.
 class Reader::PageWriter {
  public:
-  PageWriter(const ScanBounds& bounds, codec::Selector* selector, KeySampler* passed, TombstoneRuns* tombstones, Timestamp ts, uint64_t member)
-      : runs_{tombstones, ts},
+  PageWriter(const ScanBounds& bounds, codec::Selector* selector, KeySampler* passed, TombstoneRuns* tombstones, Timestamp ts, uint64_t member,
+             const env::State& state)
+      : state_{state},
+        runs_{tombstones, ts},
         ts_{ts},
         member_{member},
         bounds_{bounds},
@@ -77,7 +79,8 @@ class Reader::PageWriter {
 
   /// R9: after each key. `newest`: null if that version is above the scan's timestamp. Returns the run to skip, if any.
   const TombstoneRun* leave(BytesView encoded, const Version* newest) {
-    if (newest == nullptr || !newest->tombstone) return runs_.end_run(), nullptr;
+    // A miss may hide the live version below a tentative one.
+    if (newest == nullptr || !newest->tombstone || state_.misses() > 0) return runs_.end_run(), nullptr;
     return runs_.tombstone(encoded, newest->tentative ? ts_ : newest->ts);  // T3: that may be its C0, below its commit
   }
 
@@ -100,6 +103,7 @@ class Reader::PageWriter {
     return {};
   }
 
+  const env::State& state_;
   TombstoneRuns::Scan runs_;
   const Timestamp ts_;
   const uint64_t member_;
@@ -143,7 +147,7 @@ Result<Page> Reader::scan(const env::KeySpan& span, bool reverse, Timestamp ts, 
                           codec::Selector* selector) {
   if (is_empty(span)) return Page{};
   cursor();
-  PageWriter page{bounds, selector, passed_, tombstones_, ts, span.member};
+  PageWriter page{bounds, selector, passed_, tombstones_, ts, span.member, state_};
   return reverse ? scan_down(span, std::move(page), ts) : scan_up(span, std::move(page), ts);
 }
 
@@ -216,12 +220,13 @@ Result<Page> Reader::scan_down(const env::KeySpan& span, PageWriter page, Timest
   return page.take(encoded);
 }
 
-Result<std::optional<Bytes>> Reader::newer_in(const env::KeySpan& span, Timestamp ts) {
+Result<std::optional<Bytes>> Reader::newer_in(const env::KeySpan& span, Timestamp ts, Bytes* reached) {
   const env::KeySpan stored = stored_span(span);
   bool valid = !is_empty(span) && cursor().seek(stored.start);
   while (valid && env::bounds(stored).contains(cursor_->key())) {
     const auto found = split_version_key(cursor_->key());
     if (!found) return damaged_key({});
+    if (reached != nullptr) *reached = found->encoded;
     if (found->ts > ts || span.member != 0) {
       auto key = decode_key(found->encoded);
       if (!key) return std::unexpected(key.error());

@@ -50,7 +50,8 @@ class Reader {
   Result<Page> scan(const env::KeySpan& span, bool reverse, Timestamp ts, const ScanBounds& bounds, codec::Selector* selector = nullptr);
 
   /// A key of the span that has a version newer than `ts`; nullopt: none (P4).
-  Result<std::optional<Bytes>> newer_in(const env::KeySpan& span, Timestamp ts);
+  /// `reached`, unless it is null, gets the last key that the search came to, encoded.
+  Result<std::optional<Bytes>> newer_in(const env::KeySpan& span, Timestamp ts, Bytes* reached = nullptr);
 
  private:
   class PageWriter;

@@ -252,7 +252,7 @@ struct PeerBatch {
   StoreId to;
   Incarnation incarnation;  // of the sender; a receiver drops lower ones (A6)
   std::vector<PeerMessage> messages;
-  bool ailing = false;  // its disk does not answer (A8): whoever it leads should look for another leader
+  bool ailing = false;  // its disk does not answer (A8), or it stops (UP5): whoever it leads should look for another leader
   std::optional<RestRound> rest{};
   uint32_t level = 0;  // what the sender's program knows, of `program_level`
   Space space = Space::ample;  // on the sender's disk

@@ -75,7 +75,7 @@ std::optional<CollectCommand> Collector::next(env::State& state, const env::KeyS
     garbage = mvcc::find_garbage(state, left, record.tentatives.collectable(threshold),
                                  {.keys_max = keys, .versions_max = options_.piece_max, .whole = part.dropped.has_value()});
   }
-  if (options_.pace != nullptr && garbage.next)
+  if (options_.pace != nullptr && garbage.next && state.misses() == 0)
     options_.pace->charge((keys - std::min<uint64_t>(keys, garbage.versions.size())) * row_bytes, now);
   const env::KeySpan piece{left.start, garbage.next ? *garbage.next + '\0' : whole.end, whole.member};
   const bool found = !garbage.versions.empty() || (!none && !find_old_records(state, piece, threshold, 1).empty());

@@ -173,14 +173,17 @@ std::vector<env::TableSpan> DataMachine::spans(const proto::RangeDescriptor& des
 }
 
 void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optional<uint64_t> cookie, env::WriteBatch& out) {
+  if (apply_disk_.is_pending() && host_.may_postpone_entry()) return host_.postpone_entry();
   const auto command = codec::decode<DataCommand>(bytes);
   DDB_ASSERT(command);  // of a kind that this version does not know: to go on would be to diverge
   const auto* absorb = std::get_if<AbsorbCommand>(&command->body);
   if (absorb != nullptr && state_.takes(*command, host_.descriptor()) && !host_.has_reached(absorb->right)) return;
-  note_growth(*command);
   const auto pending = [&] { return std::ranges::count(record().tentatives.all(), mvcc::Tentative::State::pending, &mvcc::Tentative::state); };
   const auto was_pending = pending();
-  const bool done = state_.apply({index, term}, *command, host_.descriptor(), host_.state(), out);
+  const auto taken = change_state({index, term}, *command, out);
+  if (!taken) return host_.postpone_entry();
+  const bool done = *taken;
+  if (done) note_growth(*command);
   if (done) reshape(command->body);
   if (done) follow_rows(command->body, cookie.has_value());
   if (done && is_urgent(command->body)) host_.hurry_followers();
@@ -199,7 +202,7 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
 
 void DataMachine::note_growth(const DataCommand& command) {
   replica::Load* load = host_.load();
-  if (load == nullptr || !state_.takes(command, host_.descriptor())) return;
+  if (load == nullptr) return;
   const auto rows = growth_.count(command.body, host_.now());
   if (rows.all > 0) load->grew(rows.all, rows.in_order, host_.now());
 }
@@ -268,6 +271,7 @@ void DataMachine::lost_leadership() {
   task_bytes_ = 0;
   latches_.clear();
   lock_waits_.clear();
+  cold_tasks_.clear();
   verdicts_.clear();
   committed_.clear();
   row_locks_.clear();
@@ -290,12 +294,16 @@ void DataMachine::lost_leadership() {
   collector_.reset();
 }
 
-void DataMachine::request(replica::RequestToken from, BytesView body) {
+void DataMachine::request(replica::RequestToken from, BytesView body) { request(from, body, {}); }
+
+/// `disk`: of earlier attempts to answer it as a read of the past.
+void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskWait disk) {
   auto request = codec::decode<proto::RangeRequest>(body);
   if (request && asks_the_past(request->body)) {
-    const auto told = read_closed(*request);
-    const auto* behind = std::get_if<proto::Behind>(&told);
-    if (!host_.leads() || behind == nullptr) return reply(from, told);
+    const auto told = read_closed(*request, disk);
+    if (!told) return cold_reads_.size() < options_.requests_max ? await_disk({from, Bytes{body}, std::move(disk)}) : reply(from, overloaded());
+    const auto* behind = std::get_if<proto::Behind>(&*told);
+    if (!host_.leads() || behind == nullptr) return reply(from, *told);
     auto& read = std::get<proto::ReadRequest>(request->body);
     if (read.newest) read.read_ts = std::max(read.read_ts, behind->closed);
   }
@@ -519,7 +527,8 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     return latch(id, task);
   }
   mvcc::KeySampler* passed = tally_.begin();
-  auto verdict = verdict_of(task, passed);
+  auto verdict = task.disk.compute(host_.state(), env::Priority::foreground, [&] { return verdict_of(task, passed); });
+  if (task.disk.has_missed() && DDB_KEEPS("OV6")) return await_disk(id, task);
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict); reply != nullptr && std::holds_alternative<proto::Locked>(*reply)) {
     if (auto row = committed_row(task)) reply->emplace<proto::ReadReply>().values.emplace_back(*std::move(row));
   }
@@ -550,12 +559,12 @@ void DataMachine::evaluate(TaskId id, Task& task) {
 }
 
 Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
-  const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh};
+  const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh, task.progress.get()};
   return std::visit(
       Overloaded{[&](const proto::ReadRequest& r) -> Verdict {
                    if (!r.spans.empty())
-                     return evaluate_batch({host_.state(), record(), host_.descriptor().span, options_.read, passed, recent_.tombstones(), &floor_, &latches_}, r);
-                   return evaluate_read(host_.state(), r, record(), options_.read, task.fresh, floor_, passed, &recent_);
+                     return evaluate_batch({host_.state(), record(), host_.descriptor().span, read_limits(r), passed, recent_.tombstones(), &floor_, &latches_}, r);
+                   return evaluate_read(host_.state(), r, record(), read_limits(r), task.fresh, floor_, passed, &recent_);
                  },
                  [&](const proto::CommitRequest& r) { return evaluate_commit(context, r); },
                  [&](const proto::SettleRequest& r) { return evaluate_settle(context, r); },
@@ -661,6 +670,7 @@ void DataMachine::unlatch(TaskId id, Task& task) {
   if (!std::exchange(task.latched, false)) return;
   latches_.release(id, ready_);
   task.fresh = {};
+  task.progress = nullptr;
 }
 
 /// V4. By this leader's clock: none is in the record (A4).
@@ -682,7 +692,10 @@ void DataMachine::note_renewal(const proto::RangeRequestBody& body) {
 /// V4. Needs no lease: what it finds is only asked about.
 void DataMachine::sweep() {
   if (!record().may_have_locks() && record().records == 0) return;
-  for (auto& locked : sweeper_.next(host_.state(), host_.descriptor().span, record().tentatives, host_.now())) host_.orphaned(std::move(locked));
+  // What a piece has found before a miss is true, and the sweeper repeats that piece.
+  (void)sweeper_disk_.attempt(host_.state(), env::Priority::background, [&] {
+    for (auto& locked : sweeper_.next(host_.state(), host_.descriptor().span, record().tentatives, host_.now())) host_.orphaned(std::move(locked));
+  });
 }
 
 void DataMachine::forget(const proto::ForgetRequest& request) {

@@ -17,6 +17,8 @@
 //   latched  nothing that it must see is on its way (R1)
 //   leased   this replica leads for certain: by lease, or else by asking a quorum once for all who wait (L1)
 //
+// A request whose rows are not in memory is evaluated again once they are; a write keeps its latches (OV6, data_machine_disk.cpp).
+//
 // With regional clocks, an answer then waits until what it tells of is past (RC4, data_machine_clock.cpp).
 //
 // None of this is for what is closed: that any replica can answer at once (F13, data_machine_past.cpp).
@@ -30,6 +32,7 @@
 #include <optional>
 #include <vector>
 
+#include "env/disk_wait.hpp"
 #include "mvcc/recent_writes.hpp"
 #include "mvcc/timestamp_cache.hpp"
 #include "proto/postponed.hpp"
@@ -102,7 +105,11 @@ class DataMachine : public replica::Machine {
   void tell(proto::RangeFigures& out) const override;
   uint32_t level_wanted() const override;
   /// Nobody renews promises while it rests, or erases what was aborted.
-  bool busy() const override { return !tasks_.empty() || record().ahead_ms > 0 || record().tentatives.any(mvcc::Tentative::State::aborted); }
+  bool busy() const override {
+    return !tasks_.empty() || !cold_reads_.empty() || record().ahead_ms > 0 || record().tentatives.any(mvcc::Tentative::State::aborted);
+  }
+  void fetched() override;
+  void list_disk_waiters(std::vector<replica::RequestToken>& out, bool is_log_slow) const override;
   void connection_closed(replica::ConnectionId connection) override;
   void became_leader() override;
   void lost_leadership() override;
@@ -150,8 +157,17 @@ class DataMachine : public replica::Machine {
     Timestamp fresh;         // taken for it from the oracle (P8, K6)
     Timestamp moved_from;    // of a read that locks: the read_ts that it came with; zero: it still has that (K6)
     std::optional<proto::RangeReply> answer;  // ready, but not yet leased
+    env::DiskWait disk{};
+    std::unique_ptr<CommitProgress> progress{};  // null: it has not missed under its present latches
   };
   using Tasks = std::map<TaskId, Task>;
+
+  /// A read of the past that waits for the disk, on any replica.
+  struct ColdRead {
+    replica::RequestToken from;
+    Bytes body;
+    env::DiskWait disk;
+  };
 
   /// Who waits for one answer from elsewhere: it serves those who joined before it was asked for.
   struct Round {
@@ -170,6 +186,14 @@ class DataMachine : public replica::Machine {
     Duration of{};
   };
 
+  void request(replica::RequestToken from, BytesView body, env::DiskWait disk);
+  std::optional<bool> change_state(const proto::Base& at, const DataCommand& command, env::WriteBatch& out);
+  void read_ahead_in_log();
+  void await_disk(TaskId id, Task& task);
+  void await_disk(ColdRead read);
+  void note_miss(const proto::RangeRequestBody& body);
+  ReadLimits read_limits(const proto::ReadRequest& read) const;
+
   void note_growth(const DataCommand& command);
   void reshape(const CommandBody& done);
   void remember_writes(const DataCommand& command);
@@ -177,7 +201,7 @@ class DataMachine : public replica::Machine {
   void share_rest(const proto::ReadRequest& request, proto::ReadReply& reply);
   bool has_reached(const std::optional<proto::ReadIndex>& index) const;
   bool asks_the_past(const proto::RangeRequestBody& body) const;
-  proto::RangeReply read_closed(const proto::RangeRequest& request);
+  std::optional<proto::RangeReply> read_closed(const proto::RangeRequest& request, env::DiskWait& disk);
   proto::RangeReply read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read);
   proto::RangeReply read_newest(const proto::RangeRequestBody& body, Timestamp closed);
   proto::RangeReply validate_ahead(const proto::RangeRequest& request);
@@ -275,6 +299,9 @@ class DataMachine : public replica::Machine {
   HeldReadLease held_;
   std::vector<proto::RowLock> inherited_;  // K12: from whoever led before, if it leads next
   Instant inherited_at_{};
+  env::DiskWait apply_disk_;
+  std::vector<ColdRead> cold_reads_;
+  Instant cold_until_ = Instant::min();  // scans have short pages until then
 
   // All below is the leader's.
   Tally tally_;
@@ -283,6 +310,7 @@ class DataMachine : public replica::Machine {
   TaskId last_id_ = 0;
   Latches latches_;
   LockWaits lock_waits_;
+  std::vector<TaskId> cold_tasks_;  // wait for the disk
   TxnStatusCache verdicts_;
   TxnStatusCache committed_;  // K17: their locks may be read, but not yet resolved (P9)
   RowLocks row_locks_;
@@ -291,6 +319,7 @@ class DataMachine : public replica::Machine {
   std::vector<Bytes> unlocked_;               // keys whose locks went since the last applied()
   bool all_unlocked_ = false;                 // or any key's may have
   Sweeper sweeper_;
+  env::DiskWait sweeper_disk_;
   std::map<Bytes, Instant> renewed_;          // when a PENDING record was written or renewed last, if that was lately
   Instant term_began_{};                      // since then, this leader has heard the renewals for all its keys
   proto::Postponements postponed_;            // J3: of the PENDING records here
@@ -324,6 +353,7 @@ class DataMachine : public replica::Machine {
   std::optional<Instant> frozen_since_;  // as far as this leader knows
 
   Collector collector_;
+  env::DiskWait collector_disk_;
   bool has_refused_writes_ = false;
   TaskId upkeep_ = 0;    // what the collector, or discard_aborted(), is waiting for
   Timestamp threshold_;  // that it is about to propose

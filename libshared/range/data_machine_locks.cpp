@@ -80,23 +80,28 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
   task.busy.clear();
   task.modes.clear();
   task.modes_at = host_.reached();
+  const auto choose_modes = [&] {
+    for (const Bytes& key : read->keys) task.modes.push_back(mode_wanted(*read, key));
+  };
+  if (!task.disk.attempt(host_.state(), env::Priority::foreground, choose_modes)) return await_disk(id, task), true;
   RowLocks::Wish wish{.id = read->update_id,
                       .mode = read->lock,
                       .in_doubt = read->holds_turns,
                       .number = read->number,
                       .session = read->session,
                       .from = task.from.connection};
-  for (const Bytes& key : read->keys) {
+  for (size_t i = 0; i < read->keys.size(); ++i) {
+    const Bytes& key = read->keys[i];
     // In their order, or two who want the same ones would wait in a circle.
     if (!task.busy.empty()) {
       task.busy.push_back(key);
       continue;
     }
-    wish.mode = task.modes.emplace_back(mode_wanted(*read, key));
+    wish.mode = task.modes[i];
     if (wish.mode == env::LockMode::none && read->lock != env::LockMode::none) continue;
     switch (row_locks_.lock(key, wish, waits ? id : 0, host_.now())) {
       case RowLocks::Answer::locked: break;
-      case RowLocks::Answer::busy: task.busy.push_back(key), task.modes.pop_back(); break;
+      case RowLocks::Answer::busy: task.busy.push_back(key), task.modes.resize(i); break;
       case RowLocks::Answer::waits: return true;
       case RowLocks::Answer::full: return finish(id, long_queue(key)), true;
     }
@@ -132,7 +137,10 @@ void DataMachine::tell_move(const Task& task, proto::ReadReply& reply) {
       .attempt = {read.update_id, read.read_ts}, .read_ts = task.moved_from, .at = read.read_ts, .read_spans = {}};
   std::ranges::transform(read.earlier, std::back_inserter(validate.read_spans), env::point_span);
   const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh};
-  reply.validated = !DDB_KEEPS("K16") || std::holds_alternative<proto::Done>(evaluate_validate(context, validate));
+  const auto is_valid = [&] {
+    return std::holds_alternative<proto::Done>(evaluate_validate(context, validate));
+  };  // never after a miss
+  reply.validated = !DDB_KEEPS("K16") || env::DiskWait{}.compute(host_.state(), env::Priority::foreground, is_valid);
 }
 
 /// K17: those who wait for the attempt's locks go on, before the request takes the latches of their keys.

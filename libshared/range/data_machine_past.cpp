@@ -41,8 +41,8 @@ bool DataMachine::asks_the_past(const proto::RangeRequestBody& body) const {
 }
 
 /// Behind: not here, or not yet. Else it is what any leader would say, now or later. A frozen range can tell its past as well: whoever
-/// takes it in commits above that (M2).
-proto::RangeReply DataMachine::read_closed(const proto::RangeRequest& request) {
+/// takes it in commits above that (M2). Nullopt: it waits for `disk`.
+std::optional<proto::RangeReply> DataMachine::read_closed(const proto::RangeRequest& request, env::DiskWait& disk) {
   using Why = proto::Behind::Why;
   const auto& read = std::get<proto::ReadRequest>(request.body);
   const auto closed = host_.closed();
@@ -53,7 +53,10 @@ proto::RangeReply DataMachine::read_closed(const proto::RangeRequest& request) {
   if (auto ok = replica::check_request(request.body, options_.commit_bytes_max); !ok) return ok.error();
   if (!is_routed(request)) return redirect_for(request);
   if (!is_settled) held_.read(read.read_ts);
-  proto::RangeReply reply = read.newest ? read_newest(request.body, *closed) : read_past(request.body, read);
+  proto::RangeReply reply = disk.compute(host_.state(), env::Priority::foreground, [&] {
+    return read.newest ? read_newest(request.body, *closed) : read_past(request.body, read);
+  });
+  if (disk.has_missed() && DDB_KEEPS("OV6.past")) return note_miss(request.body), std::nullopt;
   if (auto* done = std::get_if<proto::ReadReply>(&reply)) {
     offer_lease(read, *done);
     done->ahead |= ahead > *closed;
@@ -77,7 +80,10 @@ proto::RangeReply DataMachine::validate_ahead(const proto::RangeRequest& request
   if (validate.at > *closed) held_.read(validate.at);
   mvcc::TimestampCache floor;
   mvcc::RecentWrites none;
-  auto reply = evaluate_validate({host_.state(), floor, floor, none, record()}, validate);
+  env::DiskWait disk;
+  auto reply = disk.compute(host_.state(), env::Priority::foreground,
+                            [&] { return evaluate_validate({host_.state(), floor, floor, none, record()}, validate); });
+  if (disk.has_missed()) return proto::Behind{Why::unfit, {}};  // the leader can wait for its disk
   if (std::holds_alternative<proto::Locked>(reply)) return proto::Behind{Why::locked, *closed};
   return reply;
 }
@@ -86,9 +92,10 @@ proto::RangeReply DataMachine::read_past(const proto::RangeRequestBody& body, co
   mvcc::KeySampler* passed = tally_.begin();
   Verdict verdict =
       read.spans.empty()
-          ? evaluate_closed_read(host_.state(), read, record(), options_.read, passed, &recent_)
-          : evaluate_batch({host_.state(), record(), host_.descriptor().span, options_.read, passed, recent_.tombstones()}, read);
-  tally_.end(body, verdict);
+          ? evaluate_closed_read(host_.state(), read, record(), read_limits(read), passed, &recent_)
+          : evaluate_batch({host_.state(), record(), host_.descriptor().span, read_limits(read), passed, recent_.tombstones()},
+                           read);
+  if (host_.state().misses() == 0) tally_.end(body, verdict);
   return std::get<proto::RangeReply>(std::move(verdict));
 }
 
@@ -109,9 +116,10 @@ proto::RangeReply DataMachine::read_newest(const proto::RangeRequestBody& body, 
 bool DataMachine::answer_at_rest(replica::RequestToken from, BytesView body) {
   const auto request = codec::decode<proto::RangeRequest>(body);
   if (!request || !asks_the_past(request->body)) return false;
-  const auto told = read_closed(*request);
-  if (!std::holds_alternative<proto::ReadReply>(told)) return false;
-  reply(from, told);
+  env::DiskWait disk;
+  const auto told = read_closed(*request, disk);
+  if (!told || !std::holds_alternative<proto::ReadReply>(*told)) return false;
+  reply(from, *told);
   return true;
 }
 

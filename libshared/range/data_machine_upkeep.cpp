@@ -39,7 +39,7 @@ void DataMachine::discard_aborted() {
 
 bool DataMachine::wants_upkeep() const {
   if (upkeep_ != 0 || !floor_known_) return false;
-  if (collector_.sweeping()) return collector_.has_its_turn(host_.now());
+  if (collector_.sweeping()) return !collector_disk_.is_pending() && collector_.has_its_turn(host_.now());
   const replica::Allowance& allowance = host_.allowance();
   return allowance.threshold > record().threshold && collector_.is_worth_a_sweep(record(), host_.descriptor().span, allowance);
 }
@@ -69,7 +69,11 @@ void DataMachine::upkeep_confirmed() {
 void DataMachine::follow_collector() {
   if (!collector_.sweeping()) return begin_threshold();
   const TaskId id = ++last_id_;
-  auto piece = collector_.next(host_.state(), host_.descriptor().span, record(), host_.now());
+  Collector advanced = collector_;
+  auto piece = collector_disk_.compute(host_.state(), env::Priority::background,
+                                       [&] { return advanced.next(host_.state(), host_.descriptor().span, record(), host_.now()); });
+  if (collector_disk_.has_missed()) return host_.await_fetch();
+  collector_ = std::move(advanced);
   for (const auto& span : collector_.take_cleared()) host_.cleared(span);
   if (piece && piece->span.member != 0 && options_.needs) options_.needs(replica::level_of_groups);
   if (piece && host_.propose(encode_command(std::move(*piece)), id)) upkeep_ = id;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <expected>
+#include <span>
 
 #include "base/rule.hpp"
 #include "env/span.hpp"
@@ -33,21 +34,15 @@ proto::Locked locked_by(const mvcc::Lock& lock, std::vector<Bytes> keys) {
   return {{lock.attempt.id, lock.attempt.c0}, lock.anchor, std::move(keys)};
 }
 
-/// The newest version of a key, or that there is none.
-struct Newest {
-  Timestamp ts;  // zero: none
-  bool live = false;
-};
-
-Result<Newest> newest_of(mvcc::Reader& reader, BytesView key) {
+Result<NewestVersion> newest_of(mvcc::Reader& reader, BytesView key) {
   const auto version = reader.at(key, Timestamp{UINT64_MAX});
   if (!version) return std::unexpected(version.error());
-  if (!*version) return Newest{};
-  return Newest{(*version)->ts, !(*version)->tombstone};
+  if (!*version) return NewestVersion{};
+  return NewestVersion{(*version)->ts, !(*version)->tombstone};
 }
 
 /// What the record of an attempt says, if there is one (P8): C is not below C0, so it is seldom looked for.
-Result<std::optional<Timestamp>> committed_at(mvcc::Reader& reader, BytesView anchor, const Newest& newest,
+Result<std::optional<Timestamp>> committed_at(mvcc::Reader& reader, BytesView anchor, const NewestVersion& newest,
                                               const proto::Attempt& attempt) {
   if (newest.ts < attempt.c0) return std::nullopt;
   const auto record = reader.record(anchor, {attempt.id, attempt.c0});
@@ -69,7 +64,7 @@ bool are_on_new_ground(env::State& state, env::Table table, const std::vector<en
   constexpr size_t worth_a_look = 16;
   if (writes.size() < worth_a_look || !std::ranges::is_sorted(writes, {}, &env::Write::key)) return false;
   const env::KeySpan stored = mvcc::stored_span({writes.front().key, writes.back().key + '\0'});
-  return !state.cursor(table, stored.end)->seek(stored.start);
+  return !state.cursor(table, stored.end)->seek(stored.start) && state.misses() == 0;
 }
 
 /// T1: the pieces of a large transaction come in order, so each is mostly beyond the versions of those before it.
@@ -90,13 +85,37 @@ mvcc::LockReader locks_among(const CommitContext& context, const std::vector<env
           is_pending ? context.record.tentatives : none};
 }
 
-/// P3 and P5 for one key. `is_new`: it has no version.
+/// OV7: notes the newest versions of further written keys, up to the first lock or miss. Returns false after a miss.
+bool look_up_written(const CommitContext& context, Timestamp since, const std::vector<env::Write>& writes) {
+  constexpr uint32_t misses_max = 256;
+  if (context.progress == nullptr) return true;
+  mvcc::Reader reader = context.reader(since);
+  mvcc::LockReader locks = context.locks();
+  for (size_t i = context.progress->unlocked.size(); i < writes.size() && context.state.misses() < misses_max; ++i) {
+    const auto lock = locks.at(writes[i].key);
+    const auto newest = newest_of(reader, writes[i].key);
+    if (!lock || *lock || !newest) break;
+    if (context.state.misses() > 0 && DDB_KEEPS("OV7")) continue;
+    context.progress->unlocked.push_back(*newest);
+    context.progress->has_advanced = true;
+  }
+  return context.state.misses() == 0;
+}
+
+std::span<const NewestVersion> known_unlocked(const CommitContext& context) {
+  return context.progress != nullptr ? std::span{context.progress->unlocked} : std::span<NewestVersion>{};
+}
+
+/// The result of an attempt that has missed. Nobody receives it.
+Error missed() { return {Code::try_again, "rows are being read from the disk", {}, {}}; }
+
+/// P3 and P5 for one key. `is_new`: it has no version. `known`: its newest version, and it has no lock; may be null.
 Checked<Written> check_key(mvcc::Reader& reader, mvcc::LockReader& locks, mvcc::TimestampCache::Lookups& floors, const env::Write& write,
-                           Timestamp read_ts, bool is_new) {
-  const auto lock = locks.at(write.key);
+                           Timestamp read_ts, bool is_new, const NewestVersion* known) {
+  const auto lock = known != nullptr ? Result<std::optional<mvcc::Lock>>{} : locks.at(write.key);
   if (!lock) return std::unexpected(lock.error());
   if (DDB_KEEPS("P3.lock") && *lock) return std::unexpected(locked_by(**lock, {write.key}));
-  const auto newest = is_new ? Newest{} : newest_of(reader, write.key);
+  const auto newest = known != nullptr ? *known : is_new ? NewestVersion{} : newest_of(reader, write.key);
   if (!newest) return std::unexpected(newest.error());
   if (DDB_KEEPS("P3") && newest->ts > read_ts) return std::unexpected(conflict_at(write.key, newest->ts));
   const int live_after = write.kind == env::WriteKind::erase ? 0 : 1;
@@ -112,16 +131,19 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
                                  Timestamp read_ts, Timestamp c0, const auto& each) {
   Timestamp min_commit_ts = c0;
   const Bytes* exists = nullptr;
-  const bool are_new = are_on_new_ground(context.state, env::Table::data, writes);
+  const auto known = known_unlocked(context);
+  const bool are_new = known.empty() && are_on_new_ground(context.state, env::Table::data, writes);
   auto locks = locks_among(context, writes);
   mvcc::TimestampCache::Lookups floors{context.floor, context.fresh};
-  for (const env::Write& write : writes) {
-    const auto written = check_key(reader, locks, floors, write, read_ts, are_new);
+  for (size_t i = 0; i < writes.size(); ++i) {
+    const env::Write& write = writes[i];
+    const auto written = check_key(reader, locks, floors, write, read_ts, are_new, i < known.size() ? &known[i] : nullptr);
     if (!written) return std::unexpected(written.error());
     if (written->exists && exists == nullptr) exists = &write.key;
     min_commit_ts = std::max(min_commit_ts, written->min_commit_ts);
     each(write, *written);
   }
+  if (context.state.misses() > 0) return std::unexpected(missed());  // before the request raises floors against itself
   if (exists == nullptr) return min_commit_ts;
   // P3 has passed: what is live now is live at read_ts. The answer is a read of that (R3).
   context.floor.raise(*exists, read_ts);
@@ -133,8 +155,8 @@ void raise_floor(mvcc::TimestampCache& floor, const env::KeySpan& span, Timestam
 }
 
 Result<std::optional<Bytes>> newer_in(const CommitContext& context, mvcc::Reader& reader, const env::KeySpan& span,
-                                      Timestamp ts) {
-  return context.recent.knows_since(ts) ? context.recent.newer_in(span, ts) : reader.newer_in(span, ts);
+                                      Timestamp ts, Bytes* reached) {
+  return context.recent.knows_since(ts) ? context.recent.newer_in(span, ts) : reader.newer_in(span, ts, reached);
 }
 
 /// The first of the locks, and those of the same attempt.
@@ -158,27 +180,65 @@ Checked<> check_there(const CommitContext& context, mvcc::Reader& reader, const 
   return {};
 }
 
-/// P4: the spans are read at `at`. `there`: of those of one key.
-Checked<> validate_spans(const CommitContext& context, mvcc::Reader& reader, const std::vector<env::KeySpan>& spans, std::vector<Bytes> there,
-                         const proto::Attempt& own, Timestamp read_ts, Timestamp at) {
-  std::ranges::sort(there);
-  for (const env::KeySpan& span : spans) {
-    if (DDB_KEEPS("P4.floor")) raise_floor(context.floor, span, at);
-    if (!there.empty() && env::is_point(span) && std::ranges::binary_search(there, span.start)) {
-      if (auto ok = check_there(context, reader, span.start, own, at); !ok && DDB_KEEPS("P12.there")) return ok;
-      continue;
-    }
-    const auto newer = newer_in(context, reader, span, read_ts);
-    if (!newer) return std::unexpected(newer.error());
-    if (DDB_KEEPS("P4") && *newer) {
-      const auto newest = newest_of(reader, **newer);
-      if (!newest) return std::unexpected(newest.error());
-      return std::unexpected(conflict_at(**newer, newest->ts));
-    }
-    const auto locks = context.locks().in_the_way(span, at, {own.id, own.c0}, locks_named_max);
-    if (!locks) return std::unexpected(locks.error());
-    if (DDB_KEEPS("P4.lock") && !locks->empty()) return std::unexpected(locked_by(*locks));
+/// P4 for one span. `reached`: as of mvcc::Reader::newer_in().
+Checked<> check_unchanged(const CommitContext& context, mvcc::Reader& reader, const env::KeySpan& span, const proto::Attempt& own, Timestamp read_ts,
+                          Timestamp at, Bytes* reached = nullptr) {
+  const auto newer = newer_in(context, reader, span, read_ts, reached);
+  if (!newer) return std::unexpected(newer.error());
+  if (DDB_KEEPS("P4") && *newer) {
+    const auto newest = newest_of(reader, **newer);
+    if (!newest) return std::unexpected(newest.error());
+    return std::unexpected(conflict_at(**newer, newest->ts));
   }
+  const auto locks = context.locks().in_the_way(span, at, {own.id, own.c0}, locks_named_max);
+  if (!locks) return std::unexpected(locks.error());
+  if (DDB_KEEPS("P4.lock") && !locks->empty()) return std::unexpected(locked_by(*locks));
+  return {};
+}
+
+/// OV7: records that `part` of the next span is valid, unless a lock there may commit at or below `at`. `is_rest`: it ends the span.
+void note_valid(const CommitContext& context, const env::KeySpan& part, bool is_rest, const proto::Attempt& own, Timestamp at) {
+  const uint32_t misses = context.state.misses();
+  const auto locks = context.locks().in_the_way(part, at, {own.id, own.c0}, 1);
+  if (!locks || !locks->empty() || context.state.misses() > misses) return;
+  context.progress->valid_spans += is_rest ? 1 : 0;
+  context.progress->valid_below = is_rest ? Bytes{} : part.end;
+  context.progress->has_advanced = true;
+}
+
+/// OV7: as check_unchanged() for the first span that is not known to be valid, from where the last attempt has missed.
+Checked<> resume_unchanged(const CommitContext& context, mvcc::Reader& reader, const env::KeySpan& span, const proto::Attempt& own, Timestamp read_ts,
+                           Timestamp at, Timestamp at_max) {
+  const env::KeySpan rest{std::max(span.start, context.progress->valid_below), span.end, span.member};
+  Bytes reached;
+  if (auto ok = check_unchanged(context, reader, rest, own, read_ts, at, &reached); !ok) return ok;
+  if (context.state.misses() == 0 || !DDB_KEEPS("OV7.spans")) {
+    note_valid(context, rest, true, own, at_max);
+  } else if (const Bytes end = mvcc::decode_key(reached).value_or(Bytes{}); end > rest.start) {
+    note_valid(context, {rest.start, end, span.member}, false, own, at_max);
+  }
+  return {};
+}
+
+/// P4: the spans are read at `at`. `there`: of those of one key. `may_rise`: a later attempt may have a higher `at`.
+Checked<> validate_spans(const CommitContext& context, mvcc::Reader& reader, const std::vector<env::KeySpan>& spans, std::vector<Bytes> there,
+                         const proto::Attempt& own, Timestamp read_ts, Timestamp at, bool may_rise = false) {
+  std::ranges::sort(there);
+  CommitProgress* const progress = context.progress;
+  for (size_t i = 0; i < spans.size(); ++i) {
+    const env::KeySpan& span = spans[i];
+    if (DDB_KEEPS("P4.floor")) raise_floor(context.floor, span, at);
+    const bool is_next = progress != nullptr && i == progress->valid_spans && context.state.misses() == 0;
+    if (!there.empty() && env::is_point(span) && std::ranges::binary_search(there, span.start)) {
+      if (auto ok = check_there(context, reader, span.start, own, at); !ok && context.state.misses() == 0 && DDB_KEEPS("P12.there")) return ok;
+      if (is_next) ++progress->valid_spans;  // each attempt looks at such a row anyway
+    } else if (is_next) {
+      if (auto ok = resume_unchanged(context, reader, span, own, read_ts, at, may_rise ? Timestamp{UINT64_MAX} : at); !ok) return ok;
+    } else if (progress == nullptr || i >= progress->valid_spans) {
+      if (auto ok = check_unchanged(context, reader, span, own, read_ts, at); !ok) return ok;
+    }
+  }
+  if (context.state.misses() > 0) return std::unexpected(missed());
   return {};
 }
 
@@ -197,7 +257,7 @@ Checked<std::optional<Timestamp>> prepared_before(const CommitContext& context, 
   Timestamp min_commit_ts;
   size_t held = 0;
   auto locks = locks_among(context, request.writes);
-  for (const env::Write& write : request.writes) {
+  for (const env::Write& write : std::span{request.writes}.subspan(known_unlocked(context).size())) {
     const auto lock = locks.at(write.key);
     if (!lock) return std::unexpected(lock.error());
     if (!*lock || (*lock)->attempt != mvcc::Writer{request.attempt.id, request.attempt.c0}) continue;
@@ -240,6 +300,7 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
   const bool blind = request.read_ts == proto::never_read;
   if (blind && !context.fresh && DDB_KEEPS("P14")) return NeedsTimestamp{};
   const Timestamp read_ts = blind ? std::max(attempt.c0, context.fresh) : request.read_ts;
+  if (!look_up_written(context, std::min(read_ts, attempt.c0), request.writes)) return missed();
   mvcc::Reader reader = context.reader(std::min(read_ts, attempt.c0));
   const auto newest = newest_of(reader, anchor);
   if (!newest) return newest.error();
@@ -257,7 +318,7 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
   if (DDB_KEEPS("P10") && *min_commit_ts > command.commit_ts) return NeedsTimestamp{};
   command.commit_ts = std::max(command.commit_ts, *min_commit_ts);
   if (request.latest && command.commit_ts > request.latest) return conflict("the commit came too late for its lease", {});  // SC5
-  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, read_ts, command.commit_ts);
+  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, read_ts, command.commit_ts, true);
   if (!valid) return valid.error();
   command.writes.reserve(request.writes.size());
   for (const env::Write& write : request.writes) command.writes.push_back({write.key, row_of(write)});
@@ -266,6 +327,7 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
 
 Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareRequest& request, const TentativeOptions* tentative) {
   const proto::Attempt& attempt = request.attempt;
+  if (!look_up_written(context, std::min(request.read_ts, attempt.c0), request.writes)) return missed();
   const bool is_anchor = request.record != proto::RecordKind::none;
   if (is_anchor) {
     const auto record = record_of(context, request.anchor, attempt);

@@ -36,6 +36,20 @@ struct TentativeOptions {
   size_t attempts_max = 64;      // about, in a range: their entries are written again with each command
 };
 
+/// The newest version of a key, or that there is none.
+struct NewestVersion {
+  Timestamp ts;  // zero: none
+  bool live = false;
+};
+
+/// OV7: what earlier attempts at a request have found before they missed. Void once the request releases its latches.
+struct CommitProgress {
+  std::vector<NewestVersion> unlocked{};  // of the first written keys, which have no locks
+  size_t valid_spans = 0;                 // the first read spans, which need no further look
+  Bytes valid_below{};                    // the same of the next span's keys below this one
+  bool has_advanced = false;              // since the caller has reset this
+};
+
 /// What the leader knows.
 struct CommitContext {
   env::State& state;
@@ -44,6 +58,7 @@ struct CommitContext {
   mvcc::RecentWrites& recent;
   const replica::DataRecord& record;
   Timestamp fresh{};  // that the oracle gave for this request, since it has its latches; zero: none yet
+  CommitProgress* progress = nullptr;  // null: the request has not missed
 
   mvcc::LockReader locks() const { return locks_of(state, record); }
   mvcc::Reader reader(Timestamp since) const { return reader_of(state, record, since); }

@@ -19,6 +19,7 @@ constexpr size_t locks_looked_at_max = 8'192;  // for one answer
 
 /// V2: from here on no record of this attempt, or of an older one, is created. A span: exact, where a key shares a floor.
 void close_record(const CommitContext& context, const Bytes& anchor, const proto::Attempt& attempt) {
+  if (context.state.misses() > 0) return;  // the record may be on the disk
   if (DDB_KEEPS("V2.floor")) context.record_floor.raise(env::point_span(transaction_key(anchor, attempt.id)), attempt.c0);
 }
 

@@ -60,7 +60,7 @@ std::vector<proto::Locked> Sweeper::next(env::State& state, const env::KeySpan& 
   return out;
 }
 
-/// From the position on; false: the piece was used up before the end.
+/// From the position on; false: the piece was used up before the end, or has missed (OV6).
 bool Sweeper::walk(env::State& state, env::Table table, const env::KeySpan& span, uint32_t& left, Instant now, Found& found) {
   const env::KeySpan stored = mvcc::stored_span(span);
   const auto cursor = state.cursor(table, stored.end);
@@ -73,7 +73,7 @@ bool Sweeper::walk(env::State& state, env::Table table, const env::KeySpan& span
     if (table == env::Table::lock) look_at_lock(cursor->key(), cursor->value(), now, found);
     else look_at_record(cursor->key(), cursor->value(), now, found);
   }
-  return true;
+  return state.misses() == 0;
 }
 
 /// A damaged one is named to whoever meets it.

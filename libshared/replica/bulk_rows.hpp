@@ -17,8 +17,9 @@ class BulkRows {
  public:
   static constexpr size_t bytes_per_flush = 32 << 20;
 
-  BulkRows(StoreTurn& turn, Replicas& replicas, Outbox& outbox, env::SnapshotFiles& files, Clearings& clearings)
-      : turn_{turn}, replicas_{replicas}, outbox_{outbox}, files_{files}, clearings_{clearings} {}
+  BulkRows(StoreTurn& turn, Replicas& replicas, Outbox& outbox, env::SnapshotFiles& files, Clearings& clearings,
+           size_t budget_max = bytes_per_flush)
+      : turn_{turn}, replicas_{replicas}, outbox_{outbox}, files_{files}, clearings_{clearings}, budget_max_{budget_max} {}
 
   /// Whether it is being put in place may have changed.
   void look_at(const Replica& replica);
@@ -33,7 +34,7 @@ class BulkRows {
 
   /// Snapshot files that are needless once the next flush is durable.
   std::vector<uint64_t> take_installed() { return std::exchange(installed_, {}); }
-  void flushed() { budget_ = bytes_per_flush; }
+  void flushed() { budget_ = budget_max_; }
 
  private:
   void install(Replica& replica);
@@ -46,7 +47,8 @@ class BulkRows {
   Clearings& clearings_;
   std::set<RangeId> installing_;
   std::vector<uint64_t> installed_;
-  size_t budget_ = bytes_per_flush;  // until the next flush
+  const size_t budget_max_;
+  size_t budget_ = budget_max_;  // until the next flush
   Instant asked_{};
 };
 

@@ -10,21 +10,28 @@ namespace ddb::replica {
 
 namespace {
 
+constexpr size_t cleared_bytes_max = 1 << 20;  // of values, which one attempt needs in memory together
+
 Bytes job_key(BytesView start) { return Bytes{clearing_prefix}.append(start); }
 
 }  // namespace
 
-size_t clear_rows(env::State& state, std::vector<env::TableSpan>& spans, size_t bytes_max) {
+size_t clear_rows(env::State& state, env::DiskWait& disk, std::vector<env::TableSpan>& spans, size_t bytes_max) {
   auto& span = spans.back();
   env::WriteBatch gone;
   size_t bytes = 0;
-  const auto cursor = state.cursor(span.table, span.end);
-  bool on = cursor->seek(span.start);
-  for (; on && bytes < bytes_max; on = cursor->next()) {
-    bytes += cursor->key().size();
-    gone.erase(span.table, cursor->key());
-  }
-  if (on && bytes >= bytes_max) {
+  size_t passed = 0;  // bytes of values
+  bool on = false;
+  const bool is_read = disk.attempt(state, env::Priority::background, [&] {
+    const auto cursor = state.cursor(span.table, span.end);
+    for (on = cursor->seek(span.start); on && bytes < bytes_max && passed < cleared_bytes_max; on = cursor->next()) {
+      bytes += cursor->key().size();
+      passed += cursor->value().size();
+      gone.erase(span.table, cursor->key());
+    }
+  });
+  if (!is_read) return 0;
+  if (on) {
     span.start = gone.ops().back().key;  // erased: the next step finds what follows
   } else {
     spans.pop_back();
@@ -66,7 +73,7 @@ size_t Clearings::step(size_t bytes_max) {
   const auto job = jobs_.begin();
   auto& spans = job->second.spans;
   size_t bytes = 0;
-  while (!spans.empty() && bytes < bytes_max) bytes += clear_rows(state_, spans, bytes_max - bytes);
+  while (!spans.empty() && bytes < bytes_max && !disk_.is_pending()) bytes += clear_rows(state_, disk_, spans, bytes_max - bytes);
   if (!spans.empty()) return bytes;
   env::WriteBatch out;
   out.erase(env::Table::range, job_key(job->first));

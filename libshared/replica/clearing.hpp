@@ -5,14 +5,15 @@
 #include <vector>
 
 #include "base/field_list.hpp"
+#include "env/disk_wait.hpp"
 #include "env/kv.hpp"
 #include "env/state.hpp"
 
 namespace ddb::replica {
 
 /// Erases what the last of `spans` holds, about `bytes_max` bytes of keys; what is done leaves `spans`. Returns the
-/// bytes of the keys erased. May be done again from an earlier point.
-size_t clear_rows(env::State& state, std::vector<env::TableSpan>& spans, size_t bytes_max);
+/// bytes of the keys erased. May be done again from an earlier point. After a miss it has erased nothing, and `disk` is pending.
+size_t clear_rows(env::State& state, env::DiskWait& disk, std::vector<env::TableSpan>& spans, size_t bytes_max);
 
 /// What is to go, in table `range` under "c" + the first key. On disk: append fields only.
 struct ClearingJob {
@@ -43,6 +44,7 @@ class Clearings {
 
  private:
   env::State& state_;
+  env::DiskWait disk_;
   std::map<Bytes, ClearingJob> jobs_;  // by first key; disjoint
 };
 

@@ -27,6 +27,8 @@ class DiskWatch {
     const bool stalled = std::exchange(stalls_, stalls);
     return stalls && !stalled;
   }
+  /// The shell has found that reads do not end.
+  void reads_stall(Instant now) { calm_until_ = now + patience_; }
   bool is_calm(Instant now) const { return now < calm_until_; }
   Instant calm_until() const { return calm_until_; }
   /// When the write under way will have taken too long; max: there is none.

@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "env/disk_wait.hpp"
 #include "env/snapshot_files.hpp"
 #include "replica/record.hpp"
 
@@ -17,7 +18,7 @@ class Installer {
     if (progress_.offset > 0) clearing_.clear();
   }
 
-  /// About `bytes_max` more bytes. Returns how many. bad_data, io: the file is of no use; the store must stop.
+  /// About `bytes_max` more bytes, or fewer while it waits for the disk. Returns how many. bad_data, io: the file is of no use; the store must stop.
   Result<size_t> step(env::SnapshotFiles& files, env::State& state, size_t bytes_max);
   bool done() const { return clearing_.empty() && progress_.offset >= progress_.size; }
   const Install& progress() const { return progress_; }
@@ -25,6 +26,7 @@ class Installer {
  private:
   Install progress_;
   std::vector<env::TableSpan> clearing_;  // what is left to clear
+  env::DiskWait disk_;
 };
 
 }  // namespace ddb::replica

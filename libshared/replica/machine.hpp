@@ -164,6 +164,15 @@ class MachineHost {
   /// has become part of it, and its replica here is no more (M2).
   virtual void become(const proto::RangeDescriptor& /*next*/, std::optional<RangeId> /*absorbed*/) { DDB_ASSERT(false); }
 
+  /// OV6: has Machine::fetched() called when the next fetch is done.
+  virtual void await_fetch() {}
+  /// OV6, from within Machine::apply: whether the entry may be applied later.
+  virtual bool may_postpone_entry() const { return false; }
+  /// OV6, from within Machine::apply, which has changed nothing: the entry is applied again after Machine::fetched().
+  virtual void postpone_entry() { DDB_ASSERT(false); }
+  /// From within Machine::apply: some of the commands that follow in the log. Valid until the callback returns.
+  virtual std::vector<BytesView> next_commands() const { return {}; }
+
   /// Where the machine counts what it does for clients. Null: nobody wants to know.
   virtual Load* load() { return nullptr; }
 
@@ -213,6 +222,10 @@ class Machine {
   /// Something was asked of it and has yet to be answered, or it has to do with the others all the time: it cannot rest.
   virtual bool busy() const { return false; }
   virtual void connection_closed(ConnectionId) {}
+  /// OV6: a fetch of the store is done, perhaps that of another range.
+  virtual void fetched() {}
+  /// OV9: appends the requests that wait for the disk, or may be queued behind one that does. `is_log_slow`: proposals do.
+  virtual void list_disk_waiters(std::vector<RequestToken>& /*out*/, bool /*is_log_slow*/) const {}
 
   virtual void became_leader() = 0;    // an entry of the own term has just been applied (L2)
   virtual void lost_leadership() = 0;  // fail all waiters (R1); nothing evaluated before may be proposed again

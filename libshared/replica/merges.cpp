@@ -49,7 +49,8 @@ void Merges::bring_up(const Replica& left, const proto::Absorb& right) {
   if (here != nullptr && here->awaits_rows()) here->apply_up_to(right.frozen_at);
   const raft::Raft* raft = here != nullptr && here->initialised() ? &here->raft() : nullptr;
   if (raft != nullptr && raft->applied_index() < right.frozen_at && raft->applicable() >= right.frozen_at) {
-    if (!here->awaited()) replicas_.touch(right.right);  // else it waits for its own right neighbour, and says when it goes on
+    // One that waits for its own right neighbour, or for the disk, says when it goes on.
+    if (!here->awaited() && !(here->has_postponed_entry() && here->may_postpone_entry())) replicas_.touch(right.right);
     return;
   }
   if (left.range() == survivor_) return;  // N4: this COMMIT was never committed, and the merge was undone (M3)

@@ -29,6 +29,7 @@ class Merges {
   bool is_coming(RangeId range) const;
   /// N4: that replica is about to go on alone. What its log has of a merge may have been undone without it. Zero: none is.
   void set_survivor(RangeId range) { survivor_ = range; }
+  bool has_survivor() const { return static_cast<bool>(survivor_); }
 
   /// The range of `other`, a replica here, has become part of `into`, or of another range before that, and nobody here needs it
   /// any more (I4, C4).

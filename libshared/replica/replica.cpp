@@ -240,7 +240,7 @@ void Replica::transfer_away() {
   };
   std::optional<raft::Raft::Progress> best;
   for (const auto& peer : raft_.progress()) {
-    if (peer.learner || !peer.active || is_damaged(peer.id)) continue;
+    if (peer.learner || !peer.active || is_damaged(peer.id) || !context_.may_take_over(store_of(peer.id))) continue;
     if (!best || rank(peer) > rank(*best)) best = peer;
   }
   if (best) (void)transfer(best->id);
@@ -299,6 +299,7 @@ Replica::Gathered Replica::gather(BatchNumber batch) {
 
 void Replica::settle() {
   awaited_.reset();
+  has_postponed_entry_ = false;
   if (is_being_installed()) return;
   const LogIndex before = raft_.applied_index();
   // What follows a split or merge may speak of what that brought about: the store sees to it first.
@@ -345,9 +346,35 @@ bool Replica::apply_next() {
 bool Replica::apply_command(const proto::Entry& entry, env::WriteBatch& out) {
   const auto cookie = own_cookie(entry);
   machine_->apply(entry.index, entry.term, entry.data, cookie, out);
-  if (!awaited_) return true;
+  if (!awaited_ && !has_postponed_entry_) return true;
   if (cookie) proposals_.emplace(entry.index, Proposal{entry.term, *cookie});
   return false;
+}
+
+/// A lease that outlasts a proposal by an election timeout proves that a majority answers. So it is their disks that lag.
+void Replica::list_disk_waiters(std::vector<RequestToken>& out, Duration election_timeout) const {
+  constexpr Duration patience = std::chrono::minutes{10};
+  const auto oldest = proposals_.upper_bound(raft_.applicable());
+  const Duration age = oldest != proposals_.end() ? context_.now() - oldest->second.at : Duration{};
+  machine_->list_disk_waiters(out, age > election_timeout && age < patience && lease_valid() && !context_.any_full());
+}
+
+void Replica::postpone_entry() {
+  has_postponed_entry_ = true;
+  await_fetch();
+}
+
+std::vector<BytesView> Replica::next_commands() const {
+  constexpr size_t bytes_max = 128 << 10;
+  std::vector<BytesView> commands;
+  size_t bytes = 0;
+  for (LogIndex i = raft_.applied_index().plus(2); i <= raft_.last().index; i = i.next()) {
+    const proto::Entry& entry = raft_.entry(i);
+    bytes += raft::size_of(entry);
+    if (bytes > bytes_max) break;
+    if (entry.kind == proto::EntryKind::command) commands.push_back(entry.data);
+  }
+  return commands;
 }
 
 void Replica::split(const proto::RangeDescriptor& left, const proto::RangeDescriptor& right) {
@@ -526,7 +553,7 @@ void Replica::hurry() {
 }
 
 void Replica::note_proposal(LogIndex index, uint64_t cookie) {
-  proposals_.emplace(index, Proposal{led_term_, cookie});
+  proposals_.emplace(index, Proposal{led_term_, cookie, context_.now()});
   context_.touch(*this);
 }
 

@@ -60,6 +60,12 @@ class ReplicaContext {
   virtual void touch(Replica& replica) = 0;
   /// Its members are others from now on.
   virtual void members_changed(const std::vector<proto::ReplicaInfo>& before, const std::vector<proto::ReplicaInfo>& now) = 0;
+  /// OV6: has Replica::fetched() called when the next fetch is done.
+  virtual void await_fetch(const Replica&) {}
+  /// OV6: false while the store relies on entries being applied at once.
+  virtual bool may_postpone_entries() const { return false; }
+  /// False: that store is silent, stalled or about to stop, and is to be handed no leadership.
+  virtual bool may_take_over(StoreId) const { return true; }
   /// F12: what was closed for it since it went to rest.
   virtual Timestamp closed_at_rest(const Replica&) const { return {}; }
 };
@@ -111,6 +117,11 @@ class Replica final : public MachineHost {
   void tick();
   void timestamp(uint64_t leadership, uint64_t cookie, Timestamp ts);
   void synced(BatchNumber batch);
+  void fetched() { machine_->fetched(); }
+  /// OV6: its next entry waits for the disk.
+  bool has_postponed_entry() const { return has_postponed_entry_; }
+  /// As Machine::list_disk_waiters().
+  void list_disk_waiters(std::vector<RequestToken>& out, Duration election_timeout) const;
   void bow_out();  // before it is no more (C3): whoever waits for it is told
   /// A7: whether another member could lead whose disk has more room than this one's. Then make_way() asks it to, once it is near.
   bool should_make_way() const;
@@ -270,6 +281,10 @@ class Replica final : public MachineHost {
     context_.want_timestamp_above(*this, leadership_, cookie, above);
   }
   void reply_when_past(RequestToken to, Bytes body, Timestamp ts) override;
+  void await_fetch() override { context_.await_fetch(*this); }
+  bool may_postpone_entry() const override { return context_.may_postpone_entries(); }
+  void postpone_entry() override;
+  std::vector<BytesView> next_commands() const override;
   Load* load() override { return &load_; }
   void reply(RequestToken to, Bytes body) override;
 
@@ -277,6 +292,7 @@ class Replica final : public MachineHost {
   struct Proposal {
     Term term;
     uint64_t cookie;
+    Instant at{};
   };
   struct Switch {
     ReplicaId from;
@@ -330,6 +346,7 @@ class Replica final : public MachineHost {
   Timestamp closed_at_split_;
   std::optional<RangeId> absorbed_;
   std::optional<proto::Absorb> awaited_;
+  bool has_postponed_entry_ = false;
   std::vector<proto::ReplicaInfo> dismissed_;
   ClosedTimestamps closed_;
   proto::Closed promise_;         // the newest that was made here, to be told the others

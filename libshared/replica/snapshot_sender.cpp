@@ -25,6 +25,8 @@ void SnapshotSender::want(Replica& replica, ReplicaId to, Instant now) {
     return;
   }
   transfer_ = Transfer{.id = random_.next(), .range = replica.range(), .to = to, .term = replica.term(), .span = replica.descriptor().span, .head = {}, .progress = now, .resend = now};
+  transfer_->is_large = replica.size().bytes >= large_bytes;
+  transfer_->head.base.index = replica.flushed_applied();
   files_.make(transfer_->id, record_key(replica.range()), replica.spans());
 }
 
@@ -52,6 +54,7 @@ void SnapshotSender::made(uint64_t id, Result<env::SnapshotMade> made, Instant n
 
 void SnapshotSender::send_more(const Replica& replica) {
   while (transfer_->sent < transfer_->head.size && transfer_->sent - transfer_->acked < window_bytes) {
+    if (!files_.is_cached(transfer_->id, transfer_->sent)) return;
     auto data = files_.read(transfer_->id, transfer_->sent, chunk_bytes);
     if (!data || data->empty()) return end(false);
     proto::SnapshotChunk chunk = transfer_->head;
@@ -80,14 +83,19 @@ void SnapshotSender::tick(Instant now) {
   if (!transfer_) return;
   const Replica* replica = leader();
   const bool complete = transfer_->sending && transfer_->acked == transfer_->head.size;
-  const Duration limit = complete ? arrival_patience : give_up_after;
-  if (replica == nullptr || now - transfer_->progress > limit) return end(false);
+  if (replica == nullptr || now - transfer_->progress > patience()) return end(false);
   if (!transfer_->sending) return;
   if (complete && arrived(*replica)) return end(true);
-  if (now < transfer_->resend) return;
+  if (now < transfer_->resend) return send_more(*replica);  // what was not cached
   transfer_->resend = now + resend_after;
   transfer_->sent = transfer_->acked;  // a message was lost: again from what the receiver holds
   send_more(*replica);
+}
+
+/// How long the transfer may go without progress.
+Duration SnapshotSender::patience() const {
+  if (!transfer_->sending) return transfer_->is_large ? large_making_patience : give_up_after;
+  return transfer_->acked == transfer_->head.size && !transfer_->is_large ? arrival_patience : give_up_after;
 }
 
 /// The two Rafts have agreed on it: an append was accepted.
@@ -112,7 +120,7 @@ void SnapshotSender::end(bool delivered) {
 }
 
 std::optional<LogIndex> SnapshotSender::pinned(RangeId range) const {
-  if (!transfer_ || !transfer_->sending || transfer_->range != range) return std::nullopt;
+  if (!transfer_ || (!transfer_->sending && !transfer_->is_large) || transfer_->range != range) return std::nullopt;
   return transfer_->head.base.index;
 }
 

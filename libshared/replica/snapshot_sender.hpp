@@ -40,6 +40,9 @@ class SnapshotSender {
   static constexpr Duration resend_after = std::chrono::seconds{1};
   static constexpr Duration give_up_after = std::chrono::seconds{30};
   static constexpr Duration arrival_patience = std::chrono::seconds{5};  // once all of it is there: the receiver may have crashed
+  /// I2: of a range that takes long to copy. Its log is kept from the start, and its receiver gets the time for a flush.
+  static constexpr uint64_t large_bytes = 16 << 20;
+  static constexpr Duration large_making_patience = std::chrono::minutes{30};
   static constexpr Duration birth_patience = std::chrono::seconds{3};
   static constexpr Duration rest_min = std::chrono::seconds{1};  // of who had no room; doubled by each refusal that follows
   static constexpr Duration rest_max = std::chrono::minutes{1};
@@ -62,6 +65,7 @@ class SnapshotSender {
     ReplicaId to;
     Term term;  // of the leadership it belongs to
     env::KeySpan span;  // of the range when its rows were asked for
+    bool is_large = false;
     bool sending = false;
     proto::SnapshotChunk head;  // all but data
     uint64_t sent = 0;
@@ -72,6 +76,7 @@ class SnapshotSender {
 
   Replica* leader() const;  // whose transfer it is, while it still leads
   void send_more(const Replica& replica);
+  Duration patience() const;
   bool arrived(const Replica& replica) const;
   void end(bool delivered);
   void let_rest(Instant now);

@@ -12,15 +12,14 @@ namespace {
 
 constexpr size_t slice_versions = 4'000;  // about a millisecond, during which the store is blocked
 
-/// Returns a split key between the encoded keys `before` and `row`, or nullopt if their common prefix is too long for one.
+}  // namespace
+
 std::optional<Bytes> cut_before(BytesView row, BytesView before) {
   const auto key = mvcc::decode_key(row), left = mvcc::decode_key(before);
   if (!key) return std::nullopt;
   const BytesView cut = left ? env::cut_between(*left, *key) : BytesView{*key};
   return cut.size() <= env::long_bound_bytes_max ? std::optional{Bytes{cut}} : std::nullopt;
 }
-
-}  // namespace
 
 Result<const Replica*> SplitKeyFinder::find(RangeId range) const {
   const Replica* replica = replicas_.find(range);
@@ -61,7 +60,7 @@ void SplitKeyFinder::tick() {
   } else if ((*replica)->descriptor().span != job.range) {
     reply_(job.from,
            Error{Code::try_again, fmt::format("range {} was split or merged meanwhile", job.id.value), "see ddb-split list", {}});
-  } else if (look(job)) {
+  } else if (!disk_.is_pending() && disk_.compute(state_, env::Priority::background, [&] { return look(job); })) {
     reply_(job.from, proto::CutsReply{job.cuts.keys()});
   } else {
     return;
@@ -73,10 +72,9 @@ bool SplitKeyFinder::look(Job& job) {
   const auto cursor = state_.cursor(env::Table::data, job.left.end);
   bool on = cursor->seek(job.left.start);
   for (size_t seen = 0; on; on = cursor->next()) {
-    if (seen++ == slice_versions) {
-      job.left.start = cursor->key();
-      return false;
-    }
+    if (seen++ == slice_versions) return false;
+    job.left.start.assign(cursor->key()).push_back('\0');
+    disk_.note_progress();
     const auto parts = mvcc::split_version_key(cursor->key());
     if (parts && parts->encoded != job.row) {  // its newest version comes first
       if (job.cuts.wants_key()) {
@@ -88,7 +86,7 @@ bool SplitKeyFinder::look(Job& job) {
     }
     job.cuts.add(cursor->key().size() + cursor->value().size());
   }
-  return true;
+  return state_.misses() == 0;
 }
 
 }  // namespace ddb::replica

@@ -4,13 +4,17 @@
 #include <deque>
 #include <functional>
 
+#include "env/disk_wait.hpp"
 #include "replica/even_cuts.hpp"
 #include "replica/replicas.hpp"
 #include "replica/store_turn.hpp"
 
 namespace ddb::replica {
 
-/// Scans one range at a time, in slices.
+/// Returns a split key between the encoded keys `before` and `row`, or nullopt if their common prefix is too long for one.
+std::optional<Bytes> cut_before(BytesView row, BytesView before);
+
+/// Scans one range at a time, in slices. Nodes take samples of large ranges instead (server/cut_sampler.hpp).
 class SplitKeyFinder {
  public:
   static constexpr uint32_t pieces_max = 2'000;
@@ -38,7 +42,7 @@ class SplitKeyFinder {
   };
 
   Result<const Replica*> find(RangeId range) const;
-  /// Scans one slice. Returns true when the job is complete.
+  /// Scans one slice, up to the first miss. Returns true when the job is complete.
   bool look(Job& job);
 
   const StoreTurn& turn_;
@@ -46,6 +50,7 @@ class SplitKeyFinder {
   env::State& state_;
   const Reply reply_;
   std::deque<Job> jobs_;
+  env::DiskWait disk_;
   Instant next_ = Instant::min();
 };
 

@@ -88,7 +88,7 @@ Store::Store(const StoreOptions& options, const StoreIdentity& identity, env::St
       disk_{options.raft.election_timeout},
       quiescence_{turn_, replicas_, outbox_, rest_rounds_, options.raft},
       clearings_{state},
-      bulk_rows_{turn_, replicas_, outbox_, files, clearings_},
+      bulk_rows_{turn_, replicas_, outbox_, files, clearings_, options.bulk_bytes},
       lifecycle_{turn_,
                  replicas_,
                  outbox_,
@@ -119,7 +119,8 @@ Store::Store(const StoreOptions& options, const StoreIdentity& identity, env::St
       receiver_{files, *this},
       scanner_{files, *this},
       checker_{turn_, replicas_, outbox_, scanner_, calls_, timestamps_, options.check_interval},
-      cutter_{turn_, replicas_, state, [this](RequestToken to, const proto::AdminReply& answer) { reply(to, codec::encode(answer)); }} {
+      cutter_{turn_, replicas_, state,
+              [this](RequestToken to, const proto::AdminReply& answer) { reply(to, codec::encode(answer)); }} {
   turn_.now = now;
 }
 
@@ -170,7 +171,9 @@ std::unique_ptr<Replica> Store::make_replica(RangeId range, ReplicaRecord record
                                    factory_);
 }
 
-void Store::count_log(Replica& replica) { log_bytes_ = static_cast<size_t>(static_cast<ptrdiff_t>(log_bytes_) + replica.log_growth()); }
+void Store::count_log(Replica& replica) {
+  log_bytes_ = static_cast<size_t>(static_cast<ptrdiff_t>(log_bytes_) + replica.log_growth());
+}
 
 void Store::forget(const Replica& replica) {
   log_bytes_ -= replica.counted_log_bytes();
@@ -214,7 +217,9 @@ Instant Store::next_tick() const {
   Instant due = quiescence_.due();
   if (busy()) due = std::min(due, turn_.now + busy_tick);
   if (space_ != Space::ample) due = std::min(due, make_way_due_);
-  if (options_.has_oracle) due = std::min({due, lease_.due(), rest_rounds_.due(), collection_.due(), checker_.due(), cutter_.due(), timestamps_.renewal_due()});
+  if (options_.has_oracle)
+    due = std::min(
+        {due, lease_.due(), rest_rounds_.due(), collection_.due(), checker_.due(), cutter_.due(), timestamps_.renewal_due()});
   return std::min(due, std::max(turn_.now + busy_tick, disk_.due()));
 }
 
@@ -256,9 +261,10 @@ bool Store::is_collecting() const {
 void Store::tell_space(bool full) {
   const std::string here = identity_.node ? fmt::format("the disk of node {}", identity_.node.value) : "the oracle's disk here";
   const bool alone = std::ranges::none_of(replicas_, [](const auto& at) { return at.second->descriptor().replicas.size() > 1; });
-  const char* what = !full   ? "has room again: it takes part as before"
-                     : alone ? "is nearly full: nothing new is written until there is room on it"
-                             : "is nearly full: others that have room lead in its place; make room on it, and it takes part as before";
+  const char* what =
+      !full   ? "has room again: it takes part as before"
+      : alone ? "is nearly full: nothing new is written until there is room on it"
+              : "is nearly full: others that have room lead in its place; make room on it, and it takes part as before";
   turn_.warnings.push_back(fmt::format("{} {}", here, what));
 }
 
@@ -285,12 +291,27 @@ bool Store::has_room(const proto::AppendEntries& append) {
   return true;
 }
 
-/// UP5: a process that is stopped transfers its leaderships first.
+/// OV10: the leader sees a follower that answers heartbeats alone, and repeats the entries.
+bool Store::has_memory(const Replica& replica, const proto::AppendEntries& append) const {
+  const size_t bytes_max = replica.has_postponed_entry() && log_bytes_ > options_.log_bytes_max ? 0 : append_bytes_max_;
+  return bytes_max == SIZE_MAX || raft::size_of(append.entries) <= bytes_max;
+}
+
+/// Stores that stop together would otherwise pass their leaderships around, with a term for each pass.
+size_t Store::leave(Instant now) {
+  is_leaving_ = true;
+  return drain(now);
+}
+
 size_t Store::drain(Instant now) {
   turn_.now = now;
   size_t led = 0;
   for (const auto& [range, replica] : replicas_) {
     if (replica->raft().role() != raft::Role::leader || replica->descriptor().replicas.size() < 2) continue;
+    const auto is_successor = [&](const proto::ReplicaInfo& member) {
+      return !is_here(member.store) && may_take_over(member.store);
+    };
+    if (std::ranges::none_of(replica->descriptor().replicas, is_successor)) continue;
     ++led;
     quiescence_.wake(*replica);
     replica->transfer_away();
@@ -334,7 +355,11 @@ void Store::deliver(StoreId from, const proto::PeerMessage& message) {
 
 void Store::step(Replica& replica, const proto::PeerMessage& message) {
   if (const auto* raft = std::get_if<proto::RaftMessage>(&message.body)) {
-    if (const auto* append = std::get_if<proto::AppendEntries>(&raft->body); append != nullptr && !has_room(*append)) return;
+    const auto* append = std::get_if<proto::AppendEntries>(&raft->body);
+    if (append != nullptr && (!has_memory(replica, *append) || !has_room(*append))) return;
+    // The heartbeat tells the leader to choose another successor.
+    if (is_leaving_ && std::holds_alternative<proto::TimeoutNow>(raft->body))
+      return outbox_.send_heartbeat(replica.store_of(message.from));
     // Only a store makes this one, of what it has itself checked and made durable (I3).
     if (!std::holds_alternative<proto::InstallSnapshot>(raft->body)) replica.step(*raft);
   } else if (const auto* chunk = std::get_if<proto::SnapshotChunk>(&message.body)) {
@@ -430,6 +455,32 @@ void Store::batch_synced(BatchNumber batch, Instant now) {
   }
   lifecycle_.synced(batch);
   outbox_.synced(batch);
+}
+
+void Store::fetched(Instant now) {
+  turn_.now = now;
+  sender_.tick(now);
+  for (const RangeId range : std::exchange(fetching_, {})) {
+    Replica* replica = replicas_.find(range);
+    if (replica == nullptr) continue;
+    replica->fetched();
+    replicas_.touch(range);
+  }
+}
+
+void Store::reads_stall(Instant now) {
+  if (!disk_.is_calm(now)) drain(now);
+  disk_.reads_stall(now);
+}
+
+std::vector<RequestToken> Store::disk_waiters() const {
+  std::vector<RequestToken> waiters;
+  std::vector<RangeId> ranges;
+  std::ranges::set_union(fetching_, quiescence_.awake(), std::back_inserter(ranges));
+  for (const RangeId range : ranges) {
+    if (const Replica* replica = replicas_.find(range)) replica->list_disk_waiters(waiters, options_.raft.election_timeout);
+  }
+  return waiters;
 }
 
 void Store::snapshot_made(uint64_t id, Result<env::SnapshotMade> made, Instant now) {
@@ -568,7 +619,7 @@ void Store::write(proto::LogRecord record) {
 StoreOutputs Store::take() {
   auto messages = outbox_.take_messages();
   for (auto& batch : messages) {
-    batch.ailing = disk_.is_calm(turn_.now);
+    batch.ailing = is_leaving_ || disk_.is_calm(turn_.now);
     batch.space = space_;
   }
   return {std::move(messages),         std::exchange(replies_, {}),       calls_.take(),
@@ -629,7 +680,7 @@ std::set<uint64_t> Store::snapshot_files() const {
 }
 
 proto::NodeStatusReply Store::status(const proto::NodeStatusRequest& of) const {
-  proto::NodeStatusReply status{identity_.cluster, identity_.node, identity_.store, identity_.incarnation, {},
+  proto::NodeStatusReply status{identity_.cluster, identity_.node,        identity_.store, identity_.incarnation, {},
                                 replicas_.size(),  space_ != Space::ample};
   const std::set<RangeId> named{of.ranges.begin(), of.ranges.end()};
   const auto is_wanted = [&](RangeId range, const env::KeySpan* span) {

@@ -52,6 +52,8 @@ struct StoreOptions {
   Duration load_step = Load::step_length;            // of what is measured (U1)
   Duration quiet_patience = std::chrono::hours{1};   // C4: a quiesced replica asks so often whether it is still one
   regional::Source wall_clock{};                     // RC5
+  size_t bulk_bytes = BulkRows::bytes_per_flush;     // of rows that are installed or cleared between two flushes
+  size_t log_bytes_max = SIZE_MAX;                   // OV10: in memory; beyond, followers whose entries wait for the disk take no more
 };
 
 using proto::Space;
@@ -69,7 +71,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
  public:
   /// Recovers every replica from the state's records and the log, and applies what is known to be
   /// committed before anything is answered (A5). bad_data: log and state disagree (W5), naming the range.
-  /// `next` is the number of the first batch to come.
+  /// `next` is the number of the first batch to come. `state` gets its fetcher only afterwards.
   static Result<std::unique_ptr<Store>> recover(const StoreOptions& options, const StoreIdentity& identity,
                                                 env::State& state, env::SnapshotFiles& files,
                                                 std::vector<proto::LogBatch> log, BatchNumber next,
@@ -95,8 +97,16 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void snapshot_sealed(uint64_t id, Result<void> done, Instant now);
   void scanned(uint64_t id, Result<RowSum> sum, Instant now);
   void space(Space left, Instant now);
-  /// Hands over every leadership (before a clean stop). Returns how many are still led.
+  /// OV6: a fetch is done, or more of a snapshot file is cached.
+  void fetched(Instant now);
+  /// A8: the disk has ended no read for seconds. To be repeated while that lasts.
+  void reads_stall(Instant now);
+  /// OV10: from now on, followers drop appends whose entries have more bytes than this.
+  void limit_appends(size_t bytes) { append_bytes_max_ = bytes; }
+  /// Hands over every leadership. Returns how many are still led.
   size_t drain(Instant now);
+  /// UP5, before a clean stop: as drain(), and from now on the store takes over no leadership. Ranges without a successor do not count.
+  size_t leave(Instant now);
 
   /// H1: begins a check of those of the ranges that are led here; none named: of all. Returns how many.
   size_t check(const std::vector<RangeId>& ranges, Instant now);
@@ -151,6 +161,10 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void collect_soon() { collection_.look_soon(); }
   bool is_collecting() const;
 
+  /// OV9: the requests that wait for the disk, or may be queued behind one that does.
+  std::vector<RequestToken> disk_waiters() const;
+  size_t log_bytes() const { return log_bytes_; }  // of all replicas, in memory
+
   bool has_unflushed() const { return turn_.unflushed; }
   bool wants_flush() const { return turn_.wants_flush; }  // now, rather than in its time
 
@@ -190,6 +204,9 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void members_changed(const std::vector<proto::ReplicaInfo>& before, const std::vector<proto::ReplicaInfo>& now) override {
     quiescence_.members_changed(before, now);
   }
+  void await_fetch(const Replica& replica) override { fetching_.insert(replica.range()); }
+  bool may_postpone_entries() const override { return !splits_.any_expected() && !merges_.has_survivor(); }  // A5, N4
+  bool may_take_over(StoreId store) const override { return !is_leaving_ || quiescence_.peers().is_well(store); }
   Timestamp closed_at_rest(const Replica& replica) const override { return rest_rounds_.closed(replica); }
 
   // SnapshotHost.
@@ -204,6 +221,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void follow_clock();
   void tell_space(bool full);
   void make_way();
+  bool has_memory(const Replica& replica, const proto::AppendEntries& append) const;
   bool has_room(const proto::AppendEntries& append);
   std::unique_ptr<Replica> make_replica(RangeId range, ReplicaRecord record, raft::Initial initial);
   void restart(RecoveredReplica replica, ReplicaRecord record);
@@ -230,6 +248,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
   Space space_ = Space::ample;
   size_t appended_without_room_ = 0;  // bytes, since a flush gave log back
   Instant make_way_due_{};
+  size_t append_bytes_max_ = SIZE_MAX;
+  bool is_leaving_ = false;
 
   // What all of them work on.
   StoreTurn turn_;
@@ -245,6 +265,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   WritePace write_pace_;
   std::set<RangeId> deferring_;  // those that may have deferred entries (B5)
   DiskWatch disk_;
+  std::set<RangeId> fetching_;  // those that wait for a fetch (OV6)
 
   // The life of replicas.
   ClosedTsSideTransport rest_rounds_{outbox_, timestamps_};

@@ -4,6 +4,7 @@
 
 #include "codec/archive.hpp"
 #include "net/log_pairs.hpp"
+#include "proto/disk_notice.hpp"
 #include "proto/oracle.hpp"
 
 namespace ddb::server {
@@ -87,6 +88,13 @@ void Incoming::received(replica::ConnectionId from, proto::Packet&& packet) {
 std::string Incoming::peer(replica::ConnectionId connection) const {
   const auto found = links_.find(connection);
   return found == links_.end() ? std::string{} : found->second->peer();
+}
+
+void Incoming::tell_waiting(const std::vector<replica::RequestToken>& requests, bool is_stalled) {
+  std::map<replica::ConnectionId, std::vector<uint64_t>> ids;
+  for (const replica::RequestToken& request : requests) ids[request.connection].push_back(request.request);
+  for (auto& [connection, own] : ids)
+    reply({{connection, proto::DiskNotice::reply_id}, codec::encode(proto::DiskNotice{std::move(own), is_stalled})});
 }
 
 void Incoming::reply(replica::StoreReply reply) {

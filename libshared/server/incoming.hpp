@@ -31,6 +31,8 @@ class Incoming {
 
   const net::Address& address() const { return listener_->address(); }
   void reply(replica::StoreReply reply);  // dropped when the connection is gone
+  /// OV9: tells the senders of these requests that they wait for the disk.
+  void tell_waiting(const std::vector<replica::RequestToken>& requests, bool is_stalled);
   std::string peer(replica::ConnectionId connection) const;  // its other end, as HOST:PORT; empty: it is gone
 
   /// Measures requests from now on.

@@ -21,7 +21,7 @@
 #include "proto/process.hpp"
 #include "proto/version.hpp"
 #include "range/data_machine.hpp"
-#include "server/cold_reads.hpp"
+#include "server/cut_sampler.hpp"
 #include "server/event_history.hpp"
 #include "server/first_writes.hpp"
 #include "server/incoming.hpp"
@@ -32,6 +32,7 @@
 #include "server/space_meter.hpp"
 #include "server/store_host.hpp"
 #include "server/store_metrics.hpp"
+#include "server/write_throttle.hpp"
 
 namespace ddb::server {
 
@@ -41,7 +42,7 @@ constexpr Duration oracle_attempt_timeout = std::chrono::milliseconds{500};
 constexpr Duration core_call_timeout = std::chrono::seconds{5};
 constexpr Duration room_poll = std::chrono::milliseconds{10};
 constexpr uint64_t sweep_bytes_per_second = 32 << 20;  // H5
-constexpr size_t large_request_bytes = 64 << 10;
+constexpr Duration flush_lag_max = std::chrono::minutes{10};  // OV9: then clients stop waiting for it
 
 /// The oracle's own range has the number of a range of tables. But a RangeRequest begins with its epoch, an array, and an OracleRequest
 /// with the number of its kind.
@@ -51,6 +52,8 @@ bool is_meant_for_oracle(RangeId range, BytesView body) {
 }
 
 }  // namespace
+
+size_t NodeServerOptions::memory_bytes() const { return MemoryBudget::of_process().limit() / stores / (has_gateway || is_embedded ? 2 : 1); }
 
 NodeServer::NodeServer(net::Loop& loop, const NodeServerOptions& options, Events events)
     : options_{options},
@@ -135,8 +138,10 @@ Result<void> NodeServer::listen() {
        .closed =
            [this](replica::ConnectionId connection) {
              queue_->closed(connection);
-             if (cold_reads_) cold_reads_->closed(connection);
-             if (host_) host_->feed([&](replica::Store& core, Instant now) { core.closed(connection, now); });
+             if (!host_) return;
+             small_writes_->closed(connection);
+             large_writes_->closed(connection);
+             host_->feed([&](replica::Store& core, Instant now) { core.closed(connection, now); });
            },
        .founding = {},
        .refused = events_.warning});
@@ -164,7 +169,30 @@ void NodeServer::request(replica::RequestToken from, proto::ClientRequest reques
   }
   if (options_.is_embedded && !first_writes_) first_writes_ = std::make_unique<FirstWrites>(loop_, *host_, *queue_);
   if (first_writes_ && first_writes_->hold(from, request)) return;
-  if (!cold_reads_->hold(from, request)) enqueue(from, std::move(request));
+  if (is_write_request(request.body)) return throttle(from, std::move(request));
+  enqueue(from, std::move(request));
+}
+
+/// On a full disk a flush may wait for deletions (A9), so nothing is held there.
+std::unique_ptr<WriteThrottle> NodeServer::make_throttle(const Brake& brake) {
+  return std::make_unique<WriteThrottle>(
+      loop_, brake,
+      WriteThrottle::Events{.overlay_bytes = [this] { return host_->is_short_of_space() ? 0 : host_->unflushed_bytes(); },
+                            .resume = std::bind_front(&NodeServer::enqueue, this),
+                            .waiting = [this](const auto& held) { incoming_->tell_waiting(held, host_->flush_lag() > flush_lag_max); }});
+}
+
+/// OV10. A follower only names the leader, so it holds nothing back.
+void NodeServer::throttle(replica::RequestToken from, proto::ClientRequest request) {
+  const Brake brake = host_->memory().large_writes();
+  const replica::Replica* replica = host_->unflushed_bytes() >= brake.slows_at ? host_->core().replica(request.range) : nullptr;
+  if (replica == nullptr || !replica->leads()) return enqueue(from, std::move(request));
+  const bool is_large = request.body.size() >= large_write_bytes;
+  const bool is_stuck = is_large && host_->is_short_of_space() && host_->unflushed_bytes() >= brake.stops_at;
+  if (!is_stuck && (is_large ? large_writes_ : small_writes_)->push(from, std::move(request))) return;
+  incoming_->tell_waiting({from}, is_stuck || host_->flush_lag() > flush_lag_max);
+  const Error busy{Code::try_again, "this node's disk is too slow for its writes", "try again in a moment", {}};
+  incoming_->reply({from, codec::encode(proto::RangeReply{busy})});
 }
 
 void NodeServer::enqueue(replica::RequestToken from, proto::ClientRequest request) {
@@ -179,11 +207,6 @@ void NodeServer::serve(replica::RequestToken from, const proto::ClientRequest& r
     ++expired_reads_;
     const Error expired{Code::try_again, "the read has waited too long at a busy node", "try again in a moment", {}};
     return incoming_->reply({from, codec::encode(proto::RangeReply{expired})});
-  }
-  // A8: the overlay is bounded. What is large writes; small writes go on.
-  if (body.size() >= large_request_bytes && host_->behind()) {
-    const Error busy{Code::try_again, "this node's disk is too slow for its writes", "try again in a moment", {}};
-    return incoming_->reply({from, codec::encode(proto::RangeReply{busy})});
   }
   host_->feed([&](replica::Store& core, Instant now) {
     // U11 goes by the longest queue, and spares the flows that have not caused it.
@@ -213,6 +236,7 @@ void NodeServer::administer(replica::RequestToken from, BytesView body) {
                         [&](const proto::SpaceRequest& of) { tell_space(from, of); },
                         [&](const proto::ShrinkRequest& how) { answer(shrink(how)); },
                         [&](const proto::CutsRequest& cuts) {
+                          if (cut_sampler_->take(from, cuts)) return;
                           host_->feed([&](replica::Store& core, Instant now) { core.find_cuts(from, cuts, now); });
                         }},
              *request);
@@ -261,7 +285,8 @@ Result<void> NodeServer::serve_metrics() {
   const auto figures = [this, &requests = incoming_->time_requests()](net::Exposition& out) {
     requests.add_to(out);
     out.counter("ddb_reads_expired_total", "Reads that were dropped because their deadline had passed.", expired_reads_);
-    out.counter("ddb_reads_deferred_total", "Reads that waited for the disk while others were served.", cold_reads_ ? cold_reads_->count() : 0);
+    out.counter("ddb_writes_delayed_total", "Writes that waited because flushes lagged.", host_ ? small_writes_->delayed() + large_writes_->delayed() : 0);
+    out.gauge("ddb_writes_waiting", "Writes that wait because flushes lag.", host_ ? small_writes_->waiting() + large_writes_->waiting() : 0);
     add_node_metrics(out, host_.get(), options_.directory);
   };
   auto server = net::MetricsServer::open(
@@ -343,6 +368,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   if (auto adopted = store_->adopt(cluster, node); !adopted) return adopted;
   self_.cluster = cluster;
   StoreHostOptions options;
+  options.memory = MemoryPlan{options_.memory_bytes()};
   options.core.seed = net::entropy();
   options.core.wall_clock = net::open_wall_clock(loop_);
   options.knows = known_level();
@@ -364,10 +390,14 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
        .orphans = [this](std::vector<proto::Locked> orphans) { clear_away(std::move(orphans)); },
        .warning = told.warning,
        .failed = told.failed,
-       .story = told.story});
+       .story = told.story,
+       .waiting = std::bind_front(&Incoming::tell_waiting, incoming_.get())});
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
-  cold_reads_ = std::make_unique<ColdReads>(loop_, engine, std::bind_front(&NodeServer::enqueue, this));
+  small_writes_ = make_throttle(options.memory.small_writes());
+  large_writes_ = make_throttle(options.memory.large_writes());
+  cut_sampler_ = std::make_unique<CutSampler>(
+      loop_, engine, host_->core(), [this](replica::RequestToken to, const proto::AdminReply& reply) { incoming_->reply({to, codec::encode(reply)}); });
   space_meter_ = std::make_unique<SpaceMeter>(loop_, engine, options_.directory);
   return {};
 }

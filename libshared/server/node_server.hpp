@@ -38,10 +38,12 @@ class EventHistory;
 class FirstWrites;
 class Incoming;
 class Peers;
-class ColdReads;
+class CutSampler;
 class RequestQueue;
 class SpaceMeter;
 class StoreHost;
+class WriteThrottle;
+struct Brake;
 
 struct NodeServerOptions {
   std::string directory;
@@ -56,6 +58,10 @@ struct NodeServerOptions {
   bool has_gateway = false;  // on its loop, which reaches it without system calls
   bool is_watched = true;    // whoever runs the loop catches Failure; otherwise a state that cannot be read ends the process, with 74
   bool is_embedded = false;  // it runs only as long as its client (first_writes.hpp)
+  uint32_t stores = 1;       // of this process
+
+  /// This store's share of the process's memory budget, in bytes. A gateway in the same process gets half of the budget.
+  size_t memory_bytes() const;
 };
 
 /// Belongs to one loop and its thread. Listens from open() on, and refuses requests until the oracle has taken its registration.
@@ -97,6 +103,8 @@ class NodeServer {
   Result<void> start(uint64_t cluster, NodeId node);
 
   void request(replica::RequestToken from, proto::ClientRequest request);
+  std::unique_ptr<WriteThrottle> make_throttle(const Brake& brake);
+  void throttle(replica::RequestToken from, proto::ClientRequest request);
   void enqueue(replica::RequestToken from, proto::ClientRequest request);
   void serve(replica::RequestToken from, const proto::ClientRequest& request, Duration waited, Duration longest_wait);
   void administer(replica::RequestToken from, BytesView body);
@@ -125,7 +133,9 @@ class NodeServer {
   std::unique_ptr<EventHistory> history_;  // with `host_`, if somebody reads the story
   std::unique_ptr<StoreHost> host_;  // from start() on
   std::unique_ptr<RequestQueue> queue_;
-  std::unique_ptr<ColdReads> cold_reads_;      // with `host_`
+  std::unique_ptr<WriteThrottle> small_writes_;  // with `host_`
+  std::unique_ptr<WriteThrottle> large_writes_;  // the same
+  std::unique_ptr<CutSampler> cut_sampler_;    // the same
   std::unique_ptr<SpaceMeter> space_meter_;    // the same
   uint64_t expired_reads_ = 0;
   std::unique_ptr<FirstWrites> first_writes_;  // from the first request on, if it is embedded

@@ -55,6 +55,7 @@ Result<NodeServerOptions> options_of_store(const NodeStoresOptions& all, size_t 
   one.directory = all.directories[place];
   if (all.directories.size() == 1) return one;
   one.first_store = StoreId{};
+  one.stores = static_cast<uint32_t>(all.directories.size());
   one.disk.fatal = [directory = one.directory](const Error& error) { throw Failure{in_directory(error, directory)}; };
   if (place == 0) return one;
   auto advertised = one.advertise.empty() ? Result<net::Address>{} : net::parse_address(one.advertise);

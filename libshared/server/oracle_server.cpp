@@ -61,6 +61,7 @@ Result<std::unique_ptr<OracleServer>> OracleServer::open(net::Loop& loop, const 
   OracleHostOptions host_options;
   host_options.contacts = contacts;
   host_options.store.core.seed = net::entropy();
+  if (options.alone) host_options.store.memory = MemoryPlan{MemoryBudget::of_process().limit() / 8};  // beside a node and SQL
   host_options.peers = std::move(*peers);
   host_options.join = !options.join.empty();
   host_options.advertise = options.advertise;

@@ -5,14 +5,26 @@
 
 namespace ddb::server {
 
-/// [[conf, split], [0, request]]. A number takes one byte, or a tag from 0xcc on and 1, 2, 4 or 8 bytes.
-bool is_read_request(BytesView body) {
+namespace {
+
+/// [[conf, split], [kind, request]]. A number takes one byte, or a tag from 0xcc on and 1, 2, 4 or 8 bytes.
+template <class Request>
+bool is_request_of_kind(BytesView body) {
+  static const size_t kind = proto::RangeRequestBody{Request{}}.index();
   size_t at = 2;
   for (int number = 0; number < 2 && at < body.size(); ++number) {
     const auto tag = static_cast<unsigned char>(body[at]);
     at += 1 + (tag >= 0xcc && tag <= 0xcf ? size_t{1} << (tag - 0xcc) : 0);
   }
-  return body.starts_with("\x92\x92") && at + 1 < body.size() && body[at + 1] == 0;
+  return body.starts_with("\x92\x92") && at + 1 < body.size() && static_cast<size_t>(body[at + 1]) == kind;
+}
+
+}  // namespace
+
+bool is_read_request(BytesView body) { return is_request_of_kind<proto::ReadRequest>(body); }
+
+bool is_write_request(BytesView body) {
+  return is_request_of_kind<proto::CommitRequest>(body) || is_request_of_kind<proto::PrepareRequest>(body);
 }
 
 bool RequestQueue::push(replica::RequestToken from, proto::ClientRequest request) {

@@ -18,6 +18,8 @@ namespace ddb::server {
 
 /// Whether an encoded RangeRequest is a ReadRequest, by its first bytes.
 bool is_read_request(BytesView body);
+/// Whether an encoded RangeRequest is a CommitRequest or a PrepareRequest, by its first bytes.
+bool is_write_request(BytesView body);
 
 /// Loop's thread only.
 class RequestQueue {

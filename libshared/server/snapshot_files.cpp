@@ -58,10 +58,25 @@ void finish_writing(const File& file, uint64_t end) {
   (void)::sync_file_range(file.fd(), 0, static_cast<off_t>(end), all);
 }
 
+/// Reads a snapshot piece by piece, and yields to clients in between (OV8).
+struct PacedSnapshot {
+  lmdb::Snapshot& rows;
+  DiskFetcher& fetcher;
+  std::stop_token stop;
+
+  Result<void> read(std::vector<env::TableSpan>& spans, env::WriteBatch& piece) const {
+    if (stop.stop_requested()) return fail(Code::try_again, "nobody waits for these rows any more");
+    const Instant began = net::Loop::now();
+    auto done = rows.read(spans, replica::snapshot_piece_bytes, piece);
+    fetcher.rest_after(net::Loop::now() - began);
+    return done;
+  }
+};
+
 /// I1: all rows of one moment. The file is never empty: even no rows are one piece.
-Result<env::SnapshotMade> copy(lmdb::Snapshot& snapshot, const Bytes& record_key, std::vector<env::TableSpan> spans,
+Result<env::SnapshotMade> copy(const PacedSnapshot& snapshot, const Bytes& record_key, std::vector<env::TableSpan> spans,
                                SnapshotFiles::Unseal unseal, const std::string& path) {
-  auto record = snapshot.get(env::Table::range, record_key);
+  auto record = snapshot.rows.get(env::Table::range, record_key);
   if (!record) return std::unexpected(record.error());
   if (!*record) return fail(Code::try_again, "the range has not been flushed yet");
   File file{path, O_WRONLY | O_CREAT | O_TRUNC};
@@ -69,7 +84,7 @@ Result<env::SnapshotMade> copy(lmdb::Snapshot& snapshot, const Bytes& record_key
   env::SnapshotMade made{std::move(**record), 0};
   do {
     env::WriteBatch rows;
-    if (auto read = snapshot.read(spans, replica::snapshot_piece_bytes, rows); !read) return std::unexpected(read.error());
+    if (auto read = snapshot.read(spans, rows); !read) return std::unexpected(read.error());
     if (auto sound = replica::check_rows(rows, unseal); !sound) return std::unexpected(sound.error());
     const Bytes piece = replica::encode_snapshot_piece(rows);
     if (auto written = file.write_all(piece, made.size); !written) return std::unexpected(written.error());
@@ -81,11 +96,11 @@ Result<env::SnapshotMade> copy(lmdb::Snapshot& snapshot, const Bytes& record_key
 }
 
 /// H1: in pieces, so that memory stays small.
-Result<replica::RowSum> sum_up(lmdb::Snapshot& snapshot, std::vector<env::TableSpan> spans) {
+Result<replica::RowSum> sum_up(const PacedSnapshot& snapshot, std::vector<env::TableSpan> spans) {
   replica::RowSum sum;
   while (!spans.empty()) {
     env::WriteBatch rows;
-    if (auto read = snapshot.read(spans, replica::snapshot_piece_bytes, rows); !read) return std::unexpected(read.error());
+    if (auto read = snapshot.read(spans, rows); !read) return std::unexpected(read.error());
     sum.add(rows);
   }
   return sum;
@@ -101,14 +116,17 @@ Result<void> sync(const std::string& path, const std::string& directory) {
 
 }  // namespace
 
-SnapshotFiles::SnapshotFiles(net::Loop& loop, lmdb::Engine& store, const std::string& directory, Unseal unseal, Events events)
-    : loop_{loop}, store_{store}, directory_{directory + "/snapshots"}, unseal_{unseal}, events_{std::move(events)} {
+SnapshotFiles::SnapshotFiles(net::Loop& loop, lmdb::Engine& store, DiskFetcher& fetcher, const std::string& directory, Unseal unseal, Events events)
+    : loop_{loop}, store_{store}, fetcher_{fetcher}, directory_{directory + "/snapshots"}, unseal_{unseal}, events_{std::move(events)} {
   std::filesystem::create_directories(directory_);
 }
 
 SnapshotFiles::~SnapshotFiles() {
   *alive_ = false;
+  ending_.request_stop();
+  for (auto& [id, copy] : copies_) copy.request_stop();
   worker_.stop();
+  helper_.stop();
 }
 
 std::string SnapshotFiles::path(uint64_t id) const { return directory_ + "/" + std::to_string(id); }
@@ -121,44 +139,57 @@ void SnapshotFiles::keep_only(const std::set<uint64_t>& ids) {
 }
 
 template <class Work, class Done>
-void SnapshotFiles::run(Work work, Done done) {
-  worker_.start([this, work = std::move(work), done = std::move(done)]() mutable {
+void SnapshotFiles::run(Worker& worker, Work work, Done done) {
+  worker.start([this, work = std::move(work), done = std::move(done)]() mutable {
     loop_.post([alive = alive_, result = work(), done = std::move(done)]() mutable {
       if (*alive) done(std::move(result));
     });
   });
 }
 
-void SnapshotFiles::make(uint64_t id, Bytes record_key, std::vector<env::TableSpan> spans) {
+void SnapshotFiles::flush_ended() {
+  for (const auto& begin : std::exchange(after_flush_, {})) begin();
+}
+
+/// Runs `work` with a snapshot of the last flush, or of the one under way if that has begun to change the state.
+template <class Work, class Done>
+void SnapshotFiles::read_snapshot(std::stop_token stop, Work work, Done done) {
   auto snapshot = store_.snapshot();
-  if (!snapshot) {
-    loop_.post([alive = alive_, this, id, error = snapshot.error()] {
-      if (*alive) events_.made(id, std::unexpected(error));
-    });
-    return;
-  }
-  run([snapshot = std::move(*snapshot), key = std::move(record_key), spans = std::move(spans), unseal = unseal_, path = path(id)] mutable {
-        auto made = copy(*snapshot, key, std::move(spans), unseal, path);
-        snapshot.reset();  // the reader goes with the copy: it pins pages
-        return made;
-      },
+  if (!snapshot && snapshot.error().code == Code::try_again) return after_flush_.push_back([=, this] { read_snapshot(stop, work, done); });
+  auto read = [this, stop, work, snapshot = std::move(snapshot)]() mutable -> std::invoke_result_t<Work, PacedSnapshot> {
+    if (!snapshot) return std::unexpected(snapshot.error());
+    const auto rows = *std::move(snapshot);  // it pins pages, so it ends with the work
+    return work(PacedSnapshot{*rows, fetcher_, stop});
+  };
+  run(worker_, std::move(read), std::move(done));
+}
+
+void SnapshotFiles::make(uint64_t id, Bytes record_key, std::vector<env::TableSpan> spans) {
+  read_snapshot(
+      copies_[id].get_token(), [=, this](const PacedSnapshot& snapshot) { return copy(snapshot, record_key, spans, unseal_, path(id)); },
       [this, id](Result<env::SnapshotMade> made) { events_.made(id, std::move(made)); });
 }
 
 void SnapshotFiles::scan(uint64_t id, std::vector<env::TableSpan> spans) {
-  auto snapshot = store_.snapshot();
-  if (!snapshot) {
-    loop_.post([alive = alive_, this, id, error = snapshot.error()] {
-      if (*alive) events_.scanned(id, std::unexpected(error));
-    });
-    return;
-  }
-  run([snapshot = std::move(*snapshot), spans = std::move(spans)]() mutable {
-        auto sum = sum_up(*snapshot, std::move(spans));
-        snapshot.reset();  // it pins pages
-        return sum;
-      },
+  read_snapshot(
+      ending_.get_token(), [spans](const PacedSnapshot& snapshot) { return sum_up(snapshot, spans); },
       [this, id](Result<replica::RowSum> sum) { events_.scanned(id, std::move(sum)); });
+}
+
+/// Files are read from start to end, so the helper keeps a few megabytes ahead. Errors are left for read() to report.
+bool SnapshotFiles::is_cached(uint64_t id, uint64_t offset) {
+  constexpr uint64_t promised_bytes = 1 << 20, step_bytes = 2 << 20;
+  Window& window = windows_[id];
+  if (!window.is_reading && (offset < window.start || offset > window.end)) window = {offset, offset};
+  if (!window.is_reading && offset + promised_bytes + step_bytes > window.end) {
+    window.is_reading = true;
+    run(helper_, [this, id, from = window.end] { return (void)read(id, from, step_bytes), from + step_bytes; },
+        [this, id](uint64_t end) {
+          if (const auto found = windows_.find(id); found != windows_.end()) found->second = {found->second.start, end};
+          events_.cached();
+        });
+  }
+  return offset >= window.start && offset + promised_bytes <= window.end;
 }
 
 Result<Bytes> SnapshotFiles::read(uint64_t id, uint64_t offset, size_t size) {
@@ -192,16 +223,18 @@ Result<void> SnapshotFiles::write(uint64_t id, uint64_t offset, BytesView data) 
   File file{path(id), O_WRONLY};
   if (!file.is_open()) return file.error("cannot open");
   auto written = file.write_all(data, offset);
-  if (written) start_writing(file, offset, data.size());
+  if (written) helper_.start([path = path(id), offset, size = data.size()] { start_writing({path, O_WRONLY}, offset, size); });
   return written;
 }
 
 void SnapshotFiles::seal(uint64_t id) {
-  run([path = path(id), directory = directory_] { return sync(path, directory); },
+  run(helper_, [path = path(id), directory = directory_] { return sync(path, directory); },
       [this, id](Result<void> done) { events_.sealed(id, std::move(done)); });
 }
 
 void SnapshotFiles::drop(uint64_t id) {
+  windows_.erase(id);
+  if (auto copy = copies_.extract(id)) copy.mapped().request_stop();
   // Behind the tasks at hand, which may still be writing it.
   worker_.start([path = path(id)] { (void)wal::posix_files().remove(path); });
 }

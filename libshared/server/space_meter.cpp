@@ -12,6 +12,7 @@
 #include "env/span.hpp"
 #include "mvcc/key.hpp"
 #include "mvcc/version.hpp"
+#include "server/try_sample.hpp"
 #include "wal/posix_fs.hpp"
 
 namespace ddb::server {
@@ -22,8 +23,7 @@ constexpr size_t space_requests_max = 64;
 constexpr Duration meter_step_time = std::chrono::milliseconds{1};
 constexpr Duration meter_pause = std::chrono::microseconds{200};
 constexpr Duration refining_time = std::chrono::milliseconds{300};  // then each sample stays as large as it is
-constexpr Duration meter_disk_patience = std::chrono::milliseconds{100};
-constexpr size_t range_pieces_max = 4096;  // keys that SQL has not made may have any number of prefixes
+constexpr size_t range_pieces_max = 4096;                           // keys that SQL has not made may have any number of prefixes
 constexpr size_t first_pass_leaves = 16'384;
 constexpr size_t pass_leaves_min = 32;
 constexpr size_t pass_leaves_max = 256;
@@ -81,14 +81,15 @@ class SpaceMeter::Measurement {
 
   /// True: it is over.
   Result<bool> step(Instant now) {
+    if (disk_.is_pending()) return false;
     if (began_ == Instant{}) began_ = now;
     if (ranges_cut_ < ranges_.size()) {
-      cut_range(ranges_cut_++);
+      if (cut_range(ranges_cut_)) ++ranges_cut_;
       return false;
     }
     Series& series = *due_.front();
     if (series.passes == 0 || series.next > 0 || now < began_ + refining_time) {
-      if (auto sampled = sample_next(series, now); !sampled) return std::unexpected(sampled.error());
+      if (auto sampled = sample_next(series); !sampled) return std::unexpected(sampled.error());
       if (series.next < series.pieces.size()) return false;
       series.next = 0;
       ++series.passes;
@@ -98,7 +99,7 @@ class SpaceMeter::Measurement {
     return due_.empty();
   }
 
-  bool waits_for_disk() const { return waits_since_.has_value(); }
+  bool waits_for_disk() const { return disk_.is_pending(); }
   uint64_t packed_bytes() const { return static_cast<uint64_t>(packed_bytes_ / whole_store_.passes); }
 
   std::vector<proto::RangeSpace> take_ranges() {
@@ -140,45 +141,53 @@ class SpaceMeter::Measurement {
     series.pieces.push_back(std::move(piece));
   }
 
-  /// With one seek for each piece.
-  void cut_range(size_t range) {
+  /// Returns false after a miss.
+  bool cut_range(size_t range) {
+    auto pieces = disk_.compute(store_.state(), env::Priority::background, [&] { return pieces_of(range); });
+    if (disk_.has_missed()) return false;
+    for (auto& [prefix, piece] : pieces) add(by_prefix_[prefix], std::move(piece));
+    return true;
+  }
+
+  /// Each piece with its prefix, by one seek.
+  std::vector<std::pair<Bytes, Piece>> pieces_of(size_t range) {
+    std::vector<std::pair<Bytes, Piece>> pieces;
     env::KeySpan left = ranges_[range].span;
     for (size_t count = 1;; ++count) {
       const env::KeySpan stored = mvcc::stored_span(left);
       const auto cursor = store_.state().cursor(env::Table::data, stored.end);
-      if (!cursor->seek(stored.start)) return;
+      if (!cursor->seek(stored.start)) return pieces;
       const Bytes first = user_key_of(cursor->key());
       const Bytes prefix = count < range_pieces_max ? prefix_of_key(first) : Bytes{};
       const env::KeySpan piece = env::intersect(left, {prefix, prefix_end(prefix)});
       const env::KeySpan keys = mvcc::stored_span(piece);
       const bool is_mixed = prefix.empty() || codec::is_stored_in_group(first);
-      add(by_prefix_[prefix], {.span = {env::Table::data, keys.start, keys.end},
-                               .range = range,
-                               .only = is_mixed ? std::nullopt : std::optional{part_of_key(first)}});
-      if (piece.end == left.end) return;
+      pieces.emplace_back(prefix, Piece{.span = {env::Table::data, keys.start, keys.end},
+                                        .range = range,
+                                        .only = is_mixed ? std::nullopt : std::optional{part_of_key(first)}});
+      if (piece.end == left.end) return pieces;
       left.start = piece.end;
     }
   }
 
-  Result<void> sample_next(Series& series, Instant now) {
+  Result<void> sample_next(Series& series) {
     Piece& piece = series.pieces[series.next];
     const bool is_whole_store = &series == &whole_store_;
     const size_t leaves = std::clamp(first_pass_leaves / (1 + by_prefix_.size()), pass_leaves_min, pass_leaves_max);
     const lmdb::SampleRequest request{
         .span = piece.span,
         .leaves = is_whole_store ? pass_leaves_max : std::max<size_t>(leaves / series.pieces.size(), 4),
-        .seed = series.passes * series.pieces.size() + series.next,
-        .waits = waits_since_ && now >= *waits_since_ + meter_disk_patience};
-    const auto sampled = store_.sample(request, [&](const lmdb::SampledRow& row) {
-      if (is_whole_store) packed_bytes_ += row.weight * row.packed_bytes;
-      else count(row, piece.sums[piece.only ? *piece.only : part_of_key(user_key_of(row.key))]);
+        .seed = series.passes * series.pieces.size() + series.next};
+    double packed_bytes = 0;
+    auto sums = piece.sums;
+    const auto sampled = try_sample(store_, disk_, request, [&](const lmdb::SampledRow& row) {
+      if (is_whole_store) packed_bytes += row.weight * row.packed_bytes;
+      else count(row, sums[piece.only ? *piece.only : part_of_key(user_key_of(row.key))]);
     });
     if (!sampled) return std::unexpected(sampled.error());
-    if (*sampled == lmdb::Sampled::later) {
-      waits_since_ = waits_since_.value_or(now);
-      return {};
-    }
-    waits_since_.reset();
+    if (*sampled == lmdb::Sampled::later) return {};
+    packed_bytes_ += packed_bytes;
+    piece.sums = std::move(sums);
     series.is_exact = series.is_exact && *sampled == lmdb::Sampled::all;
     ++series.next;
     return {};
@@ -208,7 +217,7 @@ class SpaceMeter::Measurement {
   double packed_bytes_ = 0;  // of all its passes
   std::deque<Series*> due_;
   Instant began_{};
-  std::optional<Instant> waits_since_;
+  env::DiskWait disk_;
 };
 
 SpaceMeter::SpaceMeter(net::Loop& loop, lmdb::Engine& store, std::string directory)

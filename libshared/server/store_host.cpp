@@ -82,6 +82,15 @@ Result<void> append(wal::Log& log, const proto::LogBatch& batch, Patience patien
   }
 }
 
+/// OV10: lowers the core's bounds to those of the plan.
+replica::StoreOptions within(const MemoryPlan& plan, replica::StoreOptions core) {
+  core.truncation.keep_bytes = std::min(core.truncation.keep_bytes, plan.flush_bytes);
+  core.truncation.keep_bytes_max = std::min(core.truncation.keep_bytes_max, 2 * plan.flush_bytes);
+  core.bulk_bytes = std::min(core.bulk_bytes, plan.flush_bytes);
+  core.log_bytes_max = plan.overlay_bytes_max;
+  return core;
+}
+
 /// What the loop's thread, which is this one, has computed since it began.
 Duration computed(const net::Loop& loop) {
   timespec t{};
@@ -102,7 +111,8 @@ StoreHost::StoreHost(net::Loop& loop, std::unique_ptr<lmdb::Engine> store, const
       options_{options},
       events_{std::move(events)},
       store_{std::move(store)},
-      files_{loop, *store_, directory, options.core.has_oracle ? codec::unseal : oracle::unseal, file_events()},
+      fetcher_{loop, {[this] { fetched(); }, [this](bool is_stalled) { tell_waiting(is_stalled); }}},
+      files_{loop, *store_, fetcher_, directory, options.core.has_oracle ? codec::unseal : oracle::unseal, file_events()},
       tick_timer_{loop},
       synced_{store_->log().next_batch().prev()},
       next_flush_{net::Loop::now() + options.flush_interval} {
@@ -127,11 +137,12 @@ Result<std::unique_ptr<StoreHost>> StoreHost::start(net::Loop& loop, std::unique
 
 Result<void> StoreHost::recover(replica::MachineFactory factory) {
   const auto& self = store_->identity();
-  auto core = replica::Store::recover(options_.core, {self.cluster, self.store, self.node, self.incarnation, options_.knows},
-                                      store_->state(), files_, store_->recovered(), store_->log().next_batch(),
-                                      std::move(factory), net::Loop::now());
+  auto core = replica::Store::recover(
+      within(memory(), options_.core), {self.cluster, self.store, self.node, self.incarnation, options_.knows}, store_->state(),
+      files_, store_->recovered(), store_->log().next_batch(), std::move(factory), net::Loop::now());
   if (!core) return std::unexpected(core.error());
   core_ = std::move(*core);
+  store_->state().set_fetcher(&fetcher_);
   files_.keep_only(core_->snapshot_files());
   // A7: a store that starts on a full disk refuses the first write already.
   const auto space = store_->maintain();
@@ -151,7 +162,7 @@ void StoreHost::stop(Duration patience, std::function<void()> done) {
   stopped_ = std::move(done);
   stop_by_ = net::Loop::now() + patience;
   if (owed_) next_flush_ = {};
-  core_->drain(net::Loop::now());
+  core_->leave(net::Loop::now());
   turn_soon();
 }
 
@@ -180,13 +191,32 @@ SnapshotFiles::Events StoreHost::file_events() {
           [this](uint64_t id, Result<replica::RowSum> sum) {
             core_->scanned(id, std::move(sum), net::Loop::now());
             turn_soon();
-          }};
+          },
+          [this] { fetched(); }};
+}
+
+void StoreHost::fetched() {
+  core_->fetched(net::Loop::now());
+  turn_soon();
+}
+
+void StoreHost::tell_waiting(bool is_stalled) {
+  next_notice_ = net::Loop::now() + 2 * DiskFetcher::watch_interval;
+  if (events_.waiting) events_.waiting(core_->disk_waiters(), is_stalled);
+  if (is_stalled) feed([](replica::Store& core, Instant now) { core.reads_stall(now); });
+}
+
+/// OV10. On a full disk no flush may come before deletions have been replicated (A9).
+void StoreHost::count_memory() {
+  reserved_.resize(unflushed_bytes() + core_->log_bytes());
+  core_->limit_appends(ample_ ? memory().append_bytes_max(unflushed_bytes()) : SIZE_MAX);
 }
 
 void StoreHost::tick() {
   if (event_log_ && ticks_at_ != Instant::max()) event_log_->woke(net::Loop::now() - ticks_at_);
   ticks_at_ = Instant::max();
   core_->tick(net::Loop::now(), wall_clock_millis());
+  if (net::Loop::now() >= next_notice_) tell_waiting(false);
   cover_idle();
   turn_soon();
 }
@@ -242,6 +272,7 @@ void StoreHost::note_needs(Instant now) {
 void StoreHost::tell_work(Instant now) {
   if (now < next_work_) return;
   next_work_ = now + work_interval;
+  count_memory();
   const Duration until_now = std::max(computed(loop_), computed_);
   core_->worked(until_now - std::exchange(computed_, until_now), now);
 }
@@ -303,12 +334,13 @@ bool StoreHost::flush_due(Instant now) const {
   if (!core_->has_unflushed()) return false;
   // Close to the first mark flushes become smaller, so that the log and the image are, too.
   const size_t bytes_max =
-      ample_ ? std::clamp<size_t>(above_mark_ / 2, options_.flush_bytes / 64, options_.flush_bytes) : options_.flush_bytes;
+      ample_ ? std::clamp<size_t>(above_mark_ / 2, memory().flush_bytes / 64, memory().flush_bytes) : memory().flush_bytes;
   return stopped_ != nullptr || now >= flush_time() || store_->overlay_bytes() >= bytes_max;
 }
 
 void StoreHost::maybe_flush(Instant now) {
-  const bool urgent = core_->wants_flush() || stopped_ != nullptr || store_->overlay_bytes() >= 2 * options_.flush_bytes;
+  const bool urgent =
+      core_->wants_flush() || files_.awaits_flush() || stopped_ != nullptr || store_->overlay_bytes() >= 2 * memory().flush_bytes;
   if (urgent) hurry_ = true;
   if (flushing_) return;
   if (!flush_due(now)) {
@@ -343,6 +375,7 @@ void StoreHost::maybe_flush(Instant now) {
 void StoreHost::take_flush_back() {
   const Instant now = net::Loop::now();
   store_->take_back(*std::exchange(flush_, nullptr));
+  files_.flush_ended();
   owed_ = true;
   next_flush_ = stopped_ && !is_last_flush_ ? now : now + std::max(tight_flush_interval, 4 * (now - flush_began_));
   maintain(now);
@@ -391,6 +424,8 @@ void StoreHost::flushed(const Result<void>& done) {
   if (!done) return events_.failed(done.error());
   store_->finish(*flush_);
   core_->flushed(checkpoint_, net::Loop::now());
+  files_.flush_ended();
+  count_memory();
   trim_after_ = net::Loop::now() + calm;
   next_maintain_ = std::min(next_maintain_, *trim_after_);
   core_->rewrite(store_->log().pins(options_.segments_max));
@@ -407,7 +442,7 @@ void StoreHost::flushed(const Result<void>& done) {
 
 void StoreHost::maybe_stop(Instant now) {
   if (!stopped_) return;
-  const bool handed_over = core_->drain(now) == 0 || now >= stop_by_;
+  const bool handed_over = core_->leave(now) == 0 || now >= stop_by_;
   // What waits for room may do so for ever. What others were promised is in the log.
   const bool stuck =
       ((waits_to_write_ || waits_to_flush_) && now >= stop_by_) || (owed_ && is_last_flush_ && !flush_ && !writing_);

@@ -3,7 +3,8 @@
 //   loop thread    core, network, reads of the state
 //   log writer     one write and one sync per batch; the core gathers the next one meanwhile
 //   flusher        generations into LMDB, and what the log needs made ready
-// Neither of the two ever waits for the other.
+//   fetchers       pages that reads of the loop have missed
+// None of them ever waits for another.
 #pragma once
 
 #include <atomic>
@@ -12,11 +13,13 @@
 #include <optional>
 #include <string>
 
+#include "base/memory_budget.hpp"
 #include "lmdb/engine.hpp"
 #include "net/loop.hpp"
 #include "net/metrics.hpp"
 #include "replica/store.hpp"
 #include "server/event_log.hpp"
+#include "server/memory_plan.hpp"
 #include "server/snapshot_files.hpp"
 #include "server/worker.hpp"
 
@@ -27,8 +30,8 @@ struct StoreHostOptions {
   Duration tick_min = std::chrono::milliseconds{5};  // between two ticks of the core
   /// The longer, the more of what is written falls on the same pages: at 5 s, updates of random rows were 7 % slower.
   Duration flush_interval = std::chrono::seconds{30};
-  size_t flush_bytes = 64 << 20;  // of overlay: flush at once
-  uint32_t segments_max = 8;      // of log, before who pins the oldest is rewritten (W8)
+  MemoryPlan memory{MemoryBudget::of_process().limit()};
+  uint32_t segments_max = 8;  // of log, before who pins the oldest is rewritten (W8)
   uint32_t knows = proto::program_level;
   std::function<uint32_t()> needs =
       {};  // what a program has to know to read the state as it is now; it never falls. Empty: nothing
@@ -44,6 +47,8 @@ struct StoreHostEvents {
   /// A write or sync failed: the store has stopped for good (W4). The process must end.
   std::function<void(const Error&)> failed;
   EventLog::Tell story = {};
+  /// OV9: these requests wait for the disk. `is_stalled`: it ends no reads.
+  std::function<void(const std::vector<replica::RequestToken>&, bool is_stalled)> waiting = {};
 };
 
 class StoreHost {
@@ -63,8 +68,11 @@ class StoreHost {
   }
   env::State& state() { return store_->state(); }  // what goes there within an input is durable with what the core does then
   const lmdb::Identity& identity() const { return store_->identity(); }
-  /// A8: so much was written that has yet to be flushed that large writes should wait.
-  bool behind() const { return store_->overlay_bytes() >= 4 * options_.flush_bytes; }
+  const MemoryPlan& memory() const { return options_.memory; }
+  size_t unflushed_bytes() const { return store_->overlay_bytes(); }
+  /// How long the flush under way has run; zero: there is none.
+  Duration flush_lag() const { return flush_ ? net::Loop::now() - flush_began_ : Duration{}; }
+  const DiskFetcher& fetcher() const { return fetcher_; }
 
   lmdb::Room room() const { return store_->room(); }
   bool is_short_of_space() const { return !ample_; }
@@ -82,6 +90,9 @@ class StoreHost {
   Result<void> recover(replica::MachineFactory factory);
   net::Task guarded(net::Task task);
   SnapshotFiles::Events file_events();
+  void fetched();
+  void tell_waiting(bool is_stalled);
+  void count_memory();
 
   void tick();
   void arm_tick(Instant now);
@@ -110,7 +121,9 @@ class StoreHost {
   const StoreHostOptions options_;
   StoreHostEvents events_;
   std::unique_ptr<lmdb::Engine> store_;
+  DiskFetcher fetcher_;
   SnapshotFiles files_;
+  MemoryReservation reserved_{MemoryUse::overlay};
   std::unique_ptr<replica::Store> core_;
   std::optional<EventLog> event_log_;  // if somebody reads it
   net::Timer tick_timer_;
@@ -125,6 +138,7 @@ class StoreHost {
   size_t last_records_ = 0;  // in the batch written last
   Instant cover_at_{};
   Instant next_work_{};
+  Instant next_notice_{};
   uint32_t needs_ = 0;  // as the store's record says
   Instant needs_due_{};
   Duration computed_{};                // by the loop's thread, as of the last time that the core was told

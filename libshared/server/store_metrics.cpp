@@ -37,6 +37,18 @@ void add_disk(net::Exposition& out, const StoreHost& host, const std::string& di
   out.gauge("ddb_disk_full", "1 if the store has too little space for writes of clients.", full ? 1 : 0);
   out.family(MetricType::histogram, "ddb_log_sync_duration_seconds", "Time to write and sync one batch of the log.");
   out.sample({}, host.sync_times());
+  out.gauge("ddb_unflushed_bytes", "Memory of the changes that have yet to be flushed.", host.unflushed_bytes());
+  out.gauge("ddb_unflushed_limit_bytes", "The size of unflushed changes at which writes stop.", host.memory().overlay_bytes_max);
+  out.gauge("ddb_flush_lag_seconds", "How long the flush under way has run.",
+            std::chrono::duration<double>{host.flush_lag()}.count());
+}
+
+void add_disk_waits(net::Exposition& out, const DiskFetcher& fetcher) {
+  out.counter("ddb_reads_deferred_total", "Times that work waited for the disk while other work went on.", fetcher.waits());
+  out.gauge("ddb_disk_waits", "Requests, entries and upkeep that wait for reads from the disk.", fetcher.waiting());
+  out.counter("ddb_disk_fetched_bytes_total", "Bytes that were read from the disk for waiting work.", fetcher.bytes());
+  out.family(MetricType::histogram, "ddb_disk_wait_duration_seconds", "Time of one wait for reads from the disk.");
+  out.sample({}, fetcher.wait_times());
 }
 
 void add_busiest(net::Exposition& out, std::vector<ReplicaStatus> replicas) {
@@ -62,6 +74,7 @@ void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::st
   const auto is_damaged = [](const ReplicaStatus& one) { return std::ranges::count(one.health.damaged, one.replica) > 0; };
   const auto unapplied = [](const ReplicaStatus& one) { return one.commit.value - std::min(one.commit, one.applied).value; };
   add_disk(out, *host, directory, status.full);
+  add_disk_waits(out, host->fetcher());
   out.gauge("ddb_node_id", "The number of this node.", status.node.value);
   out.gauge("ddb_replicas", "Replicas on this node.", all.size());
   out.gauge("ddb_replicas_leading", "Replicas that lead their range.", total(all, is_leader));

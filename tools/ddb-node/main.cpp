@@ -10,7 +10,7 @@ int main(int argc, char** argv) {
   cli::Tool tool{"ddb-node", "store ranges, replicate them, serve reads and transactions"};
 
   node::ServeOptions serve;
-  tool.command("serve", "run a node until SIGTERM")
+  serve.memory.add_to(tool.command("serve", "run a node until SIGTERM"))
       .with_oracle()
       .option("-d,--data", serve.server.directories, "data directory, created if it does not exist; repeat for several stores, with a thread and a port each").required()
       .option("-l,--listen", serve.server.listen, "HOST:PORT to listen on; port 0: any free port")

@@ -5,6 +5,7 @@
 namespace ddb::node {
 
 Result<void> serve(cli::Context& context, const ServeOptions& options) {
+  if (auto limited = options.memory.apply(); !limited) return limited;
   server::NodeStoresOptions server = options.server;
   auto oracles = context.oracles();
   if (!oracles) return std::unexpected(oracles.error());

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "cli/memory_option.hpp"
 #include "cli/tool.hpp"
 #include "net/spinning.hpp"
 #include "server/node_stores.hpp"
@@ -13,6 +14,7 @@ struct ServeOptions {
   server::NodeStoresOptions server;  // oracles are the context's
   std::string log;                   // file; empty: stderr
   Duration spin = net::default_spin;
+  cli::MemoryOption memory;
 };
 
 Result<void> serve(cli::Context& context, const ServeOptions& options);

@@ -14,7 +14,7 @@ int main(int argc, char** argv) {
   cli::Tool tool{"ddb-oracle", "provide timestamps and store metadata"};
 
   oracle::ServeOptions serve;
-  tool.command("serve", "run a member of the oracle until SIGTERM")
+  serve.memory.add_to(tool.command("serve", "run a member of the oracle until SIGTERM"))
       .with_certs()
       .option("-d,--data", serve.server.directory, "data directory; created if it does not exist").required()
       .option("-l,--listen", serve.server.listen, "HOST:PORT to listen on; port 0: any free port")

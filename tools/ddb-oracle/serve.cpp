@@ -5,6 +5,7 @@
 namespace ddb::oracle {
 
 Result<void> serve(const ServeOptions& options) {
+  if (auto limited = options.memory.apply(); !limited) return limited;
   server::OracleServerOptions server = options.server;
   server.metrics.program = "ddb-oracle";
   server.metrics.version = cli::version;

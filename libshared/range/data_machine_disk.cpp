@@ -1,0 +1,112 @@
+// What a range does while its rows come from the disk (OV6, OV7, OV9).
+#include <algorithm>
+#include <utility>
+
+#include "base/rule.hpp"
+#include "codec/archive.hpp"
+#include "mvcc/key.hpp"
+#include "range/data_machine.hpp"
+
+namespace ddb::range {
+
+namespace {
+
+constexpr Duration cold_lasts = std::chrono::seconds{5};  // after a scan has missed
+constexpr uint64_t cold_page_bytes = 1 << 20;             // of rows that a cold scan looks at for one page, about
+constexpr uint64_t cold_page_keys_max = 8'192;
+constexpr uint64_t cold_batch_keys_max = 1'024;  // each may cost a read
+
+/// Reads the place of each version that resolving these locks will write.
+void touch_versions(env::State& state, const std::vector<Bytes>& keys, std::optional<Timestamp> commit_ts) {
+  if (!commit_ts) return;
+  for (const Bytes& key : keys) (void)state.get(env::Table::data, mvcc::version_key(mvcc::encode_key(key), *commit_ts));
+}
+
+}  // namespace
+
+/// As DataState::apply(). Nullopt: it has missed, and changed nothing.
+std::optional<bool> DataMachine::change_state(const proto::Base& at, const DataCommand& command, env::WriteBatch& out) {
+  const auto change = [&] { return state_.apply(at, command, host_.descriptor(), host_.state(), out); };
+  const bool reads_rows =
+      !std::holds_alternative<CommitCommand>(command.body) && !std::holds_alternative<AbsorbCommand>(command.body);
+  if (!reads_rows || !host_.may_postpone_entry()) return change();
+  DataState before = state_;
+  const bool is_taken = apply_disk_.compute(host_.state(), env::Priority::foreground, [&] {
+    const bool done = change();
+    if (host_.state().misses() > 0) read_ahead_in_log();
+    return done;
+  });
+  if (!apply_disk_.has_missed() || !DDB_KEEPS("OV6.apply")) return is_taken;
+  state_ = std::move(before);
+  out = {};
+  return std::nullopt;
+}
+
+/// A leader reads for many requests at once. A follower that read for one entry at a time would fall behind it.
+void DataMachine::read_ahead_in_log() {
+  for (const BytesView bytes : host_.next_commands()) {
+    const auto command = codec::decode<DataCommand>(bytes);
+    if (!command) return;
+    if (const auto* decide = std::get_if<DecideCommand>(&command->body))
+      touch_versions(host_.state(), decide->keys, decide->commit_ts);
+    if (const auto* resolve = std::get_if<ResolveCommand>(&command->body))
+      touch_versions(host_.state(), resolve->keys, resolve->commit_ts);
+  }
+}
+
+void DataMachine::await_disk(TaskId id, Task& task) {
+  task.confirmed = false;
+  if (task.progress == nullptr) task.progress = std::make_unique<CommitProgress>();
+  if (std::exchange(task.progress->has_advanced, false)) task.disk.note_progress();
+  note_miss(task.request.body);
+  cold_tasks_.push_back(id);
+  host_.await_fetch();
+}
+
+void DataMachine::await_disk(ColdRead read) {
+  cold_reads_.push_back(std::move(read));
+  host_.await_fetch();
+}
+
+void DataMachine::note_miss(const proto::RangeRequestBody& body) {
+  const auto* read = std::get_if<proto::ReadRequest>(&body);
+  if (read != nullptr && (read->scan || !read->spans.empty())) cold_until_ = host_.now() + cold_lasts;
+}
+
+/// OV7: each attempt begins its page anew, so pages are short while scans miss.
+ReadLimits DataMachine::read_limits(const proto::ReadRequest& read) const {
+  ReadLimits limits = options_.read;
+  if (host_.now() >= cold_until_) return limits;
+  const uint64_t row_bytes = record().bytes / std::max<uint64_t>(record().versions, 1) + 1;
+  const uint64_t keys =
+      std::clamp<uint64_t>(cold_page_bytes / row_bytes, 1, read.scan ? cold_page_keys_max : cold_batch_keys_max);
+  limits.versions_max = std::min(limits.versions_max, static_cast<uint32_t>(keys));
+  return limits;
+}
+
+void DataMachine::fetched() {
+  for (const TaskId id : std::exchange(cold_tasks_, {})) {
+    Task& task = tasks_.at(id);
+    if (task.disk.is_pending()) cold_tasks_.push_back(id);
+    else if (task.latched || !DDB_KEEPS("OV6.latch")) ready_.push_back(id);
+    else latch(id, task);  // R1: a read holds nothing, so a commit below it may be under way by now
+  }
+  run();
+  for (ColdRead& read : std::exchange(cold_reads_, {})) {
+    if (read.disk.is_pending()) cold_reads_.push_back(std::move(read));
+    else request(read.from, read.body, std::move(read.disk));
+  }
+  const bool may_collect = collector_disk_.has_missed() && collector_.sweeping() && !barred() && host_.lease_valid();
+  if (may_collect && wants_upkeep()) follow_collector();
+  if (!cold_tasks_.empty() || !cold_reads_.empty() || collector_disk_.is_pending()) host_.await_fetch();
+}
+
+void DataMachine::list_disk_waiters(std::vector<replica::RequestToken>& out, bool is_log_slow) const {
+  for (const ColdRead& read : cold_reads_) out.push_back(read.from);
+  if (cold_tasks_.empty() && !apply_disk_.is_pending() && !is_log_slow) return;
+  for (const auto& [id, task] : tasks_) {
+    if (task.from.connection) out.push_back(task.from);
+  }
+}
+
+}  // namespace ddb::range
