@@ -18,6 +18,10 @@ test_expect_success 'nor with a disk that loses rows: they come from the others'
 	"$test_build/sim" --bad-disk --seeds "$(seeds 30)"
 '
 
+test_expect_success 'OV6, OV7: nor while requests, entries and upkeep wait for slow reads' '
+	"$test_build/sim" --slow-reads --seeds "$(seeds 24)" && "$test_build/sim" --slow-reads --ahead --feeds --bad-disk --seeds "$(seeds 8)"
+'
+
 test_expect_success 'GR3: faults hit a split for load while its parts move' '
 	"$test_build/sim" --busy --restful --seconds 5 --seeds "$(seeds 12)"
 '

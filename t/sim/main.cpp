@@ -30,6 +30,7 @@ int mutate(sim::SeedsOptions options, const std::string& rule) {
   ddb::dropped_rule = rule;
   options.until_found = true;
   options.run.ahead |= rule.starts_with('E') || rule == "RC4.promise";
+  options.run.slow_reads |= rule.starts_with("OV");
   options.run.clocks |= rule.starts_with("RC");
   options.run.false_clocks |= rule == "RC1.ceiling" || rule.starts_with("RC2") || rule.starts_with("RC6") || rule == "RC10";
   const auto result = sim::run_seeds(options);
@@ -62,6 +63,7 @@ int main(int argc, char** argv) {
   app.add_option("--seconds", one.seconds, "simulated seconds under faults")->capture_default_str();
   app.add_option("--mutate", rule, "drop this rule (see t/sim/mutants.txt), and end at the first seed that notices");
   app.add_flag("--bad-disk", one.bad_disk, "one node's disk loses rows now and then");
+  app.add_flag("--slow-reads", one.slow_reads, "some rows of nodes are not in memory, and take their time");
   app.add_flag("--ahead", one.ahead, "replicas tell the present by promises ahead of time, now and then");
   app.add_flag("--feeds", one.feeds, "feeds read while large commits take their time");
   app.add_flag("--ruled", one.ruled, "nodes stand in regions, and rules for where ranges are come and go");

@@ -162,11 +162,16 @@ void Process::open() {
   options.seed = world_.random().next();
   options.has_oracle = !options_.oracle;
   const uint64_t cluster = disk_.founding.record ? disk_.founding.record->cluster : disk_.cluster;
-  auto core = ddb::replica::Store::recover(options, {cluster, disk_.store, disk_.node, disk_.incarnation}, *state_, *this,
+  if (options_.cold_share > 0) {
+    cold_ = std::make_unique<ddb::test::ColdState>(*state_, [this] { return world_.chance(options_.cold_share); }, std::bind_front(&Process::fetch, this));
+  }
+  ddb::env::State& state = cold_ ? static_cast<ddb::env::State&>(*cold_) : *state_;
+  auto core = ddb::replica::Store::recover(options, {cluster, disk_.store, disk_.node, disk_.incarnation}, state, *this,
                                          {disk_.log.begin(), disk_.log.end()}, disk_.last_batch.next(), options_.machine,
                                          local_now());
   require(core.has_value(), options_.name + " cannot recover: " + (core ? "" : core.error().message));
   core_ = std::move(*core);
+  if (cold_) cold_->cool();
   if (founding_ && core_->replica(ddb::proto::oracle_range) == nullptr) {
     ddb::env::WriteBatch rows;
     ddb::oracle::found(*disk_.founding.record, options_.replicas, rows, ddb::proto::program_level);
@@ -182,6 +187,14 @@ void Process::open() {
   tick();
 }
 
+void Process::fetch(std::function<void()> done) {
+  world_.after(world_.chance(0.02) ? world_.between(10ms, 300ms) : world_.between(100us, 3ms), alive([this, done = std::move(done)] {
+                 done();
+                 core_->fetched(local_now());
+                 turn();
+               }));
+}
+
 void Process::crash(bool power_loss) {
   if (!running_) return;
   running_ = false;
@@ -191,6 +204,7 @@ void Process::crash(bool power_loss) {
   oracle_.reset();
   founding_.reset();
   core_.reset();
+  cold_.reset();
   state_.reset();
   connections_.clear();
   connection_of_.clear();
@@ -441,6 +455,7 @@ void Process::maybe_flush() {
                  flushing_ = false;
                  disk_.state.apply(*std::exchange(flush_, std::nullopt));
                  disk_.release(synced);
+                 if (cold_) cold_->evict();
                  core_->flushed(checkpoint, local_now());
                  core_->rewrite(disk_.pinning());
                  turn();

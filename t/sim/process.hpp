@@ -10,6 +10,7 @@
 #include "observer.hpp"
 #include "oracle/succession.hpp"
 #include "oracle_stub.hpp"
+#include "unit/support/cold_state.hpp"
 
 namespace sim {
 
@@ -21,6 +22,7 @@ struct ProcessOptions {
   ddb::replica::StoreOptions core;
   ddb::replica::MachineFactory machine;
   Duration flush_interval = 400ms;
+  double cold_share = 0;  // of the rows, which are not in memory (OV6)
   Duration turn_time{};  // that one turn computes, as it is counted (U1)
   /// Of an oracle: all founders' names, and the rows it starts from beside its own (Z2). Empty: it waits to be added (N1).
   std::vector<std::string> peers;
@@ -122,6 +124,7 @@ class Process final : private ddb::env::SnapshotFiles {
   bool is_member() const;
   void ask_for_membership();
   void open();            // recovers the core
+  void fetch(std::function<void()> done);
   void tick();
   void turn();
   void settle_later();
@@ -175,6 +178,7 @@ class Process final : private ddb::env::SnapshotFiles {
   std::unique_ptr<Router> router_;    // of a node
   std::unique_ptr<Cleaner> cleaner_;
   std::unique_ptr<State> state_;
+  std::unique_ptr<ddb::test::ColdState> cold_;  // over state_; null: all rows are in memory
   std::unique_ptr<ddb::replica::Store> core_;
   std::map<ddb::replica::ConnectionId, Endpoint> connections_;
   std::map<Endpoint, ddb::replica::ConnectionId> connection_of_;

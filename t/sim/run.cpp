@@ -200,6 +200,7 @@ class Run {
     ProcessOptions options = process_options(std::move(name));
     directory_.nodes.push_back(options.endpoint);
     if (options_.ruled) options.locality = "region=" + regions[directory_.nodes.size() % regions.size()];
+    if (options_.slow_reads) options.cold_share = world_.chance(0.5) ? 0.02 : 0.2;
     ddb::range::DataOptions data;
     if (clocks_) data.timestamp_slack = regional_slack;
     // Collection cuts into what clients still read; few remembered writes make validation walk.

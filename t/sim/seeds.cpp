@@ -119,8 +119,9 @@ class Seeds {
     if (options_.until_found) lower(board_->end, seed);
     std::printf("seed %lu: %s\n", seed, what.c_str());
     if (!options_.until_found)
-      std::printf("replay: build/%s --seed %lu --seconds %d%s%s%s%s%s%s%s --trace\n", make_guest ? "sim-sql" : "sim", seed, options_.run.seconds,
+      std::printf("replay: build/%s --seed %lu --seconds %d%s%s%s%s%s%s%s%s --trace\n", make_guest ? "sim-sql" : "sim", seed, options_.run.seconds,
                   options_.run.busy ? " --busy" : "", options_.run.feeds ? " --feeds" : "", options_.run.alone ? " --alone" : "", options_.run.ahead ? " --ahead" : "", options_.run.bad_disk ? " --bad-disk" : "", options_.run.restful ? " --restful" : options_.run.ruled ? " --ruled" : "",
+                  options_.run.slow_reads ? " --slow-reads" : "",
                   options_.run.false_clocks ? " --false-clocks" : options_.run.clocks ? " --clocks" : "");
     std::fflush(stdout);
   }

@@ -38,7 +38,9 @@ class FakeHost final : public replica::MachineHost {
     FAIL("nothing here is left to chance");
     return 0;
   }
-  env::State& state() override { return rows; }
+  env::State& state() override { return cold != nullptr ? *cold : rows; }
+  bool may_postpone_entry() const override { return cold != nullptr; }
+  void postpone_entry() override { --applied, on_postponed(); }
   const proto::RangeDescriptor& descriptor() const override { return range; }
   bool leads() const override { return leading; }
   Term term() const override { return at_term; }
@@ -94,6 +96,8 @@ class FakeHost final : public replica::MachineHost {
 
   Instant clock{std::chrono::hours{5}};
   ddb::test::MemoryState rows;
+  std::function<void()> on_postponed;
+  env::State* cold = nullptr;  // over `rows` (OV6)
   proto::RangeDescriptor range;
   Term at_term{1};
   std::optional<proto::ReplicaStatus> right_half;  // of a merge
