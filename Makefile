@@ -52,7 +52,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec check proto regional raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs bench
+SHELL_DIRS := wal runs lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base
@@ -70,7 +70,8 @@ needs_txn    := $(needs_proto) txn
 needs_policy := $(needs_proto) policy
 needs_keeper := $(needs_policy) regional keeper
 needs_wal    := $(needs_proto) wal
-needs_lmdb   := $(needs_wal) lmdb
+needs_runs   := $(needs_codec) runs
+needs_lmdb   := $(needs_wal) runs lmdb
 needs_net    := $(needs_proto) net
 needs_client := $(needs_txn) regional policy keeper net client
 needs_server := $(needs_client) $(needs_range) $(needs_lmdb) oracle server
@@ -222,7 +223,7 @@ sim: $(BUILD)/sim
 	$(Q)$(BUILD)/sim --seeds 1000
 
 # The same code with switches that drop one rule (libshared/base/rule.hpp), to see that a test notices.
-MUTANTS := sim $(addprefix unit-,regional raft replica range oracle txn policy keeper wal lmdb)
+MUTANTS := sim $(addprefix unit-,regional raft replica range oracle txn policy keeper wal runs lmdb)
 mutants:
 	$(Q)$(MAKE) BUILD=build-mutants CXXFLAGS="$(CXXFLAGS) -DDDB_MUTATIONS" $(addprefix build-mutants/,$(MUTANTS))
 

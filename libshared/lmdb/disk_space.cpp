@@ -72,6 +72,7 @@ Result<DiskSpace::Report> DiskSpace::maintain(uint64_t unflushed) {
                          : low_       ? SpaceState::low
                                       : SpaceState::ample,
                 .room = {.free = free, .above_mark = less_by(free, reserve), .reusable = pages->reusable, .reserve = reserve},
+                .used = pages->used,
                 .wants_commit = gives_back && pages->newest >= worth_giving_bytes};
 }
 

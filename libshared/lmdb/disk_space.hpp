@@ -26,6 +26,7 @@ class DiskSpace {
   struct Report {
     SpaceState state = SpaceState::ample;
     Room room;
+    uint64_t used = 0;          // bytes of the state's pages
     bool wants_commit = false;  // much more can be given back after any further transaction
   };
   /// Provides the log's spare segments first, and then as much of the reserve as fits. `unflushed`: bytes that will go to LMDB.

@@ -7,16 +7,20 @@
 #include <random>
 
 #include "base/assert.hpp"
+#include "base/rule.hpp"
 #include "lmdb/disk_space.hpp"
 #include "lmdb/environment.hpp"
 #include "lmdb/flush.hpp"
 #include "lmdb/flush_image.hpp"
 #include "lmdb/memtable.hpp"
 #include "lmdb/record.hpp"
+#include "lmdb/run_flush.hpp"
+#include "lmdb/run_state.hpp"
 #include "lmdb/sampler.hpp"
 #include "lmdb/shrinker.hpp"
 #include "lmdb/snapshot.hpp"
 #include "lmdb/view.hpp"
+#include "runs/policy.hpp"
 #include "wal/posix_fs.hpp"
 
 namespace ddb::lmdb {
@@ -98,6 +102,8 @@ class DiskEngine final : public Engine, private env::State {
     write_to_state();
     read_from(parts_.env, std::move(txn));
   }
+  /// After each change of the core's snapshot, the first one included.
+  Result<void> follow_runs();
 
   const Identity& identity() const override { return identity_; }
   Result<void> adopt(uint64_t cluster, NodeId node) override;
@@ -115,7 +121,7 @@ class DiskEngine final : public Engine, private env::State {
     return reader_->cursor(span.table).fetch({span.start, span.end, leaves, reverse});
   }
   Result<Sampled> sample(const SampleRequest& request, const std::function<void(const SampledRow&)>& visit) override {
-    return sample_rows(reader_->txn(), {current_.get(), flushing_.get()}, request, visit);
+    return sample_rows(reader_->txn(), runs_of(request.span.table), {current_.get(), flushing_.get()}, request, visit);
   }
   Result<std::unique_ptr<Snapshot>> snapshot() override;
 
@@ -127,21 +133,38 @@ class DiskEngine final : public Engine, private env::State {
   }
   Room room() const override;
 
-  void shrink() override { shrinker_.request(); }
+  void allow_runs() override { allows_runs_ = true; }
+  bool is_merging() const override { return merger_.is_busy(); }
+  std::vector<runs::LayerFigures> layers() const override {
+    return run_state_ ? runs::figures_of(run_state_->view().manifest()) : std::vector<runs::LayerFigures>{};
+  }
+
+  void shrink() override {
+    if (uses_runs_ && !shrinker_.status().is_running) merger_.request_full_merge();
+    shrinker_.request();
+  }
   ShrinkStatus shrink_status() const override { return shrinker_.status(); }
 
  private:
   // env::State
-  std::optional<BytesView> get(env::Table table, BytesView key) override { return view().get(table, key); }
-  std::unique_ptr<env::Cursor> cursor(env::Table table, BytesView end) override { return view().cursor(table, end); }
+  std::optional<BytesView> get(env::Table table, BytesView key) override {
+    return runs_of(table) != nullptr ? run_state_->get(memtables(), key) : view().get(table, key);
+  }
+  std::unique_ptr<env::Cursor> cursor(env::Table table, BytesView end) override {
+    return runs_of(table) != nullptr ? run_state_->cursor(memtables(), end) : view().cursor(table, end);
+  }
   void apply(const env::WriteBatch& batch) override;
 
   View view() { return {*reader_, current_.get(), flushing_.get()}; }
+  std::array<const Memtable*, 2> memtables() const { return {current_.get(), flushing_.get()}; }
+  RunView* runs_of(env::Table table) const { return run_state_ && table == env::Table::data ? &run_state_->view() : nullptr; }
+  bool needs_deletion(env::Table table, BytesView key);
   void fatal(const Error& error) const;
   Result<void> edit_record(const std::function<void(StoreRecord&)>& edit);
   void write_to_state();
   void read_from(std::shared_ptr<const Environment> env, ReadTxn txn);
   void renew_reader();
+  Result<void> go_on_merging();
   Result<void> go_on_shrinking(uint64_t reserve);
 
   const std::string directory_;
@@ -158,10 +181,17 @@ class DiskEngine final : public Engine, private env::State {
   mutable std::mutex room_mutex_;
   Room room_;  // under room_mutex_
   std::optional<FlushContext> context_;
+  RunStore run_store_{context_, options_.runs.sizes, identity_.incarnation};
+  RunMerger merger_{run_store_};
+  std::atomic<bool> allows_runs_ = false;
+  std::atomic<bool> has_outgrown_tree_ = false;  // as of the last maintain()
+  std::atomic<bool> is_short_of_space_ = false;  // as of the last maintain()
+  std::atomic<bool> uses_runs_ = false;          // from the first flush that may have published some, for ever
 
   // Core's.
   std::shared_ptr<const Environment> read_env_;
   std::optional<SnapshotReader> reader_;
+  std::unique_ptr<RunState> run_state_;  // null: the snapshot has no runs
   std::shared_ptr<Memtable> current_ = std::make_shared<Memtable>();
   std::shared_ptr<Memtable> flushing_;
   bool sliced_ = false;         // the flush under way is
@@ -184,11 +214,25 @@ void DiskEngine::read_from(std::shared_ptr<const Environment> env, ReadTxn txn) 
 }
 
 void DiskEngine::renew_reader() {
-  if (!is_replaced_.exchange(false)) return reader_->renew();
-  const std::lock_guard lock{env_mutex_};
-  auto txn = ReadTxn::begin(*parts_.env);
-  if (!txn) reader_->stop(txn.error());
-  read_from(parts_.env, std::move(*txn));
+  if (is_replaced_.exchange(false)) {
+    const std::lock_guard lock{env_mutex_};
+    auto txn = ReadTxn::begin(*parts_.env);
+    if (!txn) reader_->stop(txn.error());
+    read_from(parts_.env, std::move(*txn));
+  } else {
+    reader_->renew();
+  }
+  if (const auto followed = follow_runs(); !followed) reader_->stop(followed.error());
+}
+
+Result<void> DiskEngine::follow_runs() {
+  const auto manifest = run_store_.manifest_of(reader_->txn());
+  if (!manifest) return std::unexpected(manifest.error());
+  if ((*manifest)->generation == 0) return {};
+  uses_runs_ = true;
+  if (run_state_) run_state_->view().follow(reader_->txn(), *manifest);
+  else run_state_ = std::make_unique<RunState>(reader_->txn(), *manifest, options_.runs.cache_bytes, [this](const Error& error) { fatal(error); });
+  return {};
 }
 
 Result<void> DiskEngine::edit_record(const std::function<void(StoreRecord&)>& edit) {
@@ -227,18 +271,25 @@ Result<void> DiskEngine::need(uint32_t level) {
 
 /// What the reader has pinned can then be reused by the next slices of a flush. The memtable being flushed hides what is new (A3).
 void DiskEngine::follow() {
+  if (run_state_) run_state_->end_views();
   const uint64_t commits = commits_.load(std::memory_order_acquire);
   if (commits == commits_seen_) return;
   renew_reader();
   commits_seen_ = commits;
 }
 
+/// Whether anything below the current memtable may have the key. It reads no run, because a needless mark costs less (LS4).
+bool DiskEngine::needs_deletion(env::Table table, BytesView key) {
+  const RunView* const runs = runs_of(table);
+  if (runs == nullptr) return View{*reader_, nullptr, flushing_.get()}.get(table, key).has_value();
+  return (flushing_ && flushing_->holds(table, key)) || runs->manifest().may_hold(key);
+}
+
 void DiskEngine::apply(const env::WriteBatch& batch) {
   follow();  // views and cursors end here by contract
-  const View older{*reader_, nullptr, flushing_.get()};
   for (const auto& op : batch.ops()) {
     // Most locks come and go within a memtable. Their deletions would fill it.
-    const bool forgotten = !op.value && current_->holds(op.table, op.key) && !older.get(op.table, op.key);
+    const bool forgotten = !op.value && current_->holds(op.table, op.key) && !needs_deletion(op.table, op.key);
     forgotten ? current_->forget(op.table, op.key) : current_->write(op.table, op.key, op.value);
   }
   unflushed_.store(current_->bytes(), std::memory_order_relaxed);
@@ -252,14 +303,20 @@ std::shared_ptr<Flush> DiskEngine::cut(FlushPoint point) {
   DDB_ASSERT(flushing_ == nullptr);
   flushing_ = std::exchange(current_, std::make_shared<Memtable>());
   unflushed_ = 0;
-  auto job = std::make_shared<FlushJob>(*context_, flushing_, std::move(point), FlushJob::Slice{options_.slice_ops, options_.slice_pages});
+  if ((allows_runs_ || !DDB_KEEPS("LS10")) && (has_outgrown_tree_ || options_.runs.from_bytes == 0)) uses_runs_ = true;
+  const FlushJob::Slice slice{options_.slice_ops, options_.slice_pages};
+  std::shared_ptr<Flush> job;
+  if (uses_runs_ && !flushing_->table(env::Table::data).empty())
+    job = std::make_shared<RunFlush>(*context_, run_store_, merger_, flushing_, std::move(point), slice, is_short_of_space_);
+  else
+    job = std::make_shared<FlushJob>(*context_, flushing_, std::move(point), slice);
   sliced_ = job->sliced();
   return job;
 }
 
 void DiskEngine::finish(Flush& flush) {
   DDB_ASSERT(flushing_ != nullptr);
-  DDB_ASSERT(static_cast<FlushJob&>(flush).done());
+  DDB_ASSERT(flush.done());
   commits_seen_ = commits_.load(std::memory_order_acquire);
   renew_reader();  // before the memtable goes (A3)
   flushing_.reset();
@@ -271,12 +328,12 @@ void DiskEngine::take_back(Flush& flush) {
   DDB_ASSERT(flushing_ != nullptr);
   DDB_ASSERT(!flush.has_begun());
   const std::shared_ptr<const Memtable> newer = std::exchange(current_, std::exchange(flushing_, nullptr));
-  const View stored{*reader_, nullptr, nullptr};
+  run_store_.set_flushing(false);
   for (int i = 0; i < env::table_count; ++i) {
     const auto table = static_cast<env::Table>(i);
     for (const Memtable::Entry& entry : newer->table(table)) {
       if (!entry.erased()) current_->write(table, entry.key(), entry.value());
-      else if (stored.get(table, entry.key())) current_->write(table, entry.key(), std::nullopt);
+      else if (needs_deletion(table, entry.key())) current_->write(table, entry.key(), std::nullopt);
       else current_->forget(table, entry.key());
     }
   }
@@ -286,11 +343,21 @@ void DiskEngine::take_back(Flush& flush) {
 
 Result<std::unique_ptr<Snapshot>> DiskEngine::snapshot() {
   if (sliced_) return fail(Code::try_again, "a flush is under way");
-  return open_snapshot(read_env_);
+  return open_snapshot(read_env_, run_store_);
+}
+
+/// A snapshot pins the pages that a merge frees, so on a full disk the merge would use up the reserve (A7).
+Result<void> DiskEngine::go_on_merging() {
+  constexpr long users_without_snapshots = 2;  // the flusher and the core
+  if (!uses_runs_ || run_store_.is_flushing()) return {};
+  if (!is_short_of_space_ || parts_.env.use_count() <= users_without_snapshots) return merger_.step(is_short_of_space_);
+  merger_.pause();
+  return {};
 }
 
 /// A12. Not after a flush that has failed halfway. The old state and its copy have the same rows, so the core may take its time to follow.
 Result<void> DiskEngine::go_on_shrinking(uint64_t reserve) {
+  if (run_store_.is_flushing() || merger_.is_in_full_merge()) return {};
   if (parts_.record->get().image || !shrinker_.step(*parts_.env, reserve)) return {};
   const std::lock_guard lock{env_mutex_};
   if (auto replaced = shrinker_.replace(parts_.env, parts_.record->get()); !replaced) return replaced;
@@ -301,9 +368,12 @@ Result<void> DiskEngine::go_on_shrinking(uint64_t reserve) {
 }
 
 Result<SpaceState> DiskEngine::maintain() {
+  if (auto done = go_on_merging(); !done) return std::unexpected(done.error());
   if (auto done = go_on_shrinking(room().reserve); !done) return std::unexpected(done.error());
   const auto report = space_->maintain(unflushed_);
   if (!report) return std::unexpected(report.error());
+  is_short_of_space_ = report->state != SpaceState::ample;
+  has_outgrown_tree_ = report->used > options_.runs.from_bytes && !is_short_of_space_;
   if (report->wants_commit) {
     const auto done = edit_record([](StoreRecord&) {});
     if (!done && done.error().code != Code::store_full) return std::unexpected(done.error());
@@ -380,7 +450,9 @@ Result<std::unique_ptr<Engine>> open_store(const std::string& directory, const S
   if (!raised) return std::unexpected(raised.error());
   auto txn = ReadTxn::begin(*parts->env);
   if (!txn) return std::unexpected(txn.error());
-  return std::make_unique<DiskEngine>(directory, options, files, std::move(*parts), std::move(*txn));
+  auto engine = std::make_unique<DiskEngine>(directory, options, files, std::move(*parts), std::move(*txn));
+  if (auto followed = engine->follow_runs(); !followed) return std::unexpected(followed.error());
+  return engine;
 }
 
 }  // namespace

@@ -34,6 +34,8 @@
 #include "env/state.hpp"
 #include "proto/log.hpp"
 #include "proto/wire.hpp"
+#include "runs/layer_figures.hpp"
+#include "runs/run.hpp"
 #include "wal/log.hpp"
 
 namespace ddb::lmdb {
@@ -52,6 +54,16 @@ struct Identity {
   }
 };
 
+/// Of proto::program_level (LS10).
+constexpr uint32_t level_of_runs = 8;
+
+/// When and how table `data` is kept in runs (../runs/README.md).
+struct RunOptions {
+  uint64_t from_bytes = UINT64_MAX;  // runs begin when the state is larger; zero: at once, even on a full disk
+  size_t cache_bytes = 32 << 20;     // of decoded blocks, indexes and filters
+  runs::Sizes sizes{};
+};
+
 struct StoreOptions {
   wal::Options log;
   uint64_t map_bytes = uint64_t{1} << 40;  // address space for LMDB, not disk; multiple of 4096
@@ -64,6 +76,7 @@ struct StoreOptions {
   /// Reading the state failed: damage, or an I/O error. Must not return. Default: says so and exits with 74.
   std::function<void(const Error&)> fatal;
   size_t shrink_step_bytes = 4 << 20;  // of rows that a shrink copies in one transaction (A12)
+  RunOptions runs{};
 };
 
 /// What goes with a memtable into its flush.
@@ -127,6 +140,10 @@ class Flush {
   virtual Result<bool> step() = 0;
   /// Some slices are in LMDB, so that it has to be completed.
   virtual bool has_begun() const = 0;
+  /// The core may ask this once the flusher has told it of the last step.
+  virtual bool done() const = 0;
+  /// Whether LMDB may show a part of it (A2). The core asks this before the first step.
+  virtual bool sliced() const = 0;
 };
 
 /// The state as of the last finished flush, for one reader (I1): no overlay, its own LMDB transaction.
@@ -181,12 +198,20 @@ class Engine {
   virtual Result<std::unique_ptr<Snapshot>> snapshot() = 0;
 
   virtual wal::Log& log() = 0;
-  /// After each flush and about once a second: spare segments, reserve, and how much space is left. Also one step of a shrink.
+  /// After each flush and about once a second: spare segments, reserve, and how much space is left. Also one step of a merge
+  /// and of a shrink.
   virtual Result<SpaceState> maintain() = 0;
   /// Flusher, instead of maintain() while the log waits for space: gives up the reserve, the free pages and a shrink.
   virtual Result<void> make_way() = 0;
   /// As of the last maintain(). Any thread.
   virtual Room room() const = 0;
+
+  /// LS10: the cluster has level_of_runs, so runs may begin. Any thread.
+  virtual void allow_runs() = 0;
+  /// Whether maintain() should be called again soon, for the next step of a merge. Any thread.
+  virtual bool is_merging() const = 0;
+  /// Of the layers of runs that reads see, newest first. Core's.
+  virtual std::vector<runs::LayerFigures> layers() const = 0;
 
   /// A12: begins to replace the state's files by smaller ones, unless it is doing so. It ends only if the core calls follow().
   virtual void shrink() = 0;

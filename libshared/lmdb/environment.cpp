@@ -130,6 +130,7 @@ Result<WriteTxn> WriteTxn::begin(const Environment& env) {
   const auto trees = trees_of(env.pages(), env.pages().newest_head());
   if (!trees) return std::unexpected(trees.error());
   for (const Tree& tree : *trees) txn.before_.emplace_back(env.pages(), tree);
+  txn.before_[Environment::piece_table()].verify(LongValues::header);
   return txn;
 }
 

@@ -31,10 +31,10 @@ std::unexpected<Error> lmdb_error(const std::string& what, int rc);
 inline MDB_val to_val(BytesView bytes) { return {bytes.size(), const_cast<char*>(bytes.data())}; }
 inline BytesView to_view(const MDB_val& value) { return {static_cast<const char*>(value.mv_data), value.mv_size}; }
 
-/// The tables of env/state.hpp by their numbers, the one of the store's own record, and those of long keys (lmdb/long_rows.hpp). On disk:
-/// never reuse.
-inline constexpr std::array table_names{"range", "data", "lock", "txn", "store", "long data", "long lock", "long txn"};
-static_assert(table_names.size() == 2 * env::table_count);
+/// The tables of env/state.hpp by their numbers, the one of the store's own record, those of long keys (lmdb/long_rows.hpp), and those
+/// of runs (lmdb/run_tables.hpp). On disk: never reuse.
+inline constexpr std::array table_names{"range", "data", "lock", "txn", "store", "long data", "long lock", "long txn", "manifest", "pieces"};
+static_assert(table_names.size() == 2 * env::table_count + 2);
 using Trees = std::array<Tree, table_names.size()>;
 
 /// bad_data: what was read is not what was written.
@@ -58,6 +58,8 @@ class Environment {
   static constexpr size_t store_table() { return env::table_count; }
   /// Of a table's rows with long keys. Table `range` has none.
   static constexpr size_t long_table(size_t table) { return table + env::table_count; }
+  static constexpr size_t manifest_table() { return table_names.size() - 2; }
+  static constexpr size_t piece_table() { return table_names.size() - 1; }
 
  private:
   Environment() = default;

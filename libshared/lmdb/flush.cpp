@@ -55,7 +55,7 @@ FlushJob::FlushJob(FlushContext& context, std::shared_ptr<const Memtable> memtab
     : context_{context}, memtable_{std::move(memtable)}, point_{std::move(point)}, slice_{slice},
       sliced_{is_large()}, place_{start_of(0)} {}
 
-bool FlushJob::is_large() const { return slice_.ops != 0 && memtable_->size() > slice_.ops; }
+bool FlushJob::is_large() const { return slice_.divides(memtable_->size()); }
 
 FlushJob::Place FlushJob::start_of(size_t table) const {
   if (table == row_tables.size()) return {table, {}};
@@ -133,7 +133,8 @@ Result<bool> FlushJob::attempt() {
   {
     auto txn = WriteTxn::begin(context_.env);
     if (!txn) return std::unexpected(txn.error());
-    done = write_slice(*txn);
+    if (first_write_ && !has_begun_) done = first_write_(*txn);
+    if (done) done = write_slice(*txn);
     if (done) done = finish_slice(*txn, place_.table == row_tables.size());
   }
   if (!done) {

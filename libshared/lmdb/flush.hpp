@@ -51,13 +51,17 @@ class FlushJob final : public Flush {
   struct Slice {
     size_t ops = 0;
     size_t pages = 0;
+
+    bool divides(size_t keys) const { return ops != 0 && keys > ops; }
   };
   FlushJob(FlushContext& context, std::shared_ptr<const Memtable> memtable, FlushPoint point, const Slice& slice);
+  /// `write` becomes a part of the first transaction.
+  void begin_with(std::function<Result<void>(WriteTxn&)> write) { first_write_ = std::move(write); }
 
   Result<bool> step() override;
   bool has_begun() const override { return has_begun_; }
-  bool done() const { return done_; }        // to the core, once the flusher has told it so
-  bool sliced() const { return sliced_; }
+  bool done() const override { return done_; }
+  bool sliced() const override { return sliced_; }
 
  private:
   /// The next operation. Range records come last: they move the applied indexes.
@@ -83,6 +87,7 @@ class FlushJob final : public Flush {
   const std::shared_ptr<const Memtable> memtable_;
   const FlushPoint point_;
   const Slice slice_;
+  std::function<Result<void>(WriteTxn&)> first_write_;  // may be empty
   bool sliced_;
   std::optional<uint64_t> image_;  // once it is durable: its size
   Place place_;

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "lmdb/record.hpp"
+#include "lmdb/run_loader.hpp"
 #include "lmdb/stopped_store.hpp"
 #include "wal/posix_fs.hpp"
 
@@ -78,10 +79,14 @@ Result<void> Mending::write() {
   for (const auto& [key, value] : (*old)->range_rows())
     if (done) done = copier.put(env::Table::range, key, value);
   for (const env::Table table : {env::Table::data, env::Table::lock, env::Table::txn}) {
+    std::optional<RunLoader> loader;  // a tree of the same rows might not fit on the disk
+    if (table == env::Table::data && (*old)->has_runs()) loader.emplace(*state_);
+    if (done && loader) done = copier.flush();
     (*old)->scan(table, {}, [&](BytesView key, BytesView value) {
-      if (done) done = copier.put(table, key, value);
+      if (done) done = loader ? loader->put(key, value) : copier.put(table, key, value);
       return done.has_value();
     });
+    if (done && loader) done = loader->finish();
     for (auto& span : (*old)->take_lost()) lost_.push_back({table, std::move(span.start), std::move(span.end)});
   }
   (*old)->check_free_pages();

@@ -233,7 +233,8 @@ bool PageCursor::fetch_below(size_t level, uint64_t number, Wanted& wanted) {
 
 [[gnu::noinline]] bool PageCursor::take_long() {
   const uint64_t first = load<uint64_t>(node_.value, 0);
-  const auto value = pages_.read_long(first, node_.number);
+  const auto value = verified_ == LongValues::whole ? pages_.read_long(first, node_.number)
+                                                    : pages_.find_long(first, node_.number, verified_ == LongValues::header);
   if (!value) return lose(tree_.depth - 1U, first);
   node_.value = *value;
   return true;

@@ -12,6 +12,9 @@ namespace ddb::lmdb {
 class BranchCache;
 class Pages;
 
+/// What is read and verified of a value with pages of its own when a cursor comes to it. LMDB needs the header to free it.
+enum class LongValues : uint8_t { whole, header, nothing };
+
 /// Keys and values are those of the map: valid while the snapshot is pinned. A damaged page looks like the end, and is then named by
 /// damaged().
 class PageCursor {
@@ -19,6 +22,8 @@ class PageCursor {
   /// `branches`: of the same snapshot; null: each page is verified each time.
   PageCursor(const Pages& pages, const Tree& tree, BranchCache* branches = nullptr)
       : pages_{pages}, branches_{branches}, tree_{tree} {}
+  /// For values that have checksums of their own.
+  void verify(LongValues what) { verified_ = what; }
 
   bool seek(BytesView key);  // first key >= `key`
   bool first() { return start() && settle(0, tree_.root, false); }
@@ -86,6 +91,7 @@ class PageCursor {
   const char* next_leaf_ = nullptr;  // where next() is likely to go on; only a hint for the processor's cache
   Passed leaves_;
   Passed long_values_;
+  LongValues verified_ = LongValues::whole;
   bool placed_ = false;
   bool valid_ = false;
   size_t damaged_level_ = 0;

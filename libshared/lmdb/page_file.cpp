@@ -81,6 +81,21 @@ void PageFile::scan(const std::string& table, BytesView start, BytesView end, co
   scan(found->second, {.start = start, .end = end, .visit = visit});
 }
 
+std::map<Bytes, uint64_t> PageFile::locate_long_values(const std::string& table) {
+  std::map<Bytes, uint64_t> offsets;
+  const Visit pass = [](BytesView, BytesView) { return true; };
+  if (const auto found = tables_.find(table); found != tables_.end()) scan(found->second, {.start = {}, .end = {}, .visit = pass, .offsets = &offsets});
+  return offsets;
+}
+
+/// Behind a damaged header the value may still be sound.
+uint64_t PageFile::locate_long_value(uint64_t first, uint64_t size) {
+  const uint64_t pages = pages_of_long_value(size, head_.page_bytes), offset = first * head_.page_bytes;
+  if (!claim(first, pages) || !is_long_header(read(offset, page_header_bytes).value_or(Bytes{}), first, pages))
+    complain(first, "does not begin a long value, as it should");
+  return offset + page_header_bytes;
+}
+
 void PageFile::scan(const Tree& tree, Scan scan) {
   if (tree.root == no_page) return;
   if (tree.depth == 0 || tree.depth > depth_max) return complain(tree.root, "hangs on a damaged tree");
@@ -130,6 +145,8 @@ bool PageFile::give(Scan& scan, uint64_t number, const std::vector<PageNode>& no
     if (!scan.end.empty() && node.key >= scan.end) return true;
     if ((node.flags & elsewhere) == 0) {
       if (!scan.visit(node.key, node.value)) return false;
+    } else if (scan.offsets != nullptr) {
+      scan.offsets->emplace(node.key, locate_long_value(load<uint64_t>(node.value, 0), node.number));
     } else if (const auto value = read_long_value(load<uint64_t>(node.value, 0), node.number)) {
       if (!scan.visit(node.key, *value)) return false;
     } else {

@@ -30,6 +30,10 @@ class PageFile {
   /// The rows of a table in [start, end), in order; an empty end means no bound. Whatever is read twice is taken for damage:
   /// each row once.
   void scan(const std::string& table, BytesView start, BytesView end, const Visit& visit);
+  /// Instead of scan(), for a table whose values have pages and checksums of their own: the offset of each in the file, by its key.
+  std::map<Bytes, uint64_t> locate_long_values(const std::string& table);
+  /// Unverified bytes of the file; fewer at its end.
+  Result<Bytes> read(uint64_t offset, size_t size) const { return file_->read(offset, size); }
   bool has(const std::string& table) const { return tables_.contains(table); }
   /// Of pages in use, those that LMDB is about to use for something else. To be asked once all tables have been scanned.
   void check_free_pages();
@@ -50,6 +54,7 @@ class PageFile {
     bool ordered = true;
     const Visit& visit;
     uint64_t rows = 0;
+    std::map<Bytes, uint64_t>* offsets = nullptr;  // gets those of long values, which are not read then
   };
 
   PageFile(std::unique_ptr<env::File> file, Complain complain, Bytes sums)
@@ -64,6 +69,7 @@ class PageFile {
   bool descend(Scan& scan, const std::vector<PageNode>& nodes, unsigned depth, BytesView low, BytesView high);
   bool give(Scan& scan, uint64_t number, const std::vector<PageNode>& nodes);
   std::optional<Bytes> read_page(uint64_t number, uint16_t kind);
+  uint64_t locate_long_value(uint64_t first, uint64_t size);
   std::optional<Bytes> read_long_value(uint64_t first, uint64_t size);
   std::optional<std::vector<PageNode>> nodes_of(BytesView page, bool leaf) const;
   bool claim(uint64_t first, uint64_t pages);

@@ -47,6 +47,14 @@ Int load(BytesView from, size_t offset) {
 /// Of a page, or of all those of a long value: see lmdb/pages.hpp. Never zero.
 inline uint32_t page_sum(BytesView bytes) { return std::max(codec::crc32c(bytes), 1U); }
 
+inline uint64_t pages_of_long_value(uint64_t size, size_t page_bytes) { return (page_header_bytes + size - 1) / page_bytes + 1; }
+
+/// Whether `header` is that of a long value that has exactly `pages` pages from number `first` on.
+inline bool is_long_header(BytesView header, uint64_t first, uint64_t pages) {
+  return header.size() >= page_header_bytes && load<uint64_t>(header, 0) == first &&
+         load<uint16_t>(header, 10) == overflow_page && load<uint32_t>(header, 12) == pages;
+}
+
 struct Tree {
   uint16_t depth = 0;
   uint64_t rows = 0;

@@ -155,7 +155,9 @@ void Pages::read_ahead(uint64_t first, uint64_t count) const {
   if (first < all) prefetch({at(first).data(), std::min(count, all - first) * page_bytes_});
 }
 
-bool Pages::is_in_memory(uint64_t number) const { return number >= pages_.load(std::memory_order_relaxed) || is_resident(at(number)); }
+bool Pages::is_in_memory(uint64_t number) const {
+  return number >= pages_.load(std::memory_order_relaxed) || is_resident(at(number));
+}
 
 /// Of a long value, over all its pages: only the first has a header.
 uint32_t Pages::sum_of(uint64_t number) const {
@@ -181,7 +183,8 @@ bool Pages::is_whole(uint64_t number, uint16_t kind) const {
 std::optional<BytesView> Pages::read(uint64_t number, uint16_t kind) const {
   if (number < 2 || !is_there(number)) return std::nullopt;
   require_resident(at(number));
-  if (number < known_.load(std::memory_order_relaxed)) require_resident({reinterpret_cast<const char*>(sums_ + number), sizeof *sums_});
+  if (number < known_.load(std::memory_order_relaxed))
+    require_resident({reinterpret_cast<const char*>(sums_ + number), sizeof *sums_});
   const uint32_t expected = sum(number);
   const BytesView page = at(number);
   const bool sound = expected == 0 ? is_whole(number, kind) : expected == sum_of(number) && load<uint16_t>(page, 10) == kind;
@@ -193,6 +196,13 @@ std::optional<BytesView> Pages::read_long(uint64_t first, size_t size) const {
   const auto page = read(first, overflow_page);
   if (!page || page_header_bytes + size > load<uint32_t>(*page, 12) * page_bytes_) return std::nullopt;
   return BytesView{page->data() + page_header_bytes, size};
+}
+
+std::optional<BytesView> Pages::find_long(uint64_t first, size_t size, bool verifies_header) const {
+  const uint64_t pages = pages_of_long_value(size, page_bytes_);
+  if (first < 2 || !is_there(first) || !is_there(first + pages - 1)) return std::nullopt;
+  if (verifies_header && !is_long_header(at(first), first, pages)) return std::nullopt;
+  return BytesView{at(first).data() + page_header_bytes, size};
 }
 
 /// LMDB writes the page with the names of tables in any case.

@@ -48,6 +48,8 @@ class Pages {
   /// nullopt: it is not what was written.
   std::optional<BytesView> read(uint64_t number, uint16_t kind) const;
   std::optional<BytesView> read_long(uint64_t first, size_t size) const;
+  /// As read_long() of a value that was never overwritten, but reads and verifies at most its header.
+  std::optional<BytesView> find_long(uint64_t first, size_t size, bool verifies_header) const;
 
   /// The kernel reads no page but the one that is touched: it would read a megabyte for each row of a store that is larger than
   /// memory. Whoever knows what comes next says so here; the disk begins to read, and this returns. Any numbers will do.

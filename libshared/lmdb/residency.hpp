@@ -100,6 +100,7 @@ class MissableCursor final : public env::Cursor {
   bool valid() const override { return valid_; }
   BytesView key() const override { return inner_.key(); }
   BytesView value() const override { return inner_.value(); }
+  Inner& inner() { return inner_; }
 
  private:
   bool step(const auto& move) {

@@ -7,6 +7,8 @@
 
 #include "env/random.hpp"
 #include "lmdb/long_rows.hpp"
+#include "lmdb/residency.hpp"
+#include "lmdb/run_sampler.hpp"
 
 namespace ddb::lmdb {
 
@@ -36,23 +38,33 @@ class Sampler {
           const std::function<void(const SampledRow&)>& visit)
       : state_{state}, pages_{state.pages()}, memtables_{memtables}, request_{request}, visit_{visit}, random_{request.seed} {}
 
-  Result<Sampled> run() {
-    const env::KeySpan keys{request_.span.start, request_.span.end};
+  Result<Sampled> run(RunView* runs) {
+    if (runs != nullptr) runs_.emplace(*runs, request_, [this](const SampledRow& row) { offer(row, memtables_.size()); });
+    const auto in_tree = runs_ ? runs_->tree_span() : env::KeySpan{request_.span.start, request_.span.end};
+    if (in_tree && !visit_tree(*in_tree)) return Sampled::later;
+    if (damaged_ != 0) return damaged_page(damaged_);
+    auto of_runs = runs_ ? runs_->sample() : Sampled::all;
+    if (!of_runs && of_runs.error().code == Code::try_again) throw NotResident{};
+    if (!of_runs) return of_runs;
+    for (size_t i = 0; i < memtables_.size(); ++i)
+      if (memtables_[i] != nullptr) visit_memtable(i);
+    return is_thinned_ ? Sampled::some : *of_runs;
+  }
+
+ private:
+  /// False: it has visited nothing, and asked the disk for leaves.
+  bool visit_tree(const env::KeySpan& keys) {
     const size_t table = Environment::table(request_.span.table);
     const Tree none;
     const auto leaves = draw_leaves(state_.tree(table), keys);
     const auto long_leaves = draw_leaves(
         request_.span.table == env::Table::range ? none : state_.tree(Environment::long_table(table)), places_of(keys));
-    if (!request_.waits && !fetch(leaves) && damaged_ == 0) return Sampled::later;
+    if (!request_.waits && !fetch(leaves) && damaged_ == 0) return false;
     for (const Draw& leaf : leaves) visit_leaf(leaf, false);
     for (const Draw& leaf : long_leaves) visit_leaf(leaf, true);
-    if (damaged_ != 0) return damaged_page(damaged_);
-    for (size_t i = 0; i < memtables_.size(); ++i)
-      if (memtables_[i] != nullptr) visit_memtable(i);
-    return is_thinned_ ? Sampled::some : Sampled::all;
+    return true;
   }
 
- private:
   struct Draw {
     uint64_t page = 0;
     double weight = 1;
@@ -150,7 +162,9 @@ class Sampler {
       row.is_newest = !is_same_row(std::exchange(before, row.key), row.key);
       row.weight = leaf.weight;
       const env::TableSpan& span = request_.span;
-      if (row.key >= span.start && (span.end.empty() || row.key < span.end)) offer(row, memtables_.size());
+      if (row.key < span.start || (!span.end.empty() && row.key >= span.end)) continue;
+      if (runs_) runs_->offer_of_tree(row);
+      else offer(row, memtables_.size());
     }
   }
 
@@ -195,6 +209,7 @@ class Sampler {
   const std::array<const Memtable*, 2> memtables_;
   const SampleRequest& request_;
   const std::function<void(const SampledRow&)>& visit_;
+  std::optional<RunSampler> runs_;
   Random random_;
   bool is_thinned_ = false;
   uint64_t damaged_ = 0;  // number of a page
@@ -202,9 +217,9 @@ class Sampler {
 
 }  // namespace
 
-Result<Sampled> sample_rows(const ReadTxn& state, std::array<const Memtable*, 2> memtables, const SampleRequest& request,
-                            const std::function<void(const SampledRow&)>& visit) {
-  return Sampler{state, memtables, request, visit}.run();
+Result<Sampled> sample_rows(const ReadTxn& state, RunView* runs, std::array<const Memtable*, 2> memtables,
+                            const SampleRequest& request, const std::function<void(const SampledRow&)>& visit) {
+  return Sampler{state, memtables, request, visit}.run(runs);
 }
 
 }  // namespace ddb::lmdb

@@ -9,11 +9,12 @@
 #include "lmdb/engine.hpp"
 #include "lmdb/environment.hpp"
 #include "lmdb/memtable.hpp"
+#include "lmdb/run_view.hpp"
 
 namespace ddb::lmdb {
 
-/// As Engine::sample(). `memtables`: newest first; either may be null.
-Result<Sampled> sample_rows(const ReadTxn& state, std::array<const Memtable*, 2> memtables, const SampleRequest& request,
-                            const std::function<void(const SampledRow&)>& visit);
+/// As Engine::sample(). `memtables`: newest first; either may be null. `runs`: of the table; null: it has none.
+Result<Sampled> sample_rows(const ReadTxn& state, RunView* runs, std::array<const Memtable*, 2> memtables,
+                            const SampleRequest& request, const std::function<void(const SampledRow&)>& visit);
 
 }  // namespace ddb::lmdb

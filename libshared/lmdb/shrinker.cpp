@@ -101,6 +101,12 @@ void Shrinker::follow(const Memtable& flushed) {
   if (const auto done = copy_->follow(flushed); !done) end(explain_short_write(done.error(), files_, directory_));
 }
 
+void Shrinker::follow_pieces(size_t added_bytes, std::span<const Bytes> erased) {
+  if (!copy_) return;
+  owed_bytes_ += added_bytes + added_bytes / 2;
+  if (const auto done = copy_->follow_pieces(erased); !done) end(explain_short_write(done.error(), files_, directory_));
+}
+
 void Shrinker::make_way() {
   if (copy_) end(no_room_for_copy(directory_));
   if (old_state_) close_old_state();

@@ -31,6 +31,8 @@ class Shrinker {
 
   /// A flush has written this memtable to the state.
   void follow(const Memtable& flushed);
+  /// A flush or a merge has added pieces of runs to the state, and erased those with these keys.
+  void follow_pieces(size_t added_bytes, std::span<const Bytes> erased);
   /// The log or a flush needs the space of the copy.
   void make_way();
 

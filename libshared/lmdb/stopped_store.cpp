@@ -40,7 +40,7 @@ Result<void> StoppedStore::load(PageFile::Complain complain, bool strict) {
     if (!read) return std::unexpected(read.error());
     sums = *std::move(read);
   }
-  auto pages = PageFile::open(*std::move(file), std::move(complain), std::move(sums));
+  auto pages = PageFile::open(*std::move(file), complain, std::move(sums));
   if (!pages && pages.error().code == Code::bad_data) return fail(Code::bad_data, path + " " + pages.error().message, rebuild_hint);
   if (!pages) return std::unexpected(pages.error());
   pages_ = std::move(*pages);
@@ -65,15 +65,22 @@ Result<void> StoppedStore::load(PageFile::Complain complain, bool strict) {
     range_rows_.emplace(key, value);
     return true;
   });
+  runs_ = StoppedRuns::open(*pages_, std::move(complain));
   return {};
 }
 
 void StoppedStore::scan(env::Table table, const env::KeySpan& span, const PageFile::Visit& visit) {
+  const auto of_tree = [&](const PageFile::Visit& row) { return scan_tree(table, span, row); };
+  std::ranges::move(table == env::Table::data && runs_ ? runs_->scan(span, of_tree, visit) : of_tree(visit), std::back_inserter(lost_));
+}
+
+/// Returns the spans that are lost.
+std::vector<env::KeySpan> StoppedStore::scan_tree(env::Table table, const env::KeySpan& span, const PageFile::Visit& visit) {
   const size_t tree = Environment::table(table), beside = Environment::long_table(tree);
   const auto read = [&](const PageFile::Visit& row) { pages_->scan(table_names[tree], span.start, span.end, row); };
   const bool more = scan(table, span, false, read, visit);
-  std::ranges::move(pages_->take_lost(), std::back_inserter(lost_));
-  if (!more || table == env::Table::range) return;
+  std::vector<env::KeySpan> lost = pages_->take_lost();
+  if (!more || table == env::Table::range) return lost;
   const auto read_long = [&](const PageFile::Visit& row) {
     if (!pages_->has(table_names[beside])) return;  // an earlier version wrote it
     const env::KeySpan places = places_of(span);
@@ -83,7 +90,8 @@ void StoppedStore::scan(env::Table table, const env::KeySpan& span, const PageFi
     });
   };
   scan(table, span, true, read_long, visit);
-  for (const env::KeySpan& places : pages_->take_lost()) lost_.push_back(keys_at(places));
+  for (const env::KeySpan& places : pages_->take_lost()) lost.push_back(keys_at(places));
+  return lost;
 }
 
 /// Of one kind of keys, long or short: `read` gives those that lie in LMDB, in order. False: enough.

@@ -13,6 +13,7 @@
 #include "lmdb/memtable.hpp"
 #include "lmdb/page_file.hpp"
 #include "lmdb/record.hpp"
+#include "lmdb/stopped_runs.hpp"
 #include "wal/recovery.hpp"
 
 namespace ddb::lmdb {
@@ -26,10 +27,11 @@ class StoppedStore {
 
   /// With an image: a flush was cut short. What follows has it whole (A2).
   const StoreRecord& record() const { return record_; }
+  bool has_runs() const { return runs_ != nullptr; }
 
   /// Table `range`, which is small.
   const std::map<Bytes, Bytes, std::less<>>& range_rows() const { return range_rows_; }
-  /// Another table's rows of a span, each once, as PageFile::scan. In order, but for those with long keys (lmdb/long_rows.hpp), which come
+  /// Another table's rows of a span, each once, as PageFile::scan. In order, but for those with long keys (lmdb/long_rows.hpp), which may come
   /// last, in order.
   void scan(env::Table table, const env::KeySpan& span, const PageFile::Visit& visit);
   /// After every table has been scanned whole.
@@ -42,12 +44,14 @@ class StoppedStore {
  private:
   StoppedStore() = default;
   Result<void> load(PageFile::Complain complain, bool strict);
+  std::vector<env::KeySpan> scan_tree(env::Table table, const env::KeySpan& span, const PageFile::Visit& visit);
   bool scan(env::Table table, const env::KeySpan& span, bool long_keys, const std::function<void(const PageFile::Visit&)>& read,
             const PageFile::Visit& visit) const;
 
   std::string directory_;
   std::unique_ptr<env::DirectoryLock> lock_;
   std::unique_ptr<PageFile> pages_;
+  std::unique_ptr<StoppedRuns> runs_;  // may be null
   StoreRecord record_;
   Memtable flushing_;  // of the flush that was cut short
   std::map<Bytes, Bytes, std::less<>> range_rows_;
