@@ -153,6 +153,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
 
   bool has_unflushed() const { return turn_.unflushed; }
   bool wants_flush() const { return turn_.wants_flush; }  // now, rather than in its time
+  /// UP1: what may be written; nullopt: the oracle has not said.
+  std::optional<uint32_t> cluster_level() const override { return lease_.level(); }
 
  private:
   Store(const StoreOptions& options, const StoreIdentity& identity, env::State& state, env::SnapshotFiles& files,
@@ -170,7 +172,6 @@ class Store final : private ReplicaContext, private SnapshotHost {
   std::optional<uint32_t> level_of(StoreId store) const override {
     return is_here(store) ? std::optional{identity_.knows} : quiescence_.peers().level_of(store);
   }
-  std::optional<uint32_t> cluster_level() const override { return lease_.level(); }
   Incarnation incarnation_of(StoreId store) const override { return store ? quiescence_.peers().incarnation_of(store) : identity_.incarnation; }
   void tell(const Replica& from, ReplicaId to, proto::PeerBody body) override { outbox_.send(from, to, std::move(body)); }
   const Allowance& allowance() const override { return collection_.allowance(); }

@@ -24,6 +24,13 @@ bool LayerSource::may_hold(const Probe& probe) {
   return false;
 }
 
+void LayerSource::seek_newer(BytesView key, uint64_t timestamp) {
+  const auto slices = layer_.within(key, end_);
+  const auto newer = std::ranges::find_if(slices, [&](const SlicePtr& one) { return one->run.newest > timestamp; });
+  if (newer == slices.end()) stand_at({});
+  else seek(std::max<BytesView>(key, (*newer)->keys.start));
+}
+
 void LayerSource::next() {
   if (index_) ++entry_number_;
   else tree_->next();
@@ -126,7 +133,10 @@ bool LayerSource::open(size_t number) {
 
 bool LayerSource::load(uint32_t block, bool is_forward) {
   if (block_ && block == block_number_) return true;
-  const bool is_scanned = scans_ && (!block_ || block == (is_forward ? block_number_ + 1 : block_number_ - 1));
+  const uint32_t first = is_forward ? slice().first_block : slice().end_block - 1;
+  const uint32_t following = is_forward ? block_number_ + 1 : block_number_ - 1;
+  streak_ = block == (block_ ? following : first) ? streak_ + 1 : 0;
+  const bool is_scanned = streak_ > scan_blocks_min;
   if (is_scanned) read_ahead(block, is_forward);
   block_.reset();
   block_number_ = block;

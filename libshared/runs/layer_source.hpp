@@ -13,12 +13,15 @@ class LayerSource final : public Source {
 
   void seek(BytesView key) override { first_from(layer_.slices_before(key), key); }
   void seek_before(BytesView key) override { last_before(layer_.within({}, key).size(), key); }
+  void seek_newer(BytesView key, uint64_t timestamp) override;
   void next() override;
   void prev() override;
   bool may_hold(const Probe& probe) override;
-  void expect_scan() override { scans_ = true; }
+  void expect_scan() override { streak_ = scan_blocks_min; }
 
  private:
+  static constexpr size_t scan_blocks_min = 6;
+
   /// The outcome of a move within one slice.
   enum class Move : uint8_t { arrived, left_slice, failed };
 
@@ -40,7 +43,7 @@ class LayerSource final : public Source {
   Reader& reader_;
   const Layer& layer_;
   const BytesView end_;
-  bool scans_ = false;
+  size_t streak_ = 0;  // of blocks that were loaded one after the other
   size_t slice_ = 0;
   std::unique_ptr<Source> tree_;             // once a slice of the tree was met
   std::shared_ptr<const BlockIndex> index_;  // of the slice; null: not loaded, or it is of the tree

@@ -1,5 +1,7 @@
 #include "runs/merge_cursor.hpp"
 
+#include <algorithm>
+
 #include "base/assert.hpp"
 #include "base/below.hpp"
 #include "base/rule.hpp"
@@ -65,6 +67,15 @@ bool MergeCursor::seek_version(BytesView key) {
     if (!entry().is_mark || !DDB_KEEPS("LS1.lookup")) probe.oldest = timestamp_of(entry().key);
   }
   return settle();
+}
+
+bool MergeCursor::seek_newer(BytesView key, uint64_t timestamp) {
+  key = begin(Mode::forward, key);
+  for (size_t age = 0; age < sources_.size(); ++age) {
+    sources_[age]->seek_newer(key, timestamp);
+    enlist(age);
+  }
+  return status_ && valid() ? seek(std::max(key, stem_of(entry().key))) : stop();
 }
 
 bool MergeCursor::find(BytesView key) {

@@ -31,6 +31,7 @@ class MergeCursor final : public env::Cursor {
   bool seek(BytesView key) override;
   bool seek_before(BytesView key) override;
   bool seek_version(BytesView key) override;
+  bool seek_newer(BytesView key, uint64_t timestamp);
   /// Goes to the row with exactly this key. False: there is none.
   bool find(BytesView key);
   bool next() override;

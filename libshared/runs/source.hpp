@@ -26,6 +26,8 @@ class Source {
   virtual void seek_before(BytesView key) = 0;  // to the last key < `key`, which is not empty
   virtual void next() = 0;                      // only after seek() or next()
   virtual void prev() = 0;                      // only after seek_before() or prev()
+  /// As seek(), but may pass entries whose timestamps are not above the given one. Only a seek may follow.
+  virtual void seek_newer(BytesView key, uint64_t /*timestamp*/) { seek(key); }
   /// False if it has no such version, or has failed. Cheaper than a seek.
   virtual bool may_hold(const Probe&) { return true; }
   /// Many more steps are likely to follow.

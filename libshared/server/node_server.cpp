@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "base/memory_budget.hpp"
 #include "base/overloaded.hpp"
 #include "client/cleaner.hpp"
 #include "client/oracle_check.hpp"
@@ -29,6 +30,7 @@
 #include "server/mend_store.hpp"
 #include "server/peers.hpp"
 #include "server/request_queue.hpp"
+#include "server/run_options.hpp"
 #include "server/space_meter.hpp"
 #include "server/store_host.hpp"
 #include "server/store_metrics.hpp"
@@ -68,6 +70,7 @@ Result<std::unique_ptr<NodeServer>> NodeServer::open(net::Loop& loop, const Node
   lmdb::StoreOptions disk = options.disk;
   if (options.is_watched && !disk.fatal) disk.fatal = [](const Error& error) { throw Failure{error}; };
   disk.knows = known_level();
+  disk.runs = run_options(MemoryBudget::of_process().limit());
   auto store = lmdb::Engine::open(options.directory, disk);
   if (!store) return std::unexpected(store.error());
   node->store_ = std::move(*store);
@@ -346,6 +349,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   options.core.seed = net::entropy();
   options.core.wall_clock = net::open_wall_clock(loop_);
   options.knows = known_level();
+  if (has_small_runs()) options.flush_interval = std::chrono::seconds{1};
   const auto needs = std::make_shared<uint32_t>(0);
   options.needs = [needs] { return *needs; };
   range::DataOptions data;

@@ -325,6 +325,7 @@ void StoreHost::maybe_flush(Instant now) {
   const replica::Checkpoint earlier = std::exchange(checkpoint_, core_->checkpoint(records));
   if (owed_) checkpoint_.include(earlier);
   store_->state().apply(records);
+  if (core_->cluster_level() >= lmdb::level_of_runs) store_->allow_runs();  // LS10
   flush_ = store_->cut({synced_, checkpoint_.for_log()});
   flusher_.start([this, flush = flush_] {
     const auto follow = [this] { loop_.post(guarded([this] { store_->follow(); })); };
@@ -363,10 +364,10 @@ void StoreHost::maintain(Instant now) {
     loop_.post(guarded([this, began = now, space] {
       flushing_ = false;
       maintained(space);
-      // A12: the disk is the log's for as long as the last step took.
-      const bool shrinks = !stopped_ && store_->shrink_status().is_running;
-      if (shrinks) next_maintain_ = net::Loop::now() + std::min(net::Loop::now() - began, rest_max);
-      if (!ample_ || shrinks) turn_soon();  // a flush may have become due
+      // A12, LS8: the disk is the log's for as long as the last step took.
+      const bool goes_on = !stopped_ && (store_->shrink_status().is_running || store_->is_merging());
+      if (goes_on) next_maintain_ = net::Loop::now() + std::min(net::Loop::now() - began, rest_max);
+      if (!ample_ || goes_on) turn_soon();  // a flush may have become due
     }));
   });
 }
@@ -392,7 +393,7 @@ void StoreHost::flushed(const Result<void>& done) {
   store_->finish(*flush_);
   core_->flushed(checkpoint_, net::Loop::now());
   trim_after_ = net::Loop::now() + calm;
-  next_maintain_ = std::min(next_maintain_, *trim_after_);
+  next_maintain_ = store_->is_merging() ? Instant{} : std::min(next_maintain_, *trim_after_);
   core_->rewrite(store_->log().pins(options_.segments_max));
   // The generation is freed by the flusher: that takes milliseconds.
   flusher_.start([this, flush = std::exchange(flush_, nullptr)]() mutable {

@@ -19,16 +19,17 @@ constexpr BytesView applied_key = "applied";
 
 lmdb::StoreOptions options_with(uint32_t slice_ops) {
   return {.log = {.segment_bytes = 4 * wal::block_bytes, .spares = 1}, .map_bytes = 1 << 26, .slice_ops = slice_ops, .slice_pages = 0,
-          .reserve_bytes = 0, .fatal = {}};
+          .reserve_bytes = 0, .fatal = {}, .runs = {.from_bytes = 0, .sizes = {.block = 256, .piece = 4080, .run = 4080}}};
 }
 
 using Rows = std::map<Bytes, Bytes>;
 
 /// What one process or several in turn did to a store. Entry i sets or erases one row.
 struct World {
-  explicit World(uint32_t slices) : slice_ops{slices} { std::filesystem::create_directory(scratch.path() + "/state"); }
+  World(uint32_t slices, bool runs) : slice_ops{slices}, has_runs{runs} { std::filesystem::create_directory(scratch.path() + "/state"); }
 
   const uint32_t slice_ops;
+  const bool has_runs;  // from the second flush on
   test::Scratch scratch;
   SimFs disk;
   std::vector<Rows> history{{}};  // after entry i, of all that were ever begun
@@ -148,6 +149,7 @@ class Session {
       if (random.one_in(2) && !append(random)) return false;  // life goes on during a flush
     }
     store_->finish(*job);
+    if (world_.has_runs) store_->allow_runs();
     return store_->maintain().has_value();
   }
 
@@ -165,8 +167,8 @@ uint64_t live(World& world, uint64_t seed) {
   return world.disk.operations();
 }
 
-void stop_everywhere(uint64_t seed, uint32_t slice_ops) {
-  World whole{slice_ops};
+void stop_everywhere(uint64_t seed, uint32_t slice_ops, bool has_runs = false) {
+  World whole{slice_ops, has_runs};
   const uint64_t operations = live(whole, seed);
   REQUIRE(operations > 40);
   for (uint64_t stop = 1; stop <= operations; ++stop) {
@@ -174,7 +176,7 @@ void stop_everywhere(uint64_t seed, uint32_t slice_ops) {
       CAPTURE(seed);
       CAPTURE(stop);
       CAPTURE(static_cast<int>(how));
-      World world{slice_ops};
+      World world{slice_ops, has_runs};
       world.disk.stop_after = stop;
       live(world, seed);
       Random random{seed + stop};
@@ -204,3 +206,5 @@ TEST_CASE("the same with flushes in slices: a store found between two has all of
   stop_everywhere(3, 2);
   stop_everywhere(4, 3);
 }
+
+TEST_CASE("the same with runs (LS2)") { stop_everywhere(3, 0, true); }

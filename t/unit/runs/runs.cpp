@@ -111,6 +111,19 @@ TEST_CASE("a lookup finds the version below one that a mark hides (LS1)") {
   CHECK(cursor->key() == key_of(0, 1));
 }
 
+TEST_CASE("a search for changes reads only the runs that have later timestamps, up to the first change") {
+  Table table;
+  table.add_layer(8000, 1);
+  table.add_layer(10, 5);
+  const auto cursor = table.cursor();
+  CHECK_FALSE(cursor->seek_newer({}, 5));
+  CHECK_FALSE(cursor->seek_newer(key_of(9, 0), 4));
+  CHECK(table.block_reads == 0);
+  REQUIRE(cursor->seek_newer(key_of(3, 0), 4));
+  CHECK(cursor->key() == key_of(4, 5));
+  CHECK((cursor->next() && cursor->key() == key_of(4, 1)));
+}
+
 TEST_CASE("a cold seek asks for the bytes of all layers at once, and can be repeated; a scan reads ahead") {
   Table table;
   for (uint64_t timestamp = 1; timestamp <= 3; ++timestamp) table.add_layer(4000, timestamp);
