@@ -99,6 +99,8 @@ class Cursor {
   virtual bool valid() const = 0;
   virtual BytesView key() const = 0;    // until the cursor moves
   virtual BytesView value() const = 0;  // until the cursor moves
+  /// Of table `data`: as seek(), but may pass user keys that have no version above the timestamp. Runs know that without a read.
+  virtual bool seek_newer(BytesView key, uint64_t /*timestamp*/) { return seek(key); }
 };
 
 /// All that has been applied so far. One thread: the core's.

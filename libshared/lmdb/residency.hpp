@@ -92,6 +92,9 @@ class MissableCursor final : public env::Cursor {
   bool seek_version(BytesView key) override {
     return valid_ = unless_missed([&] { return inner_.seek_version(key); });
   }
+  bool seek_newer(BytesView key, uint64_t timestamp) override {
+    return valid_ = unless_missed([&] { return inner_.seek_newer(key, timestamp); });
+  }
   bool next() override {
     return step([this] { return inner_.next(); });
   }

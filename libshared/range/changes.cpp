@@ -12,6 +12,7 @@ namespace ddb::range {
 namespace {
 
 constexpr size_t version_overhead_bytes = 16;
+constexpr uint32_t keys_between_skips = 128;  // an attempt to skip unchanged keys costs as much as dozens of steps
 
 /// Gathers the changes of one key after the other until a bound is reached.
 class ChangesPage {
@@ -31,7 +32,7 @@ class ChangesPage {
   /// Of all keys. The newest version of each comes first, and for most keys it tells that there is nothing.
   Result<mvcc::Page> walk(const env::KeySpan& span) {
     const env::KeySpan stored = mvcc::stored_span(span);
-    bool valid = cursor_->seek(stored.start);
+    bool valid = cursor_->seek_newer(stored.start, since_.value);
     while (valid && env::bounds(stored).contains(cursor_->key())) {
       const auto found = mvcc::split_version_key(cursor_->key());
       const Bytes encoded{found ? found->encoded : BytesView{}};
@@ -45,8 +46,10 @@ class ChangesPage {
           continue;
         }
         if (auto added = add(*key); !added) return std::unexpected(added.error());
+      } else if (++seen_ % keys_between_skips == 0) {
+        valid = cursor_->seek_newer(mvcc::version_key(encoded, Timestamp{}), since_.value);
+        continue;
       } else {
-        ++seen_;
         valid = cursor_->next();
         if (!valid || !is_at(encoded)) continue;
       }

@@ -31,7 +31,7 @@ class MergeCursor final : public env::Cursor {
   bool seek(BytesView key) override;
   bool seek_before(BytesView key) override;
   bool seek_version(BytesView key) override;
-  bool seek_newer(BytesView key, uint64_t timestamp);
+  bool seek_newer(BytesView key, uint64_t timestamp) override;
   /// Goes to the row with exactly this key. False: there is none.
   bool find(BytesView key);
   bool next() override;
@@ -40,7 +40,7 @@ class MergeCursor final : public env::Cursor {
   BytesView key() const override { return entry().key; }
   BytesView value() const override { return entry().value; }
 
-  const Entry& entry() const { return order_.front().source->entry(); }
+  const Entry& entry() const { return valid() ? order_.front().source->entry() : no_entry; }
   /// The number of the source that the entry is from, in the order of add().
   size_t source() const { return order_.front().age; }
   /// Of the moves since the last seek, and of that seek.
@@ -56,6 +56,8 @@ class MergeCursor final : public env::Cursor {
     Source* source;
     size_t age;
   };
+
+  static constexpr Entry no_entry{};
 
   BytesView begin(Mode mode, BytesView key);
   void enlist(size_t age);

@@ -183,6 +183,9 @@ struct Store {
       auto at = rows.lower_bound(key);
       const Bytes end = any_key();
       REQUIRE(engine->state().cursor(data, end)->seek(key) == (at != rows.end() && at->first < end));
+      const uint64_t since = random.below(now + 1);
+      const auto newer = std::find_if(at, rows.end(), [&](const auto& row) { return runs::timestamp_of(row.first) > since; });
+      if (newer != rows.end()) REQUIRE((cursor->seek_newer(key, since) && cursor->key() >= key && cursor->key() <= newer->first));
       const uint64_t how = random.below(4);
       bool on = how == 0 ? cursor->seek(key) : how == 1 ? cursor->seek_before(key) : cursor->seek_version(key);
       if (how == 1) at = before(at);
