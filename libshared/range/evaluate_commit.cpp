@@ -61,7 +61,7 @@ struct Written {
 
 /// Whether the table has nothing from the first key to the last: so it is where rows are loaded or added at the end of a table.
 bool are_on_new_ground(env::State& state, env::Table table, const std::vector<env::Write>& writes) {
-  constexpr size_t worth_a_look = 16;
+  const size_t worth_a_look = table == env::Table::data ? 128 : 16;  // a seek reads each layer of runs, a lookup only filters
   if (writes.size() < worth_a_look || !std::ranges::is_sorted(writes, {}, &env::Write::key)) return false;
   const env::KeySpan stored = mvcc::stored_span({writes.front().key, writes.back().key + '\0'});
   return !state.cursor(table, stored.end)->seek(stored.start) && state.misses() == 0;

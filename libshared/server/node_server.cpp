@@ -73,7 +73,7 @@ Result<std::unique_ptr<NodeServer>> NodeServer::open(net::Loop& loop, const Node
   lmdb::StoreOptions disk = options.disk;
   if (options.is_watched && !disk.fatal) disk.fatal = [](const Error& error) { throw Failure{error}; };
   disk.knows = known_level();
-  disk.runs = run_options(MemoryBudget::of_process().limit());
+  disk.runs = run_options(options.memory_bytes());
   auto store = lmdb::Engine::open(options.directory, disk);
   if (!store) return std::unexpected(store.error());
   node->store_ = std::move(*store);

@@ -75,6 +75,7 @@ class StoreHost {
   const DiskFetcher& fetcher() const { return fetcher_; }
 
   lmdb::Room room() const { return store_->room(); }
+  std::vector<runs::LayerFigures> layers() const { return store_->layers(); }
   bool is_short_of_space() const { return !ample_; }
   /// A12: flushes, and begins a shrink unless one is under way.
   void shrink();

@@ -75,6 +75,7 @@ void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::st
   const auto unapplied = [](const ReplicaStatus& one) { return one.commit.value - std::min(one.commit, one.applied).value; };
   add_disk(out, *host, directory, status.full);
   add_disk_waits(out, host->fetcher());
+  out.gauge("ddb_run_layers", "Layers of runs that reads look at; 0 while the rows are in a tree.", host->layers().size());
   out.gauge("ddb_node_id", "The number of this node.", status.node.value);
   out.gauge("ddb_replicas", "Replicas on this node.", all.size());
   out.gauge("ddb_replicas_leading", "Replicas that lead their range.", total(all, is_leader));
