@@ -87,7 +87,7 @@ Result<void> RunFlush::cut_gaps() {
   const auto txn = ReadTxn::begin(context_.env);
   if (!txn) return std::unexpected(txn.error());
   if (before_->generation == 0 && has_tree_rows(*txn)) draft_->add(0, runs::Slice{});  // the whole tree, as the oldest layer
-  RunView view{*txn, draft_->seal()};
+  RunView view{*txn, draft_->next_generation()};
   runs::MergeCursor table{{}};
   view.open(table, std::array{memtable_.get()});
   const auto gaps = runs::find_gaps(*rows_, table, gap_blocks_min * store_.sizes().block);

@@ -30,7 +30,7 @@ Result<void> RunLoader::finish() {
   if (auto done = end_run(); !done) return done;
   auto txn = WriteTxn::begin(env_);
   if (!txn) return std::unexpected(txn.error());
-  auto done = write_change(*txn, runs::change_between({}, *draft_.seal()));
+  auto done = write_change(*txn, runs::change_between({}, *draft_.next_generation()));
   return done ? txn->commit(Durability::late) : done;
 }
 

@@ -40,7 +40,7 @@ runs::Draft RunStore::draft_of(const runs::Manifest& manifest) {
 }
 
 runs::ManifestChange RunStore::prepare(ManifestPtr before, runs::Draft& draft) {
-  std::array both{std::move(before), draft.seal()};
+  std::array both{std::move(before), draft.next_generation()};
   runs::ManifestChange change = runs::change_between(*both[0], *both[1]);
   const std::lock_guard lock{mutex_};
   known_.swap(both);

@@ -62,7 +62,7 @@ Result<void> Draft::cut_layer(Reader& reader, const env::KeySpan& span, Layer& l
   return {};
 }
 
-std::shared_ptr<const Manifest> Draft::seal() {
+std::shared_ptr<const Manifest> Draft::next_generation() {
   manifest_.generation = new_id();
   return std::make_shared<const Manifest>(manifest_);
 }

@@ -26,7 +26,7 @@ class Draft {
   Result<void> cut(Reader& reader, const env::KeySpan& span, const Merge& among = {.newest = UINT64_MAX});
 
   /// Returns the manifest under a new generation.
-  std::shared_ptr<const Manifest> seal();
+  std::shared_ptr<const Manifest> next_generation();
 
  private:
   Result<void> cut_layer(Reader& reader, const env::KeySpan& span, Layer& layer);

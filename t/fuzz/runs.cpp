@@ -43,7 +43,7 @@ std::vector<env::KeyValue> manifest_rows() {
   builder.add({"key", "value"});
   draft.add(1, std::move(builder).finish());
   draft.merges().push_back({1, 1, "key"});
-  return runs::change_between({}, *draft.seal()).put_rows;
+  return runs::change_between({}, *draft.next_generation()).put_rows;
 }
 
 void check_manifest(const Bytes& frame) {

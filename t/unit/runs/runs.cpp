@@ -62,7 +62,8 @@ TEST_CASE("the stored form of a run and its manifest never changes") {
         "2e000000000000000034ae3bbe800000100000000008000000000802200000001000000000000001000000000000000040000000000000"
         "00001000200000000400000000000000011000000000000ad8a88c");
   std::string rows;
-  for (const env::KeyValue& row : change_between({}, *table.draft.seal()).put_rows) rows += to_hex(row.key + row.value);
+  for (const env::KeyValue& row : change_between({}, *table.draft.next_generation()).put_rows)
+    rows += to_hex(row.key + row.value);
   CHECK(rows ==
         "00000000000000009303019000d5748c6400000000000000029802019c01ce0003fff0012e0d0145020028cf0102030405060708cf0102"
         "03040506070892c40f3030303030302efefdfcfbfaf9f8f7c4103030303030322efefdfcfbfaf9f8f7000001002e006efa4dec");
