@@ -29,7 +29,7 @@ struct World {
   World(uint32_t slices, bool runs) : slice_ops{slices}, has_runs{runs} { std::filesystem::create_directory(scratch.path() + "/state"); }
 
   const uint32_t slice_ops;
-  const bool has_runs;  // from the second flush on
+  const bool has_runs;  // from the start: a conversion ends with a shrink, which needs real files
   test::Scratch scratch;
   SimFs disk;
   std::vector<Rows> history{{}};  // after entry i, of all that were ever begun
@@ -80,6 +80,7 @@ class Session {
       return false;
     }
     store_ = std::move(*opened);
+    if (world_.has_runs) store_->allow_runs();
     recover();
     return true;
   }
@@ -149,7 +150,6 @@ class Session {
       if (random.one_in(2) && !append(random)) return false;  // life goes on during a flush
     }
     store_->finish(*job);
-    if (world_.has_runs) store_->allow_runs();
     return store_->maintain().has_value();
   }
 
