@@ -198,6 +198,13 @@ std::optional<BytesView> Pages::read_long(uint64_t first, size_t size) const {
   return BytesView{page->data() + page_header_bytes, size};
 }
 
+std::optional<BytesView> Pages::find_long(uint64_t first, size_t size, bool verifies_header) const {
+  const uint64_t pages = pages_of_long_value(size, page_bytes_);
+  if (first < 2 || !is_there(first) || !is_there(first + pages - 1)) return std::nullopt;
+  if (verifies_header && !is_long_header(at(first), first, pages)) return std::nullopt;
+  return BytesView{at(first).data() + page_header_bytes, size};
+}
+
 /// LMDB writes the page with the names of tables in any case.
 int Pages::sign(MDB_txn* txn) {
   MDB_dbi names = 0;

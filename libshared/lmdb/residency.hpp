@@ -92,6 +92,9 @@ class MissableCursor final : public env::Cursor {
   bool seek_version(BytesView key) override {
     return valid_ = unless_missed([&] { return inner_.seek_version(key); });
   }
+  bool seek_newer(BytesView key, uint64_t timestamp) override {
+    return valid_ = unless_missed([&] { return inner_.seek_newer(key, timestamp); });
+  }
   bool next() override {
     return step([this] { return inner_.next(); });
   }
@@ -101,6 +104,7 @@ class MissableCursor final : public env::Cursor {
   bool valid() const override { return valid_; }
   BytesView key() const override { return inner_.key(); }
   BytesView value() const override { return inner_.value(); }
+  Inner& inner() { return inner_; }
 
  private:
   bool step(const auto& move) {
