@@ -1,10 +1,15 @@
 #include "client/cluster.hpp"
 
+#include <algorithm>
+
+#include "base/memory_budget.hpp"
+
 namespace ddb::client {
 
 ClusterClient::ClusterClient(net::Loop& loop, const ClusterOptions& options)
     : loop_{loop},
       options_{options},
+      read_cache_{std::min<size_t>(32 << 20, MemoryBudget::of_process().limit() / 32)},
       oracle_{loop,
               identity_,
               {.addresses = options.oracles,

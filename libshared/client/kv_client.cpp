@@ -96,6 +96,11 @@ class FiberTxn : public env::KvTxn {
     if (txn_ || to != nullptr) txn().trace(to);
   }
 
+  bool attach(std::shared_ptr<const env::SpilledWrites> more) override {
+    txn().attach(std::move(more));
+    return true;
+  }
+
   Result<Timestamp> commit(std::vector<env::Write> writes) override {
     if (!txn_ && first_ && writes.empty()) return committed_ = first_->since;  // P1
     return await<Timestamp>(scheduler_, [&](Done<Timestamp> done) { txn().commit(std::move(writes), std::move(done)); });

@@ -586,6 +586,11 @@ void Txn::leave(const env::KeySpan& rest) { impl_->scans.leave(rest); }
 
 void Txn::trace(std::vector<env::ReadTrace>* to) { impl_->trace = to; }
 
+void Txn::attach(std::shared_ptr<const env::SpilledWrites> more) {
+  impl_->longest_request = std::max({impl_->longest_request, more->value_bytes_max, txn::Options{}.whole_bytes_max});
+  impl_->coordinator.attach(std::move(more));
+}
+
 void Txn::commit(std::vector<env::Write> writes, Done<Timestamp> done) {
   impl_->scans.leave_all();
   impl_->committed = std::move(done);

@@ -52,6 +52,8 @@ class Txn {
   void leave(const env::KeySpan& rest);
   void trace(std::vector<env::ReadTrace>* to);
   void commit(std::vector<env::Write> writes, Done<Timestamp> done);
+  /// As env::KvTxn::attach().
+  void attach(std::shared_ptr<const env::SpilledWrites> more);
 
   Timestamp read_ts() const;    // zero: nothing was read yet
   uint32_t restarts() const;    // of a commit that had read nothing

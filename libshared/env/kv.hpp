@@ -175,6 +175,8 @@ struct HeldLocks {
   uint32_t requests = 0;  // for locks, so far
 };
 
+struct SpilledWrites;
+
 /// One transaction: reads one snapshot, at read_ts(); remembers every span it read (empty gaps
 /// included) and has them validated at commit, so that it is strictly serializable, unless TxnOptions ask for less.
 /// Its own writes are the caller's to overlay: they reach the store at commit only.
@@ -242,6 +244,8 @@ class KvTxn {
   virtual std::function<Result<Timestamp>()> start_commit(std::vector<Write> writes) {
     return [done = commit(std::move(writes))] { return done; };
   }
+  /// The commit also writes these. It must be given at least one write itself. False: this implementation only commits from memory.
+  virtual bool attach(std::shared_ptr<const SpilledWrites> /*more*/) { return false; }
 };
 
 enum class Isolation : uint8_t {

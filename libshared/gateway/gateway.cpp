@@ -8,6 +8,7 @@
 #include "client/admin_client.hpp"
 #include "client/row_locks.hpp"
 #include "codec/database_keys.hpp"
+#include "gateway/transaction_limit.hpp"
 #include "gateway/writer_turn.hpp"
 #include "keeper/space.hpp"
 #include "policy/locality.hpp"
@@ -164,6 +165,8 @@ Result<std::unique_ptr<sql::Session>> Gateway::with_turns(OpenDatabase& database
 Result<std::unique_ptr<sql::Session>> Gateway::session_without_turns(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options) {
   if (!database.name().empty()) options.open_roles = [this] { return role_catalog(); };
   options.is_adopted = database.is_adopted();
+  if (!transaction_limit()) return std::unexpected(transaction_limit().error());
+  options.transaction_bytes_max = *transaction_limit();
   return numbered(sql::Session::open(kv, database.catalog(), completed(std::move(options))));
 }
 

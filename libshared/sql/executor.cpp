@@ -41,6 +41,13 @@ std::vector<Value> owned_row(const Query& query) {
   return row;
 }
 
+/// What a copy of the value takes in memory.
+size_t owned_bytes(const ValueView& value) {
+  const auto* const text = std::get_if<std::string_view>(&value);
+  const auto* const blob = std::get_if<codec::BlobView>(&value);
+  return sizeof(Value) + (text != nullptr ? text->size() : blob != nullptr ? blob->bytes.size() : 0);
+}
+
 /// The same value, with its bytes in `arena`.
 ValueView kept_in(std::pmr::memory_resource& arena, ValueView value) {
   BytesView* bytes = std::get_if<std::string_view>(&value);
@@ -94,6 +101,16 @@ struct Executor::Functions {
     const Executor& executor = self(context);
     sqlite3_result_int64(context, executor.counters.total_changes + executor.changed_so_far());
   }
+  static void keep(sqlite3_context* context, int count, sqlite3_value** values) {
+    for (int i = 0; i < count; ++i) self(context).now_.kept.push_back(codec::to_owned(view_of(values[i])));
+    sqlite3_result_int(context, 0);
+  }
+  static void encode(sqlite3_context* context, int count, sqlite3_value** values) {
+    std::vector<ValueView> cells;
+    std::transform(values, values + count, std::back_inserter(cells), [](sqlite3_value* one) { return view_of(one); });
+    const Bytes row = codec::encode_row(0, cells);
+    sqlite3_result_blob64(context, row.data(), row.size(), SQLITE_TRANSIENT);
+  }
   static void random(sqlite3_context* context, int, sqlite3_value**) {
     sqlite3_result_int64(context, self(context).random_.next());
   }
@@ -112,13 +129,18 @@ Executor::Executor(env::Kv& kv, Catalog& catalog, const SessionOptions& options)
       deferred_unique_{db_.get()},
       sequences_{db_.get(), catalog.row_ids(), random_},
       triggers_{db_.get()},
-      stages_{db_.get(), catalog.row_ids(), catalog.rowid_floors(), sequences_.drawn(), checks_, deferred_unique_, triggers_},
+      stages_{db_.get(), catalog.row_ids(), catalog.rowid_floors(), sequences_.drawn(), checks_, deferred_unique_, triggers_, spill_, memory_guard_},
       temporary_{db_.get()},
       temporary_keys_{db_.get()},
       planner_{db_.get(), stages_, temporary_, triggers_, options.tells_decimals} {
   const auto may_tell = [this](const Table& table, uint32_t column) { return this->may_tell(table, column); };
   checks_.tell_by(may_tell);
   deferred_unique_.tell_by(may_tell);
+  spill_.yield = [this]() -> Result<void> {
+    if (options_.yield) options_.yield();
+    return is_running() && lock_limits.interrupted ? fail(Code::failed, "interrupted") : Result<void>{};
+  };
+  checks_.spill_by(spill_);
 }
 
 Result<std::shared_ptr<const ListRows>> Executor::sequences() {
@@ -140,13 +162,15 @@ Executor::~Executor() { rollback(); }
 Result<void> Executor::open() {
   // Deleted rows of a stage need no overwriting: the database is in memory.
   if (auto set = db_.run("PRAGMA secure_delete = OFF"); !set) return set;
-  const auto add = [&](const char* name, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
-    sqlite3_create_function_v2(db_.get(), name, 0, SQLITE_UTF8, this, function, nullptr, nullptr, nullptr);
+  const auto add = [&](const char* name, void (*function)(sqlite3_context*, int, sqlite3_value**), int arguments = 0) {
+    sqlite3_create_function_v2(db_.get(), name, arguments, SQLITE_UTF8, this, function, nullptr, nullptr, nullptr);
   };
   add("changes", Functions::changes);
   add("total_changes", Functions::total_changes);
   add("last_insert_rowid", Functions::last_insert_rowid);
   add("random", Functions::random);
+  add(unquote(internal::keep_function).c_str(), Functions::keep, -1);
+  add(unquote(internal::encode_function).c_str(), Functions::encode, -1);
   auto real = Query::prepare(db_.get(), "SELECT CAST(? AS REAL)", true);
   if (!real) return std::unexpected(real.error());
   real_ = *std::move(real);
@@ -182,15 +206,18 @@ Result<void> Executor::open() {
   if (options_.extend) {
     if (auto extended = options_.extend(db_.get()); !extended) return extended;
   }
-  sqlite3_progress_handler(
-      db_.get(), yield_steps,
-      [](void* executor) {
-        const Executor& self = *static_cast<const Executor*>(executor);
-        if (self.options_.yield) self.options_.yield();
-        return self.nests_ && self.is_running() && self.lock_limits.interrupted ? 1 : 0;
-      },
-      this);
+  sqlite3_progress_handler(db_.get(), yield_steps, [](void* self) { return static_cast<Executor*>(self)->is_to_stop() ? 1 : 0; }, this);
   return {};
+}
+
+/// SQLite asks this every yield_steps.
+bool Executor::is_to_stop() {
+  constexpr size_t bytes_per_step = 32;  // a guess, which only decides how often memory is measured
+  if (options_.yield) options_.yield();
+  if (!is_running()) return false;
+  const auto fits = memory_guard_.check(yield_steps * bytes_per_step);
+  if (!fits) stopped_ = fits.error();
+  return !fits || (nests_ && lock_limits.interrupted);
 }
 
 Result<void> Executor::begin(const env::Past& as_of, bool one_statement) {
@@ -208,7 +235,8 @@ Result<void> Executor::begin(const env::Past& as_of, bool one_statement) {
   } else if (auto installed = install(pin->schema()); !installed) {
     return installed;
   }
-  txn_ = std::make_unique<Transaction>(named_ != nullptr ? *named_ : kv_, *std::move(pin), as_of, isolation, lock_limits);
+  txn_ = std::make_unique<Transaction>(named_ != nullptr ? *named_ : kv_, *std::move(pin), as_of, isolation, lock_limits, spill_);
+  memory_guard_.begin_transaction();
   if (role_ != everybody) txn_->ask_before_going_on([this] { return still_permits(); });
   txn_->only_under(under_);
   txn_->mind([this](const InDoubtSchema& doubt) { return minds(doubt); });
@@ -354,6 +382,9 @@ Result<void> Executor::clear_main() {
 
 void Executor::use_mechanisms(Mechanisms on) {
   read_tables_->mechanisms() = on;
+  constexpr size_t few_rows_bytes = 512;
+  spill_.bytes_max = on.has(Mechanism::write_in_memory) ? SpillPolicy{}.bytes_max : few_rows_bytes;
+  checks_.spill_by(spill_);
   if (schema_) planner_.use_schema(*schema_);
 }
 
@@ -507,7 +538,8 @@ SqlResult<void> Executor::commit(bool& still_open, const Draft::EditAccess& edit
     open_draft();
     if (auto edits = draft_->edit_access(edit); !edits) return end(false), std::unexpected(to_sql_error(edits.error()));
   }
-  if (draft_) txn_->forget_rows_without_table(*schema_);
+  if (auto forgotten = draft_ ? txn_->forget_rows_without_table(*schema_) : Result<void>{}; !forgotten)
+    return end(false), std::unexpected(in_words(forgotten.error()));
   const bool defines = draft_ && (draft_->changes() || edit);
   if (auto unique = defines ? check_unfilled_indexes() : SqlResult<void>{}; !unique) {
     still_open = true;
@@ -635,6 +667,12 @@ SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, bool che
   const size_t deferred = triggers_.deferred();
   const bool is_outermost = !is_running();
   auto outcome = is_outermost ? run_outermost(request, sink, check_unique) : run_nested(request, sink);
+  if (stopped_ && !outcome) outcome = std::unexpected(to_sql_error(*stopped_));
+  stopped_.reset();
+  if (auto read = txn_ ? txn_->buffer().status() : Result<void>{}; !read) {
+    outcome = std::unexpected(to_sql_error(read.error()));
+    transaction_lost_ = true;
+  }
   left_changes_ = lasting != lasting_changes_;
   if (!outcome) triggers_.forget_deferred(deferred);
   if (is_outermost && transaction_lost_) rollback();
@@ -696,6 +734,11 @@ SqlError Executor::failure() {
   const auto of_stage = stages_.take_error();
   const auto of_read = read_tables_->take_error();
   const auto of_sequence = sequences_.take_error();
+  // SQLite may have rolled back its own transaction, which has the changes of temporary tables.
+  if ((code == SQLITE_NOMEM || code == SQLITE_FULL) && temporary_.used() && sqlite3_get_autocommit(db_.get()) != 0) transaction_lost_ = true;
+  if (code == SQLITE_NOMEM) error = out_of_memory("a value").error();
+  if (code == SQLITE_FULL) error.hint = "name a directory with room for temporary files in TMPDIR";
+  if (stopped_) return to_sql_error(*std::exchange(stopped_, std::nullopt));
   if (now_.raised) return *std::exchange(now_.raised, std::nullopt);
   if (of_stage) return in_words(*of_stage);
   if (of_sequence) return in_words(*of_sequence);
@@ -776,7 +819,9 @@ SqlResult<bool> Executor::give_rows(const Query& query, RowSink& sink, uint64_t&
     const int rc = query.step();
     if (rc == SQLITE_DONE) return true;
     if (rc != SQLITE_ROW) return std::unexpected(failure());
-    for (size_t i = 0; i < row.size(); ++i) row[i] = query.column(static_cast<int>(i));
+    size_t bytes = 0;
+    for (size_t i = 0; i < row.size(); ++i) bytes += owned_bytes(row[i] = query.column(static_cast<int>(i)));
+    if (auto fits = memory_guard_.check(bytes); !fits) return std::unexpected(to_sql_error(fits.error()));
     if (auto taken = sink.row(row); !taken) return std::unexpected(to_sql_error(taken.error()));
     ++given;
     if (pausing != nullptr && pausing->full()) return false;
@@ -834,6 +879,9 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   WriteBuffer& buffer = txn_->buffer();
   const WriteBuffer::Mark mark = buffer.mark();
   Outcome outcome;
+  outcome.columns = bound.plan->columns;
+  const Restore returning{now_.returning, &outcome};
+  now_.returned_bytes = 0;
   std::optional<ForeignKeyChecks::Suspended> of_caller;
   if (is_nested()) of_caller.emplace(checks_), stages_.forget_absent();
   else stages_.begin_statement(!one_statement_);
@@ -870,14 +918,13 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   const Plan& plan = *bound.plan;
   if (plan.empties && *changed > 0 && schema_->tables.contains(plan.table) && !made(schema_->tables.at(plan.table)) && std::ranges::count(emptied_, plan.table) == 0)
     emptied_.push_back(plan.table);
-  outcome.result = {plan.kind, plan.tag, outcome.rows.size(), counters.changes, counters.last_insert_rowid};
-  outcome.columns = plan.columns;
+  outcome.result = {plan.kind, plan.tag, outcome.result.rows + outcome.rows.size(), counters.changes, counters.last_insert_rowid};
   for (std::vector<Value>& row : outcome.rows) row.resize(plan.columns.size());
   return outcome;
 }
 
 /// Foreign keys, rowids and unique keys of a change that has run.
-SqlResult<void> Executor::finish_change(WriteBuffer::Mark mark, bool check_unique) {
+SqlResult<void> Executor::finish_change(const WriteBuffer::Mark& mark, bool check_unique) {
   const auto run = [&](const ForeignKeyChecks::Change& change) { return run_action(change); };
   const bool defer = defer_foreign_keys || options_.unique_check == UniqueCheck::at_commit;
   auto done = foreign_keys ? while_validating([&] { return checks_.end_statement(run, defer, find_parents(check_unique ? &mark : nullptr)); }) : Result<void>{};
@@ -894,15 +941,17 @@ SqlResult<void> Executor::finish_change(WriteBuffer::Mark mark, bool check_uniqu
     return std::unexpected(in_words({Code::exists, "the key exists", {}, *std::move(clash)}));
   }
   done = stages_.lock_freed();
-  if (done && check_unique) done = txn_->check_absent(unchecked_keys(mark), true);
+  const auto check = [this](std::vector<Bytes> keys) { return txn_->check_absent(to_look_up(std::move(keys)), true); };
+  if (done && check_unique && txn_->buffer().has_spilled()) done = txn_->buffer().check_spilled(mark, false, check);
+  if (done && check_unique) done = check(txn_->buffer().unchecked_since(mark));
   if (!done) return std::unexpected(in_words(done.error()));
   return {};
 }
 
-/// The keys that the statement has inserted, and that nobody has looked up yet.
-std::vector<Bytes> Executor::unchecked_keys(WriteBuffer::Mark mark) {
+/// Of keys that the statement has inserted, those that nobody has looked up yet.
+std::vector<Bytes> Executor::to_look_up(std::vector<Bytes> unchecked) {
   std::vector<Bytes> keys;
-  for (Bytes& key : txn_->buffer().unchecked_since(mark)) {
+  for (Bytes& key : unchecked) {
     if (stages_.known_absent(key)) {
       txn_->buffer().set_checked(key);
     } else if (!stages_.drawn(key)) {
@@ -916,7 +965,7 @@ std::vector<Bytes> Executor::unchecked_keys(WriteBuffer::Mark mark) {
 ForeignKeyChecks::FindParents Executor::find_parents(const WriteBuffer::Mark* mark) {
   return [this, mark](std::vector<Bytes> rows, std::vector<Bytes> entries) -> Result<bool> {
     if (!read_tables_->mechanisms().has(Mechanism::batch_checks)) return false;
-    auto inserted = mark != nullptr && !stages_.has_freed() ? unchecked_keys(*mark) : std::vector<Bytes>{};
+    auto inserted = mark != nullptr && !stages_.has_freed() ? to_look_up(txn_->buffer().unchecked_since(*mark)) : std::vector<Bytes>{};
     return txn_->check_together(std::move(rows), std::move(entries), std::move(inserted));
   };
 }
@@ -1043,6 +1092,47 @@ SqlResult<int64_t> Executor::on_stage(const Bound& bound, std::vector<std::vecto
   return changed;
 }
 
+/// The stage is faster, but holds all rows in memory. Whether they fit is known before the first one changes.
+SqlResult<int64_t> Executor::on_stage_if_fits(const Bound& bound, std::vector<std::vector<Value>>& rows) {
+  const bool in_memory = read_tables_->mechanisms().has(Mechanism::write_in_memory);
+  stages_.limit_memory(in_memory ? std::max(piece_bytes, MemoryBudget::of_process().available() / 4) : spill_.bytes_max);
+  auto changed = on_stage(bound, rows);
+  stages_.limit_memory(SIZE_MAX);
+  if (!stages_.take_outgrown() || transaction_lost_) return changed;
+  random_.repeat();  // numbers that the dry pass has drawn from sequences are not lost
+  const Table& table = planner_.schema().tables.at(bound.plan->table);
+  const ParsedStatement s = parse_statement(bound.plan->large_text);
+  auto change = RowChange::of(s, RowChange::Target::table, &table, db_.get());
+  if (!change) return on_stage(bound, rows);
+  // Unique keys and triggers show the order of the rows, which on the stage is that of their identity.
+  if (change->event != Event::insert && s.head.dml.order_limit.empty())
+    for (size_t i = 1; i <= change->identity.size(); ++i) change->source += (i == 1 ? " ORDER BY " : ", ") + std::to_string(i);
+  if (options_.triggers_run) options_.triggers_run(TriggerPass::changes);
+  return change_each_row(bound, *change, rows);
+}
+
+/// The end of a run on the stage would end a scan of a temporary table, so the source is read first.
+SqlResult<int64_t> Executor::insert_from_temporary(const Query& source, Bound piece, std::vector<std::vector<Value>>& rows) {
+  SpillQueue waiting{MemoryUse::transaction};
+  int rc = source.step();
+  for (; rc == SQLITE_ROW; rc = source.step())
+    if (auto pushed = waiting.push_row(owned_row(source)); !pushed) return std::unexpected(to_sql_error(pushed.error()));
+  if (rc != SQLITE_DONE) return std::unexpected(failure());
+  int64_t changed = 0;
+  while (!waiting.empty()) {
+    const auto next = waiting.pop_rows(piece_rows);
+    if (!next) return std::unexpected(to_sql_error(next.error()));
+    piece.runs = next->size();
+    piece.values.clear();
+    for (const std::vector<Value>& row : *next)
+      for (const Value& value : row) piece.values.push_back(codec::to_view(value));
+    const auto inserted = change_rows(piece, rows);
+    if (!inserted) return kept_rows_ += changed, inserted;
+    changed += *inserted;
+  }
+  return changed;
+}
+
 /// INSERT from a query that does not see what is inserted.
 SqlResult<int64_t> Executor::row_by_row(const Bound& bound, std::vector<std::vector<Value>>& rows) {
   const Query& source = bound.plan->source;
@@ -1052,15 +1142,15 @@ SqlResult<int64_t> Executor::row_by_row(const Bound& bound, std::vector<std::vec
   bind_run(source, bound, 0);
   int64_t changed = 0;
   Bound piece{.plan = *std::move(into), .values = {}, .runs = 0, .owned = {}};
+  if (bound.plan->reads_temporary) return insert_from_temporary(source, std::move(piece), rows);
   const int columns = source.columns();
   Bytes last_placed;
   for (int rc = SQLITE_ROW; rc == SQLITE_ROW;) {
     piece.runs = 0;
     piece.values.clear();
     std::pmr::monotonic_buffer_resource arena;
-    while (piece.runs < piece_rows && (rc = source.step()) == SQLITE_ROW) {
-      for (int i = 0; i < columns; ++i) piece.values.push_back(kept_in(arena, source.column(i)));
-      ++piece.runs;
+    for (size_t bytes = 0; piece.runs < piece_rows && bytes < piece_bytes && (rc = source.step()) == SQLITE_ROW; ++piece.runs) {
+      for (int i = 0; i < columns; ++i) bytes += owned_bytes(piece.values.emplace_back(kept_in(arena, source.column(i))));
     }
     if (rc != SQLITE_ROW && rc != SQLITE_DONE) {
       kept_rows_ = changed;
@@ -1138,6 +1228,7 @@ SqlResult<void> Executor::passes(const Bound& bound, bool follows, std::vector<s
     }
     random_.repeat();  // the rows whose claims were resolved
   }
+  stages_.limit_memory(SIZE_MAX);  // once a row has changed, on_stage_if_fits() cannot begin anew
   stages_.set_pass(Stages::Pass::real);
   if (options_.triggers_run) options_.triggers_run(TriggerPass::changes);
   for (size_t run = 0; run < bound.runs; ++run) {
@@ -1157,11 +1248,28 @@ SqlResult<void> Executor::passes(const Bound& bound, bool follows, std::vector<s
   return {};
 }
 
+/// Appends the query's row. If these are the rows of RETURNING, they spill when they are many.
+Result<void> Executor::keep_row(const Query& query, std::vector<std::vector<Value>>& rows) {
+  rows.push_back(owned_row(query));
+  Outcome* const outcome = now_.returning;
+  if (outcome == nullptr || &rows != &outcome->rows) return {};
+  for (const Value& value : rows.back()) now_.returned_bytes += owned_bytes(codec::to_view(value));
+  if (now_.returned_bytes < std::min(piece_bytes, spill_.bytes_max)) return {};
+  if (outcome->spilled == nullptr) outcome->spilled = std::make_shared<SpillQueue>(MemoryUse::result);
+  for (const std::vector<Value>& row : rows)
+    if (auto pushed = outcome->spilled->push_row(std::span{row}.first(outcome->columns.size())); !pushed) return pushed;
+  outcome->result.rows += rows.size();
+  rows.clear();
+  now_.returned_bytes = 0;
+  return {};
+}
+
 SqlResult<void> Executor::step_to_end(const Query& query, std::vector<std::vector<Value>>* rows) {
   const ResetGuard guard{query};
   int rc = query.step();
   for (; rc == SQLITE_ROW; rc = query.step()) {
-    if (rows != nullptr) rows->push_back(owned_row(query));
+    auto kept = rows != nullptr ? keep_row(query, *rows) : Result<void>{};
+    if (!kept) return std::unexpected(in_words(stages_.take_error().value_or(kept.error())));
   }
   auto of_stage = stages_.take_error();
   if (of_stage) return std::unexpected(in_words(*of_stage));

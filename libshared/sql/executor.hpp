@@ -50,6 +50,7 @@ struct Outcome {
   StatementResult result;
   std::vector<ColumnInfo> columns;
   std::vector<std::vector<Value>> rows;
+  std::shared_ptr<SpillQueue> spilled{};  // rows that come before `rows`; null: none
 };
 
 /// Restarting gives the transaction a newer snapshot, which may help.
@@ -328,6 +329,8 @@ class Executor {
     std::optional<Raise> raise = {};      // by "$raise"()
     MarkedCalls* marked = nullptr;
     std::vector<uint64_t> bodies = {};    // ids of the triggers in SQLite's dialect that run
+    Outcome* returning = nullptr;         // whose rows may spill
+    size_t returned_bytes = 0;            // of those in memory
   };
   /// What a savepoint restores besides rows.
   struct AtSavepoint {
@@ -348,7 +351,7 @@ class Executor {
   void give(sqlite3_context* context, SqlResult<Value> result);
 
   // executor_rows.cpp
-  SqlResult<int64_t> change_each_row(const Bound& bound, std::vector<std::vector<Value>>& rows);
+  SqlResult<int64_t> change_each_row(const Bound& bound, const RowChange& change, std::vector<std::vector<Value>>& rows);
   void leave_stage();
   /// As Planner::make_own(). Nobody's rights count.
   SqlResult<std::shared_ptr<Plan>> plan_own(const std::string& sql, bool whole = false);
@@ -407,16 +410,20 @@ class Executor {
   Result<std::shared_ptr<const ListRows>> temporary_schema();  // as sqlite_temp_schema shows it
   SqlResult<void> keep_temporary(const Plan& plan);
   SqlResult<int64_t> on_stage(const Bound& bound, std::vector<std::vector<Value>>& rows);
+  SqlResult<int64_t> on_stage_if_fits(const Bound& bound, std::vector<std::vector<Value>>& rows);
+  SqlResult<int64_t> insert_from_temporary(const Query& source, Bound piece, std::vector<std::vector<Value>>& rows);
+  Result<void> keep_row(const Query& query, std::vector<std::vector<Value>>& rows);
+  bool is_to_stop();
   SqlResult<int64_t> row_by_row(const Bound& bound, std::vector<std::vector<Value>>& rows);
   SqlResult<void> load(const Bound& bound);
   SqlResult<void> load_noted(const Plan& plan, int64_t& changed);
   SqlResult<void> passes(const Bound& bound, bool follows, std::vector<std::vector<Value>>& rows, int64_t& changed);
-  SqlResult<void> finish_change(WriteBuffer::Mark mark, bool check_unique);
+  SqlResult<void> finish_change(const WriteBuffer::Mark& mark, bool check_unique);
   SqlResult<void> step_to_end(const Query& query, std::vector<std::vector<Value>>* rows);
   template <class Check>
   Result<void> while_validating(const Check& check);
   Result<void> check_postponed();
-  std::vector<Bytes> unchecked_keys(WriteBuffer::Mark mark);
+  std::vector<Bytes> to_look_up(std::vector<Bytes> unchecked);
   ForeignKeyChecks::FindParents find_parents(const WriteBuffer::Mark* mark);
   Result<std::shared_ptr<Plan>> plan_action(const ForeignKeyChecks::Change& change, bool within);
   Result<void> run_action(const ForeignKeyChecks::Change& change);
@@ -445,6 +452,9 @@ class Executor {
   LeaseId under_{};
   Catalog& catalog_;
   const SessionOptions& options_;
+  SpillPolicy spill_;
+  MemoryGuard memory_guard_;
+  std::optional<Error> stopped_;  // why is_to_stop() has interrupted SQLite, if no client has asked for it
   PrivateDb db_;
   ForeignKeyChecks checks_;
   DeferredUnique deferred_unique_;

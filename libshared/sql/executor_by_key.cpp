@@ -34,7 +34,8 @@ SqlResult<uint64_t> Executor::query_by_key(ByKey& plan, const Bytes& key, RowSin
 
 SqlResult<int64_t> Executor::change_rows(const Bound& bound, std::vector<std::vector<Value>>& rows) {
   const Plan& plan = *bound.plan;
-  if (plan.rows) return change_each_row(bound, rows);
+  if (plan.rows) return change_each_row(bound, *plan.rows, rows);
+  if (!plan.large_text.empty() && !checks_.acts_at_once(plan.table)) return on_stage_if_fits(bound, rows);
   if (log_ != nullptr || (!plan.by_key && !plan.plain_insert) || checks_.acts_at_once(plan.table)) return on_stage(bound, rows);
   if (!plan.by_key || bound.runs != 1) {
     const bool plain = plan.plain_insert && plan.plain_insert->takes(bound.values);

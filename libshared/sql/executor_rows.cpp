@@ -3,13 +3,13 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <deque>
 
 #include "sql/executor.hpp"
 #include "sql/executor_bodies.hpp"
 #include "sql/executor_frame.hpp"
 #include "sql/optimizer.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/write/pieces.hpp"
 
 namespace ddb::sql {
 
@@ -24,15 +24,6 @@ Values row_of(const Query& query) {
   return row;
 }
 
-size_t bytes_of(const Values& row) {
-  size_t bytes = row.size() * sizeof(Value);
-  for (const Value& value : row) {
-    if (const auto* const text = std::get_if<std::string>(&value)) bytes += text->size();
-    if (const auto* const blob = std::get_if<codec::Blob>(&value)) bytes += blob->bytes.size();
-  }
-  return bytes;
-}
-
 const Bytes& stored_key(const Values& found) { return std::get<codec::Blob>(found[found.size() - 2]).bytes; }
 const Bytes& stored_value(const Values& found) { return std::get<codec::Blob>(found.back()).bytes; }
 
@@ -41,14 +32,15 @@ const Bytes& stored_value(const Values& found) { return std::get<codec::Blob>(fo
 /// One run of a RowChange.
 class Executor::RowByRow {
  public:
-  RowByRow(Executor& executor, const Bound& bound, std::vector<Values>& returned)
-      : e_{executor}, bound_{bound}, plan_{*bound.plan}, change_{*plan_.rows}, returned_{returned} {}
+  RowByRow(Executor& executor, const Bound& bound, const RowChange& change, std::vector<Values>& returned)
+      : e_{executor}, bound_{bound}, plan_{*bound.plan}, change_{change}, returned_{returned} {}
 
   SqlResult<int64_t> run() {
     const bool acted = std::exchange(e_.now_.defers_actions, true);
     const auto done = change_.event == Event::insert && !interleaves() ? insert_all() : each_row();
     e_.leave_stage();
     e_.now_.defers_actions = acted;
+    if (!done && !plan_.rows) e_.kept_rows_ = changed_;  // as on the stage, which it stands in for
     return done ? SqlResult<int64_t>{changed_} : std::unexpected(done.error());
   }
 
@@ -82,20 +74,22 @@ class Executor::RowByRow {
     }
   }
 
-  SqlResult<std::deque<Values>> all_rows() {
-    std::deque<Values> rows;
-    size_t bytes = 0;
-    const auto begin = [&] { rows.clear(), bytes = 0; };
-    auto scanned = scan(begin, [&](Values row) -> SqlResult<void> {
-      bytes += bytes_of(row);
-      if (bytes > e_.options_.transaction_bytes_max)
-        return checked(fail(Code::too_long, "the rows that the statement changes do not fit into one transaction",
-                            "change fewer at a time"));
-      rows.push_back(std::move(row));
-      return {};
+  /// Reads the whole source, locks its rows if asked to, and passes them to `take` in pieces. The stage is emptied after each.
+  SqlResult<void> each_piece(bool locks, const std::function<SqlResult<void>(std::vector<Values>&)>& take) {
+    std::optional<SpillQueue> rows;
+    std::vector<Bytes> keys;
+    const auto begin = [&] { rows.emplace(MemoryUse::transaction), keys.clear(); };
+    auto done = scan(begin, [&](const Values& row) {
+      if (locks && e_.locks_found_ && keys.size() < Reader::locked_max) keys.push_back(stored_key(row));
+      return checked(rows->push_row(row));
     });
-    if (!scanned) return std::unexpected(scanned.error());
-    return rows;
+    if (done) done = lock(std::exchange(keys, {}));
+    while (done && !rows->empty()) {
+      auto piece = rows->pop_rows(piece_rows);
+      done = piece ? take(*piece) : checked(std::unexpected(piece.error()));
+      e_.leave_stage();
+    }
+    return done;
   }
 
   SqlResult<void> lock(std::span<const Bytes> keys) {
@@ -116,26 +110,24 @@ class Executor::RowByRow {
                     e_.leave_stage();
                     return done;
                   });
-    auto rows = all_rows();
-    if (!rows) return std::unexpected(rows.error());
-    std::vector<Bytes> keys;
-    if (locks && e_.locks_found_) std::ranges::transform(*rows, std::back_inserter(keys), stored_key);
-    auto done = lock(keys);
-    for (; done && !rows->empty(); rows->pop_front()) done = change_found(std::move(rows->front()));
-    return done;
+    return each_piece(locks, [&](std::vector<Values>& rows) {
+      SqlResult<void> done;
+      for (auto row = rows.begin(); done && row != rows.end(); ++row) done = change_found(std::move(*row));
+      return done;
+    });
   }
 
   SqlResult<void> insert_all() {
-    auto rows = all_rows();
-    if (!rows) return std::unexpected(rows.error());
-    const Restore rests{e_.now_.rests, e_.now_.rests && !plan_.claims};
-    auto done = plan_.claims && is_stored() && rows->size() > 1 ? look_up_conflicts(*rows) : SqlResult<void>{};
-    for (; done && !rows->empty(); rows->pop_front()) done = insert(std::move(rows->front()));
-    return done;
+    return each_piece(false, [&](std::vector<Values>& rows) {
+      const Restore rests{e_.now_.rests, e_.now_.rests && !plan_.claims};
+      auto done = plan_.claims && is_stored() && rows.size() > 1 ? look_up_conflicts(rows) : SqlResult<void>{};
+      for (auto row = rows.begin(); done && row != rows.end(); ++row) done = insert(std::move(*row));
+      return done;
+    });
   }
 
   /// ST2, in one request, for the keys as they are given. The claim trigger looks up those that a DEFAULT or a trigger makes.
-  SqlResult<void> look_up_conflicts(const std::deque<Values>& rows) {
+  SqlResult<void> look_up_conflicts(const std::vector<Values>& rows) {
     const auto plan = enter(change_.insert_text(all_places(false)));
     if (!plan) return std::unexpected(plan.error());
     e_.stages_.set_pass(Stages::Pass::dry);
@@ -147,7 +139,8 @@ class Executor::RowByRow {
       done = e_.step_to_end((*plan)->main, nullptr);
     }
     if (e_.options_.triggers_run) e_.options_.triggers_run(TriggerPass::changes);
-    return done ? checked(e_.stages_.resolve_claims(false)) : done;
+    const bool draws = !plan_.rows;  // no program runs between the rows, which might draw rowids itself
+    return done ? checked(e_.stages_.resolve_claims(draws)) : done;
   }
 
   std::vector<size_t> all_places(bool with_rowid) const {
@@ -271,7 +264,8 @@ class Executor::RowByRow {
     if (change_.repeats_rows && change_.target != Target::view) {
       std::vector<ValueView> identity;
       for (size_t i = 0; i < change_.identity.size(); ++i) identity.push_back(codec::to_view(found[i]));
-      if (!seen_.insert(codec::encode_row(0, identity)).second) return {};
+      seen_.insert(codec::encode_row(0, identity), {});
+      if (auto kept = checked(seen_.make_room(e_.spill_)); !kept || seen_.take_clash()) return kept;
     }
     if (const auto exists = read_again(found); !exists || !*exists)
       return exists ? SqlResult<void>{} : std::unexpected(exists.error());
@@ -420,12 +414,12 @@ class Executor::RowByRow {
   std::vector<Values>& returned_;
   std::shared_ptr<const Schema> schema_;  // that check_table() has seen
   std::map<std::pair<Event, std::vector<size_t>>, std::string> texts_;
-  std::set<Bytes> seen_;
+  WriteBuffer seen_;  // the identities of changed rows, as a set that can spill
   int64_t changed_ = 0;
 };
 
-SqlResult<int64_t> Executor::change_each_row(const Bound& bound, std::vector<std::vector<Value>>& rows) {
-  return RowByRow{*this, bound, rows}.run();
+SqlResult<int64_t> Executor::change_each_row(const Bound& bound, const RowChange& change, std::vector<std::vector<Value>>& rows) {
+  return RowByRow{*this, bound, change, rows}.run();
 }
 
 void Executor::leave_stage() {

@@ -44,7 +44,7 @@ SqlResult<Outcome> Executor::change_temporary(const Bound& bound) {
   const PassTold told{options_.triggers_run};
   const auto ran = [&]() -> SqlResult<int64_t> {
     if (auto begun = begin_triggers(plan); !begun) return std::unexpected(begun.error());
-    if (plan.rows) return change_each_row(bound, outcome.rows);
+    if (plan.rows) return change_each_row(bound, *plan.rows, outcome.rows);
     const Restore writing{is_writing_, true}, rests{now_.rests, false};
     bind_run(plan.main, bound, 0);
     const auto stepped = step_to_end(plan.main, plan.columns.empty() ? nullptr : &outcome.rows);

@@ -452,6 +452,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   take_rows_apart(s, head, table, plan);
   plan.plain_insert = PlainInsert::of(s, table, *schema_);
   if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
+  if (!plan.by_key && !plan.in_pieces && may_go_row_by_row(s, head, table, *schema_)) plan.large_text = s.text;
   return keep(said, std::move(plan));
 }
 
@@ -459,7 +460,7 @@ void Planner::take_rows_apart(const ParsedStatement& s, const Head& head, const 
   Edits edits{s.text};
   number_parameters(s, edits);
   fit_read_tables(s, edits);
-  const auto split = plan.reads_temporary ? std::nullopt : split_insert(s, head, table, *schema_, edits);
+  const auto split = split_insert(s, head, table, *schema_, edits);
   auto source = split ? Query::prepare(db_, split->source, true) : std::unexpected(Error{});
   if (!source) return;
   plan.row_text = split->before + "VALUES (";

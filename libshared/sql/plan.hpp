@@ -47,6 +47,7 @@ struct Plan {
   bool plain_erase = false;             // DELETE in pieces: only the first one needs the stage
   Query source;                         // INSERT from a query: gives its rows, which `row_text` takes one by one
   std::string row_text;
+  std::string large_text{};             // its text, if it may become a RowChange when it outgrows the stage
   bool claims = false;                  // conflicting rows are looked up first
   bool only_ignores = false;  // it leaves the rows that are in its way as they are
   std::vector<size_t> proposed;         // of an upsert: columns_set_as_proposed()

@@ -129,11 +129,19 @@ SqlResult<StatementResult> Session::Impl::deliver(SqlResult<Outcome> outcome, De
   if (!outcome) return std::unexpected(outcome.error());
   auto taken = outcome->columns.empty() ? Result<void>{} : delivery.columns(outcome->columns);
   std::vector<ValueView> views;
-  for (const auto& row : outcome->rows) {
-    views.clear();
-    for (const Value& value : row) views.push_back(codec::to_view(value));
-    if (taken) taken = delivery.row(views);
+  const auto give = [&](const std::vector<std::vector<Value>>& rows) {
+    for (const auto& row : rows) {
+      views.clear();
+      for (const Value& value : row) views.push_back(codec::to_view(value));
+      if (taken) taken = delivery.row(views);
+    }
+  };
+  while (taken && outcome->spilled != nullptr && !outcome->spilled->empty()) {
+    const auto rows = outcome->spilled->pop_rows(SIZE_MAX);
+    if (!rows) return std::unexpected(to_sql_error(rows.error()));
+    give(*rows);
   }
+  give(outcome->rows);
   if (taken) taken = delivery.finish();
   if (!taken) return std::unexpected(to_sql_error(taken.error()));
   return std::move(outcome->result);
@@ -431,9 +439,7 @@ void Session::watch_attempts(AttemptWatcher& watcher) { impl_->attempt_watcher =
 void Session::identify(uint64_t session) { impl_->executor.lock_limits.session = session; }
 bool Session::has_changed(BytesView prefix) const {
   if (!impl_->executor.in_transaction()) return false;
-  const WriteBuffer& own = impl_->executor.transaction().buffer();
-  const auto next = own.lower_bound(prefix);
-  return next != own.entries().end() && next->first.starts_with(prefix);
+  return impl_->executor.transaction().buffer().has_any({prefix, prefix_end(prefix)});
 }
 void Session::interrupt() { impl_->executor.interrupt(); }
 void Session::end_waits() { impl_->executor.lock_limits.interrupted = true; }

@@ -49,7 +49,7 @@ struct SessionOptions {
   bool foreign_keys = true;
   UniqueCheck unique_check = UniqueCheck::at_statement;  // autocommit statements need no extra request in either
   int attempts_max = 10;                      // of a transaction that meets conflicts, the first included
-  size_t transaction_bytes_max = size_t{4} << 30;  // buffered writes: as much memory as a gateway may need for one transaction, and half again
+  size_t transaction_bytes_max = size_t{4} << 30;  // of keys and values; tables that the transaction has created do not count
   /// Called every millisecond or so of a statement's computing; may suspend the caller, so that others run, and signals
   /// and cancels are heard.
   std::function<void()> yield = {};

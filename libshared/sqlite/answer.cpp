@@ -5,6 +5,8 @@
 #include <cstring>
 #include <utility>
 
+#include "sql/row/spill_queue.hpp"
+
 namespace ddb::sqlite {
 
 uint64_t mix(uint64_t digest, uint64_t word) {
@@ -60,12 +62,10 @@ Result<void> Answer::row(std::span<const sql::ValueView> values) {
 }
 
 Result<void> Answer::spill() {
-  if (!file_) {
-    auto made = RowFile::create();
-    if (!made) return std::unexpected(made.error());
-    file_ = *std::move(made);
-  }
-  if (auto written = file_->append(newest_.values); !written) return written;
+  if (!file_) file_ = std::make_shared<sql::SpillFile>(MemoryUse::result);
+  const auto extent = file_->append(sql::pack_values(newest_.values));
+  if (!extent) return std::unexpected(extent.error());
+  extents_.push_back(*extent);
   first_rows_.push_back(std::exchange(newest_.first_row, rows_));
   newest_.values.clear();
   spilled_bytes_ += std::exchange(newest_bytes_, 0);
@@ -77,7 +77,13 @@ Result<void> Answer::reach(size_t row) const {
   if (row >= read_.first_row && (row - read_.first_row) * columns_.size() < read_.values.size()) return {};
   const auto block = std::ranges::upper_bound(first_rows_, row) - 1;
   read_.first_row = *block;
-  return file_->read(static_cast<size_t>(block - first_rows_.begin()), read_.values);
+  read_.values.clear();
+  Bytes packed;
+  if (auto read = file_->read(extents_[static_cast<size_t>(block - first_rows_.begin())], packed); !read) return read;
+  auto values = sql::unpack_values(packed);
+  if (!values) return std::unexpected(values.error());
+  read_.values = *std::move(values);
+  return {};
 }
 
 void Answer::set(const std::string& name, const sql::ValueView& value) {
@@ -102,6 +108,7 @@ void Answer::drop_rows() {
   newest_.values.clear();
   read_ = {};
   file_.reset();
+  extents_.clear();
   first_rows_.clear();
 }
 

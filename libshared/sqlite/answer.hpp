@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sql/parse/answer.hpp"
-#include "sqlite/row_file.hpp"
+#include "sql/row/spill_file.hpp"
 
 namespace ddb::sqlite {
 
@@ -18,7 +18,7 @@ class Answer final : public sql::RowSink {
   static constexpr size_t block_bytes = size_t{4} << 20;
 
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override;
-  /// Errors: as RowFile.
+  /// Errors: as of sql::SpillFile.
   Result<void> row(std::span<const sql::ValueView> values) override;
   void clear();
   /// Frees the rows so far. They still count, also for the digest.
@@ -30,7 +30,7 @@ class Answer final : public sql::RowSink {
   size_t rows() const { return rows_; }
   /// That the rows since drop_rows() would take in memory.
   size_t bytes() const { return spilled_bytes_ + newest_bytes_; }
-  /// Brings a row into memory, if there is such a row. Errors: as RowFile.
+  /// Brings a row into memory, if there is such a row. Errors: as of sql::SpillFile.
   Result<void> reach(size_t row) const;
   /// Of the row that was reached last, or any row of an answer below `block_bytes`.
   const sql::Value& at(size_t row, size_t column) const {
@@ -58,8 +58,9 @@ class Answer final : public sql::RowSink {
   size_t newest_bytes_ = 0;
   size_t spilled_bytes_ = 0;
   mutable Block read_;
-  std::shared_ptr<RowFile> file_;
-  std::vector<size_t> first_rows_;  // of its blocks
+  std::shared_ptr<sql::SpillFile> file_;
+  std::vector<sql::SpillFile::Extent> extents_;  // of the blocks in the file
+  std::vector<size_t> first_rows_;               // of its blocks
   size_t rows_ = 0;
   uint64_t digest_ = 0;
 };

@@ -87,6 +87,7 @@ class SessionKv::Txn final : public env::KvTxn {
   void keep(std::span<const Bytes> keys, bool alone) override { txn_->keep(keys, alone); }
   void leave(const env::KeySpan& rest) override { txn_->leave(rest); }
   void trace(std::vector<env::ReadTrace>* to) override { txn_->trace(to); }
+  bool attach(std::shared_ptr<const env::SpilledWrites> more) override { return txn_->attach(std::move(more)); }
 
  private:
   bool is_open() const { return owner_.open_ == this; }

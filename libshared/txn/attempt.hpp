@@ -32,6 +32,7 @@ struct AttemptPlan {
   ExistenceReads there{};  // of these, where it is enough that a row is there
   bool makes_room = false;  // A11
   const ReadCache* cache = nullptr;  // E6
+  Spilled spilled{};  // only of a LargeAttempt
 };
 
 class Attempt : public std::enable_shared_from_this<Attempt> {

@@ -379,21 +379,46 @@ void Coordinator::rest_on_statements() {
     if (!oldest) oldest = part->since;
     for (env::KeySpan& span : part->spans) validated_.add(std::move(span));
   }
-  for (const env::Write& write : *writes_)
-    if (write.since && (!oldest || write.since < oldest)) oldest = write.since;
+  const auto rest_on = [&](const auto& written) {
+    if (written.since && (!oldest || written.since < oldest)) oldest = written.since;
+  };
+  std::ranges::for_each(*writes_, rest_on);
+  if (spilled_ != nullptr) std::ranges::for_each(spilled_->batches, rest_on);
   has_read_ = static_cast<bool>(oldest);
   read_ts_ = DDB_KEEPS("P13") ? oldest : latest_read_;
 }
 
 /// One part after the other: there may be as many as statements.
-void Coordinator::validate_statements(Timestamp after, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed) {
-  auto part = statements_.after(after);
+void Coordinator::validate_statements(Statements& statements, Timestamp after, Timestamp at, std::function<void()> passed,
+                                      std::function<void(Error)> failed) {
+  auto part = statements.after(after);
   if (!part) return passed();
-  const auto next = [this, since = part->since, at, passed = std::move(passed), failed] {
+  const auto next = [this, &statements, since = part->since, at, passed = std::move(passed), failed] {
     calls_.got_on();
-    validate_statements(since, at, passed, failed);
+    validate_statements(statements, since, at, passed, failed);
   };
   validate(part->since, at, std::move(part->spans), next, failed);
+}
+
+/// P13, for the spilled writes from this batch on. One batch at a time is in memory.
+void Coordinator::validate_spilled(size_t batch, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed) {
+  const size_t end = spilled_ != nullptr ? spilled_->batches.size() : 0;
+  while (batch < end && !spilled_->batches[batch].since) ++batch;
+  if (batch == end) return passed();
+  const auto writes = spilled_->read(batch);
+  if (!writes) return failed(writes.error());
+  const auto statements = std::make_shared<Statements>();  // `next` keeps it alive
+  statements->add(*writes);
+  const auto next = [this, statements, batch, at, passed = std::move(passed), failed] { validate_spilled(batch + 1, at, passed, failed); };
+  validate_statements(*statements, {}, at, next, failed);
+}
+
+/// A validation looks at the transaction's own locks, too.
+void Coordinator::add_write_steps(Steps& steps) const {
+  for (size_t i = options_.pieces.keys; i < writes_->size(); i += options_.pieces.keys) steps.add((*writes_)[i].key);
+  if (spilled_ == nullptr) return;
+  const size_t stride = 1 + spilled_->batches.size() / Steps::keys_max;
+  for (size_t i = 0; i < spilled_->batches.size(); i += stride) steps.add(spilled_->batches[i].first_key);
 }
 
 void Coordinator::finish_read(ReadId id, Result<proto::ReadReply>&& reply) {
@@ -455,7 +480,8 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   DDB_ASSERT(reads_.empty());
   if (now_since_) read_ts_ = *std::exchange(now_since_, {});  // what else has changed since then, P3 tells
   latest_read_ = std::max(latest_read_, read_ts_);
-  makes_room_ = makes_room(writes);
+  DDB_ASSERT(spilled_ == nullptr || !writes.empty());
+  makes_room_ = spilled_ != nullptr ? spilled_->makes_room : makes_room(writes);
   if (isolation_ == env::Isolation::read_committed) {
     next_statement(false);
     statements_.add_locks(writes);
@@ -463,7 +489,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   if (DDB_KEEPS("P1") && writes.empty()) return finish(latest_read_);
   bytes_ = 0;
   for (const env::Write& write : writes) bytes_ += write.key.size() + write.value.size();
-  const bool may_be_large = writes.size() > options_.staging_keys_max || bytes_ > options_.whole_bytes_max || has_read_much();
+  const bool may_be_large = spilled_ != nullptr || writes.size() > options_.staging_keys_max || bytes_ > options_.whole_bytes_max || has_read_much();
   if (may_be_large && !std::ranges::is_sorted(writes, {}, &env::Write::key)) std::ranges::sort(writes, {}, &env::Write::key);
   if (!may_be_large) put_first(writes, contended_);
   writes_ = std::make_shared<std::vector<env::Write>>(std::move(writes));  // not const: see taken_from()
@@ -544,20 +570,21 @@ bool Coordinator::renews_leases(const std::vector<env::KeySpan>& spans, const en
 
 bool Coordinator::in_one_range(const std::vector<env::KeySpan>& spans) const {
   const env::KeySpan range = ranges_.range_of(anchor());
+  const auto begins_there = [&](const env::SpilledWrites::Batch& batch) { return codec::contains(range, batch.first_key); };
+  if (spilled_ != nullptr && !std::ranges::all_of(spilled_->batches, begins_there)) return false;
   return std::ranges::all_of(*writes_, [&](const env::Write& write) { return codec::contains(range, write.key); }) &&
          std::ranges::all_of(spans, [&](const env::KeySpan& span) { return env::contains(range, span); });
 }
 
 bool Coordinator::fits_one_request() const {
-  if (has_read_much()) return false;
+  if (has_read_much() || spilled_ != nullptr) return false;
   return writes_->size() == 1 || (writes_->size() <= options_.whole_keys_max && bytes_ <= options_.whole_bytes_max);
 }
 
 /// P2: above a set number of keys there is no STAGING, nor where validation takes its time.
 std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
-  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, commits_there_, makes_room_, cache()};
-  // Its own locks are looked at, too.
-  for (size_t i = options_.pieces.keys; i < writes_->size(); i += options_.pieces.keys) plan.steps.add((*writes_)[i].key);
+  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, commits_there_, makes_room_, cache(), spilled_};
+  add_write_steps(plan.steps);
   Attempt::Events events{.committed = [this](Timestamp ts) { finish(ts); },
                          .failed = [this](Error error) { commit_refused(std::move(error)); },
                          .want_timestamp = [this] { want_timestamp(); }};
@@ -682,8 +709,8 @@ void Coordinator::refresh_at(Timestamp fresh) {
   };
   if (isolation_ == env::Isolation::read_committed) {
     if (refreshes_ == 1) statements_.add(*writes_);
-    for (size_t i = options_.pieces.keys; i < writes_->size(); i += options_.pieces.keys) steps_.add((*writes_)[i].key);
-    return validate_statements({}, fresh, passed, failed);
+    add_write_steps(steps_);
+    return validate_statements(statements_, {}, fresh, [this, fresh, passed, failed] { validate_spilled(0, fresh, passed, failed); }, failed);
   }
   validate_reads(read_ts_, fresh, passed, failed);
 }

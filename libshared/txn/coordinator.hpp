@@ -122,6 +122,8 @@ class Coordinator {
   /// what the range refuses. A conflict is heard of only where what was read has changed (K2), or after many of them: else
   /// the commit starts over, with the transaction's writes as they are.
   void commit(std::vector<env::Write> writes);
+  /// As env::KvTxn::attach(). The commit is then a LargeAttempt, and can also fail with io.
+  void attach(Spilled more) { spilled_ = std::move(more); }
 
   // What the world answers. Unknown tokens are late, and ignored. A request that does not lie in one range (any more) is
   // answered with the Error wrong_range: reads have to be sent in pieces then, commits are cut anew.
@@ -219,7 +221,9 @@ class Coordinator {
   void validate_reads(Timestamp since, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
   void validate(Timestamp since, Timestamp at, std::vector<env::KeySpan> spans, std::function<void()> passed, std::function<void(Error)> failed);
   void rest_on_statements();
-  void validate_statements(Timestamp after, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
+  void validate_statements(Statements& statements, Timestamp after, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
+  void validate_spilled(size_t batch, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
+  void add_write_steps(Steps& steps) const;
 
   // Commit.
   void start_attempt(Timestamp c0);
@@ -285,6 +289,7 @@ class Coordinator {
   ReadId chooser_ = 0;  // whose answer tells it, meanwhile; the others wait
 
   Writes writes_ = std::make_shared<const std::vector<env::Write>>();
+  Spilled spilled_;
   proto::Attempt id_;                        // of the attempt under way
   Timestamp latest_;                         // that its range may commit it at by itself; zero: any
   std::shared_ptr<Attempt> attempt_;         // by locks; null: P8

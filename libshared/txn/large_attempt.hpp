@@ -19,7 +19,7 @@ class LargeAttempt final : public Attempt {
   LargeAttempt(Calls& calls, Recovery& recovery, const Ranges& ranges, AttemptPlan plan, const PieceBounds& bounds, Events events)
       : Attempt{calls, recovery, ranges, std::move(plan), std::move(events)},
         bounds_{bounds},
-        pieces_{ranges, plan_.writes, bounds} {}
+        pieces_{ranges, plan_.writes, plan_.spilled, bounds} {}
 
   void start() override;
   bool in_doubt() const override { return deciding_; }
@@ -34,7 +34,8 @@ class LargeAttempt final : public Attempt {
 
   const PieceBounds bounds_;
   Pieces pieces_;
-  bool tentative_ = false;  // some range keeps its writes so (T1)
+  std::vector<env::KeySpan> locked_;  // of each piece that is prepared
+  bool tentative_ = false;            // some range keeps its writes so (T1)
 };
 
 }  // namespace ddb::txn

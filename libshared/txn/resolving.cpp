@@ -26,14 +26,14 @@ class PieceResolver : public std::enable_shared_from_this<PieceResolver> {
 
   void go_on() {
     while (const auto piece = pieces_.next()) send(*piece);
-    if (pieces_.all_done()) done_(all_);
+    if (pieces_.all_done()) done_(all_ && !pieces_.error());
   }
 
  private:
   void send(const Pieces::Piece& piece) {
     proto::ResolveRequest request{attempt_, commit_ts_, {}};
     request.keys.reserve(piece.end - piece.first);
-    for (size_t i = piece.first; i < piece.end; ++i) request.keys.push_back(pieces_.writes()[i].key);
+    for (const env::Write& write : piece.writes()) request.keys.push_back(write.key);
     const Bytes key = request.keys.front();
     calls_.call(key, std::move(request),
                 [self = shared_from_this(), piece](const Answer& answer) { self->answered(piece, answer.reply); });

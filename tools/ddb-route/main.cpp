@@ -1,8 +1,11 @@
 // ddb-route: run SQL against a cluster. See ddb-route(1).
+#include <csignal>
 #include <filesystem>
 
+#include "cli/memory_option.hpp"
 #include "cli/ready.hpp"
 #include "filter.hpp"
+#include "gateway/transaction_limit.hpp"
 #include "import.hpp"
 #include "job_commands.hpp"
 #include "jobs/load_notice.hpp"
@@ -11,6 +14,7 @@
 #include "serve.hpp"
 #include "server/cluster.hpp"
 #include "sessions.hpp"
+#include "sql/row/memory_guard.hpp"
 #include "status.hpp"
 
 namespace {
@@ -101,13 +105,18 @@ ddb::Result<void> check_node(const ddb::server::NodeServerOptions& node, const W
 
 int main(int argc, char** argv) {
   using namespace ddb;
+  sql::count_sqlite_memory();
+  std::signal(SIGXFSZ, SIG_IGN);  // a limit on the size of files is a full disk
   pg::share_functions();
   cli::Tool tool{"ddb-route", "run SQL against a ddb cluster, from -c, files or the standard input, or serve clients with --listen, --pg and --http"};
 
   route::FilterOptions filter;
   route::ServeOptions serve;
   Where where;
-  with_place(tool, where)
+  cli::MemoryOption memory;
+  std::optional<std::string> transaction_max;
+  memory.add_to(with_place(tool, where))
+      .option("--transaction-max", transaction_max, "how much one transaction may write, such as 20GB, or none; default: 4GB")
       .option("-c,--command", filter.commands, "run these statements; can be repeated")
       .flag("-k,--keep-going", filter.keep_going, "continue after a failed statement")
       .option("--batch", filter.batch, "for loads: commit after every N statements, and ignore BEGIN and COMMIT; 0: off")
@@ -242,6 +251,8 @@ int main(int argc, char** argv) {
       });
 
   return tool.run(argc, argv, [&](cli::Context& context) -> Result<void> {
+    if (auto set = memory.apply(); !set) return set;
+    if (auto set = gateway::set_transaction_limit(transaction_max); !set) return set;
     if (bail) filter.keep_going = false;
     if (!context.names_oracle() && where.directory.empty() && where.gateway.host.empty()) take_database(where, filter);
     if (filter.read_only && !where.directory.empty() && !std::filesystem::is_directory(where.directory + "/oracle-1"))

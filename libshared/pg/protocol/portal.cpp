@@ -65,7 +65,7 @@ Result<void> PortalRows::row(std::span<const sql::ValueView> values) {
     return stop(put.error());
   }
   if (hold) {
-    auto kept = portal_.held.push(std::move(held));
+    auto kept = portal_.held.push({{}, held});
     return kept ? kept : stop({kept.error(), "53100", {}});
   }
   ++sent_;

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "pg/execute/receiver.hpp"
-#include "pg/protocol/held_rows.hpp"
 #include "pg/protocol/output.hpp"
 #include "pg/protocol/rows.hpp"
 #include "pg/session/sql_connection.hpp"
+#include "sql/row/spill_queue.hpp"
 
 namespace ddb::pg {
 
@@ -28,7 +28,7 @@ struct Portal {
   std::vector<Bytes> rows = {};
   size_t place = 0;
   std::shared_ptr<const Statement::Described> described = {};  // null: no columns so far
-  HeldRows held = {};                                          // DataRows beyond what was asked for
+  sql::SpillQueue held{MemoryUse::result};                     // DataRows beyond what was asked for
   std::shared_ptr<PortalRows> later = {};                      // computes those behind them, as long as that waits
   bool declared = false;                                       // by DECLARE: it sees what there was then
   std::string tag = {};  // of a statement that changed rows, for when the last of them has gone; empty: a query

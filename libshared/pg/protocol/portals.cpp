@@ -53,7 +53,7 @@ SqlResult<uint64_t> Portals::send_held(Portal& portal, uint64_t most, bool passe
   for (; sent < most && !portal.held.empty() && output_.flush_batch(); ++sent) {
     const auto row = portal.held.pop();
     if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
-    if (!passes) output_.bytes() += *row;
+    if (!passes) output_.bytes() += row->value;
   }
   return output_.is_open() ? SqlResult<uint64_t>{sent} : refuse("08006", "the client is gone");
 }
@@ -133,10 +133,10 @@ Tag Portals::scroll(const FetchCommand& command, Portal& portal) {
   while (!portal.held.empty()) {
     auto row = portal.held.pop();
     if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
-    bytes += row->size();
+    bytes += row->value.size();
     if (bytes > scrolled_bytes_max)
       return refuse("54000", "the rows of a SCROLL cursor take more than 64 MB", "declare it without SCROLL, and fetch forwards");
-    portal.rows.push_back(*std::move(row));
+    portal.rows.emplace_back(row->value);
   }
   const auto size = static_cast<int64_t>(portal.rows.size());
   int64_t at = static_cast<int64_t>(portal.place);

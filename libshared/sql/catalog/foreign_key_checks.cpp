@@ -41,6 +41,14 @@ std::vector<ValueView> views(const std::vector<Value>& values) {
   return out;
 }
 
+/// FK4: the child rows that have come to refer to the parent's key since it went.
+template <class NewerRows>
+std::span<const std::vector<Value>> newer_children(const NewerRows& newer, const ConstraintKeys::Key& parent) {
+  const auto found = newer.find(parent);
+  if (found == newer.end()) return {};
+  return found->second;
+}
+
 /// What demand() put away, borrowed from there.
 Result<std::vector<ValueView>> unpack(const Bytes& values) {
   codec::RowReader row;
@@ -177,8 +185,7 @@ void ForeignKeyChecks::read_keys() {
   at_once_ = parents_that_show(schema, keys);
   add(std::move(keys));
   if (schema.beyond != nullptr) add(keys_beyond(schema, *schema.beyond));
-  std::erase_if(gone_, [&](const Gone& gone) { return !keys_.contains(gone.key); });
-  std::erase_if(demands_, [&](const Demand& demand) { return !keys_.contains(demand.first); });
+  std::erase_if(gone_.latest, [&](const Gone& gone) { return !keys_.contains(gone.key); });
 }
 
 /// By the columns that refer: the parent may be renamed, or come later.
@@ -224,9 +231,9 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
       if (!lacking_) lacking_ = id;
       demand(id, std::move(values));
     } else {
-      if (!newer_.empty()) {  // FK4
-        const auto gone = newer_.find({id, folded(key, values)});
-        if (gone != newer_.end()) gone->second.push_back(identity(*key.child, *after));
+      if (!gone_.keys.empty()) {  // FK4
+        const Demand parent{id, folded(key, values)};
+        if (has(gone_.keys, parent)) gone_.newer[parent].push_back(identity(*key.child, *after));
       }
       demand(id, std::move(values));
     }
@@ -245,22 +252,64 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
     auto old = pick(*before, key.parent_columns);
     auto now = after == nullptr ? std::vector<ValueView>{} : pick(*after, key.parent_columns);
     if (any_null(old) || (after != nullptr && folded(key, old) == folded(key, now))) continue;
-    newer_[{id, folded(key, old)}].clear();
-    if ((after == nullptr ? key.on_delete : key.on_update) == KeyAction::restrict_) restricted_.emplace(id, folded(key, old));
-    gone_.push_back({id, owned(old), owned(now)});
+    const KeyAction action = after == nullptr ? key.on_delete : key.on_update;
+    const Demand parent{id, folded(key, old)};
+    gone_.newer.erase(parent);
+    if (action != KeyAction::no_action) note(gone_.keys.insert(parent, spill_));
+    if (action == KeyAction::restrict_) note(restricted_.insert(parent, spill_));
+    if (gone_.latest.size() >= constraint_batch_size(spill_)) note(spill_gone());
+    gone_.latest.push_back({id, owned(old), owned(now)});
   }
+}
+
+void ForeignKeyChecks::note(const Result<void>& result) {
+  if (!result) broken_ = result;
+}
+
+bool ForeignKeyChecks::has(const ConstraintKeys& keys, const Demand& key) {
+  const auto found = keys.contains(key);
+  if (!found) broken_ = std::unexpected(found.error());
+  return found.value_or(false);
+}
+
+Result<void> ForeignKeyChecks::spill_gone() {
+  if (gone_.earlier == nullptr) gone_.earlier = std::make_unique<SpillQueue>(MemoryUse::transaction);
+  for (const Gone& gone : std::exchange(gone_.latest, {})) {
+    Bytes key;
+    append_constraint(key, gone.key);
+    if (auto pushed = gone_.earlier->push({key + pack_values(gone.before), pack_values(gone.after)}); !pushed) return pushed;
+  }
+  return {};
+}
+
+/// The next batch of what spill_gone() has written, without constraints that were dropped since.
+Result<std::vector<ForeignKeyChecks::Gone>> ForeignKeyChecks::take_gone(SpillQueue& from) {
+  read_keys();
+  std::vector<Gone> batch;
+  while (!from.empty() && batch.size() < constraint_batch_size(spill_)) {
+    auto pair = from.pop();
+    if (!pair) return std::unexpected(pair.error());
+    const KeyId id = take_constraint(pair->key);
+    auto before = unpack_values(pair->key);
+    auto after = unpack_values(pair->value);
+    if (!before || !after) return std::unexpected((before ? after : before).error());
+    if (keys_.contains(id)) batch.push_back({id, *std::move(before), *std::move(after)});
+  }
+  return batch;
 }
 
 /// FK5. Who has come to refer to the key since means a parent in the old one's place.
 void ForeignKeyChecks::leave_parent(KeyId id, const ForeignKey& key, const RowView& child, const std::vector<ValueView>& values) {
   const std::pair<KeyId, Bytes> parent{id, folded(key, values)};
-  if (!restrained_ || !restricted_.contains(parent)) return;
-  const auto newer = newer_.find(parent);
-  if (newer != newer_.end() && std::ranges::find(newer->second, identity(*key.child, child)) != newer->second.end()) return;
+  if (!restrained_ || !has(restricted_, parent)) return;
+  const auto newer = gone_.newer.find(parent);
+  if (newer != gone_.newer.end() && std::ranges::find(newer->second, identity(*key.child, child)) != newer->second.end()) return;
   restrained_ = restricts(key);
 }
 
-void ForeignKeyChecks::demand(KeyId key, std::vector<ValueView> values) { demands_.emplace(key, codec::encode_row(0, values)); }
+void ForeignKeyChecks::demand(KeyId key, std::vector<ValueView> values) {
+  note(demands_.insert({key, codec::encode_row(0, values)}, spill_));
+}
 
 Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_all, const FindParents& find) {
   defers_all_ = defer_all;
@@ -270,11 +319,20 @@ Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_al
   if (!broken_) return std::exchange(broken_, {});
   // A load may bring the table yet, or the index that makes its columns a key.
   if (const auto lacking = std::exchange(lacking_, {}); lacking && !defer_all) return not_there(keys_.at(*lacking));
+  if (demands_.empty()) return {};
+  read_keys();
+  return std::exchange(demands_, {}).for_each_batch(spill_, [&](const auto& batch) { return check_or_defer(batch, find); });
+}
+
+Result<void> ForeignKeyChecks::check_or_defer(const std::set<Demand>& demands, const FindParents& find) {
   std::set<Demand> now;
-  if (!demands_.empty()) read_keys();
-  for (const Demand& demand : std::exchange(demands_, {})) {
-    const ForeignKey& key = keys_.at(demand.first);
-    (defer_all || key.deferred || (defers_ && key.deferrable) ? deferred_ : now).insert(demand);
+  for (const Demand& demand : demands) {
+    const auto known = keys_.find(demand.first);
+    if (known == keys_.end()) continue;  // a trigger has dropped it
+    const ForeignKey& key = known->second;
+    const bool waits = defers_all_ || key.deferred || (defers_ && key.deferrable);
+    if (!waits) now.insert(now.end(), demand);
+    else if (auto kept = deferred_.insert(demand, spill_); !kept) return kept;
   }
   return check_together(now, find);
 }
@@ -283,8 +341,13 @@ Result<void> ForeignKeyChecks::act_on_gone(const RunAction& run) {
   ++depth_;
   Result<void> done;
   while (done && !gone_.empty() && (read_keys(), !gone_.empty())) {
-    const auto newer = std::exchange(newer_, {});
-    done = act_on_all(std::exchange(gone_, {}), newer, run);
+    if (gone_.earlier != nullptr) done = spill_gone();
+    const GoneParents gone = std::exchange(gone_, {});
+    if (gone.earlier == nullptr) done = act_on_all(gone.latest, gone.newer, run);
+    while (done && gone.earlier != nullptr && !gone.earlier->empty()) {
+      const auto batch = take_gone(*gone.earlier);
+      done = batch ? act_on_all(*batch, gone.newer, run) : std::unexpected(batch.error());
+    }
   }
   --depth_;
   return done;
@@ -342,8 +405,8 @@ std::vector<const ForeignKey*> ForeignKeyChecks::acting_below(uint64_t parent) {
 /// Where no trigger runs on the way it is enough that the children have followed before the next row of the statement.
 Result<void> ForeignKeyChecks::act_now(const RunAction& run, bool defer_all) {
   if (!gone_.empty()) read_keys();
-  if (gone_.empty() || depth_ == depth_max) return {};
-  const auto shows = at_once_.find(keys_.at(gone_.front().key).parent->id);
+  if (gone_.latest.empty() || depth_ == depth_max) return {};
+  const auto shows = at_once_.find(keys_.at(gone_.latest.front().key).parent->id);
   if (depth_ > 0 && (shows == at_once_.end() || !shows->second)) return {};
   defers_all_ = defer_all;
   return act_on_gone(run);
@@ -460,12 +523,13 @@ Result<void> ForeignKeyChecks::search_children(KeyId id, const std::vector<std::
   if (parents.empty() || !postpone_(id.child, true)) return search();
   auto found = search();
   postpone_(id.child, false);
-  for (const std::vector<Value>& values : parents) postponed_.emplace(id, codec::encode_row(0, views(values)));
+  for (const std::vector<Value>& values : parents)
+    if (auto kept = postponed_.insert({id, codec::encode_row(0, views(values))}, spill_); !kept) return kept;
   return found;
 }
 
 Result<void> ForeignKeyChecks::check_postponed() {
-  auto checked = check(postponed_, false);
+  auto checked = postponed_.for_each_batch(spill_, [&](const auto& batch) { return check(batch, false); });
   if (checked) postponed_.clear();
   return checked;
 }
@@ -485,7 +549,7 @@ Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newe
     set = equals(*key.child, key.child_columns, key.child_columns.size() + 1, ", ");
   }
   std::string spared;
-  for (const auto& row : newer.at({gone.key, folded(key, views(gone.before))})) {
+  for (const auto& row : newer_children(newer, {gone.key, folded(key, views(gone.before))})) {
     std::string marks;
     for (const Value& value : row) {
       parameters.push_back(codec::to_view(value));
@@ -512,7 +576,7 @@ Result<void> ForeignKeyChecks::act_together(std::span<const Gone> all, const New
     for (; at != all.end() && parents_.size() < most && parents_.add(at->before, at->after); ++at) {
       const std::pair parent{at->key, folded(key, views(at->before))};
       loaded = loaded && (all_fetched_.contains(at->key) || fetched_.contains(parent));
-      for (const auto& child : newer.at(parent)) parents_.spare(child);
+      for (const auto& child : newer_children(newer, parent)) parents_.spare(child);
     }
     const std::string where = parents_.where();
     const std::string set = !cascades ? set_list(key, action) : all.front().after.empty() ? "" : parents_.set();
@@ -525,8 +589,7 @@ Result<void> ForeignKeyChecks::act_together(std::span<const Gone> all, const New
 }
 
 void ForeignKeyChecks::abandon_statement() {
-  gone_.clear();
-  newer_.clear();
+  if (!gone_.empty() || !gone_.keys.empty()) gone_ = {};
   forget_children();
   demands_.clear();
   broken_ = {};
@@ -536,11 +599,12 @@ void ForeignKeyChecks::abandon_statement() {
 }
 
 Result<void> ForeignKeyChecks::check_deferred(uint64_t child, const FindParents& find) {
-  if (child == 0) return check_together(deferred_, find);
-  std::set<Demand> own;
-  std::ranges::copy_if(deferred_, std::inserter(own, own.end()),
-                       [&](const Demand& demand) { return demand.first.child == child; });
-  return check(own);
+  return deferred_.for_each_batch(spill_, [&](const std::set<Demand>& batch) {
+    if (child == 0) return check_together(batch, find);
+    std::set<Demand> own;
+    std::ranges::copy_if(batch, std::inserter(own, own.end()), [&](const Demand& demand) { return demand.first.child == child; });
+    return check(own);
+  });
 }
 
 void ForeignKeyChecks::end_transaction() {

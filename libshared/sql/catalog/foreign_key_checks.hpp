@@ -23,11 +23,13 @@
 #include <utility>
 #include <vector>
 
+#include "sql/catalog/constraint_keys.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/key_order.hpp"
 #include "sql/catalog/parent_set.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/row/spill_queue.hpp"
 
 namespace ddb::sql {
 
@@ -52,6 +54,8 @@ class ForeignKeyChecks {
   explicit ForeignKeyChecks(sqlite3* db, std::string place = "main") : db_{db}, place_{std::move(place)}, parents_{db, place_} {}
 
   void tell_by(MayTell may_tell) { may_tell_ = std::move(may_tell); }
+  /// Key values beyond one batch go to temporary files, whose errors are those of end_statement().
+  void spill_by(const SpillPolicy& policy) { spill_ = policy; }
   /// How a query finds parents, whose rows it has to lock (K5). None: no such query runs.
   enum class Lookup : uint8_t { none, by_row_key, by_index };
   /// `refer` is called before and after each query that looks for parents.
@@ -104,15 +108,8 @@ class ForeignKeyChecks {
   class Suspended;
 
  private:
-  /// A constraint by its child table's id and a number: the same in every version of the schema that has it, so that what a
-  /// transaction demands outlives what it defines. While the schema lacks it, there are no rows to look at.
-  struct KeyId {
-    bool beyond = false;
-    uint64_t child = 0;
-    size_t number = 0;
-    auto operator<=>(const KeyId&) const = default;
-  };
-  struct Gone {  // of a parent row: its key's old and, after an UPDATE, new values
+  using KeyId = ConstraintId;  // while the schema lacks the constraint, there are no rows to look at
+  struct Gone {                // of a parent row: its key's old and, after an UPDATE, new values
     KeyId key;
     std::vector<Value> before;
     std::vector<Value> after;  // empty: deleted
@@ -121,12 +118,26 @@ class ForeignKeyChecks {
   using DemandIterator = std::set<Demand>::const_iterator;
   /// FK4, by the constraint and the parent's key: child rows by what identifies them.
   using NewerRows = std::map<std::pair<KeyId, Bytes>, std::vector<std::vector<Value>>>;
+  /// The parents whose actions have yet to run.
+  struct GoneParents {
+    std::unique_ptr<SpillQueue> earlier{};  // null: none
+    std::vector<Gone> latest{};
+    ConstraintKeys keys{};  // folded, of those that have an action
+    NewerRows newer{};
+
+    bool empty() const { return latest.empty() && earlier == nullptr; }
+  };
 
   void read_keys();
   void add(std::vector<ForeignKey> keys);
   size_t number_of(const ForeignKey& key);
   void demand(KeyId key, std::vector<ValueView> values);
   void leave_parent(KeyId id, const ForeignKey& key, const RowView& child, const std::vector<ValueView>& values);
+  void note(const Result<void>& result);
+  bool has(const ConstraintKeys& keys, const Demand& key);
+  Result<void> spill_gone();
+  Result<std::vector<Gone>> take_gone(SpillQueue& from);
+  Result<void> check_or_defer(const std::set<Demand>& demands, const FindParents& find);
   Result<void> end_run();
   Result<void> act_on_gone(const RunAction& run);
   KeyAction action_of(const Gone& gone) const;
@@ -164,16 +175,16 @@ class ForeignKeyChecks {
     std::vector<KeyId> as_mismatch;  // parent as well, of constraints that make no sense
   };
   std::map<uint64_t, Roles> by_table_[2];  // the others: beyond
-  std::vector<Gone> gone_;
-  NewerRows newer_;             // of all in gone_
-  std::set<Demand> demands_;    // of the statement (FK2, FK3)
-  std::set<Demand> deferred_;   // of the transaction
-  std::set<Demand> postponed_;  // FK6
+  SpillPolicy spill_;
+  GoneParents gone_;
+  ConstraintKeys demands_;    // of the statement (FK2, FK3)
+  ConstraintKeys deferred_;   // of the transaction
+  ConstraintKeys postponed_;  // FK6
   bool defers_ = false;
-  bool defers_all_ = false;                       // the statement that is ending leaves everything to the commit
-  Result<void> broken_;                           // the statement touched a constraint that makes no sense, or broke MATCH FULL
-  std::optional<KeyId> lacking_;                  // it touched one whose parent table is not there
-  std::set<std::pair<KeyId, Bytes>> restricted_;  // FK5: parents' keys that have gone in the run so far
+  bool defers_all_ = false;       // the statement that is ending leaves everything to the commit
+  Result<void> broken_;           // the statement touched a constraint that makes no sense, broke MATCH FULL, or could not spill
+  std::optional<KeyId> lacking_;  // it touched one whose parent table is not there
+  ConstraintKeys restricted_;     // FK5: parents' keys that have gone in the run so far
   Result<void> restrained_;
   int suspended_ = 0;
 };
@@ -190,7 +201,7 @@ class ForeignKeyChecks::Suspended {
   void exchange(int change) {
     checks_.suspended_ += change;
     std::swap(depth_, checks_.depth_), std::swap(defers_all_, checks_.defers_all_);
-    std::swap(gone_, checks_.gone_), std::swap(newer_, checks_.newer_), std::swap(demands_, checks_.demands_);
+    std::swap(gone_, checks_.gone_), std::swap(demands_, checks_.demands_);
     std::swap(broken_, checks_.broken_), std::swap(lacking_, checks_.lacking_);
     std::swap(restricted_, checks_.restricted_), std::swap(restrained_, checks_.restrained_);
   }
@@ -198,12 +209,11 @@ class ForeignKeyChecks::Suspended {
   ForeignKeyChecks& checks_;
   int depth_ = 0;
   bool defers_all_ = false;
-  std::vector<Gone> gone_;
-  NewerRows newer_;
-  std::set<Demand> demands_;
+  GoneParents gone_;
+  ConstraintKeys demands_;
   Result<void> broken_, restrained_;
   std::optional<KeyId> lacking_;
-  std::set<std::pair<KeyId, Bytes>> restricted_;
+  ConstraintKeys restricted_;
 };
 
 }  // namespace ddb::sql

@@ -273,6 +273,7 @@ class NamedKv::Txn final : public env::KvTxn {
   void keep(std::span<const Bytes> keys, bool alone) override { txn_->keep(keys, alone); }
   void leave(const env::KeySpan& rest) override { txn_->leave(rest); }
   void trace(std::vector<env::ReadTrace>* to) override { txn_->trace(to); }
+  bool attach(std::shared_ptr<const env::SpilledWrites> more) override { return txn_->attach(std::move(more)); }
 
   Result<Timestamp> commit(std::vector<env::Write> writes) override {
     return writes.empty() ? txn_->commit({}) : named_.commit(*txn_, std::move(writes));

@@ -67,6 +67,7 @@ std::string_view state_of_message(std::string_view message) {
       {"not yet defined in this", "55000"},   {"is out of bounds for sequence", "22003"},
       {"draws from it", "2BP01"},             {"unknown database", "3F000"},
   };
+  if (message.starts_with("out of memory")) return "53200";
   for (const auto& [part, state] : known) {
     if (message.contains(part)) return state;
   }
@@ -84,6 +85,7 @@ std::string_view sqlstate(const Error& error, int sqlite_code) {
     case SQLITE_MISMATCH: return "22018";
     case SQLITE_TOOBIG: return "54000";
     case SQLITE_NOMEM: return "53200";
+    case SQLITE_FULL: return "53100";
     case SQLITE_INTERRUPT: return "57014";
     case SQLITE_RANGE: return "07001";
     case SQLITE_AUTH: return "42501";

@@ -458,8 +458,8 @@ std::vector<KeyPiece> ReadCursor::all_rows() const {
 }
 
 bool ReadCursor::has_own(const KeyPiece& piece) const {
-  const auto own = reader().own().lower_bound(piece.start);
-  return own != reader().own().entries().end() && (piece.point() ? own->first == piece.start : own->first < piece.end);
+  const WriteBuffer& own = reader().own();
+  return !own.empty() && (piece.point() ? own.has_any(env::bounds(piece.span())) : own.has_any({piece.start, piece.end}));
 }
 
 /// Only ranges that hold all that counts, and each row once, can add it up; a few points are read faster.

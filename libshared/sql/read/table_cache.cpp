@@ -110,6 +110,7 @@ void TableCache::start_anew(uint64_t generation) {
   select_ = selection();
   rows_loaded_ = 0;
   resources_.bytes -= std::exchange(bytes_, 0);
+  memory_.resize(0);
 }
 
 Result<bool> TableCache::load(Reader& reader, const ReadPlan& plan, bool scans_all) {
@@ -163,7 +164,11 @@ Result<void> TableCache::apply_write(Reader& reader, const Bytes& key, SpilledRo
   return {};
 }
 
-bool TableCache::is_over_memory() const { return resources_.bytes > cached_bytes_max && bytes_ > never_spilled_bytes; }
+bool TableCache::is_over_memory() const {
+  const MemoryBudget& budget = MemoryBudget::of_process();
+  return bytes_ > never_spilled_bytes &&
+         (resources_.bytes > std::min(cached_bytes_max, budget.capacity() / 8) || budget.available() == 0);
+}
 
 /// R7: rows outside the read set do not survive a change of read_ts.
 bool TableCache::is_current(const Reader& reader) const {
@@ -182,6 +187,7 @@ Result<void> TableCache::load_page(Reader& reader, uint32_t rows) {
   for (const auto& row : page->rows) bytes += row.key.size() + row.value.size() + cached_row_overhead;
   bytes_ += bytes;
   resources_.bytes += bytes;
+  memory_.resize(bytes_);
   std::ranges::move(page->rows, std::back_inserter(*rows_));
   rest_ = page->rest;
   if (!rest_) resources_.work += rows_loaded_;
@@ -190,11 +196,7 @@ Result<void> TableCache::load_page(Reader& reader, uint32_t rows) {
 
 /// Moves the rows in memory to the end of the file.
 Result<void> TableCache::spill() {
-  if (!is_spilled()) {
-    auto created = SortedFile::create();
-    if (!created) return std::unexpected(created.error());
-    spilled_ = *std::move(created);
-  }
+  if (!is_spilled()) spilled_ = std::make_shared<SortedFile>(MemoryUse::cache);
   size_t rows = 0;
   for (const env::KeyValue& row : std::exchange(*rows_, {})) {
     auto done = spilled_->append(row.key, row.value);
@@ -202,6 +204,7 @@ Result<void> TableCache::spill() {
     if (!done) return done;
   }
   resources_.bytes -= std::exchange(bytes_, 0);
+  memory_.resize(0);
   return {};
 }
 
@@ -231,12 +234,12 @@ Result<std::shared_ptr<SortedFile>> TableCache::sort_file(const KeyPath& path) {
     if (auto may = resources_.yield(); !may) return std::unexpected(may.error());
     rest = std::move(page->rest);
   }
-  auto file = SortedFile::create();
-  for (size_t rows = 1; file; ++rows) {
+  auto file = std::make_shared<SortedFile>(MemoryUse::cache);
+  for (size_t rows = 1;; ++rows) {
     const auto pair = sorter.next();
     if (!pair) return std::unexpected(pair.error());
     if (!*pair) break;
-    auto done = (*file)->append((*pair)->key, (*pair)->value);
+    auto done = file->append((*pair)->key, (*pair)->value);
     if (done && rows % rows_between_yields == 0) done = resources_.yield();
     if (!done) return std::unexpected(done.error());
   }

@@ -104,7 +104,8 @@ class TableCache {
   uint64_t rows_spent_ = 0;
   uint64_t rows_loaded_ = 0;
   std::map<const ReadPlan*, uint64_t> scans_;
-  size_t bytes_ = 0;                     // of rows_
+  size_t bytes_ = 0;  // of rows_
+  MemoryReservation memory_{MemoryUse::cache};
   Timestamp read_ts_;                    // of the rows
   size_t noted_ = 0;                     // spans that were added to the read set one by one
   std::optional<uint64_t> noted_era_;    // of the reader, when the whole table was added

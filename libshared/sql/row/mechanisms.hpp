@@ -21,12 +21,13 @@ enum class Mechanism : uint8_t {
   batch_checks,     // the checks of a statement's constraints leave together
   cache_in_memory,  // a loaded table stays in memory while it fits
   numeric_sums,     // sums of numeric compute their arguments in one call
+  write_in_memory,  // a transaction keeps its writes in memory while they fit
 };
 
 /// In the order of the enumerators, as PRAGMA disabled_mechanisms takes them.
 inline constexpr auto mechanism_names =
     std::to_array<std::string_view>({"statistics", "limits", "null_order", "extremes", "expressions", "conditions", "semi_joins",
-                                     "batch_lookups", "batch_checks", "cache_in_memory", "numeric_sums"});
+                                     "batch_lookups", "batch_checks", "cache_in_memory", "numeric_sums", "write_in_memory"});
 
 inline std::optional<Mechanism> find_mechanism(std::string_view name) {
   const auto* const found = std::ranges::find(mechanism_names, name);

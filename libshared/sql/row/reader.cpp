@@ -11,58 +11,36 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr size_t locked_max = 100'000;  // rows of a transaction; beyond, P3 decides
-constexpr size_t claimed_max = 10'000;  // the same of keys that it is about to insert
+constexpr size_t claimed_max = 10'000;       // locked keys that a transaction is about to insert
 constexpr size_t rows_together_max = 2'048;  // rows and their parents in one round trip
 
-/// Merges own writes into snapshot rows, both in scan order.
-template <class Iterator, class Before>
-std::vector<env::KeyValue> overlay(std::vector<env::KeyValue> rows, const WriteBuffer& buffer, Iterator own, Iterator end, Before before) {
+/// Merges own writes within `span` into a page of the snapshot. A page takes a bounded number of them: the rest of the span is for
+/// the next one, snapshot rows included.
+void overlay(const env::ScanRequest& request, const env::KeySpan& span, const WriteBuffer& own, env::ScanPage& page) {
+  size_t writes_left = std::max<size_t>(request.rows_max, 256);
+  size_t bytes_left = std::max<size_t>(request.bytes_max, 4 << 20);
   std::vector<env::KeyValue> merged;
-  merged.reserve(rows.size());
-  auto row = rows.begin();
-  for (; own != end; ++own) {
-    const WriteBuffer::Entry* const entry = buffer.visible(*own);
-    if (entry == nullptr) continue;
-    while (row != rows.end() && before(row->key, own->first)) merged.push_back(std::move(*row++));
-    if (row != rows.end() && row->key == own->first) ++row;
-    if (entry->kind != env::WriteKind::erase) merged.push_back({own->first, entry->value});
-  }
-  std::move(row, rows.end(), std::back_inserter(merged));
-  return merged;
-}
-
-/// The most own writes that one page takes.
-size_t own_writes_max(const env::ScanRequest& request) { return std::max<size_t>(request.rows_max, 256); }
-
-/// A page takes so many own writes at most: the rest of the span is for the next one, snapshot rows included.
-void merge_up(const env::ScanRequest& request, const env::KeySpan& span, const WriteBuffer& own, env::ScanPage& page) {
-  const auto begin = own.lower_bound(span.start);
-  auto end = begin;
-  size_t taken = 0;
-  const auto inside = [&] { return end != own.entries().end() && (span.end.empty() || end->first < span.end); };
-  while (inside() && taken < own_writes_max(request)) ++end, ++taken;
-  if (taken == 0) return;
-  if (inside()) {
-    page.rest = env::KeySpan{end->first, request.span.end};
-    std::erase_if(page.rows, [&](const env::KeyValue& row) { return row.key >= end->first; });
-  }
-  page.rows = overlay(std::move(page.rows), own, begin, end, std::less<>{});
-}
-
-void merge_down(const env::ScanRequest& request, const env::KeySpan& span, const WriteBuffer& own, env::ScanPage& page) {
-  const auto last = span.end.empty() ? own.entries().end() : own.lower_bound(span.end);
-  auto first = last;
-  size_t taken = 0;
-  const auto inside = [&] { return first != own.entries().begin() && std::prev(first)->first >= span.start; };
-  while (inside() && taken < own_writes_max(request)) --first, ++taken;
-  if (taken == 0) return;
-  if (inside()) {
-    page.rest = env::KeySpan{request.span.start, first->first};
-    std::erase_if(page.rows, [&](const env::KeyValue& row) { return row.key < first->first; });
-  }
-  page.rows = overlay(std::move(page.rows), own, std::make_reverse_iterator(last), std::make_reverse_iterator(first),
-                      std::greater<>{});
+  merged.reserve(page.rows.size());
+  auto row = page.rows.begin();
+  Bytes last;  // the own write that has filled the page
+  const auto add = [&](BytesView key, const WriteBuffer::Entry& entry) {
+    const bool is_full = writes_left == 0 || bytes_left == 0;
+    while (row != page.rows.end() && (request.reverse ? !is_full && row->key > key : row->key < key))
+      merged.push_back(std::move(*row++));
+    if (is_full) {
+      page.rest = request.reverse ? env::KeySpan{request.span.start, last} : env::KeySpan{Bytes{key}, request.span.end};
+      row = page.rows.end();
+      return false;
+    }
+    if (row != page.rows.end() && row->key == key) ++row;
+    if (entry.kind != env::WriteKind::erase) merged.push_back({Bytes{key}, entry.value});
+    bytes_left -= std::min(bytes_left, entry.value.size());
+    if (--writes_left == 0 || bytes_left == 0) last = key;
+    return true;
+  };
+  own.visit(env::bounds(span), request.reverse, std::cref(add));
+  std::move(row, page.rows.end(), std::back_inserter(merged));
+  page.rows = std::move(merged);
 }
 
 }  // namespace
@@ -80,6 +58,7 @@ Result<std::vector<std::optional<Bytes>>> Reader::get(std::span<const Bytes> key
       where.push_back(i);
     }
   }
+  if (auto read = own_.status(); !read) return std::unexpected(read.error());
   if (unknown.empty()) return values;
   auto fetched = fetch(unknown, select);
   if (!fetched) return std::unexpected(fetched.error());
@@ -138,8 +117,9 @@ Result<std::vector<std::optional<Bytes>>> Reader::get_locked(std::span<const Byt
   if (parents.empty() || keys.size() + parents.size() > rows_together_max || claimed_ + keys.size() > claimed_max ||
       std::ranges::any_of(keys, is_own))
     return get_locked(keys, how);
-  std::array<env::KeyGroup, 2> groups{{{.keys = distinct({keys.begin(), keys.end()}), .lock = how},
-                                       {.keys = distinct(std::move(parents)), .lock = env::LockMode::key_share, .validated = true}}};
+  std::array<env::KeyGroup, 2> groups{
+      {{.keys = distinct({keys.begin(), keys.end()}), .lock = how},
+       {.keys = distinct(std::move(parents)), .lock = env::LockMode::key_share, .validated = true}}};
   auto& [rows, referred] = groups;
   std::erase_if(referred.keys, [&](const Bytes& key) { return knows(key) || std::ranges::binary_search(rows.keys, key); });
   const env::LockMark mark = txn_.lock_mark();
@@ -152,7 +132,8 @@ Result<std::vector<std::optional<Bytes>>> Reader::get_locked(std::span<const Byt
   for (size_t i = 0; i < referred.keys.size(); ++i)
     if (referred.values[i]) parents_.insert(std::move(referred.keys[i]));
   std::vector<std::optional<Bytes>> values;
-  for (const Bytes& key : keys) values.push_back(rows.values[static_cast<size_t>(std::ranges::lower_bound(rows.keys, key) - rows.keys.begin())]);
+  for (const Bytes& key : keys)
+    values.push_back(rows.values[static_cast<size_t>(std::ranges::lower_bound(rows.keys, key) - rows.keys.begin())]);
   return values;
 }
 
@@ -217,19 +198,17 @@ Result<env::ScanPage> Reader::scan(env::ScanRequest request) {
   request.ahead = 0;  // own writes may end a page early
   auto page = txn_.scan(request);
   if (page) add_own_writes(request, *page);
+  if (auto read = own_.status(); !read) return std::unexpected(read.error());
   return page;
 }
 
-bool Reader::has_own(const env::KeySpan& span) const {
-  const auto first = own_.lower_bound(span.start);
-  return first != own_.entries().end() && (span.end.empty() || first->first < span.end);
-}
+bool Reader::has_own(const env::KeySpan& span) const { return own_.has_any(env::bounds(span)); }
 
 void Reader::add_own_writes(const env::ScanRequest& request, env::ScanPage& page) {
   const env::KeySpan span = env::covered(request.span, request.reverse, page.rest);
   if (!has_own(span)) return;
   saw_own_ = true;
-  request.reverse ? merge_down(request, span, own_, page) : merge_up(request, span, own_, page);
+  overlay(request, span, own_, page);
 }
 
 Result<env::BatchPage> Reader::read_batch(const env::BatchRequest& request) {
@@ -248,7 +227,9 @@ Result<env::ScanPage> Reader::scan_speculatively(const env::ScanRequest& request
 
 Result<std::vector<std::optional<Bytes>>> Reader::fetch(std::span<const Bytes> keys, const Bytes& select) {
   ++requests_;
-  auto values = refers_ ? txn_.lock(keys, env::LockMode::key_share) : select.empty() ? txn_.get(keys) : txn_.get_columns(keys, select);
+  auto values = refers_          ? txn_.lock(keys, env::LockMode::key_share)
+                : select.empty() ? txn_.get(keys)
+                                 : txn_.get_columns(keys, select);
   if (values && values->size() != keys.size()) return fail(Code::internal, "a multi-get gave too few answers");
   return values;
 }

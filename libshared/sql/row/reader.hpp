@@ -20,6 +20,8 @@ namespace ddb::sql {
 /// Merges a write buffer over a snapshot: the newest own write wins, deletions hide. Borrows both. Not thread-safe.
 class Reader {
  public:
+  static constexpr size_t locked_max = 100'000;  // rows of a transaction; beyond, P3 decides
+
   Reader(env::KvTxn& txn, const WriteBuffer& own) : txn_{txn}, own_{own} {}
 
   /// One answer per key, in order. No request when own writes answer them all, else one.

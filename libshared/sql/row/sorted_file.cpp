@@ -1,104 +1,132 @@
 #include "sql/row/sorted_file.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <array>
-#include <cerrno>
-#include <cstring>
 
-#include "sql/row/nameless_file.hpp"
-#include "sql/row/temporary_files.hpp"
+#include "env/span.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
 constexpr size_t sorted_block_bytes = 4 << 10;
-constexpr size_t sorted_write_bytes = 256 << 10;
+constexpr size_t section_blocks = 64;
 
-/// Precedes each pair in the file.
-using KeyAndValueSize = std::array<uint32_t, 2>;
+size_t first_pair(const std::vector<SpillPair>& /*pairs*/) { return 0; }
+size_t last_pair(const std::vector<SpillPair>& pairs) { return pairs.size() - 1; }
 
 }  // namespace
 
-Result<std::shared_ptr<SortedFile>> SortedFile::create() {
-  const auto file = open_nameless();
-  if (!file) return std::unexpected(file.error());
-  return std::make_shared<SortedFile>(*file);
-}
-
-SortedFile::~SortedFile() { close_aside(file_, static_cast<int64_t>(size_)); }
-
 Result<void> SortedFile::append(BytesView key, BytesView value) {
-  if (blocks_.empty()) {
-    blocks_.emplace_back();
-  } else if (size_ - blocks_.back().offset >= sorted_block_bytes) {
-    const auto common = static_cast<size_t>(std::ranges::mismatch(key, last_key_).in1 - key.begin());
-    blocks_.push_back({Bytes{key.substr(0, common + 1)}, size_});
-  }
+  append_pair(block_, {key, value});
   last_key_ = key;
-  const KeyAndValueSize sizes{static_cast<uint32_t>(key.size()), static_cast<uint32_t>(value.size())};
-  unwritten_.append(reinterpret_cast<const char*>(sizes.data()), sizeof sizes).append(key).append(value);
-  size_ += sizeof sizes + key.size() + value.size();
-  return unwritten_.size() < sorted_write_bytes ? Result<void>{} : flush();
+  return block_.size() < sorted_block_bytes ? Result<void>{} : end_block();
 }
 
-Result<void> SortedFile::flush() {
-  for (BytesView left = unwritten_; !left.empty();) {
-    const ssize_t written = ::pwrite(file_, left.data(), left.size(), static_cast<off_t>(size_ - left.size()));
-    if (written < 0 && errno != EINTR) return nameless_file_error();
-    if (written > 0) left.remove_prefix(static_cast<size_t>(written));
-  }
-  unwritten_.clear();
+Result<void> SortedFile::end_block() {
+  const auto extent = file_.append(block_);
+  if (!extent) return std::unexpected(extent.error());
+  block_.clear();
+  Bytes place;
+  append_plain(place, *extent);
+  append_pair(index_, {last_key_, place});
+  return ++indexed_blocks_ < section_blocks ? Result<void>{} : end_section();
+}
+
+Result<void> SortedFile::end_section() {
+  const auto extent = file_.append(index_);
+  if (!extent) return std::unexpected(extent.error());
+  sections_.push_back({last_key_, *extent});
+  index_.clear();
+  indexed_blocks_ = 0;
   return {};
 }
 
-Result<void> SortedFile::load(size_t block) {
-  if (block == loaded_) return {};
-  if (auto flushed = flush(); !flushed) return flushed;
-  loaded_ = SIZE_MAX;
-  const uint64_t offset = blocks_[block].offset;
-  buffer_.resize((block + 1 < blocks_.size() ? blocks_[block + 1].offset : size_) - offset);
-  for (size_t done = 0; done < buffer_.size();) {
-    const ssize_t got = ::pread(file_, buffer_.data() + done, buffer_.size() - done, static_cast<off_t>(offset + done));
-    if (got == 0 || (got < 0 && errno != EINTR)) return nameless_file_error();
-    if (got > 0) done += static_cast<size_t>(got);
+Result<void> SortedFile::finish() {
+  if (auto ended = block_.empty() ? Result<void>{} : end_block(); !ended) return ended;
+  return index_.empty() ? Result<void>{} : end_section();
+}
+
+void SortedFile::read_blob(SpillFile::Extent extent, Bytes& value) {
+  if (status_) status_ = file_.read(extent, value);
+}
+
+/// Null after an error.
+std::shared_ptr<const SortedFile::Block> SortedFile::load(SpillFile::Extent extent) {
+  auto found = std::ranges::find_if(recent_, [&](const auto& block) { return block && block->offset == extent.offset; });
+  if (found == recent_.end()) {
+    auto block = std::make_shared<Block>();
+    block->offset = extent.offset;
+    read_blob(extent, block->bytes);
+    if (!status_) return nullptr;
+    block->pairs.reserve(section_blocks);
+    for (BytesView left = block->bytes; !left.empty();) block->pairs.push_back(take_pair(left));
+    if (extent.size > SpillFile::buffer_bytes) return block;
+    *--found = std::move(block);
   }
-  pairs_.clear();
-  for (BytesView left = buffer_; !left.empty();) {
-    KeyAndValueSize sizes;
-    std::memcpy(sizes.data(), left.data(), sizeof sizes);
-    pairs_.push_back({left.substr(sizeof sizes, sizes[0]), left.substr(sizeof sizes + sizes[0], sizes[1])});
-    left.remove_prefix(sizeof sizes + sizes[0] + sizes[1]);
-  }
-  loaded_ = block;
-  return {};
+  std::rotate(recent_.begin(), found, found + 1);
+  return recent_.front();
 }
 
 Result<env::ScanPage> SortedFile::scan(const env::ScanRequest& request) {
-  const auto& [start, end, member] = request.span;
+  if (auto finished = finish(); !finished) return std::unexpected(finished.error());
+  const env::KeySpan& span = request.span;
   env::ScanPage page;
-  if (blocks_.empty()) return page;
-  size_t bytes = 0;
-  auto low = std::ranges::upper_bound(blocks_, start, {}, &Block::separator) - 1;
-  auto high = end.empty() ? blocks_.end() : std::ranges::lower_bound(blocks_, end, {}, &Block::separator);
-  while (low < high) {
-    const auto block = request.reverse ? --high : low++;
-    if (auto loaded = load(static_cast<size_t>(block - blocks_.begin())); !loaded) return std::unexpected(loaded.error());
-    auto first = std::ranges::lower_bound(pairs_, BytesView{start}, {}, &Pair::key);
-    auto last = end.empty() ? pairs_.end() : std::ranges::lower_bound(pairs_, BytesView{end}, {}, &Pair::key);
-    while (first < last) {
-      const Pair& pair = request.reverse ? *--last : *first++;
-      if (page.rows.size() >= request.rows_max || bytes >= request.bytes_max) {
-        page.rest = request.reverse ? env::KeySpan{start, Bytes{pair.key} + '\0'} : env::KeySpan{Bytes{pair.key}, end};
-        return page;
-      }
-      bytes += pair.key.size() + pair.value.size();
-      page.rows.push_back({Bytes{pair.key}, Bytes{pair.value}});
+  Cursor at{*this};
+  request.reverse ? at.seek_before(span.end) : at.seek(span.start);
+  for (size_t bytes = 0; at.valid() && env::bounds(span).contains(at.pair().key); request.reverse ? at.previous() : at.next()) {
+    const auto [key, value] = at.pair();
+    if (page.rows.size() >= request.rows_max || bytes >= request.bytes_max) {
+      page.rest = request.reverse ? env::KeySpan{span.start, Bytes{key} + '\0'} : env::KeySpan{Bytes{key}, span.end};
+      break;
     }
+    bytes += key.size() + value.size();
+    page.rows.push_back({Bytes{key}, Bytes{value}});
   }
+  if (!status_) return std::unexpected(status_.error());
   return page;
+}
+
+/// `choose` picks one of the pairs of a block, on both levels. The section before the first one is SIZE_MAX.
+template <class Choose>
+void SortedFile::Cursor::enter_section(size_t section, Choose choose) {
+  section_ = section;
+  index_ = section < file_->sections_.size() ? file_->load(file_->sections_[section].index) : nullptr;
+  if (index_ == nullptr) data_ = nullptr;
+  else enter_block(choose(index_->pairs), choose);
+}
+
+template <class Choose>
+void SortedFile::Cursor::enter_block(size_t block, Choose choose) {
+  block_ = block;
+  BytesView place = index_->pairs[block].value;
+  data_ = file_->load(take_plain<SpillFile::Extent>(place));
+  if (data_ != nullptr) pair_ = choose(data_->pairs);
+}
+
+void SortedFile::Cursor::seek(BytesView key) {
+  const auto& sections = file_->sections_;
+  const auto section = std::ranges::lower_bound(sections, key, std::less<>{}, &Section::last_key);
+  enter_section(static_cast<size_t>(section - sections.begin()), [&](const std::vector<SpillPair>& pairs) {
+    return static_cast<size_t>(std::ranges::lower_bound(pairs, key, {}, &SpillPair::key) - pairs.begin());
+  });
+}
+
+void SortedFile::Cursor::seek_before(BytesView end) {
+  if (end.empty() || file_->last_key_ < end) return enter_section(file_->sections_.size() - 1, last_pair);
+  seek(end);
+  if (valid()) previous();
+}
+
+void SortedFile::Cursor::next() {
+  if (pair_ + 1 < data_->pairs.size()) ++pair_;
+  else if (block_ + 1 < index_->pairs.size()) enter_block(block_ + 1, first_pair);
+  else enter_section(section_ + 1, first_pair);
+}
+
+void SortedFile::Cursor::previous() {
+  if (pair_ > 0) --pair_;
+  else if (block_ > 0) enter_block(block_ - 1, last_pair);
+  else enter_section(section_ - 1, last_pair);
 }
 
 }  // namespace ddb::sql

@@ -1,50 +1,26 @@
 #include "sql/row/sorter.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <boost/sort/pdqsort/pdqsort.hpp>
-#include <cerrno>
-#include <cstring>
 #include <iterator>
 #include <string>
 #include <utility>
 
-#include "base/append.hpp"
 #include "base/assert.hpp"
 #include "base/below.hpp"
-#include "sql/row/nameless_file.hpp"
-#include "sql/row/temporary_files.hpp"
+#include "sql/row/spill_queue.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
-constexpr size_t block_bytes = 64 << 10;
-constexpr size_t bytes_to_sort_one = 20;  // its place, and its head in sort_buffer()
-constexpr size_t prefetched_pairs = 16;   // in their order, they lie all over the buffer
+constexpr size_t sort_reservation_step = 1 << 20;  // the first one is free
+constexpr size_t bytes_to_sort_one = 20;           // its place, and its head in sort_buffer()
+constexpr size_t prefetched_pairs = 16;            // in their order, they lie all over the buffer
 
-struct Sizes {
-  uint32_t key;
-  uint32_t value;
-};
-
-void append(Bytes& to, const Sorter::Pair& pair) {
-  const Sizes sizes{static_cast<uint32_t>(pair.key.size()), static_cast<uint32_t>(pair.value.size())};
-  append_with(to, sizeof sizes + sizes.key + sizes.value, [&](char* at) {
-    return copy_to(copy_to(copy_to(at, {reinterpret_cast<const char*>(&sizes), sizeof sizes}), pair.key), pair.value);
-  });
-}
-
-Sizes sizes_at(const char* at) {
-  Sizes sizes;
-  std::memcpy(&sizes, at, sizeof sizes);
-  return sizes;
-}
-
-Sorter::Pair pair_at(const char* at) {
-  const Sizes sizes = sizes_at(at);
-  return {{at + sizeof sizes, sizes.key}, {at + sizeof sizes + sizes.key, sizes.value}};
+Sorter::Pair pair_at(BytesView buffer, uint32_t place) {
+  buffer.remove_prefix(place);
+  return take_pair(buffer);
 }
 
 }  // namespace
@@ -52,84 +28,26 @@ Sorter::Pair pair_at(const char* at) {
 /// A file of sorted pairs: written once, then read once.
 class Sorter::Run {
  public:
-  static Result<std::unique_ptr<Run>> create(int level) {
-    const auto file = open_nameless();
-    if (!file) return std::unexpected(file.error());
-    return std::unique_ptr<Run>{new Run{*file, level}};
-  }
-  ~Run() { close_aside(file_, end_); }
-  Run(const Run&) = delete;
-  Run& operator=(const Run&) = delete;
+  explicit Run(int level) : level_{level} {}
 
   int level() const { return level_; }
-
-  Result<void> write(const Pair& pair) {
-    append(block_, pair);
-    return block_.size() < block_bytes ? Result<void>{} : flush();
-  }
+  Result<void> write(const Pair& pair) { return pairs_.push(pair); }
   /// From now on it is read.
-  Result<void> finish() {
-    auto written = flush();
-    block_ = {};
-    return written;
-  }
+  Result<void> finish() { return pairs_.flush(); }
 
   /// The next pair is there; false: that was all.
   Result<bool> next() {
-    at_ += taken_;
-    taken_ = 0;
-    if (const auto there = fetch(sizeof(Sizes)); !there || !*there) return there;
-    const Sizes sizes = sizes_at(block_.data() + at_);
-    const size_t bytes = sizeof sizes + sizes.key + sizes.value;
-    if (const auto there = fetch(bytes); !there || !*there) return there;
-    taken_ = bytes;
-    pair_ = pair_at(block_.data() + at_);
+    if (pairs_.empty()) return false;
+    const auto popped = pairs_.pop();
+    if (!popped) return std::unexpected(popped.error());
+    pair_ = *popped;
     return true;
   }
   const Pair& pair() const { return pair_; }
 
  private:
-  Run(int file, int level) : file_{file}, level_{level} {}
-
-  Result<void> flush() {
-    for (BytesView left = block_; !left.empty();) {
-      const ssize_t written = ::pwrite(file_, left.data(), left.size(), offset_);
-      if (written < 0 && errno == EINTR) continue;
-      if (written < 0) return nameless_file_error();
-      left.remove_prefix(static_cast<size_t>(written));
-      offset_ += written;
-    }
-    end_ = offset_;
-    block_.clear();
-    return {};
-  }
-
-  /// So many bytes stand in the block from at_ on; false: the file has no more.
-  Result<bool> fetch(size_t bytes) {
-    if (block_.size() - at_ >= bytes) return true;
-    block_.erase(0, std::exchange(at_, 0));
-    while (block_.size() < bytes) {
-      const size_t had = block_.size();
-      const auto left = static_cast<size_t>(end_ - read_);
-      if (left == 0) return false;
-      block_.resize(had + std::min(left, std::max(block_bytes, bytes) - had));
-      const ssize_t got = ::pread(file_, block_.data() + had, block_.size() - had, read_);
-      block_.resize(had + static_cast<size_t>(std::max<ssize_t>(got, 0)));
-      if (got < 0 && errno == EINTR) continue;
-      if (got <= 0) return nameless_file_error();
-      read_ += got;
-    }
-    return true;
-  }
-
-  const int file_;
   const int level_;
-  Bytes block_;       // what is yet to be written, or was read
-  off_t offset_ = 0;  // of the next write
-  off_t end_ = 0;
-  off_t read_ = 0;    // of the next read
-  size_t at_ = 0;     // the pair, in the block
-  size_t taken_ = 0;  // its bytes
+  SpillQueue pairs_{MemoryUse::sort, 0};
   Pair pair_;
 };
 
@@ -185,14 +103,16 @@ Sorter::~Sorter() = default;
 Result<void> Sorter::add(BytesView key, BytesView value) {
   DDB_ASSERT(!gives_);
   places_.push_back(static_cast<uint32_t>(buffer_.size()));
-  append(buffer_, {key, value});
-  return buffer_.size() + places_.size() * bytes_to_sort_one < bounds_.run_bytes ? Result<void>{} : spill();
+  append_pair(buffer_, {key, value});
+  const size_t bytes = buffer_.size() + places_.size() * bytes_to_sort_one;
+  const bool fits = bytes < bounds_.run_bytes && (bytes <= memory_.bytes() + sort_reservation_step || memory_.try_resize(bytes));
+  return fits ? Result<void>{} : spill();
 }
 
 /// By the eight bytes after what all keys begin with, as numbers: most comparisons need no look at the buffer.
 void Sorter::sort_buffer() {
   if (places_.empty()) return;
-  const auto key_at = [&](uint32_t place) { return pair_at(buffer_.data() + place).key; };
+  const auto key_at = [&](uint32_t place) { return pair_at(buffer_, place).key; };
   BytesView common = key_at(places_.front());
   for (const uint32_t place : places_) common = {common.begin(), std::ranges::mismatch(common, key_at(place)).in1};
   std::vector<std::pair<uint64_t, uint32_t>> heads;
@@ -216,14 +136,13 @@ void Sorter::sort_buffer() {
 /// What memory holds becomes a run, and a level that is full a run of the next.
 Result<void> Sorter::spill() {
   sort_buffer();
-  auto run = Run::create(0);
-  if (!run) return std::unexpected(run.error());
+  auto run = std::make_unique<Run>(0);
   for (size_t i = 0; i < places_.size(); ++i) {
     __builtin_prefetch(buffer_.data() + places_[std::min(i + prefetched_pairs, places_.size() - 1)]);
-    if (auto written = (*run)->write(pair_at(buffer_.data() + places_[i])); !written) return written;
+    if (auto written = run->write(pair_at(buffer_, places_[i])); !written) return written;
   }
-  if (auto written = (*run)->finish(); !written) return written;
-  runs_.push_back(*std::move(run));
+  if (auto written = run->finish(); !written) return written;
+  runs_.push_back(std::move(run));
   buffer_.clear();
   places_.clear();
   while (runs_.size() >= bounds_.runs_max && runs_[runs_.size() - bounds_.runs_max]->level() == runs_.back()->level()) {
@@ -233,8 +152,7 @@ Result<void> Sorter::spill() {
 }
 
 Result<void> Sorter::merge_level() {
-  auto merged = Run::create(runs_.back()->level() + 1);
-  if (!merged) return std::unexpected(merged.error());
+  auto merged = std::make_unique<Run>(runs_.back()->level() + 1);
   const auto first = runs_.end() - static_cast<ptrdiff_t>(bounds_.runs_max);
   Merge level{{std::move_iterator{first}, std::move_iterator{runs_.end()}}};
   runs_.erase(first, runs_.end());
@@ -242,10 +160,10 @@ Result<void> Sorter::merge_level() {
     const auto pair = level.next();
     if (!pair) return std::unexpected(pair.error());
     if (!*pair) break;
-    if (auto written = (*merged)->write(**pair); !written) return written;
+    if (auto written = merged->write(**pair); !written) return written;
   }
-  if (auto written = (*merged)->finish(); !written) return written;
-  runs_.push_back(*std::move(merged));
+  if (auto written = merged->finish(); !written) return written;
+  runs_.push_back(std::move(merged));
   return {};
 }
 
@@ -255,12 +173,14 @@ Result<std::optional<Sorter::Pair>> Sorter::next() {
       sort_buffer();
     } else {
       if (auto spilt = places_.empty() ? Result<void>{} : spill(); !spilt) return std::unexpected(spilt.error());
-      buffer_ = {};
+      buffer_.shrink_to_fit();
+      places_.shrink_to_fit();
+      memory_.resize(runs_.size() * SpillFile::buffer_bytes);
       merge_ = std::make_unique<Merge>(std::move(runs_));
     }
   }
   if (merge_ != nullptr) return merge_->next();
-  return given_ < places_.size() ? std::optional{pair_at(buffer_.data() + places_[given_++])} : std::nullopt;
+  return given_ < places_.size() ? std::optional{pair_at(buffer_, places_[given_++])} : std::nullopt;
 }
 
 }  // namespace ddb::sql

@@ -10,8 +10,7 @@
 #include <optional>
 #include <vector>
 
-#include "base/bytes.hpp"
-#include "base/result.hpp"
+#include "sql/row/spill_file.hpp"
 
 namespace ddb::sql {
 
@@ -21,14 +20,11 @@ struct SorterBounds {
   size_t runs_max = 64;  // of one level, at least 2
 };
 
-/// Takes run_bytes, and about 64 KB for each run. Files stand where SQLite's do, in $SQLITE_TMPDIR, $TMPDIR or /var/tmp, and have no
+/// Takes run_bytes, or less while the memory budget is used up, and about 64 KB for each run. Files stand where SQLite's do, in $SQLITE_TMPDIR, $TMPDIR or /var/tmp, and have no
 /// names: they are gone with the process. Errors: store_full, io.
 class Sorter {
  public:
-  struct Pair {
-    BytesView key;
-    BytesView value;
-  };
+  using Pair = SpillPair;
 
   explicit Sorter(const SorterBounds& bounds = {});
   ~Sorter();
@@ -55,6 +51,7 @@ class Sorter {
   std::unique_ptr<Merge> merge_;            // of all runs, once pairs are given out
   size_t given_ = 0;                        // where there are none: of places_
   bool gives_ = false;
+  MemoryReservation memory_{MemoryUse::sort};
 };
 
 }  // namespace ddb::sql

@@ -18,9 +18,7 @@ Result<int64_t> rows_of_phrase(const TokenIndex& index, const TextQuery& query) 
   const QueryPhrase& phrase = query.phrases.front();
   if (phrase.terms.size() == 1 && !phrase.terms.front().prefix && !phrase.first && !query.columns) {
     const Bytes prefix = token_prefix(index.prefix, phrase.terms.front().token);
-    const auto own = index.reader.own().lower_bound(prefix);
-    if (own == index.reader.own().entries().end() || !own->first.starts_with(prefix))
-      return index.reader.count_stored(span_of_prefix(prefix));
+    if (!index.reader.has_own(span_of_prefix(prefix))) return index.reader.count_stored(span_of_prefix(prefix));
   }
   SearchMemory memory;
   Matcher matcher{index, query, memory};

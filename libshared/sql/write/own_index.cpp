@@ -62,7 +62,7 @@ Result<void> fill_own_index(env::Kv& kv, Transaction& txn, const Table& table, c
         if (!entries) return std::unexpected(entries.error());
         for (IndexEntry& entry : *entries) txn.buffer().insert(entry.key, std::move(entry.value));
       }
-      return {};
+      return txn.make_room();
     });
     const auto clash = txn.buffer().take_clash();
     return buffered && clash ? exists(*clash) : buffered;

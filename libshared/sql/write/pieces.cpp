@@ -23,8 +23,8 @@ bool tells_time(const ParsedStatement& s) {
 }
 
 /// Beside the change itself: by its name, or by way of a view.
-bool reads_own_table(const ParsedStatement& s, const DmlHead& head, const Table& table, const Schema& schema) {
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
+bool reads_own_table(const ParsedStatement& s, const DmlHead& head, TokenSpan part, const Table& table, const Schema& schema) {
+  for (size_t i = part.first; i < part.last; ++i) {
     if (!s.is_name(i) || (i >= head.target.first && i < head.target.last)) continue;
     if (schema.find_view(s.name(i)) != nullptr) return true;
     if (same_name(s.name(i), table.name) && !s.symbol(i + 1, ".")) return true;
@@ -79,8 +79,24 @@ bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& tab
   if (table.text && table.text->content != Content::own)
     return false;  // later pieces are read by their keys, and have no documents
   const bool alone = schema.triggers_of(table.name).empty() && d.from.empty() && d.order_limit.empty() && d.with.empty();
-  if (!alone || needs_claims(d, table) || tells_time(s) || reads_own_table(s, d, table, schema)) return false;
+  if (!alone || needs_claims(d, table) || tells_time(s) || reads_own_table(s, d, {0, s.tokens.size()}, table, schema))
+    return false;
   return head.kind == StatementKind::erase || (head.kind == StatementKind::update && !sets_key(s, d.set, table));
+}
+
+bool may_go_row_by_row(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema) {
+  const DmlHead& d = head.dml;
+  if (table.text || d.on_conflict == OnConflict::fail || d.on_conflict == OnConflict::rollback) return false;
+  // SQLite computes these parts between the rows, so their queries may see what was changed so far, or only run once.
+  const auto sees_changes = [&](TokenSpan part) {
+    bool has_query = false;
+    for (size_t i = part.first; i < part.last; ++i) has_query |= s.is(i, "SELECT") || (s.is(i, "IN") && !s.symbol(i + 1, "("));
+    return has_query && (!schema.triggers_of(table.name).empty() || reads_own_table(s, d, part, table, schema) ||
+                         reads_own_table(s, d, d.with, table, schema));
+  };
+  if (sees_changes(d.returning) || sees_changes(d.upsert)) return false;
+  if (head.kind == StatementKind::insert) return !d.source.empty() && d.rows.empty() && needs_claims(d, table);
+  return head.kind == StatementKind::erase || (!needs_claims(d, table) && (!d.from.empty() || !sees_changes(d.set)));
 }
 
 std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,

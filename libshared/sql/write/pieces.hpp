@@ -13,9 +13,13 @@
 namespace ddb::sql {
 
 constexpr size_t piece_rows = 4096;
+constexpr size_t piece_bytes = 2 << 20;  // a piece ends with the row that exceeds them
 
 /// Of an UPDATE or DELETE. Its rows are chosen before the first one changes.
 bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema);
+
+/// Of a change that does not go in pieces: whether it has the same effect as a RowChange, which computes all new values first.
+bool may_go_row_by_row(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema);
 
 /// An INSERT from a query as two statements: one gives the rows, the other, a text of its own, takes them.
 struct SplitInsert {

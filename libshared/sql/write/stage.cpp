@@ -10,18 +10,22 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/counterpart.hpp"
 #include "sql/row/function_library.hpp"
+#include "sql/write/pieces.hpp"
 #include "sql/write/plain_stage.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
+constexpr size_t staged_row_overhead = 256;  // bytes of memory
+constexpr size_t known_absent_max = 32'768;  // keys that are kept from one run to the next; others are looked up again
+
 std::string without_quotes(std::string_view function) { return std::string{function.substr(1, function.size() - 2)}; }
 
 Error too_large(size_t bytes, size_t bytes_max) {
   return {Code::too_long,
           "transaction too large: " + std::to_string(bytes) + " bytes, over the limit of " + std::to_string(bytes_max),
-          "use smaller transactions",
+          "use smaller transactions, or raise the gateway's --transaction-max",
           {}};
 }
 
@@ -126,10 +130,13 @@ struct Stages::Hooks {
     const auto* key_bytes = std::get_if<codec::BlobView>(&key);
     const auto* row_bytes = std::get_if<codec::BlobView>(&row);
     if (key_bytes == nullptr || row_bytes == nullptr) return;  // an outer join's empty row
+    if (self(context).rows_left_ != SIZE_MAX && self(context).paged_bytes_ > piece_bytes) self(context).rows_left_ = 0;
     if (self(context).rows_left_ == 0) {
       self(context).noted_stage_ = at;
       self(context).noted_are_chosen_ = Chooses;
-      return self(context).noted_.add(key_bytes->bytes, row_bytes->bytes);
+      if (!self(context).noted_) self(context).noted_.emplace(MemoryUse::transaction);
+      failed(context, self(context).noted_->push({key_bytes->bytes, self(context).notes_keys_ ? BytesView{} : row_bytes->bytes}));
+      return;
     }
     if (self(context).rows_left_ != SIZE_MAX) --self(context).rows_left_;
     if (self(context).found_lock_ != env::LockMode::none) self(context).found_.emplace_back(key_bytes->bytes);
@@ -182,11 +189,13 @@ struct Stages::Hooks {
 };
 
 Stages::Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys,
-               DeferredUnique& deferred_unique, ProgramTriggers& programs)
+               DeferredUnique& deferred_unique, ProgramTriggers& programs, const SpillPolicy& spill, MemoryGuard& guard)
     : db_{db},
       foreign_keys_{foreign_keys},
       deferred_unique_{deferred_unique},
       programs_{programs},
+      spill_{spill},
+      guard_{guard},
       stages_{db, row_ids, foreign_keys, programs},
       rowids_{row_ids, floors, numbers} {
   const auto add = [&](std::string_view name, int arguments, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
@@ -239,8 +248,22 @@ Result<void> Stages::call_text(Stage& stage, bool command, int64_t number) {
   return removed;
 }
 
-Result<void> Stages::check_size() const {
-  return buffer_->bytes() > bytes_max_ ? std::unexpected(too_large(buffer_->bytes(), bytes_max_)) : Result<void>{};
+/// After each row that was written.
+Result<void> Stages::check_size() {
+  if (buffer_->bytes() > bytes_max_) return std::unexpected(too_large(buffer_->bytes(), bytes_max_));
+  const size_t bytes = buffer_->bytes() + buffer_->own_bytes();
+  const size_t growth = bytes - std::min(bytes, std::exchange(buffered_bytes_, bytes));
+  if (auto fits = guard_.check(growth + staged_row_overhead); !fits) return fits;
+  return buffer_->make_room(spill_);
+}
+
+/// The run keeps one more row or claim in memory.
+Result<void> Stages::hold(size_t bytes) {
+  held_bytes_ += bytes + staged_row_overhead;
+  if (held_bytes_ + chosen_.bytes() <= held_bytes_max_) return guard_.check(bytes + staged_row_overhead);
+  is_outgrown_ = true;
+  found_.clear();
+  return out_of_memory("the rows of the statement");
 }
 
 void Stages::on_temporary_change(int operation, const char* table, int64_t old_rowid, int64_t new_rowid) {
@@ -266,7 +289,6 @@ bool Stages::note_keys(uint64_t table, bool foreign_keys) {
                 !(foreign_keys && foreign_keys_.involves(table));
   if (!notes_keys_) return false;
   rows_left_ = paged_max;
-  noted_ = NotedRows{0};
   return true;
 }
 
@@ -278,22 +300,28 @@ Result<size_t> Stages::erase_keys(const std::vector<env::KeyValue>& rows) {
   return rows.size();
 }
 
-Result<size_t> Stages::page_noted(size_t rows, bool erases) {
-  std::vector<env::KeyValue> piece = noted_.take(rows);
-  std::vector<Bytes> keys;
-  if (found_lock_ != env::LockMode::none) {
-    std::ranges::transform(piece, std::back_inserter(keys), &env::KeyValue::key);
-    if (auto locked = reader_->lock(std::exchange(keys, {}), found_lock_); !locked) return std::unexpected(locked.error());
+Result<std::vector<env::KeyValue>> Stages::take_noted(size_t rows) {
+  std::vector<env::KeyValue> piece;
+  for (size_t bytes = 0; has_noted() && piece.size() < rows && bytes < piece_bytes;) {
+    const auto row = noted_->pop();
+    if (!row) return std::unexpected(row.error());
+    bytes += row->key.size() + row->value.size();
+    piece.push_back({Bytes{row->key}, Bytes{row->value}});
   }
-  if (notes_keys_) return erase_keys(piece);
-  for (const env::KeyValue& row : piece)
-    if (row.value.empty()) keys.push_back(row.key);
-  auto values = reader_->get(keys);
-  if (!values) return std::unexpected(values.error());
+  return piece;
+}
+
+Result<size_t> Stages::page_noted(size_t rows, bool erases) {
+  const auto piece = take_noted(rows);
+  if (!piece) return std::unexpected(piece.error());
+  if (found_lock_ != env::LockMode::none) {
+    std::vector<Bytes> keys;
+    std::ranges::transform(*piece, std::back_inserter(keys), &env::KeyValue::key);
+    if (auto locked = reader_->lock(keys, found_lock_); !locked) return std::unexpected(locked.error());
+  }
+  if (notes_keys_) return erase_keys(*piece);
   size_t erased = 0;
-  for (auto read = values->begin(); auto& [key, value] : piece) {
-    if (value.empty()) value = std::move(*read++).value_or(Bytes{});
-    if (value.empty()) continue;
+  for (const auto& [key, value] : *piece) {
     const auto gone = erases ? erase_if_plain(*noted_stage_, key, value) : false;
     if (!gone) return std::unexpected(gone.error());
     erased += *gone ? 1 : 0;
@@ -325,7 +353,7 @@ Result<void> Stages::lock_freed() {
 void Stages::forget_noted() {
   rows_left_ = SIZE_MAX;
   notes_keys_ = false;
-  std::exchange(noted_, NotedRows{});  // an assignment would keep the memory
+  noted_.reset();
 }
 
 void Stages::begin_statement(bool stays_open) {
@@ -344,6 +372,7 @@ void Stages::begin_statement(bool stays_open) {
 Result<void> Stages::run_once(const std::string& sql) { return run_with_library(db_, sql); }
 
 Result<void> Stages::begin_run(bool claims, bool foreign_keys) {
+  if (absent_.size() > known_absent_max) absent_.clear();
   claims_ = claims;
   foreign_keys_on_ = foreign_keys;
   nested_ = sqlite3_get_autocommit(db_) == 0;
@@ -382,7 +411,7 @@ bool Stages::end_run() {
     stage->dry_rows = stage->dry_draws = 0;
   }
   rowids_.end_run();
-  paged_bytes_ = 0;
+  paged_bytes_ = held_bytes_ = 0;
   claimed_.clear();
   proposed_.clear();
   parents_.clear();
@@ -417,8 +446,8 @@ Result<void> Stages::page_in(Stage& stage, BytesView key, BytesView value) {
   auto row = decode_stored(table, key, value);
   if (!row) return std::unexpected(row.error());
   paged_bytes_ += key.size() + value.size();
-  if (paged_bytes_ > bytes_max_) return std::unexpected(too_large(paged_bytes_, bytes_max_));
-  const Pass pass = std::exchange(pass_, Pass::paging);  // ST3
+  if (auto held = hold(3 * (key.size() + value.size())); !held) return held;  // in the stage, its journal, and paged_
+  const Pass pass = std::exchange(pass_, Pass::paging);                       // ST3
   const ResetGuard guard{stage.insert};
   int position = 0;
   if (table.rowid_alias == 0 && !rowid_name(table).empty()) stage.insert.bind(++position, row->rowid);
@@ -455,7 +484,6 @@ Result<void> Stages::choose(Stage& stage, BytesView key, BytesView value, std::s
   const auto row = decode_stored(*stage.table, key, value);
   if (!row) return std::unexpected(row.error());
   chosen_.add(*stage.table, *row, packs);
-  if (chosen_.bytes() > bytes_max_) return std::unexpected(too_large(chosen_.bytes(), bytes_max_));
   return page_in(stage, key, value);
 }
 
@@ -475,7 +503,7 @@ Result<void> Stages::claim(Stage& stage, const RowView& row) {
   std::ranges::move(fresh, std::back_inserter(claimed_));
   if (!proposed_.empty()) foreign_keys_.add_parent_rows(table.id, row, proposed_, parents_);
   ++stage.dry_rows;
-  return {};
+  return hold(fresh.size() * 2 * staged_row_overhead);
 }
 
 /// ST2 for a rowid that no key has. A row that is replaced by its key mostly brings its own, which spares the scan.

@@ -30,11 +30,12 @@
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/index_entries.hpp"
+#include "sql/row/memory_guard.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/reader.hpp"
+#include "sql/row/spill_queue.hpp"
 #include "sql/row/write_buffer.hpp"
 #include "sql/write/chosen_rows.hpp"
-#include "sql/write/noted_rows.hpp"
 #include "sql/write/program_triggers.hpp"
 #include "sql/write/row_watcher.hpp"
 #include "sql/write/stage_rowids.hpp"
@@ -57,7 +58,7 @@ class Stages {
 
   /// `numbers`: where drawn rowids are noted.
   Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& numbers, ForeignKeyChecks& foreign_keys,
-         DeferredUnique& deferred_unique, ProgramTriggers& programs);
+         DeferredUnique& deferred_unique, ProgramTriggers& programs, const SpillPolicy& spill, MemoryGuard& guard);
   ~Stages();
   Stages(const Stages&) = delete;
   Stages& operator=(const Stages&) = delete;
@@ -79,7 +80,7 @@ class Stages {
   Result<void> use_schema(const Schema& schema);
   /// Somebody else drops them.
   void forget();
-  /// What the transaction sees and writes; `bytes_max` of both what is buffered and what is paged in.
+  /// What the transaction sees and writes; `bytes_max`: of WriteBuffer::bytes().
   void use_transaction(Reader* reader, WriteBuffer* buffer, size_t bytes_max);
 
   /// Makes the stages that a statement on `table` (or view) needs, those of its triggers' targets included.
@@ -109,10 +110,14 @@ class Stages {
   /// K5: locks the rows that the statement has deleted, or whose unique values it has changed, so that an INSERT of these values waits.
   Result<void> lock_freed();
   bool has_freed() const { return !freed_.empty(); }
-  /// Of the rows that a load finds from now on, so many are paged in, and the others noted.
+  /// Of the rows that a load finds from now on, so many are paged in, up to piece_bytes, and the others noted.
   void page_at_most(size_t rows) { rows_left_ = rows; }
-  /// Some were. They are those of one table.
-  bool has_noted() const { return !noted_.empty(); }
+  /// From now on a run fails once its rows and claims take more memory than this. SIZE_MAX: no limit.
+  void limit_memory(size_t bytes) { held_bytes_max_ = bytes; }
+  /// Whether a run has failed for that reason, since the last call.
+  bool take_outgrown() { return std::exchange(is_outgrown_, false); }
+  /// Whether rows of a load wait for their piece. They are those of one table.
+  bool has_noted() const { return noted_ && !noted_->empty(); }
   /// Instead of that, for a DELETE on a plain stage: only keys are noted. False: something needs the values of deleted rows.
   bool note_keys(uint64_t table, bool foreign_keys);
   /// Pages the next of them in. `erases`: but deletes those at once that a plain stage would keep as they are, and says how many.
@@ -169,7 +174,9 @@ class Stages {
   void on_temporary_change(int operation, const char* table, int64_t old_rowid, int64_t new_rowid);
   Result<void> empty_stages();
   Result<void> call_text(Stage& stage, bool command, int64_t number);
-  Result<void> check_size() const;
+  Result<void> check_size();
+  Result<void> hold(size_t bytes);
+  Result<std::vector<env::KeyValue>> take_noted(size_t rows);
   Result<void> page_in(Stage& stage, BytesView key, BytesView value);
   Result<void> choose(Stage& stage, BytesView key, BytesView value, std::span<sqlite3_value*> packs);
   Result<size_t> erase_keys(const std::vector<env::KeyValue>& rows);
@@ -193,6 +200,8 @@ class Stages {
   ForeignKeyChecks& foreign_keys_;
   DeferredUnique& deferred_unique_;
   ProgramTriggers& programs_;
+  const SpillPolicy& spill_;
+  MemoryGuard& guard_;
   StageSet stages_;
   StageRowids rowids_;
   TemporaryKeys* temporary_keys_ = nullptr;
@@ -212,6 +221,10 @@ class Stages {
   bool expects_deletes_ = false;
   bool foreign_keys_on_ = false;
   size_t paged_bytes_ = 0;
+  size_t held_bytes_ = 0;  // an estimate of the memory of this run
+  size_t held_bytes_max_ = SIZE_MAX;
+  bool is_outgrown_ = false;
+  size_t buffered_bytes_ = 0;  // at the last check_size()
   env::LockMode found_lock_ = env::LockMode::none;
   env::LockMode claim_lock_ = env::LockMode::no_key_update;
   bool locks_claims_ = false;
@@ -222,7 +235,7 @@ class Stages {
   std::map<uint64_t, std::vector<Bytes>> freed_;  // by table; see lock_freed()
   size_t rows_left_ = SIZE_MAX;
   Stage* noted_stage_ = nullptr;
-  NotedRows noted_;
+  std::optional<SpillQueue> noted_;
   bool noted_are_chosen_ = false;
   ChosenRows chosen_{db_};
   std::unordered_map<Bytes, Bytes> paged_;         // stored values of paged-in rows, by key

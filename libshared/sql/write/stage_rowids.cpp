@@ -100,6 +100,8 @@ Result<int64_t> StageRowids::draw(const Table& table) {
 
 /// Rowids that follow each other have no other key of the table between them, so a load leaves a few runs here, and not a key for each row.
 void StageRowids::note_drawn(OfTable& own, const RowView& row) {
+  constexpr size_t drawn_max = 65'536;  // further keys are looked up like those that rows bring
+  if (drawn_.size() >= drawn_max) return;
   const auto note_singly = [&](const Table& table) {
     if (table.primary_key != own.table->primary_key) return;  // a copy for ADD PRIMARY KEY
     if (const auto key = row_key(table, row)) drawn_[*key] = *key;

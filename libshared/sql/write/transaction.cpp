@@ -8,6 +8,7 @@
 #include "sql/catalog/in_doubt_schema.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/row/index_entries.hpp"
+#include "sql/write/commit_file.hpp"
 
 namespace ddb::sql {
 
@@ -277,7 +278,7 @@ Result<void> Transaction::renew() {
 }
 
 Result<void> Transaction::renew(SchemaPin pin) {
-  for (const auto& [key, entry] : buffer_.entries()) reads_.touch(key);
+  for (const Bytes& key : buffer_.table_samples()) reads_.touch(key);
   if (auto same = check_tables(*pin.schema()); !same) return same;
   pin_ = std::move(pin);
   touch_again();
@@ -316,36 +317,43 @@ bool Transaction::still_fits(const Table& table, const Schema& now) const {
          (now.beyond == nullptr || kept_beyond(now, table.id) == kept_beyond(*schema_, table.id));
 }
 
-void Transaction::forget_rows_without_table(const Schema& schema) {
+Result<void> Transaction::forget_rows_without_table(const Schema& schema) {
   savepoints_.clear();
   buffer_.forget_marks();
-  (void)buffer_.take([&](BytesView key) {
+  const auto is_dropped = [&](BytesView key) {
     const uint64_t table = OwnTables::table_of(key);
     return table != codec::system_table && !schema.tables.contains(table);
-  });
+  };
+  return buffer_.drain(is_dropped, spill_, [](const std::vector<env::Write>&) { return Result<void>{}; });
 }
 
 bool Transaction::writes_shared() const {
-  return std::ranges::any_of(buffer_.entries(), [&](const auto& entry) { return !reads_.owns(entry.first); });
+  return std::ranges::any_of(buffer_.table_samples(), [&](const Bytes& key) { return !reads_.owns(key); });
 }
 
 Result<void> Transaction::place_own(bool all) {
-  if (!savepoints_.empty() || (!all && buffer_.bytes() < placed_bytes)) return {};
+  if (!savepoints_.empty() || (!all && buffer_.own_bytes() < placed_bytes)) return {};
   if (auto placed = place_buffered(); !placed) return placed;
   return all ? reads_.finish() : Result<void>{};
 }
 
 Result<void> Transaction::stream_own(Bytes& last) {
-  const bool rises = !last.empty() && !buffer_.empty() && last < buffer_.entries().begin()->first;
-  if (!savepoints_.empty() || buffer_.bytes() < (rises ? streamed_bytes : placed_bytes)) return {};
-  last = buffer_.entries().rbegin()->first;
+  const bool rises = !last.empty() && !buffer_.entries().empty() && last < buffer_.entries().begin()->first;
+  if (!savepoints_.empty() || buffer_.own_bytes() < (rises ? streamed_bytes : placed_bytes)) return {};
+  if (!buffer_.entries().empty()) last = buffer_.entries().rbegin()->first;
   return place_buffered();
 }
 
 Result<void> Transaction::place_buffered() {
-  if (auto absent = check_absent(buffer_.unchecked_erased()); !absent) return absent;
+  if (auto absent = check_erased_inserts(); !absent) return absent;
   buffer_.forget_marks();
-  return reads_.place(buffer_.take([&](BytesView key) { return reads_.owns(key); }));
+  return buffer_.drain([&](BytesView key) { return reads_.owns(key); }, spill_,
+                       [&](std::vector<env::Write> writes) { return reads_.place(std::move(writes)); });
+}
+
+Result<void> Transaction::check_erased_inserts() {
+  if (auto absent = check_absent(buffer_.unchecked_erased()); !absent || !buffer_.has_spilled()) return absent;
+  return buffer_.check_spilled({}, true, [this](const std::vector<Bytes>& keys) { return check_absent(keys); });
 }
 
 Result<void> Transaction::check_absent(const std::vector<Bytes>& keys, bool inserts) {
@@ -446,13 +454,18 @@ Result<void> Transaction::commit(std::optional<env::Write> marker) {
     committed_ = ended.value_or(committed_);
     return ended ? Result<void>{} : std::unexpected(ended.error());
   }
-  if (auto absent = check_absent(buffer_.unchecked_erased()); !absent) return absent;
+  if (auto absent = check_erased_inserts(); !absent) return absent;
+  // This may take long, and changes of the schema wait for a commit that has been entered.
+  auto writes = buffer_.has_spilled() ? write_commit_file(buffer_, spill_) : Result<CommitWrites>{};
+  if (!writes) return std::unexpected(writes.error());
   if (auto entered = enter_commit(); !entered) return entered;
   if (auto may = may_commit_ ? may_commit_() : Result<void>{}; !may) return may;
   buffer_.forget_marks();
-  std::vector<env::Write> writes = buffer_.take([](BytesView) { return true; });
-  if (marker) writes.push_back(*std::move(marker));
-  const auto committed = txn_.commit(std::move(writes));
+  if (auto read = buffer_.status(); !read) return read;
+  if (buffer_.has_spilled()) buffer_.clear();
+  else writes->first = buffer_.take([](BytesView) { return true; });
+  if (marker) writes->first.push_back(*std::move(marker));
+  const auto committed = commit_writes(txn_, *std::move(writes));
   if (committed) committed_ = *committed;
   if (!committed && committed.error().code == Code::unknown_outcome) committed_ = unknown_commit;
   return committed ? Result<void>{} : std::unexpected(committed.error());

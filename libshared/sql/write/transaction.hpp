@@ -70,6 +70,7 @@ class LazyTxn final : public env::KvTxn {
   void leave(const env::KeySpan& rest) override;
   void trace(std::vector<env::ReadTrace>* to) override;
   Result<Timestamp> commit(std::vector<env::Write> writes) override;
+  bool attach(std::shared_ptr<const env::SpilledWrites> more) override { return begin() && txn_->attach(std::move(more)); }
   /// Its commit waits for nobody's locks: conflict.
   void wait_no_more() { waits_ = false; }
   /// Now, if it has not yet, and with these locks.
@@ -99,10 +100,12 @@ constexpr Timestamp unknown_commit{UINT64_MAX};
 /// Not thread-safe. Dropped without commit(), it has not happened.
 class Transaction {
  public:
-  /// `as_of`, if there is one: it only reads, at that. `isolation` must outlive it, and may change until begun(); so must `limits`, which may
+  /// `as_of`, if there is one: it only reads, at that. `isolation` must outlive it, and may change until begun(); so must `limits` and `spill`, which may
   /// change between calls.
-  Transaction(env::Kv& kv, SchemaPin pin, env::Past as_of, const env::Isolation& isolation, const LockLimits& limits)
-      : pin_{std::move(pin)},
+  Transaction(env::Kv& kv, SchemaPin pin, env::Past as_of, const env::Isolation& isolation, const LockLimits& limits,
+              const SpillPolicy& spill)
+      : spill_{spill},
+        pin_{std::move(pin)},
         schema_{pin_.schema()},
         as_of_{as_of},
         txn_{kv, as_of, isolation, pin_, limits, [this] { return vouch(); }},
@@ -113,6 +116,7 @@ class Transaction {
   /// Tables with ids of the ticket are the transaction's own from now on.
   void use(const DraftTicket* ticket) {
     reads_.use(ticket);
+    buffer_.count_apart([this](BytesView key) { return owns(key); });
     defines_ = true;
   }
   /// It may commit only while the gateway has this lease; zero: any.
@@ -158,7 +162,7 @@ class Transaction {
   /// There may be rows of own tables in the store.
   bool has_placed() const { return reads_.placed(); }
   /// At the commit: writes to tables that the transaction itself has dropped since.
-  void forget_rows_without_table(const Schema& schema);
+  Result<void> forget_rows_without_table(const Schema& schema);
   /// Somebody has put more there.
   void look_again() { reads_.look_again(); }
   /// A statement has written to this table.
@@ -199,6 +203,8 @@ class Transaction {
   /// As env::KvTxn. Between statements.
   void read_anew();
   WriteBuffer& buffer() { return buffer_; }
+  /// As WriteBuffer::make_room().
+  Result<void> make_room() { return buffer_.make_room(spill_); }
   Reader& reader() { return reader_; }
   void trace(std::vector<env::ReadTrace>* to) { txn_.trace(to); }
 
@@ -231,6 +237,7 @@ class Transaction {
 
  private:
   Result<void> place_buffered();
+  Result<void> check_erased_inserts();
   Result<void> find_present(const std::vector<Bytes>& keys, bool locks);
   Result<bool> lock_parents_of(const env::KeyGroup& entries);
   bool is_ahead_of(const std::set<uint64_t>& truncated) const;
@@ -249,6 +256,7 @@ class Transaction {
   bool still_fits(const Table& table, const Schema& now) const;
   std::vector<Savepoint>::iterator find(std::string_view name);
 
+  const SpillPolicy& spill_;
   SchemaPin pin_;
   std::function<Result<void>()> may_go_on_;
   std::function<Result<void>()> may_commit_;

@@ -181,14 +181,15 @@ Result<void> UsedRowids::check_newest(env::Kv& kv, const WriteBuffer& own, const
   if (needs_all_rows(read)) read = visit_rowids(reader, table, {}, add);
   if (!read || others.words.empty()) return read;
   const Bytes prefix = row_prefix(table);
-  for (auto at = own.lower_bound(prefix); at != own.entries().end() && at->first.starts_with(prefix); ++at) {
-    if (at->second.kind == env::WriteKind::erase) continue;
-    const auto row = decode_stored(table, at->first, at->second.value);
-    if (!row) return std::unexpected(row.error());
-    if (others.has(row->rowid))
-      return fail(Code::conflict, std::string{rowid_clash} + " in table " + table.name, "restart the transaction");
-  }
-  return {};
+  own.visit({prefix, prefix_end(prefix)}, false, [&](BytesView key, const WriteBuffer::Entry& entry) {
+    if (entry.kind == env::WriteKind::erase) return true;
+    const auto row = decode_stored(table, key, entry.value);
+    if (!row) read = std::unexpected(row.error());
+    else if (others.has(row->rowid))
+      read = fail(Code::conflict, std::string{rowid_clash} + " in table " + table.name, "restart the transaction");
+    return read.has_value();
+  });
+  return read;
 }
 
 /// SC20, once the commit has begun.

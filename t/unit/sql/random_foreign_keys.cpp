@@ -97,6 +97,7 @@ void run_keys(uint64_t seed) {
     return false;
   };
   run(*session, "PRAGMA foreign_keys = ON");
+  if (seed % 2 == 0) run(*session, "PRAGMA disabled_mechanisms = 'write_in_memory'");
   for (const std::string& ddl : g.schema()) REQUIRE(same(ddl));
   for (int i = 0; i < 80; ++i) {
     if (!same(g.statement())) return;

@@ -395,3 +395,71 @@ TEST_CASE("T6: tentative versions are looked for in each range until it has none
   CHECK(!world.has<proto::FindLocksRequest>());
   CHECK(world.has<proto::ForgetRequest>() == resolved);
 }
+
+TEST_CASE("spilled writes are read batch by batch, for the locks and for their resolution") {
+  Options options = small_pieces();
+  options.isolation = env::Isolation::read_committed;
+  SeveralRanges world{options};
+  std::vector<std::vector<Write>> batches{
+      {put("c"), put("d")}, {put("e"), put("f"), put("g")}, {put("h"), put("i")}, {put("j"), put("z")}};
+  batches[2][1].since = Timestamp{10};
+  size_t reads = 0, damaged = SIZE_MAX;
+  const auto spilled = std::make_shared<env::SpilledWrites>();
+  for (const auto& batch : batches) spilled->batches.push_back({batch.front().key, batch.back().since});
+  spilled->read = [&](size_t batch) -> Result<std::vector<Write>> {
+    ++reads;
+    if (batch == damaged) return fail(Code::io, "cannot read");
+    return batches[batch];
+  };
+  const auto resolve_all = [&] {
+    std::vector<Bytes> keys;
+    while (world.has<proto::ResolveRequest>())
+      std::ranges::copy(world.answer<proto::ResolveRequest>(proto::Done{}).keys, std::back_inserter(keys));
+    std::ranges::sort(keys);
+    return keys;
+  };
+  world.coordinator.attach(spilled);
+  world.begin({}, {put("a"), put("b")});
+  CHECK(reads == 0);
+  CHECK(world.prepared("a").read_ts == Timestamp{10});
+  CHECK(reads == 2);
+
+  SUBCASE("a range splits meanwhile") {
+    world.cuts.at = {"d", "m"};
+    world.answer<proto::PrepareRequest>(wrong_range, "c");
+    std::vector<Bytes> locked{"a", "b"};
+    while (world.has<proto::PrepareRequest>()) std::ranges::copy(keys_of(world.prepared({}).writes), std::back_inserter(locked));
+    std::ranges::sort(locked);
+    CHECK(locked == keys_of(many));
+    world.give(30);
+    const auto decide = world.answer<proto::DecideRequest>(SettleReply{Timestamp{30}});
+    CHECK(decide.spans == std::vector<env::KeySpan>{{"a", span_of("c").end}, {"d", span_of("j").end}, span_of("z")});
+    CHECK(resolve_all() == keys_of(many));
+    CHECK(world.has<proto::ForgetRequest>());
+  }
+  SUBCASE("a batch that cannot be read aborts the commit") {
+    damaged = 3;
+    prepare_all(world);
+    world.answer<proto::SettleRequest>(SettleReply{});
+    CHECK(world.outcome.value().error().code == Code::io);
+    CHECK(resolve_all().size() == 9);
+  }
+  SUBCASE("P9: after the commit, it keeps the record") {
+    prepare_all(world);
+    damaged = 3;
+    commit_at(world, 30);
+    resolve_all();
+    CHECK(world.outcome == Timestamp{30});
+    CHECK(!world.has<proto::ForgetRequest>());
+  }
+  SUBCASE("P13: after a conflict, the spilled keys that were read are validated") {
+    world.answer<proto::PrepareRequest>(conflict_at("c"), "c");
+    world.answer<proto::SettleRequest>(SettleReply{});
+    resolve_all();
+    world.give(40);
+    const auto validation = world.answer<proto::ValidateRequest>(conflict_at("i"));
+    CHECK(validation.read_ts == Timestamp{10});
+    CHECK(validation.read_spans == std::vector{span_of("i")});
+    CHECK(world.outcome.value().error().code == Code::conflict);
+  }
+}
