@@ -54,7 +54,7 @@ test_expect_success 'memory that a statement took goes back while its client sta
 	shrunk() { test "$(kilobytes VmRSS)" -lt $((peak / 2)); } &&
 	forget_peak() { echo 5 >"/proc/$pg_pid/clear_refs"; } && forget_peak &&
 	rm -f out && mkfifo ask && { sql --no-align --tuples-only <ask >out & } && exec 9>ask &&
-	echo "CREATE TABLE big (v text); BEGIN; INSERT INTO big SELECT hex(randomblob(60)) FROM generate_series(10, 150000) AS i; ROLLBACK; DROP TABLE big; SELECT 1;" >&9 &&
+	echo "CREATE TABLE big (v text); BEGIN; INSERT INTO big SELECT hex(randomblob(2000)) FROM generate_series(10, 25000) AS i ON CONFLICT DO NOTHING; ROLLBACK; DROP TABLE big; SELECT 1;" >&9 &&
 	test_within 30 test -s out && peak=$(kilobytes VmHWM) && echo "$peak KB" && test "$peak" -gt 40000 && test_within 30 shrunk && exec 9>&-
 '
 

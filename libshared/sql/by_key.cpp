@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include "sql/parse/sql_error.hpp"
+#include "sql/row/unrefused_memory.hpp"
 #include "sql/write/plain_stage.hpp"
 
 namespace ddb::sql {
@@ -12,6 +13,7 @@ namespace {
 
 /// As a column of this affinity stores it. SQLite converts between texts and numbers, in place.
 Value stored_under(Affinity affinity, sqlite3_value* given) {
+  const UnrefusedMemory unrefused;
   const ValueView value = view_of(given);
   if (stays_under(affinity, value)) return codec::to_owned(value);
   if (affinity == Affinity::text) {

@@ -283,16 +283,6 @@ void Executor::use_routines(Routines* routines) {
   add(stable_call_function, SQLITE_DETERMINISTIC, [](sqlite3_context* context, int count, sqlite3_value** values) {
     self(context).call(context, {values, static_cast<size_t>(count)}, true);
   });
-  add(internal::keep_function, 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
-    for (int i = 0; i < count; ++i) self(context).now_.kept.push_back(codec::to_owned(view_of(values[i])));
-    sqlite3_result_int(context, 0);
-  });
-  add(internal::encode_function, 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
-    std::vector<ValueView> cells;
-    std::transform(values, values + count, std::back_inserter(cells), [](sqlite3_value* one) { return view_of(one); });
-    const Bytes row = codec::encode_row(0, cells);
-    sqlite3_result_blob64(context, row.data(), row.size(), SQLITE_TRANSIENT);
-  });
   add(internal::raise_function, 0, [](sqlite3_context* context, int count, sqlite3_value** values) {
     self(context).now_.raise = static_cast<Raise>(sqlite3_value_int(values[0]));
     const auto* const message = count > 1 ? reinterpret_cast<const char*>(sqlite3_value_text(values[1])) : nullptr;

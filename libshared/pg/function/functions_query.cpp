@@ -40,6 +40,7 @@ using SoleValue = std::unique_ptr<sqlite3_value, decltype([](sqlite3_value* valu
 void keep_sole(SoleValue& kept, const Call& call) {
   if (kept) return call.fail("more than one row returned by a subquery used as an expression");
   kept.reset(sqlite3_value_dup(call.value(0)));
+  if (!kept) sqlite3_result_error_nomem(call.context());
 }
 void give_sole(SoleValue& kept, const Call& call) {
   if (kept) sqlite3_result_value(call.context(), kept.get());

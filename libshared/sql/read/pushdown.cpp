@@ -8,6 +8,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/row/unrefused_memory.hpp"
 
 namespace ddb::sql {
 
@@ -491,6 +492,7 @@ class Taker {
 bool Condition::add_to(RowSelection& rows, const Table& table, const Query& values) const {
   const auto constant = [&](const ConditionStep& step, size_t number) {
     const Affinity affinity = affinity_of(table, KeyColumn{.column = step.column, .collation = {}, .descending = {}, .expression = {}});
+    const UnrefusedMemory unrefused;
     return constant_for(sqlite3_column_value(values.get(), static_cast<int>(step.constants[number])), affinity, Origin::literal, false);
   };
   for (const ConditionStep& step : steps) {

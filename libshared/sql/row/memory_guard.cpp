@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "base/memory_budget.hpp"
+#include "sql/row/unrefused_memory.hpp"
 
 #pragma weak mallctl  // sanitizers and applications bring an allocator of their own
 
@@ -16,8 +17,8 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr size_t counted_block_bytes = 4 << 10;    // smaller allocations are too frequent for atomic instructions
-constexpr size_t refusable_block_bytes = 4 << 20;  // ordinary statements need no larger ones
+constexpr size_t counted_block_bytes = 4 << 10;     // smaller allocations are too frequent for atomic instructions
+constexpr size_t refusable_block_bytes = 32 << 20;  // more than any stored value has; MemoryGuard sees to smaller ones
 
 /// Resident bytes that the kernel cannot drop; zero if it does not tell.
 size_t anonymous_bytes() {
@@ -34,7 +35,8 @@ void purge_free_memory() {
 /// SQLite's allocator. As in its own one, each block follows its size.
 struct CountingAllocator {
   static bool reserve(size_t bytes) {
-    if (bytes > refusable_block_bytes) return MemoryBudget::of_process().try_reserve(MemoryUse::sqlite, bytes);
+    if (bytes > refusable_block_bytes && !UnrefusedMemory::is_on())
+      return MemoryBudget::of_process().try_reserve(MemoryUse::sqlite, bytes);
     if (bytes >= counted_block_bytes) MemoryBudget::of_process().reserve(MemoryUse::sqlite, bytes);
     return true;
   }

@@ -4,6 +4,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/function_library.hpp"
+#include "sql/row/unrefused_memory.hpp"
 
 namespace ddb::sql {
 
@@ -50,6 +51,7 @@ ValueView Query::column(int position) const { return column_of(get(), position);
 int64_t Query::integer(int position) const { return sqlite3_column_int64(get(), position); }
 
 std::string Query::text(int position) const {
+  const UnrefusedMemory unrefused;
   const auto* bytes = reinterpret_cast<const char*>(sqlite3_column_text(get(), position));
   if (bytes == nullptr) return {};
   return {bytes, static_cast<size_t>(sqlite3_column_bytes(get(), position))};

@@ -11,6 +11,7 @@
 #include "sql/row/functions.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/row/temporary_files.hpp"
+#include "sql/row/unrefused_memory.hpp"
 
 namespace ddb::sql {
 
@@ -76,7 +77,10 @@ ValueView view_of(sqlite3_value* value) {
   }
 }
 
-ValueView column_of(sqlite3_stmt* stmt, int column) { return view_of(sqlite3_column_value(stmt, column)); }
+ValueView column_of(sqlite3_stmt* stmt, int column) {
+  const UnrefusedMemory unrefused;
+  return view_of(sqlite3_column_value(stmt, column));
+}
 void set_result(sqlite3_context* context, const ValueView& value) { std::visit(SetResult{context}, value); }
 
 namespace {

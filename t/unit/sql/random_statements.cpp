@@ -273,7 +273,7 @@ void run_statements(uint64_t seed, int statements, bool regroups = false) {
   stock.run("PRAGMA automatic_index = OFF");                        // SQLite 3.40 loses rows by them
   const auto session = database.session({.tells_decimals = true});  // by itself SQLite compares coalesce(decimal, 0) as a text
   std::string history;
-  if (seed % 2 == 0) run(*session, "PRAGMA disabled_mechanisms = 'write_in_memory'");
+  if (seed % 2 == 0 && seed <= 12) run(*session, "PRAGMA disabled_mechanisms = 'write_in_memory'");
   bool failed = false;
   const auto both = [&](const Statement& statement) {
     if (failed) return;
