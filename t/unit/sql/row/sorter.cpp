@@ -82,7 +82,7 @@ TEST_CASE("a sorter holds few files and leaves none") {
     size_t most = 0;
     for (int i = 0; i < 50'000; ++i) {
       REQUIRE(sorter.add(std::to_string(i * 7919 % 50'000), "value"));
-      if (i % 1000 == 0) most = std::max(most, open_files() - before);
+      if (i % 1000 == 0) most = std::max(most, std::max(open_files(), before) - before);
     }
     CHECK(most <= 3 * 6);  // a thousand runs are six levels of at most three
     CHECK(drain(sorter).size() == 50'000);
