@@ -1,0 +1,74 @@
+#include "cli/memory_option.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <cmath>
+#include <filesystem>
+#include <fstream>
+
+#include "base/memory_budget.hpp"
+#include "cli/settings.hpp"
+
+namespace ddb::cli {
+
+Result<size_t> parse_size(std::string_view text) {
+  double number = 0;
+  const auto [rest, error] = std::from_chars(text.begin(), text.end(), number, std::chars_format::fixed);
+  std::string unit{rest, text.end()};
+  for (char& letter : unit) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+  int shift = 0;
+  for (const std::string prefix : {"", "K", "M", "G", "T"}) {
+    const bool matches = unit == prefix + "B" || (shift > 0 && (unit == prefix || unit == prefix + "IB"));
+    const double bytes = std::ldexp(number, shift);
+    if (matches && error == std::errc{} && bytes >= 0 && bytes <= MemoryBudget::unlimited) return static_cast<size_t>(bytes);
+    shift += 10;
+  }
+  return fail(Code::usage, fmt::format("\"{}\" is not a size", text), "write 600MB or 4GB");
+}
+
+std::optional<size_t> cgroup_memory_limit(const std::string& root) {
+  namespace fs = std::filesystem;
+  std::optional<size_t> lowest;
+  std::ifstream groups{fs::path{root} / "proc/self/cgroup"};
+  for (std::string id, controllers, path;
+       std::getline(groups, id, ':') && std::getline(groups, controllers, ':') && std::getline(groups, path);) {
+    if (!controllers.empty() && !("," + controllers + ",").contains(",memory,")) continue;
+    const fs::path mount = fs::path{root} / "sys/fs/cgroup" / controllers;
+    // A container may see its own group at the top of the mount, whatever the path says.
+    for (fs::path group = fs::path{path}.relative_path();; group = group.parent_path()) {
+      for (const char* name : {"memory.max", "memory.high", "memory.limit_in_bytes"}) {
+        if (size_t bytes = 0; std::ifstream{mount / group / name} >> bytes) lowest = std::min(bytes, lowest.value_or(bytes));
+      }
+      if (group.empty()) break;
+    }
+  }
+  return lowest;
+}
+
+size_t system_memory_limit() {
+  const long pages = ::sysconf(_SC_PHYS_PAGES);
+  const size_t machine = pages > 0 ? static_cast<size_t>(pages * ::sysconf(_SC_PAGESIZE)) : MemoryBudget::unlimited;
+  return std::min(machine, cgroup_memory_limit().value_or(machine));
+}
+
+Command& MemoryOption::add_to(Command& command) {
+  return command.option("--memory", text_, "memory of this process, such as 600MB; default: that of its cgroup or machine");
+}
+
+Result<void> MemoryOption::apply() const {
+  const std::string source = text_ ? "--memory" : "DDB_MEMORY";
+  const auto text = text_ ? text_ : setting(source);
+  const auto bytes = text ? parse_size(*text) : std::max(system_memory_limit(), bytes_min);
+  if (!bytes) return fail(Code::usage, source + ": " + bytes.error().message, bytes.error().hint);
+  if (*bytes < bytes_min)
+    return fail(Code::usage, fmt::format("{}: {} is too little", source, *text),
+                fmt::format("give at least {}MB", bytes_min >> 20));
+  MemoryBudget::of_process().set_limit(*bytes);
+  return {};
+}
+
+}  // namespace ddb::cli

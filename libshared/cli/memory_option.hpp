@@ -1,0 +1,38 @@
+// The option --memory of servers, and its default from the cgroup or the machine.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cli/tool.hpp"
+
+namespace ddb::cli {
+
+/// Bytes of "600MB", "1.5G" or "64MiB". Units are B, K, M, G and T, in powers of 1024 and in either case. Errors: usage.
+Result<size_t> parse_size(std::string_view text);
+
+/// The lowest memory limit, in bytes, of this process's cgroup (v1 or v2) and its ancestors; nullopt if none states a number.
+/// `root` is the directory that contains proc and sys.
+std::optional<size_t> cgroup_memory_limit(const std::string& root = "/");
+
+/// Bytes of the machine's memory, or the cgroup's limit if that is lower.
+size_t system_memory_limit();
+
+/// Must outlive Tool::run().
+class MemoryOption {
+ public:
+  static constexpr size_t bytes_min = size_t{64} << 20;
+
+  /// Declares --memory, and returns `command`.
+  Command& add_to(Command& command);
+  /// Sets the limit of MemoryBudget::of_process() from --memory, else the setting DDB_MEMORY, else system_memory_limit().
+  /// Call it before the server opens. Errors: usage, also for a given size below bytes_min.
+  Result<void> apply() const;
+
+ private:
+  std::optional<std::string> text_;
+};
+
+}  // namespace ddb::cli
