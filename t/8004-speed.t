@@ -14,7 +14,7 @@ test_expect_success 'bad arguments are refused in one line' '
 	for arguments in "--rounds 0" "--seconds" "--release HEAD --alone" "--fast" "--cut --bulk" "--replicated --instructions" \
 		"--backup --alone" "--sliced --alone" "--sliced --bulk" "--scale 0.5" "--tpch --scale 0.0" "--queries --scale 1e" \
 		"--sqlite" "--tpch --release HEAD" "--nodes 2" "--nodes 3,,6" "--nodes 3 --tpcc" "--nodes 3 --only (" \
-		"--nodes 3 --cpu-limit 100" "--rate 5"; do
+		"--nodes 3 --cpu-limit 100" "--rate 5" "--cold --size 0" "--cold --only (" "--cold --tpcc" "--cold --rows some"; do
 		# shellcheck disable=SC2086  # words on purpose
 		test_expect_code 64 "$speed" $arguments 2>err && test "$(wc -l <err)" = 1 || return 1
 	done

@@ -60,6 +60,7 @@ class Cluster:
         self.programs, self.directory, self.nodes = programs, directory, nodes
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.metrics: dict[str, str] = {}
+        self.launchers: dict[str, list[str]] = {}  # the words before the command of a process
         self.oracle = self.new_address()
         self.rpc = [self.new_address() for _ in range(nodes)]
         self.pg = [self.new_address() for _ in range(nodes)]
@@ -91,7 +92,7 @@ class Cluster:
     def spawn(self, name: str, program: str, *arguments: str) -> None:
         with open(self.directory / f"{name}.out", "w") as out, open(self.directory / f"{name}.err", "w") as err:
             self.processes[name] = subprocess.Popen(
-                [self.programs / program, *arguments],
+                [*self.launchers.get(name, []), str(self.programs / program), *arguments],
                 cwd=self.directory,
                 env=self.environment,
                 stdin=subprocess.DEVNULL,
@@ -108,9 +109,10 @@ class Cluster:
         return parse_table((self.directory / f"{name}.out").read_text())
 
     def close(self) -> None:
-        for process in self.processes.values():
+        processes = list(self.processes.values())
+        for process in processes:
             process.kill()
-        for process in self.processes.values():
+        for process in processes:
             process.wait()
 
     def check(self) -> None:
