@@ -28,6 +28,19 @@ bool have_same_keys(const Table& one, const Table& other) {
          std::ranges::equal(one.key_columns(), other.key_columns(), same);
 }
 
+Result<BackfillCheckpoint> begin_backfill(env::Kv& kv, const Table& table, BackfillCheckpoint from) {
+  if (from.rows > 0 && from.rest.start.starts_with(row_prefix(table))) return from;
+  from.rows = 0;
+  from.rest = rows_span(table);
+  const auto txn = kv.begin({});
+  if (!txn) return std::unexpected(txn.error());
+  const auto last = (*txn)->scan({.span = from.rest, .reverse = true, .rows_max = 1});
+  if (!last) return std::unexpected(last.error());
+  if (!last->rows.empty()) from.rest.end = last->rows.front().key + '\0';
+  else from.rest.end = last->rest ? last->rest->end : from.rest.start + '\0';  // a page of deleted rows may be empty
+  return from;
+}
+
 Result<std::optional<Row>> sample_row(env::Kv& kv, const Table& table) {
   auto txn = kv.begin({});
   if (!txn) return std::unexpected(txn.error());
@@ -71,17 +84,6 @@ bool has_doubles(std::vector<IndexEntry>& entries) {
   return std::ranges::adjacent_find(entries, {}, &IndexEntry::key) != entries.end();
 }
 
-/// Up to the last row that there is: whoever adds one later has made what it needs, and might add them faster than they are gone through.
-Result<env::KeySpan> rows_by_now(env::Kv& kv, const Table& table) {
-  env::KeySpan span = rows_span(table);
-  const auto txn = kv.begin({});
-  if (!txn) return std::unexpected(txn.error());
-  const auto last = (*txn)->scan({.span = span, .reverse = true, .rows_max = 1});
-  if (!last) return std::unexpected(last.error());
-  span.end = last->rows.empty() ? span.start + '\0' : last->rows.front().key + '\0';
-  return span;
-}
-
 /// Gives rows what they are to have in another table: see backfill_rows().
 class RowFiller {
  public:
@@ -93,25 +95,37 @@ class RowFiller {
         target_{target},
         alike_{alike},
         pace_{kv, target, rows_per_txn, alike},
+        watch_{watch},
         asking_{watch},
         wanted_{wanted} {}
 
   Result<void> run() {
-    const auto rows = rows_by_now(kv_, table_);
+    const auto rows = begin_backfill(kv_, table_, watch_.from);
     if (!rows) return std::unexpected(rows.error());
-    end_ = rows->end;
+    checkpoint_ = *rows;
     int attempts = 0;
-    for (Rest rest = *rows; rest;) {
+    for (Rest rest = rows->rest; rest;) {
       auto next = send(*rest);
       if (!next && !pipeline_.failed() && asking_.repeats(next.error()) && ++attempts < attempts_max) continue;
       if (!next) return std::unexpected(next.error());
       attempts = 0;
       rest = *std::move(next);
+      if (!rest || !watch_.save || ++pages_ % checkpoint_pages != 0) continue;
+      if (auto landed = pipeline_.land_all(); !landed) return landed;
+      checkpoint_.rest = *rest;
+      watch_.save(checkpoint_);
     }
     return pipeline_.land_all();
   }
 
  private:
+  static constexpr uint64_t checkpoint_pages = 32;
+
+  Result<void> went_on(uint64_t rows) {
+    checkpoint_.rows += rows;
+    return asking_.went_on(rows);
+  }
+
   /// Of the span's first rows, without a look at what they have already.
   Result<Rest> send(const env::KeySpan& span) {
     auto txn = kv_.begin({});
@@ -138,7 +152,7 @@ class RowFiller {
     auto sent =
         pipeline_.add(std::move(txn), std::move(writes), [this, seen, rows = page.rows.size()](const Result<Timestamp>& outcome) {
           const auto done = without_exists(outcome);
-          if (done) return asking_.went_on(rows);
+          if (done) return went_on(rows);
           return asking_.repeats(done.error()) ? with_care(seen) : done;
         });
     return sent ? Result<Rest>{page.rest} : std::unexpected(sent.error());
@@ -180,7 +194,7 @@ class RowFiller {
     const Bytes from = row_prefix(table_) + beyond->key.substr(row_prefix(target_).size());
     entries.erase(beyond, entries.end());
     page.rows.erase(std::ranges::lower_bound(page.rows, from, {}, &env::KeyValue::key), page.rows.end());
-    page.rest = env::KeySpan{from, page.rest ? page.rest->end : end_};
+    page.rest = env::KeySpan{from, page.rest ? page.rest->end : checkpoint_.rest.end};
   }
 
   Result<void> with_care(const env::KeySpan& rows) {
@@ -191,7 +205,7 @@ class RowFiller {
         pace_.refused();
         return std::unexpected(done.error());
       }
-      if (auto may = asking_.went_on(page->rows.size()); !may) return std::unexpected(may.error());
+      if (auto may = went_on(page->rows.size()); !may) return std::unexpected(may.error());
       return page->rest;
     });
   }
@@ -211,9 +225,11 @@ class RowFiller {
   const Table& target_;
   const bool alike_;
   Pace pace_;
+  const WorkWatch& watch_;
   Asking asking_;
   const WantedRows& wanted_;
-  Bytes end_;  // of what is gone through
+  BackfillCheckpoint checkpoint_;
+  uint64_t pages_ = 0;
   PipelinedCommits pipeline_;
 };
 
@@ -246,6 +262,16 @@ Result<std::vector<IndexEntry>> second_of(const Table& table, RowDecoder& decode
   return all;
 }
 
+/// Every row of the second copy has its original, so it is enough to count them.
+Result<bool> second_has_all_rows(env::Kv& kv, const Table& table) {
+  const auto snapshot = kv.begin({.isolation = env::Isolation::snapshot});
+  if (!snapshot) return std::unexpected(snapshot.error());
+  const auto rows = count_keys(**snapshot, rows_span(table));
+  const auto copies = rows ? count_keys(**snapshot, rows_span(table.second.front())) : rows;
+  if (!copies) return std::unexpected(copies.error());
+  return *copies >= *rows;
+}
+
 }  // namespace
 
 Result<void> backfill_second(env::Kv& kv, const Schema& schema, const Table& table, uint32_t rows_per_txn,
@@ -254,9 +280,18 @@ Result<void> backfill_second(env::Kv& kv, const Schema& schema, const Table& tab
   auto writer = RowWriter::open(second);
   if (!writer) return std::unexpected(writer.error());
   RowDecoder decoder{table};
-  return backfill_rows(
-      kv, schema, table, second, rows_per_txn, watch, [&](const auto& rows) { return second_of(table, decoder, *writer, rows); },
-      false);
+  const WantedRows wanted = [&](const auto& rows) { return second_of(table, decoder, *writer, rows); };
+  // Rows may share a new primary key until both are copied. Whoever changes one of them meanwhile hits the copy of the other.
+  constexpr int passes_max = 5;
+  WorkWatch of_pass = watch;
+  for (int pass = 0; pass < passes_max; ++pass, of_pass.from.rows = 0) {
+    auto filled = backfill_rows(kv, schema, table, second, rows_per_txn, of_pass, wanted, false);
+    if (!filled || second.primary_key == table.primary_key) return filled;
+    const auto complete = second_has_all_rows(kv, table);
+    if (!complete) return std::unexpected(complete.error());
+    if (*complete) return {};
+  }
+  return fail(Code::try_again, "duplicates keep appearing in table " + table.name, "stop writing them, and try again");
 }
 
 }  // namespace ddb::sql

@@ -8,6 +8,7 @@
 
 #include "base/result.hpp"
 #include "env/kv.hpp"
+#include "sql/catalog/backfill_checkpoint.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/rows.hpp"
@@ -20,7 +21,13 @@ struct WorkWatch {
   /// After each, and now and then before the first one: so many rows have been read or written since; those that had to be gone through
   /// again count twice. May wait.
   std::function<Result<void>(uint64_t rows)> went_on = [](uint64_t) { return Result<void>{}; };
+  BackfillCheckpoint from{};                              // where the work begins
+  std::function<void(const BackfillCheckpoint&)> save{};  // may wait; empty: nobody will resume the work
 };
+
+/// Returns `from` if it has begun. Otherwise its rest ends with the last row that exists now: the writers of later rows do the
+/// work themselves, and might add rows faster than a backfill reads them.
+Result<BackfillCheckpoint> begin_backfill(env::Kv& kv, const Table& table, BackfillCheckpoint from);
 
 /// Any row; nullopt: there is none.
 Result<std::optional<Row>> sample_row(env::Kv& kv, const Table& table);

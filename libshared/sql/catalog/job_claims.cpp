@@ -48,6 +48,23 @@ Result<void> JobClaims::claim(const Bytes& key) {
   return update(key, [&](JobRecord& record) { return std::exchange(record.owner, lease) != lease; });
 }
 
+Result<BackfillCheckpoint> JobClaims::checkpoint(const Bytes& key, uint64_t target, uint64_t version) {
+  const auto found = meta_.range(key, {});
+  if (!found) return std::unexpected(found.error());
+  for (const env::MetaEntry& entry : found->entries) {
+    const auto record = codec::decode<JobRecord>(entry.value);
+    if (record && record->checkpoint.target == target && record->checkpoint.version == version) return record->checkpoint;
+  }
+  return BackfillCheckpoint{.target = target, .version = version};
+}
+
+Result<void> JobClaims::save(const Bytes& key, const BackfillCheckpoint& checkpoint) {
+  return update(key, [&](JobRecord& record) {
+    record.checkpoint = checkpoint;
+    return record.owner && record.owner == lease_.id();
+  });
+}
+
 Result<void> JobClaims::end(const Bytes& key, const JobOutcome& outcome) {
   return update(key, [&](JobRecord& record) {
     if (record.owner == lease_.id()) record.owner = {};

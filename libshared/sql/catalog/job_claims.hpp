@@ -37,6 +37,10 @@ class JobClaims {
   void add_writes(const Schema& before, const Schema& after, std::vector<env::MetaOp>& ops);
   /// Claims the job with this key. Sends nothing if it has done so under its present lease. try_again: jobs are to stop.
   Result<void> claim(const Bytes& key);
+  /// The job's checkpoint if it is of this target and version, and otherwise one at their beginning.
+  Result<BackfillCheckpoint> checkpoint(const Bytes& key, uint64_t target, uint64_t version);
+  /// Records the checkpoint, unless the job has ended or another gateway has claimed it.
+  Result<void> save(const Bytes& key, const BackfillCheckpoint& checkpoint);
   /// Gives up the claim, and records the outcome.
   Result<void> end(const Bytes& key, const JobOutcome& outcome);
   /// Erases the job's record.

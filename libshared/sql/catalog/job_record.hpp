@@ -1,4 +1,4 @@
-// What the metadata says of a job beyond the table's descriptor: who runs it, and how it has ended (JB1).
+// What the metadata says of a job beyond the table's descriptor: who runs it, how far it is, and how it has ended (JB1).
 //
 //   metadata key                 JobRecord of
 //   table_job/<table>            the table's unfinished indexes, or its second copy
@@ -13,6 +13,7 @@
 
 #include "env/meta.hpp"
 #include "proto/meta_keys.hpp"
+#include "sql/catalog/backfill_checkpoint.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
@@ -43,8 +44,11 @@ struct JobRecord {
   LeaseId owner{};                    // of the gateway that runs the job, unless that lease has ended; zero: none
   std::optional<TableGroup> group{};  // that a rebuilt table returns to
   std::optional<JobOutcome> last{};
+  BackfillCheckpoint checkpoint{};
 
-  static constexpr auto fields() { return FieldList<&JobRecord::owner, &JobRecord::group, &JobRecord::last>{}; }
+  static constexpr auto fields() {
+    return FieldList<&JobRecord::owner, &JobRecord::group, &JobRecord::last, &JobRecord::checkpoint>{};
+  }
 };
 
 }  // namespace ddb::sql

@@ -454,16 +454,37 @@ Result<void> SchemaChanger::fill(IndexRef ref) {
     const Schema next = is_next ? migrated(schema) : Schema{};
     const Schema& has_it = is_next ? next : schema;
     const Table& table = has_it.tables.at(ref.table);
-    const auto watch = watched("index " + index->name, table, 2, guard);  // rows are read, then entries are written
+    const auto watch = resumed("index " + index->name, table, 2, guard, index->id, index->moved);  // rows are read, then entries are written
     if (!watch) return std::unexpected(watch.error());
     if (auto done = backfill_index(kv_, has_it, table, *index, options_.backfill_rows, *watch); !done) return done;
   }
   return open(ref, index->moved);
 }
 
+namespace {
+
+/// Otherwise the work on the table is a migration's.
+bool has_job(const Schema& schema, uint64_t table) { return schema.tables.contains(table) && has_unfinished_change(schema.tables.at(table)); }
+
+}  // namespace
+
+Result<WorkWatch> SchemaChanger::resumed(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard,
+                                         uint64_t target, uint64_t version) {
+  auto watch = watched(std::move(step), table, passes, std::move(guard));
+  if (!watch || !has_job(*gateway_.schema(), table.id)) return watch;
+  const Bytes key = change_job_key(table.id);
+  auto from = gateway_.job_claims().checkpoint(key, target, version);
+  if (!from) return std::unexpected(from.error());
+  watch->from = *std::move(from);
+  // A checkpoint that is lost only costs time.
+  watch->save = [this, key](const BackfillCheckpoint& checkpoint) { (void)gateway_.job_claims().save(key, checkpoint); };
+  const auto may = watch->from.rows > 0 ? watch->went_on(passes * watch->from.rows) : Result<void>{};
+  return may ? watch : std::unexpected(may.error());
+}
+
 Result<WorkWatch> SchemaChanger::watched(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, const Table* copy) {
   const auto schema = gateway_.schema();
-  const bool is_job = schema->tables.contains(table.id) && has_unfinished_change(schema->tables.at(table.id));  // else of a migration
+  const bool is_job = has_job(*schema, table.id);
   WorkWatch watch{.guard = [this, is_job, key = change_job_key(table.id), allows = std::move(guard)] {
     const auto allowed = allows();
     return allowed && is_job ? gateway_.job_claims().claim(key) : allowed;
@@ -657,7 +678,7 @@ Result<uint64_t> SchemaChanger::fill_second(uint64_t id) {
     if (auto held = gateway_.ensure_lease(); !held) return held;
     return now().version == table.version ? Result<void>{} : given_up();
   };
-  const auto watch = watched("rebuild of " + table.name, table, 1, guard);
+  const auto watch = resumed("rebuild of " + table.name, table, 1, guard, table.second.front().rows, table.version);
   const auto filled = watch ? backfill_second(kv_, *schema, table, options_.backfill_rows, *watch) : std::unexpected(watch.error());
   if (!filled && !has_exchanged(now())) return std::unexpected(filled.error());  // else another gateway was faster
   return table.version;

@@ -76,6 +76,9 @@ class SchemaChanger {
   Result<void> resume(uint64_t table);
   /// The watch for a `step` that goes through the table's rows `passes` times: it asks `guard`, keeps the job claimed, and tells the progress.
   Result<WorkWatch> watched(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, const Table* copy = nullptr);
+  /// As watched(), for a backfill of `target` that counts while that has this `version`. It goes on from the job's checkpoint (JB6).
+  Result<WorkWatch> resumed(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, uint64_t target,
+                            uint64_t version);
   /// As Catalog's.
   Result<void> commit(Draft& draft, const CommitRows& rows, bool placed);
   Result<void> follow(const Draft& draft);

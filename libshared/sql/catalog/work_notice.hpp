@@ -38,7 +38,8 @@ class WorkNotice {
 };
 
 /// A WorkWatch::went_on that publishes a schema change's `step`, such as "index by_name", which goes through the table's rows `passes`
-/// times. It counts them when the first notice is due. `meta` and `kv` must outlive it.
+/// times. When the first notice is due it counts them, or estimates those of many ranges.
+/// `meta` and `kv` must outlive it.
 std::function<Result<void>(uint64_t rows)> notice_rows(env::Meta& meta, env::Kv& kv, std::function<Instant()> now,
                                                        const std::string& step, const Table& table, uint64_t passes);
 

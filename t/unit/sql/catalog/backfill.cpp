@@ -65,6 +65,24 @@ struct Disturbed {
     return done ? Result<void>{} : std::unexpected(done.error());
   }
 
+  /// Cuts the filler off before this commit, and returns the rows that its second attempt reads.
+  uint64_t rows_after_cut(const std::string& ddl, int commit) {
+    const auto answer = [&](const char*) { return commit > 0 ? Result<void>{} : fail(Code::unavailable, "cut off"); };
+    database.meta.on_request = answer;
+    database.kv.on_request = [&](const char* request) {
+      commit -= std::string_view{request} == "commit" ? 1 : 0;
+      return answer(request);
+    };
+    REQUIRE_FALSE(filler->execute(ddl));
+    database.meta.on_request = nullptr;
+    database.kv.on_request = nullptr;
+    for (int i = 0; i < 50; ++i) disturb();
+    database.kv.reset_counters();
+    REQUIRE(filler->execute(ddl));
+    (void)database.catalog->tick();
+    return database.kv.counters().rows;
+  }
+
   test::Database database;
   std::unique_ptr<sql::Session> writer = database.session();
   std::mt19937 random;
@@ -113,4 +131,85 @@ TEST_CASE("a unique index that is filled among writers is whole, or refused with
   }
   CHECK(made_ones > 0);
   CHECK(refused_ones > 0);
+}
+
+TEST_CASE("JB6: an index build goes on from its checkpoint") {
+  for (int commit = 1; commit <= 5; ++commit) {
+    CAPTURE(commit);
+    Disturbed world{1};
+    const uint64_t left = rows - 64 * (commit - 1);  // a section is one commit here
+    CHECK(world.rows_after_cut("CREATE INDEX i ON t(a)", commit) < left + 10);
+    CHECK(run(*world.writer, "PRAGMA integrity_check") == "ok\n");
+  }
+}
+
+TEST_CASE("JB6: a rebuild goes on from its checkpoint") {
+  Disturbed world{1};
+  world.write("CREATE TABLE u(k INT NOT NULL)");
+  world.write("INSERT INTO u SELECT 10 * a.id + b.id FROM t a, t b WHERE b.id <= 10");
+  CHECK(world.rows_after_cut("ALTER TABLE u ADD PRIMARY KEY (k)", 34) < 1500);
+  CHECK(run(*world.writer, "SELECT count(*), min(k), max(k) FROM u") == "3000|11|3010\n");
+}
+
+TEST_CASE("new rows do not make an index build read the old ones again") {
+  Disturbed world{1};
+  bool inside = false;
+  int id = rows;
+  world.database.kv.on_request = [&](const std::string& request) -> Result<void> {
+    if (request != "commit" || std::exchange(inside, true)) return {};
+    world.write("INSERT INTO t VALUES(" + std::to_string(++id) + ", 30, 'new')");
+    inside = false;
+    return {};
+  };
+  world.database.kv.reset_counters();
+  REQUIRE(world.filler->execute("CREATE INDEX i ON t(a)"));
+  world.database.kv.on_request = nullptr;
+  CHECK(world.database.kv.counters().rows < rows + 10);
+}
+
+TEST_CASE("a duplicate that is deleted during the build of a unique index does not take the other row's entry along") {
+  for (const std::string where : {"", " WHERE a > 5"}) {
+    for (const int last : {40, rows}) {  // one section, and several
+      CAPTURE(where);
+      CAPTURE(last);
+      Disturbed world{1};
+      world.write("DELETE FROM t WHERE id > " + std::to_string(last));
+      world.write("UPDATE t SET a = id");
+      bool is_done = false;
+      world.database.kv.on_request = [&](const std::string& request) -> Result<void> {
+        if (request != "commit" || std::exchange(is_done, true)) return {};
+        world.write("INSERT INTO t VALUES(0, " + std::to_string(last) + ", 'twin')");
+        world.write("DELETE FROM t WHERE id = " + std::to_string(last));
+        return {};
+      };
+      REQUIRE(world.filler->execute("CREATE UNIQUE INDEX i ON t(a)" + where));
+      world.database.kv.on_request = nullptr;
+      REQUIRE(world.database.catalog->tick());
+      CHECK(run(*world.writer, "SELECT id FROM t WHERE a = " + std::to_string(last)) == "0\n");
+      CHECK(run(*world.writer, "PRAGMA integrity_check") == "ok\n");
+    }
+  }
+}
+
+TEST_CASE("a unique index is refused for duplicates in different sections") {
+  Disturbed world{1};
+  world.write("UPDATE t SET a = id % 299");
+  const auto made = world.filler->execute("CREATE UNIQUE INDEX i ON t(a)");
+  REQUIRE_FALSE(made);
+  CHECK(made.error().code == Code::exists);
+}
+
+TEST_CASE("a duplicate that is deleted during ADD PRIMARY KEY does not take the other row along") {
+  Disturbed world{1};
+  world.write("CREATE TABLE u(k INT NOT NULL)");
+  world.write("INSERT INTO u SELECT id % 299 FROM t");
+  int commits = 0;
+  world.database.kv.on_request = [&](const std::string& request) -> Result<void> {
+    if (request == "commit" && ++commits == 2) world.write("DELETE FROM u WHERE rowid = (SELECT max(rowid) FROM u)");
+    return {};
+  };
+  REQUIRE(world.filler->execute("ALTER TABLE u ADD PRIMARY KEY (k)"));
+  world.database.kv.on_request = nullptr;
+  REQUIRE(world.database.catalog->tick());
+  CHECK(run(*world.writer, "SELECT count(*) FROM u") == "299\n");
 }
