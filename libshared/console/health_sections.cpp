@@ -35,6 +35,16 @@ Html figure(std::string_view colour, std::string_view value, std::string_view na
   return Html{R"(<div class="figure {}"><b>{}</b>{}</div>)", colour, value, name};
 }
 
+Html resource_lines(const proto::Resources& used) {
+  Html lines{"<p>memory {}{}<span>processor {}%</span></p>", brief_size(used.memory_bytes),
+             used.memory_limit == 0 ? "" : " of " + brief_size(used.memory_limit), used.processor_ms / 10};
+  if (used.memory_limit != 0)
+    lines.add("{}", bar({{"rest", static_cast<double>(used.memory_bytes)}}, static_cast<double>(used.memory_limit)));
+  lines.add("<p>disk waits {}%<span>flush lag {}</span></p>", used.disk_wait_ms / 10,
+            brief_time(std::chrono::milliseconds{used.flush_lag_ms}));
+  return lines;
+}
+
 Html node_card(const NodeHealth& node, const status::RangeCounts& ranges, size_t most_ranges) {
   const std::string_view colour = node.retired ? "rest" : node.silence ? "bad" : node.full || node.drained ? "warn" : "good";
   const auto share = [](std::string_view style, size_t count) { return Share{style, static_cast<double>(count)}; };
@@ -48,6 +58,7 @@ Html node_card(const NodeHealth& node, const status::RangeCounts& ranges, size_t
              cli::short_number(static_cast<double>(node.requests.value_or(0))),
              bar({share(node.full ? "bad" : "rest", node.disk_percent())}, 100));
   }
+  if (node.resources) card.add("{}", resource_lines(*node.resources));
   return Html{R"(<div class="node {}" id="node-{}">{}</div>)", colour, node.info.node.value, card};
 }
 
@@ -147,7 +158,8 @@ Html nodes_section(const Snapshot& snapshot) {
   }
   Html facts{R"(<dt>oracles</dt><dd class="legend">{}</dd>)", oracles};
   for (const auto& [name, text] : status::facts_of(health))
-    if (name != "oracle" && name != "ranges" && name != "backup") facts.add("<dt>{}</dt><dd>{}</dd>", name, advice(text));
+    if (name != "oracle" && name != "ranges" && name != "peaks" && name != "backup")
+      facts.add("<dt>{}</dt><dd>{}</dd>", name, advice(text));
   body.add("<dl>{}</dl>", facts);
   return section("nodes", "Nodes and ranges", "ddb-status summary", body);
 }

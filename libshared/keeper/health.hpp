@@ -39,6 +39,7 @@ struct NodeHealth {
   std::string version{};               // these two as OracleHealth's
   int64_t clock = 0;
   std::optional<uint64_t> disk_reusable{};  // of what is not free: pages that the node can use again; nullopt: it does not tell
+  std::optional<proto::Resources> resources{};  // nullopt: it is silent, or of an earlier release
 
   /// Rounded up; zero: unknown.
   uint64_t disk_percent() const;

@@ -3,31 +3,19 @@
 #include <dirent.h>
 #include <openssl/ssl.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
 #include <ctime>
-#include <fstream>
 #include <optional>
 
+#include "base/memory_budget.hpp"
 #include "net/keys.hpp"
+#include "net/process_usage.hpp"
 
 namespace ddb::net {
 
 namespace {
 
 const std::time_t process_start = std::time(nullptr);
-
-double processor_seconds() {
-  timespec used{};
-  clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &used);
-  return used.tv_sec + used.tv_nsec / 1e9;
-}
-
-uint64_t resident_bytes() {
-  uint64_t mapped = 0, resident = 0;
-  std::ifstream{"/proc/self/statm"} >> mapped >> resident;
-  return resident * sysconf(_SC_PAGESIZE);
-}
 
 uint64_t descriptors_max() {
   rlimit limit{};
@@ -57,8 +45,16 @@ std::optional<std::time_t> certificate_end() {
 }  // namespace
 
 void add_process_metrics(Exposition& out) {
-  out.counter("process_cpu_seconds_total", "Processor time of all threads.", processor_seconds());
-  out.gauge("process_resident_memory_bytes", "Resident memory, including mapped files.", resident_bytes());
+  const ProcessUsage usage = process_usage();
+  out.counter("process_cpu_seconds_total", "Processor time of all threads.", in_seconds(usage.processor));
+  out.gauge("process_resident_memory_bytes", "Resident memory, including mapped files.", usage.resident_bytes);
+  out.gauge("ddb_memory_bytes", "Resident memory without files.", usage.anonymous_bytes);
+  out.gauge("ddb_memory_limit_bytes", "The memory budget; 0 if there is none.", usage.memory_limit);
+  out.family(Exposition::Type::gauge, "ddb_memory_reserved_bytes", "What large consumers hold of the budget.");
+  for (size_t use = 0; use < memory_use_names.size(); ++use)
+    out.sample({{"use", memory_use_names[use]}}, MemoryBudget::of_process().used(static_cast<MemoryUse>(use)));
+  out.counter("ddb_disk_read_bytes_total", "Bytes read from disks, not from the kernel's cache.", usage.read_bytes);
+  out.counter("ddb_disk_written_bytes_total", "Bytes written to files on disks.", usage.written_bytes);
   out.gauge("process_open_fds", "Open file descriptors.", open_descriptors());
   out.gauge("process_max_fds", "The limit of open file descriptors.", descriptors_max());
   out.gauge("process_start_time_seconds", "When the process started.", process_start);

@@ -9,6 +9,7 @@
 
 #include "base/field_list.hpp"
 #include "proto/range.hpp"
+#include "proto/resources.hpp"
 
 namespace ddb::proto {
 
@@ -112,14 +113,15 @@ struct FiguresReply {
   // As df has them; zero from an earlier release. disk_free is what the store can still write, besides its reserve.
   uint64_t disk_used = 0;
   uint64_t disk_available = 0;
-  uint64_t disk_reusable = 0;  // of disk_used: free pages in the store's file
+  uint64_t disk_reusable = 0;            // of disk_used: free pages in the store's file
+  std::optional<Resources> resources{};  // nullopt: an earlier release
 
   bool operator==(const FiguresReply&) const = default;
   static constexpr auto fields() {
     return FieldList<&FiguresReply::node, &FiguresReply::store, &FiguresReply::replicas, &FiguresReply::leaders,
                      &FiguresReply::bytes, &FiguresReply::disk_size, &FiguresReply::disk_free, &FiguresReply::full,
                      &FiguresReply::steps, &FiguresReply::ranges, &FiguresReply::unmeasured, &FiguresReply::disk_used,
-                     &FiguresReply::disk_available, &FiguresReply::disk_reusable>{};
+                     &FiguresReply::disk_available, &FiguresReply::disk_reusable, &FiguresReply::resources>{};
   }
 };
 

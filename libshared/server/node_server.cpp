@@ -230,6 +230,7 @@ proto::FiguresReply NodeServer::tell_figures(const proto::FiguresRequest& of) {
   const lmdb::Room room = host_->room();
   figures.disk_free = room.free;
   figures.disk_reusable = room.reusable;
+  figures.resources = resource_meter_.measure({.at = net::Loop::now(), .process = net::process_usage()});
   return figures;
 }
 

@@ -20,6 +20,7 @@
 #include "proto/space.hpp"
 #include "proto/wire.hpp"
 #include "server/events.hpp"
+#include "server/resource_meter.hpp"
 
 namespace ddb::client {
 class Cleaner;
@@ -118,6 +119,7 @@ class NodeServer {
   net::Identity self_;
   std::string address_;  // as advertised
   std::set<NodeId> predecessors_;  // other nodes that are registered at this address (U20)
+  ResourceMeter resource_meter_{{.at = net::Loop::now(), .process = net::process_usage()}};
   bool knows_nodes_ = false;
   std::unique_ptr<lmdb::Engine> store_;  // until start()
   std::unique_ptr<Incoming> incoming_;

@@ -30,6 +30,20 @@ std::string ranges_fact(const ClusterHealth& health) {
                      ranges.lost);
 }
 
+/// The highest figures of all nodes; empty if none tells them.
+std::string peaks_fact(const ClusterHealth& health) {
+  if (std::ranges::none_of(health.nodes, [](const NodeHealth& node) { return node.resources.has_value(); })) return {};
+  using proto::Resources;
+  const auto peak = [&](uint64_t Resources::* field) {
+    uint64_t most = 0;
+    for (const NodeHealth& node : health.nodes) most = std::max(most, node.resources.value_or(Resources{}).*field);
+    return most;
+  };
+  return fmt::format("memory {}, processor {}%, disk waits {}%, flush lag {}", brief_size(peak(&Resources::memory_bytes)),
+                     peak(&Resources::processor_ms) / 10, peak(&Resources::disk_wait_ms) / 10,
+                     brief_time(std::chrono::milliseconds{peak(&Resources::flush_lag_ms)}));
+}
+
 void add_range(RangeCounts& counts, RangeState state) {
   ++(state == RangeState::lost ? counts.lost : state == RangeState::weak ? counts.weak : counts.whole);
 }
@@ -121,6 +135,7 @@ std::vector<std::pair<std::string, std::string>> facts_of(const ClusterHealth& h
   if (!health.no_metadata) {
     const auto& gateways = health.gateways;
     facts.emplace_back("ranges", ranges_fact(health));
+    if (std::string peaks = peaks_fact(health); !peaks.empty()) facts.emplace_back("peaks", std::move(peaks));
     facts.emplace_back("gateways", gateways.empty() ? "none serves clients"
                                                     : fmt::format("{}: {}", gateways.size(), brief_list(gateways, ", ")));
     facts.emplace_back("upkeep", health.keeper.empty() ? "by nobody" : "by " + health.keeper);

@@ -40,7 +40,7 @@ RangeCounts count_ranges(const keeper::ClusterHealth& health);
 /// Of those that have a replica on each node.
 std::map<NodeId, RangeCounts> count_ranges_by_node(const keeper::ClusterHealth& health);
 
-/// A name and a line for each of oracle, ranges, gateways, upkeep, versions, release, backup and keys, as far as they are known.
+/// A name and a line for each of oracle, ranges, peaks, gateways, upkeep, versions, release, backup and keys, as far as they are known.
 std::vector<std::pair<std::string, std::string>> facts_of(const keeper::ClusterHealth& health);
 /// That of the last backup.
 std::string backup_fact(const keeper::ClusterHealth& health);

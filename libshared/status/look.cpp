@@ -237,6 +237,7 @@ class Looker {
         node.disk_size = as_df ? figures->disk_used + figures->disk_available : figures->disk_size;
         node.disk_free = as_df ? figures->disk_available : figures->disk_free;
         if (as_df) node.disk_reusable = figures->disk_reusable;
+        node.resources = figures->resources;
         if (!figures->steps.empty()) node.requests = static_cast<uint64_t>(rates_of(figures->steps.front()).requests);
       }
     }

@@ -55,16 +55,22 @@ int main(int argc, char** argv) {
         const auto oracles = oracles_of(context, directory);
         return oracles ? status::print_events(context, *oracles, since) : std::unexpected(oracles.error());
       });
+  const auto listed = [&](auto print) {
+    return [&, print](cli::Context& context) -> Result<void> {
+      const auto oracles = oracles_of(context, directory);
+      if (!oracles) return std::unexpected(oracles.error());
+      const keeper::ClusterHealth health = status::look_closely(*oracles, {});
+      if (health.no_metadata) return std::unexpected(*health.no_metadata);
+      print(context, health);
+      return {};
+    };
+  };
   with_cluster(tool.command("versions", "print the version of each oracle, node and gateway"))
       .with_output()
-      .action([&](cli::Context& context) -> Result<void> {
-        const auto oracles = oracles_of(context, directory);
-        if (!oracles) return std::unexpected(oracles.error());
-        const keeper::ClusterHealth health = status::look_closely(*oracles, {});
-        if (health.no_metadata) return std::unexpected(*health.no_metadata);
-        status::print_versions(context, health);
-        return {};
-      });
+      .action(listed(status::print_versions));
+  with_cluster(tool.command("resources", "print the memory, processor time, disk waits and flush lag of each node"))
+      .with_output()
+      .action(listed(status::print_resources));
   std::string data;
   tool.command("jobs", "print the unfinished schema changes, and the rules of expiry")
       .with_oracle_or_data(data)

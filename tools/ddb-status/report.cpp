@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <deque>
 #include <tuple>
 
 #include "base/brief.hpp"
@@ -87,6 +88,28 @@ void print_versions(cli::Context& context, const ClusterHealth& health) {
     if (!node.retired) out.row("node", node.info.node, node.info.address, said(node.silence.has_value(), node.version));
   for (const auto& [address, version] : health.gateway_versions)
     out.row("gateway", std::optional<uint64_t>{}, address, shown_version(version));
+}
+
+void print_resources(cli::Context& context, const ClusterHealth& health) {
+  cli::Output& out = context.out();
+  out.columns(
+      {"node", "address", "memory", "limit", "processor", "disk_waits", "read", "written", "unflushed", "flush_lag", "window"});
+  for (const NodeHealth& node : health.nodes) {
+    if (node.retired) continue;
+    std::deque<std::string> texts;  // that cells refer to
+    const auto cell = [&](uint64_t number, std::string for_people) -> cli::Cell {
+      if (!node.resources) return {};
+      return cli::for_people(out.format()) ? cli::Digits{texts.emplace_back(std::move(for_people))} : cli::Cell{number};
+    };
+    const auto size = [&](uint64_t bytes, const char* per = "") { return cell(bytes, brief_size(bytes) + per); };
+    const auto percent = [&](uint64_t ms) { return cell(ms / 10, fmt::format("{}%", ms / 10)); };
+    const auto time = [&](uint64_t ms) { return cell(ms, brief_time(std::chrono::milliseconds{ms})); };
+    const proto::Resources used = node.resources.value_or(proto::Resources{});
+    out.row(node.info.node, node.info.address, size(used.memory_bytes),
+            used.memory_limit == 0 ? cli::Cell{} : size(used.memory_limit), percent(used.processor_ms),
+            percent(used.disk_wait_ms), size(used.read_bytes, "/s"), size(used.written_bytes, "/s"), size(used.unflushed_bytes),
+            time(used.flush_lag_ms), time(used.window_ms));
+  }
 }
 
 void print_check(cli::Context& context, const ClusterHealth& health, const std::vector<Problem>& problems, bool quiet) {

@@ -18,4 +18,7 @@ void print_check(cli::Context& context, const keeper::ClusterHealth& health, con
 /// A row for each oracle, node and gateway; without a version for those that are silent.
 void print_versions(cli::Context& context, const keeper::ClusterHealth& health);
 
+/// A row for each node, with what it uses of its machine; without figures for those that do not tell.
+void print_resources(cli::Context& context, const keeper::ClusterHealth& health);
+
 }  // namespace ddb::status

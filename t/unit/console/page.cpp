@@ -74,6 +74,15 @@ TEST_CASE("no name, statement or message becomes markup") {
   CHECK(page.contains(R"(&quot;'&gt;&lt;script&gt;{}&amp;lt;\xff\x1b)"));
 }
 
+TEST_CASE("a node's card shows its resources, if it tells them") {
+  Snapshot snapshot = snapshot_with("name", 2, 3);
+  CHECK_FALSE(render_page(snapshot, View::report).contains("flush lag"));
+  snapshot.health.nodes[1].resources = proto::Resources{
+      .memory_bytes = 150'000'000, .memory_limit = 600'000'000, .flush_lag_ms = 7000, .processor_ms = 420, .disk_wait_ms = 3000};
+  const std::string page = render_page(snapshot, View::report);
+  for (const char* text : {"memory 150MB of 600MB", "processor 42%", "disk waits 300%", "flush lag 7s"}) CHECK(page.contains(text));
+}
+
 TEST_CASE("the page does not grow with the number of ranges") {
   CHECK(render_page(snapshot_with("name", 12, 5000), View::report).size() < 60'000);
 }
