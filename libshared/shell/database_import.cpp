@@ -20,6 +20,8 @@ namespace ddb::shell {
 namespace {
 
 constexpr size_t way_bytes_max = 1 << 20;  // of rows on their way
+constexpr size_t resumed_batch_bytes_max = 8 << 20;
+constexpr uint64_t skipped_rows_at_once = 10'000;
 
 Result<void> plain(sql::SqlResult<void> done) { return done ? Result<void>{} : std::unexpected(std::move(done.error().error)); }
 
@@ -55,6 +57,34 @@ Result<void> check_collation(const SqliteTable& table, const std::string& substi
 
 /// Only a newer SQLite can compute its STORED columns, and so only that will change its rows. Their values are copied.
 bool keeps_stored_values(const sql::Table& table) { return has_stored_columns(table) && !sql::can_evaluate(table); }
+
+Result<void> end_transaction(sql::Session& session, const SqliteTable& table) {
+  for (const SqliteObject& index : table.indexes)
+    if (auto made = run(session, index.sql); !made) return made;
+  return run(session, "COMMIT");
+}
+
+Result<void> commit_batch(sql::Session& session, ImportCheckpoint& checkpoint) {
+  auto done = plain(checkpoint.save(session));
+  if (done) done = run(session, "COMMIT");
+  if (done) checkpoint.committed();
+  return done;
+}
+
+/// An index is a job with its own checkpoints, which the repeated statement continues (JB6).
+Result<void> end_batches(sql::Session& session, const SqliteTable& table, ImportCheckpoint& checkpoint) {
+  if (auto whole = checkpoint.check_end(); !whole) return whole;
+  if (auto committed = commit_batch(session, checkpoint); !committed) return committed;
+  for (const SqliteObject& index : table.indexes) {
+    const auto schema = session.schema();
+    if (!schema) return std::unexpected(schema.error());
+    const sql::Table* const made = (*schema)->find_table(table.name);
+    const auto is_built = [&](const sql::Index& one) { return one.name == index.name && one.state == sql::IndexState::public_; };
+    if (made != nullptr && std::ranges::any_of(made->indexes, is_built)) continue;
+    if (auto built = run(session, index.sql); !built) return built;
+  }
+  return checkpoint.erase(session);
+}
 
 }  // namespace
 
@@ -118,7 +148,7 @@ Result<void> DatabaseImport::plan(sql::Session& session) {
   std::ranges::stable_sort(tables_, std::greater{}, [](const Table& table) { return table.from.rows; });
   for (Table& table : tables_) {
     if (auto looked = look_for(session, table); !looked) return looked;
-    if (!table.there) all_.rows += table.from.rows;
+    if (!table.there) all_.rows += table.from.rows - std::min(table.rows, table.from.rows);
   }
   return {};
 }
@@ -129,6 +159,16 @@ Result<void> DatabaseImport::look_for(sql::Session& session, Table& table) {
   if (!schema) return std::unexpected(schema.error());
   const std::string& name = table.from.name;
   const sql::Table* const there = (*schema)->find_table(name);
+  if (!options_.resume.empty()) {
+    const auto found = table.checkpoint.emplace(options_.resume, name).load(session);
+    if (!found) return std::unexpected(found.error());
+    table.continues = *found && there != nullptr && there->sql == table.from.sql;
+    if (table.continues) {
+      table.rows = static_cast<uint64_t>(table.checkpoint->records());
+      options_.report(fmt::format("table {} continues after {} rows", name, table.rows));
+      return {};
+    }
+  }
   if (there == nullptr && (*schema)->find_view(name) == nullptr) return {};
   const auto rows = there != nullptr ? count_rows(session, *there) : Result<uint64_t>{0};
   if (!rows) return std::unexpected(rows.error());
@@ -168,20 +208,31 @@ Result<bool> DatabaseImport::import_next(sql::Session& session) {
   return std::unexpected(std::move(filled.error()));
 }
 
-Result<void> DatabaseImport::fill(sql::Session& session, Table& table) {
-  if (auto begun = run(session, "BEGIN"); !begun) return begun;
+/// Leaves the table its checkpoint if it is to be imported in batches. Full-text tables and stored columns need all rows at once.
+Result<void> DatabaseImport::create(sql::Session& session, Table& table) const {
   if (table.replaces)
     if (auto dropped = run(session, "DROP TABLE main." + sql::quote_name(table.from.name)); !dropped) return dropped;
-  if (auto made = run(session, table.from.sql); !made) return made;
+  if (auto made = run(session, table.from.sql); !made || !table.checkpoint) return made;
+  if (auto erased = table.checkpoint->erase(session); !erased) return erased;
+  const auto schema = session.schema();
+  if (!schema) return std::unexpected(schema.error());
+  const sql::Table* const made = (*schema)->find_table(table.from.name);
+  if (made != nullptr && !made->text && !has_stored_columns(*made) && table.from.rows > options_.batch)
+    return table.checkpoint->create(session);
+  table.checkpoint.reset();
+  return {};
+}
+
+Result<void> DatabaseImport::fill(sql::Session& session, Table& table) {
+  if (auto begun = run(session, "BEGIN"); !begun) return begun;
+  if (auto made = table.continues ? Result<void>{} : create(session, table); !made) return made;
   if (auto copied = copy_rows(session, table); !copied) return copied;
   if (table.from.last_id)
     if (auto moved = run(session, fmt::format("INSERT INTO sqlite_sequence VALUES({},{})", sql::quote_text(table.from.name),
                                               *table.from.last_id));
         !moved)
       return moved;
-  for (const SqliteObject& index : table.from.indexes)
-    if (auto made = run(session, index.sql); !made) return made;
-  auto committed = run(session, "COMMIT");
+  auto committed = table.checkpoint ? end_batches(session, table.from, *table.checkpoint) : end_transaction(session, table.from);
   table.done = committed.has_value();
   return committed;
 }
@@ -205,6 +256,8 @@ Result<void> DatabaseImport::copy_rows(sql::Session& session, Table& table) {
   if (!from) return std::unexpected(from.error());
   ManyRows to{columns.insert, columns.count};
   std::vector<sql::ValueView> values(columns.count);
+  Amount batch;
+  uint64_t skipped = 0;
   for (bool more = true; more;) {
     if (stopped_) return fail(Code::failed, "interrupted");
     const auto row = from->next();
@@ -212,6 +265,12 @@ Result<void> DatabaseImport::copy_rows(sql::Session& session, Table& table) {
     more = *row;
     if (more) {
       for (size_t i = 0; i < values.size(); ++i) values[i] = from->column(static_cast<int>(i));
+      const auto skips = table.checkpoint ? table.checkpoint->skips(values) : false;
+      if (!skips) return std::unexpected(skips.error());
+      if (*skips) {
+        if (++skipped % skipped_rows_at_once == 0 && options_.yield) options_.yield();
+        continue;
+      }
       to.add(values);
     }
     if (more && !to.full() && to.bytes() < way_bytes_max) continue;
@@ -219,6 +278,11 @@ Result<void> DatabaseImport::copy_rows(sql::Session& session, Table& table) {
     const size_t bytes = to.bytes();
     if (auto in = plain(to.insert(session, rows)); !in) return in;
     if (auto may = went_in(rows, bytes); !may) return may;
+    batch = {batch.rows + rows, batch.bytes + bytes};
+    if (!table.checkpoint || !more || (batch.rows < options_.batch && batch.bytes < resumed_batch_bytes_max)) continue;
+    if (auto committed = commit_batch(session, *table.checkpoint); !committed) return committed;
+    if (auto begun = run(session, "BEGIN"); !begun) return begun;
+    batch = {};
   }
   return has_stored_columns(*made) ? check_same_rows(session, file_, *made) : Result<void>{};
 }

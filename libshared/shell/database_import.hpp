@@ -1,4 +1,4 @@
-// Imports a SQLite database. Each table is imported atomically, with its rows and indexes.
+// Imports a SQLite database. Each table is imported atomically, with its rows and indexes, or in batches that can be resumed.
 #pragma once
 
 #include <functional>
@@ -21,6 +21,9 @@ struct DatabaseImportOptions {
   Existing existing = Existing::bad;  // what becomes of a table that is there, and differs from the file's
   bool module_tables = false;         // virtual tables that only programs can use come along (sql::ModuleTable)
   bool is_remote = false;             // sessions run at another gateway, which computes all generated values
+  std::string resume = {};            // the name of its ImportCheckpoints; empty: each table is one transaction
+  uint64_t batch = 1000;              // with `resume`: rows to a transaction
+  std::function<void()> yield = {};   // lets the loop renew leases and hear signals while imported rows are skipped
 };
 
 /// Of the sessions that a DatabaseImport is given.
@@ -35,7 +38,9 @@ class DatabaseImport {
     bool there = false;  // it was before this run
     uint64_t rows = 0;   // that are in
     bool done = false;
-    bool replaces = false;  // one that is there
+    bool replaces = false;   // one that is there
+    bool continues = false;  // an earlier run has imported some batches
+    std::optional<ImportCheckpoint> checkpoint = {};
   };
 
   DatabaseImport(SqliteFile& file, DatabaseImportOptions options) : file_{file}, options_{std::move(options)} {}
@@ -59,6 +64,7 @@ class DatabaseImport {
   std::vector<std::string> take_module_tables(std::vector<SqliteObject>& virtuals);
   Result<void> look_for(sql::Session& session, Table& table);
   Result<void> fill(sql::Session& session, Table& table);
+  Result<void> create(sql::Session& session, Table& table) const;
   Result<void> copy_rows(sql::Session& session, Table& table);
   Result<void> make(sql::Session& session, const SqliteObject& object, std::string_view kind);
 

@@ -31,16 +31,33 @@ std::vector<std::string> members_of(std::string_view beginning) {
 Import::Import(sql::Session& load, sql::Session& careful, ImportOptions options)
     : load_{load},
       options_{std::move(options)},
-      batch_{load, careful, options_.table, options_.existing},
+      checkpoint_{options_.resume.empty() ? std::nullopt : std::optional{ImportCheckpoint{options_.resume, options_.table}}},
+      batch_{load, careful, options_.table, options_.existing, checkpoint_ ? &*checkpoint_ : nullptr},
       format_{options_.format} {}
 
 Result<void> Import::run(std::string_view name, const ReadText& read, ImportCounts& counts) {
   name_ = name;
   auto done = options_.create && options_.rewind ? infer_types(read) : Result<void>{};
+  if (done && checkpoint_) done = open_checkpoint();
   if (done) done = read_all(read, [this](Record record) { return take(std::move(record)); });
   if (done) done = flush();
+  if (done && checkpoint_) done = checkpoint_->check_end();
   counts = counts_;
   return done;
+}
+
+Result<void> Import::open_checkpoint() {
+  const auto schema = load_.schema();
+  const auto found = schema ? checkpoint_->load(load_) : std::unexpected(schema.error());
+  if (!found) return std::unexpected(found.error());
+  const bool has_table = (*schema)->find_table(options_.table) != nullptr;
+  if (!has_table && !options_.create) return fail(Code::not_found, "there is no table " + options_.table, "create it first");
+  if (!*found || !has_table) {
+    const auto erased = checkpoint_->erase(load_);
+    return erased ? checkpoint_->create(load_) : erased;
+  }
+  tell(0, fmt::format("import \"{}\" continues after {} records", options_.resume, checkpoint_->records()));
+  return {};
 }
 
 /// A first reading, which changes nothing.
@@ -170,7 +187,10 @@ Result<void> Import::take(Record record) {
     if (auto done = flush(); !done) return done;
     return stop_at(record);
   }
-  if (record.line < options_.from_line) {
+  Result<bool> skips = record.line < options_.from_line;
+  if (!*skips && checkpoint_) skips = checkpoint_->skips(record);
+  if (!skips) return std::unexpected(skips.error());
+  if (*skips) {
     counts_.next_line = record.line + 1;
     return {};
   }
@@ -250,6 +270,7 @@ Result<void> Import::flush() {
                {}};
     return stop(std::move(error));
   }
+  if (checkpoint_) checkpoint_->committed();
   counts_.rows += *done;
   counts_.bad += troubles.size();
   counts_.next_line = batch_.last_line() + 1;
@@ -269,7 +290,9 @@ std::string_view Import::places() const { return numbers_ ? "objects" : "lines";
 
 /// What is in stays in: how to go on.
 std::unexpected<Error> Import::stop(Error error) const {
-  if (counts_.rows > 0 || counts_.bad > 0)
+  if (checkpoint_ && checkpoint_->records() > 0)
+    error.hint = fmt::format("the {} before {} are in: the same command goes on from there", places(), counts_.next_line);
+  else if (counts_.rows > 0 || counts_.bad > 0)
     error.hint = fmt::format("{} rows are in, of the {} before {}: go on with --from {}", counts_.rows, places(),
                              counts_.next_line, counts_.next_line);
   return std::unexpected(std::move(error));

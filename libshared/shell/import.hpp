@@ -37,6 +37,7 @@ struct ImportOptions {
   uint64_t bad_max = 0;          // one more ends the import, and its batch stays out
   std::function<void(std::string_view line)> report = {};  // "FILE:LINE: what is wrong with it", or is worth knowing
   std::function<void(uint64_t rows)> progress = {};
+  std::string resume = {};  // the name of its ImportCheckpoint; empty: it has none
 };
 
 struct ImportCounts {
@@ -57,6 +58,7 @@ class Import {
  private:
   using Take = std::function<Result<void>(Record)>;
   Result<void> read_all(const ReadText& read, const Take& take);
+  Result<void> open_checkpoint();
   Result<void> infer_types(const ReadText& read);
   Result<void> settle(std::string_view beginning);
   bool has_quoted_names(std::string_view beginning) const;
@@ -75,6 +77,7 @@ class Import {
 
   sql::Session& load_;
   const ImportOptions options_;
+  std::optional<ImportCheckpoint> checkpoint_;
   ImportBatch batch_;
   std::string name_;
   ImportCounts counts_;

@@ -49,7 +49,8 @@ class Whole {
   Whole& operator=(const Whole&) = delete;
 
   sql::SqlResult<void> begin() { return run(inside_ ? "SAVEPOINT import_batch" : "BEGIN"); }
-  sql::SqlResult<void> commit() {
+  sql::SqlResult<void> commit(const ImportCheckpoint* checkpoint) {
+    if (auto saved = checkpoint != nullptr ? checkpoint->save(session_) : sql::SqlResult<void>{}; !saved) return saved;
     auto done = run(inside_ ? "RELEASE import_batch" : "COMMIT");
     done_ = done.has_value();
     return done;
@@ -104,7 +105,7 @@ sql::SqlResult<uint64_t> ImportBatch::insert_all() {
     rows += *inserted;
     first = last;
   }
-  if (auto committed = batch.commit(); !committed) return std::unexpected(committed.error());
+  if (auto committed = batch.commit(checkpoint_); !committed) return std::unexpected(committed.error());
   return rows;
 }
 
@@ -146,7 +147,7 @@ sql::SqlResult<uint64_t> ImportBatch::insert_one_by_one(uint64_t bad_max, std::v
     if (troubles.size() > bad_max)
       return std::unexpected(sql::SqlError{{Code::bad_data, "too many rows are bad", {}, {}}, "22000", {}});
   }
-  if (auto committed = batch.commit(); !committed) return std::unexpected(committed.error());
+  if (auto committed = batch.commit(checkpoint_); !committed) return std::unexpected(committed.error());
   return rows;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "shell/import_checkpoint.hpp"
 #include "shell/records.hpp"
 #include "sql/session.hpp"
 
@@ -20,9 +21,9 @@ class ImportBatch {
     std::string what;
   };
 
-  /// See Import for the sessions.
-  ImportBatch(sql::Session& load, sql::Session& careful, std::string table, Existing existing)
-      : load_{load}, careful_{careful}, table_{std::move(table)}, existing_{existing} {}
+  /// See Import for the sessions. `checkpoint`, unless it is null, is saved with each batch, and must outlive this.
+  ImportBatch(sql::Session& load, sql::Session& careful, std::string table, Existing existing, const ImportCheckpoint* checkpoint)
+      : load_{load}, careful_{careful}, table_{std::move(table)}, existing_{existing}, checkpoint_{checkpoint} {}
 
   void add(Record record);
   bool empty() const { return records_.empty(); }
@@ -48,6 +49,7 @@ class ImportBatch {
   sql::Session& careful_;
   const std::string table_;
   const Existing existing_;
+  const ImportCheckpoint* const checkpoint_;
   std::vector<Record> records_;
   size_t bytes_ = 0;
   size_t bad_ = 0;

@@ -66,6 +66,7 @@ Result<shell::ImportOptions> options_of(const ImportArguments& arguments) {
   if (arguments.existing == "skip") options.existing = shell::Existing::skip;
   if (arguments.existing == "replace") options.existing = shell::Existing::replace;
   options.from_line = arguments.from_line;
+  options.resume = arguments.resume.value_or("");
   options.batch = arguments.batch;
   options.bad_max = arguments.bad_max;
   return options;
@@ -149,6 +150,7 @@ class Run {
 }  // namespace
 
 Result<void> import(cli::Context& context, const gateway::Workplace& at, const ImportArguments& arguments) {
+  if (arguments.resume == "") return fail(Code::usage, "--resume takes a name", "choose one for this import, and give it each time");
   if (shell::SqliteFile::is_one(arguments.file)) return import_database(context, at, arguments);
   if (const auto format = format_of(arguments); !format && may_be_database(arguments))
     return import_database(context, at, arguments, format.error());

@@ -27,6 +27,7 @@ struct ImportArguments {
   uint64_t batch = 1000;
   uint64_t bad_max = 0;
   uint64_t from_line = 0;
+  std::optional<std::string> resume;
   bool progress = false;
 };
 

@@ -69,7 +69,10 @@ class DatabaseRun {
                                   .existing = arguments_.existing == "replace" ? shell::Existing::replace
                                               : arguments_.existing == "skip"  ? shell::Existing::skip
                                                                                : shell::Existing::bad,
-                                  .is_remote = source_.own() == nullptr}};
+                                  .is_remote = source_.own() == nullptr,
+                                  .resume = arguments_.resume.value_or(""),
+                                  .batch = arguments_.batch,
+                                  .yield = [this] { source_.sleep({}); }}};
     import_ = &import;
     const auto planned = import.plan(**first);
     auto done = planned ? fill(import, **first) : planned;
@@ -95,7 +98,8 @@ class DatabaseRun {
         if (!more || !*more) return;
       }
     };
-    for (size_t i = 1; i < std::min(tables_at_once, import.tables().size()); ++i) {
+    // With checkpoints, each new table would make the batches of the others conflict.
+    for (size_t i = 1; !arguments_.resume && i < std::min(tables_at_once, import.tables().size()); ++i) {
       const auto other = session();
       if (!other) break;  // the first does it alone
       ++working;

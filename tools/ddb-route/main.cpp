@@ -170,6 +170,7 @@ int main(int argc, char** argv) {
       .option("--batch", import.batch, "rows per transaction").between(1, 1'000'000)
       .option("--bad-max", import.bad_max, "maximum number of bad rows to report and skip; one more stops the import")
       .option("--from", import.from_line, "start at this line of the file, to continue after an error")
+      .option("--resume", import.resume, "keep the position under this name in the database: the same command then continues after a kill")
       .flag("--progress", import.progress, "report the progress every ten seconds; on a terminal this is the default")
       .option("-t,--timeout", where.timeout, "timeout of a request to the cluster")
       .option("file", import.file, "file to import, which may be compressed by gzip or zstd; -: the standard input")
