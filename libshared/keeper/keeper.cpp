@@ -10,6 +10,7 @@
 #include "keeper/act.hpp"
 #include "keeper/rules.hpp"
 #include "keeper/write_off.hpp"
+#include "policy/growth.hpp"
 
 namespace ddb::keeper {
 
@@ -20,6 +21,7 @@ using policy::Decision;
 constexpr size_t actions_max = 16;                           // at a time
 constexpr Duration grace = std::chrono::seconds{5};          // for what others would wait for, at the end
 constexpr Duration repeat_after = std::chrono::minutes{10};  // what still stands is told again
+constexpr Duration load_followed = std::chrono::minutes{1};  // a split resets the figures that show a load
 constexpr Duration turn_pause = std::chrono::milliseconds{20};
 
 }  // namespace
@@ -118,6 +120,7 @@ Result<void> Keeper::look() {
   for (const auto& complaint : gathered->complaints) {
     if (complaints_.insert(complaint).second) shell_.note(complaint);
   }
+  if (policy::has_fast_growth(gathered->figures, gathered->limits)) follows_until_ = cluster_.now() + load_followed;
   std::map<Told, Timestamp> standing;
   for (const Decision& decision : upkeep_.decide(gathered->figures, gathered->limits, gathered->now)) {
     const Told what{decision.job, decision.range, decision.acts()};

@@ -37,6 +37,8 @@ class Keeper {
   Result<void> run() { return options_.dry_run ? watch() : serve(); }
   void stop() { stopping_ = true; }
   bool stopping() const { return stopping_; }
+  /// Whether ranges have been filling fast, so that the next round should come early (U5).
+  bool follows_load() const { return cluster_.now() < follows_until_; }
 
  private:
   /// What of a decision is worth a new line if it changes.
@@ -66,6 +68,7 @@ class Keeper {
   std::map<Told, Timestamp> told_;
   std::set<std::string> complaints_;
   std::string noted_;
+  Instant follows_until_{};
   size_t busy_ = 0;
   size_t hurried_ = 0;  // of them
   bool stopping_ = false;

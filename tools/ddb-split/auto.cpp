@@ -1,5 +1,6 @@
 #include "auto.hpp"
 
+#include <algorithm>
 #include <csignal>
 #include <functional>
 #include <memory>
@@ -19,6 +20,7 @@ namespace {
 
 constexpr uint64_t rounds_to_renewal = 6;  // of what rules say of indexes
 constexpr Duration every_min = std::chrono::milliseconds{100};
+constexpr Duration every_during_load = std::chrono::seconds{1};
 
 class Auto {
  public:
@@ -101,7 +103,7 @@ class Auto {
         if (*once) std::exchange(*once, nullptr)({});
       };
       wake_ = wake;
-      timer.after(options_.every, wake);
+      timer.after(keeper_.follows_load() ? std::min<Duration>(options_.every, every_during_load) : options_.every, wake);
     });
     wake_ = nullptr;
   }
