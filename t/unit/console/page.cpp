@@ -80,7 +80,8 @@ TEST_CASE("a node's card shows its resources, if it tells them") {
   snapshot.health.nodes[1].resources = proto::Resources{
       .memory_bytes = 150'000'000, .memory_limit = 600'000'000, .flush_lag_ms = 7000, .processor_ms = 420, .disk_wait_ms = 3000};
   const std::string page = render_page(snapshot, View::report);
-  for (const char* text : {"memory 150MB of 600MB", "processor 42%", "disk waits 300%", "flush lag 7s"}) CHECK(page.contains(text));
+  for (const char* text : {"memory 150MB of 600MB", "processor 42%", "disk waits 300%", "flush lag 7s"})
+    CHECK(page.contains(text));
 }
 
 TEST_CASE("the page does not grow with the number of ranges") {
