@@ -230,7 +230,9 @@ proto::FiguresReply NodeServer::tell_figures(const proto::FiguresRequest& of) {
   const lmdb::Room room = host_->room();
   figures.disk_free = room.free;
   figures.disk_reusable = room.reusable;
-  figures.resources = resource_meter_.measure({.at = net::Loop::now(), .process = net::process_usage()});
+  figures.resources = resource_meter_.measure({.at = net::Loop::now(), .process = net::process_usage(),
+                                               .disk_waits = host_->fetcher().wait_times().sum,
+                                               .unflushed_bytes = host_->unflushed_bytes(), .flush_lag = host_->flush_lag()});
   return figures;
 }
 
