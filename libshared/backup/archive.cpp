@@ -212,12 +212,13 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
   auto parts = some_parts();
   if (!parts) return std::unexpected(parts.error());
   if (!until) until = parts->back().to;
-  const Part* const base = full_before(*parts, until);
+  const Part* const base = base_ && base_->to <= until ? &*base_ : full_before(*parts, until);
   if (base == nullptr) {
     const auto first = std::ranges::find(*parts, Kind::full, &Part::kind);
     if (first != parts->end()) return begins_later(path_, first->to);
     return fail(Code::bad_data, path_ + " has incremental backups only", "add the full backup that they follow");
   }
+  base_ = *base;
   Chain chain{suspects_, until, visitor};
   if (auto read = read_part(path_, *base, chain); !read) return read;
   for (int listings = 0; !chain.has_arrived();) {
@@ -240,22 +241,20 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
 }
 
 Result<void> Archive::walk_keys(Timestamp at, const std::function<Result<void>(Record& record, bool is_first)>& visit,
-                                const std::function<void()>& pause) {
-  bool is_full = false;
-  Bytes taken;
+                                const std::function<Result<void>(const Position&)>& pause) {
+  Position position;
   const auto head = [&](const Head& next) -> Result<void> {
-    is_full = !next.from;
-    taken.clear();
+    position = {.from = position.to, .to = std::min(next.to, at), .records = position.records};
     return {};
   };
   const auto records = [&](std::vector<Record>& all) -> Result<void> {
     for (Record& record : all) {
-      if (record.ts > at || record.key == taken) continue;
-      taken = record.key;
-      if (auto visited = visit(record, is_full); !visited) return visited;
+      if (record.ts > at || record.key == position.key) continue;
+      position.key = record.key;
+      if (auto visited = visit(record, !position.from); !visited) return visited;
     }
-    pause();
-    return {};
+    position.records += all.size();
+    return pause(position);
   };
   return walk(at, {head, records});
 }

@@ -19,23 +19,40 @@ struct Visitor {
   std::function<Result<void>(std::vector<Record>& records)> records;  // of that segment
 };
 
+/// How far Archive::walk_keys() has come. Stored in checkpoints: append fields only.
+struct Position {
+  Timestamp from{};  // all keys were visited up to this moment; zero: the walk is in the full backup
+  Timestamp to{};    // and those up to `key`, inclusive, up to this one
+  Bytes key{};
+  uint64_t records = 0;  // that were read
+
+  /// Whether the walk has visited this record, or a newer one of its key.
+  bool covers(const Record& record) const {
+    const Timestamp reached = record.key <= key ? to : from;
+    return reached && record.ts <= reached;
+  }
+  static constexpr auto fields() { return FieldList<&Position::from, &Position::to, &Position::key, &Position::records>{}; }
+};
+
 /// Errors of all calls: bad_data names the file and what is wrong with it; not_found; io.
 class Archive {
  public:
   /// A directory, a file, or "-" for standard input.
   static Result<Archive> open(const std::string& path);
 
+  const std::string& name() const { return path_; }
+
   /// The files of a directory, by their names. A stream is read and checked.
   Result<Parts> list();
   /// Reads all of it, and checks that every increment follows a full backup of the same cluster. A stream may begin with an increment.
   Result<Parts> verify();
   /// J12: a full backup and the segments that lead from it to `until`, or beyond, without a gap; zero: to the end. May be called again:
-  /// a pipe is copied to a temporary file for that.
+  /// it begins with the same full backup then, and a pipe is copied to a temporary file for that.
   Result<void> walk(Timestamp until, const Visitor& visitor);
   /// The same walk: of each key in each segment the newest record at or below `at`, so the last one has its value then. `is_first`: it is
   /// in the full backup. `pause` is called after each block.
   Result<void> walk_keys(Timestamp at, const std::function<Result<void>(Record& record, bool is_first)>& visit,
-                         const std::function<void()>& pause);
+                         const std::function<Result<void>(const Position&)>& pause);
   /// The heads of all chains, oldest first: a full backup's, and those of the increments that lead on from it. Of full backups in a
   /// directory it reads no more. A damaged file there ends its chain; `trouble` hears of it, and of increments that nothing leads to.
   Result<void> survey(const std::function<Result<void>(Head& head)>& visit, const std::function<void(const Error&)>& trouble);
@@ -55,6 +72,7 @@ class Archive {
 
   std::string path_;
   std::optional<File> stream_;
+  std::optional<Part> base_;  // of the last walk
   Suspects suspects_;
 };
 

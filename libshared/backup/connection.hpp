@@ -27,6 +27,8 @@ class Connection {
 
   env::Kv& kv() { return kv_; }
   env::Meta& meta() { return meta_; }
+  client::ClusterClient& client() { return client_; }
+  client::Scheduler& scheduler() { return fibers_; }
   uint64_t cluster() { return client_.oracle().identity().cluster; }
 
   /// For SQL sessions in that database; zero is the main one. The caller closes it. Errors: of env::Meta.

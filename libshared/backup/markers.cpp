@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "backup/scan.hpp"
-#include "backup/sorted_load.hpp"
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
 #include "env/span.hpp"
@@ -45,8 +44,7 @@ Result<void> Markers::add(const Record& record) {
   return sorter_.add(order, codec::encode(renumbered));
 }
 
-Result<void> Markers::write(Connection& connection) {
-  SortedLoad load{connection.kv()};
+Result<void> Markers::write(Connection& connection, SortedLoad& load) {
   const auto now = connection.kv().now();
   if (!now) return std::unexpected(now.error());
   const auto erase = [&](env::KeyValue& pair) {

@@ -6,6 +6,7 @@
 
 #include "backup/connection.hpp"
 #include "backup/format.hpp"
+#include "backup/sorted_load.hpp"
 #include "sql/row/sorter.hpp"
 
 namespace ddb::backup {
@@ -24,7 +25,7 @@ class Markers {
   /// Takes the record if it is a marker of a client's transaction that applies to such a database. In any order.
   Result<void> add(const Record& record);
   /// Writes the newest record of each.
-  Result<void> write(Connection& connection);
+  Result<void> write(Connection& connection, SortedLoad& load);
 
  private:
   const bool whole_;

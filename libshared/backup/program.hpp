@@ -18,6 +18,8 @@ class ClusterArguments {
   /// Runs a job there. `creates`: a directory that --data names need not hold a database yet.
   Result<void> run(cli::Context& context, bool creates, const std::function<Result<void>(Connection& connection)>& job) const;
 
+  /// Whether --data was given.
+  bool is_embedded() const { return !directory_.empty(); }
   /// Has the effect of --data.
   void set_directory(const std::string& directory) { directory_ = directory; }
 

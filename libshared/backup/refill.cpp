@@ -113,7 +113,10 @@ class Refill {
           const auto rows = std::ranges::find_if(saved_, [&](const SavedRows& one) { return one.has(record.key); });
           return rows == saved_.end() ? Result<void>{} : rows->take(session_, record);
         },
-        yield);
+        [&](const Position&) -> Result<void> {
+          yield();
+          return {};
+        });
   }
 
   Result<uint64_t> insert() {

@@ -71,6 +71,13 @@ Renumbering::Renumbering(sql::Schema saved) : saved_{std::move(saved)} {
   });
 }
 
+Bytes Renumbering::signature() const {
+  Bytes all;
+  for (const auto& [saved, id] : ids_) codec::append_key_prefix(all, 0, saved);
+  for (const auto& [table, part] : stored_) codec::append_key_prefix(all, table, part);
+  return all;
+}
+
 void Renumbering::begin_at(uint64_t first) {
   for (auto& [saved, id] : ids_) id = first++;
 }

@@ -18,6 +18,8 @@ class Renumbering {
   explicit Renumbering(sql::Schema saved);
 
   uint64_t count() const { return ids_.size(); }
+  /// Two renumberings with the same signature map keys alike, if they begin at the same id.
+  Bytes signature() const;
   /// The new ids are count() from this one on. Before the calls below.
   void begin_at(uint64_t first);
 

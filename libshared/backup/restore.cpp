@@ -12,15 +12,15 @@
 #include <utility>
 #include <vector>
 
-#include "backup/markers.hpp"
+#include "backup/cluster_lock.hpp"
+#include "backup/loader.hpp"
 #include "backup/objects.hpp"
 #include "backup/refill.hpp"
 #include "backup/renumbering.hpp"
 #include "backup/rights.hpp"
-#include "backup/sorted_load.hpp"
 #include "base/brief.hpp"
-#include "cli/progress.hpp"
 #include "codec/archive.hpp"
+#include "codec/crc.hpp"
 #include "policy/place_rules.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/databases.hpp"
@@ -103,21 +103,49 @@ Result<sql::Access> read_roles(env::Meta& meta) {
   return stored->schema.access ? *stored->schema.access : sql::Access{};
 }
 
+/// Equal for restores that load the same keys from the same full backup, for the same names.
+uint64_t job_of(const Selected& selected) {
+  Bytes text = fmt::format("{} {}", selected.cluster, selected.base.value);
+  for (const DatabaseSchema& database : selected.databases) {
+    text += codec::encode(database.name) + codec::encode(Renumbering{database.schema}.signature());
+    for (const auto& [id, table] : database.schema.tables) text += codec::encode(table.name);
+  }
+  return codec::crc64(text);
+}
+
+/// Whether loaded rows are worth keeping for another run. On a full disk they are in the way.
+bool is_interruption(Code code) {
+  return code == Code::unavailable || code == Code::try_again || code == Code::unknown_outcome || code == Code::io ||
+         code == Code::refused;
+}
+
 class Restorer {
  public:
   Restorer(Connection& connection, const Selected& selected, Scope scope)
-      : connection_{connection}, selected_{selected}, scope_{scope}, options_{connection.catalog_options()} {}
+      : connection_{connection},
+        selected_{selected},
+        scope_{scope},
+        options_{connection.catalog_options()},
+        checkpoints_{connection, job_of(selected), selected.at},
+        lock_{connection, fmt::format("restore/{:016x}", checkpoints_.last().job)} {}
 
-  Result<void> run(Archive& archive) {
+  Result<void> run(Archive& archive, const RestoreOptions& options) {
+    auto done = lock_.take();
+    if (!done && done.error().code == Code::busy)
+      return fail(Code::busy, done.error().message + " runs the same restore", "wait until it has finished, or stop it");
     connection_.spawn([this] { keep_leases(); });
-    auto done = prepare();
+    if (done) done = prepare();
+    if (done) done = reserve_ids();
     if (done) done = publish(Publishing::rehearsal);
-    const bool loads = done.has_value();
-    if (done) done = load(archive);
+    const bool loads = done || checkpoints_.last().bytes > 0;
+    if (done) done = load(archive, options);
     if (done) done = publish(Publishing::for_good);
+    const bool keeps_rows = !done && checkpoints_.last().bytes > 0 && is_interruption(done.error().code);
+    if (keeps_rows && done.error().code == Code::unavailable) done.error().hint = "the same command continues the restore";
+    if (!keeps_rows) checkpoints_.forget();
     for (Target& target : targets_) {
       // Where this fails, gateways do it.
-      if (!done) (void)target.drafts.discard(target.ticket, 0, loads);
+      if (!done && !keeps_rows) (void)target.drafts.discard(target.ticket, 0, loads);
       if (done) (void)target.drafts.settled();  // whoever asks for the tables now finds them
     }
     if (done && !lacking_roles_.empty())
@@ -171,8 +199,25 @@ class Restorer {
       if (!number) return std::unexpected(number.error());
       Target& target = targets_.emplace_back(connection_, options_, saved, *number);
       if (auto held = target.gateway.ensure_lease(); !held) return held;
+      checkpoints_.add(target.number, target.gateway.lease(), target.ticket);
+    }
+    return {};
+  }
+
+  /// Those of the run that it continues, or new ones.
+  Result<void> reserve_ids() {
+    const auto resumed = checkpoints_.resume(scope_ != Scope::tables);
+    if (!resumed) {
+      for (Target& target : targets_) target.ticket = {};  // not this run's to discard
+      return std::unexpected(resumed.error());
+    }
+    if (*resumed)
+      connection_.note(fmt::format("continuing an earlier restore after {} of {} keys", checkpoints_.last().position.records,
+                                   selected_.records));
+    for (Target& target : targets_) {
       if (auto swept = target.drafts.sweep(); !swept) return swept;
-      const auto block = target.drafts.reserve(target.ticket, std::max<uint64_t>(target.ids.count(), 1));
+      const auto block = *resumed ? target.ticket.record.ids.front()
+                                  : target.drafts.reserve(target.ticket, std::max<uint64_t>(target.ids.count(), 1));
       if (!block) return std::unexpected(block.error());
       target.ids.begin_at(block->first);
     }
@@ -224,25 +269,11 @@ class Restorer {
     return std::nullopt;
   }
 
-  Result<void> load(Archive& archive) {
-    SortedLoad load{connection_.kv()};
+  Result<void> load(Archive& archive, const RestoreOptions& options) {
     Markers markers{scope_ == Scope::everything, selected_.cluster == connection_.cluster()};
     for (const Target& target : targets_) markers.add_database(target.saved.number, target.number);
-    cli::Progress progress{"ddb-backup", "keys"};
-    uint64_t count = 0;
-    const auto take = [&](Record& record, bool is_first) -> Result<void> {
-      auto key = key_of(record.key);
-      if (!key) return markers.add(record);
-      ++count;
-      return load.add(*std::move(key), std::move(record.value), is_first);
-    };
-    const auto pause = [&] {
-      progress.update(count);
-      connection_.sleep({});  // for keep_leases(), while nothing is loaded
-    };
-    if (auto walked = archive.walk_keys(selected_.at, take, pause); !walked) return walked;
-    if (auto loaded = load.finish(); !loaded) return loaded;
-    return markers.write(connection_);
+    Loader loader{connection_, options, checkpoints_, lock_.lease()};
+    return loader.run(archive, selected_, [this](BytesView saved) { return key_of(saved); }, markers);
   }
 
   /// The database's keys beside its schema.
@@ -307,7 +338,7 @@ class Restorer {
   Result<bool> gather(Target& target, Gathered& all) {
     const auto draft = target.meta.get().range(target.ticket.key(), {});
     if (!draft) return std::unexpected(draft.error());
-    if (draft->entries.empty())
+    if (draft->entries.empty() || draft->entries.front().mod_revision != target.ticket.seen)
       return fail(Code::try_again, "the restore was out of touch for too long, and was given up", "run it again");
     const auto before = target.drafts.settled();
     const auto now = before ? connection_.kv().now() : std::unexpected(before.error());
@@ -349,6 +380,8 @@ class Restorer {
   const Selected& selected_;
   const Scope scope_;
   const sql::CatalogOptions options_;
+  Checkpoints checkpoints_;
+  ClusterLock lock_;
   std::set<std::string> lacking_roles_;
   std::list<Target> targets_;
   bool ending_ = false;
@@ -371,7 +404,8 @@ Result<void> advance_counter(Connection& connection, const Selected& selected, u
 }
 
 /// First the objects that the database lacks, because the rows that go into its own tables may refer to them.
-Result<Restored> restore_tables(Connection& connection, Archive& archive, const Wanted& wanted, Selected selected) {
+Result<Restored> restore_tables(Connection& connection, Archive& archive, const Wanted& wanted, const RestoreOptions& options,
+                                Selected selected) {
   DatabaseSchema& saved = selected.databases.front();
   auto number = database_number(connection.meta(), saved.name);
   if (!number && number.error().code == Code::not_found)
@@ -394,7 +428,7 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   }
   saved.schema = std::move(fitted->fresh);
   const bool publishes = has_objects(saved.schema);
-  if (auto done = publishes ? Restorer{connection, selected, Scope::tables}.run(archive) : Result<void>{}; !done)
+  if (auto done = publishes ? Restorer{connection, selected, Scope::tables}.run(archive, options) : Result<void>{}; !done)
     return std::unexpected(done.error());
   if (refilled.empty()) return restored;
   auto added = refill(connection, archive, selected.at, *number, refilled);
@@ -418,12 +452,13 @@ void note_expiry_rules(const Connection& connection, const Selected& selected) {
 
 }  // namespace
 
-Result<Restored> restore(Connection& connection, Archive& archive, const Wanted& wanted) {
+Result<Restored> restore(Connection& connection, Archive& archive, const Wanted& wanted, const RestoreOptions& options) {
   auto selected = select(archive, wanted);
   if (!selected) return std::unexpected(selected.error());
   if (wanted.scope() == Scope::tables) note_expiry_rules(connection, *selected);
-  if (wanted.scope() == Scope::tables) return restore_tables(connection, archive, wanted, *std::move(selected));
-  if (auto done = Restorer{connection, *selected, wanted.scope()}.run(archive); !done) return std::unexpected(done.error());
+  if (wanted.scope() == Scope::tables) return restore_tables(connection, archive, wanted, options, *std::move(selected));
+  if (auto done = Restorer{connection, *selected, wanted.scope()}.run(archive, options); !done)
+    return std::unexpected(done.error());
   Restored restored{selected->at, selected->databases.size()};
   for (const DatabaseSchema& database : selected->databases) restored.tables += database.schema.tables.size();
   return restored;

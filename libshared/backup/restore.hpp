@@ -9,6 +9,11 @@
 
 namespace ddb::backup {
 
+struct RestoreOptions {
+  uint64_t rate = 0;    // bytes of keys and values a second; zero: unlimited
+  bool splits = false;  // J25
+};
+
 struct Restored {
   Timestamp at;  // the moment of the backup that the tables are as of
   uint64_t databases = 0;
@@ -17,9 +22,9 @@ struct Restored {
 };
 
 /// Everything goes into a cluster without tables, a database into one without, single tables beside others.
-/// After an error, or a kill, no table is there, and the
-/// stores clear what was loaded; databases that it has created stay, empty.
-/// Errors: those of select() and of the cluster; exists: something is in the way.
-Result<Restored> restore(Connection& connection, Archive& archive, const Wanted& wanted);
+/// After an error, or a kill, no table is there; databases that it has created stay, empty. The same restore continues what a kill or
+/// an outage has ended (J24); otherwise the stores clear what was loaded.
+/// Errors: those of select() and of the cluster; exists: something is in the way; busy: the same restore is running.
+Result<Restored> restore(Connection& connection, Archive& archive, const Wanted& wanted, const RestoreOptions& options = {});
 
 }  // namespace ddb::backup

@@ -10,6 +10,7 @@
 #include "backup/objects.hpp"
 #include "backup/replay.hpp"
 #include "backup/times.hpp"
+#include "cli/progress.hpp"
 #include "codec/archive.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/schema_store.hpp"
@@ -112,6 +113,7 @@ Result<Selected> select(Archive& archive, const Wanted& wanted) {
   Replay replay;
   const auto advance = [&](Head& head) -> Result<void> {
     selected.cluster = head.cluster;
+    if (!head.from) selected.base = head.to;
     if (!wanted.at || head.to <= wanted.at) {
       selected.at = head.to;
       selected.numbers = std::move(head.numbers);
@@ -135,7 +137,12 @@ Result<Selected> select(Archive& archive, const Wanted& wanted) {
     selected.numbers = highest_numbers(selected.numbers, head);
     return {};
   };
-  if (auto walked = archive.walk(wanted.at, {advance, {}}); !walked) return std::unexpected(walked.error());
+  cli::Progress progress{"ddb-backup", "keys checked"};
+  const auto count = [&](const std::vector<Record>& records) -> Result<void> {
+    progress.update(selected.records += records.size());
+    return {};
+  };
+  if (auto walked = archive.walk(wanted.at, {advance, count}); !walked) return std::unexpected(walked.error());
   selected.definitions = replay.definitions();
   if (auto chosen = choose(selected, wanted); !chosen) return std::unexpected(chosen.error());
   return selected;

@@ -25,6 +25,8 @@ struct Wanted {
 struct Selected {
   uint64_t cluster = 0;  // that was saved
   Timestamp at;
+  Timestamp base;        // the moment of the full backup
+  uint64_t records = 0;  // in it and the increments up to `at`
   Metadata definitions;
   Metadata numbers;
   std::vector<DatabaseSchema> databases;  // with the wanted objects alone, under the names that they are to have

@@ -12,10 +12,11 @@ namespace ddb::backup {
 /// Holds up to 4 MB. Errors: of env::KvLoad.
 class SortedLoad {
  public:
-  explicit SortedLoad(env::Kv& kv) : load_{kv.load()} {}
+  explicit SortedLoad(std::unique_ptr<env::KvLoad> load) : load_{std::move(load)} {}
 
   /// `value` nullopt: erases the key. `is_new`: nothing has been written to it.
   Result<void> add(Bytes key, std::optional<Bytes> value, bool is_new);
+  /// Waits until all is durable. More may be added afterwards.
   Result<void> finish();
 
  private:

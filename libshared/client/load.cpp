@@ -44,6 +44,7 @@ struct Load::State : std::enable_shared_from_this<Load::State> {
   void end(const std::shared_ptr<Piece>& piece, Result<void> done);
 
   ClusterClient& cluster;
+  std::shared_ptr<const env::Lease> lease;
   std::list<std::shared_ptr<Piece>> under_way;
   std::optional<Error> error;  // the first one
   std::shared_ptr<Scheduler::Parking> waiting;
@@ -55,7 +56,7 @@ void Load::State::send(const std::shared_ptr<Piece>& piece) {
   ++piece->attempts;
   txn::Options options;
   options.goes_on = true;  // refused, all of the load would be for nothing
-  Txn{cluster, options}.commit(
+  Txn{cluster, options, lease.get()}.commit(
       piece->writes, [self = shared_from_this(), piece](Result<Timestamp> done) { self->answered(piece, std::move(done)); });
 }
 
@@ -92,6 +93,8 @@ void Load::State::end(const std::shared_ptr<Piece>& piece, Result<void> done) {
 
 Load::Load(ClusterClient& cluster, Scheduler& scheduler) : scheduler_{scheduler}, state_{std::make_shared<State>(cluster)} {}
 Load::~Load() = default;
+
+void Load::commit_under(std::shared_ptr<const env::Lease> lease) { state_->lease = std::move(lease); }
 
 Result<void> Load::wait() {
   const auto parking = std::make_shared<Scheduler::Parking>();

@@ -15,6 +15,8 @@ class Load : public env::KvLoad {
   Load(ClusterClient& cluster, Scheduler& scheduler);
   ~Load() override;  // what is under way goes on
 
+  /// Pieces commit only while this lease goes on (SC5). Call it before write().
+  void commit_under(std::shared_ptr<const env::Lease> lease);
   /// Errors: exists, with the key; all others mean that the load has failed, never that its outcome is in doubt: it is for who
   /// published it to say that it took place.
   Result<void> write(std::vector<env::Write> writes) override;

@@ -28,6 +28,7 @@ struct Arguments {
   std::optional<std::string> hold;
   std::string every = "2s";
   uint32_t rate = 120;  // J16
+  uint32_t load_rate = 0;
   std::string keep;
   std::string to;
   std::string scratch;
@@ -109,7 +110,9 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
     const auto at = backup::read_moment(connection, "--to", arguments.to);
     if (!at) return std::unexpected(at.error());
     wanted.at = *at;
-    const auto restored = backup::restore(connection, *archive, wanted);
+    const backup::RestoreOptions options{.rate = uint64_t{arguments.load_rate} * 1'000'000,
+                                         .splits = !arguments.cluster.is_embedded()};
+    const auto restored = backup::restore(connection, *archive, wanted, options);
     if (!restored) return std::unexpected(restored.error());
     if (wanted.missing) context.note(fmt::format("rows added to tables that existed: {}", restored->added_rows));
     context.out().columns({"moment", "databases", "tables", "timestamp"});
@@ -187,6 +190,7 @@ int main(int argc, char** argv) {
       .option("-t,--table", arguments.wanted.tables, "only this table or view, with all that belongs to it; can be repeated")
       .option("--as", arguments.wanted.as, "give the table, or else the database, this name")
       .flag("--missing", arguments.wanted.missing, "add the rows that a table lacks, if it exists")
+      .option("--rate", arguments.load_rate, "load at most so many megabytes a second; 0: no limit")
       .option("--database", arguments.wanted.database, "only this database, or the one of these tables")
       .action([&](cli::Context& context) { return restore(context, arguments); });
 

@@ -141,6 +141,9 @@ Result<void> Drafts::sweep() {
       if (auto done = settle(*now); !done) return done;
       continue;
     }
+    const auto kept = meta_.range(Bytes{kept_draft_prefix} + entry.key, {});
+    if (!kept) return std::unexpected(kept.error());
+    if (!kept->entries.empty()) continue;
     if (auto done = discard(ticket, 0, true); !done) return done;
   }
   return {};

@@ -37,6 +37,9 @@
 
 namespace ddb::sql {
 
+/// A draft outlives its gateway while its key also exists with this prefix: a restore may continue it (J24).
+inline constexpr BytesView kept_draft_prefix = "restore/";
+
 /// Ids of schema objects, [first, end).
 struct IdBlock {
   uint64_t first = 0;

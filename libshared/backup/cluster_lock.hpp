@@ -1,0 +1,40 @@
+// A lock among the backups and restores of one cluster, on whichever machines they run: a metadata key under a lease.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "backup/connection.hpp"
+#include "env/lease.hpp"
+
+namespace ddb::backup {
+
+/// Renews itself while the connection's loop runs. Calls may wait for the oracle, and so may the destructor, which unlocks.
+class ClusterLock {
+ public:
+  /// How long the lock outlasts a process that was killed.
+  static constexpr Duration term = std::chrono::seconds{15};
+
+  ClusterLock(Connection& connection, const std::string& name);
+  ~ClusterLock();
+  ClusterLock(const ClusterLock&) = delete;
+  ClusterLock& operator=(const ClusterLock&) = delete;
+
+  /// Succeeds at once while it is held. Errors: busy, with the holder as its message; those of env::Meta.
+  Result<void> try_take();
+  /// As try_take(), but first waits for as long as the lock of a killed process can last.
+  Result<void> take();
+  /// For commits that must not happen once another process has the lock (SC5). Only after it was taken.
+  std::shared_ptr<const env::Lease> lease() const;
+
+ private:
+  struct Grant;
+  void renew_later();
+
+  Connection& connection_;
+  const Bytes key_;
+  std::shared_ptr<Grant> grant_;
+  net::Timer timer_;
+};
+
+}  // namespace ddb::backup
