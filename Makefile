@@ -29,7 +29,7 @@ UNIT ?= 48
 ALLOCATOR := -ljemalloc
 # These stay shared, so that Debian's updates reach them. So do ICU and the stemmer: see sql/tsearch/on_demand.hpp.
 SHARED_LIBS := -lsqlite3 -lssl -lcrypto -lisal
-SMALL_LIBS  := -llmdb -luring -lboost_context -lpg_query -ledit -ltinfo -lmd -lbsd -lmd -lz -lzstd \
+SMALL_LIBS  := -llmdb -luring -lboost_context -lpg_query -ledit -ltinfo -lmd -lbsd -lmd -lz -lzstd -lsodium \
   $(addprefix -labsl_,time time_zone civil_time strings strings_internal int128 throw_delegate base spinlock_wait raw_logging_internal)
 LIBS := -Wl,--as-needed $(ALLOCATOR) $(SHARED_LIBS) $(SMALL_LIBS) -lfmt
 # Programs contain the others, because loading twenty libraries takes longer than a statement. Sanitizers need the shared libstdc++,
@@ -52,7 +52,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec check proto regional raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs bench
+SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup bucket status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base
@@ -82,6 +82,7 @@ needs_gateway := $(needs_client) sql cli gateway
 needs_hrana  := $(needs_gateway) hrana
 needs_shell  := $(needs_gateway) shell
 needs_backup := $(needs_shell) $(needs_range) $(needs_lmdb) oracle server backup
+needs_bucket := $(needs_backup) bucket
 needs_status := $(needs_backup) status
 needs_console := $(needs_status) hrana console
 needs_sqlite := $(needs_shell) sqlite
@@ -168,6 +169,11 @@ $(BUILD)/tune/done: $(addprefix $(BUILD)/tune/,$(SERVERS)) scripts/tune | all
 
 # The client with which ddb and PostgreSQL are measured alike.
 $(BIN)/ddb-bench: PROGRAM_LIBS += -lpq
+
+# libcurl brings thirty libraries, which no other program should have to load.
+BUCKET_LIBS := -lcurl -lexpat
+$(BIN)/ddb-backup: PROGRAM_LIBS += $(BUCKET_LIBS)
+$(BUILD)/unit-bucket $(BUILD)/fuzz-bucket: LIBS += $(BUCKET_LIBS)
 
 # What `ddb-sqlite run` preloads into programs, and what they link as libddb-sqlite. They keep their own allocator.
 LIBRARIES := $(BUILD)/lib/ddb-sqlite.so $(BUILD)/lib/ddb-sqlite-engine.so
@@ -295,7 +301,7 @@ install: all $(filter tuned sqlite,$(MAKECMDGOALS))
 	for command in $(COMMANDS); do ln -sf ddb $(completionsdir)/$$command; done
 
 # In the archive, these tools are one file (tools/multi-call).
-MULTI_CALL := backup changes console dump migrate split sqlite status
+MULTI_CALL := changes console dump migrate split sqlite status
 $(BUILD)/tools/ddb-%.renamed: $(BUILD)/tools/ddb-%.o
 	$(Q)objcopy --redefine-sym main=$(basename $*)_main $< $@
 

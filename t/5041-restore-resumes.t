@@ -67,4 +67,12 @@ test_expect_success 'J24: a paused run writes nothing into the table of its succ
 	test "$(ddb-route --no-header -c "SELECT count(filler) FROM late")" = 0
 '
 
+test_expect_success 'J24: a restore of several databases continues too' '
+	psql -Xq "$DDB_PG" -c "DROP TABLE early, late" -c "CREATE DATABASE other" && ddb-route --database other -c "CREATE TABLE t AS SELECT 7 AS a" &&
+	ddb-backup full --rate 0 all && psql -Xq "$DDB_PG" -c "DROP TABLE item, tiny" && ddb-route --database other -c "DROP TABLE t" &&
+	test_start slow ddb-backup restore --rate 1 all && test_within 60 has_checkpoint && test_expect_code 137 test_stop slow KILL &&
+	ddb-backup restore all 2>err && grep continuing err && holds item second &&
+	test "$(ddb-route --database other --no-header -c "SELECT a FROM t")" = 7 && ! keys database/ | grep -a draft/
+'
+
 test_done

@@ -7,10 +7,10 @@
 #include <filesystem>
 
 #include "backup/chain_check.hpp"
+#include "backup/local_storage.hpp"
 #include "backup/suspect.hpp"
 #include "backup/times.hpp"
 #include "sql/row/nameless_file.hpp"
-#include "wal/posix_fs.hpp"
 
 namespace ddb::backup {
 
@@ -18,29 +18,43 @@ namespace {
 
 constexpr int listings_max = 8;  // times that files may be merged under a reader
 
-SegmentReader reader_of(File& file) {
-  return SegmentReader{[&file](size_t bytes) { return file.read(bytes); }, file.name()};
-}
-
 std::unexpected<Error> missing_between(const std::string& where, Timestamp from, Timestamp to) {
   return fail(Code::bad_data, fmt::format("{} lacks the changes from {} to {}", where, shown(from), shown(to)),
               "add the missing backup, or restore to a moment outside of that time");
 }
 
-std::unexpected<Error> cut_off(const std::string& directory, const Part& part) {
-  return fail(Code::bad_data, fmt::format("{}/{} is cut off", directory, part.name()), "use another copy of it");
+std::unexpected<Error> needs_key(const std::string& name, const std::string& recipients) {
+  return fail(Code::refused, fmt::format("{} is encrypted to key {}", name, recipients),
+              "run ddb-backup with --key and the private key");
 }
 
 std::unexpected<Error> foreign(const std::string& name) {
   return fail(Code::bad_data, name + " is of another cluster than the backup before it", "keep each cluster's backups apart");
 }
 
+std::unexpected<Error> begins_later(const std::string& where, Timestamp first) {
+  return fail(Code::not_found, fmt::format("the first full backup in {} is of {}", where, shown(first)), "name a later moment");
+}
+
+/// People name moments by their millisecond, which parse_moment() gives as its last timestamp.
+bool has_reached(Timestamp position, Timestamp until) {
+  return position >= until || Timestamp::of(position.millis(), UINT16_MAX) == until;
+}
+
+Result<void> check_arrival(const std::string& where, Timestamp position, Timestamp until) {
+  if (has_reached(position, until)) return {};
+  return fail(Code::not_found, fmt::format("the backups in {} end at {}", where, shown(position)),
+              "name an earlier moment, or none for the last one");
+}
+
+}  // namespace
+
 /// Segments as they follow each other.
-class Chain {
+class Archive::Chain {
  public:
-  /// `until`: zero: there is no end. Without a visitor's functions it only checks. It adds to `suspects`.
-  explicit Chain(Archive::Suspects& suspects, Timestamp until = {}, Visitor visitor = {})
-      : suspects_{suspects}, until_{until}, visitor_{std::move(visitor)} {}
+  /// `until`: zero: there is no end. Without a visitor's functions it only checks. It adds to the archive's suspects.
+  explicit Chain(Archive& archive, Timestamp until = {}, Visitor visitor = {})
+      : archive_{archive}, until_{until}, visitor_{std::move(visitor)} {}
 
   Timestamp position() const { return last_.to; }
   uint64_t cluster() const { return last_.cluster; }
@@ -50,20 +64,32 @@ class Chain {
   /// One for each segment, unless it visits them.
   Parts& seen() { return seen_; }
 
+  Result<void> read_stream() {
+    return read([this](size_t bytes) { return archive_.stream_->read(bytes); }, nullptr);
+  }
+
+  Result<void> read_file(const Part& part) {
+    auto source = archive_.storage_->open(part, 0, false);
+    return source ? read(*std::move(source), &part) : std::unexpected(source.error());
+  }
+
   /// `named`: what the file's name says; nullptr: it is a stream.
-  Result<void> read(File& file, const Part* named) {
-    SegmentReader reader = reader_of(file);
+  Result<void> read(SegmentReader::Source source, const Part* named) {
+    const std::string name = named != nullptr ? archive_.storage_->path_of(*named) : archive_.path_;
+    SegmentReader reader{std::move(source), name, archive_.keys_};
     Timestamp end;
     while (!has_arrived()) {
       const uint64_t offset = reader.bytes();
       auto next = reader.next_segment();
       if (!next) return std::unexpected(next.error());
-      if (!*next) return named == nullptr || end == named->to ? Result<void>{} : not_as_named(file);
+      if (!*next) return named == nullptr || end == named->to ? Result<void>{} : not_as_named(name);
+      if (reader.is_opaque() && visitor_.head) return needs_key(name, reader.recipients());
+      archive_.has_opaque_ |= reader.is_opaque();
       Head& head = **next;
-      if (named != nullptr && ((!end && head.from != named->from) || head.to > named->to)) return not_as_named(file);
+      if (named != nullptr && ((!end && head.from != named->from) || head.to > named->to)) return not_as_named(name);
       end = head.to;
-      if (auto fits = check(head, file.name(), offset); !fits) return fits;
-      if (auto why = suspicion(head, file.name())) suspects_.emplace(head.to, *std::move(why));
+      if (auto fits = check(head, name, offset); !fits) return fits;
+      if (auto why = suspicion(head, name)) archive_.suspects_.emplace(head.to, *std::move(why));
       const Part part{head.from ? Kind::incr : Kind::full, head.from, head.to};
       if (auto taken = take(head, reader); !taken) return taken;
       if (!visitor_.head) seen_.emplace_back(part).bytes = reader.bytes() - offset;
@@ -72,8 +98,8 @@ class Chain {
   }
 
  private:
-  static std::unexpected<Error> not_as_named(const File& file) {
-    return fail(Code::bad_data, file.name() + " does not hold the time that its name says: it is cut off, or is another file",
+  static std::unexpected<Error> not_as_named(const std::string& name) {
+    return fail(Code::bad_data, name + " does not hold the time that its name says: it is cut off, or is another file",
                 "use another copy of it, or an earlier backup");
   }
 
@@ -105,59 +131,38 @@ class Chain {
     }
   }
 
-  Archive::Suspects& suspects_;
+  Archive& archive_;
   const Timestamp until_;
   const Visitor visitor_;
   Head last_;
   Parts seen_;
 };
 
-Result<void> read_part(const std::string& directory, const Part& part, Chain& chain) {
-  auto file = File::open(directory + "/" + part.name());
-  if (!file) return std::unexpected(file.error());
-  return chain.read(*file, &part);
-}
-
-std::unexpected<Error> begins_later(const std::string& where, Timestamp first) {
-  return fail(Code::not_found, fmt::format("the first full backup in {} is of {}", where, shown(first)), "name a later moment");
-}
-
-/// People name moments by their millisecond, which parse_moment() gives as its last timestamp.
-bool has_reached(const Chain& chain, Timestamp until) {
-  return chain.position() >= until || Timestamp::of(chain.position().millis(), UINT16_MAX) == until;
-}
-
-Result<void> check_arrival(const std::string& where, const Chain& chain, Timestamp until) {
-  if (has_reached(chain, until)) return {};
-  return fail(Code::not_found, fmt::format("the backups in {} end at {}", where, shown(chain.position())),
-              "name an earlier moment, or none for the last one");
-}
-
-}  // namespace
-
-Result<Archive> Archive::open(const std::string& path) {
+Result<Archive> Archive::open(const std::string& path, PrivateKeys keys) {
+  if (path.starts_with(bucket_scheme))
+    return fail(Code::usage, "only ddb-backup reads buckets", "run ddb-backup history " + path);
   if (path == "-" && ::isatty(STDIN_FILENO) != 0)
     return fail(Code::usage, "standard input is a terminal", "pipe a backup into it");
-  if (path == "-") return Archive{"standard input", File{STDIN_FILENO, "standard input"}};
+  if (path == "-") return Archive{File{STDIN_FILENO, "standard input"}, std::move(keys)};
   std::error_code error;
-  if (std::filesystem::is_directory(path, error)) return Archive{path, std::nullopt};
+  if (std::filesystem::is_directory(path, error)) return Archive{std::make_shared<LocalStorage>(path), std::move(keys)};
   auto file = File::open(path);
   if (!file) return std::unexpected(file.error());
-  return Archive{path, *std::move(file)};
+  return Archive{*std::move(file), std::move(keys)};
 }
 
 Result<Parts> Archive::some_parts() const {
-  auto parts = list_parts(path_);
+  auto parts = storage_->list();
   if (parts && parts->empty()) return fail(Code::not_found, "there is no backup in " + path_, "ddb-backup full makes one");
   return parts;
 }
 
-Result<Parts> Archive::list() { return stream_ ? verify() : list_parts(path_); }
+Result<Parts> Archive::list() { return stream_ ? verify() : storage_->list(); }
 
-Result<Parts> Archive::verify() {
+Result<Parts> Archive::verify(Timestamp after) {
   if (stream_) {
-    Chain chain{suspects_};
-    if (auto read = chain.read(*stream_, nullptr); !read) return std::unexpected(read.error());
+    Chain chain{*this};
+    if (auto read = chain.read_stream(); !read) return std::unexpected(read.error());
     return std::move(chain.seen());
   }
   auto parts = some_parts();
@@ -166,14 +171,16 @@ Result<Parts> Archive::verify() {
   if (!parts) return parts;
   uint64_t cluster = 0;
   for (const Part& part : *parts) {
-    Chain chain{suspects_};
-    const auto read = read_part(path_, part, chain);
+    if (part.to <= after) continue;
+    Chain chain{*this};
+    const auto read = chain.read_file(part);
     if (!read && read.error().code == Code::not_found) continue;  // merged or pruned meanwhile
     if (!read) return std::unexpected(read.error());
     if (cluster != 0 && chain.cluster() != cluster) return foreign(path_ + "/" + part.name());
     cluster = chain.cluster();
   }
-  const Parts lost = orphans(*parts);
+  Parts lost = orphans(*parts);
+  std::erase_if(lost, [&](const Part& part) { return part.to <= after; });
   if (lost.empty()) return parts;
   return lacks_files_before(lost.front(), *parts);
 }
@@ -205,9 +212,9 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
     const auto head = [&](Head& next) {
       return until && !next.from && next.to > until ? begins_later(path_, next.to) : visitor.head(next);
     };
-    Chain chain{suspects_, until, {head, visitor.records}};
-    if (auto read = chain.read(*stream_, nullptr); !read) return read;
-    return check_arrival(path_, chain, until);
+    Chain chain{*this, until, {head, visitor.records}};
+    if (auto read = chain.read_stream(); !read) return read;
+    return check_arrival(path_, chain.position(), until);
   }
   auto parts = some_parts();
   if (!parts) return std::unexpected(parts.error());
@@ -219,13 +226,13 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
     return fail(Code::bad_data, path_ + " has incremental backups only", "add the full backup that they follow");
   }
   base_ = *base;
-  Chain chain{suspects_, until, visitor};
-  if (auto read = read_part(path_, *base, chain); !read) return read;
+  Chain chain{*this, until, visitor};
+  if (auto read = chain.read_file(*base); !read) return read;
   for (int listings = 0; !chain.has_arrived();) {
     if (const Part* const next = part_after(*parts, chain.position())) {
-      auto file = File::open(path_ + "/" + next->name());
+      auto file = storage_->open(*next, 0, false);
       if (!file && file.error().code != Code::not_found) return std::unexpected(file.error());  // else it was merged meanwhile
-      if (auto read = file ? chain.read(*file, next) : Result<void>{}; !read) return read;
+      if (auto read = file ? chain.read(std::move(*file), next) : Result<void>{}; !read) return read;
       if (file) {
         listings = 0;
         continue;
@@ -236,7 +243,7 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
     if (!parts) return std::unexpected(parts.error());
   }
   const auto later = std::ranges::find_if(*parts, [&](const Part& part) { return part.to > chain.position(); });
-  if (has_reached(chain, until) || later == parts->end()) return check_arrival(path_, chain, until);
+  if (has_reached(chain.position(), until) || later == parts->end()) return check_arrival(path_, chain.position(), until);
   return missing_between(path_, chain.position(), later->from ? later->from : later->to);
 }
 
@@ -279,17 +286,17 @@ Result<void> Archive::survey(const std::function<Result<void>(Head& head)>& visi
   };
   for (const Part& base : *parts) {
     if (base.kind != Kind::full || base.to <= reached) continue;
-    auto head = is_whole(path_, base) ? read_head(path_ + "/" + base.name()) : std::unexpected(cut_off(path_, base).error());
+    auto head = head_of_whole(base);
     if (!head) {
       trouble(head.error());
       continue;
     }
     if (auto why = suspicion(*head, path_ + "/" + base.name())) suspects_.emplace(head->to, *std::move(why));
-    Chain chain{suspects_, {}, {next_head, {}}};
+    Chain chain{*this, {}, {next_head, {}}};
     chain.start_behind(*head);
     seen = *std::move(head);
     for (const Part* next = nullptr; tell(), visited && (next = part_after(*parts, reached)) != nullptr;) {
-      const auto read = read_part(path_, *next, chain);
+      const auto read = chain.read_file(*next);
       if (read) continue;
       if (visited) trouble(read.error());
       seen.reset();
@@ -303,12 +310,12 @@ Result<void> Archive::survey(const std::function<Result<void>(Head& head)>& visi
 
 Result<Parts> Archive::prune(Duration keep) {
   if (stream_) return fail(Code::usage, path_ + " is not a directory");
-  const auto parts = list_parts(path_);
+  const auto parts = storage_->list();
   if (!parts) return parts;
   Parts old = outdated(*parts, keep);
   if (old.empty()) return old;
-  Chain chain{suspects_};
-  if (auto read = read_part(path_, *full_before(*parts, earlier(parts->back().to, keep)), chain); !read) {
+  Chain chain{*this};
+  if (auto read = chain.read_file(*full_before(*parts, earlier(parts->back().to, keep))); !read) {
     read.error().hint = "nothing was removed: take a new full backup, or remove that file";
     return std::unexpected(read.error());
   }
@@ -317,19 +324,20 @@ Result<Parts> Archive::prune(Duration keep) {
     return Parts{};
   }
   for (const Part& part : old) {
-    const auto removed = wal::posix_files().remove(path_ + "/" + part.name());
-    if (!removed && removed.error().code != Code::not_found) return std::unexpected(removed.error());
+    if (auto removed = storage_->remove(part); !removed) return std::unexpected(removed.error());
   }
+  if (auto removed = storage_->remove_unfinished(chain.position()); !removed) return std::unexpected(removed.error());
   std::ranges::reverse(old);
   return old;
 }
 
-Result<Head> read_head(const std::string& path) {
-  auto file = File::open(path);
-  if (!file) return std::unexpected(file.error());
-  auto head = reader_of(*file).next_segment();
-  if (!head) return std::unexpected(head.error());
-  return **std::move(head);
+Result<Head> Archive::head_of_whole(const Part& part) const {
+  const auto whole = is_whole(*storage_, part);
+  if (whole && !*whole) return fail(Code::bad_data, storage_->path_of(part) + " is cut off", "use another copy of it");
+  auto label = whole ? read_label(*storage_, part, keys_) : std::unexpected(whole.error());
+  if (!label) return std::unexpected(label.error());
+  if (keys_.empty() && !label->recipients.empty()) return needs_key(storage_->path_of(part), label->recipients);
+  return std::move(label->head);
 }
 
 }  // namespace ddb::backup

@@ -1,4 +1,4 @@
-// Reads a chain of backups, from a directory or from a stream of a full backup and its increments.
+// Reads a chain of backups, from a directory, a bucket or a stream of a full backup and its increments.
 #pragma once
 
 #include <functional>
@@ -11,6 +11,7 @@
 #include "backup/directory.hpp"
 #include "backup/file.hpp"
 #include "backup/format.hpp"
+#include "backup/storage.hpp"
 
 namespace ddb::backup {
 
@@ -34,18 +35,27 @@ struct Position {
   static constexpr auto fields() { return FieldList<&Position::from, &Position::to, &Position::key, &Position::records>{}; }
 };
 
-/// Errors of all calls: bad_data names the file and what is wrong with it; not_found; io.
+/// Errors of all calls: bad_data names the file and what is wrong with it; refused: the key is missing or wrong; those of Storage.
+/// Of encrypted backups list(), verify() and prune() need no key.
 class Archive {
  public:
   /// A directory, a file, or "-" for standard input.
-  static Result<Archive> open(const std::string& path);
+  static Result<Archive> open(const std::string& path, PrivateKeys keys = {});
+  explicit Archive(std::shared_ptr<Storage> storage, PrivateKeys keys = {})
+      : path_{storage->name()}, storage_{std::move(storage)}, keys_{std::move(keys)} {}
+
+  /// As Storage::attach().
+  void attach(Connection& connection) {
+    if (storage_) storage_->attach(connection);
+  }
 
   const std::string& name() const { return path_; }
 
   /// The files of a directory, by their names. A stream is read and checked.
   Result<Parts> list();
   /// Reads all of it, and checks that every increment follows a full backup of the same cluster. A stream may begin with an increment.
-  Result<Parts> verify();
+  /// Files that end at or before `after` are passed over.
+  Result<Parts> verify(Timestamp after = {});
   /// J12: a full backup and the segments that lead from it to `until`, or beyond, without a gap; zero: to the end. May be called again:
   /// it begins with the same full backup then, and a pipe is copied to a temporary file for that.
   Result<void> walk(Timestamp until, const Visitor& visitor);
@@ -62,21 +72,26 @@ class Archive {
   /// Why full backups that these calls have read may lack rows (J22), by their moments.
   using Suspects = std::map<Timestamp, Error>;
   const Suspects& suspects() const { return suspects_; }
+  /// Whether these calls have met encrypted segments without a key, and so have checked only their checksums.
+  bool has_opaque() const { return has_opaque_; }
 
  private:
-  Archive(std::string path, std::optional<File> stream) : path_{std::move(path)}, stream_{std::move(stream)} {}
+  class Chain;
+
+  Archive(File stream, PrivateKeys keys) : path_{stream.name()}, stream_{std::move(stream)}, keys_{std::move(keys)} {}
 
   Result<Parts> some_parts() const;
   std::unexpected<Error> lacks_files_before(const Part& orphan, const Parts& parts) const;
+  Result<Head> head_of_whole(const Part& part) const;
   Result<void> spool();
 
   std::string path_;
+  std::shared_ptr<Storage> storage_;  // or else:
   std::optional<File> stream_;
+  PrivateKeys keys_;
+  bool has_opaque_ = false;
   std::optional<Part> base_;  // of the last walk
   Suspects suspects_;
 };
-
-/// Of the file's first segment.
-Result<Head> read_head(const std::string& path);
 
 }  // namespace ddb::backup

@@ -3,44 +3,63 @@
 #include <algorithm>
 #include <ranges>
 
-#include "backup/archive.hpp"
-#include "backup/file.hpp"
-#include "backup/format.hpp"
 #include "backup/suspect.hpp"
 
 namespace ddb::backup {
 
-bool is_whole(const std::string& directory, const Part& part) {
-  auto file = File::open(directory + "/" + part.name());
-  if (!file || !file->seek(part.bytes - std::min<uint64_t>(part.bytes, tail_bytes))) return false;
-  return ends_segment(file->read(tail_bytes).value_or(Bytes{}));
+Result<bool> is_whole(Storage& storage, const Part& part) {
+  const auto source = storage.open(part, part.bytes - std::min<uint64_t>(part.bytes, tail_bytes), true);
+  const auto tail = source ? (*source)(tail_bytes) : std::unexpected(source.error());
+  if (!tail && tail.error().detail == storage_away) return std::unexpected(tail.error());
+  return tail && ends_segment(*tail);
+}
+
+Result<Label> read_label(Storage& storage, const Part& part, const PrivateKeys& keys) {
+  auto source = storage.open(part, 0, true);
+  if (!source) return std::unexpected(source.error());
+  SegmentReader reader{*std::move(source), storage.path_of(part), keys};
+  auto head = reader.next_segment();
+  if (!head) return std::unexpected(head.error());
+  return Label{**std::move(head), reader.recipients()};
+}
+
+Result<bool> ChainCheck::check(const Part& part, const std::map<std::string, uint64_t>& known) {
+  const auto found = known.find(part.name());
+  auto whole = found != known.end() && found->second == part.bytes ? Result<bool>{true} : is_whole(storage_, part);
+  if (whole.value_or(false)) trust(part);
+  return whole;
+}
+
+Result<void> ChainCheck::begin_with(const Part& base) {
+  if (base_ == storage_.path_of(base)) return {};
+  const auto label = read_label(storage_, base);
+  if (!label && label.error().detail == storage_away) return std::unexpected(label.error());
+  base_ = storage_.path_of(base);
+  suspect_ = label ? suspicion(label->head, base_) : label.error();
+  if (label) recipients_ = label->recipients;
+  return {};
 }
 
 Result<Timestamp> ChainCheck::last_moment() {
-  const auto parts = list_parts(directory_);
+  const auto parts = storage_.list();
   if (!parts) return parts.error().code == Code::not_found ? Result<Timestamp>{} : std::unexpected(parts.error());
   const auto known = std::exchange(whole_, {});
-  const auto check = [&](const Part& part) {
-    std::string name = part.name();
-    const auto found = known.find(name);
-    if ((found == known.end() || found->second != part.bytes) && !is_whole(directory_, part)) return false;
-    whole_.emplace(std::move(name), part.bytes);
-    return true;
-  };
   // A restore begins with the newest full backup before its moment, whatever state that is in.
   Timestamp end{UINT64_MAX};
   for (const Part& base : *parts | std::views::reverse) {
     if (base.kind != Kind::full) continue;
-    if (!check(base)) {
+    Timestamp reached;
+    for (const Part* next = &base; next != nullptr; next = part_after(*parts, reached)) {
+      const auto whole = check(*next, known);
+      if (!whole) return std::unexpected(whole.error());
+      if (!*whole) break;
+      reached = next->to;
+    }
+    if (!reached) {
       end = base.to.prev();
       continue;
     }
-    if (const std::string path = directory_ + "/" + base.name(); std::exchange(base_, path) != path) {
-      const auto head = read_head(path);
-      suspect_ = head ? suspicion(*head, path) : head.error();
-    }
-    Timestamp reached = base.to;
-    for (const Part* next = nullptr; (next = part_after(*parts, reached)) != nullptr && check(*next);) reached = next->to;
+    if (auto begun = begin_with(base); !begun) return std::unexpected(begun.error());
     return std::min(reached, end);
   }
   return Timestamp{};

@@ -30,7 +30,10 @@ struct ClusterLock::Grant final : env::Lease {
 };
 
 ClusterLock::ClusterLock(Connection& connection, const std::string& name)
-    : connection_{connection}, key_{"backup/lock/" + name}, timer_{connection.client().loop()} {}
+    : connection_{connection},
+      key_{"backup/lock/" + name},
+      process_{client::AdminClient{connection.client(), connection.scheduler()}.name()},
+      timer_{connection.client().loop()} {}
 
 ClusterLock::~ClusterLock() {
   if (!grant_) return;
@@ -49,12 +52,14 @@ Result<void> ClusterLock::try_take() {
   }
   const auto holder = meta.range(key_, {});
   if (!holder) return std::unexpected(holder.error());
-  if (!holder->entries.empty()) return fail(Code::busy, holder->entries.front().value);
+  if (!holder->entries.empty()) {
+    seen_version_ = holder->entries.front().version;
+    return fail(Code::busy, holder->entries.front().value);
+  }
   const Instant asked = net::Loop::now();
   const auto id = meta.grant(term / std::chrono::milliseconds{1});
   if (!id) return std::unexpected(id.error());
-  const std::string process = client::AdminClient{connection_.client(), connection_.scheduler()}.name();
-  const auto taken = meta.txn({{key_, Revision{}}}, {{key_, process, {}, *id}});
+  const auto taken = meta.txn({{key_, Revision{}}}, {{key_, process_, {}, *id}});
   if (!taken || !taken->succeeded) {
     (void)meta.revoke(*id);
     return taken ? fail(Code::busy, "another process") : std::unexpected(taken.error());
@@ -65,17 +70,23 @@ Result<void> ClusterLock::try_take() {
 }
 
 Result<void> ClusterLock::take() {
-  for (const Instant until = net::Loop::now() + term + lock_renewal_interval;; connection_.sleep(lock_poll_interval)) {
-    auto taken = try_take();
-    if (taken || taken.error().code == Code::refused || net::Loop::now() > until) return taken;
+  const Instant until = net::Loop::now() + 3 * term;  // each new leader of the oracle restarts all leases
+  auto taken = try_take();
+  const uint64_t alive_version = seen_version_ + 2;  // one renewal may arrive after its sender's death
+  while (!taken && may_pass(taken.error().code) && seen_version_ < alive_version && net::Loop::now() < until) {
+    connection_.sleep(lock_poll_interval);
+    taken = try_take();
   }
+  return taken;
 }
 
 std::shared_ptr<const env::Lease> ClusterLock::lease() const { return grant_; }
 
 void ClusterLock::renew_later() {
   timer_.after(lock_renewal_interval, [this] {
-    connection_.spawn([&meta = connection_.meta(), grant = grant_] { (void)grant->renew(meta); });
+    connection_.spawn([&meta = connection_.meta(), grant = grant_, sign_of_life = env::MetaOp{key_, process_, {}, grant_->id}] {
+      if (grant->renew(meta)) (void)meta.txn({}, {sign_of_life});
+    });
     renew_later();
   });
 }

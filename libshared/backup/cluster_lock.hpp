@@ -22,7 +22,7 @@ class ClusterLock {
 
   /// Succeeds at once while it is held. Errors: busy, with the holder as its message; those of env::Meta.
   Result<void> try_take();
-  /// As try_take(), but first waits for as long as the lock of a killed process can last.
+  /// As try_take(), but waits for the lock to end unless its holder is seen to renew it.
   Result<void> take();
   /// For commits that must not happen once another process has the lock (SC5). Only after it was taken.
   std::shared_ptr<const env::Lease> lease() const;
@@ -33,6 +33,8 @@ class ClusterLock {
 
   Connection& connection_;
   const Bytes key_;
+  const std::string process_;  // the value of the key
+  uint64_t seen_version_ = 0;  // of the key, when try_take() last found another holder
   std::shared_ptr<Grant> grant_;
   net::Timer timer_;
 };

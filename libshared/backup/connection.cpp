@@ -15,12 +15,12 @@ constexpr size_t job_stack_bytes = 8 << 20;  // SQLite runs on it
 constexpr int failures_max = 6;              // each after the timeout of a request
 constexpr Duration pause_after_failure = std::chrono::milliseconds{250};
 
+}  // namespace
+
 bool may_pass(Code code) {
   return code == Code::unavailable || code == Code::try_again || code == Code::conflict || code == Code::busy ||
          code == Code::unknown_outcome || code == Code::wrong_range || code == Code::not_leader;
 }
-
-}  // namespace
 
 Connection::Connection(net::Loop& loop, const client::ClusterOptions& options)
     : client_{loop, options},

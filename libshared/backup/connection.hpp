@@ -17,6 +17,9 @@ class Session;
 
 namespace ddb::backup {
 
+/// Whether a call that has failed so may succeed later.
+bool may_pass(Code code);
+
 /// Belongs to one loop and its thread. All but run() and note() is for the job, which is a fiber.
 class Connection {
  public:

@@ -4,12 +4,10 @@
 
 #include <algorithm>
 #include <charconv>
-#include <filesystem>
 #include <iterator>
 #include <tuple>
 
 #include "backup/times.hpp"
-#include "wal/posix_fs.hpp"
 
 namespace ddb::backup {
 
@@ -35,19 +33,8 @@ std::optional<Part> Part::named(const std::string& name) {
   return std::nullopt;
 }
 
-Result<Parts> list_parts(const std::string& directory) {
-  const auto names = wal::posix_files().list(directory);
-  if (!names) return std::unexpected(names.error());
-  Parts parts;
-  for (const std::string& name : *names) {
-    auto part = Part::named(name);
-    if (!part) continue;
-    std::error_code gone;  // merged or pruned just now
-    part->bytes = std::filesystem::file_size(std::filesystem::path{directory} / name, gone);
-    if (!gone) parts.push_back(*part);
-  }
+void sort_parts(Parts& parts) {
   std::ranges::sort(parts, {}, [](const Part& part) { return std::tuple{part.to, part.from}; });
-  return parts;
 }
 
 const Part* full_before(const Parts& parts, Timestamp moment) {

@@ -33,8 +33,8 @@ struct Part {
 /// By `to`.
 using Parts = std::vector<Part>;
 
-/// Other files are passed over. Errors: not_found, io.
-Result<Parts> list_parts(const std::string& directory);
+/// Puts them into the order of Parts.
+void sort_parts(Parts& parts);
 
 /// The newest full backup at or before the moment; nullptr: none.
 const Part* full_before(const Parts& parts, Timestamp moment);

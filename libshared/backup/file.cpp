@@ -53,6 +53,8 @@ Result<File> File::open(const std::string& path) {
 
 Result<File> File::create(const std::string& path) { return open_to_write(path, O_TRUNC); }
 
+Result<File> File::create_new(const std::string& path) { return open_to_write(path, O_EXCL); }
+
 Result<File> File::lock(const std::string& path) {
   auto file = open_to_write(path, 0);
   if (!file || ::flock(file->descriptor_, LOCK_EX | LOCK_NB) == 0) return file;

@@ -76,6 +76,17 @@ std::optional<Bytes> inflated(const Bytes& stored, size_t plain_bytes) {
   return out;
 }
 
+/// What an encrypted segment shows of its head: enough to check a chain.
+Head outer_head(const Head& head) {
+  return {.format = encrypted_format,
+          .cluster = head.cluster,
+          .from = head.from,
+          .to = head.to,
+          .recovered = head.recovered,
+          .definitions = Metadata{},
+          .counts = RowCounts{}};
+}
+
 }  // namespace
 
 bool ends_segment(BytesView tail) {
@@ -106,7 +117,17 @@ BytesView RecordBlock::payload() {
   return BytesView{bytes_}.substr(begin);
 }
 
-Result<void> SegmentWriter::begin(const Head& head) { return put(BlockKind::head, codec::encode(head)); }
+Result<void> SegmentWriter::begin(const Head& head) {
+  if (!recipients_.empty()) {
+    Envelope envelope;
+    const auto cipher = Cipher::seal(recipients_, envelope);
+    auto done = cipher ? put(BlockKind::head, codec::encode(outer_head(head))) : std::unexpected(cipher.error());
+    if (done) done = put(BlockKind::envelope, codec::encode(envelope));
+    if (!done) return done;
+    cipher_ = *cipher;
+  }
+  return put(BlockKind::head, codec::encode(head));
+}
 
 Result<void> SegmentWriter::add(RecordBlock records) {
   count_ += records.count();
@@ -125,12 +146,13 @@ Result<void> SegmentWriter::put(BlockKind kind, BytesView plain) {
     packed = deflate(plain, payload, scratch_);
     return block_header_bytes + (packed ? *packed : plain.copy(payload, plain.size()));
   });
-  const BytesView stored = BytesView{block}.substr(block_header_bytes);
+  const auto stored = [&] { return BytesView{block}.substr(block_header_bytes); };
   Bytes header{block_magic};
   header += {static_cast<char>(kind), static_cast<char>(packed ? Packing::deflate : Packing::none), '\0', '\0'};
-  append_little_endian(header, stored.size(), 4);
+  append_little_endian(header, stored().size() + (cipher_ ? Cipher::overhead_bytes : 0), 4);
   append_little_endian(header, plain.size(), 4);
-  checksum_ = codec::crc64(stored, codec::crc64(header, checksum_));
+  if (cipher_) block.replace(block_header_bytes, Bytes::npos, cipher_->encrypt(stored(), header));
+  checksum_ = codec::crc64(stored(), codec::crc64(header, checksum_));
   append_little_endian(header, checksum_, 8);
   header.copy(block.data(), header.size());
   bytes_ += block.size();
@@ -158,7 +180,8 @@ Result<std::optional<SegmentReader::Block>> SegmentReader::next_block() {
   }
   if (header.size() < block_header_bytes) return cut();
   const size_t stored_bytes = little_endian(header.substr(8, 4)), plain_bytes = little_endian(header.substr(12, 4));
-  if (stored_bytes > plain_bytes || plain_bytes > block_bytes_max) return damaged("has an impossible size");
+  const size_t overhead = recipients_.empty() ? 0 : Cipher::overhead_bytes;
+  if (stored_bytes > plain_bytes + overhead || plain_bytes > block_bytes_max) return damaged("has an impossible size");
   auto stored = source_(stored_bytes);
   if (!stored) return std::unexpected(stored.error());
   offset_ += stored->size();
@@ -166,6 +189,12 @@ Result<std::optional<SegmentReader::Block>> SegmentReader::next_block() {
   checksum_ = codec::crc64(*stored, codec::crc64(header.substr(0, summed_header_bytes), checksum_));
   if (checksum_ != little_endian(header.substr(summed_header_bytes))) return damaged("has changed, or belongs elsewhere");
   const auto kind = static_cast<BlockKind>(header[4]);
+  if (is_opaque()) return Block{kind, {}};
+  if (cipher_) {
+    auto decrypted = cipher_->decrypt(*stored, header.substr(0, summed_header_bytes));
+    if (!decrypted) return damaged("was changed or moved after its encryption");
+    *stored = *std::move(decrypted);
+  }
   const auto packing = static_cast<Packing>(header[5]);
   if (packing == Packing::none) return Block{kind, *std::move(stored)};
   auto plain = packing == Packing::deflate ? inflated(*stored, plain_bytes) : std::nullopt;
@@ -173,11 +202,43 @@ Result<std::optional<SegmentReader::Block>> SegmentReader::next_block() {
   return Block{kind, *std::move(plain)};
 }
 
+Result<SegmentReader::Block> SegmentReader::next_in_segment() {
+  auto block = next_block();
+  if (!block) return std::unexpected(block.error());
+  if (!*block) return cut();
+  return **std::move(block);
+}
+
+/// The head behind the envelope; without keys, the outer one.
+Result<Head> SegmentReader::open_envelope(const Head& outer) {
+  auto block = next_in_segment();
+  if (!block) return std::unexpected(block.error());
+  const auto envelope = codec::decode<Envelope>(block->plain);
+  if (block->kind != BlockKind::envelope || !envelope || !envelope->is_well_formed()) return damaged("holds no keys");
+  recipients_ = envelope->recipients;
+  if (keys_.empty()) return outer;
+  cipher_ = Cipher::open(*envelope, keys_);
+  if (!cipher_) {
+    const auto is_named = [&](const PrivateKey& key) { return recipients_.contains(key.public_key().fingerprint()); };
+    if (std::ranges::any_of(keys_, is_named)) return damaged("holds a key that was changed");
+    return fail(Code::refused,
+                fmt::format("{} is encrypted to key {}, not to {}", name_, recipients_, keys_.front().public_key().fingerprint()),
+                "name its private key with --key");
+  }
+  block = next_in_segment();
+  if (!block) return std::unexpected(block.error());
+  auto head = codec::decode<Head>(block->plain);
+  if (block->kind != BlockKind::head || !head || outer_head(*head) != outer) return damaged("is the head of another backup");
+  return head;
+}
+
 Result<std::optional<Head>> SegmentReader::next_segment() {
   while (in_segment_) {
     if (const auto passed = next_records(); !passed) return std::unexpected(passed.error());
   }
   checksum_ = count_ = 0;
+  recipients_.clear();
+  cipher_.reset();
   const auto block = next_block();
   if (!block) return std::unexpected(block.error());
   if (!*block && offset_ == 0) return fail(Code::bad_data, name_ + " is empty", damage_hint);
@@ -186,6 +247,9 @@ Result<std::optional<Head>> SegmentReader::next_segment() {
   if ((*block)->kind != BlockKind::head || !head) return damaged("is not the head of a backup");
   if (head->format > format_version)
     return fail(Code::refused, fmt::format("{} has format {}, of a later release", name_, head->format), "upgrade this program");
+  if (head->format == encrypted_format) head = open_envelope(*head);
+  else if (!keys_.empty()) return fail(Code::bad_data, name_ + " is not encrypted", "if you trust it, leave --key out");
+  if (!head) return std::unexpected(head.error());
   if (head->to <= head->from || (!head->from && !head->definitions)) return damaged("is an impossible head");
   in_segment_ = true;
   return *std::move(head);
@@ -193,17 +257,17 @@ Result<std::optional<Head>> SegmentReader::next_segment() {
 
 Result<std::vector<Record>> SegmentReader::next_records() {
   if (!in_segment_) return {};
-  const auto block = next_block();
+  auto block = next_in_segment();
+  while (is_opaque() && block && block->kind != BlockKind::end) block = next_in_segment();
   if (!block) return std::unexpected(block.error());
-  if (!*block) return cut();
-  if ((*block)->kind == BlockKind::end) {
-    const auto end = codec::decode<SegmentEnd>((*block)->plain);
-    if (!end || end->records != count_) return damaged("counts other records than there are");
+  if (block->kind == BlockKind::end) {
+    const auto end = codec::decode<SegmentEnd>(block->plain);
+    if (!is_opaque() && (!end || end->records != count_)) return damaged("counts other records than there are");
     in_segment_ = false;
     return {};
   }
-  auto records = codec::decode<std::vector<Record>>((*block)->plain);
-  if ((*block)->kind != BlockKind::records || !records || records->empty()) return damaged("holds no records");
+  auto records = codec::decode<std::vector<Record>>(block->plain);
+  if (block->kind != BlockKind::records || !records || records->empty()) return damaged("holds no records");
   count_ += records->size();
   return records;
 }

@@ -1,6 +1,7 @@
 // Backups as bytes: segments of checksummed, compressed blocks (J15). ddb-backup(5) describes them.
 //
 //   segment   head block, any number of blocks of records, end block
+//   encrypted a head block with the times alone, an envelope block, and a segment whose payloads are encrypted (J26)
 //   block     "ddbB", kind, packing, two zeros, stored size, plain size, checksum; payload
 //
 // On disk, for every later release: append fields only, and never reuse a number.
@@ -13,13 +14,15 @@
 #include <utility>
 #include <vector>
 
+#include "backup/cipher.hpp"
 #include "env/kv.hpp"
 #include "sql/catalog/journal.hpp"
 
 namespace ddb::backup {
 
 /// Rises when a reader of an earlier release would misunderstand a segment.
-constexpr uint32_t format_version = 1;
+constexpr uint32_t format_version = 2;
+constexpr uint32_t plain_format = 1, encrypted_format = 2;
 
 /// Keys and values of the metadata, by key.
 using Metadata = std::vector<env::KeyValue>;
@@ -37,7 +40,7 @@ struct RowCount {
 using RowCounts = std::vector<RowCount>;
 
 struct Head {
-  uint32_t format = format_version;
+  uint32_t format = plain_format;
   uint64_t cluster = 0;
   Timestamp from{};  // the segment has the changes in (from, to]; zero: all keys as of `to`
   Timestamp to{};
@@ -66,7 +69,7 @@ struct Record {
   static constexpr auto fields() { return FieldList<&Record::key, &Record::ts, &Record::value, &Record::is_new>{}; }
 };
 
-enum class BlockKind : uint8_t { head = 1, records = 2, end = 3 };
+enum class BlockKind : uint8_t { head = 1, records = 2, end = 3, envelope = 4 };
 
 /// The payload of a block of records, while it is filled.
 class RecordBlock {
@@ -94,7 +97,8 @@ constexpr size_t tail_bytes = 64;
 class SegmentWriter {
  public:
   using Sink = std::function<Result<void>(BytesView bytes)>;
-  explicit SegmentWriter(Sink sink) : sink_{std::move(sink)} {}
+  /// Encrypts if there are recipients.
+  explicit SegmentWriter(Sink sink, PublicKeys recipients = {}) : sink_{std::move(sink)}, recipients_{std::move(recipients)} {}
 
   Result<void> begin(const Head& head);
   /// An empty one is left out.
@@ -106,24 +110,33 @@ class SegmentWriter {
   Result<void> put(BlockKind kind, BytesView plain);
 
   Sink sink_;
+  PublicKeys recipients_;
+  std::optional<Cipher> cipher_;
   Bytes scratch_;  // of the compressor
   uint64_t count_ = 0;
   uint64_t checksum_ = 0;
   uint64_t bytes_ = 0;
 };
 
-/// Reads segments, one after the other. Errors: the source's; bad_data, naming the input and the place; refused: of a later release.
+/// Reads segments, one after the other. Errors: the source's; bad_data, naming the input and the place; refused: of a later release,
+/// or for other keys.
 class SegmentReader {
  public:
   /// So many bytes; fewer at the end only.
   using Source = std::function<Result<Bytes>(size_t bytes)>;
-  SegmentReader(Source source, std::string name) : source_{std::move(source)}, name_{std::move(name)} {}
+  /// With keys, a segment that is not encrypted is bad_data: anybody could have written it.
+  SegmentReader(Source source, std::string name, PrivateKeys keys = {})
+      : source_{std::move(source)}, name_{std::move(name)}, keys_{std::move(keys)} {}
 
   /// Checks and passes what is left of the segment before. nullopt: the input has ended, after at least one segment.
   Result<std::optional<Head>> next_segment();
   /// Empty: the segment has ended, and is whole.
   Result<std::vector<Record>> next_records();
   uint64_t bytes() const { return offset_; }  // read so far
+  /// The fingerprints() of the keys that this segment is encrypted to.
+  const std::string& recipients() const { return recipients_; }
+  /// The segment is encrypted, and the reader has no keys: the head has only cluster and times, and blocks are checked but give no records.
+  bool is_opaque() const { return !recipients_.empty() && keys_.empty(); }
 
  private:
   struct Block {
@@ -131,11 +144,16 @@ class SegmentReader {
     Bytes plain;
   };
   Result<std::optional<Block>> next_block();
+  Result<Block> next_in_segment();
+  Result<Head> open_envelope(const Head& outer);
   std::unexpected<Error> damaged(const std::string& what) const;
   std::unexpected<Error> cut() const;
 
   Source source_;
   std::string name_;
+  PrivateKeys keys_;
+  std::string recipients_;
+  std::optional<Cipher> cipher_;
   bool in_segment_ = false;
   uint64_t count_ = 0;
   uint64_t checksum_ = 0;

@@ -61,10 +61,12 @@ std::string_view event_of(Loss::Kind kind) {
   return {};
 }
 
-std::string undo_command(const Loss& loss, const std::string& path) {
+std::string undo_command(const Loss& loss, const std::vector<std::string>& source) {
   const std::string database = loss.database.empty() ? "" : with_value("--database", "--database", loss.database);
   if (!loss.definition.empty()) return fmt::format("ddb-route{} -c {}", database, shell_word(on_one_line(loss.definition)));
-  std::string command = fmt::format("ddb-backup restore {} --to {}{}", shell_word(path), loss.before.value, database);
+  std::string command = "ddb-backup restore";
+  for (const std::string& word : source) command += " " + shell_word(word);
+  command += fmt::format(" --to {}{}", loss.before.value, database);
   for (const std::string& name : loss.restore) command += with_value("-t", "--table", name);
   if (!loss.merges) return command;
   // What has another definition now can only come back beside it.
@@ -74,31 +76,34 @@ std::string undo_command(const Loss& loss, const std::string& path) {
   return command + " --missing";
 }
 
-}  // namespace
-
-Result<HistoryRows> read_history(const std::string& path) {
-  auto archive = Archive::open(path);
-  if (!archive) return std::unexpected(archive.error());
+Result<HistoryRows> survey_history(Archive& archive, const std::vector<std::string>& source) {
   History history;
   HistoryRows rows;
   const auto surveyed =
-      archive->survey([&](Head& head) { return history.add(head); }, [&](const Error& error) { rows.damage = error; });
+      archive.survey([&](Head& head) { return history.add(head); }, [&](const Error& error) { rows.damage = error; });
   const auto losses = surveyed ? history.losses() : std::unexpected(surveyed.error());
   if (!losses) return std::unexpected(losses.error());
-  rows.suspects = archive->suspects();
+  rows.suspects = archive.suspects();
   rows.spans.assign(history.spans().rbegin(), history.spans().rend());
   for (const Loss& loss : *losses | std::views::reverse) {
     const bool is_exact = loss.before == loss.after.prev();
     rows.losses.push_back({std::string{event_of(loss.kind)}, is_exact ? loss.after : loss.before,
                            is_exact ? std::nullopt : std::optional{loss.after}, loss.database,
                            loss.objects.empty() ? loss.database : fmt::format("{}", fmt::join(loss.objects, ", ")),
-                           undo_command(loss, path)});
+                           undo_command(loss, source)});
   }
   return rows;
 }
 
-Result<void> print_history(cli::Context& context, const std::string& path) {
-  const auto rows = read_history(path);
+}  // namespace
+
+Result<HistoryRows> read_history(const std::string& path) {
+  auto archive = Archive::open(path);
+  return archive ? survey_history(*archive, {path}) : std::unexpected(archive.error());
+}
+
+Result<void> print_history(cli::Context& context, Archive& archive, const std::vector<std::string>& source) {
+  const auto rows = survey_history(archive, source);
   if (!rows) return std::unexpected(rows.error());
   cli::Output& out = context.out();
   const std::optional<std::string> none;

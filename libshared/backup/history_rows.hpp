@@ -30,6 +30,7 @@ struct HistoryRows {
 
 /// `path`: a directory, a file, or "-". Errors: of Archive and History.
 Result<HistoryRows> read_history(const std::string& path);
-Result<void> print_history(cli::Context& context, const std::string& path);
+/// `source`: the arguments by which a restore reads that archive.
+Result<void> print_history(cli::Context& context, Archive& archive, const std::vector<std::string>& source);
 
 }  // namespace ddb::backup

@@ -33,10 +33,14 @@ Hold Hold::of_path(Connection& connection, const std::string& path) {
   (void)::gethostname(host.data(), host.size() - 1);
   std::error_code error;
   const std::string whole = std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
-  Bytes name = fmt::format("{}:{}", host.data(), error ? path : whole);
-  if (name.size() > hold_name_bytes_max) name = fmt::format("{}~{:x}", name.substr(0, hold_name_bytes_max), codec::crc64(name));
-  return Hold{connection, std::move(name)};
+  return Hold{connection, fmt::format("{}:{}", host.data(), error ? path : whole)};
 }
+
+Hold::Hold(Connection& connection, const Bytes& name)
+    : connection_{connection},
+      name_{name.size() <= hold_name_bytes_max
+                ? name
+                : fmt::format("{}~{:x}", name.substr(0, hold_name_bytes_max), codec::crc64(name))} {}
 
 Result<void> Hold::place(Timestamp ts, Duration time) {
   if (time != Duration{} && !known_to_nodes_) {

@@ -15,6 +15,8 @@ class Hold {
  public:
   /// Named after this machine and the file or directory that says where to go on, so that operators can tell whose it is.
   static Hold of_path(Connection& connection, const std::string& path);
+  /// Named after a bucket, whichever machine writes to it.
+  static Hold of_url(Connection& connection, const std::string& url) { return Hold{connection, url}; }
   /// Of the backups that go to standard output.
   static Hold of_streams(Connection& connection) { return Hold{connection, "stream"}; }
 
@@ -25,7 +27,7 @@ class Hold {
   Result<std::optional<Duration>> time();
 
  private:
-  Hold(Connection& connection, Bytes name) : connection_{connection}, name_{std::move(name)} {}
+  Hold(Connection& connection, const Bytes& name);
 
   Connection& connection_;
   const Bytes name_;

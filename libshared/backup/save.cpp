@@ -1,25 +1,22 @@
 #include "backup/save.hpp"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
-#include <filesystem>
 #include <iterator>
 #include <set>
 #include <sstream>
 #include <utility>
 #include <vector>
 
-#include "backup/archive.hpp"
 #include "backup/background.hpp"
 #include "backup/chain_check.hpp"
 #include "backup/exact_numbers.hpp"
 #include "backup/hold.hpp"
+#include "backup/local_storage.hpp"
 #include "backup/markers.hpp"
+#include "backup/merger.hpp"
 #include "backup/moment.hpp"
 #include "backup/row_counts.hpp"
 #include "backup/scan.hpp"
@@ -34,21 +31,17 @@
 #include "sql/catalog/drafts.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/catalog/work_notice.hpp"
-#include "wal/posix_fs.hpp"
 
 namespace ddb::backup {
 
 namespace {
 
 constexpr const char* last_backup_key = "backup/last";    // "SECONDS KIND BYTES", for ddb-status and the metrics
-constexpr const char* last_stream_key = "backup/stream";  // "TIMESTAMP RECOVERED proven" of the last one on standard output
-constexpr const char* full_lock = "full";
-constexpr const char* increment_lock = "incr";
+constexpr const char* last_stream_key = "backup/stream";  // "TIMESTAMP RECOVERED proven [RECIPIENTS]" of the last stream
 constexpr Duration hold_while_running = std::chrono::minutes{10};
 constexpr Duration closing_wait = std::chrono::milliseconds{400};  // then an increment wakes no range (F5, F11)
 constexpr uint64_t keys_between_notices = 64;                      // at least: reading the clock costs more than a small key
-constexpr size_t merged_files = 150;
-constexpr uint64_t merged_bytes_max = 16 << 20;
+constexpr int quiet_increments = 150;  // J27: the time of so many may pass without a file, and between two listings
 
 /// What the next increment follows.
 struct Base {
@@ -57,6 +50,8 @@ struct Base {
   Revision revision{};                             // of the metadata; zero: unknown
   std::optional<std::vector<Revision>> written{};  // as SavedMetadata's; nullopt: unknown
   RowCounts counts{};                              // at `at`, as far as they are known
+  Metadata numbers{};                              // as Head::numbers, if `written` is known
+  Timestamp saved{};                               // where the last file ends; nothing has changed from then to `at` (J27)
 };
 
 /// What the counts in a segment's head are compared with (J21).
@@ -68,15 +63,13 @@ struct Proof {
 /// Compresses and writes a block on a thread, while the next one is read (J16).
 class BackgroundWriter {
  public:
-  BackgroundWriter(Connection& connection, File& file)
-      : writer_{[&file](BytesView bytes) {
-          const auto written = file.write(bytes);
-          return written && bytes.size() >= written_back_bytes_min ? file.write_back() : written;
-        }},
-        aside_{connection} {}
+  BackgroundWriter(Connection& connection, NewFile& file, const PublicKeys& recipients)
+      : writer_{[&file](BytesView bytes) { return file.write(bytes); }, recipients}, aside_{connection} {}
 
-  Result<void> begin(const Head& head) {
-    return aside_.start([this, head] { return writer_.begin(head); });
+  /// The segment begins at `from`, which may be before the changes that are read for it (J27).
+  Result<void> begin(Head head, Timestamp from) {
+    head.from = from;
+    return aside_.start([this, stored = std::move(head)] { return writer_.begin(stored); });
   }
 
   Result<void> add(BytesView key, Timestamp ts, std::optional<BytesView> value, bool is_new) {
@@ -95,8 +88,6 @@ class BackgroundWriter {
   void give_up() { (void)aside_.wait(); }
 
  private:
-  static constexpr size_t written_back_bytes_min = 4 << 10;
-
   Result<void> hand_over(bool is_last) {
     return aside_.start([this, is_last, records = std::exchange(block_, {})]() mutable {
       // Not for the small increments of `follow`. It does most of the computing, maybe on a node's machine.
@@ -157,28 +148,48 @@ Result<void> add_journal(Connection& connection, std::vector<sql::JournalRecord>
   return {};
 }
 
+Hold hold_of(Connection& connection, const Storage* storage) {
+  if (storage == nullptr) return Hold::of_streams(connection);
+  return storage->is_remote() ? Hold::of_url(connection, storage->url()) : Hold::of_path(connection, storage->name());
+}
+
+/// What `follow` says when this trouble is over; empty: it does not wait for that.
+std::string_view end_of_trouble(const Error& error) {
+  if (error.code == Code::store_full) return "there is room again";
+  return error.detail == storage_away ? "the bucket takes backups again" : "";
+}
+
 class Saver {
  public:
-  Saver(Connection& connection, const SaveOptions& options)
+  /// `writer`: full or incr. A full backup may be taken while increments are: they lead on from it as well.
+  Saver(Connection& connection, const SaveOptions& options, Kind writer)
       : connection_{connection},
         options_{options},
-        hold_{is_stream() ? Hold::of_streams(connection) : Hold::of_path(connection, options.path)},
-        chain_{options.path} {}
+        storage_{options.storage.get()},
+        writer_{writer},
+        recipients_{fingerprints(options.recipients)},
+        hold_{hold_of(connection, storage_)} {
+    if (is_stream()) return;
+    lock_ = storage_->lock(connection, writer);
+    chain_.emplace(*storage_);
+  }
 
   Result<void> full() {
-    if (auto entered = enter(full_lock); !entered) return entered;
+    if (auto entered = enter(true); !entered) return entered;
     if (const auto last = find_base(); !last && last.error().code != Code::not_found) return std::unexpected(last.error());
+    if (auto claimed = claim(); !claimed) return claimed;
     const auto moment = take(Kind::full);
     if (!moment) return std::unexpected(moment.error());
     // While increments are being taken, the hold is theirs.
-    const auto no_increments = is_stream() ? Result<File>{File{-1, {}}} : File::lock(own_file(increment_lock, "lock"));
+    const auto increments = is_stream() ? nullptr : storage_->lock(connection_, Kind::incr);
+    const bool no_increments = is_stream() || increments->take(false).has_value();
     const auto time = options_.hold ? options_.hold : hold_.time();
     if (no_increments && time && *time) keep(moment->at, **time);
     return {};
   }
 
   Result<void> increment() {
-    if (auto entered = enter(increment_lock); !entered) return entered;
+    if (auto entered = enter(true); !entered) return entered;
     if (auto resumed = resume(); !resumed) return resumed;
     const auto moment = take(Kind::incr);
     if (!moment) return std::unexpected(moment.error());
@@ -187,71 +198,79 @@ class Saver {
   }
 
   Result<void> follow() {
-    if (is_stream()) return fail(Code::usage, "follow needs a directory");
-    if (auto entered = enter(increment_lock); !entered) return entered;
+    if (is_stream()) return fail(Code::usage, "follow needs a directory or a bucket");
+    if (auto entered = enter(true); !entered) return entered;
     if (auto resumed = resume(); !resumed) return resumed;
     connection_.outwait_trouble();
     const Duration hold = options_.hold.value_or(hold_usual);
-    for (bool was_full = false;;) {
+    merger_.emplace(connection_, *storage_);
+    for (std::string_view awaited;;) {
       const Instant began = net::Loop::now();
       const auto moment = take(Kind::follow);
-      const bool is_full = !moment && moment.error().code == Code::store_full;
-      if (!moment && !is_full) {
-        if (base_ && chain_.last_moment().value_or(base_->at) < base_->at)
+      if (!moment && end_of_trouble(moment.error()).empty()) {
+        if (base_ && !is_remote() && chain_->last_moment().value_or(base_->at) < base_->at)
           continue;  // the directory went during the writing (J18)
         return std::unexpected(moment.error());
       }
-      if (is_full != std::exchange(was_full, is_full))
-        connection_.note(is_full ? to_string(moment.error()) + "; the changes wait in the cluster" : "there is room again");
-      if (is_full) {
+      if (!moment) {
+        if (awaited.empty()) connection_.note(to_string(moment.error()) + "; the changes wait in the cluster");
+        awaited = end_of_trouble(moment.error());
         // J6: the hold alone keeps the changes, and is not renewed, or this disk would fill those of the nodes.
         if (hold != Duration{}) pin_.reset();
-        connection_.sleep(std::max(options_.every, net::Loop::now() - began));
+        connection_.sleep(is_remote() && base_ ? options_.every : std::max(options_.every, net::Loop::now() - began));
         continue;
       }
-      keep(moment->at, hold);
-      if (small_.size() >= merged_files) merge();
+      if (!awaited.empty()) connection_.note(std::string{std::exchange(awaited, {})});
+      keep(base_->saved, hold);
+      if (options_.on_increment) options_.on_increment();
       connection_.sleep(began + options_.every - net::Loop::now());
     }
   }
 
  private:
-  bool is_stream() const { return options_.path == "-"; }
-  std::string path_of(const Part& part) const { return options_.path + "/" + part.name(); }
-  std::string own_file(std::string_view lock, std::string_view what) const {
-    return fmt::format("{}/.{}.{}", options_.path, lock, what);
-  }
+  bool is_stream() const { return storage_ == nullptr; }
+  bool is_remote() const { return !is_stream() && storage_->is_remote(); }
+  std::string destination() const { return is_stream() ? "a stream" : storage_->name(); }
+  Duration quiet_time() const { return options_.every * quiet_increments; }
 
-  /// A full backup may be taken while increments are: they lead on from it as well.
-  Result<void> enter(const char* lock) {
+  /// `waits`: as for WriterLock::take().
+  Result<void> enter(bool waits) {
     if (is_stream()) {
       if (::isatty(STDOUT_FILENO) == 0) return {};
       return fail(Code::usage, "standard output is a terminal", "redirect it, or name a directory");
     }
-    if (::mkdir(options_.path.c_str(), 0700) != 0 && errno != EEXIST)
-      return fail(Code::cannot_create, fmt::format("cannot create {}: {}", options_.path, std::strerror(errno)));
-    auto locked = File::lock(own_file(lock, "lock"));
-    if (!locked && locked.error().code == Code::busy)
-      return fail(Code::busy, fmt::format("another ddb-backup is writing to {}", options_.path),
-                  "wait until it has finished, or stop it");
-    if (!locked) return std::unexpected(locked.error());
-    lock_.emplace(*std::move(locked));
-    draft_ = own_file(lock, "part");
-    return {};
+    auto locked = lock_->take(waits);
+    if (locked || locked.error().code != Code::busy) return locked;
+    return fail(Code::busy, "another ddb-backup is writing to " + destination(), "wait until it has finished, or stop it");
+  }
+
+  Result<void> claim() { return is_stream() ? Result<void>{} : storage_->claim(connection_.cluster()); }
+
+  /// J26: compares with the keys of an earlier backup. not_found: an increment cannot follow that one.
+  Result<void> check_recipients(const std::string& before) const {
+    if (before == recipients_) return {};
+    if (!recipients_.empty()) return fail(Code::not_found, "the backup before is not encrypted to these keys");
+    return fail(Code::refused, fmt::format("the backups to {} are encrypted to key {}", destination(), before),
+                "name the public key with --encrypt-to");
   }
 
   /// not_found says why an increment has nothing to follow.
   Result<Base> find_base() {
     if (is_stream()) return find_last_stream();
-    const auto parts = list_parts(options_.path);
+    const auto parts = storage_->list();
     if (!parts) return std::unexpected(parts.error());
-    if (parts->empty()) return fail(Code::not_found, "there is no backup in " + options_.path);
-    const auto head = read_head(path_of(parts->back()));
-    if (!head) return fail(Code::not_found, head.error().message);
-    if (head->cluster != connection_.cluster())
-      return fail(Code::refused, options_.path + " has backups of another cluster", "name another directory");
-    Base base{parts->back().to, head->recovered};
-    if (head->counts && head->to == base.at) base.counts = *head->counts;
+    if (parts->empty()) return fail(Code::not_found, "there is no backup in " + destination());
+    const auto last = read_label(*storage_, parts->back());
+    if (!last && last.error().detail == storage_away) return std::unexpected(last.error());
+    // A damaged file must not hide whose backups these are, and that they are encrypted.
+    auto label = last;
+    for (auto part = parts->rbegin() + 1; !label && part != parts->rend(); ++part) label = read_label(*storage_, *part);
+    if (label && label->head.cluster != connection_.cluster())
+      return fail(Code::refused, destination() + " has backups of another cluster", "name another directory");
+    if (auto same = label ? check_recipients(label->recipients) : Result<void>{}; !same) return std::unexpected(same.error());
+    if (!last) return fail(Code::not_found, last.error().message);
+    Base base{parts->back().to, last->head.recovered};
+    if (last->head.counts && last->head.to == base.at) base.counts = *last->head.counts;
     return base;
   }
 
@@ -262,7 +281,11 @@ class Saver {
     std::istringstream text{last->entries.empty() ? "" : last->entries.front().value};
     if (!(text >> base.at.value >> base.recovered.value) || !base.at)
       return fail(Code::not_found, "no backup has gone to standard output yet");
-    if (std::string proven; text >> proven) return base;
+    std::string proven, recipients;
+    text >> proven >> recipients;
+    if (auto same = writer_ == Kind::incr ? check_recipients(recipients) : Result<void>{}; !same)
+      return std::unexpected(same.error());
+    if (!proven.empty()) return base;
     const auto grouped = connection_.persist([&] { return grouped_tables(connection_.meta()); });
     if (!grouped) return std::unexpected(grouped.error());
     if (grouped->empty()) return base;
@@ -272,29 +295,36 @@ class Saver {
   void start_over(const std::string& why) {
     connection_.note(why + ": taking a full backup");
     base_.reset();
-    small_.clear();
+    if (merger_) merger_->clear();
   }
 
   /// J18: an increment is of no use unless whole files lead to its beginning.
   Result<void> check_chain() {
     if (!base_ || is_stream()) return {};
-    const auto last = chain_.last_moment();
+    if (is_remote() && (net::Loop::now() < next_check_ || (merger_ && merger_->is_merging()))) return {};
+    const auto last = chain_->last_moment();
     if (!last) return std::unexpected(last.error());
-    if (*last >= base_->at) {
-      if (chain_.suspect()) start_over(chain_.suspect()->message);  // J22
+    next_check_ = net::Loop::now() + quiet_time();
+    if (*last >= base_->saved) {
+      auto fits = chain_->suspect() ? fail(Code::not_found, chain_->suspect()->message)  // J22
+                                    : check_recipients(chain_->recipients());
+      if (fits || fits.error().code != Code::not_found) return fits;
+      start_over(fits.error().message);
       return {};
     }
-    start_over(fmt::format("a backup is missing from {}, or is cut off", options_.path));
+    start_over(fmt::format("a backup is missing from {}, or is cut off", destination()));
     // The full backup may take hours, or fail.
     const std::string text = fmt::format("{} {} 0", last->millis() / 1000, *last ? "broken" : "none");
     const auto noted = connection_.persist([&] { return connection_.meta().txn({}, {{last_backup_key, text, {}, {}}}); });
     if (!noted) return std::unexpected(noted.error());
-    lock_.reset();  // its file may have gone too, or the whole directory
-    return enter(increment_lock);
+    const auto entered = enter(false);  // the lock and the claim may have gone with the files
+    return entered ? claim() : entered;
   }
 
   Result<void> resume() {
-    const auto base = find_base();
+    auto base = find_base();
+    if (!base && base.error().code != Code::not_found) return std::unexpected(base.error());
+    if (auto claimed = claim(); !claimed) return claimed;
     const Duration time = std::max(options_.hold.value_or(hold_usual), hold_while_running);
     const auto held = base ? hold_.place(base->at, time) : std::unexpected(base.error());
     if (!held && held.error().code != Code::not_found && held.error().code != Code::too_old) return held;
@@ -302,6 +332,7 @@ class Saver {
       start_over(held.error().message);
       return {};
     }
+    base->saved = base->at;
     return move_to(*base);
   }
 
@@ -342,13 +373,12 @@ class Saver {
     head.numbers = std::move(saved.numbers);
     head.revision = saved.revision;
     if (base_) connection_.sleep(std::min(closing_wait, options_.every / 2));
-    Part part{base_ ? kind : Kind::full, head.from, head.to};
+    Part part{base_ ? kind : Kind::full, base_ ? base_->saved : Timestamp{}, head.to};
     auto written = base_ ? add_journal(connection_, std::move(journal), base_->revision, head) : Result<void>{};
     auto proof = written ? count(part.kind, saved.definitions, head) : std::unexpected(written.error());
     if (!proof) written = std::unexpected(proof.error());
     if (written) written = add_definitions(saved, numbers, head);
-    const auto fill = [&](File& file) { return write(head, spans, *proof, file, part); };
-    if (written) written = is_stream() ? to_stream(fill) : publish(part, fill);
+    if (written) written = publish(head, spans, *proof, part);
     if (!written && written.error().code == Code::too_old && base_ && !is_stream()) {
       start_over("the changes since " + shown(base_->at) + " are no longer kept");
       return take(kind);
@@ -358,14 +388,18 @@ class Saver {
       return take(kind);
     }
     if (!written) return std::unexpected(written.error());
-    if (part.kind != Kind::follow || part.bytes > merged_bytes_max) {
-      merge();
-    } else {
-      small_.push_back(part);
-    }
-    if (auto moved = move_to({moment->at, moment->recovered, saved.revision, std::move(saved.written)}); !moved)
-      return std::unexpected(moved.error());
+    const bool has_file = part.bytes > 0;
+    Base next{.at = moment->at,
+              .recovered = moment->recovered,
+              .revision = saved.revision,
+              .written = std::move(saved.written),
+              .numbers = std::move(head.numbers),
+              .saved = has_file ? part.to : part.from};
+    if (auto moved = move_to(std::move(next)); !moved) return std::unexpected(moved.error());
+    if (!has_file) return moment;
+    if (is_remote()) chain_->trust(part);
     if (auto recorded = record(part); !recorded) return std::unexpected(recorded.error());
+    if (merger_) merger_->add(part);
     return moment;
   }
 
@@ -394,27 +428,29 @@ class Saver {
     return numbers.correct(connection_, head.to, *head.definitions);
   }
 
-  Result<void> to_stream(const std::function<Result<void>(File&)>& fill) {
-    File out{STDOUT_FILENO, "standard output"};
-    if (auto written = fill(out); !written) return written;
-    return connection_.aside([&] { return out.is_regular() ? out.sync() : out.drain(); });
+  /// Writes the file, and sets `part.bytes`: to zero if it is left out (J27).
+  Result<void> publish(const Head& head, const std::vector<env::KeySpan>& spans, Proof& proof, Part& part) {
+    const auto file = is_stream() ? Result<std::unique_ptr<NewFile>>{standard_output()} : storage_->create(part, writer_);
+    const auto records = file ? write(head, spans, proof, **file, part) : std::unexpected(file.error());
+    if (!records) return std::unexpected(records.error());
+    if (auto held = is_remote() ? enter(false) : Result<void>{}; !held && held.error().code == Code::busy) return held;  // J28
+    if (*records > 0 || !may_leave_out(head, part)) return connection_.aside([&] { return (*file)->publish(); });
+    part.bytes = 0;
+    return {};
   }
 
-  /// The file appears whole, or not at all.
-  Result<void> publish(const Part& part, const std::function<Result<void>(File&)>& fill) {
-    auto file = File::create(draft_);
-    auto done = file ? fill(*file) : std::unexpected(file.error());
-    if (done) done = connection_.aside([&] { return file->publish(path_of(part)); });
-    if (!done) (void)wal::posix_files().remove(draft_);
-    return done;
+  /// J27: of an increment without records.
+  bool may_leave_out(const Head& head, const Part& part) const {
+    return is_remote() && part.kind == Kind::follow && !head.definitions && head.journal.empty() &&
+           head.numbers == base_->numbers && part.from > earlier(part.to, quiet_time());
   }
 
-  Result<void> write(const Head& head, const std::vector<env::KeySpan>& spans, Proof& proof, File& file, Part& part) {
-    BackgroundWriter writer{connection_, file};
+  /// Returns the number of records.
+  Result<uint64_t> write(const Head& head, const std::vector<env::KeySpan>& spans, Proof& proof, NewFile& file, Part& part) {
+    BackgroundWriter writer{connection_, file, options_.recipients};
     Throttle throttle{options_.rate, net::Loop::now()};
     cli::Progress progress{"ddb-backup", "keys"};
-    const std::string what =
-        fmt::format("{} backup to {}", head.from ? "incremental" : "full", is_stream() ? "a stream" : options_.path);
+    const std::string what = fmt::format("{} backup to {}", head.from ? "incremental" : "full", destination());
     sql::WorkNotice notice{connection_.meta(), net::Loop::now, {.kind = "backup", .what = what, .unit = "ranges"}};
     uint64_t count = 0;
     const auto add = [&](BytesView key, Timestamp ts, std::optional<BytesView> value, bool is_new) {
@@ -428,7 +464,7 @@ class Saver {
     };
     const auto add_key = [&](env::KeyValue& pair) { return add(pair.key, {}, pair.value, true); };
     const auto add_change = [&](const Change& change) { return add(change.key, change.ts, change.after, !change.before); };
-    auto done = writer.begin(head);
+    auto done = writer.begin(head, part.from);
     for (auto span = spans.begin(); done && span != spans.end(); ++span)
       done = head.from ? scan_changes(connection_, *span, head.from, head.to, add_change)
                        : scan_keys(connection_, *span, head.to, add_key);
@@ -436,12 +472,12 @@ class Saver {
     if (done) done = compare_rows(proof.databases, *head.counts, proof.tally);
     if (!done) {
       writer.give_up();
-      return done;
+      return std::unexpected(done.error());
     }
     const auto bytes = writer.end();
     if (!bytes) return std::unexpected(bytes.error());
     part.bytes = *bytes;
-    return {};
+    return count;
   }
 
   /// Keys are saved in their order.
@@ -456,7 +492,11 @@ class Saver {
         {last_backup_key, fmt::format("{} {} {}", part.to.millis() / 1000, name_of(part.kind), part.bytes), {}, {}},
         {proven_key, "yes", {}, {}}};
     if (is_stream())
-      ops.push_back({last_stream_key, fmt::format("{} {} proven", base_->at.value, base_->recovered.value), {}, {}});
+      ops.push_back(
+          {last_stream_key,
+           fmt::format("{} {} proven{}{}", base_->at.value, base_->recovered.value, recipients_.empty() ? "" : " ", recipients_),
+           {},
+           {}});
     const auto done = connection_.persist([&] { return connection_.meta().txn({}, ops); });
     if (done) return {};
     return fail(done.error().code, "the backup is complete, but the cluster could not note that: " + done.error().message);
@@ -468,38 +508,24 @@ class Saver {
     if (!held) connection_.note("the changes from now on may not be kept: " + held.error().message);
   }
 
-  /// Many small files of `follow` become one. Where that fails they stay, and do as well.
-  void merge() {
-    const Parts parts = std::exchange(small_, {});
-    if (parts.size() < 2) return;
-    const auto merged = publish({Kind::follow, parts.front().from, parts.back().to}, [&](File& whole) {
-      return connection_.aside([&]() -> Result<void> {
-        for (const Part& part : parts) {
-          auto file = File::open(path_of(part));
-          if (auto copied = file ? file->copy_to(whole) : std::unexpected(file.error()); !copied) return copied;
-        }
-        return {};
-      });
-    });
-    if (!merged) return;
-    for (const Part& part : parts) (void)wal::posix_files().remove(path_of(part));
-  }
-
   Connection& connection_;
   const SaveOptions& options_;
+  Storage* const storage_;
+  const Kind writer_;
+  const std::string recipients_;  // as fingerprints()
   Hold hold_;
-  ChainCheck chain_;
-  std::optional<File> lock_;
-  std::string draft_;  // where a file is written until it is whole
+  std::unique_ptr<WriterLock> lock_;  // a stream has neither this nor the next
+  std::optional<ChainCheck> chain_;
+  Instant next_check_{};  // of the chain in a bucket
   std::optional<Base> base_;
   std::unique_ptr<env::KvTxn> pin_;  // at the base
-  Parts small_;                      // the last files of `follow`, one after the other
+  std::optional<Merger> merger_;     // of `follow`
 };
 
 }  // namespace
 
 Result<void> save(Connection& connection, Kind kind, const SaveOptions& options) {
-  Saver saver{connection, options};
+  Saver saver{connection, options, kind == Kind::full ? Kind::full : Kind::incr};
   return kind == Kind::full ? saver.full() : kind == Kind::incr ? saver.increment() : saver.follow();
 }
 

@@ -157,6 +157,13 @@ def full_backup(world: World, random: Random) -> None:
     world.checker.check_backup([directory], back_up(world, "full", directory))
 
 
+def encrypted_backup(world: World, random: Random) -> None:
+    directory = world.cluster.new_name("encrypted")
+    key = f"{directory}.key"
+    run_offline(world.harness, "ddb-backup", "keygen", key)
+    world.checker.check_backup([directory, "--key", key], back_up(world, "full", directory, "--encrypt-to", f"{key}.pub"))
+
+
 def incremental_backup(world: World, random: Random) -> None:
     with world.pruning:
         before = set(Path("chain").glob("[0-9]*"))
@@ -254,6 +261,7 @@ OPERATIONS = {
     "shrink": Operation(shrink, "shrink a node's store"),
     "clocks": Operation(switch_clocks, "turn regional clocks on or off"),
     "full": Operation(full_backup, "take a full backup, and restore it"),
+    "encrypted": Operation(encrypted_backup, "take an encrypted backup, and restore it with its key"),
     "incr": Operation(incremental_backup, "add an increment to a chain, and restore that"),
     "prune": Operation(prune, "add a full backup to that chain, prune it, and restore it"),
     "moment": Operation(restore_moment, "restore an exact moment from the files of follow"),

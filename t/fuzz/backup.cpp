@@ -1,4 +1,4 @@
-// Segments of backups, also with checksums that fit; names of their files; cursors of feeds; what ranges say of changes.
+// Segments of backups, plain and encrypted, with checksums that fit; keys; names of their files; cursors of feeds; what ranges say of changes.
 #include <utility>
 
 #include "backup/cursor.hpp"
@@ -12,13 +12,15 @@ using namespace ddb;
 
 namespace {
 
-void read_all(BytesView bytes) {
+backup::PrivateKey test_key() { return {Bytes(32, 'k')}; }
+
+void read_all(BytesView bytes, const backup::PrivateKeys& keys) {
   backup::SegmentReader reader{[&](size_t count) -> Result<Bytes> {
                                  Bytes some{bytes.substr(0, count)};
                                  bytes.remove_prefix(some.size());
                                  return some;
                                },
-                               "input"};
+                               "input", keys};
   for (auto head = reader.next_segment(); head && *head; head = reader.next_segment()) DDB_ASSERT((*head)->from < (*head)->to);
 }
 
@@ -35,11 +37,29 @@ Bytes sealed(Bytes bytes) {
   return bytes;
 }
 
+Bytes segment_for(const backup::PublicKeys& recipients) {
+  Bytes segment;
+  backup::SegmentWriter writer{[&](BytesView block) -> Result<void> {
+                                 segment += block;
+                                 return {};
+                               },
+                               recipients};
+  DDB_ASSERT(writer.begin({.cluster = 1, .to = Timestamp{9}, .definitions = backup::Metadata{{"key", "value"}}}));
+  backup::RecordBlock records;
+  records.add("row", Timestamp{5}, Bytes(500, 'x'));
+  records.add("gone", Timestamp{6}, std::nullopt);
+  DDB_ASSERT(writer.add(std::move(records)) && writer.end());
+  return segment;
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const BytesView bytes = fuzz::view(data, size);
-  read_all(sealed(Bytes{bytes}));
+  read_all(sealed(Bytes{bytes}), {});
+  read_all(sealed(Bytes{bytes}), {test_key()});
+  if (const auto key = backup::PublicKey::parse(bytes)) DDB_ASSERT(key->text() == bytes);
+  if (const auto key = backup::PrivateKey::parse(bytes)) DDB_ASSERT(key->text() == bytes);
   if (const auto part = backup::Part::named(Bytes{bytes})) DDB_ASSERT(part->name() == bytes);
   if (const auto cursor = backup::decode_cursor(bytes))
     DDB_ASSERT(backup::decode_cursor(backup::encode_cursor(*cursor)) == cursor);
@@ -49,17 +69,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 }
 
 std::vector<Bytes> fuzz::seeds() {
-  Bytes segment;
-  backup::SegmentWriter writer{[&](BytesView block) -> Result<void> {
-    segment += block;
-    return {};
-  }};
-  DDB_ASSERT(writer.begin({.cluster = 1, .to = Timestamp{9}, .definitions = backup::Metadata{{"key", "value"}}}));
-  backup::RecordBlock records;
-  records.add("row", Timestamp{5}, Bytes(500, 'x'));
-  records.add("gone", Timestamp{6}, std::nullopt);
-  DDB_ASSERT(writer.add(std::move(records)) && writer.end());
-  return {std::move(segment), backup::Part{backup::Kind::incr, Timestamp{5}, Timestamp{1ULL << 56}}.name(),
-          backup::encode_cursor({.at = Timestamp{7}, .followed = {{sql::Table{}}, {}}}), proto::select_changes(Timestamp{3}),
+  return {segment_for({}),
+          segment_for({test_key().public_key()}),
+          test_key().text(),
+          test_key().public_key().text(),
+          backup::Part{backup::Kind::incr, Timestamp{5}, Timestamp{1ULL << 56}}.name(),
+          backup::encode_cursor({.at = Timestamp{7}, .followed = {{sql::Table{}}, {}}}),
+          proto::select_changes(Timestamp{3}),
           codec::encode(proto::KeyChanges{{{Timestamp{4}, "value"}}, "before", true})};
 }

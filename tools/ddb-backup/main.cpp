@@ -8,12 +8,15 @@
 
 #include "backup/background.hpp"
 #include "backup/history_rows.hpp"
+#include "backup/local_storage.hpp"
 #include "backup/program.hpp"
 #include "backup/rehearsal.hpp"
 #include "backup/restore.hpp"
 #include "backup/save.hpp"
 #include "backup/scratch_directory.hpp"
+#include "backup/service.hpp"
 #include "backup/times.hpp"
+#include "bucket/bucket.hpp"
 #include "pg/routine/library.hpp"
 #include "shell/temporary_file.hpp"
 
@@ -25,28 +28,93 @@ using backup::Kind;
 struct Arguments {
   backup::ClusterArguments cluster;
   std::string path;
+  std::string endpoint;
+  uint32_t part_size = 0;
+  std::vector<std::string> recipients;
+  std::vector<std::string> keys;
+  std::string full_every = "1d";
   std::optional<std::string> hold;
   std::string every = "2s";
   uint32_t rate = 120;  // J16
   uint32_t load_rate = 0;
-  std::string keep;
+  std::optional<std::string> keep;
   std::string to;
   std::string scratch;
   backup::Wanted wanted;
 };
 
-Result<void> save(cli::Context& context, const Arguments& arguments, Kind kind) {
+/// Null if the path names no bucket.
+Result<std::shared_ptr<backup::Storage>> open_bucket(const Arguments& arguments) {
+  if (arguments.path.starts_with(backup::bucket_scheme))
+    return bucket::open_storage(arguments.path, arguments.endpoint, uint64_t{arguments.part_size} << 20);
+  if (arguments.endpoint.empty() && arguments.part_size == 0) return nullptr;
+  return fail(Code::usage, "--endpoint and --part-size are options of a bucket", "name one as s3://bucket/prefix");
+}
+
+Result<backup::Archive> open_archive(const Arguments& arguments) {
+  const auto keys = backup::read_private_keys(arguments.keys);
+  const auto storage = keys ? open_bucket(arguments) : std::unexpected(keys.error());
+  if (!storage) return std::unexpected(storage.error());
+  if (*storage) return backup::Archive{*storage, *keys};
+  return backup::Archive::open(arguments.path, *keys);
+}
+
+Result<backup::SaveOptions> save_options(const Arguments& arguments) {
   const auto every = backup::parse_span("--every", arguments.every),
              hold = backup::parse_span("--hold", arguments.hold.value_or("0"));
   if (!every || !hold) return std::unexpected(every ? hold.error() : every.error());
-  const backup::SaveOptions options{.path = arguments.path,
-                                    .hold = arguments.hold ? std::optional{*hold} : std::nullopt,
-                                    .rate = uint64_t{arguments.rate} * 1'000'000,
-                                    .every = *every};
+  const auto recipients = backup::read_public_keys(arguments.recipients);
+  auto storage = recipients ? open_bucket(arguments) : std::unexpected(recipients.error());
+  if (!storage) return std::unexpected(storage.error());
+  if (!*storage && arguments.path != "-") *storage = std::make_shared<backup::LocalStorage>(arguments.path);
+  return backup::SaveOptions{.storage = *storage,
+                             .recipients = *recipients,
+                             .hold = arguments.hold ? std::optional{*hold} : std::nullopt,
+                             .rate = uint64_t{arguments.rate} * 1'000'000,
+                             .every = *every};
+}
+
+Result<void> save(cli::Context& context, const Arguments& arguments, Kind kind) {
+  const auto options = save_options(arguments);
+  if (!options) return std::unexpected(options.error());
   // The increments of `follow` are small, and must not be late.
   if (kind != Kind::follow && arguments.rate > 0) backup::run_in_background();
-  return arguments.cluster.run(context, false,
-                               [&](backup::Connection& connection) { return backup::save(connection, kind, options); });
+  return arguments.cluster.run(context, false, [&](backup::Connection& connection) {
+    if (options->storage) options->storage->attach(connection);
+    return backup::save(connection, kind, *options);
+  });
+}
+
+Result<void> serve(cli::Context& context, const Arguments& arguments) {
+  const auto full_every = backup::parse_span("--full-every", arguments.full_every),
+             keep = backup::parse_span("--keep", arguments.keep.value_or("7d"));
+  if (!full_every || !keep) return std::unexpected(keep ? full_every.error() : keep.error());
+  if (*full_every == Duration{}) return fail(Code::usage, "--full-every cannot be 0", "ddb-backup follow renews no full backup");
+  const auto options = save_options(arguments);
+  if (!options) return std::unexpected(options.error());
+  if (!options->storage) return fail(Code::usage, "auto needs a directory or a bucket");
+  return arguments.cluster.run(context, false, [&](backup::Connection& connection) {
+    options->storage->attach(connection);
+    return backup::run_service(connection, *options, {*full_every, *keep});
+  });
+}
+
+Result<void> keygen(cli::Context& context, const Arguments& arguments) {
+  const auto key = backup::write_key_pair(arguments.path);
+  if (!key) return std::unexpected(key.error());
+  context.note(fmt::format(
+      "key {0}: take backups with --encrypt-to {1}.pub; keep {1} safe and off the cluster, for nothing else restores them",
+      key->fingerprint(), arguments.path));
+  return {};
+}
+
+Result<void> history(cli::Context& context, const Arguments& arguments) {
+  auto archive = open_archive(arguments);
+  if (!archive) return std::unexpected(archive.error());
+  std::vector<std::string> source{arguments.path};
+  if (!arguments.endpoint.empty()) source.insert(source.end(), {"--endpoint", arguments.endpoint});
+  for (const std::string& key : arguments.keys) source.insert(source.end(), {"--key", key});
+  return backup::print_history(context, *archive, source);
 }
 
 /// The files that `follow` has written one after the other are one row.
@@ -76,7 +144,7 @@ Result<void> report_suspects(cli::Context& context, const backup::Archive& archi
 
 Result<void> show(cli::Context& context, const Arguments& arguments,
                   const std::function<Result<backup::Parts>(backup::Archive&)>& work) {
-  auto archive = backup::Archive::open(arguments.path);
+  auto archive = open_archive(arguments);
   const auto parts = archive ? work(*archive) : std::unexpected(archive.error());
   if (!parts) return std::unexpected(parts.error());
   print(context.out(), *parts);
@@ -84,16 +152,17 @@ Result<void> show(cli::Context& context, const Arguments& arguments,
 }
 
 Result<void> verify(cli::Context& context, const Arguments& arguments) {
-  auto archive = backup::Archive::open(arguments.path);
+  auto archive = open_archive(arguments);
   const auto parts = archive ? archive->verify() : std::unexpected(archive.error());
   if (!parts) return std::unexpected(parts.error());
   print(context.out(), *parts);
+  if (archive->has_opaque()) context.note("without --key, only the checksums and the chain of encrypted backups are checked");
   const backup::Part* const newest = backup::full_before(*parts, Timestamp{UINT64_MAX});
   return report_suspects(context, *archive, newest != nullptr ? newest->to : Timestamp{});
 }
 
 Result<void> prune(cli::Context& context, const Arguments& arguments) {
-  const auto keep = backup::parse_span("--keep", arguments.keep);
+  const auto keep = backup::parse_span("--keep", *arguments.keep);
   if (!keep) return std::unexpected(keep.error());
   return show(context, arguments, [&](backup::Archive& archive) { return archive.prune(*keep); });
 }
@@ -104,9 +173,10 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
     return fail(Code::usage, "--as is the new name of one table or database", "name it with --table or --database");
   if (wanted.missing && (wanted.tables.empty() || !wanted.as.empty()))
     return fail(Code::usage, "--missing adds rows to tables under their own names", "name them with --table, and leave --as out");
-  auto archive = backup::Archive::open(arguments.path);
+  auto archive = open_archive(arguments);
   if (!archive) return std::unexpected(archive.error());
   return arguments.cluster.run(context, true, [&](backup::Connection& connection) -> Result<void> {
+    archive->attach(connection);
     const auto at = backup::read_moment(connection, "--to", arguments.to);
     if (!at) return std::unexpected(at.error());
     wanted.at = *at;
@@ -122,9 +192,10 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
 }
 
 Result<void> rehearse(cli::Context& context, const Arguments& arguments) {
-  auto archive = backup::Archive::open(arguments.path);
+  auto archive = open_archive(arguments);
   if (!archive) return std::unexpected(archive.error());
   const auto job = [&](backup::Connection& connection) -> Result<void> {
+    archive->attach(connection);
     const auto at = backup::read_moment(connection, "--to", arguments.to);
     const auto done = at ? backup::rehearse(connection, *archive, *at) : std::unexpected(at.error());
     if (!archive->suspects().empty()) return std::unexpected(archive->suspects().begin()->second);
@@ -150,25 +221,39 @@ int main(int argc, char** argv) {
   Arguments arguments;
   ::signal(SIGXFSZ, SIG_IGN);  // a limit on the size of files is a full disk
 
-  const auto saves = [&](Kind kind, const std::string& summary) -> cli::Command& {
-    return arguments.cluster.add_to(tool.command(std::string{name_of(kind)}, summary))
-        .option("dir", arguments.path,
-                kind == Kind::follow ? "the directory of the backups" : "the directory of the backups, or - for standard output")
+  const auto command = [&](const std::string& name, const std::string& summary, const std::string& or_else) -> cli::Command& {
+    return tool.command(name, summary)
+        .option("dir", arguments.path, "the directory of the backups, or s3://bucket/prefix" + or_else)
         .required()
+        .option("--endpoint", arguments.endpoint,
+                "the URL of the bucket's server; default: $AWS_ENDPOINT_URL, or Amazon's in $AWS_REGION");
+  };
+  const auto saves = [&](const std::string& name, const std::string& summary, const std::string& or_else) -> cli::Command& {
+    return arguments.cluster.add_to(command(name, summary, or_else))
+        .option("--encrypt-to", arguments.recipients, "encrypt to this public key, or the one in this file; can be repeated")
+        .option("--part-size", arguments.part_size, "upload parts of so many MiB, instead of parts that grow")
+        .between(5, 5120)
         .option("--hold", arguments.hold,
                 "how long the cluster keeps the changes for the next increment; default: 25h once there are increments")
-        .option("--rate", arguments.rate, "read at most so many megabytes a second; 0: no limit")
-        .action([&, kind](cli::Context& context) { return save(context, arguments, kind); });
+        .option("--rate", arguments.rate, "read at most so many megabytes a second; 0: no limit");
   };
-  saves(Kind::full, "save all databases as they are now");
-  saves(Kind::incr, "save the changes since the last backup");
-  saves(Kind::follow, "save the changes as they happen, until it is stopped")
-      .option("--every", arguments.every, "time between two increments");
+  const auto saving = [&](Kind kind) {
+    return [&arguments, kind](cli::Context& context) { return save(context, arguments, kind); };
+  };
+  saves("full", "save all databases as they are now", ", or - for standard output").action(saving(Kind::full));
+  saves("incr", "save the changes since the last backup", ", or - for standard output").action(saving(Kind::incr));
+  saves("follow", "save the changes as they happen, until it is stopped", "")
+      .option("--every", arguments.every, "time between two increments")
+      .action(saving(Kind::follow));
+  saves("auto", "follow, take full backups, check and prune; or stand by while another process does", "")
+      .option("--every", arguments.every, "time between two increments")
+      .option("--full-every", arguments.full_every, "time between two full backups")
+      .option("--keep", arguments.keep, "keep every moment up to so long before the last one; default: 7d")
+      .action([&](cli::Context& context) { return serve(context, arguments); });
 
   const auto reads = [&](const std::string& name, const std::string& summary) -> cli::Command& {
-    return tool.command(name, summary)
-        .option("dir", arguments.path, "the directory of the backups, a file, or - for standard input")
-        .required();
+    return command(name, summary, ", a file, or - for standard input")
+        .option("--key", arguments.keys, "decrypt with the private key in this file; can be repeated");
   };
   reads("list", "print the backups").with_output().action([&](cli::Context& context) {
     return show(context, arguments, &backup::Archive::list);
@@ -183,7 +268,7 @@ int main(int argc, char** argv) {
       .action([&](cli::Context& context) { return rehearse(context, arguments); });
   reads("history", "print what can be restored, and each DROP and TRUNCATE with the command that undoes it")
       .with_output()
-      .action([&](cli::Context& context) { return backup::print_history(context, arguments.path); });
+      .action([&](cli::Context& context) { return history(context, arguments); });
   arguments.cluster.add_to(reads("restore", "load everything into a cluster without tables, or a database or tables into any"))
       .option("--to", arguments.to,
               "as of this time: an age such as -1h, a date and time in UTC, or a timestamp; default: the last moment")
@@ -194,12 +279,14 @@ int main(int argc, char** argv) {
       .option("--database", arguments.wanted.database, "only this database, or the one of these tables")
       .action([&](cli::Context& context) { return restore(context, arguments); });
 
-  tool.command("prune", "remove old backups")
+  command("prune", "remove old backups", "")
       .with_output()
-      .option("dir", arguments.path, "the directory of the backups")
-      .required()
       .option("--keep", arguments.keep, "keep every moment up to so long before the last one, such as 7d")
       .required()
       .action([&](cli::Context& context) { return prune(context, arguments); });
+  tool.command("keygen", "make a key pair for encrypted backups")
+      .option("file", arguments.path, "the new file of the private key; the public one goes into FILE.pub")
+      .required()
+      .action([&](cli::Context& context) { return keygen(context, arguments); });
   return tool.run(argc, argv);
 }

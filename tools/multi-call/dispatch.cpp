@@ -1,4 +1,4 @@
-// Eight tools as one file with eight hard links, for the archive: they share most of their code, and would add 30 MB to it.
+// Seven tools as one file with seven hard links, for the archive: they share most of their code, and would add 30 MB to it.
 // The Makefile renames the main() of each.
 #include <fmt/format.h>
 #include <sys/auxv.h>
@@ -9,7 +9,7 @@
 
 extern "C" {
 using Main = int(int, char**);
-Main backup_main, changes_main, console_main, dump_main, migrate_main, split_main, sqlite_main, status_main;
+Main changes_main, console_main, dump_main, migrate_main, split_main, sqlite_main, status_main;
 }
 
 int main(int argc, char** argv) {
@@ -17,7 +17,6 @@ int main(int argc, char** argv) {
   std::error_code ignored;
   // NOLINTNEXTLINE(performance-no-int-to-ptr)
   const auto name = std::filesystem::canonical(reinterpret_cast<const char*>(getauxval(AT_EXECFN)), ignored).filename();
-  if (name == "ddb-backup") return backup_main(argc, argv);
   if (name == "ddb-changes") return changes_main(argc, argv);
   if (name == "ddb-console") return console_main(argc, argv);
   if (name == "ddb-dump") return dump_main(argc, argv);

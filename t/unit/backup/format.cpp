@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "codec/archive.hpp"
+#include "codec/crc.hpp"
 #include "env/random.hpp"
 
 using namespace ddb;
@@ -18,12 +19,13 @@ namespace {
 const Head full_head{
     .cluster = 9, .to = Timestamp{100}, .definitions = Metadata{{"schema/version", "v"}}, .numbers = {{"rowid/1", "\5"}}};
 
-std::vector<Bytes> blocks_of(const Head& head, const std::vector<Record>& records) {
+std::vector<Bytes> blocks_of(const Head& head, const std::vector<Record>& records, const PublicKeys& recipients = {}) {
   std::vector<Bytes> blocks;
   SegmentWriter writer{[&](BytesView block) -> Result<void> {
-    blocks.emplace_back(block);
-    return {};
-  }};
+                         blocks.emplace_back(block);
+                         return {};
+                       },
+                       recipients};
   REQUIRE(writer.begin(head));
   RecordBlock block;
   for (const Record& record : records) {
@@ -46,13 +48,13 @@ struct Contents {
   std::vector<Record> records;
 };
 
-Result<Contents> contents_of(BytesView bytes) {
+Result<Contents> contents_of(BytesView bytes, const PrivateKeys& keys = {}) {
   SegmentReader reader{[&](size_t count) -> Result<Bytes> {
                          Bytes some{bytes.substr(0, count)};
                          bytes.remove_prefix(some.size());
                          return some;
                        },
-                       "input"};
+                       "input", keys};
   for (Contents contents;;) {
     const auto head = reader.next_segment();
     if (!head) return std::unexpected(head.error());
@@ -70,6 +72,16 @@ Result<Contents> contents_of(BytesView bytes) {
 Code trouble_with(BytesView bytes) {
   const auto read = contents_of(bytes);
   return read ? Code{} : read.error().code;
+}
+
+/// The blocks with checksums that fit them.
+Bytes summed_again(std::vector<Bytes> blocks) {
+  uint64_t sum = 0;
+  for (Bytes& block : blocks) {
+    sum = codec::crc64(block.substr(24), codec::crc64(block.substr(0, 16), sum));
+    for (size_t i = 0; i < 8; ++i) block[16 + i] = static_cast<char>(sum >> (8 * i));
+  }
+  return joined(blocks);
 }
 
 const std::vector<Record> few_records{{"a", Timestamp{7}, Bytes(300, 'x')}, {"a", Timestamp{6}, std::nullopt}, {"b", {}, ""}};
@@ -130,6 +142,33 @@ TEST_CASE("J15: blocks that are swapped, doubled, missing or another segment's a
   CHECK_FALSE(contents_of(joined({b[0], b[1], b[1], b[3]})));
   CHECK_FALSE(contents_of(joined({b[0], b[1], b[3]})));
   CHECK_FALSE(contents_of(joined({b[0], blocks_of(other, large)[1], b[2], b[3]})));
+}
+
+TEST_CASE("J26: without its key a segment shows only its times") {
+  const PrivateKey key = PrivateKey::generate();
+  const Bytes bytes = joined(blocks_of(full_head, few_records, {key.public_key()}));
+  CHECK(contents_of(bytes, {key}).value().heads == std::vector{full_head});
+  CHECK(contents_of(bytes, {key}).value().records == few_records);
+  CHECK(contents_of(bytes).value().heads.at(0).to == full_head.to);
+  CHECK(contents_of(bytes).value().records.empty());
+  CHECK(ends_segment(bytes.substr(bytes.size() - tail_bytes)));
+  for (const Bytes& plain : blocks_of(full_head, few_records)) CHECK((plain.size() < 32 || !bytes.contains(plain.substr(24))));
+}
+
+TEST_CASE("J26: changes are noticed even if the checksums fit") {
+  const PrivateKey key = PrivateKey::generate();
+  Head later = full_head;
+  later.to = Timestamp{101};
+  const auto b = blocks_of(full_head, few_records, {key.public_key()}), other = blocks_of(later, few_records, {key.public_key()});
+  REQUIRE(contents_of(summed_again(b), {key}));
+  for (size_t i = 0; i < b.size(); ++i) {
+    auto flipped = b, exchanged = b, missing = b, doubled = b;
+    flipped[i].back() ^= 1;
+    exchanged[i] = other[i];
+    missing.erase(missing.begin() + i);
+    doubled.insert(doubled.begin() + i, b[i]);
+    for (const auto& changed : {flipped, exchanged, missing, doubled}) CHECK_FALSE(contents_of(summed_again(changed), {key}));
+  }
 }
 
 TEST_CASE("a segment of a later format is refused") {
