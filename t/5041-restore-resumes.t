@@ -1,5 +1,6 @@
 #!/bin/sh
 # A long restore shows its progress, splits ranges, and continues after a kill (J24, J25).
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -27,11 +27,12 @@ class Download {
   Result<void> fetch() {
     const uint64_t bytes = std::min(step_, size_ - offset_);
     if (bytes == 0) return {};
+    Bytes{}.swap(buffer_);
+    taken_ = 0;
     auto reply = client_.call({.method = "GET", .file = file_, .range = fmt::format("{}-{}", offset_, offset_ + bytes - 1)});
     if (!reply) return std::unexpected(reply.error());
     if (reply->body.size() != bytes) return client_.misbehaves(file_, "sends other bytes than those asked for");
     buffer_ = std::move(reply->body);
-    taken_ = 0;
     offset_ += bytes;
     return {};
   }
