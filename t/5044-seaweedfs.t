@@ -39,4 +39,7 @@ test_expect_success 'they are pruned' '
 
 test_expect_success 'a wrong secret is refused' 'test_expect_code 77 env AWS_SECRET_ACCESS_KEY=wrong ddb-backup list s3://shop'
 
+# It has no option for the place of these.
+rm -f /tmp/seaweedfs-*-grpc-"${base%0}"[2468].sock
+
 test_done
