@@ -17,6 +17,9 @@ class Session;
 
 namespace ddb::backup {
 
+/// Whether a call that has failed so may succeed later.
+bool may_pass(Code code);
+
 /// Belongs to one loop and its thread. All but run() and note() is for the job, which is a fiber.
 class Connection {
  public:
@@ -27,6 +30,8 @@ class Connection {
 
   env::Kv& kv() { return kv_; }
   env::Meta& meta() { return meta_; }
+  client::ClusterClient& client() { return client_; }
+  client::Scheduler& scheduler() { return fibers_; }
   uint64_t cluster() { return client_.oracle().identity().cluster; }
 
   /// For SQL sessions in that database; zero is the main one. The caller closes it. Errors: of env::Meta.
