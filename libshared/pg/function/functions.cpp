@@ -26,6 +26,7 @@
 #include "pg/type/scan.hpp"
 #include "pg/type/system_relations.hpp"
 #include "pg/type/values.hpp"
+#include "sql/catalog/volatile_calls.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg {
@@ -99,6 +100,11 @@ void cast_to(const Call& call) {
 SqlResult<codec::Value> to_named_type(std::string_view text, std::string_view name) {
   const auto type = std::ranges::find(types(), name, &Type::name);
   return take_value(text, type == types().end() ? oid::text : type->oid, Format::text);
+}
+
+/// An integer is a tid already.
+SqlResult<codec::Value> to_tid(const Call& call, std::string_view text) {
+  return call.type(0) == SQLITE_INTEGER ? codec::Value{call.integer(0)} : take_value(text, oid::tid, Format::text);
 }
 
 // Arrays.
@@ -501,6 +507,7 @@ constinit const FunctionList of_values{
     Function{"pg_inet", 1, entry<cast_to<oid::inet>>}.steadily(),
     Function{"pg_cidr", 1, entry<cast_to<oid::cidr>>}.steadily(),
     Function{"pg_macaddr", 1, entry<cast_to<oid::macaddr>>}.steadily(),
+    Function{"pg_tid", 1, strict<to_tid>}.steadily(),
     Function{"pg_as", 2, strict<to_named_type>}.steadily(),
     Function{"pg_vector", 1, strict<vector>}.steadily(),
     Function{"pg_array", -1, entry<array>},
@@ -619,6 +626,9 @@ std::span<const Function> scalar_functions() {
          json_path_functions, json_operator_functions, format_functions,  byte_functions,      numeric_functions,
          real_functions,      answer_functions,        range_functions,   composite_functions, search_functions,
          query_functions,     hstore_functions,        ltree_functions,   geometry_functions,  of_values});
+    add(Needs::nothing, {crypto_functions});
+    for (const Function& one : crypto_functions)
+      if (!one.steady) sql::declare_volatile(one.name);
     add(Needs::moment, {of_the_clock});
     add(Needs::session, {client_functions, catalog_functions, of_the_session});
     static const std::vector<std::string> casts = names_of_array_casts();

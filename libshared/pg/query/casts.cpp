@@ -347,7 +347,8 @@ Value Conversions::convert(Value value, uint32_t type) {
   if (from == oid::text_array && type == oid::hstore) return called("pg_hstore_of_array", value, type);
   if (from == oid::jsonb && type == oid::json) return called("pg_jsonb", value, type);
   if (from == oid::interval && type == oid::time) return called("pg_time_of_day", value, type);
-  // PostgreSQL has none of the next five. Releases have taken them.
+  // PostgreSQL has none of the next six. Releases have taken them.
+  if (from == oid::tid && is_number(type)) return convert(retyped(std::move(value), oid::int8), type);
   if (from == oid::json && (is_number(type) || type == oid::boolean)) return convert(convert(std::move(value), oid::jsonb), type);
   if (is_real(from) && type == oid::money) return convert(convert(std::move(value), oid::numeric), type);
   if (is_number(from) && (is_json(type) || type == oid::interval)) return of_string(to_string(std::move(value), oid::text), type);

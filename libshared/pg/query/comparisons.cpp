@@ -141,9 +141,10 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
     left = as_literal_of(checked(std::move(left)), right.type()), right = as_literal_of(checked(std::move(right)), left.type());
     return;
   }
-  // PostgreSQL compares neither money nor a bit with a number. Releases have.
+  // PostgreSQL compares no money, bit or tid with a number. Releases have.
   for (const auto& [one, other] : {std::pair{&left, &right}, std::pair{&right, &left}}) {
     if (one->type() == oid::money && is_number(other->type())) *one = convert(std::move(*one), oid::numeric);
+    if (one->type() == oid::tid && is_number(other->type())) *one = convert(std::move(*one), oid::int8);
     if (is_one_bit(one->kind) && (is_integer(other->type()) || other->type() == oid::boolean))
       *one = convert(std::move(*one), oid::int4);
   }

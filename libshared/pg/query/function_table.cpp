@@ -337,6 +337,11 @@ constexpr std::string_view scalar_lines[]{
     "md5(bytea) text",
     "sha224 sha256 sha384 sha512(bytea) bytea",
     "digest(text|bytea, text) bytea",
+    "hmac(text, text, text) bytea",
+    "hmac(bytea, bytea, text) bytea",
+    "crypt(text, text) text",
+    "gen_salt(text, int4?) text",
+    "gen_random_bytes(int4) bytea",
     "gen_random_uuid uuid_generate_v1 uuid_generate_v4() uuid",
     // Dates and times.
     "now transaction_timestamp statement_timestamp clock_timestamp() timestamptz",

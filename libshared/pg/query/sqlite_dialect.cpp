@@ -12,7 +12,7 @@ std::optional<Value> hidden_column(const Source& source, std::string_view name) 
   constexpr uint64_t first_oid = 16384;  // as oid_of()
   if (source.alias.empty()) return std::nullopt;
   Value out{.sql = fmt::format("{}.{}", source.alias, name == "ctid" ? "rowid" : sql_name(name)),
-            .kind = {.type = oid::int8, .nullable = source.optional}};
+            .kind = {.type = name == "ctid" ? oid::tid : oid::int8, .nullable = source.optional}};
   // A catalog's row always looks as if this transaction had written it, so tools read it again.
   if (source.table == system_table && name == "xmin")
     return Value{.sql = "(txid_current() % 2147483648)", .kind = {.type = oid::oid}};

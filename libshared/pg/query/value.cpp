@@ -179,7 +179,8 @@ Value as_element(Value value) {
     case oid::bpchar: return with_spaces(std::move(value));
     case oid::jsonb: return value.form == Form::constant ? value : called("pg_jsonb", value, oid::jsonb);
     case oid::bytea: return called("pg_bytes_text", value, oid::text);
-    case oid::money: return called("pg_local", value, oid::text, fmt::format(", {}", oid::money));
+    case oid::tid:
+    case oid::money: return called("pg_local", value, oid::text, fmt::format(", {}", value.type()));
     case oid::date:
     case oid::timestamp:
     case oid::timestamptz:
@@ -194,8 +195,8 @@ Value of_element(std::string sql, const Kind& kind) {
   value.kind.nullable = true, value.kind.table = 0, value.kind.exact = kind.type == oid::numeric;
   if (kind.type == oid::bpchar) value.kind.modifier = -1;
   const uint32_t type = kind.type == oid::oid || kind.type == oid::regtype ? oid::int8 : kind.type;
-  const bool is_read =
-      is_integer(type) || is_real(type) || type == oid::boolean || type == oid::bytea || type == oid::timestamptz;
+  const bool is_read = is_integer(type) || is_real(type) || type == oid::boolean || type == oid::bytea ||
+                       type == oid::timestamptz || type == oid::tid;
   if (is_read) value.sql = fmt::format("pg_{}({})", type_of(type).name, value.sql);
   if (type == oid::date || type == oid::timestamp) value.sql = fmt::format("pg_ranked({})", value.sql);
   if (type == oid::money) value.sql = fmt::format("pg_as({}, 'money')", value.sql);

@@ -18,7 +18,8 @@ bool has_built_in_effect(std::string_view sql) {
 }
 
 bool has_built_in_draw(std::string_view sql) {
-  static constexpr std::array<std::string_view, 4> calls{"random(", "randomblob(", "random_uuid(", "uuid_generate_v"};
+  static constexpr std::array<std::string_view, 6> calls{"gen_salt(",   "gen_random_bytes(", "random(",
+                                                         "randomblob(", "random_uuid(",      "uuid_generate_v"};
   return has_built_in_effect(sql) || std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
 }
 

@@ -123,6 +123,8 @@ constexpr std::array type_table{
     Type{9005, "_ltree", "ltree[]", -1, 'A', oid::ltree},
     Type{oid::lquery, "lquery", "lquery", -1, 'U'},
     Type{9007, "_lquery", "lquery[]", -1, 'A', oid::lquery},
+    Type{oid::tid, "tid", "tid", 6, 'U'},
+    Type{1010, "_tid", "tid[]", -1, 'A', oid::tid},
 };
 
 /// Names in declarations that are not in the table, or mean something else in SQLite.

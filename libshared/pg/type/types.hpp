@@ -26,7 +26,7 @@ constexpr uint32_t unknown = 0, boolean = 16, bytea = 17, character = 18, name =
                    int4range = 3904, numrange = 3906, tsrange = 3908, tstzrange = 3910, daterange = 3912, int8range = 3926,
                    jsonb = 3802, xml = 142, cidr = 650, macaddr = 829, inet = 869, tsvector = 3614, tsquery = 3615,
                    regconfig = 3734, bit = 1560, varbit = 1562, money = 790, point = 600, lseg = 601, path = 602, box = 603,
-                   polygon = 604, line = 628, circle = 718, box_array = 1020;
+                   polygon = 604, line = 628, circle = 718, box_array = 1020, tid = 27;
 // The types of extensions have no fixed numbers there; these are kept free.
 constexpr uint32_t citext = 9001, hstore = 9002, ltree = 9004, lquery = 9006;
 }  // namespace oid

@@ -25,6 +25,7 @@
 #include "pg/type/range.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/search.hpp"
+#include "pg/type/tid.hpp"
 #include "pg/type/written_time.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/tsearch/missing_library.hpp"
@@ -182,6 +183,10 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     case oid::hstore: return written_by(hstore_text, hstore_of(text));
     case oid::ltree: return ltree_of(text);
     case oid::lquery: return written_by(&LabelPattern::text, LabelPattern::of(text));
+    case oid::tid: {
+      if (const auto rowid = rowid_of_tid(trimmed(text))) return *rowid;
+      return invalid(type, text);
+    }
     case oid::money: {
       const auto cents = cents_of(text);
       return cents ? money_of_cents(*cents) : std::unexpected(cents.error());
@@ -230,7 +235,7 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_geometric(type)) return written_by(&Shape::text, Shape::of_bytes(bytes, type));
   const Type& known = type_of(type);
   const bool sized = is_integer(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
-                     type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval;
+                     type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval || type == oid::tid;
   if (sized && bytes.size() != static_cast<size_t>(known.size)) {
     return refuse("22P03", fmt::format("incorrect binary data format: {} bytes of type {}", bytes.size(), known.words));
   }
@@ -239,6 +244,7 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_moment(type) && bits == infinite_bits(type)) return std::string{"infinity"};
   if (is_moment(type) && bits == infinite_bits(type) + 1) return std::string{"-infinity"};
   switch (type) {
+    case oid::tid: return static_cast<int64_t>(bits);
     case oid::money: return money_of_cents(static_cast<int64_t>(bits));
     case oid::hstore: return written_by(hstore_text, hstore_of_bytes(bytes));
     case oid::ltree:
@@ -361,6 +367,8 @@ void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zon
     char digits[24];
     if (type == oid::boolean && (*integer == 0 || *integer == 1)) {
       out += *integer != 0 ? 't' : 'f';
+    } else if (type == oid::tid) {
+      out += tid_text(*integer);
     } else {
       out.append(digits, std::to_chars(digits, digits + sizeof digits, *integer).ptr);
     }
@@ -429,6 +437,7 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
     case oid::inet:
     case oid::cidr: return put(written_by(&Address::bytes, Address::of(text, type == oid::cidr)));
     case oid::macaddr: return put(hardware_address_bytes(text));
+    case oid::tid: return put(as_integer(value).value_or(-1) >> 48 == 0 ? as_integer(value) : std::nullopt);
     case oid::money: return put(cents_in(value));
     case oid::hstore: return put(written_by(hstore_bytes, hstore_of(text_of_value(type, value))));
     case oid::numeric: return put(numeric_bytes(text_of_value(type, value)));

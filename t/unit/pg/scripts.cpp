@@ -69,6 +69,8 @@ TEST_CASE("script: NULLS NOT DISTINCT, xmax, default partitions, names of constr
 TEST_CASE("script: values at the edges of aggregates, LIMIT, numerics, times, arrays and JSON") { run_script("edges"); }
 TEST_CASE("script: infinite numerics") { run_script("infinity"); }
 TEST_CASE("script: records without named columns") { run_script("records"); }
+TEST_CASE("script: passwords, keyed hashes and random bytes") { run_script("crypto"); }
+TEST_CASE("script: ctid") { run_script("ctid"); }
 TEST_CASE("script: ltree") { run_script("ltree"); }
 TEST_CASE("script: money") { run_script("money"); }
 TEST_CASE("script: geometric values") { run_script("shapes"); }
@@ -92,6 +94,19 @@ TEST_CASE("script: numerics in records") { run_script("digits"); }
 TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
 TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }
+
+TEST_CASE("crypt refuses a salt that would hold up the gateway") {
+  Talk talk;
+  for (const std::string kind : {"'bf', 15", "'xdes', 16777215", "'sha512crypt', 1000001"})
+    CHECK(outcome_of(talk, "SELECT crypt('x', gen_salt(" + kind + "))") == "ERROR 54000");
+}
+
+TEST_CASE("every rowid has a ctid that finds its row, and is still a number if asked") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (id bigserial PRIMARY KEY); INSERT INTO t VALUES (-1), (65538), (9223372036854775807)"));
+  CHECK(rows(talk, "SELECT count(*) FROM t WHERE ctid::text::tid = ctid") == "3");
+  CHECK(rows(talk, "SELECT ctid, ctid::bigint FROM t WHERE ctid = 65538") == "(1,2)|65538");
+}
 
 TEST_CASE("a table may have a column of its own row type") {
   Talk talk;
