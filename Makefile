@@ -52,7 +52,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec check proto regional raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs bench
+SHELL_DIRS := wal lmdb net client server sql/parse sql/tsearch sql/row sql/text sql/statistics sql/catalog sql/access sql/write sql/read sql/optimize sql migrate cli gateway hrana shell backup status console sqlite pg/type pg/parse pg/query pg/translate pg/define pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs move bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base
@@ -86,6 +86,7 @@ needs_status := $(needs_backup) status
 needs_console := $(needs_status) hrana console
 needs_sqlite := $(needs_shell) sqlite
 needs_pg     := $(needs_gateway) pg
+needs_move   := $(needs_shell) pg move
 
 UNITS   := $(shell scripts/compile-units $(BUILD) $(UNIT))
 objects  = $(filter $(patsubst %,$(BUILD)/%.%,$(1)),$(UNITS))
@@ -168,6 +169,9 @@ $(BUILD)/tune/done: $(addprefix $(BUILD)/tune/,$(SERVERS)) scripts/tune | all
 
 # The client with which ddb and PostgreSQL are measured alike.
 $(BIN)/ddb-bench: PROGRAM_LIBS += -lpq
+
+$(BIN)/ddb-move: PROGRAM_LIBS += -lpq
+$(BUILD)/unit-move $(BUILD)/fuzz-pgoutput: LIBS += -lpq
 
 # What `ddb-sqlite run` preloads into programs, and what they link as libddb-sqlite. They keep their own allocator.
 LIBRARIES := $(BUILD)/lib/ddb-sqlite.so $(BUILD)/lib/ddb-sqlite-engine.so

@@ -41,5 +41,5 @@ _ddb_script() {
 	[[ $2 == -* ]] && mapfile -t COMPREPLY < <(compgen -W "$options" -- "$2")
 }
 
-complete -o default -F _ddb ddb-oracle ddb-node ddb-route ddb-dump ddb-migrate ddb-bench ddb-split ddb-sqlite ddb-status ddb-console ddb-backup ddb-changes
+complete -o default -F _ddb ddb-oracle ddb-node ddb-route ddb-dump ddb-migrate ddb-move ddb-bench ddb-split ddb-sqlite ddb-status ddb-console ddb-backup ddb-changes
 complete -o dirnames -F _ddb_script ddb-up ddb-down ddb-chaos ddb-slt ddb-keys

@@ -22,13 +22,13 @@ test_expect_success 'it has pages, completions and notices' '
 '
 
 test_expect_success 'its programs load nothing but glibc from the system' '
-	for name in route node oracle bench sqlite; do ldd "$ddb/bin/ddb-$name" || return; done >loaded &&
+	for name in route node oracle bench move sqlite; do ldd "$ddb/bin/ddb-$name" || return; done >loaded &&
 	! grep "=>" loaded | grep -vF "$ddb/" | grep -vE "lib(c|m|dl|rt|pthread|resolv)[.]so" &&
 	ldd "$ddb/lib/ddb/ddb-sqlite-engine.so" >loaded && ! grep "not found" loaded
 '
 
 test_expect_success 'each program answers to its name, also by a symbolic link' '
-	for name in backup bench changes console dump migrate node oracle route split sqlite status; do
+	for name in backup bench changes console dump migrate move node oracle route split sqlite status; do
 		ln -sf "$ddb/bin/ddb-$name" link && ./link --version | grep "^ddb-$name " || return
 	done && cp "$ddb/bin/ddb-dump" "$ddb/bin/renamed" && test_expect_code 64 renamed
 '

@@ -1,0 +1,122 @@
+// ddb-move copy: roles, schema and rows, as a list of steps that is stored in ddb.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "move/copy_rows.hpp"
+#include "move/follower.hpp"
+#include "move/slot.hpp"
+#include "move/turn.hpp"
+
+namespace ddb::move {
+
+namespace {
+
+/// MV6
+void expect_no_obstacle(Move& move) {
+  for (const Finding& finding : read_findings(move.postgres))
+    if (finding.level == "fails") stop(Code::refused, finding.object + ' ' + finding.problem, finding.remedy);
+  expect_no_other_move(move.postgres, move.state.name);
+}
+
+void store_plan(Move& move) {
+  const std::string present =
+      move.ddb.value("SELECT tablename FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema') LIMIT 1");
+  if (!present.empty())
+    stop(Code::refused, "the database in ddb has tables, such as " + present, "copy into one that CREATE DATABASE has just made");
+  expect_no_obstacle(move);
+  const Fingerprint fingerprint = read_fingerprint(move.postgres);
+  std::vector<Step> steps = read_roles_and_settings(move.postgres, move.ddb);
+  std::ranges::move(dump_schema(move.job), std::back_inserter(steps));
+  move.tables = read_tables(move.postgres);
+  if (fingerprint != read_fingerprint(move.postgres)) stop(Code::try_again, "the schema has changed while it was read");
+  std::string lines;
+  for (size_t i = 0; i < steps.size(); ++i)
+    lines += copy_line({std::to_string(i + 1), std::to_string(static_cast<int>(steps[i].stage)), "f", steps[i].sql});
+
+  move.state = {new_name(), Phase::copying};
+  move.ddb.run("BEGIN");
+  create_state(move.ddb, move.state);
+  move.ddb.run(
+      "CREATE TABLE ddb_move.step (id bigint PRIMARY KEY, stage int, begun boolean, statement text);"
+      "CREATE TABLE ddb_move.copied (name text PRIMARY KEY, position bigint, loaded bigint, complete boolean);"
+      "CREATE TABLE ddb_move.definition (name text PRIMARY KEY, hash text)");
+  move.ddb.copy_in("COPY ddb_move.step FROM STDIN", lines);
+  write_fingerprint(move.ddb, fingerprint);
+  move.ddb.run("COMMIT");
+}
+
+/// What a definition gets when it runs a second time.
+bool says_exists(const Error& error) {
+  static constexpr std::array states{"42P06", "42P07", "42P16", "42710", "42723", "42809", "55000"};
+  return std::ranges::count(states, error.detail) > 0 || error.message.ends_with("more than one primary key");  // has no SQLSTATE
+}
+
+/// Not every definition can share a transaction with the removal of its step, so one that was interrupted may have taken effect.
+void run_steps(const Job& job, Stage stage) {
+  Connection ddb{job.ddb};
+  prepare_for_steps(ddb);
+  ddb.run("SELECT pg_advisory_lock(hashtext('ddb_move.step'))");  // the statement of a killed copy may still be running
+  for (const auto& step : ddb.query(
+           fmt::format("SELECT id, begun, statement FROM ddb_move.step WHERE stage = {} ORDER BY id", static_cast<int>(stage)))) {
+    const std::string &id = step[0], &sql = step[2];
+    ddb.run("UPDATE ddb_move.step SET begun = true WHERE id = " + id);
+    try {
+      ddb.run(sql);
+    } catch (const Failure& failure) {
+      if (failure.is_transient()) throw;
+      const std::string trouble = headline(sql) + ": " + failure.error.message;
+      if (stage == Stage::settings) {
+        job.note("left out " + trouble);
+      } else if (step[1] != "t" || !says_exists(failure.error)) {
+        ddb.run("UPDATE ddb_move.step SET begun = false WHERE id = " + id);
+        stop(Code::failed, trouble,
+             "change or delete row " + id + " of ddb_move.step and copy again, or give up by ddb-move clean");
+      }
+    }
+    ddb.run("DELETE FROM ddb_move.step WHERE id = " + id);
+  }
+}
+
+void continue_copy(Move& move, cli::Output& out) {
+  const Job& job = move.job;
+  expect_same_schema(stored_fingerprint(move.ddb), read_fingerprint(move.postgres), true);
+  job.note("creating roles and tables");
+  run_steps(job, Stage::tables);
+  job.note("copying rows, once PostgreSQL's open transactions have ended");
+  if (move.state.position == 0) {
+    expect_no_obstacle(move);
+    move.state.position = create_slot(move.postgres, move.state.name, move.tables);
+    write_state(move.ddb, move.state);
+  }
+  expect_slot(move.postgres, move.state.name, move.state.position);
+  copy_rows(move, out);
+  job.note("creating indexes and constraints");
+  run_steps(job, Stage::indexes);
+  Follower{move}.run_until(to_number(move.ddb.value("SELECT coalesce(max(position), 0) FROM ddb_move.copied")));  // MV2
+  run_steps(job, Stage::references);
+  run_steps(job, Stage::settings);
+  move.enter(Phase::following);
+}
+
+}  // namespace
+
+void copy(const Job& job, cli::Output& out) {
+  if (job.from_ddb) stop(Code::usage, "FROM is ddb", "name PostgreSQL first");
+  Connection{job.postgres, "replication", "database"}.run("IDENTIFY_SYSTEM");  // a missing right is not worth waiting for
+  const auto watch = watch_slot(job.postgres, job.slot_warning_mb, job.note);
+  out.columns({"table", "rows"});
+  retry(job.timeout, job.note, [&] {
+    const Turn turn{job.postgres, true, job.note};
+    Move move{job};
+    move.expect_phase({Phase::none, Phase::copying, Phase::following});
+    if (move.state.phase == Phase::none) store_plan(move);
+    if (move.state.phase == Phase::copying) continue_copy(move, out);
+    expect_slot(move.postgres, move.state.name, move.state.position);
+  });
+  out.end();
+  job.note("the copy is complete; PostgreSQL keeps its WAL until ddb-move follow has applied it");
+}
+
+}  // namespace ddb::move

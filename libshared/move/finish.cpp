@@ -1,0 +1,143 @@
+// ddb-move finish and clean: the two ends of a move.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+
+#include "move/follower.hpp"
+#include "move/slot.hpp"
+#include "move/turn.hpp"
+
+namespace ddb::move {
+
+namespace {
+
+/// Sequences are in no stream, and the largest value of a column may be below one that was handed out.
+void copy_sequences(Move& move) {
+  for (const std::string& name : read_sequences(move.postgres)) {
+    const auto state = move.source().query("SELECT last_value, is_called FROM " + name).at(0);
+    move.target().run(fmt::format("SELECT pg_catalog.setval({}, {}, {})", quote_text(name), state[0], state[1] == "t"));
+  }
+}
+
+/// In ddb, an insert into a table without a key locks nothing, so every transaction that has lasted the quiet time counts.
+bool has_open_writer(Move& move) {
+  constexpr const char* in_ddb = R"(
+    SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND application_name <> 'ddb-move'
+      AND (pid IN (SELECT pid FROM ddb_row_locks) OR xact_start < now() - interval '{} microseconds'))";
+  if (move.flows_back()) return move.ddb.run(fmt::format(in_ddb, move.job.quiet.count())) > 0;
+  return move.postgres.run(R"(
+    SELECT FROM pg_locks JOIN pg_database d ON d.oid = database JOIN pg_class c ON c.oid = relation
+    WHERE datname = current_database() AND relkind = 'r' AND relpersistence = 'p' AND relnamespace <> 'pg_catalog'::regnamespace
+      AND mode IN ('RowExclusiveLock', 'AccessExclusiveLock'))") > 0;
+}
+
+/// Applies the last changes. Throws if the source is still written, since what came later would be lost.
+void drain(Move& move) {
+  const Position last = move.mark();
+  const auto quiet_until = Clock::now() + move.job.quiet;
+  Follower follower{move};
+  follower.run_until(last);
+  const uint64_t applied = follower.transactions();
+  copy_sequences(move);
+  std::this_thread::sleep_until(quiet_until);
+  const bool writing = has_open_writer(move);
+  follower.run_until(move.mark());
+  if (writing || follower.transactions() > applied)
+    stop(Code::busy, fmt::format("the application still writes to {}", move.flows_back() ? "ddb" : "PostgreSQL"),
+         "stop its writers, end their transactions, and finish again");
+  follower.check_schema();
+}
+
+/// Throws unless the way back will work. Returns the absolute path of its cursor.
+std::string check_way_back(Move& move) {
+  const auto cursor = std::filesystem::absolute(move.job.back);
+  if (::access(cursor.c_str(), F_OK) == 0) stop(Code::cannot_create, move.job.back + " exists", "name a new file for the cursor");
+  if (::access((cursor.parent_path() / "").c_str(), W_OK) != 0)
+    stop(Code::cannot_create, fmt::format("cannot create {}: {}", move.job.back, std::strerror(errno)));
+  move.postgres.run("SET session_replication_role = replica; RESET session_replication_role");
+  try {
+    move.feed();
+  } catch (const Failure& failure) {  // no retry, since the writers are waiting
+    stop(Code::refused, "the way back cannot read ddb's changes: " + failure.error.message, failure.error.hint);
+  }
+  return cursor;
+}
+
+void open_way_back(Move& move, const std::string& cursor) {
+  const Position start = begin_ddb_snapshot(move.ddb);
+  move.ddb.run("COMMIT");
+  move.ddb.run("UPDATE ddb_move.state SET cursor = " + quote_text(cursor));
+  move.postgres.run("BEGIN");
+  drop_state(move.postgres);
+  create_state(move.postgres, {move.state.name, Phase::back, start});
+  move.postgres.run("COMMIT");
+}
+
+/// The hold ends by itself after a day, so it must not keep a move from ending.
+void release_cursor(Move& move) {
+  if (::access(move.state.cursor.c_str(), F_OK) != 0) return;
+  try {
+    move.feed().release(move.state.cursor);
+  } catch (const Failure& failure) {
+    move.job.note(
+        fmt::format("{} is left, and ddb may keep old versions for a day: {}", move.state.cursor, failure.error.message));
+  }
+}
+
+void finish_in_ddb(Move& move) {
+  const bool back = !move.job.back.empty();
+  move.expect_phase({Phase::following, back ? Phase::back : Phase::finished});
+  if (move.state.phase == Phase::following) {
+    const std::string cursor = back ? check_way_back(move) : "";
+    drain(move);
+    if (back) open_way_back(move, cursor);
+    move.enter(back ? Phase::back : Phase::finished);
+  }
+  drop_slots(move.postgres, move.state.name);
+  if (back) Follower{move}.run_until(move.mark());  // creates the cursor, from which on ddb keeps its changes
+}
+
+void finish_in_postgres(Move& move) {
+  move.expect_phase({Phase::back, Phase::returned});
+  if (move.flows_back()) {
+    drain(move);
+    move.enter(Phase::returned);
+  }
+  drop_slots(move.postgres, move.state.name);
+  if (read_state(move.postgres).name == move.state.name) drop_state(move.postgres);
+  release_cursor(move);
+}
+
+}  // namespace
+
+void finish(const Job& job, cli::Output&) {
+  if (job.from_ddb && !job.back.empty()) stop(Code::usage, "--back is for the move into ddb", "leave it out");
+  retry(job.timeout, job.note, [&] {
+    const Turn turn{job.postgres, true, job.note};
+    Move move{job};
+    if (job.from_ddb) finish_in_postgres(move);
+    else finish_in_ddb(move);
+  });
+  job.note(fmt::format("finished: start the application on {}{}", job.from_ddb ? "PostgreSQL" : "ddb",
+                       job.back.empty() ? "" : ", and ddb-move follow with ddb as FROM"));
+}
+
+void clean(const Job& job, cli::Output& out) {
+  out.columns({"side", "removed"});
+  retry(job.timeout, job.note, [&] {
+    const Turn turn{job.postgres, true, job.note};
+    Connection postgres{job.postgres};
+    for (const std::string& object : drop_slots(postgres, "")) out.row("PostgreSQL", object);
+    if (drop_state(postgres)) out.row("PostgreSQL", "schema ddb_move");
+    if (job.ddb.empty()) return;
+    Move move{job};
+    release_cursor(move);
+    move.ddb.run("DROP DATABASE IF EXISTS " + scratch_database(postgres));
+    if (drop_state(move.ddb)) out.row("ddb", "schema ddb_move");
+  });
+}
+
+}  // namespace ddb::move

@@ -1,0 +1,141 @@
+#include "move/follower.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/overloaded.hpp"
+#include "move/slot.hpp"
+
+namespace ddb::move {
+
+using namespace std::chrono_literals;
+
+Follower::Follower(Move& move)
+    : move_{move},
+      target_{move.flows_back() ? move.job.postgres : move.job.ddb},
+      state_{read_state(target_)},
+      schema_{stored_fingerprint(move.ddb)},
+      batch_{move.flows_back() ? "tableoid, ctid" : "_rowid_"},
+      reached_{state_.position} {
+  if (state_.name != move.state.name) stop(Code::refused, "this database of PostgreSQL has no way back from that of ddb");
+  if (!move.flows_back()) expect_slot(move.postgres, state_.name, state_.position);
+  check_schema();
+  target_.run("SET session_replication_role = replica");
+  if (move.flows_back()) {
+    std::vector<std::string> ignored = read_derived_tables(move.postgres);
+    ignored.insert(ignored.end(), {"ddb_move.state", "ddb_move.definition"});
+    source_ = move.feed().stream(move.state.cursor, state_.position, {move.tables, ignored});
+  } else {
+    for (const auto& row : target_.query("SELECT name, position FROM ddb_move.copied")) copied_at_[row[0]] = to_number(row[1]);
+    source_ = stream_slot(move.job.postgres, state_.name, state_.position, move.tables);
+  }
+}
+
+void Follower::run_until(Position end) {
+  while (position() < end) step(end);
+}
+
+void Follower::step(Position end) {
+  const auto due = Clock::now() + 100ms;
+  while (current_counts_ || (reached_ < end && !flushed_ && Clock::now() < due)) take(source_->next());
+  // A position without changes is stored too, or the slot would keep the WAL of other databases.
+  if (oldest_ || (reached_ > position() && (reached_ >= end || Clock::now() >= committed_ + 1s))) commit();
+}
+
+/// Other definitions can only be accepted once the copy is complete.
+void Follower::check_schema() { expect_same_schema(schema_, read_fingerprint(move_.postgres), state_.phase == Phase::copying); }
+
+void Follower::take(Event event) {
+  std::visit(Overloaded{[](std::monostate) {},
+                        [&](const Begin& transaction) {
+                          current_ = transaction;
+                          reached_ = std::max(reached_, transaction.commit);
+                        },
+                        [&](Change& change) {
+                          if (!wants(*change.table)) return;
+                          if (!change.unchanged.empty()) complete(change);
+                          batch_.add(std::move(change));
+                          if (batch_.full()) flush();
+                        },
+                        [&](const Truncate& truncate) {
+                          for (const auto& [table, name] : truncate.relations) {
+                            if (!wants(*table)) continue;
+                            flush();
+                            target_.run("DELETE FROM " + name);  // TRUNCATE minds foreign keys even in a replica
+                          }
+                        },
+                        [&](const Reached& reached) {
+                          if (std::exchange(current_counts_, false)) ++transactions_;
+                          reached_ = std::max(reached_, reached.position);
+                        }},
+             event);
+}
+
+/// Whether the target lacks the current transaction's changes of the table; if so, that transaction counts.
+bool Follower::wants(const Table& table) {
+  if (current_.commit < std::max(position(), copied_at_[table.name])) return false;
+  current_counts_ = true;
+  if (!oldest_) oldest_ = current_.time;
+  return true;
+}
+
+/// PostgreSQL leaves out large values that an update has not changed. They are never NULL.
+void Follower::complete(Change& change) {
+  const Table& table = *change.table;
+  const std::vector<size_t> unchanged = std::exchange(change.unchanged, {});
+  if (const Row* const old = batch_.find(table, *change.identity)) {
+    for (const size_t at : unchanged) (*change.row)[at] = (*old)[at];
+    return;
+  }
+  begin();
+  const std::string where = condition(table, *change.identity);
+  Answer old = target_.query(fmt::format("SELECT {} FROM {} WHERE {}", table.column_list(), table.name, where));
+  if (old.size() != 1) diverged(table, "no row has " + shortened(where));
+  for (const size_t at : unchanged) (*change.row)[at] = std::move(old[0][at]);
+}
+
+void Follower::begin() {
+  if (std::exchange(begun_, true)) return;
+  const std::string stored =
+      target_.value("BEGIN ISOLATION LEVEL REPEATABLE READ; SET CONSTRAINTS ALL DEFERRED;" +
+                    fmt::format("SELECT position FROM ddb_move.state WHERE name = {} AND phase = '{}' FOR UPDATE",
+                                quote_text(state_.name), name_of(state_.phase)));
+  if (stored != std::to_string(position())) stop(Code::try_again, "another run has applied changes meanwhile");
+}
+
+void Follower::flush() {
+  begin();
+  flushed_ = true;
+  for (const Statement& statement : batch_.take()) {
+    uint64_t rows = 0;
+    try {
+      rows = statement.input.empty() ? target_.run(statement.sql) : target_.copy_in(statement.sql, statement.input);
+    } catch (const Failure& failure) {
+      if (failure.is_transient()) throw;
+      diverged(*statement.table, failure.error.message);
+    }
+    if (rows != statement.rows)
+      diverged(*statement.table, fmt::format("found {} of {} rows for {}", rows, statement.rows, shortened(statement.sql)));
+  }
+}
+
+void Follower::commit() {
+  flush();
+  state_.position = reached_;
+  write_state(target_, state_);
+  target_.run("COMMIT");
+  source_->acknowledge(reached_);
+  begun_ = flushed_ = false;
+  committed_ = Clock::now();
+  const auto now = std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch());
+  lag_ = std::max(now - std::exchange(oldest_, std::nullopt).value_or(now), lag_);
+}
+
+void Follower::diverged(const Table& table, const std::string& how) {
+  check_schema();  // the likelier cause
+  stop(Code::failed, fmt::format("cannot apply the changes of table {}: {}", table.name, how),
+       "if another client has changed it at the target, undo that; otherwise run ddb-move clean");
+}
+
+}  // namespace ddb::move

@@ -1,0 +1,44 @@
+// One attempt of a command: its connections, and what it has found there.
+#pragma once
+
+#include "move/commands.hpp"
+#include "move/feed.hpp"
+#include "move/state.hpp"
+
+namespace ddb::move {
+
+/// Take the Turn first, or the state may be stale. Calls throw a Failure.
+struct Move {
+  explicit Move(const Job& the_job);
+
+  /// True while changes flow from ddb to PostgreSQL.
+  bool flows_back() const { return state.phase == Phase::back; }
+  Connection& source() { return flows_back() ? ddb : postgres; }
+  Connection& target() { return flows_back() ? postgres : ddb; }
+
+  /// Throws refused unless the move is in one of these phases, and says what to run instead.
+  void expect_phase(std::initializer_list<Phase> phases) const;
+  /// Stores the next phase.
+  void enter(Phase phase);
+  /// A position above all that the source has committed, which its events will reach without further writes.
+  Position mark();
+  Feed feed();
+
+  const Job& job;
+  Connection postgres;  // with an empty search_path
+  Connection ddb;
+  State state;  // as ddb has it
+  std::vector<Table> tables;
+};
+
+/// Begins a read-only transaction in ddb, and returns the position of its snapshot.
+Position begin_ddb_snapshot(Connection& ddb);
+
+/// The name of the database in ddb in which check tries this one of PostgreSQL.
+std::string scratch_database(Connection& postgres);
+/// Runs pg_dump for the job's schema.
+std::vector<Step> dump_schema(const Job& job);
+/// Gives a session the settings for which pg_dump has written its statements.
+void prepare_for_steps(Connection& ddb);
+
+}  // namespace ddb::move

@@ -1,0 +1,30 @@
+// The output of pg_dump as the statements of a move, in the order in which they run.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ddb::move {
+
+/// Stored in ddb_move.step: never renumber.
+enum class Stage {
+  tables = 1,      // before the rows; with primary keys and references to them, which would rewrite or check a full table
+  indexes = 2,     // after the rows
+  references = 3,  // when all tables are at one position (MV2)
+  settings = 4,    // last; one that ddb refuses is left out
+};
+
+struct Step {
+  Stage stage = Stage::tables;
+  std::string sql{};
+  bool names_roles = false;
+};
+
+/// The arguments are the sections of a plain dump. Its session settings are left out. No I/O.
+std::vector<Step> steps_of_dump(std::string pre_data, std::string post_data);
+
+/// The start of a statement on one line, without comments or a password.
+std::string headline(std::string_view sql);
+
+}  // namespace ddb::move
