@@ -37,13 +37,6 @@ test_expect_success 'a dropped one does not exist: nobody gets another for it' '
 	ask postgres "CREATE DATABASE test_shop" && test "$(ask test_shop "SELECT count(*) FROM pg_class WHERE relname = '\''item'\''")" = 0
 '
 
-test_expect_success 'a locale that sorts otherwise than by bytes is refused' '
-	for locale in "LOCALE \"en_US.UTF-8\"" "LOCALE C LC_COLLATE sv_SE" "LOCALE C LOCALE_PROVIDER icu ICU_LOCALE de"; do
-		test_expect_code 1 ask postgres "CREATE DATABASE sorted $locale" 2>err && grep "sorts by the locale" err || return
-	done &&
-	ask postgres "CREATE DATABASE sorted LOCALE en_US LC_COLLATE \"C.UTF-8\"" && ask postgres "DROP DATABASE sorted"
-'
-
 test_expect_success 'what rows are reached by is neither created anew nor dropped' '
 	test_expect_code 1 ask postgres "CREATE DATABASE shop" 2>err && grep "database \"shop\" already exists" err &&
 	test_expect_code 1 ask postgres "DROP DATABASE shop" 2>err && grep "main database" err &&

@@ -1,7 +1,5 @@
 // Databases, schemas, extensions, roles and rights.
 
-#include <map>
-
 #include "pg/define/command_readers.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/type/extensions.hpp"
@@ -21,21 +19,7 @@ void name_relation(const Node& relation, const Reading& reading, sql::Edits& edi
     edits.replace(relation.offset(), source_of(reading).behind_name(relation.offset()), sql::quote_name(stored));
 }
 
-/// Texts sort by their bytes unless a column or an expression has a collation, so a database cannot have the order of a language.
-void expect_byte_order(const Node& options) {
-  std::map<std::string_view, std::string> said;
-  for (const Node& option : options) said[option_name(option)] = option["arg"].text();
-  const std::string provider = sql::to_lower(said["locale_provider"]);
-  const std::string& own = said[provider == "icu" || said.contains("icu_locale") ? "icu_locale" : "lc_collate"];
-  const std::string& locale = own.empty() ? said["locale"] : own;
-  const std::string language = sql::to_lower(locale.substr(0, locale.find('.')));
-  if (provider != "builtin" && !language.empty() && language != "c" && language != "posix")
-    unsupported("a database that sorts by the locale \"" + locale + '"',
-                "leave the locale out, and give columns a collation such as COLLATE \"en-x-icu\"");
-}
-
 Command create_database(const Node& node, const Reading&) {
-  expect_byte_order(node["options"]);
   DatabaseCommand out{.name = text_of(node, "dbname"), .creates = true};
   for (const Node& option : node["options"]) {
     const std::string_view name = option_name(option);
