@@ -22,7 +22,7 @@ test_expect_success 'it has pages, completions and notices' '
 '
 
 test_expect_success 'its programs load nothing but glibc from the system' '
-	for name in route node oracle bench sqlite backup; move sqlite; do ldd "$ddb/bin/ddb-$name" || return; done >loaded &&
+	for name in route node oracle bench move sqlite backup; do ldd "$ddb/bin/ddb-$name" || return; done >loaded &&
 	! grep "=>" loaded | grep -vF "$ddb/" | grep -vE "lib(c|m|dl|rt|pthread|resolv)[.]so" &&
 	ldd "$ddb/lib/ddb/ddb-sqlite-engine.so" >loaded && ! grep "not found" loaded
 '
