@@ -19,7 +19,6 @@ ClusterClient::ClusterClient(net::Loop& loop, const ClusterOptions& options)
                .warning = options.warning}},
       ranges_{oracle_},
       router_{ranges_, loop, identity_, {.attempt_timeout = options.attempt_timeout, .figures = &figures_, .locality = options.locality}},
-      readers_{oracle_},
-      locks_{loop} {}
+      readers_{oracle_} {}
 
 }  // namespace ddb::client

@@ -35,12 +35,12 @@ class ClusterClient {
   ClusterOptions options_;
   Figures figures_;
   txn::ReadCache read_cache_;
+  LockWatch locks_{loop_};  // outlives the requests below, which may be the last owners of watched transactions
   net::Identity identity_;  // its cluster is learnt from the oracle
   OracleClient oracle_;
   RangeCache ranges_;
   Router router_;
   Readers readers_;
-  LockWatch locks_;
 };
 
 }  // namespace ddb::client
