@@ -91,6 +91,9 @@ Result<void> HttpReader::Impl::read_head() {
 }
 
 Result<void> HttpReader::Impl::read_body() {
+  // Beast fails an assertion if the shortest chunked body arrives in parts.
+  constexpr std::string_view no_chunks = "0\r\n\r\n";
+  if (parser->chunked() && parser->get().body().empty() && input.starts_with('0') && input.size() < no_chunks.size()) return {};
   boost::system::error_code error;
   size_t used = 0;
   while (!error && !parser->is_done() && used < input.size())

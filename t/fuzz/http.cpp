@@ -38,5 +38,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 std::vector<Bytes> fuzz::seeds() {
   return {"GET /metrics?x=1 HTTP/1.1\r\nHost: a\r\n\r\n", "HEAD /readyz HTTP/1.0\n\n",
           "POST /v2/pipeline HTTP/1.1\r\nContent-Length: 2\r\nExpect: 100-continue\r\n\r\n{}GET /v2 HTTP/1.1\r\n\r\n",
+          "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
           "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n1;x=y\r\nc\r\n0\r\n\r\n"};
 }
