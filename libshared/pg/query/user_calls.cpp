@@ -520,7 +520,11 @@ std::optional<Writer::Choice> Writer::choose(const Node& node, Scope& scope, boo
   }
   const auto builtin = names.size() == 1 && !procedure ? signatures_of(names.back().text()) : std::span<const Signature>{};
   const auto is_exact = [&](const Signature& one) { return std::ranges::equal(one.takes, given, {}, {}, &Value::type); };
-  if (!builtin.empty() && (best == nullptr || best_fit < -1 || std::ranges::any_of(builtin, is_exact))) return std::nullopt;
+  // Earlier releases lack these, so a function of such a name that a user has defined must go on being called.
+  static constexpr std::array<std::string_view, 4> of_pgcrypto{"crypt", "gen_random_bytes", "gen_salt", "hmac"};
+  const bool builtin_fits_better =
+      std::ranges::count(of_pgcrypto, names.back().text()) == 0 && (best_fit < -1 || std::ranges::any_of(builtin, is_exact));
+  if (!builtin.empty() && (best == nullptr || builtin_fits_better)) return std::nullopt;
   const std::string called = fmt::format("{}({})", candidates.front().name, types);
   if (best == nullptr)
     stop("42883", fmt::format("{} {} does not exist", procedure ? "procedure" : "function", called), node.offset());
