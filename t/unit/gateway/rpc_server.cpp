@@ -92,7 +92,8 @@ struct Client {
 
   void read() {
     unpacker.reserve_buffer(1 << 16);
-    socket.async_read_some(boost::asio::buffer(unpacker.buffer(), 1 << 16), [this](const boost::system::error_code& error, size_t size) {
+    socket.async_read_some(boost::asio::buffer(unpacker.buffer(), 1 << 16), [this, alive = std::weak_ptr{lifetime}](const boost::system::error_code& error, size_t size) {
+      if (alive.expired()) return;
       if (error) {
         closed = true;
         return;
@@ -124,6 +125,7 @@ struct Client {
   msgpack::unpacker unpacker;
   std::vector<std::string> replies;
   bool closed = false;
+  std::shared_ptr<bool> lifetime = std::make_shared<bool>();  // the server's loop outlives a client
 };
 
 bool has(const std::string& reply, std::string_view part) { return reply.find(part) != std::string::npos; }
