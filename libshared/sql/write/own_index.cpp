@@ -13,14 +13,14 @@ namespace ddb::sql {
 namespace {
 
 constexpr size_t batch_bytes = 1 << 20;
-constexpr uint32_t page_rows = 4096;
+constexpr uint32_t own_page_rows = 4096;
 
 std::unexpected<Error> exists(BytesView key) { return fail(Code::exists, "the key exists", {}, Bytes{key}); }
 
 Result<void> read_rows(Transaction& txn, const Table& table, const Bytes& select, const auto& take) {
   for (std::optional<env::KeySpan> rest = span_of_prefix(row_prefix(table)); rest;) {
     auto page =
-        txn.reader().scan({.span = *std::move(rest), .reverse = false, .rows_max = page_rows, .ahead = 1, .select = select});
+        txn.reader().scan({.span = *std::move(rest), .reverse = false, .rows_max = own_page_rows, .ahead = 1, .select = select});
     if (!page) return std::unexpected(page.error());
     if (auto taken = take(page->rows); !taken) return taken;
     rest = std::move(page->rest);
