@@ -1,5 +1,7 @@
 // Statements whose writes, rows and keys spill after a few rows do what they do in memory.
-#include "../database.hpp"
+#include <doctest/doctest.h>
+
+#include "unit/sql/database.hpp"
 
 using namespace ddb;
 using namespace ddb::test;
