@@ -57,7 +57,7 @@ test_set_up 'a cluster of the release before runs' '
 
 test_expect_success 'LS10: before the upgrade, new programs write a tree that old ones open' '
 	insert 1 4000 && test_within 60 is_tree node-1 && test_within 60 is_tree node-2 && test_within 60 is_tree node-3 &&
-	cluster_kill node-3 TERM && DDB_TEST_LEVEL=7 ddb-up -A "$cluster" && cluster_kill node-3 TERM && DDB_TEST_RUNS=auto ddb-up -A "$cluster"
+	cluster_kill node-3 TERM && DDB_TEST_LEVEL=7 ddb-up -A "$cluster" && cluster_kill node-3 TERM && DDB_TEST_RUNS=0 ddb-up -A "$cluster"
 '
 
 test_expect_success 'LS11: after it, stores convert in the background, but for the one that is small for its memory' '
@@ -92,7 +92,7 @@ test_expect_consistent 'the stopped stores are sound, and agree' '
 '
 
 test_expect_success 'LS10: the earlier release refuses a store with runs' '
-	sql "CREATE TABLE t (a); INSERT INTO t VALUES (1)" --data one && test "$(DDB_TEST_RUNS=auto ddb-route --data one --no-header -c "SELECT a FROM t")" = 1 &&
+	sql "CREATE TABLE t (a); INSERT INTO t VALUES (1)" --data one && test "$(DDB_TEST_RUNS=0 ddb-route --data one --no-header -c "SELECT a FROM t")" = 1 &&
 	! DDB_TEST_LEVEL=7 ddb-route --data one -c "SELECT 1" 2>err && grep "what this program does not know" err
 '
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <string_view>
 
 #include "lmdb/page_format.hpp"
 
@@ -20,20 +19,13 @@ long forced_piece_pages() {
   return said == nullptr ? 0 : std::clamp(std::strtol(said, nullptr, 10), 0L, usual_piece_pages);
 }
 
-/// The size of the state from which runs begin.
-uint64_t runs_from_bytes(size_t memory_bytes) {
-  if (forced_piece_pages() > 0) return 0;
-  const char* const said = std::getenv("DDB_TEST_RUNS");
-  return said != nullptr && std::string_view{said} == "auto" ? memory_bytes : UINT64_MAX;
-}
-
 }  // namespace
 
 bool has_small_runs() { return forced_piece_pages() % usual_piece_pages != 0; }
 
 lmdb::RunOptions run_options(size_t memory_bytes) {
   constexpr size_t cache_bytes_max = size_t{4} << 30;  // the kernel's cache holds the same blocks in less space
-  lmdb::RunOptions options{.from_bytes = runs_from_bytes(memory_bytes),
+  lmdb::RunOptions options{.from_bytes = forced_piece_pages() > 0 ? 0 : memory_bytes,
                            .cache_bytes = std::min(memory_bytes / 8, cache_bytes_max)};
   if (!has_small_runs()) return options;
   const auto piece = static_cast<uint32_t>(forced_piece_pages() * ::sysconf(_SC_PAGESIZE) - lmdb::page_header_bytes);

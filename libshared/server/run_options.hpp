@@ -7,8 +7,7 @@
 
 namespace ddb::server {
 
-/// For a store that may use `memory_bytes`. Runs begin only by $DDB_TEST_RUNS (runs/README.md): a number begins them at once,
-/// with pieces of that many pages, and "auto" when the state outgrows that memory.
+/// For a store that may use `memory_bytes`. In tests, $DDB_TEST_RUNS makes runs begin at once, with pieces of that many pages.
 lmdb::RunOptions run_options(size_t memory_bytes);
 
 /// True if $DDB_TEST_RUNS asks for small runs. A short test sees these only if flushes are frequent.
