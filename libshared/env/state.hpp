@@ -43,6 +43,13 @@ struct TableSpan {
   static constexpr auto fields() { return FieldList<&TableSpan::table, &TableSpan::start, &TableSpan::end>{}; }
 };
 
+/// The beginning of a span of table `data`, with estimates of what it holds.
+struct Extent {
+  Bytes end{};  // above the span's start; the span's own end if this is all of it
+  uint64_t rows = 0;
+  uint64_t bytes = 0;  // of keys and values
+};
+
 /// Writes that become visible together, in order. It copies keys and values into a few blocks: a load would otherwise spend a seventh of its
 /// time in the allocator.
 class WriteBatch {
@@ -53,6 +60,8 @@ class WriteBatch {
 
   void put(Table table, BytesView key, BytesView value) { ops_.push_back({table, keep(key), keep(value)}); }
   void erase(Table table, BytesView key) { ops_.push_back({table, keep(key), std::nullopt}); }
+  /// Erases all that the state has in the span, before any of ops(). Only if State::erases_spans() of its table.
+  void erase_span(TableSpan span) { erased_spans_.push_back(std::move(span)); }
   /// Of another batch.
   void append(const std::vector<StateOp>& ops) {
     for (const StateOp& op : ops) op.value ? put(op.table, op.key, *op.value) : erase(op.table, op.key);
@@ -60,6 +69,7 @@ class WriteBatch {
   /// So many more are about to come.
   void expect(size_t ops) { ops_.reserve(ops_.size() + ops); }
   const std::vector<StateOp>& ops() const { return ops_; }
+  const std::vector<TableSpan>& erased_spans() const { return erased_spans_; }
 
  private:
   static constexpr size_t block_bytes_min = 512;
@@ -78,6 +88,7 @@ class WriteBatch {
   }
 
   std::vector<StateOp> ops_;
+  std::vector<TableSpan> erased_spans_;
   std::vector<Bytes> blocks_;  // none grows beyond its capacity, so its bytes never move
 };
 
@@ -114,6 +125,10 @@ class State {
   /// erased since the last flush has to be passed one by one, up to the next key that is there.
   virtual std::unique_ptr<Cursor> cursor(Table table, BytesView end = {}) = 0;
   virtual void apply(const WriteBatch& batch) = 0;
+  /// Whether it takes WriteBatch::erase_span(), whose cost does not grow with the stored rows. Replicas may differ in this.
+  virtual bool erases_spans(Table) const { return false; }
+  /// Measures the first few megabytes of [start, end) of table `data`. nullopt: it would have to read the rows.
+  virtual std::optional<Extent> first_extent(BytesView /*start*/, BytesView /*end*/) { return std::nullopt; }
 
   /// Null: all reads wait for the disk.
   Fetcher* fetcher() const { return fetcher_; }

@@ -151,6 +151,10 @@ class DiskEngine final : public Engine, private env::State {
     return runs_of(table) != nullptr ? run_state_->cursor(memtables(), end) : view().cursor(table, end);
   }
   void apply(const env::WriteBatch& batch) override;
+  bool erases_spans(env::Table table) const override { return runs_of(table) != nullptr; }
+  std::optional<env::Extent> first_extent(BytesView start, BytesView end) override {
+    return run_state_ ? run_state_->first_extent(memtables(), {Bytes{start}, Bytes{end}}, options_.runs.sizes.run / 2) : std::nullopt;
+  }
 
   View view() { return {*reader_, current_.get(), flushing_.get()}; }
   std::array<const Memtable*, 2> memtables() const { return {current_.get(), flushing_.get()}; }
@@ -284,6 +288,10 @@ bool DiskEngine::needs_deletion(env::Table table, BytesView key) {
 
 void DiskEngine::apply(const env::WriteBatch& batch) {
   follow();  // views and cursors end here by contract
+  for (const env::TableSpan& span : batch.erased_spans()) {
+    DDB_ASSERT(erases_spans(span.table));
+    current_->erase_span({span.start, span.end});
+  }
   for (const auto& op : batch.ops()) {
     // Most locks come and go within a memtable. Their deletions would fill it.
     const bool forgotten = !op.value && current_->holds(op.table, op.key) && !needs_deletion(op.table, op.key);
@@ -303,7 +311,7 @@ std::shared_ptr<Flush> DiskEngine::cut(FlushPoint point) {
   if ((allows_runs_ || !DDB_KEEPS("LS10")) && (has_outgrown_tree_ || options_.runs.from_bytes == 0)) uses_runs_ = true;
   const FlushJob::Slice slice{options_.slice_ops, options_.slice_pages};
   std::shared_ptr<Flush> job;
-  if (uses_runs_ && !flushing_->table(env::Table::data).empty())
+  if (uses_runs_ && (!flushing_->table(env::Table::data).empty() || !flushing_->erased_spans().empty()))
     job = std::make_shared<RunFlush>(*context_, run_store_, merger_, flushing_, std::move(point), slice, is_short_of_space_);
   else
     job = std::make_shared<FlushJob>(*context_, flushing_, std::move(point), slice);
@@ -326,6 +334,7 @@ void DiskEngine::take_back(Flush& flush) {
   DDB_ASSERT(!flush.has_begun());
   const std::shared_ptr<const Memtable> newer = std::exchange(current_, std::exchange(flushing_, nullptr));
   run_store_.set_flushing(false);
+  for (const env::KeySpan& span : newer->erased_spans().all()) current_->erase_span(span);
   for (int i = 0; i < env::table_count; ++i) {
     const auto table = static_cast<env::Table>(i);
     for (const Memtable::Entry& entry : newer->table(table)) {

@@ -9,6 +9,7 @@
 
 #include "base/append.hpp"
 #include "base/assert.hpp"
+#include "env/span.hpp"
 #include "lmdb/long_rows.hpp"
 
 namespace ddb::lmdb {
@@ -64,6 +65,16 @@ void Memtable::forget(env::Table table, BytesView key) {
   Entries& entries = tables_[static_cast<size_t>(table)];
   const auto at = place_of(table, Probe{key});
   if (at != entries.end() && at->key() == key) after_last_[static_cast<size_t>(table)] = entries.erase(at);
+}
+
+void Memtable::erase_span(env::KeySpan span) {
+  if (env::is_empty(span)) return;
+  constexpr auto data = static_cast<size_t>(env::Table::data);
+  Entries& entries = tables_[data];
+  after_last_[data] = entries.erase(entries.lower_bound(Probe{span.start}),
+                                    span.end.empty() ? entries.end() : entries.lower_bound(Probe{span.end}));
+  bytes_ += entry_bytes + span.start.size() + span.end.size();
+  erased_spans_.add(std::move(span));
 }
 
 void Memtable::write(env::Table table, BytesView key, std::optional<BytesView> value) {

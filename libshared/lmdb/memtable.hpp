@@ -11,6 +11,7 @@
 
 #include "base/bytes.hpp"
 #include "env/state.hpp"
+#include "runs/erased_spans.hpp"
 
 namespace ddb::lmdb {
 
@@ -69,6 +70,9 @@ class Memtable {
   void write(env::Table table, BytesView key, std::optional<BytesView> value);
   /// The key is gone, and nothing older has it: no deletion is needed to hide that.
   void forget(env::Table table, BytesView key);
+  /// Erases a span of table `data`, here and in everything older. Only a store with runs can read and flush that (LS12).
+  void erase_span(env::KeySpan span);
+  const runs::ErasedSpans& erased_spans() const { return erased_spans_; }
   const Entries& table(env::Table table) const { return tables_[static_cast<size_t>(table)]; }
   /// False: no key here is equal to `key`, or differs from it in its last 8 bytes alone. True: perhaps.
   /// Most keys that are looked for are not here, and finding that out in the tree costs a microsecond or two.
@@ -91,6 +95,7 @@ class Memtable {
   size_t free_bytes_ = 0;
   std::array<Entries, env::table_count> tables_;
   std::array<std::optional<Entries::iterator>, env::table_count> after_last_;  // what follows the key that was changed last
+  runs::ErasedSpans erased_spans_;
   std::vector<uint64_t> filter_;  // Bloom's, of all tables together
   size_t bytes_ = 0;
   bool has_long_keys_ = false;

@@ -18,7 +18,9 @@ namespace {
 
 constexpr uint32_t looks_after_miss = 100'000;
 constexpr uint32_t unchecked_between_samples = 60;  // the period is prime, so it does not resonate with the depth of a tree
-constexpr size_t prefetch_bytes_max = 128 << 10;    // in one call: the kernel cuts it to the disk's read-ahead, by default this
+// The kernel silently cuts each call to the disk's largest request, by default no less than the minimum. So the calls overlap.
+constexpr size_t prefetch_bytes_min = 128 << 10;
+constexpr size_t prefetch_bytes_max = 256 << 10;
 
 size_t memory_page_bytes() {
   static const auto bytes = static_cast<size_t>(::sysconf(_SC_PAGESIZE));
@@ -80,7 +82,7 @@ void prefetch(BytesView mapped) {
     return;
   }
   const std::span<char> all = from_page_start(mapped);
-  for (size_t at = 0; at < all.size(); at += prefetch_bytes_max)
+  for (size_t at = 0; at < all.size(); at += prefetch_bytes_min)
     ::madvise(all.data() + at, std::min(prefetch_bytes_max, all.size() - at), MADV_WILLNEED);
 }
 

@@ -88,6 +88,10 @@ Result<void> RunFlush::cut_gaps() {
   if (!txn) return std::unexpected(txn.error());
   if (before_->generation == 0 && has_tree_rows(*txn)) draft_->add(0, runs::Slice{});  // the whole tree, as the oldest layer
   RunView view{*txn, draft_->next_generation()};
+  for (const env::KeySpan& span : memtable_->erased_spans().all()) {
+    if (!DDB_KEEPS("LS12.cut")) break;
+    if (auto is_cut = draft_->cut(view.reader(), span); !is_cut) return is_cut;
+  }
   runs::MergeCursor table{{}};
   view.open(table, std::array{memtable_.get()});
   const auto gaps = runs::find_gaps(*rows_, table, gap_blocks_min * store_.sizes().block);

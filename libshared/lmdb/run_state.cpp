@@ -2,7 +2,9 @@
 
 #include <cstdlib>
 
+#include "env/span.hpp"
 #include "lmdb/residency.hpp"
+#include "runs/extent.hpp"
 
 namespace ddb::lmdb {
 
@@ -26,6 +28,26 @@ std::unique_ptr<env::Cursor> RunState::cursor(std::span<const Memtable* const> m
       std::in_place, runs::MergeCursor::Options{.end = Bytes{end}, .failed = [this](const Error& error) { give_up(error); }});
   view_.open(cursor->inner(), memtables);
   return cursor;
+}
+
+std::optional<env::Extent> RunState::first_extent(std::span<const Memtable* const> memtables, const env::KeySpan& span,
+                                                  uint64_t bytes_max) {
+  auto extent = unless_missed([&] {
+    auto found = runs::first_extent(view_.reader(), view_.manifest(), span, bytes_max);
+    if (!found) give_up(found.error());
+    return *std::move(found);
+  });
+  for (const Memtable* memtable : memtables) {
+    if (!extent || memtable == nullptr) continue;
+    const env::Bounds bounds{span.start, extent->end};
+    const auto rows = source_of(*memtable);
+    for (rows->seek(span.start); rows->valid() && bounds.contains(rows->entry().key); rows->next()) {
+      if (rows->entry().is_mark) continue;
+      extent->rows += 1;
+      extent->bytes += rows->entry().bytes();
+    }
+  }
+  return extent;
 }
 
 }  // namespace ddb::lmdb

@@ -19,6 +19,9 @@ class RunState {
   /// The value is valid until end_views().
   std::optional<BytesView> get(std::span<const Memtable* const> memtables, BytesView key);
   std::unique_ptr<env::Cursor> cursor(std::span<const Memtable* const> memtables, BytesView end);
+  /// As env::State's. `bytes_max`: of keys and values in any one layer.
+  std::optional<env::Extent> first_extent(std::span<const Memtable* const> memtables, const env::KeySpan& span,
+                                          uint64_t bytes_max);
   void end_views() { values_.clear(); }
   RunView& view() { return view_; }
 

@@ -62,8 +62,11 @@ void RunView::follow(const ReadTxn& txn, std::shared_ptr<const runs::Manifest> m
 }
 
 void RunView::open(runs::MergeCursor& cursor, std::span<const Memtable* const> memtables) {
-  for (const Memtable* memtable : memtables)
-    if (memtable != nullptr) cursor.add(source_of(*memtable));
+  for (const Memtable* memtable : memtables) {
+    if (memtable == nullptr) continue;
+    cursor.add(source_of(*memtable));
+    cursor.hide(memtable->erased_spans());
+  }
   cursor.add(reader_, manifest_->layers);
 }
 

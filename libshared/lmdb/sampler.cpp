@@ -196,6 +196,7 @@ class Sampler {
   /// A3: the `newer` newest memtables may hide the row, or have a later version of it.
   void offer(SampledRow row, size_t newer) {
     for (size_t i = 0; i < newer; ++i) {
+      if (runs_ && memtables_[i] != nullptr && memtables_[i]->erased_spans().find(row.key) != nullptr) return;
       if (memtables_[i] == nullptr || !memtables_[i]->may_hold(request_.span.table, row.key)) continue;
       const Memtable::Entries& entries = memtables_[i]->table(request_.span.table);
       const auto at = entries.lower_bound(Memtable::Probe{row.key});

@@ -85,4 +85,31 @@ Garbage find_garbage(env::State& state, const env::KeySpan& span, Timestamp thre
   return finder.take();
 }
 
+std::optional<Bytes> skip_older(env::State& state, const env::KeySpan& span, Timestamp since) {
+  const env::KeySpan stored = stored_span(span);
+  const auto cursor = state.cursor(env::Table::data, stored.end);
+  if (!cursor->seek_newer(stored.start, since.value)) return std::nullopt;
+  return user_key_of(cursor->key()).value_or(span.start);
+}
+
+bool has_newer(env::State& state, const env::KeySpan& span, Timestamp since) {
+  constexpr int steps_between_seeks = 64;
+  const env::KeySpan stored = stored_span(span);
+  const auto cursor = state.cursor(env::Table::data, stored.end);
+  for (Bytes from = stored.start; cursor->seek_newer(from, since.value); from = cursor->key()) {
+    for (int step = 0; step < steps_between_seeks; ++step) {
+      if (split_version_key(cursor->key()).value_or(VersionKey{}).ts > since) return true;
+      if (!cursor->next()) return false;
+    }
+  }
+  return false;
+}
+
+void erase_versions(env::State& state, const env::KeySpan& span, env::WriteBatch& out) {
+  const env::KeySpan stored = stored_span(span);
+  if (state.erases_spans(env::Table::data)) return out.erase_span({env::Table::data, stored.start, stored.end});
+  const auto cursor = state.cursor(env::Table::data, stored.end);
+  for (bool on = cursor->seek(stored.start); on; on = cursor->next()) out.erase(env::Table::data, cursor->key());
+}
+
 }  // namespace ddb::mvcc

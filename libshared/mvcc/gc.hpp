@@ -27,4 +27,14 @@ struct GarbageBounds {
 /// A damaged version is kept, with what is below it: reading it names it.
 Garbage find_garbage(env::State& state, const env::KeySpan& span, Timestamp threshold, const GarbageBounds& bounds);
 
+// These take the bounds of a span, whatever its member is.
+
+/// A user key of the span that has a version, and before which none has one above `since`. nullopt: no key of the span has.
+/// Runs are passed by their timestamps, so replicas may answer differently.
+std::optional<Bytes> skip_older(env::State& state, const env::KeySpan& span, Timestamp since);
+/// Whether the span has a version above `since`.
+bool has_newer(env::State& state, const env::KeySpan& span, Timestamp since);
+/// Erases all versions of the span. Reads them only if the state cannot erase spans.
+void erase_versions(env::State& state, const env::KeySpan& span, env::WriteBatch& out);
+
 }  // namespace ddb::mvcc

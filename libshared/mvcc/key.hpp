@@ -53,6 +53,14 @@ inline std::optional<VersionKey> split_version_key(BytesView stored) {
   return VersionKey{stored.substr(0, split), Timestamp{~inverted}};
 }
 
+/// The user key of a version or of a transaction's record. nullopt: `stored` is damaged.
+inline std::optional<Bytes> user_key_of(BytesView stored) {
+  Bytes key;
+  const auto parts = split_version_key(stored);
+  if (!parts || !decode_key_into(key, parts->encoded)) return std::nullopt;
+  return key;
+}
+
 /// The span of the data, lock and txn tables that holds what belongs to the user keys of `span`.
 env::KeySpan stored_span(const env::KeySpan& span);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/rule.hpp"
 #include "env/span.hpp"
 #include "mvcc/gc.hpp"
 #include "mvcc/key.hpp"
@@ -35,6 +36,18 @@ bool has_dropped(const env::KeySpan& range, const replica::Allowance& allowance)
 /// An uneven split has left counts that cannot be true, and may hide any amount of garbage.
 bool may_hide_garbage(const replica::DataRecord& record) { return record.versions < record.rows; }
 
+uint64_t garbage_of(const replica::DataRecord& record) {
+  return record.versions - std::min(record.rows, record.versions) + record.records + record.tentatives.all().size();
+}
+
+/// H7: the first key of the span that may have garbage or an old record; nullopt: none has.
+std::optional<Bytes> skip_swept(env::State& state, const env::KeySpan& span, Timestamp since, Timestamp threshold) {
+  auto key = mvcc::skip_older(state, span, since);
+  if (key == span.start) return key;
+  const auto records = find_old_records(state, {span.start, key.value_or(span.end)}, threshold, 1);
+  return records.empty() ? key : mvcc::user_key_of(records.front().key).value_or(span.start);
+}
+
 }  // namespace
 
 bool Collector::has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance) {
@@ -44,14 +57,25 @@ bool Collector::has_garbage(const replica::DataRecord& record, const env::KeySpa
 
 bool Collector::is_worth_a_sweep(const replica::DataRecord& record, const env::KeySpan& range,
                                  const replica::Allowance& allowance) const {
-  constexpr uint64_t rows_per_garbage_max = 10;
-  const uint64_t garbage = record.versions - std::min(record.rows, record.versions) + record.records + record.tentatives.all().size();
   const bool is_overdue = record.threshold < allowance.overdue;
   if (has_dropped(range, allowance) || (may_hide_garbage(record) && (is_overdue || allowance.is_urgent))) return true;
-  return garbage > 0 && (record.bytes <= options_.small_bytes || garbage >= record.rows / rows_per_garbage_max || is_overdue);
+  return garbage_of(record) > 0 && (has_much_garbage(record) || is_overdue);
 }
 
-void Collector::begin_sweep(const env::KeySpan& range, Timestamp threshold, const replica::Allowance& allowance) {
+bool Collector::has_much_garbage(const replica::DataRecord& record) const {
+  constexpr uint64_t rows_per_garbage_max = 10;
+  return record.bytes <= options_.small_bytes || garbage_of(record) >= record.rows / rows_per_garbage_max;
+}
+
+void Collector::begin_sweep(const env::KeySpan& range, const replica::DataRecord& record, const replica::Allowance& allowance) {
+  constexpr uint32_t skipping_sweeps_max = 23;
+  const Timestamp threshold = record.threshold;
+  sweep_ = {.span = range, .through = record.tentatives.collectable(threshold)};
+  const bool was_swept = swept_.through && (env::contains(swept_.span, range) || !DDB_KEEPS("H7"));
+  if (was_swept && swept_.skipping < skipping_sweeps_max && !allowance.is_urgent && !has_much_garbage(record)) {
+    sweep_.since = swept_.through;
+    sweep_.skipping = swept_.skipping + 1;
+  }
   left_.clear();
   for (const auto& dropped : allowance.dropped) {
     if (dropped.at > threshold || !env::overlap(dropped.span, range)) continue;
@@ -61,8 +85,43 @@ void Collector::begin_sweep(const env::KeySpan& range, Timestamp threshold, cons
   left_.push_back({range, range.start, {}});
 }
 
-std::optional<CollectCommand> Collector::next(env::State& state, const env::KeySpan& range, const replica::DataRecord& record,
-                                              Instant now) {
+std::optional<CommandBody> Collector::next(env::State& state, const env::KeySpan& range, const replica::DataRecord& record, Instant now) {
+  sweep_.span = env::intersect(sweep_.span, range);
+  Part& part = left_.front();
+  const env::KeySpan left = env::intersect({part.position, part.span.end, part.span.member}, range);
+  if (env::is_empty(left) || left.member != 0) return next_piece(state, range, record, now);
+  if (part.dropped) {
+    if (auto extent = next_extent(state, left, part, record)) return extent;
+  } else if (sweep_.since) {
+    auto key = skip_swept(state, left, sweep_.since, record.threshold);
+    if (!key) return end_part(), std::nullopt;
+    part.position = *std::move(key);
+  }
+  return next_piece(state, range, record, now);
+}
+
+/// H6. A table of less than one extent goes row by row, which keeps the range's counts exact.
+std::optional<EraseSpanCommand> Collector::next_extent(env::State& state, const env::KeySpan& left, Part& part, const replica::DataRecord& record) {
+  const env::KeySpan stored = mvcc::stored_span(left);
+  const auto cursor = state.cursor(env::Table::data, stored.end);
+  const auto extent = cursor->seek(stored.start) ? state.first_extent(cursor->key(), stored.end) : std::nullopt;
+  if (!extent) return std::nullopt;
+  const bool is_last = extent->end == stored.end || !cursor->seek(extent->end);
+  if (!std::exchange(part.is_amid_extents, !is_last) && is_last) return std::nullopt;
+  const auto end = is_last ? left.end : mvcc::user_key_of(cursor->key());
+  if (!end || *end == left.start) return std::nullopt;  // one key has all these versions
+  if (!is_last) part.position = *end;
+  const uint64_t live = extent->rows * std::min(record.rows, record.versions) / std::max<uint64_t>(record.versions, 1);
+  return EraseSpanCommand{{left.start, *end}, *part.dropped, {live, extent->rows, extent->bytes}};
+}
+
+void Collector::end_part() {
+  left_.pop_front();
+  if (left_.empty()) swept_ = sweep_;
+}
+
+std::optional<CollectCommand> Collector::next_piece(env::State& state, const env::KeySpan& range, const replica::DataRecord& record,
+                                                    Instant now) {
   const Timestamp threshold = record.threshold;
   const uint64_t row_bytes = record.bytes / std::max<uint64_t>(record.versions, 1) + 1;
   const auto keys = static_cast<uint32_t>(std::clamp<uint64_t>(options_.piece_bytes / row_bytes, 1, options_.piece_max));
@@ -85,12 +144,12 @@ std::optional<CollectCommand> Collector::next(env::State& state, const env::KeyS
     const bool is_done = !none && is_member_clear(state, {left.start, garbage.next.value_or(whole.end), whole.member});
     if (is_done && !garbage.next) cleared_.push_back(whole);
     if (is_done && garbage.next) part.position = *garbage.next;
-    else left_.pop_front();
+    else end_part();
   } else if (garbage.next) {
     part.position = *garbage.next;
   } else if (!dropped || !found) {  // else it is looked at once more, when that is gone
     if (dropped && !none && is_clear(state, whole)) cleared_.push_back(whole);
-    left_.pop_front();
+    end_part();
   }
   if (!found) return std::nullopt;
   return CollectCommand{piece, options_.piece_max, dropped};

@@ -47,7 +47,10 @@ class Collector {
   explicit Collector(const CollectOptions& options) : options_{options} {}
 
   /// A new leader starts over.
-  void reset() { left_.clear(); }
+  void reset() {
+    left_.clear();
+    swept_ = {};
+  }
 
   /// There is something that a threshold could let go.
   static bool has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance);
@@ -58,11 +61,10 @@ class Collector {
   bool sweeping() const { return !left_.empty(); }
 
   /// The threshold has moved.
-  void begin_sweep(const env::KeySpan& range, Timestamp threshold, const replica::Allowance& allowance);
+  void begin_sweep(const env::KeySpan& range, const replica::DataRecord& record, const replica::Allowance& allowance);
 
   /// The next piece with garbage, if there is one in what may be looked at in one go. To be called again once it is applied.
-  std::optional<CollectCommand> next(env::State& state, const env::KeySpan& range, const replica::DataRecord& record,
-                                     Instant now);
+  std::optional<CommandBody> next(env::State& state, const env::KeySpan& range, const replica::DataRecord& record, Instant now);
 
   /// What next() found to be dropped and clear, since the last call.
   std::vector<env::KeySpan> take_cleared() { return std::exchange(cleared_, {}); }
@@ -72,9 +74,23 @@ class Collector {
     env::KeySpan span;
     Bytes position;  // in user keys
     std::optional<Timestamp> dropped;
+    bool is_amid_extents = false;  // its last piece was erased as a span, and more follows (H6)
+  };
+  struct Sweep {
+    env::KeySpan span{};
+    Timestamp since{};    // it may skip keys without a later version (H7); zero: none
+    Timestamp through{};  // it leaves no garbage of this time
+    uint32_t skipping = 0;  // sweeps in a row that have had `since`, this one included
   };
 
+  static std::optional<EraseSpanCommand> next_extent(env::State& state, const env::KeySpan& left, Part& part, const replica::DataRecord& record);
+  bool has_much_garbage(const replica::DataRecord& record) const;
+  std::optional<CollectCommand> next_piece(env::State& state, const env::KeySpan& range, const replica::DataRecord& record, Instant now);
+  void end_part();
+
   CollectOptions options_;
+  Sweep sweep_;  // under way
+  Sweep swept_;  // the last one that has ended
   std::deque<Part> left_;  // of the sweep
   std::vector<env::KeySpan> cleared_;
 };

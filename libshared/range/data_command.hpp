@@ -188,9 +188,19 @@ struct AheadCommand {
   static constexpr auto fields() { return FieldList<&AheadCommand::ahead_ms>{}; }
 };
 
+/// H6: erases all versions of a span of a dropped table, or none if one is above the threshold. Only a leader with runs proposes it, so
+/// all replicas have their level (LS10).
+struct EraseSpanCommand {
+  env::KeySpan span;  // without a member
+  Timestamp dropped;
+  Counts erased;  // as the leader estimates them
+
+  static constexpr auto fields() { return FieldList<&EraseSpanCommand::span, &EraseSpanCommand::dropped, &EraseSpanCommand::erased>{}; }
+};
+
 using CommandBody = std::variant<CommitCommand, ThresholdCommand, CollectCommand, PrepareCommand, DecideCommand,
                                  ResolveCommand, ForgetCommand, SplitCommand, CheckCommand, VerdictCommand,
-                                 FreezeCommand, AbsorbCommand, RaiseCommand, AheadCommand>;
+                                 FreezeCommand, AbsorbCommand, RaiseCommand, AheadCommand, EraseSpanCommand>;
 
 struct DataCommand {
   uint64_t split = 0;  // the split version it was evaluated at (D2)

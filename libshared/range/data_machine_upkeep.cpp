@@ -75,7 +75,8 @@ void DataMachine::follow_collector() {
   if (collector_disk_.has_missed()) return host_.await_fetch();
   collector_ = std::move(advanced);
   for (const auto& span : collector_.take_cleared()) host_.cleared(span);
-  if (piece && piece->span.member != 0 && options_.needs) options_.needs(replica::level_of_groups);
+  const auto* rows = piece ? std::get_if<CollectCommand>(&*piece) : nullptr;
+  if (rows != nullptr && rows->span.member != 0 && options_.needs) options_.needs(replica::level_of_groups);
   if (piece && host_.propose(encode_command(std::move(*piece)), id)) upkeep_ = id;
 }
 
@@ -96,7 +97,7 @@ void DataMachine::upkeep_applied(const DataCommand& command) {
   const TaskId id = std::exchange(upkeep_, 0);
   if (!std::holds_alternative<ThresholdCommand>(command.body)) return;
   latches_.release(id, ready_);
-  collector_.begin_sweep(host_.descriptor().span, record().threshold, host_.allowance());
+  collector_.begin_sweep(host_.descriptor().span, record(), host_.allowance());
 }
 
 }  // namespace ddb::range

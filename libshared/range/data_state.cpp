@@ -6,6 +6,7 @@
 #include "base/assert.hpp"
 #include "base/overloaded.hpp"
 #include "base/rule.hpp"
+#include "env/span.hpp"
 #include "mvcc/ascending.hpp"
 #include "mvcc/gc.hpp"
 #include "mvcc/key.hpp"
@@ -83,6 +84,7 @@ bool DataState::apply(const proto::Base& at, const DataCommand& command, const p
   std::visit(Overloaded{[&](const CommitCommand& c) { write(c, out); },
                         [&](const ThresholdCommand& c) { write(c); },
                         [&](const CollectCommand& c) { write(c, state, out); },
+                        [&](const EraseSpanCommand& c) { write(c, descriptor.span, state, out); },
                         [&](const PrepareCommand& c) { write(c, state, out); },
                         [&](const DecideCommand& c) { write(c, state, out); },
                         [&](const ResolveCommand& c) { resolve(c.attempt, c.commit_ts, c.keys, state, out); },
@@ -246,6 +248,23 @@ void DataState::write(const CollectCommand& command, env::State& state, env::Wri
   for (const env::KeyValue& record : find_old_records(state, command.span, threshold, command.versions_max)) {
     erase(env::Table::txn, record_.records, record.key, record.value, out);
   }
+}
+
+/// H6. A check that has no verdict is void: the sum does not know these rows.
+void DataState::write(const EraseSpanCommand& command, const env::KeySpan& range, env::State& state, env::WriteBatch& out) {
+  if (command.dropped > record_.threshold) return;
+  if (mvcc::has_newer(state, command.span, record_.tentatives.collectable(record_.threshold)) && DDB_KEEPS("H6")) return;
+  mvcc::erase_versions(state, command.span, out);
+  const bool is_emptied =
+      std::ranges::none_of(env::subtract(range, command.span), [&](const env::KeySpan& rest) { return mvcc::has_newer(state, rest, {}); });
+  const Counts erased = is_emptied ? Counts{record_.rows, record_.versions, record_.bytes} : command.erased;
+  lower(record_.rows, erased.rows);
+  lower(record_.versions, erased.versions);
+  lower(record_.bytes, erased.bytes);
+  ++record_.span_erasures;
+  if (!DDB_KEEPS("H6.check")) return;
+  record_.health.check = {};
+  record_.health.concluded = true;
 }
 
 /// S1: the right half starts from the left's thresholds. H1: both sum up their changes since the split.

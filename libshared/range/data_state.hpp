@@ -34,6 +34,7 @@ class DataState {
   void write(const CommitCommand& command, env::WriteBatch& out);
   void write(const ThresholdCommand& command);
   void write(const CollectCommand& command, env::State& state, env::WriteBatch& out);
+  void write(const EraseSpanCommand& command, const env::KeySpan& range, env::State& state, env::WriteBatch& out);
   void write(const PrepareCommand& command, env::State& state, env::WriteBatch& out);
   void write(const DecideCommand& command, env::State& state, env::WriteBatch& out);
   void write(const ForgetCommand& command, env::State& state, env::WriteBatch& out);

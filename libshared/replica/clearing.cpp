@@ -19,6 +19,12 @@ Bytes job_key(BytesView start) { return Bytes{clearing_prefix}.append(start); }
 size_t clear_rows(env::State& state, env::DiskWait& disk, std::vector<env::TableSpan>& spans, size_t bytes_max) {
   auto& span = spans.back();
   env::WriteBatch gone;
+  if (state.erases_spans(span.table)) {
+    gone.erase_span(std::move(span));
+    spans.pop_back();
+    state.apply(gone);
+    return 0;
+  }
   size_t bytes = 0;
   size_t passed = 0;  // bytes of values
   bool on = false;

@@ -26,6 +26,7 @@ struct DataRecord {
   std::optional<proto::Frozen> frozen;  // M1
   uint32_t ahead_ms = 0;                // how far its leaders may promise ahead of time (E1); zero: not at all
   mvcc::Tentatives tentatives;          // T1
+  uint64_t span_erasures = 0;           // entries that have erased rows without a change of `hash` (H6)
 
   /// False: no key is locked.
   bool may_have_locks() const { return locks > 0 || tentatives.any(mvcc::Tentative::State::pending); }
@@ -34,7 +35,7 @@ struct DataRecord {
   static constexpr auto fields() {
     return FieldList<&DataRecord::threshold, &DataRecord::rows, &DataRecord::versions, &DataRecord::bytes, &DataRecord::hash,
                      &DataRecord::locks, &DataRecord::records, &DataRecord::health, &DataRecord::checked_hash,
-                     &DataRecord::frozen, &DataRecord::ahead_ms, &DataRecord::tentatives>{};
+                     &DataRecord::frozen, &DataRecord::ahead_ms, &DataRecord::tentatives, &DataRecord::span_erasures>{};
   }
 };
 

@@ -145,7 +145,8 @@ void Examiner::compare_sum(const Place& place) {
   const auto data = sum == sums_.end() ? Result<DataRecord>{} : open_record<DataRecord>(data_record_key(place.range), sum->second);
   if (!summed_ || !data || records_.at(place.range).install) return;
   replica.rest = place.hash - data->hash;
-  if (replica.descriptor.epoch.split != first_split_version || *replica.rest == 0 || replica.damaged > 0) return;
+  replica.span_erasures = data->span_erasures;
+  if (replica.descriptor.epoch.split != first_split_version || data->span_erasures > 0 || *replica.rest == 0 || replica.damaged > 0) return;
   report_({.range = place.range, .key = {}, .what = "its rows are not what was written: some are gone, or were changed with their checksums",
            .remedy = replace_replica(place.range)});
 }
@@ -170,9 +171,9 @@ void Examiner::log(std::vector<proto::LogBatch> batches) {
 }
 
 void compare(const std::vector<ExaminedReplica>& replicas, const Report& report) {
-  std::map<std::pair<RangeId, uint64_t>, std::vector<const ExaminedReplica*>> ranges;
+  std::map<std::pair<RangeId, std::pair<uint64_t, uint64_t>>, std::vector<const ExaminedReplica*>> ranges;
   for (const auto& replica : replicas) {
-    if (replica.rest) ranges[{replica.descriptor.id, replica.descriptor.epoch.split}].push_back(&replica);
+    if (replica.rest) ranges[{replica.descriptor.id, {replica.descriptor.epoch.split, replica.span_erasures}}].push_back(&replica);
   }
   for (const auto& [range, group] : ranges) {
     const auto newest = std::ranges::max(group, {}, [](const ExaminedReplica* replica) { return replica->descriptor.epoch.conf; });

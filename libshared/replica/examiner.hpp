@@ -32,6 +32,7 @@ struct ExaminedReplica {
   /// H1: what its rows sum up to, less the sum of their changes: equal on all replicas of the range, whenever they stopped.
   /// nullopt: its rows are being replaced, or nobody knows what they should come to.
   std::optional<uint64_t> rest;
+  uint64_t span_erasures = 0;  // each changes `rest` (H6)
 };
 
 class Examiner {

@@ -19,6 +19,15 @@ Probe probe_for(BytesView key) { return {key, hash_stem(stem_of(key)), 0, timest
 
 }  // namespace
 
+void MergeCursor::add(std::unique_ptr<Source> source) {
+  for (const ErasedSpans* spans : hidden_) source = spans->hide_in(std::move(source));
+  sources_.push_back(std::move(source));
+}
+
+void MergeCursor::hide(const ErasedSpans& spans) {
+  if (!spans.empty() && DDB_KEEPS("LS12")) hidden_.push_back(&spans);
+}
+
 void MergeCursor::add(Reader& reader, std::span<const Layer> layers) {
   sources_.reserve(sources_.size() + layers.size());
   for (const Layer& layer : layers) add(std::make_unique<LayerSource>(reader, layer, options_.end));

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "env/state.hpp"
+#include "runs/erased_spans.hpp"
 #include "runs/reader.hpp"
 
 namespace ddb::runs {
@@ -25,8 +26,10 @@ class MergeCursor final : public env::Cursor {
   MergeCursor& operator=(const MergeCursor&) = delete;
 
   /// Sources are added newest first, before the first seek. `reader` and `layers` outlive the cursor.
-  void add(std::unique_ptr<Source> source) { sources_.push_back(std::move(source)); }
+  void add(std::unique_ptr<Source> source);
   void add(Reader& reader, std::span<const Layer> layers);
+  /// Hides these spans in the sources that are added from now on. They outlive the cursor.
+  void hide(const ErasedSpans& spans);
 
   bool seek(BytesView key) override;
   bool seek_before(BytesView key) override;
@@ -71,6 +74,7 @@ class MergeCursor final : public env::Cursor {
 
   const Options options_;
   std::vector<std::unique_ptr<Source>> sources_;
+  std::vector<const ErasedSpans*> hidden_;
   std::vector<Ranked> order_;  // the valid sources, by key in the cursor's direction, and then by age
   Mode mode_ = Mode::forward;
   Bytes sought_;

@@ -30,6 +30,7 @@ class State final : public ddb::env::State {
     rows_.apply(batch);
     since_.append(batch.ops());
   }
+  std::optional<ddb::env::Extent> first_extent(ddb::BytesView start, ddb::BytesView end) override { return rows_.first_extent(start, end); }
   /// A2: the generations switch.
   ddb::env::WriteBatch take_since() { return std::exchange(since_, {}); }
 

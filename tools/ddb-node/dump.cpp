@@ -56,6 +56,7 @@ std::string text_of(const proto::Entry& entry) {
                                [](const range::ForgetCommand&) { return std::string{"forget records"}; },
                                [](const range::ThresholdCommand&) { return std::string{"raise the threshold"}; },
                                [](const range::CollectCommand&) { return std::string{"collect old versions"}; },
+                               [](const range::EraseSpanCommand&) { return std::string{"erase dropped rows"}; },
                                [](const range::SplitCommand& c) { return fmt::format("split off range {}", c.right.id.value); },
                                [](const range::CheckCommand&) { return std::string{"compare replicas"}; },
                                [](const range::VerdictCommand&) { return std::string{"verdict of a comparison"}; },

@@ -111,6 +111,13 @@ struct Store {
   void erase(const Bytes& from, size_t count) {
     for (auto at = rows.lower_bound(from); count > 0 && at != rows.end(); --count) write(Bytes{at++->first}, std::nullopt);
   }
+  void erase_span(const env::KeySpan& span) {
+    if (!engine->state().erases_spans(data)) return;
+    env::WriteBatch batch;
+    batch.erase_span({data, span.start, span.end});
+    engine->state().apply(batch);
+    std::erase_if(rows, [&](const auto& row) { return env::bounds(span).contains(row.first); });
+  }
   Bytes any_key() { return key_of(random.below(random.one_in(2) ? 20 : 600), random.below(now + 2)); }
   Bytes stored_key() {
     const auto at = rows.lower_bound(any_key());
@@ -124,6 +131,8 @@ struct Store {
       if (kind == 0) erase(any_key(), random.below(150));
       else if (kind == 1) load(1000 + now, 1080 + now);
       else if (kind == 2) write(any_key(), random.one_in(2) ? noise(9000) : Bytes(30'000, 'v'));
+      else if (kind == 3)
+        erase_span({row < 2 ? Bytes{} : key_of(row, now / 2), row > 560 ? Bytes{} : key_of(row + now % 40, now / 3)});
       else if (kind < 60) erase(any_key(), 1);
       else if (kind < 80) write(kind < 70 ? any_key() : stored_key(), Bytes(kind % 2 * 90, 'w'));
       else write(key_of(row, ++now), noise(kind / 2));
@@ -287,6 +296,36 @@ TEST_CASE("runs equal an ordered map through flushes, merges, conversion, shrink
     store.check_stopped();
     CHECK(store.tree_rows == 0);
   }
+}
+
+TEST_CASE("spans are measured and erased without an entry for each row, and their pieces are freed by one flush (LS12)") {
+  Store store;
+  store.engine->allow_runs();
+  for (const uint64_t first : {0, 1}) {
+    store.load(first, 4000, 2);
+    store.flush();
+  }
+  const Bytes end = key_of(3900, 0);
+  uint64_t rows = 0, extents = 0;
+  for (Bytes start = key_of(100, 0); start != end; ++extents) {
+    const env::Extent extent = store.engine->state().first_extent(start, end).value();
+    REQUIRE(extent.end > start);
+    CHECK(extent.bytes < 3 * store.options.runs.sizes.run / 2);
+    rows += extent.rows;
+    store.erase_span({std::exchange(start, extent.end), extent.end});
+  }
+  CHECK(rows == doctest::Approx(3800).epsilon(0.1));
+  CHECK(extents < 50);
+  CHECK(store.engine->overlay_bytes() < 4000);
+  const auto taken_back = store.cut();
+  store.load(500, 510);
+  store.erase_span({key_of(50, 0), key_of(505, 0)});
+  store.engine->take_back(*taken_back);
+  REQUIRE((rows_in(*store.engine) == store.rows));
+  store.flush();
+  CHECK(store.total(&runs::LayerFigures::marks) == 0);
+  store.check_stopped();
+  CHECK(store.pieces < 20);
 }
 
 uint64_t last_transaction(BytesView file) {

@@ -337,6 +337,62 @@ TEST_CASE("H3: an entry that is ahead of the threshold clears nothing; what is y
   CHECK(left_by(at) == 1);  // `late`
 }
 
+TEST_CASE("H6: a leader with runs erases a dropped table by spans") {
+  Collecting group;
+  group.host().rows.extent_rows = 40;
+  for (int i = 0; i < 100; ++i) group.commit_now({DataGroup::put("d" + std::to_string(i), "row")});
+  group.commit_now({DataGroup::put("c", "stays"), DataGroup::put("e", "stays")});
+  const Timestamp at = drop_d(group);
+  group.pass(700);
+  SUBCASE("in an entry for each") {
+    const size_t entries = group.log.size();
+    group.collect();
+    CHECK(group.log.size() == entries + 4);  // with the threshold's
+    CHECK(group.versions() == 2);
+    CHECK(group.machine().record().rows == 2);
+    CHECK(group.host().clear == std::vector<env::KeySpan>{{"d", "e"}});
+  }
+  SUBCASE("but not one with a version above the threshold") {
+    group.commit_now({DataGroup::put("d11", "late"), DataGroup::put("d99", "late")});
+    group.collect();
+    CHECK(group.value("d11") == "late");
+    CHECK(group.value("d99") == "late");
+    CHECK_FALSE(group.machine().is_collecting());
+    CHECK(group.host().clear.empty());
+  }
+  SUBCASE("and a check that is under way is void") {
+    group.collect();
+    range::DataState state;
+    state.load(group.host().rows, group.host().range.id);
+    env::WriteBatch out;
+    for (const auto& body : std::vector<range::CommandBody>{range::CheckCommand{at}, range::EraseSpanCommand{{"c", "f"}, at, {}}})
+      REQUIRE(state.apply({LogIndex{7}, Term{1}}, {group.epoch().split, body}, group.host().range, group.host().rows, out));
+    CHECK_FALSE(replica::hash_at_check(state.record(), 0, LogIndex{7}));
+    CHECK(state.record().bytes == 0);
+  }
+  group.check_replicas_agree();
+}
+
+TEST_CASE("H7: a sweep for little garbage skips what has not changed since the last one, within that one's span") {
+  Collecting group;
+  group.host().rows.extent_rows = 1;
+  for (int i = 100; i < 300; ++i) group.commit_now({DataGroup::put("k" + std::to_string(i), "row")});
+  group.commit_now({DataGroup::put("k250", "new")});
+  range::Collector collector{{.piece_max = 2, .small_bytes = 0}};
+  const auto sweep = [&](const env::KeySpan& span) {
+    replica::DataRecord record = group.machine().record();
+    record.threshold = group.next_timestamp();
+    std::pair<int, int> looks_and_finds;
+    for (collector.begin_sweep(span, record, {}); collector.sweeping(); ++looks_and_finds.first)
+      looks_and_finds.second += collector.next(group.host().rows, span, record, {}).has_value();
+    return looks_and_finds;
+  };
+  CHECK(sweep({"k", "k200"}) == std::pair{50, 0});
+  CHECK(sweep({"k", "l"}) == std::pair{100, 1});
+  group.commit_now({DataGroup::put("k150", "new")});
+  CHECK(sweep({"k", "l"}) == std::pair{2, 1});
+}
+
 TEST_CASE("H5: a large range is swept when a tenth of it is garbage, or when it is overdue") {
   const range::Collector collector{{}};
   const auto is_swept = [&](uint64_t bytes, uint64_t garbage, Timestamp overdue) {

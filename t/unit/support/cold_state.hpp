@@ -29,6 +29,7 @@ class ColdState final : public env::State, private env::Fetcher {
   std::unique_ptr<env::Cursor> cursor(env::Table table, BytesView end) override {
     return std::make_unique<ColdCursor>(*this, table, rows_.cursor(table, end));
   }
+  std::optional<env::Extent> first_extent(BytesView start, BytesView end) override { return rows_.first_extent(start, end); }
   void apply(const env::WriteBatch& batch) override {
     DDB_ASSERT(!is_attempt_);
     rows_.apply(batch);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <map>
 
 #include "base/assert.hpp"
@@ -20,7 +21,7 @@ class MemoryState final : public env::State {
     return found->second;
   }
   std::unique_ptr<env::Cursor> cursor(env::Table table, BytesView end = {}) override {
-    return std::make_unique<RowCursor>((*this)[table], end);
+    return std::make_unique<RowCursor>((*this)[table], end, extent_rows > 0);
   }
   void apply(const env::WriteBatch& batch) override {
     for (const env::StateOp& op : batch.ops()) {
@@ -33,16 +34,33 @@ class MemoryState final : public env::State {
     }
   }
 
+  std::optional<env::Extent> first_extent(BytesView start, BytesView end) override {
+    if (extent_rows == 0) return std::nullopt;
+    env::Extent extent;
+    const auto at = cursor(env::Table::data, end);
+    for (at->seek(start); at->valid() && extent.rows < extent_rows; at->next(), ++extent.rows) extent.bytes += at->key().size() + at->value().size();
+    extent.end = at->valid() ? at->key() : end;
+    return extent;
+  }
+
+  uint64_t extent_rows = 0;  // above zero, it measures spans and skips old versions, as a store with runs does
+
   Rows& operator[](env::Table table) { return tables_[static_cast<size_t>(table)]; }
   bool operator==(const MemoryState& other) const { return tables_ == other.tables_; }
 
  private:
   class RowCursor final : public env::Cursor {
    public:
-    RowCursor(const Rows& rows, BytesView end) : rows_{rows}, end_{end}, at_{rows.end()} {}
+    RowCursor(const Rows& rows, BytesView end, bool skips) : rows_{rows}, end_{end}, skips_{skips}, at_{rows.end()} {}
     bool seek(BytesView key) override {
       at_ = rows_.lower_bound(key);
       return is_below_end();
+    }
+    bool seek_newer(BytesView key, uint64_t timestamp) override {
+      const uint64_t inverted = std::byteswap(~timestamp);
+      const BytesView version{reinterpret_cast<const char*>(&inverted), sizeof inverted};
+      for (seek(key); skips_ && valid() && at_->first.substr(at_->first.size() - version.size()) >= version;) next();
+      return valid();
     }
     bool seek_before(BytesView key) override {
       at_ = rows_.lower_bound(key);
@@ -68,6 +86,7 @@ class MemoryState final : public env::State {
 
     const Rows& rows_;
     const Bytes end_;
+    const bool skips_;
     Rows::const_iterator at_;
   };
 
