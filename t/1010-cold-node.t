@@ -75,6 +75,11 @@ test_expect_success 'OV6: sizes come from samples of cold pages' '
 	start_cold && ddb-status space && loop_has_not_waited
 '
 
+test_expect_success 'OV7: a scan reads ahead where long rows and short ones alternate' '
+	ask "CREATE TABLE mixed (v BLOB); $(series 2000) INSERT INTO mixed SELECT randomblob(i % 2 * 3000) FROM s" && start_cold &&
+	test "$(ask "SELECT count(*) FROM mixed WHERE length(v) = 3000")" = 1000 && test "$(metric ddb_reads_deferred_total)" -lt 200
+'
+
 test_expect_success 'OV10: a transaction larger than the overlay is flushed on its way' '
 	ask "UPDATE t SET v = randomblob(601)" && test "$(ask "SELECT count(*) FROM t WHERE length(v) = 601")" = $((rows + 1500)) &&
 	test "$(metric ddb_unflushed_limit_bytes)" -lt 14000000 && test_within 20 has_flushed &&

@@ -177,7 +177,7 @@ void PageCursor::read_ahead(size_t level, bool back) {
     if (back ? at.index == 0 : at.index + 1 == at.nodes) continue;
     back ? --at.index : ++at.index;
     if (is_leaf(level)) {
-      if (scans && (node_.flags & elsewhere) != 0 && (node_of(level).flags & elsewhere) != 0) read_ahead(level, back);
+      if (scans && has_met_long_ && (node_of(level).flags & elsewhere) != 0) read_ahead(level, back);
       return take();
     }
     if (scans && is_leaf(level + 1)) {
@@ -192,7 +192,7 @@ void PageCursor::read_ahead(size_t level, bool back) {
 /// A leaf is read whole for its checksum as soon as it is entered. So each step fetches a line of the next one into the cache.
 [[gnu::flatten]] bool PageCursor::next() {
   constexpr size_t line_bytes = 64;
-  if (!valid_ || (node_.flags & elsewhere) != 0) return step(false, true);
+  if (!valid_ || has_met_long_) return step(false, true);
   Level& leaf = path_[tree_.depth - 1U];
   if (leaf.index + 1 == leaf.nodes) return step(false, true);
   if (const size_t line = leaf.index * line_bytes; next_leaf_ != nullptr && line < leaf.page.size())
@@ -212,6 +212,7 @@ void PageCursor::read_ahead(size_t level, bool back) {
 }
 
 [[gnu::noinline]] bool PageCursor::take_long() {
+  has_met_long_ = true;
   const uint64_t first = load<uint64_t>(node_.value, 0);
   const auto value = verified_ == LongValues::whole ? pages_.read_long(first, node_.number)
                                                     : pages_.find_long(first, node_.number, verified_ == LongValues::header);

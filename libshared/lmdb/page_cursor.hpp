@@ -84,6 +84,7 @@ class PageCursor {
   LongValues verified_ = LongValues::whole;
   bool placed_ = false;
   bool valid_ = false;
+  bool has_met_long_ = false;  // a value with pages of its own: from then on each step may have to read ahead
   size_t damaged_level_ = 0;
   uint64_t damaged_ = 0;
 };
