@@ -101,6 +101,8 @@ class Deployment:
     def _store(self, kind: str, number: int, address: str, *options: str) -> Service:
         name = f"{kind}-{number}"
         command = [f"ddb-{kind}", "serve", "--data", name, "--listen", address, "--spin", "0", *CERTS, *options]
+        if kind == "node" and number % 2:  # each range has replicas of both layouts
+            command = ["env", "DDB_TEST_RUNS=2", *command]
         self._services.append(Service(self._harness, name, command))
         return self._services[-1]
 

@@ -61,6 +61,19 @@ def migrate(world: World, random: Random) -> None:
     world.harness.retry(close)
 
 
+def bulk(world: World, random: Random) -> None:
+    rows = 2 * random.randint(300, 600)
+    world.cluster.pg_sql("DROP TABLE IF EXISTS bulk")
+    world.cluster.pg_sql("CREATE TABLE IF NOT EXISTS bulk (id int PRIMARY KEY, n int, pad text)")
+    with world.cluster.session() as session:
+        session.run("PRAGMA disabled_mechanisms = 'write_in_memory'")
+        session.run(f"INSERT INTO bulk SELECT i, 1, repeat(md5(i::text), 8) FROM generate_series(1, {rows}) i")
+        session.run("BEGIN; UPDATE bulk SET n = n + 1; DELETE FROM bulk WHERE id % 2 = 0; COMMIT")
+    if (found := world.cluster.pg_sql("SELECT sum(n) FROM bulk")) != [(rows,)]:
+        raise Fault(f"transactions that spilled have left the sum {found} instead of {rows}")
+    world.cluster.pg_sql("DROP TABLE IF EXISTS bulk")
+
+
 def join_statement(group: str, tables: Sequence[str]) -> str:
     return f"PRAGMA group_tables = '{group}({', '.join(f'{table}.shop' for table in tables)})'"
 
@@ -249,6 +262,7 @@ OPERATIONS = {
     "column": Operation(replace_column, "add two columns, and drop one"),
     "rebuild": Operation(rebuild, "change a column's type, which rewrites its table"),
     "migrate": Operation(migrate, "start a migration that copies a table, switch a gateway, and finish or abort"),
+    "bulk": Operation(bulk, "load and change a table in transactions that spill, and drop it"),
     "group": Operation(group, "move tables into a group"),
     "ungroup": Operation(ungroup, "move tables out of their groups"),
     "spread": Operation(spread, "spread a table over buckets"),
