@@ -685,8 +685,9 @@ void Replica::truncate(const KeptLog& kept) {
   LogIndex target = flushed_applied_;
   if (kept.pinned) target = std::min(target, *kept.pinned);
   if (frozen() != nullptr) target = std::min(target, frozen()->index);  // nobody frozen takes a snapshot (M2)
-  if (kept.slow_followers && raft_.role() == raft::Role::leader) {
-    for (const auto& peer : raft_.progress()) target = std::min(target, peer.match);
+  if (raft_.role() == raft::Role::leader) {
+    for (const auto& peer : raft_.progress())
+      if (kept.slow_followers || (kept.active_voters && peer.active && !peer.learner)) target = std::min(target, peer.match);
   }
   size_t bytes = raft_.log_bytes();
   LogIndex index = raft_.base().index;

@@ -77,6 +77,7 @@ struct KeptLog {
   size_t bytes = 0;                // its newest entries stay in any case
   bool slow_followers = false;     // a leader also keeps what any follower still lacks
   std::optional<LogIndex> pinned;  // a snapshot on its way ends here: what follows it stays
+  bool active_voters = false;      // a leader keeps at least what the voters lack that answer (OV11)
 };
 
 /// Deterministic; one thread. Life, as far as the log tells:

@@ -227,7 +227,7 @@ Instant Store::next_tick() const {
 /// Half of what may be kept stays, of each log in proportion: followers that lag a little go on without a snapshot.
 void Store::truncate_logs() {
   const size_t total = truncated_to_ = log_bytes_;
-  const auto& [keep, keep_max] = options_.truncation;
+  const auto& [keep, keep_max, keep_active] = options_.truncation;
   if (total <= keep && space_ == Space::ample) return;
   for (const auto& [range, replica] : replicas_) {
     // A11: nobody needs the log of an only replica, and the next flush frees its segments.
@@ -235,7 +235,8 @@ void Store::truncate_logs() {
     if (total <= keep && !keeps_none) continue;
     const size_t share = keeps_none ? 0 : replica->raft().log_bytes() * (keep / 2) / total;
     const bool patient = total <= 4 * keep_max;  // with snapshots on their way
-    replica->truncate({share, total <= keep_max, patient ? sender_.pinned(range) : std::nullopt});
+    replica->truncate({share, total <= keep_max, patient ? sender_.pinned(range) : std::nullopt,
+                       total <= keep_active && space_ == Space::ample});
     if (!replica->is_base_flushed()) replicas_.note_change(range);
     turn_.unflushed |= space_ != Space::ample && !replica->is_base_flushed();
     count_log(*replica);

@@ -36,6 +36,8 @@ struct MemoryPlan {
   /// Large writes stop early, so that small ones have room until a slow flush ends.
   Brake large_writes() const { return {3 * flush_bytes, 4 * flush_bytes, std::chrono::milliseconds{200}}; }
   Brake small_writes() const { return {overlay_bytes_max / 4 * 3, overlay_bytes_max, std::chrono::seconds{20}}; }
+  /// OV11: large writes wait while followers lag by this much.
+  size_t follower_lag_bytes() const { return flush_bytes; }
   /// The largest append that a follower takes. Leaders pace writes by their own overlay, but a follower's disk may be slower.
   size_t append_bytes_max(size_t overlay_bytes) const {
     if (overlay_bytes >= overlay_bytes_max) return 0;

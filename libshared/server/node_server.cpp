@@ -22,6 +22,7 @@
 #include "proto/process.hpp"
 #include "proto/version.hpp"
 #include "range/data_machine.hpp"
+#include "replica/flow_control.hpp"
 #include "server/cut_sampler.hpp"
 #include "server/event_history.hpp"
 #include "server/first_writes.hpp"
@@ -177,20 +178,21 @@ void NodeServer::request(replica::RequestToken from, proto::ClientRequest reques
 }
 
 /// On a full disk a flush may wait for deletions (A9), so nothing is held there.
-std::unique_ptr<WriteThrottle> NodeServer::make_throttle(const Brake& brake) {
+std::unique_ptr<WriteThrottle> NodeServer::make_throttle(const Brake& brake, std::function<bool(RangeId)> followers_admit) {
   return std::make_unique<WriteThrottle>(
       loop_, brake,
       WriteThrottle::Events{.overlay_bytes = [this] { return host_->is_short_of_space() ? 0 : host_->unflushed_bytes(); },
                             .resume = std::bind_front(&NodeServer::enqueue, this),
-                            .waiting = [this](const auto& held) { incoming_->tell_waiting(held, host_->flush_lag() > flush_lag_max); }});
+                            .waiting = [this](const auto& held) { incoming_->tell_waiting(held, host_->flush_lag() > flush_lag_max); },
+                            .followers_admit = std::move(followers_admit)});
 }
 
 /// OV10. A follower only names the leader, so it holds nothing back.
 void NodeServer::throttle(replica::RequestToken from, proto::ClientRequest request) {
   const Brake brake = host_->memory().large_writes();
-  const replica::Replica* replica = host_->unflushed_bytes() >= brake.slows_at ? host_->core().replica(request.range) : nullptr;
-  if (replica == nullptr || !replica->leads()) return enqueue(from, std::move(request));
   const bool is_large = request.body.size() >= large_write_bytes;
+  const replica::Replica* replica = is_large || host_->unflushed_bytes() >= brake.slows_at ? host_->core().replica(request.range) : nullptr;
+  if (replica == nullptr || !replica->leads()) return enqueue(from, std::move(request));
   const bool is_stuck = is_large && host_->is_short_of_space() && host_->unflushed_bytes() >= brake.stops_at;
   if (!is_stuck && (is_large ? large_writes_ : small_writes_)->push(from, std::move(request))) return;
   incoming_->tell_waiting({from}, is_stuck || host_->flush_lag() > flush_lag_max);
@@ -291,8 +293,8 @@ Result<void> NodeServer::serve_metrics() {
   const auto figures = [this, &requests = incoming_->time_requests()](net::Exposition& out) {
     requests.add_to(out);
     out.counter("ddb_reads_expired_total", "Reads that were dropped because their deadline had passed.", expired_reads_);
-    out.counter("ddb_writes_delayed_total", "Writes that waited because flushes lagged.", host_ ? small_writes_->delayed() + large_writes_->delayed() : 0);
-    out.gauge("ddb_writes_waiting", "Writes that wait because flushes lag.", host_ ? small_writes_->waiting() + large_writes_->waiting() : 0);
+    out.counter("ddb_writes_delayed_total", "Writes that waited because flushes or followers lagged.", host_ ? small_writes_->delayed() + large_writes_->delayed() : 0);
+    out.gauge("ddb_writes_waiting", "Writes that wait because flushes or followers lag.", host_ ? small_writes_->waiting() + large_writes_->waiting() : 0);
     add_node_metrics(out, host_.get(), options_.directory);
   };
   auto server = net::MetricsServer::open(
@@ -402,7 +404,12 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
   small_writes_ = make_throttle(options.memory.small_writes());
-  large_writes_ = make_throttle(options.memory.large_writes());
+  const auto lags = [this](RangeId range, size_t bytes_max) {
+    const replica::Replica* const replica = host_->core().replica(range);
+    return replica != nullptr ? replica::follower_lags(replica->raft(), bytes_max) : std::vector<replica::FollowerLag>{};
+  };
+  replica::FlowControl flow{options.memory.follower_lag_bytes(), lags};
+  large_writes_ = make_throttle(options.memory.large_writes(), [flow](RangeId range) mutable { return flow.admits(range, net::Loop::now()); });
   cut_sampler_ = std::make_unique<CutSampler>(
       loop_, engine, host_->core(), [this](replica::RequestToken to, const proto::AdminReply& reply) { incoming_->reply({to, codec::encode(reply)}); });
   space_meter_ = std::make_unique<SpaceMeter>(loop_, engine, options_.directory);

@@ -104,7 +104,7 @@ class NodeServer {
   Result<void> start(uint64_t cluster, NodeId node);
 
   void request(replica::RequestToken from, proto::ClientRequest request);
-  std::unique_ptr<WriteThrottle> make_throttle(const Brake& brake);
+  std::unique_ptr<WriteThrottle> make_throttle(const Brake& brake, std::function<bool(RangeId)> followers_admit = {});
   void throttle(replica::RequestToken from, proto::ClientRequest request);
   void enqueue(replica::RequestToken from, proto::ClientRequest request);
   void serve(replica::RequestToken from, const proto::ClientRequest& request, Duration waited, Duration longest_wait);

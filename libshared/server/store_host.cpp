@@ -86,6 +86,7 @@ Result<void> append(wal::Log& log, const proto::LogBatch& batch, Patience patien
 replica::StoreOptions within(const MemoryPlan& plan, replica::StoreOptions core) {
   core.truncation.keep_bytes = std::min(core.truncation.keep_bytes, plan.flush_bytes);
   core.truncation.keep_bytes_max = std::min(core.truncation.keep_bytes_max, 2 * plan.flush_bytes);
+  core.truncation.keep_bytes_active = plan.large_writes().stops_at + 2 * plan.follower_lag_bytes();
   core.bulk_bytes = std::min(core.bulk_bytes, plan.flush_bytes);
   core.log_bytes_max = plan.overlay_bytes_max;
   return core;

@@ -13,7 +13,7 @@ constexpr Duration throttle_notice_interval = std::chrono::milliseconds{250};
 }  // namespace
 
 bool WriteThrottle::push(replica::RequestToken from, proto::ClientRequest request) {
-  if (held_.empty() && admits(request.body.size())) {
+  if (held_.empty() && admits(request)) {
     events_.resume(from, std::move(request));
     return true;
   }
@@ -27,8 +27,9 @@ bool WriteThrottle::push(replica::RequestToken from, proto::ClientRequest reques
   return true;
 }
 
-bool WriteThrottle::admits(size_t bytes) {
-  const auto pause = brake_.pause(bytes, events_.overlay_bytes());
+bool WriteThrottle::admits(const proto::ClientRequest& request) {
+  if (events_.followers_admit && !events_.followers_admit(request.range)) return false;
+  const auto pause = brake_.pause(request.body.size(), events_.overlay_bytes());
   if (!pause || *pause == Duration{}) return pause.has_value();
   const Instant now = net::Loop::now();
   if (now < next_write_) return false;
@@ -37,7 +38,7 @@ bool WriteThrottle::admits(size_t bytes) {
 }
 
 void WriteThrottle::poll() {
-  while (!held_.empty() && admits(held_.front().request.body.size())) {
+  while (!held_.empty() && admits(held_.front().request)) {
     Held next = std::move(held_.front());
     held_.pop_front();
     held_bytes_ -= next.request.body.size();

@@ -1,4 +1,4 @@
-// Holds back the writes of clients while flushes lag behind them (OV10).
+// Holds back the writes of clients while flushes or followers lag behind them (OV10, OV11).
 #pragma once
 
 #include <deque>
@@ -19,6 +19,8 @@ class WriteThrottle {
     std::function<void(replica::RequestToken from, proto::ClientRequest request)> resume;
     /// OV9: several times a second, with the writes that are held.
     std::function<void(const std::vector<replica::RequestToken>&)> waiting;
+    /// Whether followers let a write to this range begin. Empty: always.
+    std::function<bool(RangeId)> followers_admit{};
   };
 
   WriteThrottle(net::Loop& loop, const Brake& brake, Events events) : brake_{brake}, events_{std::move(events)}, timer_{loop} {}
@@ -36,7 +38,7 @@ class WriteThrottle {
     proto::ClientRequest request;
   };
 
-  bool admits(size_t bytes);
+  bool admits(const proto::ClientRequest& request);
   void poll();
 
   const Brake brake_;

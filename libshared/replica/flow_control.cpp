@@ -1,0 +1,46 @@
+#include "replica/flow_control.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "raft/log.hpp"
+#include "raft/raft.hpp"
+
+namespace ddb::replica {
+
+std::vector<FollowerLag> follower_lags(const raft::Raft& raft, size_t bytes_max) {
+  std::vector<FollowerLag> lags;
+  if (raft.role() != raft::Role::leader) return lags;
+  for (const auto& peer : raft.progress()) {
+    if (!peer.active || peer.learner || peer.match >= raft.last().index) continue;
+    FollowerLag lag{peer.id, peer.match};
+    for (LogIndex index = std::max(peer.match, raft.base().index).next(); index <= raft.commit_index() && lag.bytes < bytes_max;
+         index = index.next())
+      lag.bytes += raft::size_of(raft.entry(index));
+    lags.push_back(lag);
+  }
+  return lags;
+}
+
+bool FlowControl::admits(RangeId range, Instant now) {
+  watched_.try_emplace(range);
+  size_t bytes = 0;
+  for (auto& [id, followers] : watched_) bytes += awaited_bytes(id, followers, now);
+  std::erase_if(watched_, [&](const auto& one) { return one.first != range && one.second.empty(); });
+  return bytes < window_bytes_;
+}
+
+/// The largest lag of a follower that is still waited for. Leaves in `followers` those that lag.
+size_t FlowControl::awaited_bytes(RangeId range, Followers& followers, Instant now) const {
+  const Followers before = std::exchange(followers, {});
+  size_t bytes = 0;
+  for (const FollowerLag& lag : lags_(range, window_bytes_)) {
+    const auto seen = before.find(lag.id);
+    const Instant since = seen != before.end() && seen->second.match == lag.match ? seen->second.since : now;
+    followers[lag.id] = {lag.match, since};
+    if (now - since < patience) bytes = std::max(bytes, lag.bytes);
+  }
+  return bytes;
+}
+
+}  // namespace ddb::replica

@@ -1,0 +1,54 @@
+// Decides whether large writes wait for followers that lag (OV11).
+#pragma once
+
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "env/clock.hpp"
+
+namespace ddb::raft {
+class Raft;
+}
+
+namespace ddb::replica {
+
+/// Of a voter that answers its leader, and lacks entries.
+struct FollowerLag {
+  ReplicaId id;
+  LogIndex match;
+  size_t bytes = 0;  // of the committed entries that it lacks
+};
+
+/// Empty unless `raft` leads. Counts no further than `bytes_max`.
+std::vector<FollowerLag> follower_lags(const raft::Raft& raft, size_t bytes_max);
+
+/// One for each store. It looks only at the ranges that have had large writes.
+class FlowControl {
+ public:
+  using Lags = std::function<std::vector<FollowerLag>(RangeId range, size_t bytes_max)>;
+  /// A follower that has taken no entry for so long is not waited for.
+  static constexpr Duration patience = std::chrono::seconds{3};
+
+  /// `window_bytes`: by how much the slowest followers of all ranges may lag together.
+  FlowControl(size_t window_bytes, Lags lags) : window_bytes_{window_bytes}, lags_{std::move(lags)} {}
+
+  /// Whether a large write to `range` may begin.
+  bool admits(RangeId range, Instant now);
+
+ private:
+  struct Seen {
+    LogIndex match;
+    Instant since;
+  };
+  using Followers = std::map<ReplicaId, Seen>;
+
+  size_t awaited_bytes(RangeId range, Followers& followers, Instant now) const;
+
+  const size_t window_bytes_;
+  const Lags lags_;
+  std::map<RangeId, Followers> watched_;
+};
+
+}  // namespace ddb::replica

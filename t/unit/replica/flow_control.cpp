@@ -1,0 +1,22 @@
+#include "replica/flow_control.hpp"
+
+#include <doctest/doctest.h>
+
+using namespace ddb;
+
+TEST_CASE("OV11: large writes wait for slow followers, but not for one that is stuck") {
+  constexpr RangeId left{1}, right{2};
+  std::map<RangeId, std::vector<replica::FollowerLag>> lags;
+  replica::FlowControl control{100, [&](RangeId range, size_t) { return lags[range]; }};
+  Instant now{};
+  lags[left] = {{ReplicaId{1}, LogIndex{5}, 60}, {ReplicaId{2}, LogIndex{6}, 50}};
+  CHECK(control.admits(left, now));
+  lags[right] = {{ReplicaId{1}, LogIndex{5}, 60}};
+  CHECK_FALSE(control.admits(right, now));
+  now += replica::FlowControl::patience;
+  lags[left][0].match = lags[right][0].match = LogIndex{6};
+  CHECK_FALSE(control.admits(right, now));
+  SUBCASE("they catch up") { lags[left].clear(); }
+  SUBCASE("they take nothing") { now += replica::FlowControl::patience; }
+  CHECK(control.admits(right, now));
+}
