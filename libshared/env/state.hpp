@@ -60,7 +60,7 @@ class WriteBatch {
 
   void put(Table table, BytesView key, BytesView value) { ops_.push_back({table, keep(key), keep(value)}); }
   void erase(Table table, BytesView key) { ops_.push_back({table, keep(key), std::nullopt}); }
-  /// Erases all that the state has in the span, before any of ops(). Only if State::erases_spans() of its table.
+  /// Erases all that the state has in the span, before any of ops(). Only if State::has_runs() of its table.
   void erase_span(TableSpan span) { erased_spans_.push_back(std::move(span)); }
   /// Of another batch.
   void append(const std::vector<StateOp>& ops) {
@@ -125,8 +125,9 @@ class State {
   /// erased since the last flush has to be passed one by one, up to the next key that is there.
   virtual std::unique_ptr<Cursor> cursor(Table table, BytesView end = {}) = 0;
   virtual void apply(const WriteBatch& batch) = 0;
-  /// Whether it takes WriteBatch::erase_span(), whose cost does not grow with the stored rows. Replicas may differ in this.
-  virtual bool erases_spans(Table) const { return false; }
+  /// Whether the table is in sorted runs; replicas may differ in this. Then it takes WriteBatch::erase_span(), and a lookup reads
+  /// much less than a seek.
+  virtual bool has_runs(Table) const { return false; }
   /// Measures the first few megabytes of [start, end) of table `data`. nullopt: it would have to read the rows.
   virtual std::optional<Extent> first_extent(BytesView /*start*/, BytesView /*end*/) { return std::nullopt; }
 

@@ -151,7 +151,7 @@ class DiskEngine final : public Engine, private env::State {
     return runs_of(table) != nullptr ? run_state_->cursor(memtables(), end) : view().cursor(table, end);
   }
   void apply(const env::WriteBatch& batch) override;
-  bool erases_spans(env::Table table) const override { return runs_of(table) != nullptr; }
+  bool has_runs(env::Table table) const override { return runs_of(table) != nullptr; }
   std::optional<env::Extent> first_extent(BytesView start, BytesView end) override {
     return run_state_ ? run_state_->first_extent(memtables(), {Bytes{start}, Bytes{end}}, options_.runs.sizes.run / 2) : std::nullopt;
   }
@@ -289,7 +289,7 @@ bool DiskEngine::needs_deletion(env::Table table, BytesView key) {
 void DiskEngine::apply(const env::WriteBatch& batch) {
   follow();  // views and cursors end here by contract
   for (const env::TableSpan& span : batch.erased_spans()) {
-    DDB_ASSERT(erases_spans(span.table));
+    DDB_ASSERT(has_runs(span.table));
     current_->erase_span({span.start, span.end});
   }
   for (const auto& op : batch.ops()) {

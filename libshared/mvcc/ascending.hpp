@@ -14,7 +14,9 @@ class Ascending {
  public:
   /// For `keys` keys, all below `end`.
   Ascending(env::State& state, env::Table table, size_t keys, BytesView end)
-      : state_{state}, table_{table}, cursor_{keys >= worth_a_cursor ? state.cursor(table, end) : nullptr} {}
+      : state_{state},
+        table_{table},
+        cursor_{keys >= worth_a_cursor && !state.has_runs(table) ? state.cursor(table, end) : nullptr} {}
 
   /// As State::get(), until the next call. `key` is not below the last one.
   std::optional<BytesView> get(BytesView key) {

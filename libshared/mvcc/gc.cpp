@@ -107,7 +107,7 @@ bool has_newer(env::State& state, const env::KeySpan& span, Timestamp since) {
 
 void erase_versions(env::State& state, const env::KeySpan& span, env::WriteBatch& out) {
   const env::KeySpan stored = stored_span(span);
-  if (state.erases_spans(env::Table::data)) return out.erase_span({env::Table::data, stored.start, stored.end});
+  if (state.has_runs(env::Table::data)) return out.erase_span({env::Table::data, stored.start, stored.end});
   const auto cursor = state.cursor(env::Table::data, stored.end);
   for (bool on = cursor->seek(stored.start); on; on = cursor->next()) out.erase(env::Table::data, cursor->key());
 }

@@ -236,7 +236,6 @@ class DataMachine : public replica::Machine {
   void note_committed(const proto::RangeRequestBody& request);
   std::optional<Bytes> committed_row(const Task& task);
   void tell_move(const Task& task, proto::ReadReply& reply);
-  env::LockMode mode_wanted(const proto::ReadRequest& read, const Bytes& key);
   bool fit_rows(const Task& task);
   void inherit();
   void follow_rows(const CommandBody& applied, bool own);

@@ -44,23 +44,23 @@ const std::vector<env::Write>* writes_of(const proto::RangeRequestBody& body, pr
   return nullptr;
 }
 
-}  // namespace
-
 /// K5. None: it needs no lock. A key that cannot be read counts as a row; the read will report it.
-env::LockMode DataMachine::mode_wanted(const proto::ReadRequest& read, const Bytes& key) {
+env::LockMode mode_wanted(mvcc::Reader& reader, const proto::ReadRequest& read, const Bytes& key) {
   if (read.absent_lock.value_or(read.lock) == read.lock) return read.lock;
-  mvcc::Reader reader = reader_of(host_.state(), record(), Timestamp{UINT64_MAX});
   const auto newest = reader.at(key, Timestamp{UINT64_MAX});
   return !newest || (*newest && !(*newest)->tombstone) ? read.lock : *read.absent_lock;
 }
+
+}  // namespace
 
 /// K6: a row may have been inserted or deleted while the read waited. False: it needs a stronger lock than it has. It gives the weaker
 /// one back then, or two who have both waited for a DELETE would wait for each other.
 bool DataMachine::fit_rows(const Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
   if (read == nullptr || !read->absent_lock || !DDB_KEEPS("K6")) return true;
+  mvcc::Reader reader = reader_of(host_.state(), record(), Timestamp{UINT64_MAX});
   for (size_t i = 0; i < task.modes.size(); ++i) {
-    const env::LockMode wanted = task.modes_at == host_.reached() ? task.modes[i] : mode_wanted(*read, read->keys[i]);
+    const env::LockMode wanted = task.modes_at == host_.reached() ? task.modes[i] : mode_wanted(reader, *read, read->keys[i]);
     const bool fits = wanted <= task.modes[i];
     pass_rows(row_locks_.weaken(read->keys[i], read->update_id, fits ? wanted : env::LockMode::none, host_.now()));
     if (!fits) return false;
@@ -81,7 +81,8 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
   task.modes.clear();
   task.modes_at = host_.reached();
   const auto choose_modes = [&] {
-    for (const Bytes& key : read->keys) task.modes.push_back(mode_wanted(*read, key));
+    mvcc::Reader reader = reader_of(host_.state(), record(), Timestamp{UINT64_MAX});
+    for (const Bytes& key : read->keys) task.modes.push_back(mode_wanted(reader, *read, key));
   };
   if (!task.disk.attempt(host_.state(), env::Priority::foreground, choose_modes)) return await_disk(id, task), true;
   RowLocks::Wish wish{.id = read->update_id,

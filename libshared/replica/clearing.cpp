@@ -19,7 +19,7 @@ Bytes job_key(BytesView start) { return Bytes{clearing_prefix}.append(start); }
 size_t clear_rows(env::State& state, env::DiskWait& disk, std::vector<env::TableSpan>& spans, size_t bytes_max) {
   auto& span = spans.back();
   env::WriteBatch gone;
-  if (state.erases_spans(span.table)) {
+  if (state.has_runs(span.table)) {
     gone.erase_span(std::move(span));
     spans.pop_back();
     state.apply(gone);

@@ -15,6 +15,7 @@ constexpr size_t fetch_bytes_max = 256 << 10;
 constexpr size_t read_aheads_max = 64;  // with so many jobs in the queue, one that nobody waits for is dropped
 constexpr Duration contention_lasts = std::chrono::seconds{1};
 constexpr Duration background_rest_max = std::chrono::milliseconds{500};
+constexpr size_t deliveries_per_turn = 4;
 constexpr uint32_t stall_watches = 50;
 
 }  // namespace
@@ -105,7 +106,10 @@ void DiskFetcher::read_batch(Queue& queue, std::unique_lock<std::mutex>& lock) {
   job->read += batch.size();
   if (job->read < job->extents.size() || !job->fetch) return;
   done_.push_back(job);
-  if (done_.size() > 1) return;
+  if (done_.size() == 1) deliver_soon();
+}
+
+void DiskFetcher::deliver_soon() {
   loop_.post([this, alive = alive_] {
     if (*alive) deliver();
   });
@@ -125,15 +129,16 @@ void DiskFetcher::rest_after(Duration took) {
   std::this_thread::sleep_for(due - net::Loop::now());
 }
 
+/// Each fetch makes its attempt run again, which may take milliseconds. So the loop gets a turn after a few of them (OV5).
 void DiskFetcher::deliver() {
   std::unique_lock lock{mutex_};
-  const Queue done = std::exchange(done_, {});
-  lock.unlock();
-  for (const auto& job : done) {
-    job->fetch->is_done = true;
-    wait_times_.add(net::Loop::now() - job->since);
+  for (size_t count = 0; count < deliveries_per_turn && !done_.empty(); ++count, done_.pop_front()) {
+    done_.front()->fetch->is_done = true;
+    wait_times_.add(net::Loop::now() - done_.front()->since);
+    --waiting_;
   }
-  waiting_ -= done.size();
+  if (!done_.empty()) deliver_soon();
+  lock.unlock();
   events_.fetched();
 }
 

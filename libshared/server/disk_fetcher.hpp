@@ -60,6 +60,7 @@ class DiskFetcher final : public env::Fetcher {
   void run();
   void read_batch(Queue& queue, std::unique_lock<std::mutex>& lock);
   void charge_background(Duration took);
+  void deliver_soon();
   void deliver();
   void watch();
 

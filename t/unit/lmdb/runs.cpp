@@ -112,7 +112,7 @@ struct Store {
     for (auto at = rows.lower_bound(from); count > 0 && at != rows.end(); --count) write(Bytes{at++->first}, std::nullopt);
   }
   void erase_span(const env::KeySpan& span) {
-    if (!engine->state().erases_spans(data)) return;
+    if (!engine->state().has_runs(data)) return;
     env::WriteBatch batch;
     batch.erase_span({data, span.start, span.end});
     engine->state().apply(batch);
