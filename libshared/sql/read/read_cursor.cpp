@@ -401,7 +401,7 @@ Result<std::vector<std::optional<Bytes>>> ReadCursor::read_rows(const std::vecto
 
 /// Those that SQLite has said it will use, where it may be spared the others.
 Result<std::vector<std::optional<Bytes>>> ReadCursor::read_columns(const std::vector<Bytes>& keys) {
-  if (!plan_->columns || sorts_ || for_update() || context_.older_nodes) return reader().get(keys);
+  if (!plan_->columns || sorts_ || context_.locks != env::LockMode::none || context_.older_nodes) return reader().get(keys);
   auto values = reader().get(keys, selection_of_columns(table(), *plan_->columns));
   context_.older_nodes = !values && values.error().code == Code::usage;
   if (context_.older_nodes) return reader().get(keys);
