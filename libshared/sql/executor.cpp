@@ -10,6 +10,7 @@
 #include "sql/catalog/database_numbers.hpp"
 #include "sql/executor_frame.hpp"
 #include "sql/optimizer.hpp"
+#include "sql/parse/counter_changes.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/pragma.hpp"
 #include "sql/pragma_tables.hpp"
@@ -111,6 +112,15 @@ struct Executor::Functions {
     const Bytes row = codec::encode_row(0, cells);
     sqlite3_result_blob64(context, row.data(), row.size(), SQLITE_TRANSIENT);
   }
+  static void set_counter(sqlite3_context* context, int, sqlite3_value** values) {
+    Executor& executor = self(context);
+    const auto* const name = reinterpret_cast<const char*>(sqlite3_value_text(values[0]));
+    const Table* const table = name != nullptr ? executor.schema_->find_table(name) : nullptr;
+    if (table == nullptr || !table->autoincrement) return;
+    if (!executor.may(Right::update, table->id)) return sqlite3_result_error(context, "permission denied for table sqlite_sequence", -1);
+    auto& wanted = executor.wanted_counters[table->id] = sqlite3_value_int64(values[1]);
+    if (sqlite3_value_type(values[1]) == SQLITE_NULL) wanted.reset();
+  }
   static void random(sqlite3_context* context, int, sqlite3_value**) {
     sqlite3_result_int64(context, self(context).random_.next());
   }
@@ -151,7 +161,8 @@ Result<std::shared_ptr<const ListRows>> Executor::sequences() {
     const auto last = catalog_.row_ids().last(id);
     if (!last) return std::unexpected(last.error());
     const auto own = lowered.find(id);
-    const auto shown = own != lowered.end() && own->second.last == *last ? own->second.wanted : *last;
+    auto shown = own != lowered.end() && own->second.last == *last ? own->second.wanted : *last;
+    if (const auto wanted = wanted_counters.find(id); wanted != wanted_counters.end()) shown = wanted->second;
     if (shown) rows.push_back({table.name, *shown});
   }
   return list_of(std::move(rows));
@@ -169,6 +180,7 @@ Result<void> Executor::open() {
   add("total_changes", Functions::total_changes);
   add("last_insert_rowid", Functions::last_insert_rowid);
   add("random", Functions::random);
+  add(unquote(set_counter_function).c_str(), Functions::set_counter, 2);
   add(unquote(internal::keep_function).c_str(), Functions::keep, -1);
   add(unquote(internal::encode_function).c_str(), Functions::encode, -1);
   auto real = Query::prepare(db_.get(), "SELECT CAST(? AS REAL)", true);
@@ -890,6 +902,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   total_before_ = sqlite3_total_changes64(db_.get()) - stages_.paged_rows();
   sqlite3_set_last_insert_rowid(db_.get(), counters.last_insert_rowid);
   const PassTold told{options_.triggers_run};
+  if (!now_.is_nested) wanted_counters.clear();
   const auto begun = begin_triggers(*bound.plan);
   const auto changed = begun ? change_rows(bound, outcome.rows) : std::unexpected(begun.error());
   const bool keeps = changed || kept_changes_;

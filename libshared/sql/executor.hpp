@@ -278,6 +278,8 @@ class Executor {
     int64_t last = 0;               // what it is at; once it has moved on, this is void
   };
   std::map<uint64_t, Lowered> lowered;  // by table
+  /// What triggers of the running change have written to sqlite_sequence, by table; nullopt: they deleted the counter.
+  std::map<uint64_t, std::optional<int64_t>> wanted_counters;
 
  private:
   struct Waiting {

@@ -31,6 +31,7 @@ SqlResult<StatementResult> Session::Impl::execute(const Request& request, Delive
   const bool had_turn = turn && turn->is_taken();
   const auto turned = turn ? take_turn_for(request.sql) : Result<void>{};
   auto result = turned ? execute_any(request, delivery) : std::unexpected(to_sql_error(turned.error()));
+  if (!executor.wanted_counters.empty() && !executor.is_running()) set_wanted_counters(result);
   if (result && result->kind == StatementKind::erase && !executor.lowered.empty()) lower_counters();
   if (turn) pause_turn(had_turn || result);  // or a role without the right to write could keep the lock
   if (!result && named) return std::unexpected(in_view_of_name(std::move(result.error())));

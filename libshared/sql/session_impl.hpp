@@ -236,6 +236,8 @@ struct Session::Impl {
   Result<void> set_back(const Table& table, std::optional<int64_t> wanted);
   /// After a DELETE: counters that were held up by rows follow them down.
   void lower_counters();
+  /// Carries out Executor::wanted_counters if the statement is a change that has succeeded, and forgets them.
+  void set_wanted_counters(StatementSqlResult& result);
   void keep_numbers();
 
   env::Kv& kv;

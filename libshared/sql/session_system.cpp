@@ -113,6 +113,21 @@ Result<void> Session::Impl::set_back(const Table& table, std::optional<int64_t> 
   return catalog.row_ids().set(table.id, static_cast<uint64_t>(last) + 1);
 }
 
+/// The change may have committed, so an error is only a warning.
+void Session::Impl::set_wanted_counters(StatementSqlResult& result) {
+  using enum StatementKind;
+  const auto wanted = std::exchange(executor.wanted_counters, {});
+  if (!result || (result->kind != insert && result->kind != update && result->kind != erase)) return;
+  const auto schema = executor.present_schema();
+  for (const auto& [id, number] : wanted) {
+    const auto table = schema->tables.find(id);
+    if (table == schema->tables.end()) continue;
+    executor.lowered.erase(id);
+    if (const auto set = set_back(table->second, number); !set)
+      result->warnings.push_back("the counter of " + table->second.name + " was not set: " + set.error().message);
+  }
+}
+
 /// After an error a counter stays higher than it could be, which leaves a gap.
 void Session::Impl::lower_counters() {
   const auto schema = executor.present_schema();

@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/chosen_change.hpp"
+#include "sql/parse/counter_changes.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
@@ -429,7 +430,7 @@ std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schem
     if (!s.is_name(i) || !s.at(i).contains('$') || !may_name_object(s, i)) continue;
     const std::string name = to_lower(s.name(i));
     for (const auto taken : {internal::rowid_function, internal::load_function, internal::find_function, internal::claim_function,
-                             internal::keep_function, internal::encode_function, internal::raise_function,
+                             internal::keep_function, internal::encode_function, internal::raise_function, set_counter_function,
                              internal::live_function, internal::count_function, internal::act_function, internal::text_function, internal::source_table, internal::schema_table, internal::sequence_table}) {
       if (quote_name(name) == taken) return token;
     }
@@ -559,6 +560,7 @@ RewrittenTrigger rewrite_trigger(const ParsedStatement& s, const Schema& schema,
     };
     const Table* table = head.dml.target.empty() ? nullptr : schema.find_table(head.dml.table);
     if (table == nullptr) {
+      rewrite_counter_change(s, statement, head, edits);
       if (!head.dml.target.empty()) out.views.push_back(head.dml.table);
       count_it();
       continue;
