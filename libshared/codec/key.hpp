@@ -24,7 +24,8 @@
 namespace ddb::codec {
 
 /// SQLite's built-in collations, and its shell's for decimal numbers. Numbers are on disk: never reuse.
-enum class Collation : uint8_t { binary = 0, nocase = 1, rtrim = 2, decimal = 3 };
+/// `of_program` is any that an application defines. A column can have it, but no key.
+enum class Collation : uint8_t { binary = 0, nocase = 1, rtrim = 2, decimal = 3, of_program = 4 };
 
 /// How one column takes part in a key.
 struct KeyOrder {

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "shell/sqlite_file.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::shell {
@@ -59,8 +60,9 @@ struct DumpFile::Impl {
   }
   Result<void> run(std::string_view sql) {
     const std::string text{sql};
-    if (sqlite3_exec(db, text.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) return {};
-    return trouble();
+    for (sql::CollationStandIns stand_ins{db}; sqlite3_exec(db, text.c_str(), nullptr, nullptr, nullptr) != SQLITE_OK;)
+      if (!stand_ins.add_missed_by(text)) return trouble();
+    return {};
   }
 };
 

@@ -67,9 +67,11 @@ class TableCutter {
   /// A column's definition, if `position` is below their number, or else a constraint of the table.
   void cut_element(sql::TokenSpan element, size_t position) {
     const bool is_column = position < table_.columns.size();
+    const bool keeps_collation =  // for the application that will open the file
+        is_column && defaults_ == Defaults::kept && table_.columns[position].collation == sql::Collation::of_program;
     for (size_t i = element.first + (is_column ? 1 : 0); i < element.last;) {
       const bool has_expression = (s_.is(i, "CHECK") || s_.is(i, "AS")) && s_.symbol(i + 1, "(");
-      if (s_.is(i, "COLLATE") && lacks(fmt::format("'' = '' COLLATE {}", s_.at(i + 1)))) {
+      if (s_.is(i, "COLLATE") && !keeps_collation && lacks(fmt::format("'' = '' COLLATE {}", s_.at(i + 1)))) {
         cut({i, i + 2}, position, "");
       } else if (has_expression || (s_.is(i, "DEFAULT") && s_.symbol(i + 1, "("))) {
         const size_t end = sql::skip_parentheses(s_, i + 1, element.last);

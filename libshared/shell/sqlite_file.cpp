@@ -11,6 +11,7 @@
 #include "shell/temporary_file.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::shell {
@@ -39,7 +40,7 @@ void find_own_collations(SqliteObject& object, const std::string& substitute) {
   const sql::ParsedStatement s = sql::parse_statement(object.sql);
   sql::Edits edits{object.sql};
   for (size_t i = 1; i + 1 < s.tokens.size(); ++i) {
-    if (!s.is(i - 1, "COLLATE") || sql::collation_named(s.name(i))) continue;
+    if (!s.is(i - 1, "COLLATE") || sql::collation_named(s.name(i)) || sql::is_declared_collation(s.name(i))) continue;
     if (object.own_collation.empty()) object.own_collation = s.name(i);
     const bool bare = s.tokens[i].kind == sql::TokenKind::word;  // otherwise its neighbours may touch it
     if (!substitute.empty())

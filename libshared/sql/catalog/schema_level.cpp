@@ -90,12 +90,17 @@ bool takes_level_12(const Table& table) {
   return calls(table.sql) || table.sql.contains(partial_key_suffix) || std::ranges::any_of(table.indexes, calls, &Index::sql);
 }
 
+bool has_program_collation(const Table& table) {
+  return std::ranges::count(table.columns, Collation::of_program, &Column::collation) > 0;
+}
+
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
+  if (any(has_program_collation)) return {13, "0.4.0"};
   const auto opens_level_12 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_12); };
   if (any(takes_level_12) || std::ranges::any_of(schema.open, opens_level_12)) return {12, "0.3.0"};
   if (any([](const Table& table) { return !grouped_copies(table).empty(); })) return {11, "0.3.0"};

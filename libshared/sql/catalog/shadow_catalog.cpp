@@ -16,6 +16,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/row/function_library.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
@@ -109,7 +110,9 @@ struct ShadowCatalog::Impl {
       stand_ins.emplace(db->get(), schema);
     }
     const LegacyAlter legacy{db->get(), ddl};
+    CollationStandIns collations{db->get()};
     auto statement = Query::prepare(db->get(), ddl);
+    while (!statement && collations.add_missed(is_declared_collation)) statement = Query::prepare(db->get(), ddl);
     if (!statement) return std::unexpected(statement.error());
     if (statement->get() == nullptr) return fail(Code::failed, "there is no statement");
     if (adds_constraint(s)) return fail(Code::refused, "this form of ALTER TABLE is not supported", "see ddb-sql(7) for those that add a constraint");

@@ -16,6 +16,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/row/query.hpp"
@@ -87,8 +88,14 @@ Tokens tokens_of(const Table& table, const Index& index) {
   return kind == "gin_trgm_ops" || kind == "gist_trgm_ops" ? Tokens::trigrams : Tokens::none;
 }
 
+std::unexpected<Error> unfit_for_keys(std::string_view collation) {
+  return fail(Code::failed, "a key or an index cannot use the collation " + std::string{collation} + ", which only its program has",
+              "drop the index, or use NOCASE");
+}
+
 Result<Collation> known_collation(std::string_view name) {
   const auto collation = collation_named(name);
+  if (!collation && is_declared_collation(name)) return unfit_for_keys(name);
   if (!collation) return fail(Code::failed, "no such collation sequence: " + std::string{name});
   return *collation;
 }
@@ -182,7 +189,9 @@ class TableReader {
                                       nullptr, &autoincrement) != SQLITE_OK)
       return std::unexpected(sqlite_error(db_));
     table_.autoincrement |= autoincrement != 0;
-    const auto known = known_collation(collation);
+    const bool is_of_program = !collation_named(collation) && (is_declared_collation(collation) ||
+                               (before_ != nullptr && std::ranges::count(program_collations(*before_), to_lower(collation)) > 0));
+    const auto known = is_of_program ? Collation::of_program : known_collation(collation);
     if (!known) return std::unexpected(known.error());
     column.collation = *known;
     return {};
@@ -247,7 +256,9 @@ class TableReader {
                    KeyColumn column{.collation = *collation, .descending = row.integer(1) != 0, .expression = {}};
                    const int64_t cid = row.integer(0);
                    if (cid >= 0) {
-                     column.column = table_.columns[static_cast<size_t>(cid)].id;
+                     const Column& indexed = table_.columns[static_cast<size_t>(cid)];
+                     if (indexed.collation == Collation::of_program) return unfit_for_keys(program_collation(table_, indexed));
+                     column.column = indexed.id;
                    } else if (cid == -1) {
                      column.column = rowid_column;
                    } else {

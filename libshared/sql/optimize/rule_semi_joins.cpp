@@ -17,6 +17,7 @@ constexpr double turning_gain =
 /// Then = and IN agree, whichever column is on the left.
 bool compare_alike(const std::optional<StoredColumn>& one, const std::optional<StoredColumn>& other) {
   if (!one || !other || one->declared() == nullptr || other->declared() == nullptr) return false;
+  if (one->declared()->collation == Collation::of_program) return false;
   return one->declared()->affinity == other->declared()->affinity && one->declared()->collation == other->declared()->collation;
 }
 

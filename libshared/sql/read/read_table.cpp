@@ -18,6 +18,7 @@
 #include "sql/read/text_table.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/read/volatile_constraints.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
@@ -89,7 +90,7 @@ std::string declaration(const Table& table, const SortKeys& sort_keys) {
 int read_connect(sqlite3* db, void* aux, int, const char* const*, sqlite3_vtab** vtab, char**) {
   const auto* registration = static_cast<Registration*>(aux);
   SortKeys sort_keys{*registration->table->table};
-  const int rc = sqlite3_declare_vtab(db, declaration(*registration->table->table, sort_keys).c_str());
+  const int rc = declare_virtual_table(db, declaration(*registration->table->table, sort_keys));
   if (rc == SQLITE_OK) *vtab = new VirtualTable{{}, registration->context, registration->table, std::move(sort_keys)};
   return rc;
 }

@@ -24,7 +24,7 @@ enum class Origin : uint8_t {
 std::optional<codec::Value> constant_for(sqlite3_value* value, Affinity affinity, Origin origin, bool equality);
 
 /// Ranges can compare by it. Earlier versions refuse a selection with COLLATE decimal, and nodes may be of one.
-constexpr bool ranges_sort_by(Collation collation) { return collation != Collation::decimal; }
+constexpr bool ranges_sort_by(Collation collation) { return collation <= Collation::rtrim; }
 
 /// A column that ranges can find the values of: one that is not computed, or the rowid.
 bool is_stored(const Table& table, uint32_t column);

@@ -8,6 +8,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/row/limited_change.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
@@ -75,8 +76,10 @@ Result<void> run_with_library(sqlite3* db, std::string_view sql) {
   const std::string text{sql};  // SQLite copies a text that does not end with a zero
   for (const char* rest = text.c_str(); *rest != '\0';) {
     sqlite3_stmt* statement = nullptr;
-    if (prepare_with_library(db, {rest, text.c_str() + text.size() + 1}, 0, &statement, &rest) != SQLITE_OK)
-      return std::unexpected(sqlite_error(db));
+    const char* const begin = rest;
+    CollationStandIns stand_ins{db};
+    while (prepare_with_library(db, {begin, text.c_str() + text.size() + 1}, 0, &statement, &rest) != SQLITE_OK)
+      if (!stand_ins.add_missed_by(begin)) return std::unexpected(sqlite_error(db));
     while (statement != nullptr && sqlite3_step(statement) == SQLITE_ROW) {
     }
     if (sqlite3_finalize(statement) != SQLITE_OK) return std::unexpected(sqlite_error(db));

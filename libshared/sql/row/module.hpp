@@ -8,6 +8,8 @@
 #include <span>
 #include <string>
 
+#include "sql/row/program_collations.hpp"
+
 namespace ddb::sql {
 
 /// Table derives from sqlite3_vtab, and has
@@ -26,7 +28,7 @@ inline const sqlite3_module table_module = [] {
   module.xConnect = [](sqlite3* db, void* aux, int, const char* const* names, sqlite3_vtab** vtab, char**) {
     std::string declaration;
     std::unique_ptr<Table> table = Table::connect(aux, names[0], declaration);
-    const int rc = table == nullptr ? SQLITE_ERROR : sqlite3_declare_vtab(db, declaration.c_str());
+    const int rc = table == nullptr ? SQLITE_ERROR : declare_virtual_table(db, declaration);
     if (rc == SQLITE_OK) *vtab = table.release();
     return rc;
   };

@@ -9,6 +9,8 @@
 #include "sql/parse/hidden_names.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/functions.hpp"
+#include "sql/row/guest.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/row/temporary_files.hpp"
 #include "sql/row/unrefused_memory.hpp"
@@ -105,6 +107,7 @@ std::string_view collation_name(Collation collation) {
     case Collation::nocase: return "NOCASE";
     case Collation::rtrim: return "RTRIM";
     case Collation::decimal: return "DECIMAL";
+    case Collation::of_program: return "ddb_collation_of_program";  // SQLite refuses to compare by this name
   }
   return "BINARY";
 }
@@ -121,7 +124,8 @@ std::string declared_columns(const Table& table) {
     if (!list.empty()) list += ", ";
     list += quote_name(column.name);
     if (const auto type = vtab_type(column); !type.empty()) list += " " + quote_name(type);  // which may have been in quotes
-    if (column.collation != Collation::binary) list += " COLLATE " + std::string{collation_name(column.collation)};
+    if (column.collation == Collation::of_program) list += " COLLATE " + quote_name(program_collation(table, column));
+    else if (column.collation != Collation::binary) list += " COLLATE " + std::string{collation_name(column.collation)};
   }
   return list;
 }
@@ -136,7 +140,7 @@ static void configure_once() {
 }
 
 PrivateDb::PrivateDb() {
-  configure_once();
+  if (!is_guest) configure_once();
   const int rc = sqlite3_open_v2(":memory:", &db_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, nullptr);
   DDB_ASSERT(rc == SQLITE_OK);
   // SQLite 3.54 counts nested SELECTs, of which a statement may have 600, against this limit.

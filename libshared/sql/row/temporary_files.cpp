@@ -12,6 +12,8 @@
 #include <thread>
 #include <utility>
 
+#include "sql/row/guest.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -140,7 +142,7 @@ void close_temporary_files_aside() {
 }
 
 void close_aside(int file, int64_t bytes) {
-  if (bytes < small_bytes) {
+  if (bytes < small_bytes || is_guest) {
     ::close(file);
   } else {
     Aside::run([file] { ::close(file); });
