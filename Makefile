@@ -188,10 +188,16 @@ $(BUILD)/lib/ddb-sqlite.so: $(call objects,tools/sqlite-preload)
 	@mkdir -p $(@D)
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -nodefaultlibs -Wl,-soname,libddb-sqlite.so.0 -o $@ $^ -lc
 
-# Boost.Context is linked in, because PHP exports other functions under the same names, which would be found first.
-$(BUILD)/lib/ddb-sqlite-engine.so: $(call objects,tools/sqlite-engine) $(call layers,$(needs_sqlite) pg) tools/sqlite-engine/exports
+# The engine contains its libraries: a program may load other versions under the same names, as Python does with OpenSSL, or export
+# other functions under the same names, as PHP does with Boost.Context. Debian has no archives of ISA-L and libpg_query that fit.
+ifneq ($(STATIC),)
+ENGINE_LIBS := -Wl,--as-needed,-Bstatic -lssl -lcrypto $(filter-out -lpg_query,$(SMALL_LIBS)) -Wl,-Bdynamic -lsqlite3 -lisal -lpg_query -static-libstdc++
+else
+ENGINE_LIBS := $(subst -lboost_context,-l:libboost_context.a,$(filter-out $(ALLOCATOR),$(LIBS)))
+endif
+$(BUILD)/lib/ddb-sqlite-engine.so: $(call objects,tools/sqlite-engine tools/fmt) $(call layers,$(needs_sqlite) pg) tools/sqlite-engine/exports
 	@mkdir -p $(@D)
-	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -Wl,--version-script=$(lastword $^) -o $@ $(filter-out %/exports,$^) $(subst -lboost_context,-l:libboost_context.a,$(filter-out $(ALLOCATOR),$(LIBS)))
+	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -Wl,--version-script=$(lastword $^) -o $@ $(filter-out %/exports,$^) $(ENGINE_LIBS)
 
 # A current SQLite in place of the system's, for the programs and for `make install`. Nothing is compiled again.
 PINNED_SQLITE := build/sqlite/lib/libsqlite3.so.0

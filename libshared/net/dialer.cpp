@@ -3,6 +3,7 @@
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <fcntl.h>
 
 #include "net/connection.hpp"
 #include "net/keys.hpp"
@@ -41,6 +42,7 @@ struct Dialer::Impl : std::enable_shared_from_this<Impl> {
     boost::asio::async_connect(socket, endpoints,
                                [self = shared_from_this()](const boost::system::error_code& error, const auto&) {
                                  if (error) return self->failed(error.message());
+                                 ::fcntl(self->socket.native_handle(), F_SETFD, FD_CLOEXEC);  // or a child would keep its locks alive
                                  self->secure(make_connection(self->loop, std::move(self->socket), self->options));
                                });
   }
