@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "client/row_locks.hpp"
+#include "codec/archive.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
 #include "sql/catalog/open_writers.hpp"
 #include "sql/catalog/schema_store.hpp"
@@ -16,6 +17,8 @@ constexpr Duration close_poll = std::chrono::milliseconds{1};
 /// Between two looks at the schema, whose changes a watch reports at once; and between two ticks while no session uses it.
 constexpr Duration rest_interval = std::chrono::seconds{1};
 constexpr uint32_t awaited_locks_max = 20'000;
+constexpr std::string_view sqlite_settings_prefix = "setting/sqlite_";
+static_assert(writers_key.starts_with(sqlite_settings_prefix) && file_settings_key.starts_with(sqlite_settings_prefix));
 
 }  // namespace
 
@@ -41,9 +44,9 @@ Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
     look_now();
   });
   watch_schema();
-  const auto await_writers = follow_writers();
+  const auto await_settings = follow_settings();
   auto catalog = sql::Catalog::open(*meta_, kv, std::move(options));
-  if (const auto known = catalog ? await_writers() : std::unexpected(catalog.error()); !known) {
+  if (const auto known = catalog ? await_settings() : std::unexpected(catalog.error()); !known) {
     unwatch_all();
     return known;
   }
@@ -55,20 +58,60 @@ Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
   return {};
 }
 
-/// The watch begins before the read, so what it has reported is at least as new. The result waits for the read.
-std::function<Result<void>()> OpenDatabase::follow_writers() {
+/// The watch begins before the read, so no change is missed. The result waits for the read.
+std::function<Result<void>()> OpenDatabase::follow_settings() {
   if (name_.empty()) return [] { return Result<void>{}; };
-  watch(writers_key, {}, [this](BytesView value) {
-    writers_ = decode_writers(value);
-    if (catalog_ && writers_ == Writers::concurrent) catalog_->row_ids().end_turns();
-  });
-  const auto ask = [&](client::Done<env::MetaRange> done) { cluster_.oracle().range(outside(writers_key), {}, std::move(done)); };
+  watch_settings();
+  const Bytes prefix = outside(sqlite_settings_prefix);
+  const auto ask = [&](client::Done<env::MetaRange> done) {
+    cluster_.oracle().range(prefix, prefix_end(prefix), std::move(done));
+  };
   return [this, answer = client::begin_wait<env::MetaRange>(fibers_, ask)]() -> Result<void> {
     const auto stored = answer();
     if (!stored) return std::unexpected(stored.error());
-    if (!writers_ && !stored->entries.empty()) writers_ = decode_writers(stored->entries.front().value);
+    for (const env::MetaEntry& entry : stored->entries) take_setting(entry);
     return {};
   };
+}
+
+void OpenDatabase::watch_settings() {
+  const Bytes prefix = outside(sqlite_settings_prefix);
+  const auto changed = [this](const proto::WatchReply& reply) {
+    for (const env::MetaEvent& event : reply.events)
+      if (!event.deleted) take_setting(event.entry);
+  };
+  watches_[prefix] = cluster_.oracle().watch(prefix, prefix_end(prefix), {},
+                                             {.changed = changed, .lost = [this](const Error&) { watch_settings(); }});
+}
+
+void OpenDatabase::take_setting(const env::MetaEntry& entry) {
+  if (entry.key.ends_with(writers_key) && entry.mod_revision > writers_revision_) {
+    writers_revision_ = entry.mod_revision;
+    writers_ = decode_writers(entry.value);
+    if (catalog_ && writers_ == Writers::concurrent) catalog_->row_ids().end_turns();
+  } else if (entry.key.ends_with(file_settings_key) && entry.mod_revision > file_settings_revision_) {
+    file_settings_revision_ = entry.mod_revision;
+    if (auto stored = codec::decode<FileSettings>(entry.value); stored && stored->page_size > 0)
+      file_settings_ = *std::move(stored);
+  }
+}
+
+Result<void> OpenDatabase::change_file_settings(const std::function<void(FileSettings&)>& change) {
+  for (const Bytes key{file_settings_key};;) {
+    const auto stored = meta_->range(key, {});
+    if (!stored) return std::unexpected(stored.error());
+    for (const env::MetaEntry& entry : stored->entries) take_setting(entry);
+    FileSettings wanted = file_settings_;
+    change(wanted);
+    if (wanted == file_settings_) return {};
+    const Bytes value = codec::encode(wanted);
+    const auto put =
+        meta_->txn({{key, stored->entries.empty() ? Revision{} : stored->entries.front().mod_revision}}, {{key, value, {}, {}}});
+    if (!put) return std::unexpected(put.error());
+    if (!put->succeeded) continue;
+    take_setting({.key = key, .value = value, .create_revision = {}, .mod_revision = put->revision, .lease = {}});
+    return {};
+  }
 }
 
 /// The same database's keys have the same prefix.

@@ -9,6 +9,8 @@
 
 #include "client/cluster.hpp"
 #include "client/fiber.hpp"
+#include "gateway/database_size.hpp"
+#include "gateway/file_settings.hpp"
 #include "gateway/writers.hpp"
 #include "sql/catalog/catalog.hpp"
 
@@ -41,13 +43,20 @@ class OpenDatabase {
   Writers writers() const { return writers_.value_or(Writers::concurrent); }
   /// ddb-sqlite has made it from a file, and has stored a rule for its writers.
   bool is_adopted() const { return writers_.has_value(); }
+  DatabaseSize& size() { return size_; }
+  /// The settings of its SQLite file, which a watch keeps up to date.
+  const FileSettings& file_settings() const { return file_settings_; }
+  /// Reads the file's settings, and stores what `change` makes of them, which may be called again. In a fiber. Errors: of env::Meta.
+  Result<void> change_file_settings(const std::function<void(FileSettings&)>& change);
   /// What is put under a key of meta()'s, from a revision on until close(), each value in its turn. If the watch falls so far behind that
   /// changes are no longer kept, it goes on with what comes then.
   void watch(BytesView key, Revision from, std::function<void(BytesView value)> heard);
 
  private:
   Bytes outside(BytesView key) const;
-  std::function<Result<void>()> follow_writers();
+  std::function<Result<void>()> follow_settings();
+  void watch_settings();
+  void take_setting(const env::MetaEntry& entry);
   void watch_schema();
   void unwatch_all();
   void look_now();
@@ -62,6 +71,10 @@ class OpenDatabase {
   const std::function<void(const Error&)> trouble_;
   const std::string name_;
   std::optional<Writers> writers_;
+  Revision writers_revision_{};
+  DatabaseSize size_;
+  FileSettings file_settings_;
+  Revision file_settings_revision_{};
   std::function<void(Duration)> sleep_;
   net::Timer ticker_;
   bool ticking_ = false;  // a fiber is

@@ -112,6 +112,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"setting/", nothing, database, saved, little, knows},
       MetaKey{"setting_copy/", nothing, database, left_out, little, ignores},
       MetaKey{"statistics/", nothing, database, left_out, little, ignores},
+      MetaKey{"stub_event/", nothing, database, left_out, little, ignores},
       MetaKey{"table_job/", nothing, cluster, left_out, little, ignores},
       MetaKey{"table_lock/", nothing, database, left_out, little, ignores},
       MetaKey{"upkeep/", nothing, cluster, left_out, little, ignores},

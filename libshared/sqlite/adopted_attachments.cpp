@@ -120,16 +120,15 @@ sql::SqlResult<void> AdoptedAttachments::attach(Connection& connection, const st
   {
     const ReentrancyGuard outside{false};
     sqlite3* db = nullptr;
-    const int access = connection.read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE;
+    const int access = connection.attaches_read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
     const int code = call::sqlite3_open_v2(file.c_str(), &db, access | SQLITE_OPEN_URI, nullptr);
     made = {decltype(made.handle){db}, Connection::find(db)};
     if (code != SQLITE_OK) return last_error_of(db);
     if (made.connection == nullptr) return std::unexpected(to_error({SQLITE_CANTOPEN, "unable to open database: " + file}));
     for (const auto& [key, add] : shared_) add(db);
   }
-  if (auto attached = run_on_outer(connection, "ATTACH 'file:shown?mode=memory&cache=private' AS " + sql::quote_name(name));
-      !attached)
-    return attached;
+  const std::string empty = connection.local ? "':memory:'" : "'file:shown?mode=memory&cache=private'";
+  if (auto attached = run_on_outer(connection, "ATTACH " + empty + " AS " + sql::quote_name(name)); !attached) return attached;
   return join(connection, *(all_[sql::to_lower(name)] = std::move(made)).connection);
 }
 
@@ -159,13 +158,15 @@ sql::SqlResult<sql::StatementResult> AdoptedAttachments::attach_or_detach(const 
 }
 
 sql::SqlResult<void> AdoptedAttachments::join(Connection& connection, Connection& attachment) {
+  if (connection.local) connection.local->take_settings();
   attachment.patience = connection.patience;
   if (connection.query_only != attachment.query_only)
     if (auto set = run_attached(attachment, connection.query_only ? "PRAGMA query_only = ON" : "PRAGMA query_only = OFF"); !set)
       return set;
   if (attachment.in_transaction()) return {};
   Answer keys;
-  if (const auto read = connection.run("PRAGMA foreign_keys", {}, keys); !read) return std::unexpected(read.error());
+  if (connection.local) keys.set("", int64_t{connection.local->has_foreign_keys()});
+  else if (const auto read = connection.run("PRAGMA foreign_keys", {}, keys); !read) return std::unexpected(read.error());
   auto ready = run_attached(attachment, "PRAGMA foreign_keys = " + std::to_string(std::get<int64_t>(keys.at(0, 0))));
   // A module's statement may be in a transaction that is not the program's.
   return ready && connection.in_transaction() && !connection.modules.are_at_work() ? run_attached(attachment, "BEGIN") : ready;
@@ -249,7 +250,7 @@ std::string as_main(const sql::ParsedStatement& s, const std::string& database) 
 }
 
 void resolve_attachment(sqlite3*& db, const char*& database) {
-  Connection* const connection = database != nullptr ? Connection::find(db) : nullptr;
+  Connection* const connection = database != nullptr ? Connection::find_any(db) : nullptr;
   Connection* const attachment = connection != nullptr ? connection->beside.adopted().find(database) : nullptr;
   if (attachment == nullptr) return;
   attachment->patience = connection->patience;

@@ -70,13 +70,15 @@ bool has_object(Connection& connection, const std::string& database, const std::
   return query && query->step() == SQLITE_ROW;
 }
 
-/// The database that a name without one refers to, in lower case; empty: none has it.
-std::string database_of(Connection& connection, const std::string& name) {
+bool is_in_main_or_temp(Connection& connection, const std::string& name) {
+  if (connection.local) {
+    const ReentrancyGuard inside;
+    return sql::Query::prepare(connection.outer(), "SELECT 1 FROM main." + sql::quote_name(name)) ||
+           has_object(connection, "main", name) ||
+           (own.sqlite3_db_filename(connection.outer(), "temp") != nullptr && has_object(connection, "temp", name));
+  }
   const auto schema = connection.schema();
-  if (!schema || is_in(**schema, name) || name.starts_with("sqlite_") || connection.is_temporary(name)) return "main";
-  for (const std::string& database : attached_to(connection.outer()))
-    if (has_object(connection, database, name)) return database;
-  return "";
+  return !schema || is_in(**schema, name) || connection.is_temporary(name);
 }
 
 bool creates_temporary_virtual(const sql::ParsedStatement& s) {
@@ -202,14 +204,6 @@ bool aims_at_cluster(Connection& connection, const sql::ParsedStatement& s, cons
          (dml.schema.empty() ? is_in(schema, dml.table) || connection.is_temporary(dml.table) : !is_attached(dml.schema.c_str()));
 }
 
-/// The adopted attachment in which the statement changes or creates a table; empty: none.
-std::string target_attachment(Connection& connection, const sql::ParsedStatement& s) {
-  if (connection.beside.adopted().empty()) return "";
-  std::string database = s.head.object.size() == 2 ? s.head.object.front() : s.head.dml.schema;
-  if (database.empty() && changes_rows(s.head.kind)) database = database_of(connection, s.head.dml.table);
-  return connection.beside.adopted().find(database) != nullptr ? database : "";
-}
-
 /// Sets query_only for this step alone, because the outer connection must still be able to create shown tables.
 int step_query_only(sqlite3* outer, sqlite3_stmt* stmt) {
   (void)run_outer(outer, "PRAGMA query_only = ON");
@@ -221,6 +215,32 @@ int step_query_only(sqlite3* outer, sqlite3_stmt* stmt) {
 }
 
 }  // namespace
+
+std::string database_of(Connection& connection, const std::string& name) {
+  if (name.starts_with("sqlite_") || is_in_main_or_temp(connection, name)) return "main";
+  for (const std::string& database : attached_to(connection.outer()))
+    if (has_object(connection, database, name)) return database;
+  return "";
+}
+
+std::string target_attachment(Connection& connection, const sql::ParsedStatement& s) {
+  if (connection.beside.adopted().empty()) return "";
+  std::string database = s.head.object.size() == 2 ? s.head.object.front() : s.head.dml.schema;
+  if (database.empty() && changes_rows(s.head.kind)) database = database_of(connection, s.head.dml.table);
+  return connection.beside.adopted().find(database) != nullptr ? database : "";
+}
+
+std::expected<Transfer, Trouble> transfer_into(const std::string& attachment, const sql::ParsedStatement& statement) {
+  auto transfer = transfer_of(statement);
+  if (!transfer)
+    return std::unexpected(Trouble{SQLITE_ERROR,
+                                   "only INSERT and CREATE TABLE AS can change an adopted database by a table of another "
+                                   "database: copy its rows into a table first"});
+  if (!attachment.empty())
+    for (std::string* text : {&transfer->insert, &transfer->create}) *text = as_main(sql::parse_statement(*text), attachment);
+  transfer->attachment = attachment;
+  return *std::move(transfer);
+}
 
 bool aims_at_module_table(Connection& connection, const sql::ParsedStatement& statement, const sql::Schema& schema) {
   const sql::DmlHead& dml = statement.head.dml;
@@ -313,15 +333,9 @@ std::expected<std::optional<Transfer>, Trouble> AttachedDatabases::plan(Connecti
   const bool is_virtual = aims_at_virtual(connection.outer(), statement) || aims_at_module_table(connection, statement, **schema);
   const std::string attachment = target_attachment(connection, statement);
   if (!is_virtual && (!attachment.empty() || aims_at_cluster(connection, statement, **schema))) {
-    transfer = transfer_of(statement);
-    if (transfer && !attachment.empty()) {
-      for (std::string* text : {&transfer->insert, &transfer->create}) *text = as_main(sql::parse_statement(*text), attachment);
-      transfer->attachment = attachment;
-    }
-    if (!transfer)
-      return std::unexpected(Trouble{SQLITE_ERROR,
-                                     "only INSERT and CREATE TABLE AS can change an adopted database by a table of another "
-                                     "database: copy its rows into a table first"});
+    auto planned = transfer_into(attachment, statement);
+    if (!planned) return std::unexpected(planned.error());
+    transfer = *std::move(planned);
   }
   if (auto wrong = check(connection, transfer ? transfer->query : statement.text, defines && !transfer, is_virtual, warden_))
     return std::unexpected(*std::move(wrong));

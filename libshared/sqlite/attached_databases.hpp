@@ -55,6 +55,13 @@ class AttachedDatabases {
   bool has_virtual_ = false;  // stays set after the table is dropped
 };
 
+/// The database that a name without one refers to, in lower case; "main" also for temp. Empty: none has it.
+std::string database_of(Connection& connection, const std::string& name);
+/// The adopted attachment in which the statement changes or creates a table; empty: none.
+std::string target_attachment(Connection& connection, const sql::ParsedStatement& statement);
+/// Takes apart a statement that copies rows into an adopted attachment, or into the main database if that name is empty.
+std::expected<Transfer, Trouble> transfer_into(const std::string& attachment, const sql::ParsedStatement& statement);
+
 /// Whether the statement changes the rows of a module's table.
 bool aims_at_module_table(Connection& connection, const sql::ParsedStatement& statement, const sql::Schema& schema);
 

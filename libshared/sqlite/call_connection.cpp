@@ -1,27 +1,51 @@
 // What a connection says of itself, and how long it waits for others.
+#include <unistd.h>
+
 #include <algorithm>
 
+#include "sql/parse/sources.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite::call {
 
+namespace {
+
+/// As in a file, a statement that has been stepped and has not ended is a transaction, if it uses a table.
+int state_of_open_statements(sqlite3* db) {
+  int state = SQLITE_TXN_NONE;
+  for (sqlite3_stmt* stmt = nullptr; (stmt = own.sqlite3_next_stmt(db, stmt)) != nullptr;) {
+    const Statement* const statement = ::sqlite3_stmt_busy(stmt) != 0 ? Connection::find(stmt) : nullptr;
+    if (statement == nullptr) continue;
+    if (statement->writes) return SQLITE_TXN_WRITE;
+    if (!sql::sources_of(sql::parse_statement(statement->sql)).empty()) state = SQLITE_TXN_READ;
+  }
+  return state;
+}
+
+}  // namespace
+
 int sqlite3_changes(sqlite3* db) {
-  const auto* const connection = Connection::find(db);
-  return connection != nullptr ? static_cast<int>(connection->changes()) : own.sqlite3_changes(db);
+  return Connection::find_any(db) != nullptr ? static_cast<int>(call::sqlite3_changes64(db)) : own.sqlite3_changes(db);
 }
+
 sqlite3_int64 sqlite3_changes64(sqlite3* db) {
-  const auto* const connection = Connection::find(db);
-  return connection != nullptr ? connection->changes() : own.sqlite3_changes64(db);
+  const auto* const connection = Connection::find_any(db);
+  if (connection == nullptr) return own.sqlite3_changes64(db);
+  return connection->local ? connection->local->changes() : connection->changes();
 }
+
 int sqlite3_total_changes(sqlite3* db) {
-  const auto* const connection = Connection::find(db);
-  return connection != nullptr ? static_cast<int>(connection->total_changes()) : own.sqlite3_total_changes(db);
+  return Connection::find_any(db) != nullptr ? static_cast<int>(call::sqlite3_total_changes64(db))
+                                             : own.sqlite3_total_changes(db);
 }
+
 sqlite3_int64 sqlite3_total_changes64(sqlite3* db) {
-  const auto* const connection = Connection::find(db);
-  return connection != nullptr ? connection->total_changes() : own.sqlite3_total_changes64(db);
+  const auto* const connection = Connection::find_any(db);
+  if (connection == nullptr) return own.sqlite3_total_changes64(db);
+  return connection->total_changes() + (connection->local ? own.sqlite3_total_changes64(db) : 0);
 }
+
 sqlite3_int64 sqlite3_last_insert_rowid(sqlite3* db) {
   const auto* const connection = Connection::find(db);
   return connection != nullptr ? connection->last_insert_rowid() : own.sqlite3_last_insert_rowid(db);
@@ -37,13 +61,39 @@ int sqlite3_get_autocommit(sqlite3* db) {
 }
 int sqlite3_txn_state(sqlite3* db, const char* schema) {
   resolve_attachment(db, schema);
-  const auto* const connection = Connection::find(db);
+  const auto* const connection = Connection::find_any(db);
   if (connection == nullptr || !is_main(schema)) return own.sqlite3_txn_state(db, schema);
-  return connection->transaction_state();
+  const Guard guard{db};
+  int state = connection->local ? own.sqlite3_txn_state(db, schema)
+                                : std::max(connection->transaction_state(), state_of_open_statements(db));
+  for (int i = 2; const char* const name = schema == nullptr ? sqlite3_db_name(db, i) : nullptr; ++i)  // after main and temp
+    state = std::max(state, call::sqlite3_txn_state(db, name));
+  return state;
+}
+
+/// The outer connection's database is in memory, and would not know the operations that programs expect of any file.
+int sqlite3_file_control(sqlite3* db, const char* schema, int operation, void* argument) {
+  resolve_attachment(db, schema);
+  auto* const connection = Connection::find(db);
+  if (connection == nullptr || !is_main(schema)) return own.sqlite3_file_control(db, schema, operation, argument);
+  switch (operation) {
+    case SQLITE_FCNTL_DATA_VERSION: {
+      const auto version = connection->data_version();
+      if (version) *static_cast<unsigned*>(argument) = static_cast<unsigned>(*version) + connection->own_commits();
+      return version ? SQLITE_OK : SQLITE_IOERR;
+    }
+    case SQLITE_FCNTL_HAS_MOVED:
+      *static_cast<int*>(argument) = ::access(connection->file_name(), F_OK) != 0 ? 1 : 0;
+      return SQLITE_OK;
+    case SQLITE_FCNTL_PERSIST_WAL: *static_cast<int*>(argument) = std::max(*static_cast<int*>(argument), 0); return SQLITE_OK;
+    case SQLITE_FCNTL_CHUNK_SIZE:
+    case SQLITE_FCNTL_SIZE_HINT: return SQLITE_OK;
+    default: return own.sqlite3_file_control(db, schema, operation, argument);
+  }
 }
 
 void sqlite3_interrupt(sqlite3* db) {
-  if (auto* const connection = Connection::find(db); connection != nullptr) connection->interrupt();
+  if (auto* const connection = Connection::find_any(db); connection != nullptr) connection->interrupt();
   else own.sqlite3_interrupt(db);
 }
 

@@ -3,6 +3,7 @@
 
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
+#include "sqlite/reentrancy_guard.hpp"
 
 namespace ddb::sqlite::call {
 
@@ -28,7 +29,8 @@ int give_rows(sqlite3_stmt* stmt, sqlite3_callback callback, void* app) {
 }  // namespace
 
 int sqlite3_exec(sqlite3* db, const char* sql, sqlite3_callback callback, void* app, char** error) {
-  if (Connection::find(db) == nullptr || sql == nullptr || *sql == '\0') return own.sqlite3_exec(db, sql, callback, app, error);
+  const bool is_ours = Connection::find_any(db) != nullptr || (db != nullptr && !ReentrancyGuard::now && may_attach(sql));
+  if (!is_ours || sql == nullptr || *sql == '\0') return own.sqlite3_exec(db, sql, callback, app, error);
   const Guard guard{db};
   int code = SQLITE_OK;
   while (code == SQLITE_OK && *sql != '\0') {
@@ -37,6 +39,7 @@ int sqlite3_exec(sqlite3* db, const char* sql, sqlite3_callback callback, void* 
     if (stmt == nullptr) continue;
     const bool aborted = give_rows(stmt, callback, app) == SQLITE_ROW;
     code = call::sqlite3_finalize(stmt);
+    if (aborted && Connection::find_any(db) == nullptr) add_raise(db);
     if (aborted) code = set_error(db, {SQLITE_ABORT, "query aborted"});
   }
   if (error != nullptr) *error = code == SQLITE_OK ? nullptr : ::sqlite3_mprintf("%s", ::sqlite3_errmsg(db));

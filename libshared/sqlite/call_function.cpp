@@ -3,6 +3,7 @@
 // They run in the thread that called SQLite, and without the loop lock: another thread may hold what they wait for, such as an interpreter's lock, and wait
 // for the loop lock itself.
 #include "sql/catalog/volatile_calls.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/write/looking.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
@@ -145,6 +146,7 @@ int add(Connection& connection, const char* name, int encoding, const Collation&
                                            collation.destroy);
   own.sqlite3_create_collation_v2(connection.outer(), name, encoding, collation.app, collation.compare, nullptr);
   const std::string own_name = name != nullptr ? name : "";
+  sql::declare_collation(own_name);
   connection.beside.adopted().share(sql::to_lower(own_name), [=](sqlite3* db) {
     call::sqlite3_create_collation(db, own_name.c_str(), encoding, collation.app, collation.compare);
   });

@@ -22,6 +22,11 @@ int fail_open(sqlite3** db, const Error& error) {
   return Connection::refuse(*db, {SQLITE_CANTOPEN, "unable to open database file: " + to_string(error)});
 }
 
+bool are_plain(int flags) {
+  const int access = flags & (SQLITE_OPEN_READONLY | SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOFOLLOW);
+  return access == SQLITE_OPEN_READONLY || (access & ~SQLITE_OPEN_CREATE) == SQLITE_OPEN_READWRITE;
+}
+
 }  // namespace
 
 int sqlite3_open_v2(const char* name, sqlite3** db, int flags, const char* vfs) {
@@ -36,6 +41,12 @@ int sqlite3_open_v2(const char* name, sqlite3** db, int flags, const char* vfs) 
   const auto stub = read_stub(file->path);
   if (!stub) return fail_open(db, stub.error());
   if (!*stub) return own.sqlite3_open_v2(name, db, flags, vfs);
+  if (given != file->path || vfs != nullptr || !are_plain(flags)) {
+    // SQLite judges the URI, the flags and the VFS, which may keep its databases in memory. It does not look into the stub yet.
+    const int code = own.sqlite3_open_v2(name, db, flags | SQLITE_OPEN_URI, vfs);
+    if (code == SQLITE_OK ? *own.sqlite3_db_filename(*db, "main") == '\0' : code != SQLITE_NOTADB) return code;
+    own.sqlite3_close(*db);
+  }
   std::error_code none;
   const std::string path = std::filesystem::canonical(file->path, none).string();
   // As SQLite opens a file that the user may not write to.

@@ -38,39 +38,39 @@ void finalize_spares(sqlite3* db) {
 }  // namespace
 
 int sqlite3_prepare(sqlite3* db, const char* sql, int bytes, sqlite3_stmt** stmt, const char** tail) {
-  auto* const connection = Connection::find(db);
+  auto* const connection = Connection::find_any(db);
   return connection != nullptr ? prepare_utf8(*connection, sql, bytes, legacy, stmt, tail)
                                : own.sqlite3_prepare(db, sql, bytes, stmt, tail);
 }
 int sqlite3_prepare_v2(sqlite3* db, const char* sql, int bytes, sqlite3_stmt** stmt, const char** tail) {
-  auto* const connection = Connection::find(db);
+  auto* const connection = Connection::find_any(db);
   return connection != nullptr ? prepare_utf8(*connection, sql, bytes, 0, stmt, tail)
                                : own.sqlite3_prepare_v2(db, sql, bytes, stmt, tail);
 }
 int sqlite3_prepare_v3(sqlite3* db, const char* sql, int bytes, unsigned flags, sqlite3_stmt** stmt, const char** tail) {
-  auto* const connection = Connection::find(db);
+  auto* const connection = Connection::find_any(db);
   return connection != nullptr ? prepare_utf8(*connection, sql, bytes, flags, stmt, tail)
                                : own.sqlite3_prepare_v3(db, sql, bytes, flags, stmt, tail);
 }
 int sqlite3_prepare16(sqlite3* db, const void* sql, int bytes, sqlite3_stmt** stmt, const void** tail) {
-  auto* const connection = Connection::find(db);
+  auto* const connection = Connection::find_any(db);
   return connection != nullptr ? prepare_utf16(*connection, sql, bytes, legacy, stmt, tail)
                                : own.sqlite3_prepare16(db, sql, bytes, stmt, tail);
 }
 int sqlite3_prepare16_v2(sqlite3* db, const void* sql, int bytes, sqlite3_stmt** stmt, const void** tail) {
-  auto* const connection = Connection::find(db);
+  auto* const connection = Connection::find_any(db);
   return connection != nullptr ? prepare_utf16(*connection, sql, bytes, 0, stmt, tail)
                                : own.sqlite3_prepare16_v2(db, sql, bytes, stmt, tail);
 }
 int sqlite3_prepare16_v3(sqlite3* db, const void* sql, int bytes, unsigned flags, sqlite3_stmt** stmt, const void** tail) {
-  auto* const connection = Connection::find(db);
+  auto* const connection = Connection::find_any(db);
   return connection != nullptr ? prepare_utf16(*connection, sql, bytes, flags, stmt, tail)
                                : own.sqlite3_prepare16_v3(db, sql, bytes, flags, stmt, tail);
 }
 
 int sqlite3_finalize(sqlite3_stmt* stmt) {
   const Statement* const statement = Connection::find(stmt);
-  if (statement == nullptr) return own.sqlite3_finalize(stmt);
+  if (statement == nullptr) return LocalMain::end(stmt, own.sqlite3_finalize);
   Connection& connection = statement->connection;
   {
     const Guard guard{connection.outer()};

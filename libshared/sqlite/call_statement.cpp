@@ -54,12 +54,13 @@ bool may_change_file(const sql::ParsedStatement& s) {
 
 int sqlite3_step(sqlite3_stmt* stmt) {
   if (Statement* const statement = Connection::find(stmt)) {
+    if (statement->connection.local) return LocalMain::step(stmt);
     if (::sqlite3_stmt_busy(stmt) == 0) statement->connection.expire_verdicts();
     const ReentrancyGuard inside;  // SQLite may prepare the SELECT anew
     return only_reads(*statement) ? own.sqlite3_step(stmt) : statement->connection.open_changes.step(*statement, stmt);
   }
   Connection* const connection = stmt == nullptr ? nullptr : Connection::find(sqlite3_db_handle(stmt));
-  if (connection == nullptr) return own.sqlite3_step(stmt);
+  if (connection == nullptr) return LocalMain::step(stmt);
   const bool of_attached = connection->beside.is_used() && !connection->modules.are_at_work();
   // A generator reads no schema, so the calls that come back are those of the program's functions.
   const ReentrancyGuard inside{of_attached || connection->modules.are_at_work() || !begins_like_generator(own.sqlite3_sql(stmt))};
@@ -69,7 +70,8 @@ int sqlite3_step(sqlite3_stmt* stmt) {
 /// A change whose rows were not all read commits here.
 int sqlite3_reset(sqlite3_stmt* stmt) {
   const Statement* const statement = Connection::find(stmt);
-  if (statement == nullptr || !statement->writes) return own.sqlite3_reset(stmt);
+  if (statement == nullptr) return LocalMain::end(stmt, own.sqlite3_reset);
+  if (!statement->writes) return own.sqlite3_reset(stmt);
   Connection& connection = statement->connection;
   const Guard guard{connection.outer()};
   const auto ended = connection.open_changes.end(*statement);

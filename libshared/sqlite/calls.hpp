@@ -4,12 +4,19 @@
 
 #include <sqlite3.h>
 
+#include <cctype>
+#include <cstring>
+
 /// X(result, name, parameters, arguments)
 #define DDB_SQLITE_CALLS(X) DDB_SQLITE_OPEN_CALLS(X) DDB_SQLITE_OTHER_CALLS(X)
 
+/// These may open an adopted file, some by ATTACH.
 #define DDB_SQLITE_OPEN_CALLS(X)                                                                                \
   X(int, sqlite3_open, (const char* name, sqlite3** db), (name, db))                                            \
   X(int, sqlite3_open_v2, (const char* name, sqlite3** db, int flags, const char* vfs), (name, db, flags, vfs)) \
+  X(int, sqlite3_exec, (sqlite3 * db, const char* sql, sqlite3_callback callback, void* app, char** error),     \
+    (db, sql, callback, app, error))                                                                            \
+  X(int, sqlite3_step, (sqlite3_stmt * stmt), (stmt))                                                           \
   X(int, sqlite3_open16, (const void* name, sqlite3** db), (name, db))
 
 #define DDB_SQLITE_OTHER_CALLS(X)                                                                                                \
@@ -26,9 +33,6 @@
   X(int, sqlite3_prepare16_v3,                                                                                                   \
     (sqlite3 * db, const void* sql, int bytes, unsigned flags, sqlite3_stmt** stmt, const void** tail),                          \
     (db, sql, bytes, flags, stmt, tail))                                                                                         \
-  X(int, sqlite3_exec, (sqlite3 * db, const char* sql, sqlite3_callback callback, void* app, char** error),                      \
-    (db, sql, callback, app, error))                                                                                             \
-  X(int, sqlite3_step, (sqlite3_stmt * stmt), (stmt))                                                                            \
   X(int, sqlite3_reset, (sqlite3_stmt * stmt), (stmt))                                                                           \
   X(int, sqlite3_close, (sqlite3 * db), (db))                                                                                    \
   X(int, sqlite3_close_v2, (sqlite3 * db), (db))                                                                                 \
@@ -62,6 +66,8 @@
   X(void, sqlite3_set_last_insert_rowid, (sqlite3 * db, sqlite3_int64 rowid), (db, rowid))                                       \
   X(int, sqlite3_get_autocommit, (sqlite3 * db), (db))                                                                           \
   X(int, sqlite3_txn_state, (sqlite3 * db, const char* schema), (db, schema))                                                    \
+  X(int, sqlite3_file_control, (sqlite3 * db, const char* schema, int operation, void* argument),                                \
+    (db, schema, operation, argument))                                                                                           \
   X(int, sqlite3_error_offset, (sqlite3 * db), (db))                                                                             \
   X(void, sqlite3_interrupt, (sqlite3 * db), (db))                                                                               \
   X(int, sqlite3_busy_timeout, (sqlite3 * db, int ms), (db, ms))                                                                 \
@@ -163,6 +169,15 @@
 namespace ddb::sqlite {
 
 using PreupdateHook = void (*)(void*, sqlite3*, int, const char*, const char*, sqlite3_int64, sqlite3_int64);
+
+/// Whether the SQL, which may be nullptr, has the word ATTACH. It needs nothing but the C library.
+inline bool may_attach(const char* sql) {
+  while (sql != nullptr && (sql = strcasestr(sql, "attach")) != nullptr) {
+    sql += strlen("attach");
+    if (isalnum(static_cast<unsigned char>(*sql)) == 0 && *sql != '_') return true;
+  }
+  return false;
+}
 
 /// One function for each. nullptr: an older SQLite has none.
 struct Calls {

@@ -34,6 +34,7 @@ class ClusterClient {
 
   LoopLock& loop_lock() { return loop_lock_; }
   net::Loop& loop() { return loop_; }
+  env::Kv& kv() { return gateway_.kv(); }
   client::Fibers& fibers() { return gateway_.fibers(); }
   /// Needs the loop lock. Errors: not_found if there is no such database; those of the cluster, naming its addresses.
   Result<Seat> open(const std::string& database, sql::SessionOptions options);

@@ -8,6 +8,7 @@
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/directory_server.hpp"
+#include "sqlite/enrolment.hpp"
 #include "sqlite/listed_schema.hpp"
 
 namespace ddb::sqlite {
@@ -84,7 +85,32 @@ bool leave_connections() {
   return all;
 }
 
-Connection* Connection::find(sqlite3* outer) { return ReentrancyGuard::now ? nullptr : connections().find(outer); }
+Connection* Connection::find_any(sqlite3* outer) { return ReentrancyGuard::now ? nullptr : connections().find(outer); }
+
+Connection* Connection::find(sqlite3* outer) {
+  Connection* const found = find_any(outer);
+  return found != nullptr && !found->local ? found : nullptr;
+}
+
+static std::atomic<bool> has_local_connections = false;  // spares other programs a second look-up in each call
+
+Connection* Connection::find_local(sqlite3* outer) {
+  Connection* const found = has_local_connections ? find_any(outer) : nullptr;
+  return found != nullptr && found->local ? found : nullptr;
+}
+
+Connection* Connection::make_local(sqlite3* outer) {
+  std::unique_ptr<Connection> made{new Connection{"", outer}};
+  Connection* const connection = made.get();
+  made->local.emplace(*made);
+  made->unopened_ = "the main database is not adopted";
+  made->attaches_read_only = own.sqlite3_db_readonly(outer, "main") == 1;
+  add_raise(outer);
+  has_local_connections = true;
+  connections().add(outer, connection);
+  return add_answer_table(outer, std::move(made)) == SQLITE_OK ? connection : nullptr;
+}
+
 Statement* Connection::find(sqlite3_stmt* stmt) { return ReentrancyGuard::now ? nullptr : statements().find(stmt); }
 
 Statement* Connection::find(int64_t number) const {
@@ -164,6 +190,15 @@ Result<int64_t> Connection::data_version() {
   return asked ? version : std::unexpected(asked.error());
 }
 
+bool Connection::lock_exclusively(std::optional<bool> wanted) {
+  bool is_exclusive = false;
+  (void)with_inner([&](sqlite3*) {
+    if (wanted) write_lock_->set_exclusive(*wanted);
+    is_exclusive = write_lock_->is_exclusive();
+  });
+  return is_exclusive;
+}
+
 /// As in a file, a transaction that has read does not see later commits.
 Result<int64_t> Connection::look_at_data() {
   const Timestamp snapshot = seat_.kv->snapshot();
@@ -196,6 +231,7 @@ int Connection::open(const std::string& path, const Stub& stub, int flags, bool 
   std::unique_ptr<Connection> made{new Connection{path, *outer}};
   built_in.give_to(made->modules, *outer);
   made->read_only = read_only || access == SQLITE_OPEN_READONLY;
+  made->attaches_read_only = access == SQLITE_OPEN_READONLY;
   made->watch_progress(0, nullptr, nullptr);
   made->relay_hooks();
   const Trouble trouble = made->enter(stub);
@@ -244,10 +280,15 @@ Trouble Connection::enter(const Stub& stub) {
   options.provide_table = [this](sqlite3* inner, const std::string& name) { modules.proxies.provide(*this, inner, name); };
   auto seat = home_->open(stub.database, std::move(options));
   if (!seat) return no(seat.error());
+  if (const auto admitted = admit_stub(*seat->database, home_->kv(), stub, path_, seat->shared->reported_paths); !admitted)
+    return inner_ = nullptr, no(admitted.error());
   seat_ = *std::move(seat);
+  file_pragmas.use(*seat_.database, home_->kv(), !read_only);
+  file_pragmas.add_tables(inner_);
   counters_.use_catalog(seat_.database->catalog());
   seat_.kv->on_commit = [this](Timestamp at) {
     has_committed_ = true;
+    ++own_commits_;
     data_version_.note_own_commit(at);
   };
   write_lock_ = std::make_unique<WriteLock>(*home_, seat_, interrupts.asked());
@@ -313,6 +354,7 @@ sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view 
 
 Connection::Ran Connection::run(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
   const Guard guard{outer_};
+  if (local) return local->run(sql, answer);
   if (auto obstacle = modules.obstacle()) return std::unexpected(*std::move(obstacle));
   open_changes.settle();
   if (!beside.adopted().empty() && in_transaction_ && functions_running == 0 &&

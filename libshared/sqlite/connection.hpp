@@ -14,18 +14,20 @@
 #include <string>
 #include <unordered_map>
 
+#include "gateway/data_version.hpp"
+#include "gateway/file_pragmas.hpp"
 #include "sqlite/answer.hpp"
 #include "sqlite/attached_databases.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/cluster_client.hpp"
 #include "sqlite/counter_marks.hpp"
-#include "sqlite/data_version.hpp"
 #include "sqlite/dumped_tables.hpp"
 #include "sqlite/effect.hpp"
 #include "sqlite/errors.hpp"
 #include "sqlite/handles.hpp"
 #include "sqlite/history.hpp"
 #include "sqlite/interrupts.hpp"
+#include "sqlite/local_main.hpp"
 #include "sqlite/mirror.hpp"
 #include "sqlite/modules.hpp"
 #include "sqlite/open_changes.hpp"
@@ -133,6 +135,9 @@ class Connection {
   static int open(const std::string& path, const Stub& stub, int flags, bool read_only, sqlite3** outer);
   /// For a handle without a database: all that it is asked for fails, with this error.
   static int refuse(sqlite3* outer, const Trouble& trouble);
+  /// Gives a handle whose main database is SQLite's own a connection without a session (local_main.hpp). The handle owns it.
+  /// nullptr: there is no memory.
+  static Connection* make_local(sqlite3* outer);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
@@ -171,6 +176,10 @@ class Connection {
   bool is_temporary(const std::string& name);
   /// As PRAGMA data_version.
   Result<int64_t> data_version();
+  /// How many of its transactions have changed rows or the schema.
+  unsigned own_commits() const { return own_commits_; }
+  /// As PRAGMA locking_mode; nullopt only asks. Returns whether the mode is EXCLUSIVE now.
+  bool lock_exclusively(std::optional<bool> wanted);
   /// Before a prepared statement runs. As in SQLite, the authorizer hears of it again if it may do something else now.
   void expire_verdicts();
   /// SQLite runs a statement about attached databases by itself. The program's hooks hear how that ends.
@@ -187,6 +196,10 @@ class Connection {
   /// A program's statement by SQLite's; nullptr: it is SQLite's alone.
   static Statement* find(sqlite3_stmt* stmt);
   static Connection* find(sqlite3* outer);
+  /// A connection of make_local(), which find() passes over; nullptr: the handle has none.
+  static Connection* find_local(sqlite3* outer);
+  /// The result of find(), or else of find_local().
+  static Connection* find_any(sqlite3* outer);
   Statement* find(int64_t number) const;
   void add(sqlite3_stmt* stmt, std::unique_ptr<Statement> statement);
   /// The caller lets it go, once SQLite knows nothing of the statement any more.
@@ -203,7 +216,9 @@ class Connection {
   void count_attached(int64_t changes, int64_t total_changes);
   void set_last_insert_rowid(int64_t rowid) { last_insert_rowid_ = rowid; }
   /// As the program sees it: also while it does not yet know that the transaction is lost.
-  bool in_transaction() const { return in_transaction_ && !open_changes.holds(); }
+  bool in_transaction() const {
+    return local ? own.sqlite3_get_autocommit(outer_) == 0 : in_transaction_ && !open_changes.holds();
+  }
   /// As sqlite3_txn_state().
   int transaction_state() const { return state_; }
   void interrupt();
@@ -228,11 +243,13 @@ class Connection {
   int functions_running = 0;             // of the program, called by the session
   /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
   std::optional<sql::SqlError> failed_within;
-  int function_code = 0;    // what such a function has given to sqlite3_result_error_code() in the last statement
-  bool only_looks = false;  // the session runs a change only to learn which rows it needs
-  std::string journal_mode = "delete";
-  std::map<int, int> limits;  // by number: what the program has lowered
+  int function_code = 0;              // what such a function has given to sqlite3_result_error_code() in the last statement
+  bool only_looks = false;            // the session runs a change only to learn which rows it needs
+  gateway::FilePragmas file_pragmas;  // also needs the loop lock
+  std::optional<LocalMain> local;     // nullopt: the main database is adopted
+  std::map<int, int> limits;          // by number: what the program has lowered
   bool read_only = false;
+  bool attaches_read_only = false;
   bool query_only = false;  // as the session has it
   int error_offset = -1;    // of the last prepare
 
@@ -320,7 +337,8 @@ class Connection {
   Savepoints savepoints_;
   bool has_committed_ = false;  // the running statement
   uint64_t rows_examined_ = 0;  // by earlier statements
-  DataVersion data_version_;
+  gateway::DataVersion data_version_;
+  std::atomic<unsigned> own_commits_ = 0;
   bool steps_attached_ = false;
   std::pair<std::shared_ptr<const sql::Schema>, bool> judged_under_;  // with foreign keys
   int64_t uncounted_changes_ = 0;                                     // that the session has counted, and the program is not to

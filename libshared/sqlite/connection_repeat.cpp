@@ -98,6 +98,7 @@ void Connection::end_statement(Effect effect, const Answer& answer) {
     const bool is_safe = kv.exposure() == SessionKv::Exposure::none && !rows_.drew_autoincrement();
     write_lock_->end_statement(keeps ? never : is_exposed ? when_stalled : is_safe ? when_idle : within_thread);  // WL3, WL4
   } else {
+    if (before_definitions_ && before_definitions_ != seat_.database->catalog().schema()) ++own_commits_;
     if (before_definitions_)
       data_version_.note_own_definitions(std::exchange(before_definitions_, nullptr), seat_.database->catalog().schema());
     write_lock_->end_transaction();
@@ -168,7 +169,7 @@ Connection::Ran Connection::run_patiently(const Request& request, Answer& answer
     if (is_interrupted() && !ends_work(sql)) return std::unexpected(interrupt_error());
     answer.clear();
     Ran result = attempt(request, answer, attempts);
-    if (!result && !has_written && is_passing(result.error())) write_lock_->release();  // WL5
+    if (!result && !has_written && is_passing(result.error()) && !write_lock_->is_exclusive()) write_lock_->release();  // WL5
     if (!result && has_written && result.error().error.code == Code::busy && lends_for_row(request, attempts)) {
       ++attempts.failed;
       wait_without_lock(result.error().error.detail);

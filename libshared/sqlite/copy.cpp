@@ -7,6 +7,7 @@
 #include "sql/parse/schema.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/calls.hpp"
 
@@ -19,8 +20,9 @@ class Into final : public shell::DumpSink {
   explicit Into(sqlite3* db) : db_{db} {}
   Result<void> statement(std::string_view sql) override {
     const std::string text{sql};
-    return sqlite3_exec(db_, text.c_str(), nullptr, nullptr, nullptr) == SQLITE_OK ? Result<void>{}
-                                                                                   : std::unexpected(sql::sqlite_error(db_));
+    for (sql::CollationStandIns stand_ins{db_}; sqlite3_exec(db_, text.c_str(), nullptr, nullptr, nullptr) != SQLITE_OK;)
+      if (!stand_ins.add_missed_by(text)) return std::unexpected(sql::sqlite_error(db_));
+    return {};
   }
   Result<void> rows_of(std::string_view insert, size_t columns) override {
     std::string sql = std::string{insert} + " VALUES(";
@@ -173,7 +175,8 @@ sql::SqlResult<sql::StatementResult> vacuum_into(Connection& from, std::string_v
     return action == SQLITE_ATTACH ? program.authorize(program.app, action, file, b, c, d) : SQLITE_OK;
   };
   if (authorizer.authorize != nullptr) own.sqlite3_set_authorizer(copy.get(), ask, const_cast<Authorizer*>(&authorizer));
-  if (const auto written = vacuum->run(values); !written) return std::unexpected(to_error(trouble_at(copy.get())));
+  for (sql::CollationStandIns stand_ins{copy.get()}; !vacuum->run(values);)
+    if (!stand_ins.add_missed()) return std::unexpected(to_error(trouble_at(copy.get())));
   return sql::StatementResult{.kind = sql::StatementKind::other, .tag = "VACUUM"};
 }
 

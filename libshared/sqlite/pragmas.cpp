@@ -12,42 +12,10 @@ namespace ddb::sqlite {
 
 namespace {
 
-/// SQLite keeps them for its database in memory, so a program reads back what it has set. They have no effect on the cluster.
-constexpr std::array<std::string_view, 34> of_outer{"analysis_limit",
-                                                    "auto_vacuum",
-                                                    "automatic_index",
-                                                    "cache_size",
-                                                    "cache_spill",
-                                                    "cell_size_check",
-                                                    "checkpoint_fullfsync",
-                                                    "count_changes",
-                                                    "default_cache_size",
-                                                    "empty_result_callbacks",
-                                                    "freelist_count",
-                                                    "full_column_names",
-                                                    "fullfsync",
-                                                    "hard_heap_limit",
-                                                    "incremental_vacuum",
-                                                    "journal_size_limit",
-                                                    "legacy_alter_table",
-                                                    "legacy_file_format",
-                                                    "locking_mode",
-                                                    "max_page_count",
-                                                    "mmap_size",
-                                                    "optimize",
-                                                    "page_size",
-                                                    "read_uncommitted",
-                                                    "reverse_unordered_selects",
-                                                    "secure_delete",
-                                                    "short_column_names",
-                                                    "shrink_memory",
-                                                    "soft_heap_limit",
-                                                    "synchronous",
-                                                    "temp_store",
-                                                    "threads",
-                                                    "wal_autocheckpoint",
-                                                    "writable_schema"};
-constexpr std::array<std::string_view, 6> journal_modes{"delete", "truncate", "persist", "memory", "wal", "off"};
+/// With FilePragmas::is_remembered(): SQLite runs them for the process or for its database in memory.
+constexpr std::string_view of_outer[] = {"hard_heap_limit", "incremental_vacuum", "legacy_alter_table", "legacy_file_format",
+                                         "optimize",        "shrink_memory",      "soft_heap_limit",    "writable_schema"};
+
 /// Their argument says what about.
 constexpr std::array<std::string_view, 10> with_subject{"table_info",      "table_xinfo", "table_list",       "index_list",
                                                         "index_info",      "index_xinfo", "foreign_key_list", "foreign_key_check",
@@ -64,10 +32,22 @@ void busy_timeout(Connection& connection, const sql::PragmaHead& pragma, Answer&
   answer.set("timeout", int64_t{connection.patience.timeout_ms});
 }
 
-void journal_mode(Connection& connection, const sql::PragmaHead& pragma, Answer& answer) {
-  const std::string wanted = sql::to_lower(pragma.value);
-  if (pragma.assigns && std::ranges::count(journal_modes, wanted) > 0) connection.journal_mode = wanted;
-  answer.set("journal_mode", std::string_view{connection.journal_mode});
+void locking_mode(Connection& connection, const sql::ParsedStatement& statement, Answer& answer) {
+  const sql::PragmaHead& pragma = statement.head.pragma;
+  const std::string mode = sql::to_lower(pragma.value);
+  const auto wanted = mode == "exclusive" || mode == "normal" ? std::optional{mode == "exclusive"} : std::nullopt;
+  if (wanted) (void)run_outer(connection.outer(), std::string{statement.text});  // for attached files
+  const bool is_exclusive = sql::same_name(pragma.schema, "temp") || connection.lock_exclusively(wanted);
+  answer.set("locking_mode", std::string_view{is_exclusive ? "exclusive" : "normal"});
+}
+
+/// Runs `body` under the loop lock.
+template <class Body>
+sql::SqlResult<sql::StatementResult> on_file(Connection& connection, sql::StatementResult result, Body body) {
+  Result<void> done;
+  if (const auto asked = connection.with_inner([&](sqlite3*) { done = body(connection.file_pragmas); }); !asked) done = asked;
+  if (!done) return std::unexpected(sql::to_sql_error(done.error()));
+  return result;
 }
 
 /// Attached databases go by the session's setting.
@@ -100,8 +80,10 @@ void database_list(Connection& connection, Answer& answer) {
   const sql::ColumnInfo columns[] = {{"seq", ""}, {"name", ""}, {"file", ""}};
   (void)answer.columns(columns);
   for (int i = 0; const char* const name = sqlite3_db_name(connection.outer(), i); ++i) {
-    if (i == 1 && !connection.is_temporary("")) continue;
-    const Connection* const adopted = i == 0 ? &connection : connection.beside.adopted().find(name);
+    if (i == 1 &&
+        (connection.local ? own.sqlite3_db_filename(connection.outer(), name) == nullptr : !connection.is_temporary("")))
+      continue;
+    const Connection* const adopted = i == 0 && !connection.local ? &connection : connection.beside.adopted().find(name);
     const char* const file = adopted != nullptr ? adopted->file_name() : own.sqlite3_db_filename(connection.outer(), name);
     const sql::ValueView row[] = {int64_t{i}, std::string_view{name}, std::string_view{file == nullptr ? "" : file}};
     (void)answer.row(row);
@@ -111,7 +93,7 @@ void database_list(Connection& connection, Answer& answer) {
 }  // namespace
 
 bool is_of_outer(const sql::PragmaHead& pragma) {
-  return std::ranges::count(of_outer, pragma.name) > 0 || pragma.name == "wal_checkpoint";
+  return std::ranges::count(of_outer, pragma.name) > 0 || gateway::FilePragmas::is_remembered(pragma);
 }
 
 bool is_for_mirror(const Connection& connection, const sql::PragmaHead& pragma) {
@@ -124,19 +106,25 @@ sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::str
   const sql::PragmaHead& pragma = statement.head.pragma;
   if (pragma.name == "query_only" && pragma.assigns) return set_query_only(connection, sql);
   if (is_for_mirror(connection, pragma)) return ask_mirror(connection, statement, answer);
-  // A page for each object, as a small file has it.
-  if (pragma.name == "page_count") return connection.run("SELECT count(*) + 1 AS page_count FROM sqlite_schema", {}, answer);
+  const sql::StatementResult result{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
+  if (gateway::FilePragmas::has(pragma)) return on_file(connection, result, [&](auto& file) { return file.run(pragma, answer); });
   if (pragma.name == "data_version") return data_version(connection, statement, answer);
   if (pragma.name == "busy_timeout") busy_timeout(connection, pragma, answer);
-  else if (pragma.name == "journal_mode") journal_mode(connection, pragma, answer);
+  else if (pragma.name == "locking_mode") locking_mode(connection, statement, answer);
   else if (pragma.name == "database_list") database_list(connection, answer);
   else return connection.run(sql, {}, answer);
-  return sql::StatementResult{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
+  return result;
+}
+
+sql::SqlResult<sql::StatementResult> run_vacuum(const Statement& statement, Answer& answer) {
+  auto result = statement.connection.run(statement.sql, {}, answer);
+  return result ? on_file(statement.connection, *result, [](auto& file) { return file.vacuum(); }) : result;
 }
 
 bool returns_rows(const sql::PragmaHead& pragma) {
   return !pragma.assigns || std::ranges::count(with_subject, pragma.name) > 0 || pragma.name == "busy_timeout" ||
-         pragma.name == "journal_mode" || sql::is_group_request(pragma);
+         pragma.name == "journal_mode" || pragma.name == "locking_mode" || pragma.name == "wal_checkpoint" ||
+         sql::is_group_request(pragma);
 }
 
 }  // namespace ddb::sqlite

@@ -17,6 +17,9 @@ bool is_for_mirror(const Connection& connection, const sql::PragmaHead& pragma);
 /// Runs any other PRAGMA, here or in the session.
 sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::string_view sql, Answer& answer);
 
+/// VACUUM has nothing to compact, but some PRAGMAs take effect with it.
+sql::SqlResult<sql::StatementResult> run_vacuum(const Statement& statement, Answer& answer);
+
 /// It may return rows, and can be run an extra time to learn their columns.
 bool returns_rows(const sql::PragmaHead& pragma);
 

@@ -126,6 +126,7 @@ sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& 
                                                              : connection.describe(parsed.text);
   if (!about) return std::unexpected(about.error());
   statement.about = *std::move(about);
+  if (parsed.is(0, "VACUUM")) statement.instead = run_vacuum;
   if (parsed.is(0, "VACUUM") && (parsed.is(1, "INTO") || parsed.is(2, "INTO")))
     statement.instead = [](const Statement& self, Answer&) { return vacuum_into(self.connection, self.sql, self.arguments); };
   statement.is_recursive = parsed.head.kind == sql::StatementKind::select && may_be_endless(parsed);
@@ -172,6 +173,35 @@ std::optional<int> prepare_beside(Statement& statement, const sql::ParsedStateme
   return std::nullopt;
 }
 
+/// The main database is SQLite's own (local_main.hpp). Returns as prepare_for().
+std::optional<int> prepare_local(Statement& statement, const sql::ParsedStatement& parsed, unsigned flags, sqlite3_stmt** stmt) {
+  Connection& connection = statement.connection;
+  if (connection.beside.adopted().empty()) return prepare_own(connection, parsed.text, flags, stmt);
+  if (parsed.head.pragma.name == "database_list") {
+    statement.about = {parsed.head.kind, {{"seq", ""}, {"name", ""}, {"file", ""}}, {}};
+    statement.instead = [](const Statement& self, Answer& answer) { return run_pragma(self.connection, self.sql, answer); };
+    return std::nullopt;
+  }
+  const std::string target = target_attachment(connection, parsed);
+  const std::string sole = connection.beside.sole_attachment(connection, parsed);
+  if (const std::string& changed = sole.empty() ? target : sole;
+      statement.writes && !changed.empty() && !connection.local->may_change(changed))
+    return set_error(connection.outer(), {SQLITE_AUTH, "not authorized"});
+  if (!sole.empty()) {
+    const auto routed = AdoptedAttachments::route(statement, parsed, sole);
+    if (routed) return std::nullopt;
+    // A query may call a function that only SQLite's own connection has.
+    if (parsed.head.kind != sql::StatementKind::select) return set_error(connection.outer(), trouble_of(routed.error()));
+  }
+  const auto text = connection.local->with_shown_tables(parsed);
+  if (!text) return set_error(connection.outer(), trouble_of(text.error()));
+  if (target.empty()) return prepare_own(connection, *text, flags, stmt);
+  auto transfer = transfer_into(target, sql::parse_statement(*text));
+  if (!transfer) return set_error(connection.outer(), transfer.error());
+  describe(statement, parsed, *std::move(transfer));
+  return std::nullopt;
+}
+
 /// The statement is about a module's table. Returns as prepare_for().
 std::optional<int> prepare_for_module(Statement& statement, const sql::ParsedStatement& parsed, size_t begin) {
   Connection& connection = statement.connection;
@@ -205,6 +235,7 @@ std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flag
   Connection& connection = statement.connection;
   const auto parsed = sql::parse_statement(statement.sql);
   statement.writes = may_write(parsed.head) || parsed.is(0, "TRUNCATE");
+  if (connection.local) return prepare_local(statement, parsed, flags, stmt);
   if (const auto loaded = connection.dumped.load_before(connection, statement.sql); !loaded)
     return refuse(connection, loaded.error(), begin);
   if (connection.dumped.may_take(connection, parsed)) return prepare_dumped(statement, parsed, begin);

@@ -24,8 +24,9 @@ struct SharedDatabase {
   WriteLock* holder = nullptr;  // of the write lock, if that is in this process
   std::set<const WriteLock*> lenders{};
   std::thread::id first_writer{};
-  bool has_other_writers = false;       // threads besides the first
-  std::set<uint64_t> begins_readers{};  // digests of first queries whose last transaction did not write
+  bool has_other_writers = false;          // threads besides the first
+  std::set<uint64_t> begins_readers{};     // digests of first queries whose last transaction did not write
+  std::set<std::string> reported_paths{};  // of copied stubs
   KnownReads known_reads{};
   TableCache tables{};
 };

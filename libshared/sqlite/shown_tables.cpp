@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "sql/parse/text_definition.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/listed_schema.hpp"
@@ -32,7 +33,7 @@ int connect_shown(sqlite3* outer, void* data, int, const char* const* words, sql
   auto* const connection = static_cast<Connection*>(data);
   const ShownTables::Table* const about = connection->beside.shown().find(words[1], words[2]);
   // A rollback can bring back a table that is no longer shown, and SQLite connects to it before it drops it.
-  const int code = sqlite3_declare_vtab(outer, about != nullptr ? about->declaration.c_str() : "CREATE TABLE x(gone)");
+  const int code = sql::declare_virtual_table(outer, about != nullptr ? about->declaration : "CREATE TABLE x(gone)");
   if (code != SQLITE_OK) return code;
   auto made = std::make_unique<ShownTable>();
   made->connection = connection;
@@ -143,6 +144,12 @@ constexpr sqlite3_module shown_module = [] {
     *rowid = stored != nullptr ? *stored : static_cast<int64_t>(cursor.row);
     return SQLITE_OK;
   };
+  return module;
+}();
+
+constexpr sqlite3_module eponymous_shown_module = [] {
+  sqlite3_module module = shown_module;
+  module.xCreate = nullptr;
   return module;
 }();
 
@@ -267,6 +274,26 @@ Result<void> ShownTables::show(Connection& connection, const sql::ModuleTable& t
   // Now, because a module that connects runs statements, which must not come in between those of a caller.
   const auto connected = sql::Query::prepare(outer, "PRAGMA main.table_info(" + name + ")");
   return connected ? Result<void>{} : std::unexpected(connected.error());
+}
+
+/// Prepared statements may still use an earlier form of the table, so each form has a name of its own.
+Result<std::string> ShownTables::show_eponymous(Connection& connection, const std::string& database, const std::string& name) {
+  const ReentrancyGuard inside;
+  auto table = look_at(*connection.beside.adopted().find(database), sql::quote_name(name));
+  if (!table) return std::unexpected(table.error());
+  std::string shown = sql::to_lower(database + "." + name);
+  for (; const Table* const known = find("main", shown); shown += '+')
+    if (known->declaration == table->declaration && known->query == table->query) return shown;
+  table->read = [&connection, database](const std::string& query, std::span<const sql::Parameter> wanted,
+                                        Answer& rows) -> sql::SqlResult<void> {
+    Connection* const attachment = connection.beside.adopted().find(database);
+    if (attachment == nullptr) return std::unexpected(to_error({SQLITE_ERROR, "unknown database " + database}));
+    const auto read = attachment->run(query, wanted, rows);
+    return read ? sql::SqlResult<void>{} : std::unexpected(read.error());
+  };
+  tables_[{"main", shown}] = *std::move(table);
+  own.sqlite3_create_module_v2(connection.outer(), shown.c_str(), &eponymous_shown_module, &connection, nullptr);
+  return shown;
 }
 
 void ShownTables::refresh(Connection& connection) {

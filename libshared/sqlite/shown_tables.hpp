@@ -40,6 +40,8 @@ class ShownTables {
   Result<void> show(Connection& connection, const std::string& database, const std::string& name, const std::string& source);
   /// Connects a module's table. `is_new`: the module creates it. Errors: failed, in the words of SQLite or the module.
   Result<void> show(Connection& connection, const sql::ModuleTable& table, bool is_new);
+  /// Shows a table of an adopted attachment without changing any schema, for local_main.hpp. Returns the name to read it by.
+  Result<std::string> show_eponymous(Connection& connection, const std::string& database, const std::string& name);
   /// Brings them up to date: after a rollback, which may have taken them away, and after a change of the schema.
   void refresh(Connection& connection);
   /// The attachment has gone, and its tables with it.

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <filesystem>
 #include <vector>
 
 namespace ddb::sqlite {
@@ -50,7 +51,8 @@ Result<std::string> read_whole(const std::string& path, size_t size) {
   if (vfs == nullptr) return fail(Code::io, "cannot open " + path + ": SQLite has no VFS for files");
   std::vector<std::max_align_t> room(static_cast<size_t>(vfs->szOsFile) / sizeof(std::max_align_t) + 1);
   auto* const file = reinterpret_cast<sqlite3_file*>(room.data());
-  const auto name = sqlite3_create_filename(path.c_str(), "", "", 0, nullptr);
+  std::error_code none;  // the VFS follows no symbolic link
+  const auto name = sqlite3_create_filename(std::filesystem::canonical(path, none).c_str(), "", "", 0, nullptr);
   std::string bytes(size, '\0');
   int code = vfs->xOpen(vfs, name, file, SQLITE_OPEN_READONLY | SQLITE_OPEN_MAIN_DB, nullptr);
   if (code == SQLITE_OK) code = file->pMethods->xRead(file, bytes.data(), static_cast<int>(size), 0);

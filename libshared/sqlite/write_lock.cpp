@@ -73,7 +73,8 @@ Result<void> WriteLock::acquire(Duration wait) {
 
 WriteLock* WriteLock::lender() const {
   WriteLock* const holder = shared_.holder;
-  if (holder == nullptr || !holder->is_idle_ || holder->thread_ != std::this_thread::get_id()) return nullptr;
+  if (holder == nullptr || holder->is_exclusive() || !holder->is_idle_ || holder->thread_ != std::this_thread::get_id())
+    return nullptr;
   return holder->lending_ == Lending::within_thread || holder->lending_ == Lending::when_idle || is_lent() ? holder : nullptr;
 }
 
@@ -117,7 +118,8 @@ void WriteLock::release() {
 
 void WriteLock::end_transaction() {
   const bool had_lock = lock_ != nullptr;
-  release();
+  if (is_exclusive() && (is_held() || state_ == State::kept)) state_ = State::kept, lending_ = Lending::never;
+  else release();
   if (had_lock) home_.loop_lock().flush();  // the next writer is not to wait while the program computes
   std::set<uint64_t>& known = shared_.begins_readers;
   if (first_query_ != 0 && wanted_to_write_) known.erase(first_query_);
@@ -127,6 +129,12 @@ void WriteLock::end_transaction() {
   }
   first_query_ = 0;
   wanted_to_write_ = false;
+}
+
+void WriteLock::set_exclusive(bool on) {
+  wants_exclusive_ = on;
+  if (is_exclusive() && is_held()) lending_ = Lending::never;
+  if (!on && state_ == State::kept) end_transaction();
 }
 
 void WriteLock::begin_statement() {
@@ -139,7 +147,7 @@ void WriteLock::end_statement(Lending lending) {
   is_idle_ = true;
   idle_since_ = net::Loop::now();
   thread_ = std::this_thread::get_id();
-  lending_ = state_ == State::early ? Lending::when_idle : lending;
+  lending_ = state_ == State::early ? Lending::when_idle : is_exclusive() ? Lending::never : lending;
   if (lending_ == Lending::when_idle && !idle_timer_.pending())
     idle_timer_.after(idle_before_lending, [this] { lend_if_idle(); });
 }

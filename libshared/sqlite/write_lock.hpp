@@ -20,6 +20,7 @@
 //      only read. A file's reader writes microseconds later and seldom meets another writer; here it would often fail by WL1.
 // WL7. A holder that meets a locked row lends the lock while it waits, if WL3 allows that. The row's owner needs the lock to end, and would
 //      otherwise have to give up its rows by WL5. A transaction that has written waits far beyond its busy timeout, for a row and for the lock.
+// WL9. In locking_mode EXCLUSIVE a holder never lends the lock, and keeps it between its transactions: held --> kept --a write--> held.
 #pragma once
 
 #include <atomic>
@@ -50,6 +51,9 @@ class WriteLock {
   Writers writers() const { return seat_.database->writers(); }
   /// WL7: the shortest wait of a transaction that has written. It ends at all because the other writer may be waiting for this program.
   Duration least_wait_of_writer() const;
+  /// WL9. Concurrent writers do not take the lock, so they cannot be excluded.
+  bool is_exclusive() const { return wants_exclusive_ && writers() != Writers::concurrent; }
+  void set_exclusive(bool on);
   /// WL7.
   bool lends_for_row() const;
   bool is_held() const { return state_ == State::held; }
@@ -79,7 +83,7 @@ class WriteLock {
   void end_statement(Lending lending);
 
  private:
-  enum class State : uint8_t { free, early, held, lent };
+  enum class State : uint8_t { free, early, held, lent, kept };
   static constexpr size_t begins_readers_max = 1024;
 
   Result<void> acquire(Duration wait);
@@ -94,8 +98,9 @@ class WriteLock {
   SharedDatabase& shared_;
   const std::atomic<bool>& interrupted_;
   State state_ = State::free;
-  std::unique_ptr<gateway::DatabaseLock> lock_;  // while early or held
+  std::unique_ptr<gateway::DatabaseLock> lock_;  // while early, held or kept
   Lending lending_ = Lending::never;
+  bool wants_exclusive_ = false;
   bool is_idle_ = false;
   Instant idle_since_{};
   std::thread::id thread_;  // of its last statement

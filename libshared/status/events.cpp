@@ -13,6 +13,7 @@
 #include "policy/retired.hpp"
 #include "proto/collect.hpp"
 #include "proto/migration.hpp"
+#include "proto/stub_event.hpp"
 #include "proto/work.hpp"
 #include "sql/catalog/databases.hpp"
 
@@ -87,7 +88,11 @@ class Chronicler {
     if (!databases) trouble_ = databases.error();
     for (const sql::NamedDatabase& database : databases.value_or(std::vector<sql::NamedDatabase>{})) {
       sql::DatabaseMeta own{cluster_.meta(), database.record.number};
-      if (database.record.kind == sql::DatabaseKind::own) read_migrations(own, " of database " + database.name);
+      if (database.record.kind != sql::DatabaseKind::own) continue;
+      read_migrations(own, " of database " + database.name);
+      for (const env::MetaEntry& entry : under(own, proto::stub_event_prefix).entries)
+        if (const auto event = codec::decode<proto::StubEvent>(entry.value))
+          add_event(event->millis, true, event->name, event->text);
     }
     read_notices();
     read_feeds();

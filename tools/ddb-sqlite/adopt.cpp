@@ -15,7 +15,9 @@
 #include "shell/same_rows.hpp"
 #include "shell/sqlite_file.hpp"
 #include "shell/text_import.hpp"
+#include "sql/row/program_collations.hpp"
 #include "sql/statistics/table_statistics.hpp"
+#include "sqlite/enrolment.hpp"
 
 namespace ddb::sqlite {
 
@@ -39,16 +41,21 @@ std::string before_of(const std::string& file) {
 Result<void> choose_writers(gateway::Gateway& gateway, const Stub& stub, const std::string& name) {
   const auto writers = name.empty() ? gateway::Writers::turns : gateway::parse_writers(name);
   if (!writers) return std::unexpected(writers.error());
-  bool is_new = false;
-  const auto database = gateway.others().find(stub.database, is_new);
+  const auto database = open_database(gateway, stub.database);
   if (!database) return std::unexpected(database.error());
-  return gateway::store_writers(*database ? (*database)->meta() : gateway.meta(), *writers);
+  return gateway::store_writers((*database)->meta(), *writers);
+}
+
+/// The application will bring the collations that the file's tables name.
+void declare_collations(const shell::SqliteFile& file) {
+  const auto names = file.query("PRAGMA collation_list");
+  while (names && names->next().value_or(false)) sql::declare_collation(names->text(1));
 }
 
 class Adoption {
  public:
-  Adoption(cli::Context& context, const AdoptArguments& arguments, std::string file, Stub stub)
-      : context_{context}, arguments_{arguments}, file_{std::move(file)}, stub_{std::move(stub)} {}
+  Adoption(cli::Context& context, const AdoptArguments& arguments, std::string file, Stub stub, bool is_wal)
+      : context_{context}, arguments_{arguments}, file_{std::move(file)}, stub_{std::move(stub)}, is_wal_{is_wal} {}
 
   Result<void> run(gateway::Gateway& gateway) {
     if (auto made = make_database(gateway); !made) return made;
@@ -120,6 +127,8 @@ class Adoption {
     if (!file) return std::unexpected(file.error());
     stub_.user_version = static_cast<int32_t>((*file)->setting("user_version").value_or(0));
     stub_.application_id = static_cast<int32_t>((*file)->setting("application_id").value_or(0));
+    if (auto kept = keep_settings(**file, **database); !kept) return kept;
+    declare_collations(**file);
     size_t left_out = 0;
     shell::DatabaseImport import{**file,
                                  {.tables = {},
@@ -134,6 +143,17 @@ class Adoption {
     if (done && left_out > 0 && !arguments_.leave_out)
       done = fail(Code::refused, file_ + " has objects that ddb does not take", "--leave-out goes on without them");
     return done ? verify(import, **file, **first) : done;
+  }
+
+  Result<void> keep_settings(const shell::SqliteFile& file, gateway::OpenDatabase& database) const {
+    return database.change_file_settings([&](gateway::FileSettings& settings) {
+      settings = {.is_wal = is_wal_,
+                  .page_size = file.setting("page_size").value_or(settings.page_size),
+                  .auto_vacuum = file.setting("auto_vacuum").value_or(0),
+                  .default_cache_size = std::max<int64_t>(file.setting("default_cache_size").value_or(0), 0),
+                  .refuses_other_paths = arguments_.paths == "enrolled",
+                  .paths = {{.path = file_}}};
+    });
   }
 
   /// Several tables at once; the first error lets the others end, and is the one told.
@@ -195,6 +215,7 @@ class Adoption {
   const AdoptArguments& arguments_;
   const std::string file_;
   Stub stub_;
+  const bool is_wal_;
   std::vector<std::pair<std::string, uint64_t>> tables_;
   shell::Meter meter_{"ddb-sqlite", false};
 };
@@ -206,6 +227,12 @@ Result<void> complete(cli::Context& context, const std::string& file, const Stub
   return stub.file.empty() || !shell::SqliteFile::is_one(stub.file) || !fs::exists(stub.file, none)
              ? Result<void>{}
              : LockedFile::close_to_all(stub.file);
+}
+
+std::string about_copies(const std::string& file, const AdoptArguments& arguments) {
+  return "a copy of " + file + " is no backup: " +
+         (arguments.paths == "enrolled" ? "it holds no data, and is refused at any path that ddb-sqlite enrol has not listed"
+                                        : "it opens the same live database, unless you say --paths enrolled");
 }
 
 Result<Stub> stub_for(const cli::Context& context, const AdoptArguments& arguments, const std::string& file) {
@@ -234,6 +261,16 @@ Result<void> adopt(cli::Context& context, const AdoptArguments& arguments) {
   if (!there) return std::unexpected(there.error());
   if (const auto known = arguments.writers.empty() ? gateway::Writers::turns : gateway::parse_writers(arguments.writers); !known)
     return std::unexpected(known.error());
+  if (!arguments.paths.empty() && arguments.paths != "any" && arguments.paths != "enrolled")
+    return fail(Code::usage, "--paths cannot be " + arguments.paths, "say any or enrolled");
+  if (*there && !arguments.paths.empty()) {
+    const auto choose = [&](gateway::FileSettings& settings) {
+      settings.refuses_other_paths = arguments.paths == "enrolled";
+      enrol(settings, **there, file);
+    };
+    if (auto chosen = change_settings(context, **there, choose); !chosen) return chosen;
+    context.note(about_copies(file, arguments));
+  }
   if (*there && !arguments.writers.empty()) {
     const auto choose = [&](gateway::Gateway& gateway) { return choose_writers(gateway, **there, arguments.writers); };
     if (auto chosen = at_cluster(context, **there, choose); !chosen) return chosen;
@@ -247,13 +284,16 @@ Result<void> adopt(cli::Context& context, const AdoptArguments& arguments) {
   if (auto fits = to_text(*stub); !fits) return std::unexpected(fits.error());
   const auto locked = LockedFile::open(file);
   if (!locked) return std::unexpected(locked.error());
-  Adoption adoption{context, arguments, file, *stub};
+  Adoption adoption{context, arguments, file, *stub, (*locked)->had_wal()};
   if (auto done = at_cluster(context, *stub, [&](gateway::Gateway& gateway) { return adoption.run(gateway); }); !done) {
     (*locked)->give_up();
     return done;
   }
   if (auto done = adoption.hand_over(); !done) return done;
+  // The path is enrolled already. If this fails, only an overwritten stub goes unnoticed.
+  (void)change_settings(context, *stub, [&](gateway::FileSettings& settings) { enrol(settings, *stub, file); });
   adoption.tell();
+  context.note(about_copies(file, arguments));
   return {};
 }
 

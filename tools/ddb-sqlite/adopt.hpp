@@ -18,6 +18,7 @@ struct AdoptArguments {
   std::string directory;  // --data
   std::string database;
   std::string writers;  // empty: turns, or what an adopted file has
+  std::string paths;    // "any" or "enrolled"; empty: any, or what an adopted file has
   bool leave_out = false;
 };
 

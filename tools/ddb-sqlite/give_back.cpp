@@ -1,5 +1,6 @@
 #include "give_back.hpp"
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -7,12 +8,14 @@
 #include <filesystem>
 
 #include "cli/progress.hpp"
+#include "locked_file.hpp"
 #include "place.hpp"
 #include "shell/dump.hpp"
 #include "shell/dump_file.hpp"
 #include "shell/same_rows.hpp"
 #include "shell/sqlite_file.hpp"
 #include "sql/catalog/rename_database.hpp"
+#include "sqlite/enrolment.hpp"
 
 namespace ddb::sqlite {
 
@@ -47,6 +50,7 @@ class Return {
 
   Result<void> hand_over() const {
     const std::string returned = returned_of(file_);
+    if (auto marked = is_wal_ ? LockedFile::use_wal(returned) : Result<void>{}; !marked) return marked;
     take_rights(returned, file_);
     if (::rename(returned.c_str(), file_.c_str()) != 0)
       return fail(Code::io, "cannot rename to " + file_ + ": " + std::strerror(errno));
@@ -110,12 +114,17 @@ class Return {
                                      .now = *now,
                                      .progress = [this](uint64_t rows) { progress_.update(rows); },
                                      .left_out = [this](const std::string& line) { context_.note(line); }};
+    const gateway::FileSettings settings = (*database)->file_settings();
+    const std::string header =
+        fmt::format("PRAGMA page_size = {}; PRAGMA auto_vacuum = {}; PRAGMA default_cache_size = {}; PRAGMA cache_size = -2000",
+                    settings.page_size, settings.auto_vacuum, settings.default_cache_size);
+    if (auto set = (*file)->statement(header); !set) return set;
     if (auto dumped = shell::dump(**session, options, **file); !dumped) return dumped;
     return (*file)->commit();
   }
 
   /// Nothing to do if a killed run has dropped the database: it had compared it.
-  Result<void> compare(gateway::Gateway& gateway) const {
+  Result<void> compare(gateway::Gateway& gateway) {
     bool is_new = false;
     if (!is_there(gateway, stub_.returning)) return {};
     const auto database = gateway.others().find(stub_.returning, is_new);
@@ -126,6 +135,7 @@ class Return {
     if (!schema) return std::unexpected(schema.error());
     const auto file = shell::SqliteFile::open(returned_of(file_));
     if (!file) return std::unexpected(file.error());
+    is_wal_ = (*database)->file_settings().is_wal;
     for (const auto& [id, table] : (*schema)->tables)
       if (auto same = shell::check_same_rows(**session, **file, table); !same) return same;
     return {};
@@ -134,6 +144,7 @@ class Return {
   cli::Context& context_;
   const std::string file_;
   Stub stub_;
+  bool is_wal_ = false;
   cli::Progress progress_{"ddb-sqlite", "rows"};
 };
 
@@ -149,6 +160,11 @@ Result<void> give_back(cli::Context& context, const std::string& name) {
   if ((*stub)->database.empty())
     return fail(Code::refused, "the database of " + file + " is the cluster's main one, which cannot go",
                 "ddb-dump --sqlite exports it");
+  const auto check_path = [&](gateway::Gateway& gateway) -> Result<void> {
+    const auto database = open_database(gateway, (*stub)->database);
+    return database ? check_enrolled((*database)->file_settings(), **stub, file) : std::unexpected(database.error());
+  };
+  if (auto may = (*stub)->returning.empty() ? at_cluster(context, **stub, check_path) : Result<void>{}; !may) return may;
   Return back{context, file, **stub};
   if (auto done = at_cluster(context, **stub, [&](gateway::Gateway& gateway) { return back.run(gateway); }); !done) return done;
   return back.hand_over();

@@ -18,6 +18,7 @@ class LockedFile {
   LockedFile(const LockedFile&) = delete;
   LockedFile& operator=(const LockedFile&) = delete;
 
+  bool had_wal() const { return had_wal_; }
   /// Nothing is in it.
   bool is_empty() const;
   /// The file remains the database: it is unlocked, and gets its journal mode back.
@@ -28,6 +29,8 @@ class LockedFile {
   static Result<void> close_to_all(const std::string& path);
   static Result<void> reopen_to_all(const std::string& path);
   static bool is_closed_to_all(const std::string& path);
+  /// Puts a file that nobody has open into WAL mode. Errors: io.
+  static Result<void> use_wal(const std::string& path);
 
  private:
   explicit LockedFile(sqlite3* db) : db_{db} {}

@@ -1,6 +1,7 @@
 // ddb-sqlite: programs written for SQLite work on a cluster. See ddb-sqlite(1).
 #include "adopt.hpp"
 #include "cli/tool.hpp"
+#include "enrol.hpp"
 #include "give_back.hpp"
 #include "pg/routine/library.hpp"
 #include "run.hpp"
@@ -18,10 +19,20 @@ int main(int argc, char** argv) {
       .option("--database", adopt.database, "name of the new database in the cluster; default: that of the file")
       .option("--writers", adopt.writers,
               "how writers share it: turns (the default), single or concurrent; also of an adopted file")
+      .option("--paths", adopt.paths,
+              "where a stub opens it: at any path (the default), or only at enrolled ones; also of an adopted file")
       .flag("--leave-out", adopt.leave_out, "go on although some objects cannot come along")
       .option("file", adopt.file, "the SQLite database")
       .required()
       .action([&](cli::Context& context) { return sqlite::adopt(context, adopt); });
+
+  sqlite::EnrolArguments enrol;
+  tool.command("enrol", "let programs open a copied stub at its path")
+      .flag("--remove", enrol.removes, "take the paths off the list instead")
+      .option("file", enrol.file, "a stub of the database")
+      .required()
+      .option("path", enrol.paths, "paths on any machine; default: that of the file")
+      .action([&](cli::Context& context) { return sqlite::enrol_paths(context, enrol); });
 
   std::vector<std::string> command;
   tool.command("run", "run a program that finds adopted databases in the cluster")

@@ -41,6 +41,22 @@ Result<void> at_cluster(cli::Context& context, const Stub& stub, const std::func
   });
 }
 
+Result<std::shared_ptr<gateway::OpenDatabase>> open_database(gateway::Gateway& gateway, const std::string& name) {
+  bool is_new = false;
+  auto database = gateway.others().find(name, is_new);
+  if (database && !*database) database->reset(&gateway.main(), [](gateway::OpenDatabase*) {});
+  return database;
+}
+
+Result<void> change_settings(cli::Context& context, const Stub& stub, const std::function<void(gateway::FileSettings&)>& change) {
+  return at_cluster(context, stub, [&](gateway::Gateway& gateway) -> Result<void> {
+    const auto database = open_database(gateway, stub.database);
+    if (!database) return std::unexpected(database.error());
+    if ((*database)->name().empty()) return fail(Code::refused, "the stub names no adopted database", "see ddb-sqlite status");
+    return (*database)->change_file_settings(change);
+  });
+}
+
 Result<void> drop_left_database(cli::Context& context, gateway::Gateway& gateway, const std::string& name) {
   const Instant until = net::Loop::now() + 2 * sql::CatalogOptions{}.lease_ttl;
   for (bool told = false;; told = true) {

@@ -120,6 +120,21 @@ DDB_SQLITE_EXPORT int sqlite3_open16(const void* name, sqlite3** db) {
   return attach() ? present()->sqlite3_open16(name, db) : cannot_open(db);
 }
 
+/// SQLite takes a stub for a file that is no database, so such an ATTACH is tried again.
+DDB_SQLITE_EXPORT int sqlite3_step(sqlite3_stmt* stmt) {
+  const Calls* const now = present();
+  const int code = now->sqlite3_step(stmt);
+  if (code != SQLITE_NOTADB || now != &found || !ddb::sqlite::may_attach(found.sqlite3_sql(stmt)) || !attach()) return code;
+  found.sqlite3_reset(stmt);
+  return present()->sqlite3_step(stmt);
+}
+
+/// A script cannot be tried again.
+DDB_SQLITE_EXPORT int sqlite3_exec(sqlite3* db, const char* sql, sqlite3_callback callback, void* app, char** error) {
+  if (present() == &found && ddb::sqlite::may_attach(sql)) attach();
+  return present()->sqlite3_exec(db, sql, callback, app, error);
+}
+
 /// PHP loads its modules with RTLD_DEEPBIND, which binds their calls to SQLite and passes this library by. So a module with "sqlite" in its
 /// name is loaded without that flag. The last call must be a jump: the C library finds the search path by the address of its caller.
 /// It has another name here, because dlopen() is noexcept, which would need the C++ library.

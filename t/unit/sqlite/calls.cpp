@@ -50,7 +50,7 @@ constexpr Group as_they_are[] = {
     {"of SQLite's own connection: its errors, mutex and settings are the program's",
      "backup_pagecount backup_remaining backup_step db_cacheflush db_mutex db_name "
      "db_release_memory db_status enable_load_extension errcode errmsg errmsg16 extended_errcode "
-     "extended_result_codes file_control get_table system_errno unlock_notify"},
+     "extended_result_codes get_table system_errno unlock_notify"},
     {"of a file's log and pages, which an adopted database has not: they succeed, and nothing is to be done",
      "autovacuum_pages snapshot_cmp snapshot_free snapshot_get snapshot_open snapshot_recover "
      "wal_autocheckpoint wal_checkpoint wal_checkpoint_v2 wal_hook"},

@@ -1,4 +1,4 @@
-#include "sqlite/data_version.hpp"
+#include "gateway/data_version.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -9,7 +9,7 @@
 #include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/schema_store.hpp"
 
-namespace ddb::sqlite {
+namespace ddb::gateway {
 
 namespace {
 
@@ -68,4 +68,4 @@ void DataVersion::note_own_definitions(const std::shared_ptr<const sql::Schema>&
   if (looked_ && is_same_schema(schema_, before)) schema_ = std::move(after);
 }
 
-}  // namespace ddb::sqlite
+}  // namespace ddb::gateway

@@ -9,9 +9,9 @@
 #include "env/kv.hpp"
 #include "sql/parse/schema.hpp"
 
-namespace ddb::sqlite {
+namespace ddb::gateway {
 
-/// Of one connection. Needs the loop lock.
+/// Of one connection. Used on its loop's thread.
 class DataVersion {
  public:
   /// The number as of `at`, when the committed schema was `schema`. It also changes if the ranges cannot tell soon: if the last look is older
@@ -33,4 +33,4 @@ class DataVersion {
   std::set<Timestamp> own_commits_;  // since then
 };
 
-}  // namespace ddb::sqlite
+}  // namespace ddb::gateway
