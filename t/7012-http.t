@@ -50,6 +50,22 @@ test_expect_success 'ddb-up serves HTTP, here by three threads' '
 	gives "[\"sequence\",\"close\",\"SQLITE_ERROR\"]" && holds ".baton == null"
 '
 
+test_expect_success 'PRAGMAs, messages and the names of parameters are those of SQLite' '
+	fresh "\"PRAGMA journal_mode = WAL\", \"PRAGMA page_count\", \"PRAGMA data_version\", \"PRAGMA cache_size = 7\", \"PRAGMA cache_size\",
+		\"SELECT * FROM pragma_page_size\", {type: \"close\"}" && gives "[[\"wal\"],[\"3\"],[\"1\"],[],[\"7\"],[\"4096\"],\"close\"]" &&
+	fresh "\"INSERT INTO t VALUES (2, 0)\", \"PRAGMA query_only = 1\", \"DELETE FROM t\", {type: \"describe\", sql: \"SELECT ?2\"}, {type: \"close\"}" &&
+	holds "[.results[0, 2].error.message] == [\"UNIQUE constraint failed: t.n\", \"attempt to write a readonly database\"]" &&
+	holds "[.results[3].response.result.params[].name] == [null, \"?2\"]"
+'
+
+test_expect_success 'HR6: an idle stream without a transaction gives up its session, unless that has state, and goes on' '
+	serve brief --http-idle 100ms && fresh "\"PRAGMA foreign_keys = OFF\", {type: \"store_sql\", sql_id: 1, sql: \"PRAGMA foreign_keys\"}" && first=$baton &&
+	fresh "\"CREATE TEMP TABLE mine AS SELECT 7\"" && second=$baton && fresh "\"SELECT 1\"" && test_within 30 has_sessions 1 true &&
+	baton=$first && pipe "({sql_id: 1} | execute)" && gives "[[\"0\"]]" &&
+	baton=$second && pipe "\"SELECT * FROM mine\"" && gives "[[\"7\"]]" && test_stop brief
+'
+url=$DDB_HTTP
+
 test_expect_success 'the examples of the page' '
 	sed -n "/^[.]Sh EXAMPLES/,/^In Node/p" "$top/man/ddb-http.7" | sed -n "/^[.]Bd/,/^[.]Ed/p" | grep -v "^[.]" | no_proxy=127.0.0.1 sh -e >out &&
 	printf "%s\n" LAMP "\"1\",\"31\"" "\"2\",\"32\"" "\"3\",\"33\"" | test_cmp - out

@@ -1,5 +1,6 @@
 #include "hrana/connection.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "sql/catalog/database_numbers.hpp"
@@ -27,6 +28,11 @@ bool ends_as_in_sqlite(std::string_view text, const sql::SqlError& error) {
   return error.sqlstate.starts_with("23") || sql::parse_statement(text).head.kind == sql::StatementKind::commit;
 }
 
+bool may_set_state(sql::StatementKind kind) {
+  using enum sql::StatementKind;
+  return kind != select && kind != insert && kind != update && kind != erase && kind != begin && kind != commit;
+}
+
 bool is_write(std::string_view text) {
   using enum sql::StatementKind;
   const sql::Head head = sql::parse_statement(text).head;
@@ -39,8 +45,38 @@ bool is_write(std::string_view text) {
 
 void Connection::log_in(uint64_t role, const gateway::LoginAttempt& who, const std::string& name, Database database) {
   locker_ = std::move(database.lock);
-  other_ = database.other;
-  session_.log_in(role, who, name, std::move(database.open_session));
+  database_ = database.open;
+  pragmas_.use(*database.open, *database.kv);
+  session_.log_in(role, who, name, std::bind_front(&Connection::open_session, this, std::move(database.open_session)));
+}
+
+Result<std::unique_ptr<sql::Session>> Connection::open_session(const gateway::SessionOpener& open, sql::SessionOptions options) {
+  options.extend = [this](sqlite3* db) { return pragmas_.add_tables(db), Result<void>{}; };
+  auto session = open(std::move(options));
+  if (!session) return session;
+  (*session)->set_last_insert_rowid(last_insert_rowid_);
+  for (const auto& [name, text] : switches_)
+    if (const auto set = (*session)->execute(text); !set) return std::unexpected(set.error().error);
+  return session;
+}
+
+bool Connection::suspend() {
+  if (in_transaction() || has_other_state_) return false;
+  if (session_.is_open()) last_insert_rowid_ = (*session_.open())->last_insert_rowid();
+  close();
+  return true;
+}
+
+void Connection::note_state(const sql::ParsedStatement& statement) {
+  constexpr std::string_view switches[] = {"foreign_keys", "query_only", "recursive_triggers", "case_sensitive_like"};
+  constexpr std::string_view of_ddb[] = {"as_of_system_time", "seen",           "transaction_isolation",
+                                         "migration",         "transaction_id", "disabled_mechanisms"};
+  const sql::Head& head = statement.head;
+  if (statement.is(0, "SET") || head.temporary || (head.object.size() == 2 && sql::same_name(head.object.front(), "temp")))
+    has_other_state_ = true;
+  if (!head.pragma.assigns || (head.pragma.name == "foreign_keys" && session_.in_transaction())) return;
+  if (std::ranges::count(switches, head.pragma.name) > 0) switches_[head.pragma.name] = statement.text;
+  if (std::ranges::count(of_ddb, head.pragma.name) > 0) has_other_state_ = true;
 }
 
 void Connection::set_timeout(Duration timeout) { session_.set_timeout(timeout_ = timeout); }
@@ -53,6 +89,11 @@ sql::SqlResult<sql::StatementResult> Connection::execute(std::string_view text, 
   if (auto locked = lock_for(text); !locked) return std::unexpected(locked.error());
   auto result = session_.execute(text, parameters, rows, arrived);
   if (!session_.in_transaction()) lock_.reset();
+  if (result && may_set_state(result->kind)) {
+    const sql::ParsedStatement statement = sql::parse_statement(text);
+    note_state(statement);
+    if (const auto given = pragmas_.run(statement, rows); !given) return std::unexpected(sql::to_sql_error(given.error()));
+  }
   if (result && result->kind == sql::StatementKind::begin) {
     if (auto ready = begun(text); !ready) {
       (*session_.open())->rollback();
@@ -83,7 +124,7 @@ sql::SqlResult<void> Connection::lock_database() {
   awaits_lock_ = false;
   if (locked) {
     lock_ = *std::move(locked);
-    if (takes_turns()) other_->catalog().row_ids().begin_turn();  // WL2
+    if (takes_turns()) database_->catalog().row_ids().begin_turn();  // WL2
     return {};
   }
   if (locked.error().code == Code::busy)
@@ -133,12 +174,13 @@ void Connection::abandon() {
 
 void Connection::close() {
   session_.close();
-  other_ = nullptr;
+  database_ = nullptr;
   lock_.reset();
   lost_.reset();
 }
 
 std::optional<gateway::Activity> Connection::activity() const {
+  if (is_suspended()) return std::nullopt;
   auto activity = session_.activity();
   if (activity && lost_) activity->state = "idle in transaction (aborted)";
   if (activity && awaits_lock_) activity->state = "active", activity->awaits = gateway::Awaits::row;

@@ -9,12 +9,14 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 
 #include "gateway/database_lock.hpp"
 #include "gateway/open_database.hpp"
 #include "gateway/served_session.hpp"
+#include "hrana/pragmas.hpp"
 
 namespace ddb::hrana {
 
@@ -24,7 +26,8 @@ using DatabaseLocker = std::function<Result<std::unique_ptr<gateway::DatabaseLoc
 struct Database {
   gateway::SessionOpener open_session;
   DatabaseLocker lock;
-  gateway::OpenDatabase* other = nullptr;  // lives as long as open_session; nullptr: the main database, which is never adopted
+  gateway::OpenDatabase* open = nullptr;  // lives as long as open_session
+  env::Kv* kv = nullptr;
 };
 
 /// Used on its loop's thread. The calls are those of gateway::ServedSession.
@@ -41,6 +44,10 @@ class Connection {
   void interrupt();
   void abandon();
   void close();
+  /// Releases the session and its database until the next log_in(), which restores what the client has set. False: the session has
+  /// a transaction, temporary objects or other state that would be lost, and stays.
+  bool suspend();
+  bool is_suspended() const { return database_ == nullptr; }
 
   bool in_transaction() const { return lost_ || session_.in_transaction(); }
   uint64_t rows_examined() const { return session_.rows_examined(); }
@@ -48,17 +55,23 @@ class Connection {
 
  private:
   sql::SqlResult<void> begun(std::string_view text);
-  bool takes_turns() const { return other_ != nullptr && other_->writers() != gateway::Writers::concurrent; }
+  bool takes_turns() const { return database_ != nullptr && database_->writers() != gateway::Writers::concurrent; }
   sql::SqlResult<void> lock_for(std::string_view text);
   sql::SqlResult<void> lock_database();
   sql::SqlResult<void> forbid_changes();
   sql::SqlResult<sql::StatementResult> execute_in_lost(std::string_view text, const sql::SqlError& cause);
   void transaction_ended();
+  void note_state(const sql::ParsedStatement& statement);
+  Result<std::unique_ptr<sql::Session>> open_session(const gateway::SessionOpener& open, sql::SessionOptions options);
 
+  Pragmas pragmas_;  // outlives the session
   gateway::ServedSession session_;
   DatabaseLocker locker_;
-  gateway::OpenDatabase* other_ = nullptr;
+  gateway::OpenDatabase* database_ = nullptr;
   Duration timeout_{};
+  std::map<std::string, std::string> switches_;  // the last assignment to each of SQLite's PRAGMAs that a session keeps
+  int64_t last_insert_rowid_ = 0;                // of the suspended session
+  bool has_other_state_ = false;
   bool awaits_lock_ = false;
   std::atomic<bool> interrupted_ = false;        // ends that wait
   std::unique_ptr<gateway::DatabaseLock> lock_;  // HR1

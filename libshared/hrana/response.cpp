@@ -83,6 +83,14 @@ std::string_view sqlite_code(const sql::SqlError& error) {
   return "SQLITE_ERROR";
 }
 
+/// Clients compare messages with SQLite's, and take the names of columns from them.
+std::string sqlite_message(const Error& error, std::string_view code) {
+  if (code == "SQLITE_BUSY") return "database is locked";
+  if (code == "SQLITE_READONLY") return "attempt to write a readonly database";
+  if (code == "SQLITE_CONSTRAINT") return error.message.substr(0, error.message.find(": a row with"));
+  return error.message.starts_with("no such ") ? error.message : to_string(error);
+}
+
 }  // namespace
 
 std::string error_json(std::string_view code, std::string_view message) {
@@ -90,7 +98,10 @@ std::string error_json(std::string_view code, std::string_view message) {
 }
 
 std::string error_json(const sql::SqlError& error) {
-  std::string out = error_json(sqlite_code(error), to_string(error.error));
+  const std::string_view code = sqlite_code(error);
+  const std::string message = sqlite_message(error.error, code), detail = to_string(error.error);
+  std::string out = error_json(code, message);
+  if (detail != message) out.insert(out.size() - 1, R"(,"detail":)" + text_json(detail.substr(0, message_bytes_max)));
   return out.insert(out.size() - 1, R"(,"sqlstate":)" + text_or_null(error.sqlstate));
 }
 

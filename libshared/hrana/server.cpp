@@ -21,7 +21,8 @@ namespace {
 constexpr size_t baton_random_bytes = 16;
 constexpr size_t connections_max = 2000;  // of each thread
 constexpr Duration connection_patience =
-    std::chrono::seconds{120};  // longer than the pools of clients and proxies keep idle ones
+    std::chrono::seconds{120};                              // longer than the pools of clients and proxies keep idle ones
+constexpr Duration state_patience = std::chrono::hours{1};  // for an idle stream that cannot give up its session
 constexpr Duration congestion_pause = std::chrono::milliseconds{2};
 constexpr const char* main_database = "ddb";  // its usual name
 
@@ -120,6 +121,7 @@ class ServedStream : public std::enable_shared_from_this<ServedStream> {
 
   void close() {
     if (std::exchange(closed_, true)) return;
+    expiry_.cancel();
     server_.batons.erase(baton_);
     connection_.abandon();
     work();
@@ -146,14 +148,25 @@ class ServedStream : public std::enable_shared_from_this<ServedStream> {
     if (is_over()) return end();
     working_ = false;
     answered_at_ = net::Loop::now();
-    expiry_.after(server_.options.idle_timeout, [this] { close(); });
+    expiry_.after(server_.options.idle_timeout, [this] { expire(); });
+  }
+
+  /// HR6. Closing a session may wait, so it needs a fiber.
+  void expire() {
+    if (connection_.in_transaction()) return close();
+    working_ = true;
+    server_.options.spawn([this, self = shared_from_this()] {
+      const bool is_suspended = connection_.suspend();
+      if (next_ || is_over()) return answer_all();
+      working_ = false;
+      if (!is_suspended) expiry_.after(state_patience, [this] { close(); });
+    });
   }
 
   bool is_over() const { return closed_ || stream_.is_closed() || (server_.stopping && !connection_.in_transaction()); }
 
   void end() {
     close();
-    expiry_.cancel();
     connection_.close();
     server_.options.sessions.remove(id_);
     server_.streams.remove(id_);
@@ -190,10 +203,9 @@ class ServedStream : public std::enable_shared_from_this<ServedStream> {
     const auto role = log_ins == nullptr ? sql::everybody : log_ins->log_in(arrival.who, arrival.call.password);
     if (!role) return std::unexpected(refusal(401, "UNAUTHORIZED", to_string(role.error())));
     const std::string& name = arrival.call.database;
-    if (owner_) {
-      if (*owner_ == std::pair{*role, name}) return {};
+    if (owner_ && *owner_ != std::pair{*role, name})
       return std::unexpected(refusal(403, "FORBIDDEN", "the stream belongs to another role or database, and is closed now"));
-    }
+    if (!connection_.is_suspended()) return {};
     auto database = server_.options.find_database(name);
     if (!database && database.error().code == Code::not_found)
       return std::unexpected(refusal(404, "NOT_FOUND", to_string(database.error())));

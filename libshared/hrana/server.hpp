@@ -1,8 +1,8 @@
 // Serves SQL over HTTP, by Hrana 2 and 3 in JSON: see ddb-http(7).
 //
 // HR5. A baton has 128 random bits, works once, and only for the role and database of its stream: each request logs in.
-// HR6. A stream that nobody continues is closed, and its transaction rolled back. So is one whose client hangs up before a
-//      pipeline's response, which has the next baton.
+// HR6. A stream that is idle in a transaction is closed and rolled back. So is one whose client hangs up before a pipeline's
+//      response, which has the next baton. Other idle streams only release their sessions: some clients never open a second stream.
 #pragma once
 
 #include <functional>

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 #include <utility>
 
@@ -35,6 +36,16 @@ void complete_names(std::string_view text, std::vector<sql::Parameter>& argument
     if (completed.size() == before) completed.push_back(std::move(argument));
   }
   arguments = std::move(completed);
+}
+
+/// As in sqlite3_bind_parameter_name(), the name of ?2 is "?2".
+void name_numbered_parameters(std::string_view text, std::vector<std::string>& names) {
+  for (const sql::Token& token : sql::tokenize(text)) {
+    if (token.kind != sql::TokenKind::parameter || text[token.offset] != '?') continue;
+    const std::string name{text.substr(token.offset, token.size)};
+    const size_t number = std::strtoul(name.c_str() + 1, nullptr, 10);
+    if (number > 0 && number <= names.size() && names[number - 1].empty()) names[number - 1] = name;
+  }
 }
 
 /// As sqlite3_stmt_readonly(), but a PRAGMA that sets something counts as a change.
@@ -181,8 +192,9 @@ sql::SqlResult<void> Stream::run_sequence(const SqlSource& source) {
 
 sql::SqlResult<void> Stream::describe(const SqlSource& source, std::string& body) {
   const auto text = text_of(source);
-  const auto description = text ? connection_.describe(*text) : std::unexpected(text.error());
+  auto description = text ? connection_.describe(*text) : std::unexpected(text.error());
   if (!description) return std::unexpected(description.error());
+  name_numbered_parameters(*text, description->parameters);
   body.append(R"(,"result":)").append(description_json(*description, is_readonly(*text)));
   return {};
 }

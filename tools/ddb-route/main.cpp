@@ -131,7 +131,7 @@ int main(int argc, char** argv) {
       .option("--listen", serve.listen, "serve MessagePack-RPC clients at this address, see ddb-rpc(5); port 0: any")
       .option("--pg", serve.pg, "serve PostgreSQL clients at this address, see ddb-pg(7); port 0: any")
       .option("--http", serve.http, "serve SQL over HTTP, for libSQL's clients and curl, at this address, see ddb-http(7); port 0: any")
-      .option("--http-idle", serve.http_idle, "for --http: close a stream after this long without a request, and roll its transaction back")
+      .option("--http-idle", serve.http_idle, "for --http: roll a stream's transaction back after this long without a request")
       .option("--isolation", serve.isolation, "for --pg: isolation level of sessions that ask for none; default: serializable").one_of({"serializable", "repeatable read", "read committed"})
       .option("--threads", serve.threads, "for --pg and --http: number of threads that serve clients").between(1, 256)
       .option("--auth", serve.auth, "for servers: how clients authenticate; default: trust on this machine, otherwise password").one_of({"trust", "password", "certificate"})

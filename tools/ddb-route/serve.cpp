@@ -389,7 +389,8 @@ class Daemon {
                            .lock = [this, key = *database ? name : ""](const gateway::DatabaseLock::Wait& wait) {
                              return gateway_.lock_database(key, wait);
                            },
-                           .other = database->get()};
+                           .open = *database ? database->get() : &gateway_.main(),
+                           .kv = &gateway_.kv()};
   }
 
   // --- Metrics ---
