@@ -111,6 +111,10 @@ test_expect_success 'one database, under another name' '
 	ddb-backup restore saved --to "$moment" --database "$source" --as again && is_whole database again ""
 '
 
+test_expect_success 'a copy by TEMPLATE' '
+	psql -Xq "$DDB_PG" -c "CREATE DATABASE copied TEMPLATE \"$source\"" && is_whole database copied ""
+'
+
 test_expect_success 'ddb-sqlite return' '
 	ddb-sqlite return app.db 2>err && is_whole return "" app.db && grep "left out" err
 '

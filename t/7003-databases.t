@@ -51,13 +51,30 @@ test_expect_success 'the shell and dumps work in a database by its name' '
 	ddb-dump | grep -c milk && test_expect_code 1 ddb-dump --database nobodys 2>err && grep "there is no database nobodys" err
 '
 
-test_expect_success 'refused: within a transaction, as a copy, the open one, one that others have open' '
+test_expect_success 'refused: within a transaction, the open one, one that others have open' '
 	test_expect_code 1 ask postgres "BEGIN; CREATE DATABASE a" 2>err && grep "cannot run inside a transaction block" err &&
-	test_expect_code 1 ask postgres "CREATE DATABASE a TEMPLATE shop" 2>err && grep "copying a database is not supported" err &&
 	test_expect_code 1 ask test_shop "DROP DATABASE test_shop" 2>err && grep "currently open" err &&
 	{ ask test_shop "SELECT pg_sleep(10)" 2 & sleeper=$!; } && sleep 1 &&
 	test_expect_code 1 ask postgres "DROP DATABASE test_shop" 2>err && grep "being accessed by other users" err &&
 	wait "$sleeper" && ask postgres "DROP DATABASE test_shop"
+'
+
+test_expect_success 'TEMPLATE copies one moment of a database that is being written' '
+	ask postgres "CREATE DATABASE \"Bank\"" && ask Bank "CREATE TABLE account (id serial PRIMARY KEY, sum int, pad text); CREATE INDEX ON account (sum);
+		INSERT INTO account (sum, pad) SELECT 0, repeat(md5(i::text), 30) FROM generate_series(1, 1000) i" &&
+	{ until test -e copied; do ask Bank "UPDATE account SET sum = sum + sign(id - 2) WHERE id IN (1, 1000)" 2 || break; done & } &&
+	{ ask Bank "CREATE DATABASE twin TEMPLATE \"Bank\""; : >copied; } && wait $! &&
+	test "$(ask twin "SELECT count(*), sum(sum) FROM account" 2)" = "1000|0" && test "$(ddb-route --database twin --no-header -c "PRAGMA integrity_check")" = ok &&
+	test "$(ask twin "INSERT INTO account DEFAULT VALUES RETURNING id > 1000")" = t && test "$(ask Bank "SELECT count(*) FROM account")" = 1000
+'
+
+test_expect_success 'a copy that fails leaves nothing, and the next one clears what a killed gateway has left' '
+	test_expect_code 1 ask postgres "CREATE DATABASE a TEMPLATE bank" 2>err && grep "template database \"bank\" does not exist" err &&
+	test_expect_code 1 ask postgres "CREATE DATABASE twin TEMPLATE shop" 2>err && grep "already exists" err &&
+	(export PGOPTIONS="-c statement_timeout=1" && test_expect_code 1 ask postgres "CREATE DATABASE a TEMPLATE twin" 2>err) && grep "statement timeout" err &&
+	ask postgres "SELECT datname FROM pg_database" >names && ! grep -w ^a names && ask postgres "CREATE DATABASE \"a (unfinished copy)\"" &&
+	ask postgres "CREATE DATABASE a TEMPLATE shop" && test "$(ask a "SELECT count(*) FROM item")" = 2 &&
+	ask postgres "SELECT datname FROM pg_database" >names && ! grep unfinished names
 '
 
 test_expect_success 'so do clients of a gateway, and an unknown name changes nothing' '

@@ -20,13 +20,18 @@ namespace ddb::backup {
 /// Whether a call that has failed so may succeed later.
 bool may_pass(Code code);
 
-/// Belongs to one loop and its thread. All but run() and note() is for the job, which is a fiber.
+/// Belongs to one loop and its thread. All but run(), spawn(), is_busy(), stop() and note() is for the job, which is a fiber.
 class Connection {
  public:
   Connection(net::Loop& loop, const client::ClusterOptions& options);
 
   /// Runs the loop until the job is done. unavailable: no oracle answers, and the job has not begun.
   Result<void> run(const std::function<Result<void>()>& job);
+
+  /// Whether a fiber of spawn() is left. None may be when the connection is destroyed.
+  bool is_busy() const { return fibers_.count() > 0; }
+  /// Makes every wait of its fibers fail, so that they end.
+  void stop() { fibers_.stop(); }
 
   env::Kv& kv() { return kv_; }
   env::Meta& meta() { return meta_; }

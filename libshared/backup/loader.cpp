@@ -1,6 +1,5 @@
 #include "backup/loader.hpp"
 
-#include "cli/progress.hpp"
 #include "client/load.hpp"
 #include "sql/catalog/work_notice.hpp"
 
@@ -27,23 +26,21 @@ Loader::Loader(Connection& connection, const RestoreOptions& options, Checkpoint
   if (options.splits) splitter_.emplace(connection);
 }
 
-Result<void> Loader::run(Archive& archive, const Selected& selected, const KeyMap& key_of, Markers& markers) {
+Result<void> Loader::run(const KeySource& keys, const Selected& selected, const KeyMap& key_of, Markers& markers) {
   const Position start = checkpoints_.last().position;
-  cli::Progress progress{"ddb-backup", "keys"};
   sql::WorkNotice notice{
-      connection_.meta(), net::Loop::now, {.kind = "restore", .what = "restore from " + archive.name(), .unit = "keys"}};
+      connection_.meta(), net::Loop::now, {.kind = "restore", .what = "restore from " + keys.name, .unit = "keys"}};
   const auto take = [&](Record& record, bool is_first) -> Result<void> {
     auto key = key_of(record.key);
     if (!key) return markers.add(record);
     return start.covers(record) ? Result<void>{} : add(*std::move(key), std::move(record.value), is_first);
   };
   const auto pause = [&](const Position& position) {
-    progress.update(position.records, selected.records);
     if (notice.is_due()) notice.tell(position.records, selected.records);
     connection_.sleep({});  // leases are renewed even while nothing is loaded
     return save_if_due(position);
   };
-  if (auto walked = archive.walk_keys(selected.at, take, pause); !walked) return walked;
+  if (auto walked = keys.walk(take, pause); !walked) return walked;
   if (auto loaded = load_.finish(); !loaded) return loaded;
   return markers.write(connection_, load_);
 }

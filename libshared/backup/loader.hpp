@@ -24,8 +24,8 @@ class Loader {
   Loader(Connection& connection, const RestoreOptions& options, Checkpoints& checkpoints,
          std::shared_ptr<const env::Lease> lease);
 
-  /// Returns when all keys and markers are durable. Errors: of Archive, Checkpoints and env::KvLoad.
-  Result<void> run(Archive& archive, const Selected& selected, const KeyMap& key_of, Markers& markers);
+  /// Returns when all keys and markers are durable. Errors: of the source, Checkpoints and env::KvLoad.
+  Result<void> run(const KeySource& keys, const Selected& selected, const KeyMap& key_of, Markers& markers);
 
  private:
   Result<void> add(Bytes key, std::optional<Bytes> value, bool is_first);

@@ -19,6 +19,7 @@
 #include "backup/renumbering.hpp"
 #include "backup/rights.hpp"
 #include "base/brief.hpp"
+#include "cli/progress.hpp"
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
 #include "policy/place_rules.hpp"
@@ -129,7 +130,7 @@ class Restorer {
         checkpoints_{connection, job_of(selected), selected.at},
         lock_{connection, fmt::format("restore/{:016x}", checkpoints_.last().job)} {}
 
-  Result<void> run(Archive& archive, const RestoreOptions& options) {
+  Result<void> run(const KeySource& keys, const RestoreOptions& options) {
     auto done = lock_.take();
     if (!done && done.error().code == Code::busy)
       return fail(Code::busy, done.error().message + " runs the same restore", "wait until it has finished, or stop it");
@@ -138,7 +139,7 @@ class Restorer {
     if (done) done = reserve_ids();
     if (done) done = publish(Publishing::rehearsal);
     const bool loads = done || checkpoints_.last().bytes > 0;
-    if (done) done = load(archive, options);
+    if (done) done = load(keys, options);
     if (done) done = publish(Publishing::for_good);
     const bool keeps_rows = !done && checkpoints_.last().bytes > 0 && is_interruption(done.error().code);
     if (keeps_rows && done.error().code == Code::unavailable) done.error().hint = "the same command continues the restore";
@@ -269,11 +270,11 @@ class Restorer {
     return std::nullopt;
   }
 
-  Result<void> load(Archive& archive, const RestoreOptions& options) {
+  Result<void> load(const KeySource& keys, const RestoreOptions& options) {
     Markers markers{scope_ == Scope::everything, selected_.cluster == connection_.cluster()};
     for (const Target& target : targets_) markers.add_database(target.saved.number, target.number);
     Loader loader{connection_, options, checkpoints_, lock_.lease()};
-    return loader.run(archive, selected_, [this](BytesView saved) { return key_of(saved); }, markers);
+    return loader.run(keys, selected_, [this](BytesView saved) { return key_of(saved); }, markers);
   }
 
   /// The database's keys beside its schema.
@@ -388,6 +389,17 @@ class Restorer {
   bool ended_ = false;
 };
 
+KeySource keys_in(Archive& archive, const Selected& selected) {
+  const auto walk = [&](const KeySource::Visit& visit, const KeySource::Pause& pause) {
+    cli::Progress progress{"ddb-backup", "keys"};
+    return archive.walk_keys(selected.at, visit, [&](const Position& position) {
+      progress.update(position.records, selected.records);
+      return pause(position);
+    });
+  };
+  return {archive.name(), walk};
+}
+
 /// A sequence or counter that the cluster still has must not give the numbers of restored rows again: it may have been restarted.
 Result<void> advance_counter(Connection& connection, const Selected& selected, uint64_t database, const TablePair& tables) {
   const auto was = sql::Sequence::of(tables.first).value_or(sql::Sequence{}),
@@ -428,7 +440,9 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   }
   saved.schema = std::move(fitted->fresh);
   const bool publishes = has_objects(saved.schema);
-  if (auto done = publishes ? Restorer{connection, selected, Scope::tables}.run(archive, options) : Result<void>{}; !done)
+  if (auto done =
+          publishes ? Restorer{connection, selected, Scope::tables}.run(keys_in(archive, selected), options) : Result<void>{};
+      !done)
     return std::unexpected(done.error());
   if (refilled.empty()) return restored;
   auto added = refill(connection, archive, selected.at, *number, refilled);
@@ -457,11 +471,16 @@ Result<Restored> restore(Connection& connection, Archive& archive, const Wanted&
   if (!selected) return std::unexpected(selected.error());
   if (wanted.scope() == Scope::tables) note_expiry_rules(connection, *selected);
   if (wanted.scope() == Scope::tables) return restore_tables(connection, archive, wanted, options, *std::move(selected));
-  if (auto done = Restorer{connection, *selected, wanted.scope()}.run(archive, options); !done)
+  if (auto done = Restorer{connection, *selected, wanted.scope()}.run(keys_in(archive, *selected), options); !done)
     return std::unexpected(done.error());
   Restored restored{selected->at, selected->databases.size()};
   for (const DatabaseSchema& database : selected->databases) restored.tables += database.schema.tables.size();
   return restored;
+}
+
+Result<void> restore_database(Connection& connection, const Selected& selected, const KeySource& keys,
+                              const RestoreOptions& options) {
+  return Restorer{connection, selected, Scope::database}.run(keys, options);
 }
 
 }  // namespace ddb::backup

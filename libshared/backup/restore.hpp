@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <string>
 
 #include "backup/archive.hpp"
 #include "backup/connection.hpp"
@@ -26,5 +28,18 @@ struct Restored {
 /// an outage has ended (J24); otherwise the stores clear what was loaded.
 /// Errors: those of select() and of the cluster; exists: something is in the way; busy: the same restore is running.
 Result<Restored> restore(Connection& connection, Archive& archive, const Wanted& wanted, const RestoreOptions& options = {});
+
+/// The keys that a restore loads.
+struct KeySource {
+  using Visit = std::function<Result<void>(Record& record, bool is_first)>;
+  using Pause = std::function<Result<void>(const Position&)>;
+
+  std::string name;                                              // for ddb-status events
+  std::function<Result<void>(const Visit&, const Pause&)> walk;  // as Archive::walk_keys()
+};
+
+/// As restore() of the one database in `selected`, with keys from any source.
+Result<void> restore_database(Connection& connection, const Selected& selected, const KeySource& keys,
+                              const RestoreOptions& options);
 
 }  // namespace ddb::backup

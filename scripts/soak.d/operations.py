@@ -204,6 +204,14 @@ def restore_beside(world: World, random: Random) -> None:
     world.cluster.pg_sql(f"DROP DATABASE IF EXISTS {name}")
 
 
+def copy_database(world: World, random: Random) -> None:
+    name, lowest = world.cluster.new_name("copy"), world.model.acknowledged()
+    with world.cluster.session() as session:
+        session.run(f"CREATE DATABASE {name} TEMPLATE ddb")
+    world.checker.check_output(f"the copied database {name}", world.cluster.run(*INSPECT, "--database", name), lowest)
+    world.cluster.pg_sql(f"DROP DATABASE IF EXISTS {name}")
+
+
 def rehearse(world: World, random: Random) -> None:
     run_offline(world.harness, "ddb-backup", "rehearse", "followed")
 
@@ -266,6 +274,7 @@ OPERATIONS = {
     "prune": Operation(prune, "add a full backup to that chain, prune it, and restore it"),
     "moment": Operation(restore_moment, "restore an exact moment from the files of follow"),
     "beside": Operation(restore_beside, "restore the database into the cluster under another name, and drop it"),
+    "copy": Operation(copy_database, "copy the database by TEMPLATE, and drop the copy"),
     "rehearse": Operation(rehearse, "have ddb-backup rehearse a restore from the files of follow"),
     "dump": Operation(dump, "take a dump, and load it"),
     "feeds": Operation(resume_feeds, "kill the feeds and follow, and resume them later"),

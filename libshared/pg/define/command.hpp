@@ -165,7 +165,8 @@ struct DatabaseCommand {
   std::string owner = {};  // empty: whoever makes it
   bool creates = false;
   bool if_exists = false;
-  bool alters = false;  // gives it to the owner
+  bool alters = false;      // gives it to the owner
+  std::string source = {};  // the TEMPLATE to copy; empty: none
 };
 /// CREATE or DROP EXTENSION, of those in type/extensions.hpp.
 struct ExtensionCommand {

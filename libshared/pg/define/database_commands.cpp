@@ -26,8 +26,7 @@ Command create_database(const Node& node, const Reading&) {
     const std::string value = sql::to_lower(option["arg"].text());
     if (name == "owner") out.owner = option["arg"].text();
     if (value.empty()) continue;  // DEFAULT
-    if (name == "template" && value != "template0" && value != "template1")
-      unsupported("copying a database", "load a dump into the new one");
+    if (name == "template" && value != "template0" && value != "template1") out.source = option["arg"].text();
     if (name == "encoding" && value != "utf8" && value != "utf-8" && value != "unicode") unsupported("an encoding but UTF8");
   }
   return out;

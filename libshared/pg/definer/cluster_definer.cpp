@@ -6,6 +6,7 @@
 
 #include "base/overloaded.hpp"
 #include "pg/define/names.hpp"
+#include "pg/session/error_reports.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/rights.hpp"
@@ -36,9 +37,22 @@ void ClusterDefiner::create_database(const DatabaseCommand& command) {
   const auto access = state().roles();
   const sql::Role* const named = access ? access->find(command.owner) : nullptr;  // scripts name owners that there are elsewhere
   check_may_give(named);
-  if (const auto done = state().surroundings.databases.create(command.name); !done) stop(database_error(done.error()));
+  if (!command.source.empty()) copy_database(command);
+  else if (const auto done = state().surroundings.databases.create(command.name); !done) stop(database_error(done.error()));
   const sql::Role* const owner = named == nullptr ? present_role(access) : named;
   if (owner != nullptr && !owner->superuser) own_database(command.name, owner->id);
+}
+
+void ClusterDefiner::copy_database(const DatabaseCommand& command) {
+  const auto& copy = state().surroundings.databases.copy;
+  if (!copy) stop("0A000", "copying a database is not supported here");
+  if (!exists(command.source)) stop("3D000", is_missing("template database", command.source));
+  check_owns(command.source);
+  const auto done = copy(command.source, command.name, [this] { return state().locks.sleep({}); });
+  if (done) return;
+  sql::SqlError error = database_error(done.error());
+  reword(error, state().timed_out);
+  stop(std::move(error));
 }
 
 void ClusterDefiner::drop_database(const DatabaseCommand& command) {

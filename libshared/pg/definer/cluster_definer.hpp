@@ -22,6 +22,7 @@ class ClusterDefiner : public Definer {
   using SessionDefaults = gateway::SessionDefaults;
 
   void create_database(const DatabaseCommand& command);
+  void copy_database(const DatabaseCommand& command);
   void drop_database(const DatabaseCommand& command);
   std::string give_database(const DatabaseCommand& command);
   void check_exists(const std::string& database) const;

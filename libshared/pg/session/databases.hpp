@@ -37,6 +37,9 @@ struct DatabaseRoom {
   std::function<Result<void>(const std::string& name)> drop = {};
   std::function<Result<std::vector<std::string>>()> names = {};
   std::function<Result<std::shared_ptr<const keeper::MeasuredSpace>>(const std::string& name)> space = {};  // as Gateway's
+  /// Creates a database as a copy. An error of `check_cancel`, which is called often, ends that.
+  std::function<Result<void>(const std::string& from, const std::string& to, const std::function<Result<void>()>& check_cancel)>
+      copy = {};
 };
 
 /// An error of those calls, with PostgreSQL's SQLSTATE.
