@@ -97,12 +97,13 @@ test_expect_success 'compose: the cluster serves, also after all have got new ad
 	services="gateway upkeep node-1 node-2 node-3 oracle-1 oracle-2 oracle-3" &&
 	commands compose.yaml && plug keys && run keys/main && start $services && first_use gateway/main && stop $services &&
 	run keys/main && start $services && test_within 60 has_rows 100 &&
+	test_expect_code 69 run oracle-1/main env -u DDB_CERTS ddb-oracle time -o 127.0.0.1:7101 --timeout 1s &&
 	(export PGSSLMODE=verify-full PGSSLROOTCERT=volumes/certs/ca.crt && has_rows 100) && stop $services
 '
 
 test_expect_success 'kubernetes: all pods become ready, with keys as a Secret has them' '
 	run keys/main ddb-keys member server ddb && mkdir -p volumes/ddb-certs/..data &&
-	for file in ca.crt server.crt server.key; do
+	: >volumes/authority/required && for file in ca.crt server.crt server.key required; do
 		install -m 440 -g 7100 volumes/authority/$file volumes/ddb-certs/..data && ln -s ..data/$file volumes/ddb-certs || return
 	done &&
 	commands kubernetes.yaml && start ddb-* && test_within 60 ready ddb-* && first_use ddb-gateway-0/gateway &&

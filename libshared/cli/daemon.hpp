@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "cli/key_watch.hpp"
 #include "cli/log.hpp"
 #include "cli/ready.hpp"
 #include "cli/tool.hpp"
@@ -22,38 +23,22 @@ namespace ddb::cli {
 /// One without an event=stopped before it tells that the process was killed.
 inline void tell_started(Log& log) { log.info(std::string{"event=started version="} + version + " pid=" + std::to_string(getpid())); }
 
-inline void tell_concern(Log& log, const net::Keys& keys) {
-  if (!keys.concern().empty()) log.warning(as_event("keys", "other machines do not take its certificate: " + keys.concern() + ": ddb-keys renew makes a new one"));
-}
-
 /// Before a server connects to anybody: errors as of net::Keys::serve().
 inline Result<void> prepare_keys(Log& log, bool insecure) {
   const auto& keys = net::Keys::in_use();
   if (!keys) return {};
   if (insecure) keys->allow_plain();
   if (auto fit = keys->serve(); !fit) return fit;
-  tell_concern(log, *keys);
+  tell_key_concern(log);
   return {};
 }
 
-/// What the files say by now counts for connections that come from now on (SE2).
-inline void reload_keys(Log& log) {
-  const auto& keys = net::Keys::in_use();
-  if (!keys) return;
-  const auto loaded = keys->reload();
-  if (!loaded) return log.write(Level::warning, as_event("keys", (keys->loaded() ? "keeps the keys that it has: " : "still has no keys: ") + to_string(loaded.error())));
-  log.info(as_event("keys", keys->can_serve() ? "has read its keys anew" : "there are no keys yet"));
-  tell_concern(log, *keys);
-}
-
-/// SIGTERM and SIGINT end a daemon in order, by `stop`, a second one by `stop_now`; SIGHUP reopens the log and reads the keys anew. Both must outlive the loop's run.
-/// A program in which other threads use the keys gives `reload`, which calls reload_keys() while they stand still.
-inline void obey_signals(net::Loop& loop, Log& log, const std::string& farewell, std::function<void()> stop, std::function<void()> stop_now,
-                         std::function<void()> reload = {}) {
-  loop.on_signal({SIGTERM, SIGINT, SIGHUP}, [&log, farewell, stop = std::move(stop), stop_now = std::move(stop_now), reload = std::move(reload), stopping = false](int signal) mutable {
+/// SIGTERM and SIGINT end a daemon in order, by `stop`, a second one by `stop_now`; SIGHUP reopens the log and reads the keys anew. Log and keys must outlive the loop's run.
+inline void obey_signals(net::Loop& loop, Log& log, KeyWatch& keys, const std::string& farewell, std::function<void()> stop, std::function<void()> stop_now) {
+  loop.on_signal({SIGTERM, SIGINT, SIGHUP}, [&log, &keys, farewell, stop = std::move(stop), stop_now = std::move(stop_now), stopping = false](int signal) mutable {
     if (signal == SIGHUP) {
       if (const auto reopened = log.reopen(); !reopened) log.warning(as_event("trouble", to_string(reopened.error())));
-      reload ? reload() : reload_keys(log);
+      keys.reload();
       return;
     }
     log.info(as_event("stopping", farewell));
@@ -109,10 +94,9 @@ class Daemon {
       loop.stop();
     };
     Result<std::unique_ptr<Server>> server;
-    std::function<void()> reload;
-    if constexpr (requires { (*server)->alone({}); }) reload = [&] { (*server)->alone([&] { reload_keys(log_); }); };
+    KeyWatch keys{loop, log_};
     // Signals wait until the loop runs. Opening a store takes a while, and its port answers before that is done.
-    obey_signals(loop, log_, farewell, [&] { (*server)->stop([&] { loop.stop(); }); }, [&] { loop.stop(); }, reload);
+    obey_signals(loop, log_, keys, farewell, [&] { (*server)->stop([&] { loop.stop(); }); }, [&] { loop.stop(); });
     server = Server::open(loop, options, events_in(log_, fail_with));
     if (!server) return std::unexpected(server.error());
     tell_started(log_);

@@ -46,7 +46,7 @@ class ConsoleServer {
       return fail(Code::refused, "will not listen on " + net::to_string(options_.listen) + " without TLS",
                   "give --certs, or listen on 127.0.0.1");
     const auto stop = [this] { stopping_ = true; };
-    cli::obey_signals(loop_, log_, "stopping", stop, stop, [this] { reload_keys(); });
+    cli::obey_signals(loop_, log_, keys_, "stopping", stop, stop);
     auto http = net::HttpServer::open(loop_,
                                       {.listen = options_.listen,
                                        .refused = [this](const std::string& line) { log_.warning(line); },
@@ -105,7 +105,6 @@ class ConsoleServer {
     observing_ = false;
     snapshot_ = std::make_unique<const Snapshot>(std::move(snapshot));
     taken_at_ = net::Loop::now();
-    if (std::exchange(reload_due_, false)) reload_keys();
     for (Visitor& visitor : std::exchange(waiting_, {})) answer(std::move(visitor));
     rest();
   }
@@ -114,12 +113,6 @@ class ConsoleServer {
     const Instant now = net::Loop::now();
     const Duration interval = now < watched_until_ ? options_.every : std::max(options_.every, unwatched_interval);
     timer_.after(std::max(taken_at_ + interval - now, Duration{}), [this] { observe(); });
-  }
-
-  /// Not while the observer's thread uses them.
-  void reload_keys() {
-    if (observing_) reload_due_ = true;
-    else cli::reload_keys(log_);
   }
 
   gateway::LogIns::Room log_in_room() {
@@ -147,6 +140,7 @@ class ConsoleServer {
   cli::Log& log_;
   net::Loop loop_;
   net::Timer timer_{loop_};
+  cli::KeyWatch keys_{loop_, log_};
   client::Fibers fibers_{loop_};
   gateway::LogIns log_ins_{log_in_room()};
   std::unique_ptr<const Snapshot> snapshot_;  // null: none yet
@@ -154,7 +148,6 @@ class ConsoleServer {
   Instant watched_until_{};
   std::vector<Visitor> waiting_;  // for a new snapshot
   bool observing_ = false;
-  bool reload_due_ = false;
   bool stopping_ = false;
   Observer observer_;
   server::Worker worker_;  // last: its thread uses the members above

@@ -15,11 +15,6 @@ constexpr BytesView cancel_request{"\0\0\0\x10\x04\xd2\x16\x2e", request_bytes};
 constexpr BytesView handshake_record{"\x16\x03",
                                      2};  // no frame of 790 bytes comes first, nor does such a MessagePack-RPC request
 
-bool is_here(const Connection& connection) {
-  const auto address = parse_address(connection.peer());
-  return !address || is_loopback(*address);  // a local socket's peer has no address
-}
-
 }  // namespace
 
 FirstWords first_words(BytesView bytes, Opening opening) {
@@ -69,7 +64,11 @@ void Arrivals::heard(Place who, FirstWords words) {
 
 bool Arrivals::may_go_without(const Connection& connection) const {
   const auto& keys = keys_for(options_.connection);
-  return is_here(connection) || (options_.insecure && (!keys || keys->plain_allowed()));
+  const auto peer = parse_address(connection.peer());
+  if (!peer || peer->is_local()) return true;  // the permissions of the socket's file decide
+  // Ports that ask for no certificate have logins of their own.
+  if (is_loopback(*peer)) return options_.opening == Opening::asking || !keys || !keys->is_required();
+  return options_.insecure && (!keys || keys->plain_allowed());
 }
 
 void Arrivals::secure(Place who) {

@@ -49,7 +49,19 @@ void keep_alive(Stream::socket& socket, Duration silence_max) {
 namespace ssl = boost::asio::ssl;
 
 struct Secured {
-  Secured(const Keys& keys, Stream::socket& socket) : context{keys.context()}, stream{socket, *context}, traffic{keys.traffic(), Loop::now()} {}
+  Secured(const Keys& keys, Stream::socket& socket) : context{keys.context()}, stream{socket, *context}, traffic{keys.traffic(), Loop::now()}, revoked{keys.revocations()} {
+    stream.set_verify_callback([this](bool valid, ssl::verify_context& check) {
+      if (!valid || !revoked->contains(X509_STORE_CTX_get_current_cert(check.native_handle()))) return valid;
+      X509_STORE_CTX_set_error(check.native_handle(), X509_V_ERR_CERT_REVOKED);
+      return false;
+    });
+  }
+
+  /// Whether the peer's certificate was revoked since the last call.
+  bool was_revoked() {
+    const uint64_t version = revoked->version();
+    return std::exchange(revoked_version, version) != version && revoked->contains(SSL_get0_peer_certificate(stream.native_handle()));
+  }
 
   /// The other side is asked to do the same. While a record is half written OpenSSL refuses: then the next one does it.
   void renew_traffic_keys() {
@@ -61,7 +73,11 @@ struct Secured {
   ssl::stream<Stream::socket&> stream;
   bool writing = false;
   TrafficKeys traffic;
+  std::shared_ptr<const Revocations> revoked;
+  uint64_t revoked_version = 0;
 };
+
+Error revocation(const std::string& peer) { return {Code::unavailable, peer + ": its certificate was revoked", {}, {}}; }
 
 /// Refused: the other side has said what it has against our certificate.
 Error loss(const std::string& peer, const boost::system::error_code& error) {
@@ -229,6 +245,7 @@ void Connection::Impl::read_plain(std::span<char> into) {
 void Connection::Impl::has_read(const boost::system::error_code& error, BytesView bytes) {
   if (!open) return;
   if (error) return broken(loss(peer, error));
+  if (secured && secured->was_revoked()) return broken(revocation(peer));
   if (secured) secured->traffic.used();
   if (events) received(bytes);  // else it is finishing, and they are thrown away
   reading = false;
@@ -298,6 +315,7 @@ void Connection::Impl::flush_secured() {
     if (finishing) secured->stream.async_shutdown([self = shared_from_this()](const boost::system::error_code&) { self->finished(); });
     return;
   }
+  if (secured->was_revoked()) return broken(revocation(peer));
   secured->renew_traffic_keys();
   secured->writing = true;
   const BytesView next = output.next();
@@ -327,7 +345,7 @@ void Connection::Impl::first_bytes(std::function<void(BytesView)> done, int look
 void Connection::Impl::secure(const Keys& keys, bool as_server, bool certificate_wanted, std::function<void(Result<void>)> done) {
   secured = std::make_unique<Secured>(keys, socket);
   SSL* const session = secured->stream.native_handle();
-  if (as_server && !certificate_wanted) SSL_set_verify(session, SSL_VERIFY_PEER, nullptr);
+  if (as_server && !certificate_wanted) secured->stream.set_verify_mode(ssl::verify_peer);
   secured->stream.async_handshake(as_server ? ssl::stream_base::server : ssl::stream_base::client,
                                   [self = shared_from_this(), session, done = std::move(done)](const boost::system::error_code& error) {
                                     if (!self->open) return;

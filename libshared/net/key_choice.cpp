@@ -5,8 +5,11 @@
 #include <openssl/x509.h>
 #include <openssl/x509_vfy.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
+
+#include "net/certificate.hpp"
 
 namespace ddb::net {
 
@@ -115,19 +118,20 @@ Made with_pair(const KeyFiles& files) {
   return context;
 }
 
-/// What somebody with the same authorities says of its certificate; empty: it counts.
-std::string objection(const KeysInUse& keys, int64_t unix_seconds) {
-  if (!keys.can_serve()) return {};
+/// Verifies the own certificate at a time, or else regardless of time. The result has the verdict and the chain; null: no certificate.
+Check verified(const KeysInUse& keys, std::optional<int64_t> unix_seconds) {
+  if (!keys.can_serve()) return nullptr;
   SSL_CTX* const raw = keys.context->native_handle();
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(raw, static_cast<void*>(&chain));
-  const Check check{X509_STORE_CTX_new()};
+  Check check{X509_STORE_CTX_new()};
   if (!check || X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(raw), SSL_CTX_get0_certificate(raw), chain) != 1)
-    return said();
-  X509_VERIFY_PARAM_set_time(X509_STORE_CTX_get0_param(check.get()), unix_seconds);
-  const bool counts = X509_verify_cert(check.get()) == 1;
+    return nullptr;
+  if (unix_seconds) X509_STORE_CTX_set_time(check.get(), 0, *unix_seconds);
+  else X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_NO_CHECK_TIME);
+  X509_verify_cert(check.get());
   ERR_clear_error();
-  return counts ? std::string{} : X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()));
+  return check;
 }
 
 /// Null: there are none yet.
@@ -147,12 +151,31 @@ Made read_keys(const KeyFiles& files, const KeysInUse& in_use) {
 
 }  // namespace
 
-bool KeysInUse::can_serve() const { return context != nullptr && SSL_CTX_get0_certificate(context->native_handle()) != nullptr; }
+bool KeysInUse::can_serve() const { return certificate() != nullptr; }
+
+const X509* KeysInUse::certificate() const { return context ? SSL_CTX_get0_certificate(context->native_handle()) : nullptr; }
+
+std::string KeysInUse::objection(int64_t unix_seconds) const {
+  const Check check = verified(*this, unix_seconds);
+  const int verdict = check ? X509_STORE_CTX_get_error(check.get()) : X509_V_OK;
+  if (verdict == X509_V_OK) return {};
+  const bool is_of_authority = X509_STORE_CTX_get_error_depth(check.get()) > 0;
+  return std::string{X509_verify_cert_error_string(verdict)} + (is_of_authority ? " (the authority's)" : "");
+}
+
+std::optional<int64_t> KeysInUse::authority_expiry() const {
+  const Check check = verified(*this, std::nullopt);
+  if (!check) return std::nullopt;
+  const STACK_OF(X509)* const chain = X509_STORE_CTX_get0_chain(check.get());
+  std::optional<int64_t> first;
+  for (int i = 1; i < sk_X509_num(chain); ++i) first = std::min(first.value_or(INT64_MAX), valid_until(sk_X509_value(chain, i)));
+  return first;
+}
 
 KeyChoice choose_keys(const KeyFiles& found, const KeysInUse& in_use, int64_t unix_seconds) {
   KeyChoice choice{.next = in_use, .taken = {}, .concern = {}};
   choice.next.required = in_use.required || found.required;
-  const std::string so_far = objection(in_use, unix_seconds);
+  const std::string so_far = in_use.objection(unix_seconds);
   choice.concern = so_far;
   auto made = read_keys(found, in_use);
   if (!made) {
@@ -163,7 +186,7 @@ KeyChoice choose_keys(const KeyFiles& found, const KeysInUse& in_use, int64_t un
   next.context = *std::move(made);
   next.certificates = found.certificates();
   const std::string path = found.path(found.name + ".crt");
-  const std::string from_now_on = objection(next, unix_seconds);
+  const std::string from_now_on = next.objection(unix_seconds);
   if (!from_now_on.empty() && in_use.can_serve() && so_far.empty()) {
     choice.taken = fail(Code::refused, path + " does not count: " + from_now_on, "ddb-keys renew makes a new one");
     return choice;

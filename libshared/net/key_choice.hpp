@@ -5,6 +5,7 @@
 #include <boost/asio/ssl/context.hpp>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "net/key_files.hpp"
@@ -18,6 +19,12 @@ struct KeysInUse {
   Bytes certificates{};                                  // KeyFiles::certificates() of the files that `context` was made of
 
   bool can_serve() const;
+  /// Null if there is none to show.
+  const X509* certificate() const;
+  /// Why a peer with the same authorities refuses the certificate at that time; empty: it does not.
+  std::string objection(int64_t unix_seconds) const;
+  /// When the first of the authorities above the certificate expires, in Unix seconds; nullopt: none of them is known.
+  std::optional<int64_t> authority_expiry() const;
 };
 
 struct KeyChoice {

@@ -45,7 +45,7 @@ Result<Bytes> read_file(int directory, const std::string& name, const std::strin
   const mode_t forbidden = (status.st_uid == 0 ? S_IWGRP | S_IXGRP : S_IRWXG) | S_IRWXO;
   if (is_private && (status.st_mode & forbidden) != 0)
     return fail(Code::refused, "others can read the key " + path, "chmod 600 " + path + ", or 640 if root owns it");
-  Bytes text(file_bytes_max, '\0');
+  Bytes text(S_ISREG(status.st_mode) ? std::min(static_cast<size_t>(status.st_size), file_bytes_max) : file_bytes_max, '\0');
   size_t size = 0;
   for (ssize_t got = 1; got > 0 && size < text.size(); size += static_cast<size_t>(got)) {
     got = ::read(file.number, text.data() + size, text.size() - size);
@@ -121,6 +121,8 @@ KeyFiles look_for_keys(const std::string& place) {
   struct stat status{};
   files.required = ::fstatat(directory.number, "required", &status, 0) == 0;
   if (!files.required && errno != ENOENT) return troubled(unreadable(files.path("required")));
+  files.revoked = read_file(directory.number, "revoked", files.path("revoked"), false);
+  if (!files.revoked && files.revoked.error().code == Code::not_found) files.revoked = Bytes{};
   if (names_pair && !is_there(directory.number, files.name + ".key") && !is_there(directory.number, files.name + ".crt"))
     return troubled(none);
   if (!names_pair) {

@@ -21,9 +21,10 @@ struct KeyFiles {
   Result<Bytes> authority{};
   Result<Bytes> certificate{};
   Result<Bytes> key{};
+  Result<Bytes> revoked{};  // empty if there is no such file
 
-  /// Changes whenever the keys or the authorities are replaced.
-  Bytes certificates() const { return authority.value_or("") + certificate.value_or(""); }
+  /// Changes whenever the keys, the authorities or the revocations are replaced.
+  Bytes certificates() const { return authority.value_or("") + certificate.value_or("") + revoked.value_or("?"); }
   std::string path(const std::string& file) const { return directory + "/" + file; }
 };
 

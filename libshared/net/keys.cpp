@@ -2,11 +2,11 @@
 
 #include <openssl/x509.h>
 
-#include <algorithm>
 #include <chrono>
 #include <thread>
 #include <utility>
 
+#include "net/certificate.hpp"
 #include "net/connection.hpp"
 
 namespace ddb::net {
@@ -21,17 +21,6 @@ constexpr Duration refresh_interval = std::chrono::seconds{1};
 
 int64_t unix_seconds() {
   return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::system_clock::now().time_since_epoch()).count();
-}
-
-std::string entry_of(X509* certificate, int kind) {
-  X509_NAME* const subject = X509_get_subject_name(certificate);
-  const int at = X509_NAME_get_index_by_NID(subject, kind, -1);
-  if (at < 0) return {};
-  unsigned char* text = nullptr;
-  const int size = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
-  std::string entry{reinterpret_cast<char*>(text), static_cast<size_t>(std::max(size, 0))};
-  OPENSSL_free(text);
-  return entry;
 }
 
 std::shared_ptr<Keys>& of_process() {
@@ -61,21 +50,39 @@ Result<void> Keys::serve() {
 }
 
 Result<void> Keys::reload() {
-  KeyChoice choice = choose_keys(look_for_keys(place_), current(), unix_seconds());
+  KeyFiles files = look_for_keys(place_);
+  if (!files.trouble) {
+    const auto listed =
+        files.revoked ? revocations_->assign(*files.revoked, files.path("revoked")) : std::unexpected(files.revoked.error());
+    if (!listed) files.trouble = listed.error();
+  }
+  KeyChoice choice = choose_keys(files, current(), unix_seconds());
+  if (revocations_->contains(choice.next.certificate())) choice.concern = "it is revoked";
   const std::lock_guard lock{mutex_};
   in_use_ = std::move(choice.next);
   concern_ = std::move(choice.concern);
   return choice.taken;
 }
 
+bool Keys::has_changed() const {
+  const KeysInUse keys = current();
+  const KeyFiles files = look_for_keys(place_);
+  // SE4: the first keys wait until TLS is required, because some servers may not have theirs yet.
+  if (!keys.context) return files.required;
+  return files.certificates() != keys.certificates || (files.required && !keys.required);
+}
+
 void Keys::refresh(Instant now) {
   Instant last = refreshed_;
   if (now - last < refresh_interval || !refreshed_.compare_exchange_strong(last, now)) return;
+  if (!current().server && has_changed()) (void)reload();
+}
+
+Result<void> Keys::check_valid() const {
   const KeysInUse keys = current();
-  if (keys.server) return;
-  const KeyFiles files = look_for_keys(place_);
-  // SE4: the first keys wait until TLS is required, because some servers may not have theirs yet.
-  if (keys.context ? files.certificates() != keys.certificates : files.required) (void)reload();
+  const std::string objection = revocations_->contains(keys.certificate()) ? "it is revoked" : keys.objection(unix_seconds());
+  if (objection.empty()) return {};
+  return fail(Code::refused, "others refuse its certificate: " + objection, "see ddb-keys list");
 }
 
 KeysInUse Keys::current() const {
@@ -90,8 +97,9 @@ std::string Keys::concern() const {
 
 /// SE1, SE4.
 bool Keys::may_go_without(bool on_this_machine) const {
+  if (is_required()) return false;
   if (on_this_machine) return current().server || missing();
-  return plain_allowed() || (missing() && !current().required);
+  return plain_allowed() || missing();
 }
 
 std::shared_ptr<Keys> Keys::unverified() {
@@ -107,8 +115,8 @@ const std::shared_ptr<Keys>& Keys::in_use() { return of_process(); }
 std::optional<proto::PeerIdentity> party_of(SSL* session) {
   const std::unique_ptr<X509, decltype(&X509_free)> certificate{SSL_get1_peer_certificate(session), X509_free};
   if (!certificate) return std::nullopt;
-  proto::PeerIdentity party{.rank = proto::PeerRole::user, .name = entry_of(certificate.get(), NID_commonName)};
-  const std::string said = entry_of(certificate.get(), NID_organizationalUnitName);
+  proto::PeerIdentity party{.rank = proto::PeerRole::user, .name = subject_entry(certificate.get(), NID_commonName)};
+  const std::string said = subject_entry(certificate.get(), NID_organizationalUnitName);
   for (const auto rank : {proto::PeerRole::gateway, proto::PeerRole::operator_, proto::PeerRole::member})
     if (said == to_string(rank)) party.rank = rank;
   return party;

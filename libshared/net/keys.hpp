@@ -3,8 +3,9 @@
 //   DIR/ca.crt     authorities whose certificates count; several while they are being replaced
 //   DIR/NAME.crt   this program's certificate, and those between it and the authority
 //   DIR/NAME.key   its key, which only its owner may read
-//   DIR/required   if it is there, nothing goes to other machines unencrypted, or comes from them, whatever --insecure says; a program that has
-//                  seen it once does not forget it
+//   DIR/revoked    certificates that no longer count (revocations.hpp)
+//   DIR/required   if it is there, nothing goes to other machines unencrypted, or comes from them, whatever --insecure says, and programs of
+//                  this machine need a key or a login too; a program that has seen it once does not forget it
 #pragma once
 
 #include <atomic>
@@ -16,6 +17,7 @@
 #include "base/result.hpp"
 #include "env/clock.hpp"
 #include "net/key_choice.hpp"
+#include "net/revocations.hpp"
 #include "net/traffic_keys.hpp"
 #include "proto/peer_role.hpp"
 
@@ -34,8 +36,10 @@ class Keys {
   /// speaks to those without TLS, too. Errors as of open(). Again: without effect.
   Result<void> serve();
   /// Reads the files anew: what is connected stays so, what connects from now on is judged by them. An error changes nothing but what
-  /// `required` asks for.
+  /// `required` and `revoked` ask for.
   Result<void> reload();
+  /// Reads the files, and tells whether they differ from those in use, so that reload() is due.
+  bool has_changed() const;
   /// Reloads the keys of a client that is about to connect, if the files have changed. It looks at most once a second (SE2).
   /// Any thread may call it.
   void refresh(Instant now);
@@ -46,12 +50,17 @@ class Keys {
   bool can_serve() const { return current().can_serve(); }
   /// What others have against the certificate, since open() or reload(); empty: nothing.
   std::string concern() const;
+  /// refused: peers do not accept the certificate now, because it or its authority has expired, or it is revoked.
+  Result<void> check_valid() const;
+  std::shared_ptr<const Revocations> revocations() const { return revocations_; }
+  KeysInUse current() const;
   /// Of connections that begin now; they keep it. Only when loaded().
   std::shared_ptr<boost::asio::ssl::context> context() const { return current().context; }
 
   /// Whoever speaks no TLS is spoken to without, on other machines as well: while a cluster turns it on (SE4).
   void allow_plain() { plain_allowed_ = true; }
-  bool plain_allowed() const { return plain_allowed_ && !current().required; }
+  bool plain_allowed() const { return plain_allowed_ && !is_required(); }
+  bool is_required() const { return current().required; }
   /// As long as the directory is empty all is as if there were no keys: it is where they would be, and nobody has asked for them.
   void may_be_missing() { may_be_missing_ = true; }
   bool missing() const { return may_be_missing_ && !loaded(); }
@@ -71,10 +80,10 @@ class Keys {
 
  private:
   explicit Keys(std::string place) : place_{std::move(place)} {}
-  KeysInUse current() const;
 
   std::string place_;
   std::atomic<Instant> refreshed_{};
+  const std::shared_ptr<Revocations> revocations_ = std::make_shared<Revocations>();
   mutable std::mutex mutex_;  // guards the next two
   KeysInUse in_use_;
   std::string concern_;

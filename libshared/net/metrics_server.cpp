@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "net/http_server.hpp"
+#include "net/keys.hpp"
 #include "net/process_metrics.hpp"
 
 namespace ddb::net {
@@ -43,7 +44,9 @@ class MetricsServer::Impl : public std::enable_shared_from_this<Impl> {
     waiting_.emplace_back(path, reply);
     if (waiting_.size() > 1) return;
     source_.check([self = weak_from_this()](const Result<void>& ready) {
-      if (const auto server = self.lock()) server->checked(ready);
+      // Open connections outlast a certificate, so the server's own check may not notice.
+      const auto valid = Keys::in_use() ? Keys::in_use()->check_valid() : Result<void>{};
+      if (const auto server = self.lock()) server->checked(valid ? ready : valid);
     });
   }
 

@@ -1,13 +1,12 @@
 #include "net/process_metrics.hpp"
 
 #include <dirent.h>
-#include <openssl/ssl.h>
 #include <sys/resource.h>
 
 #include <ctime>
-#include <optional>
 
 #include "base/memory_budget.hpp"
+#include "net/certificate.hpp"
 #include "net/keys.hpp"
 #include "net/process_usage.hpp"
 
@@ -32,14 +31,14 @@ uint64_t open_descriptors() {
   return count - 1;  // without that of the listing
 }
 
-/// Of the certificate in use, which may be older than the file.
-std::optional<std::time_t> certificate_end() {
-  const auto& keys = Keys::in_use();
-  const auto context = keys ? keys->context() : nullptr;
-  const X509* const certificate = context ? SSL_CTX_get0_certificate(context->native_handle()) : nullptr;
-  std::tm end{};
-  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1) return std::nullopt;
-  return timegm(&end);
+/// Of the keys in use, which may be older than the files.
+void add_expiries(Exposition& out) {
+  const KeysInUse keys = Keys::in_use() ? Keys::in_use()->current() : KeysInUse{};
+  out.family(Exposition::Type::gauge, "ddb_certificate_expiry_timestamp_seconds", "When the certificate in use expires.");
+  if (keys.can_serve()) out.sample({}, valid_until(keys.certificate()));
+  out.family(Exposition::Type::gauge, "ddb_authority_expiry_timestamp_seconds",
+             "When the authority of that certificate expires.");
+  if (const auto end = keys.authority_expiry()) out.sample({}, *end);
 }
 
 }  // namespace
@@ -58,8 +57,7 @@ void add_process_metrics(Exposition& out) {
   out.gauge("process_open_fds", "Open file descriptors.", open_descriptors());
   out.gauge("process_max_fds", "The limit of open file descriptors.", descriptors_max());
   out.gauge("process_start_time_seconds", "When the process started.", process_start);
-  out.family(Exposition::Type::gauge, "ddb_certificate_expiry_timestamp_seconds", "When the certificate in use expires.");
-  if (const auto end = certificate_end()) out.sample({}, *end);
+  add_expiries(out);
 }
 
 }  // namespace ddb::net

@@ -21,6 +21,7 @@ std::string reason_of(const boost::system::error_code& error) {
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED: return "it wants a certificate: give --certs";
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA: return "our certificate is of an authority that it does not know";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED: return "our certificate has expired: ddb-keys renew makes a new one";
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED: return "our certificate is revoked: ddb-keys renew makes a new one";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE: return "it does not take our certificate: look at its dates with ddb-keys list";
     default: return error.message();
   }

@@ -6,11 +6,11 @@
 #include <unistd.h>
 
 #include <array>
-#include <ctime>
 #include <future>
 #include <memory>
 
 #include "net/address.hpp"
+#include "net/certificate.hpp"
 #include "net/keys.hpp"
 
 namespace ddb::status {
@@ -19,12 +19,6 @@ namespace {
 
 constexpr timeval handshake_patience{.tv_sec = 2, .tv_usec = 0};  // for each step
 constexpr size_t handshakes_at_once = 32;
-
-int64_t end_of(const X509* certificate) {
-  std::tm parts{};
-  ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &parts);
-  return timegm(&parts);
-}
 
 /// Returns a socket, or -1 if the address is unreachable.
 int connect_to(const net::Address& address) {
@@ -56,8 +50,8 @@ std::vector<int64_t> ends_at(SSL_CTX* context, const std::string& text) {
     if (SSL_connect(session.get()) == 1) {
       const STACK_OF(X509)* chain = SSL_get0_verified_chain(session.get());
       const int count = chain == nullptr ? 0 : sk_X509_num(chain);
-      if (count > 0) ends.push_back(end_of(sk_X509_value(chain, 0)));
-      if (count > 1) ends.push_back(end_of(sk_X509_value(chain, count - 1)));
+      if (count > 0) ends.push_back(net::valid_until(sk_X509_value(chain, 0)));
+      if (count > 1) ends.push_back(net::valid_until(sk_X509_value(chain, count - 1)));
     }
   }
   // Let the server close first: it would log a reset during its handshake.
@@ -89,7 +83,8 @@ std::vector<keeper::KeyEnd> key_ends(const std::vector<Server>& servers) {
     }
   }
   if (authority) all.push_back({"the authority", *authority});
-  if (const X509* own = SSL_CTX_get0_certificate(context)) all.push_back({"this program (" + keys->place() + ")", end_of(own)});
+  if (const X509* own = SSL_CTX_get0_certificate(context))
+    all.push_back({"this program (" + keys->place() + ")", net::valid_until(own)});
   return all;
 }
 

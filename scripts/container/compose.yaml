@@ -26,6 +26,8 @@ services:
         [ -s ca.key ] || ddb-keys authority
         [ -s server.key ] || ddb-keys member server gateway localhost 127.0.0.1
         cp -pu ca.crt server.crt server.key /etc/ddb/certs
+        [ ! -e revoked ] || cp -p revoked /etc/ddb/certs
+        touch /etc/ddb/certs/required
     volumes: ["authority:/var/lib/ddb", "certs:/etc/ddb/certs"]
 
   oracle-1:

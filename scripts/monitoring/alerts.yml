@@ -103,7 +103,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
-          description: "Run ddb-keys renew, install the new one, and send SIGHUP."
+          description: "Run ddb-setup update, or ddb-keys renew, and install the new one."
+      - alert: DdbAuthorityExpires
+        expr: ddb_authority_expiry_timestamp_seconds - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The authority of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}, and all its certificates with it"
+          description: "Replace the authority: see ddb-keys(1)."
       - alert: DdbFileDescriptorsLow
         expr: process_open_fds{job=~"ddb.*"} / process_max_fds > 0.8
         for: 5m

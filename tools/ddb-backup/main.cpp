@@ -17,6 +17,7 @@
 #include "backup/service.hpp"
 #include "backup/times.hpp"
 #include "bucket/bucket.hpp"
+#include "cli/ready.hpp"
 #include "pg/routine/library.hpp"
 #include "shell/temporary_file.hpp"
 
@@ -93,6 +94,7 @@ Result<void> serve(cli::Context& context, const Arguments& arguments) {
   const auto options = save_options(arguments);
   if (!options) return std::unexpected(options.error());
   if (!options->storage) return fail(Code::usage, "auto needs a directory or a bucket");
+  cli::ignore_hangups();  // it reads its keys whenever it connects
   return arguments.cluster.run(context, false, [&](backup::Connection& connection) {
     options->storage->attach(connection);
     return backup::run_service(connection, *options, {*full_every, *keep});

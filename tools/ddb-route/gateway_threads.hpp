@@ -51,22 +51,19 @@ class GatewayThreads {
     for (const auto& worker : workers_) worker->loop.post([&member = *worker->member, what] { what(member); });
   }
 
-  /// Runs `each` on each member's thread, one at a time. Then runs `all` on this thread, while the others are paused.
-  void visit(const std::function<void(Member&)>& each, const std::function<void()>& all = {}) const {
+  /// Runs `each` on each member's thread, one at a time, and waits for them.
+  void visit(const std::function<void(Member&)>& each) const {
     struct Meeting {
       std::latch arrived;
-      std::latch over{1};
       std::mutex mutex{};
     };
     const std::shared_ptr<Meeting> meeting{new Meeting{std::latch{static_cast<std::ptrdiff_t>(workers_.size())}}};
-    tell([meeting, &each, waits = all != nullptr](Member& member) {
-      if (const std::lock_guard lock{meeting->mutex}; each) each(member);
+    tell([meeting, &each](Member& member) {
+      const std::lock_guard lock{meeting->mutex};
+      each(member);
       meeting->arrived.count_down();
-      if (waits) meeting->over.wait();
     });
     meeting->arrived.wait();
-    if (all) all();
-    meeting->over.count_down();
   }
 
  private:

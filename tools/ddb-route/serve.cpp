@@ -10,6 +10,7 @@
 #include <array>
 #include <bit>
 
+#include "backup/database_copy.hpp"
 #include "base/assert.hpp"
 #include "cli/daemon.hpp"
 #include "cli/ready.hpp"
@@ -96,8 +97,7 @@ class Daemon {
       });
     }
     if (auto fit = cli::prepare_keys(log_, options_.insecure); !fit) return fit;
-    cli::obey_signals(loop_, log_, "stopping", [this] { drain(); }, [this] { stop_now(); },
-                      [this] { crew_.visit({}, [this] { cli::reload_keys(log_); }); });
+    cli::obey_signals(loop_, log_, keys_.emplace(loop_, log_), "stopping", [this] { drain(); }, [this] { stop_now(); });
     if (auto served = serve_metrics(); !served) return served;
     const auto served = options_.node.directory.empty() ? open_and_serve() : serve_beside_node();
     if (served) log_.info("event=stopped");
@@ -200,10 +200,10 @@ class Daemon {
     return !is_near(options_.listen) || !is_near(options_.pg) || !is_near(options_.http);
   }
 
-  /// SE7: the file `required` ends --insecure, and with it the trust that nobody has asked for by name. A SIGHUP may bring it.
+  /// SE7: the file `required` ends the trust that nobody has asked for by name. It may appear while the gateway runs.
   std::function<bool()> end_of_trust() const {
-    if (!options_.auth.empty() || !serves_other_machines() || !net::Keys::in_use()) return {};
-    return [keys = net::Keys::in_use()] { return !keys->plain_allowed(); };
+    if (!options_.auth.empty() || !net::Keys::in_use()) return {};
+    return [keys = net::Keys::in_use()] { return keys->is_required(); };
   }
 
   /// SE7.
@@ -376,7 +376,10 @@ class Daemon {
               for (const auto& database : *all) names.push_back(database.name);
               return names;
             },
-            .space = [this](const std::string& name) { return gateway_.space(name); }};
+            .space = [this](const std::string& name) { return gateway_.space(name); },
+            .copy = [this](const std::string& from, const std::string& to, const std::function<Result<void>()>& check_cancel) {
+              return backup::copy_database(loop_, cluster_, gateway_.fibers(), {from, to, check_cancel});
+            }};
   }
 
   /// Unlike a client of PostgreSQL, one of HTTP cannot make a new name mean the main database (DB1).
@@ -480,6 +483,7 @@ class Daemon {
   cli::Log& log_;
   // Of the first thread, for all.
   cli::Log audit_;
+  std::optional<cli::KeyWatch> keys_;
   const std::shared_ptr<net::SharedPort> port_ = options_.threads > 1 ? std::make_shared<net::SharedPort>() : nullptr;
   const std::shared_ptr<hrana::ServerGroup> http_group_ = hrana::make_server_group();
   uint32_t threads_ = 0;  // made so far

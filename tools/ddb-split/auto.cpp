@@ -12,7 +12,6 @@
 #include "jobs/scheduler.hpp"
 #include "keeper/keeper.hpp"
 #include "local_indexes.hpp"
-#include "net/keys.hpp"
 
 namespace ddb::split {
 
@@ -40,7 +39,7 @@ class Auto {
 
   Result<void> run() {
     loop_.on_signal({SIGTERM, SIGINT}, [this](int) { stop(); });
-    loop_.on_signal({SIGHUP}, [this](int) { take_keys(); });
+    loop_.on_signal({SIGHUP}, [this](int) { keys_.reload(); });
     session_.context.out().columns({"time", "job", "range", "reason", "command"});
     if (options_.is_daemon()) cli::tell_started(log_);
     fibers_.spawn([this] {
@@ -79,22 +78,10 @@ class Auto {
     if (wake_) std::exchange(wake_, nullptr)();
   }
 
-  /// Renewed ones count for connections that come from now on (SE2).
-  void take_keys() {
-    const auto& keys = net::Keys::in_use();
-    if (!keys) return;
-    const auto taken = keys->reload();
-    const std::string trouble = taken ? std::string{} : to_string(taken.error());
-    if (!trouble.empty() && trouble != key_trouble_) note("keeps the keys that it has: " + trouble);
-    key_trouble_ = trouble;
-  }
-
   /// Returns early at the end.
   void rest() {
     tell_office();
     in_office_ && !is_stopping_ ? jobs_.start_round() : jobs_.stand_by();
-    // The first ones, in a cluster that turns TLS on, are taken when somebody says so: others may not have theirs yet.
-    if (const auto& keys = net::Keys::in_use(); keys && keys->loaded()) take_keys();
     if (!options_.dry_run && ++rounds_ % rounds_to_renewal == 0) (void)renew_local_parts(session_);  // else the next time
     net::Timer timer{loop_};
     (void)client::await<void>(fibers_, [&](client::Done<void> done) {
@@ -126,7 +113,7 @@ class Auto {
   jobs::Scheduler jobs_;
   keeper::Keeper keeper_;
   std::function<void()> wake_;
-  std::string key_trouble_;  // the last one told
+  cli::KeyWatch keys_{loop_, log_};
   uint64_t rounds_ = 0;
   Result<void> result_;
 };

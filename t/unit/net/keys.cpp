@@ -236,7 +236,7 @@ TEST_CASE("SE1, SE4: who may be spoken to without TLS") {
   required->may_be_missing();
   REQUIRE(required->serve());
   CHECK(!required->may_go_without(false));
-  CHECK(required->may_go_without(true));
+  CHECK(!required->may_go_without(true));
   Loop loop;
   const auto listens =
       Listener::open(loop, {"0.0.0.0", 0}, {.insecure = true, .connection = {.keys = required}}, [](ConnectionPtr) {});
