@@ -89,6 +89,11 @@ else
 	test_skip 'a browser shows the page' 'chromium is missing'
 fi
 
+test_expect_success 'the report has no values, and its heat map names tables' '
+	test_within 30 shows "for row of" && ddb-console --report >mailed && grep "for row of &lt;script&gt;</b>.*SET text = [$]1 WHERE id = [$]2" mailed &&
+	! grep -E "img src|&gt;: 1|big 4000" mailed && grep "class=.keys.><span[^>]*>[^<]*\(&lt;script&gt;\|big\)" mailed
+'
+
 test_expect_success 'the report is one file with all sections, also without a quorum and without a cluster' '
 	for id in health throughput nodes sessions statements heat space restore events; do grep -q "<section id=.$id" report || return; done &&
 	! grep -iE "<(script|img|a )|refresh" report && grep -c "&lt;script&gt;" report &&

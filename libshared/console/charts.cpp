@@ -83,8 +83,8 @@ Html line_chart(const std::vector<TrafficStep>& steps, int64_t now, const std::v
 }
 
 std::string band_name(const status::HeatGrid::Band& band) {
-  if (band.key.empty()) return "the first key";
-  return band.table + (band.table.empty() || band.start.empty() ? "" : " ") + band.start;
+  if (band.table.empty()) return "no table";
+  return band.table + (band.start.empty() ? "" : " ") + band.start;
 }
 
 /// The first band of each table, and others where there is room.
@@ -122,7 +122,7 @@ Html band_blocks(const status::HeatGrid& grid, size_t band) {
     blocks.add(R"(<path class="h{}" d="M{:.1f} {:.2f}H{:.1f}v{:.2f}H{:.1f}"/>)", level_of(from), x_of(from),
                height * static_cast<double>(band), x_of(to), height, x_of(from));
   }
-  return Html{"<g><title>from {}: up to {} requests/s</title>{}</g>\n", band_name(grid.bands[band]),
+  return Html{"<g><title>{}: up to {} requests/s</title>{}</g>\n", band_name(grid.bands[band]),
               cli::short_number(std::max(std::ranges::max(heat), 0.0)), blocks};
 }
 
@@ -154,8 +154,7 @@ Html heat_chart(const status::HeatGrid& grid, int64_t now) {
   const auto hottest = std::ranges::max_element(grid.bands, {}, [](const auto& band) { return band.heat.back(); });
   Html legend{R"(<span class="scale">0 {} {} requests/s to a range</span>)", scale, cli::short_number(grid.most)};
   if (hottest->heat.back() > 0 && grid.bands.size() > 1)
-    legend.add("<span>busiest now: the band from <b>{}</b>, {}/s</span>", band_name(*hottest),
-               cli::short_number(hottest->heat.back()));
+    legend.add("<span>busiest now: <b>{}</b>, {}/s</span>", band_name(*hottest), cli::short_number(hottest->heat.back()));
   const size_t pixels = std::clamp<size_t>(grid.bands.size() * 22, 44, 260);
   return Html{R"(<div class="chart heat" style="--height:{}px"><div class="keys">{}</div>{}{}</div><p class="legend">{}</p>)",
               pixels,

@@ -18,7 +18,7 @@ constexpr size_t statements_shown = 8;
 constexpr size_t tree_depth_shown = 6;
 
 void add_session(Table& table, const TreeRow& row) {
-  const auto& [one, waits_for] = *row.session;
+  const auto& [one, waits_for, waits_at] = *row.session;
   const Html id{R"(<span style="padding-left:{}em">{}{}</span>)", std::min(row.depth, tree_depth_shown) - (row.depth > 0 ? 1 : 0),
                 row.depth > 0 ? "└ " : "", one.process};
   const bool in_transaction = one.state != "active" && one.transaction_at != 0;

@@ -1,10 +1,16 @@
 #include "console/observer.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
 #include <functional>
+#include <map>
 
 #include "client/fiber.hpp"
 #include "client/row_locks.hpp"
 #include "console/blocking.hpp"
+#include "gateway/statement_shape.hpp"
 #include "status/facts.hpp"
 #include "status/look.hpp"
 
@@ -18,11 +24,38 @@ constexpr Duration request_patience = std::chrono::seconds{3};
 constexpr Duration row_wait_min = std::chrono::seconds{1};  // a busy cluster always has shorter ones
 constexpr Duration events_age = std::chrono::hours{24};
 constexpr size_t observer_stack_bytes = 1 << 20;
+constexpr size_t tables_named_max = 3;   // of a band of the heat map
+constexpr size_t named_percent_min = 5;  // of its requests
 
 bool is_due(Instant& due, Duration interval) {
   if (net::Loop::now() < due) return false;
   due = net::Loop::now() + interval;
   return true;
+}
+
+/// The tables of a range's latest requests, the busiest first; or all that it holds, if its node has no sample.
+sql::KeyName name_of_load(const proto::RangeFigures& range, status::Schemas& schemas) {
+  std::map<std::string, size_t> requests;
+  for (const proto::TouchedRows& rows : range.sample) ++requests[schemas.name_of(rows.drawn).table];
+  std::vector<std::string> tables;
+  for (const auto& [table, count] : requests)
+    if (!table.empty() && count * 100 >= range.sample.size() * named_percent_min) tables.push_back(table);
+  std::ranges::stable_sort(tables, std::greater{}, [&](const std::string& table) { return requests.at(table); });
+  if (tables.empty()) tables = schemas.tables_in(range.descriptor.span, tables_named_max + 1);
+  sql::KeyName start = schemas.name_of(range.descriptor.span.start);
+  if (tables.empty() || tables == std::vector{start.table}) return start;
+  tables.resize(std::min(tables.size(), tables_named_max + 1));
+  if (tables.size() > tables_named_max) tables.back() = "…";
+  return {fmt::format("{}", fmt::join(tables, ", ")), {}};
+}
+
+void remove_values(Snapshot& snapshot) {
+  for (status::HeatGrid::Band& band : snapshot.heat.bands) band.start.clear();
+  if (!snapshot.sessions) return;
+  for (auto& [activity, waits_for, waits_at] : snapshot.sessions->sessions) {
+    activity.statement = gateway::shape_of(activity.statement, activity.protocol).text;
+    waits_for = waits_at;
+  }
 }
 
 }  // namespace
@@ -33,10 +66,11 @@ Snapshot Observer::take() {
   const bool renews_slow = is_due(slow_due_, slow_interval);
   ask_cluster(snapshot, is_due(load_due_, load_interval), renews_slow || !space_);
   if (renews_slow && !options_.backups.empty()) history_ = backup::read_history(options_.backups);
+  snapshot.heat = recent_.heat();
+  if (!options_.has_values) remove_values(snapshot);
   if (auto blocked = snapshot.sessions ? blocking_problem(snapshot.sessions->sessions) : std::nullopt)
     snapshot.problems.push_back(*std::move(blocked));
   snapshot.traffic = recent_.traffic();
-  snapshot.heat = recent_.heat();
   snapshot.space = space_;
   snapshot.history = history_;
   snapshot.access = access_;
@@ -81,7 +115,8 @@ void Observer::measure_load(client::AdminClient& cluster, status::Schemas& schem
   std::vector<std::string> complaints;  // upkeep tells these
   const auto limits = status::read_limits(cluster.meta(), complaints);
   const auto measured = limits ? status::measure(cluster, *limits, true) : std::unexpected(limits.error());
-  if (measured) recent_.add_load(measured->ranges, now, std::bind_front(&status::Schemas::name_of, &schemas));
+  if (measured)
+    recent_.add_load(measured->ranges, now, [&](const proto::RangeFigures& range) { return name_of_load(range, schemas); });
 }
 
 }  // namespace ddb::console

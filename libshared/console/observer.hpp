@@ -16,7 +16,8 @@ namespace ddb::console {
 struct ObserverOptions {
   std::vector<net::Address> oracles{};
   keeper::HealthLimits limits{};
-  std::string backups{};  // their directory; empty: none
+  std::string backups{};   // their directory; empty: none
+  bool has_values = true;  // false: statements lose their constants and comments, and rows their keys
 };
 
 /// For one thread at a time, which runs no loop.

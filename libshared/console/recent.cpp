@@ -1,6 +1,7 @@
 #include "console/recent.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <span>
 #include <utility>
 
@@ -31,7 +32,7 @@ void Recent::add_traffic(const std::vector<gateway::TrafficStep>& steps, int64_t
 }
 
 void Recent::add_load(const std::vector<status::MeasuredRange>& ranges, int64_t now,
-                      const std::function<sql::KeyName(BytesView)>& name_of) {
+                      const std::function<sql::KeyName(const proto::RangeFigures&)>& name_of) {
   size_t ages = 1;
   for (const status::MeasuredRange& range : ranges) ages = std::max(ages, range.figures.steps.size());
   const int64_t newest = (now / load_step_seconds - 1) * load_step_seconds;
@@ -41,13 +42,14 @@ void Recent::add_load(const std::vector<status::MeasuredRange>& ranges, int64_t 
   const size_t in_band = (ranges.size() + heat_bands_max - 1) / heat_bands_max;
   for (size_t first = 0; first < ranges.size(); first += in_band) {
     const Bytes& key = ranges[first].figures.descriptor.span.start;
-    const sql::KeyName name = name_of(key);
+    const auto band = std::span{ranges}.subspan(first, std::min(in_band, ranges.size() - first));
+    const auto busiest = std::ranges::max_element(band, {}, [](const auto& range) { return range.figures.requests_per_1000s; });
+    const sql::KeyName name = name_of(busiest->figures);
     for (size_t age = 0; age < ages; ++age) {
       const int64_t start = newest - static_cast<int64_t>(age) * load_step_seconds;
       if (start < first_new) break;
       double most = -1;
-      for (const auto& range : std::span{ranges}.subspan(first, std::min(in_band, ranges.size() - first)))
-        most = std::max(most, requests_of(range, age));
+      for (const auto& range : band) most = std::max(most, requests_of(range, age));
       load_[start].push_back({static_cast<uint64_t>(start) * 1000, key, name.table, name.literals, most});
     }
   }
@@ -63,7 +65,15 @@ std::vector<gateway::TrafficStep> Recent::traffic() const {
 status::HeatGrid Recent::heat() const {
   std::vector<status::HeatPoint> points;
   for (const auto& [start, column] : load_) points.insert(points.end(), column.begin(), column.end());
-  return status::lay_out(std::move(points), heat_bands_max, heat_columns_max);
+  status::HeatGrid grid = status::lay_out(points, heat_bands_max, heat_columns_max);
+  // The last point names its band: the newest of those that have the most heat, to a power of two.
+  std::ranges::stable_sort(points, {}, [](const status::HeatPoint& point) { return std::ilogb(std::max(point.heat, 0.0)); });
+  for (const status::HeatPoint& point : points) {
+    auto& band = *std::prev(std::ranges::upper_bound(grid.bands, point.key, {}, &status::HeatGrid::Band::key));
+    band.table = point.table;
+    band.start = point.start;
+  }
+  return grid;
 }
 
 }  // namespace ddb::console

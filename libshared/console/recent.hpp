@@ -22,11 +22,11 @@ class Recent {
   void add_traffic(const std::vector<gateway::TrafficStep>& steps, int64_t now);
   /// `ranges`: all, by key. Their nodes remember five minutes.
   void add_load(const std::vector<status::MeasuredRange>& ranges, int64_t now,
-                const std::function<sql::KeyName(BytesView)>& name_of);
+                const std::function<sql::KeyName(const proto::RangeFigures&)>& name_of);
 
   /// Oldest first.
   std::vector<gateway::TrafficStep> traffic() const;
-  /// Requests a second; where ranges share a band, those of the busiest.
+  /// Requests a second; where ranges share a band, those of the busiest. A band has the name that it had when it was last near its peak.
   status::HeatGrid heat() const;
 
  private:

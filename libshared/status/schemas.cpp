@@ -1,10 +1,13 @@
 #include "status/schemas.hpp"
 
 #include "codec/database_keys.hpp"
+#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/find_database.hpp"
 #include "sql/catalog/schema_store.hpp"
+#include "sql/catalog/sequence.hpp"
+#include "sql/row/spans.hpp"
 
 namespace ddb::status {
 
@@ -54,13 +57,33 @@ std::string Schemas::end_of(const env::KeySpan& span) {
   return start.table == end.table ? end.literals : end.table + (end.literals.empty() ? "" : " " + end.literals);
 }
 
-std::string Schemas::database_name(uint64_t database) {
+std::vector<std::string> Schemas::tables_in(const env::KeySpan& span, size_t most) {
+  std::vector<std::string> names;
+  for (const auto& [number, database] : database_names()) {
+    if (!env::overlap(span, {codec::database_start(number), codec::database_start(number + 1)})) continue;
+    const auto schema = of(number);
+    if (!schema) continue;
+    for (const auto& [id, table] : (*schema)->tables) {
+      if (sql::Sequence::of(table) || !env::overlap(span, codec::stored_span(sql::row_and_index_spans(table).front()))) continue;
+      names.push_back(number == selected() ? table.name : database + ":" + table.name);
+      if (names.size() == most) return names;
+    }
+  }
+  return names;
+}
+
+const std::map<uint64_t, std::string>& Schemas::database_names() {
   if (!names_) {
-    names_.emplace();
+    names_.emplace().emplace(0, "");
     for (const auto& one : sql::Databases{meta_}.list().value_or(std::vector<sql::NamedDatabase>{}))
       (*names_)[one.record.number] = one.name;
   }
-  return (*names_)[database];
+  return *names_;
+}
+
+std::string Schemas::database_name(uint64_t database) {
+  const auto& names = database_names();
+  return names.contains(database) ? names.at(database) : "";
 }
 
 }  // namespace ddb::status

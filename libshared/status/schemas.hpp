@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "env/kv.hpp"
 #include "env/meta.hpp"
@@ -32,8 +33,11 @@ class Schemas {
   sql::KeyName name_of(BytesView key);
   /// The end of a span, with its table if the span starts in another one.
   std::string end_of(const env::KeySpan& span);
+  /// The names of the first `most` tables that can have rows in the span, written as by name_of().
+  std::vector<std::string> tables_in(const env::KeySpan& span, size_t most);
 
  private:
+  const std::map<uint64_t, std::string>& database_names();
   std::string database_name(uint64_t database);
 
   env::Meta& meta_;

@@ -18,9 +18,13 @@ using gateway::Awaits;
 
 constexpr uint32_t awaited_locks_max = 20'000;
 
-std::string lock_name(const Activity& one) {
-  if (one.awaits == Awaits::advisory) return one.advisory_lock.empty() ? "advisory" : "advisory " + one.advisory_lock;
+std::string lock_kind(const Activity& one) {
+  if (one.awaits == Awaits::advisory) return "advisory";
   return one.awaits == Awaits::row ? "row" : one.awaits == Awaits::table ? "table" : "";
+}
+
+std::string lock_name(const Activity& one) {
+  return one.awaits == Awaits::advisory && !one.advisory_lock.empty() ? "advisory " + one.advisory_lock : lock_kind(one);
 }
 
 /// Only the leaders of ranges know whom sessions wait for at rows.
@@ -30,14 +34,15 @@ void add_row_waits(std::vector<Session>& sessions, const std::vector<proto::RowL
   Schemas schemas{meta};
   for (const proto::RowLock& lock : locks) {
     if (lock.granted || !by_id.contains(lock.session)) continue;
-    auto& [waiter, waits_for] = *by_id.at(lock.session);
+    auto& [waiter, waits_for, waits_at] = *by_id.at(lock.session);
     waiter.awaits = Awaits::row;
     for (const proto::RowLock* const holder : sql::holders_against(locks, lock))
       if (const uint32_t shown = sql::shown_session(holder->session); std::ranges::count(waiter.blocked_by, shown) == 0)
         waiter.blocked_by.push_back(shown);
     const sql::KeyName name = schemas.name_of(lock.key);
-    if (name.table.empty()) waits_for = lock_name(waiter);
-    else waits_for = sql::is_definition_key(lock.key) ? "table " + name.table : "row of " + name.table + ": " + name.literals;
+    const bool is_row = !sql::is_definition_key(lock.key);
+    waits_for = waits_at = name.table.empty() ? lock_kind(waiter) : (is_row ? "row of " : "table ") + name.table;
+    if (is_row && !name.table.empty()) waits_for += ": " + name.literals;
   }
 }
 
@@ -51,7 +56,7 @@ Result<SessionList> list_sessions(gateway::AllGateways& gateways, env::Meta& met
     return std::tuple{one.transaction_at == 0, one.transaction_at == 0 ? 0 : one.transaction_at - one.seen_at, one.process};
   });
   SessionList list{.silent = std::move(heard.silent)};
-  for (const Activity& one : heard.rows) list.sessions.push_back({one, lock_name(one)});
+  for (const Activity& one : heard.rows) list.sessions.push_back({one, lock_name(one), lock_kind(one)});
   const auto waits_long = [&](const Activity& one) {
     return one.awaits == Awaits::row && std::max(Duration{one.seen_at - one.statement_at}, Duration{}) >= wait_min;
   };

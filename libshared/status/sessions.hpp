@@ -13,6 +13,7 @@ namespace ddb::status {
 struct Session {
   gateway::Activity activity;
   std::string waits_for{};  // "row of item: 7", "advisory 42", "table"; empty: nothing
+  std::string waits_at{};   // the same without a key: "row of item", "advisory"
 };
 
 struct SessionList {

@@ -30,6 +30,7 @@ int main(int argc, char** argv) {
     if (!oracles) return std::unexpected(oracles.error());
     options.observed.oracles = *oracles;
     options.observed.limits = limits.chosen();
+    options.observed.has_values = !report;
     if (report) {
       context.out().text(console::render_page(console::Observer{options.observed}.take(), console::View::report));
       return {};

@@ -48,7 +48,7 @@ Snapshot snapshot_with(const std::string& text, size_t nodes, size_t ranges) {
   snapshot.problems = {{keeper::Severity::critical, text, text, "type: ddb-route " + text}};
   Recent recent;
   for (int64_t now = evening - 7200; now <= evening; now += 300)
-    recent.add_load(measured_ranges(ranges, ranges / 2), now, [&](BytesView) { return sql::KeyName{text, text}; });
+    recent.add_load(measured_ranges(ranges, ranges / 2), now, [&](const auto&) { return sql::KeyName{text, text}; });
   snapshot.heat = recent.heat();
   snapshot.traffic = {step_of(evening, 5)};
   const gateway::Activity activity{.user = text, .database = text, .application = text, .state = text, .statement = text};
