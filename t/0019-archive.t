@@ -27,6 +27,16 @@ test_expect_success 'its programs load nothing but glibc from the system' '
 	ldd "$ddb/lib/ddb/ddb-sqlite-engine.so" >loaded && ! grep "not found" loaded
 '
 
+if [ -e "$ddb/lib/ddb/libddb-glibc.so" ] && command -v objdump >/dev/null; then
+	test_expect_success 'they need no more than glibc 2.34, and the servers have their symbols' '
+		{ objdump --private-headers "$ddb"/bin/* "$ddb"/lib/ddb/* || true; } >headers 2>/dev/null && grep -q "GLIBC_2[.]34" headers &&
+		! grep -E "GLIBC_2[.](3[5-9]|[4-9][0-9])|NEEDED +libstdc" headers &&
+		for name in route node oracle; do nm "$ddb/bin/ddb-$name" | grep -q " main$" || return; done
+	'
+else
+	test_skip 'they need no more than glibc 2.34' 'make the archive on Debian 12, and install binutils'
+fi
+
 test_expect_success 'each program answers to its name, also by a symbolic link' '
 	for name in backup bench changes console dump migrate move node oracle route split sqlite status; do
 		ln -sf "$ddb/bin/ddb-$name" link && ./link --version | grep "^ddb-$name " || return
