@@ -284,7 +284,7 @@ bindir         := $(DESTDIR)$(PREFIX)/bin
 libdir         := $(DESTDIR)$(PREFIX)/lib/ddb
 pkgconfigdir   := $(DESTDIR)$(PREFIX)/lib/pkgconfig
 mandir         := $(DESTDIR)$(PREFIX)/share/man
-monitoringdir  := $(DESTDIR)$(PREFIX)/share/ddb/monitoring
+datadir        := $(DESTDIR)$(PREFIX)/share/ddb
 completionsdir := $(DESTDIR)$(PREFIX)/share/bash-completion/completions
 COMMANDS       := $(TOOLS) $(notdir $(wildcard scripts/ddb-*))
 
@@ -301,7 +301,9 @@ install: all $(filter tuned sqlite,$(MAKECMDGOALS))
 	install -m 644 tools/sqlite-preload/libsqlite3.ld $(libdir)/link/libsqlite3.so
 	sed 's|@PREFIX@|$(PREFIX)|; s|@VERSION@|$(VERSION)|' tools/sqlite-preload/ddb-sqlite.pc | install -m 644 /dev/stdin $(pkgconfigdir)/ddb-sqlite.pc
 	for s in 1 5 7; do install -m 644 man/*.$$s $(mandir)/man$$s; done
-	install -D -m 644 -t $(monitoringdir) scripts/monitoring/*
+	install -D -m 644 -t $(datadir)/monitoring scripts/monitoring/*
+	install -D -m 644 -t $(datadir)/setup scripts/setup.d/*
+	install -D -m 644 -t $(datadir)/units scripts/debian/units/*
 	install -m 644 scripts/completion.bash $(completionsdir)/ddb
 	for command in $(COMMANDS); do ln -sf ddb $(completionsdir)/$$command; done
 
@@ -313,13 +315,14 @@ $(BUILD)/tools/ddb-%.renamed: $(BUILD)/tools/ddb-%.o
 $(BUILD)/multi-call: $(patsubst %.o,%.renamed,$(call objects,$(MULTI_CALL:%=tools/ddb-%))) $(call objects,tools/multi-call) $(IN_PROGRAMS)
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -s -o $@ $^ $(PROGRAM_LIBS)
 
-# One relocatable archive, in build/, with the libraries that the programs load.
+# One relocatable archive, in build/, with the libraries that the programs load. The servers keep their symbols.
 VERSION := $(shell sed -n 's/.*program_version = "\(.*\)";/\1/p' libshared/proto/version.hpp)
 ARCHIVE := $(BUILD)/ddb-$(VERSION)-linux-$(shell uname -m).tar.gz
 STAGED  := $(BUILD)/dist/ddb-$(VERSION)
 dist: $(PINNED_SQLITE) tuned build/multi-call
 	$(Q)rm -rf $(STAGED)
 	$(Q)$(MAKE) --silent -o all install DESTDIR= PREFIX=$(STAGED)
+	$(Q)install $(SERVERS:%=bin/%) $(STAGED)/bin
 	$(Q)install -m 644 $(PINNED_SQLITE) $(STAGED)/lib/ddb
 	$(Q)set -e; cp build/multi-call $(BUILD)/dist; for tool in $(MULTI_CALL); do ln -f $(BUILD)/dist/multi-call $(STAGED)/bin/ddb-$$tool; done
 	$(call say,DIST,$(ARCHIVE)) scripts/dist $(STAGED) $(ARCHIVE) && rm -r $(BUILD)/dist
@@ -333,7 +336,7 @@ deb: all $(filter tuned sqlite,$(MAKECMDGOALS))
 	mv $(BUILD)/deb/*.deb $(BUILD) && rm -r $(BUILD)/deb
 
 uninstall:
-	rm -rf $(libdir) $(monitoringdir)
+	rm -rf $(libdir) $(datadir)
 	rm -f $(dir $(libdir))libddb-sqlite.so $(dir $(libdir))libddb-sqlite.so.0 $(pkgconfigdir)/ddb-sqlite.pc
 	rm -f $(addprefix $(bindir)/,$(COMMANDS)) $(addprefix $(completionsdir)/,ddb $(COMMANDS))
 	for s in 1 5 7; do for page in man/*.$$s; do rm -f $(mandir)/man$$s/$${page#man/}; done; done

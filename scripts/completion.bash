@@ -33,7 +33,11 @@ _ddb_script() {
 	*ddb-up) options='-a -A -j -N -n -m -g -t -p --regions' ;;
 	*ddb-keys)
 		options='-d -t'
-		[[ $2 == -* ]] || mapfile -t COMPREPLY < <(compgen -W 'authority member gateway operator user renew forget list' -- "$2")
+		[[ $2 == -* ]] || mapfile -t COMPREPLY < <(compgen -W 'authority member gateway operator user renew revoke forget list' -- "$2")
+		;;
+	*ddb-setup)
+		options='-b -d -n -p'
+		[[ $2 == -* ]] || mapfile -t COMPREPLY < <(compgen -W 'new add replace remove update rehearse' -- "$2")
 		;;
 	*ddb-slt) options='-s' ;;
 	*ddb-chaos) options='--duration --calm --down --kinds --members --seed' ;;
@@ -42,4 +46,4 @@ _ddb_script() {
 }
 
 complete -o default -F _ddb ddb-oracle ddb-node ddb-route ddb-dump ddb-migrate ddb-move ddb-bench ddb-split ddb-sqlite ddb-status ddb-console ddb-backup ddb-changes
-complete -o dirnames -F _ddb_script ddb-up ddb-down ddb-chaos ddb-slt ddb-keys
+complete -o dirnames -F _ddb_script ddb-up ddb-down ddb-chaos ddb-slt ddb-keys ddb-setup

@@ -19,13 +19,15 @@ for script in $(cd help && find scripts -type f -perm -u+x ! -path "scripts/debi
 	'
 done
 
-for script in "$top"/t/*.t "$top"/t/lib/*.sh; do
+for script in "$top"/t/*.t "$top"/t/lib/*.sh "$top/t/lib/machine" "$top/t/lib/systemctl"; do
 	name=${script#"$top/"}
 	# Variables that tests set for their evaluated bodies look unused; bodies stand in single quotes.
 	test_expect_success "$name is clean POSIX sh" '
 		shellcheck --shell=sh --exclude=SC1091,SC2016,SC2034,SC2154 --severity=warning "$script"
 	'
 done
+
+test_expect_success 'the parts of ddb-setup are clean POSIX sh' 'shellcheck "$top"/scripts/setup.d/*'
 
 test_expect_success 'the completion is clean bash' '
 	shellcheck --shell=bash "$top/scripts/completion.bash"

@@ -7,24 +7,13 @@
 command -v weed >/dev/null || test_skip_all 'no weed: put seaweedfs of conda-forge into PATH'
 
 base=$(cluster_free_base)
-export AWS_ENDPOINT_URL="http://127.0.0.1:$((base + 7))"
-cat >users.json <<END
-{"identities": [{"name": "test", "credentials": [{"accessKey": "$AWS_ACCESS_KEY_ID", "secretKey": "$AWS_SECRET_ACCESS_KEY"}], "actions": ["Admin"]}]}
-END
 
 save() {
 	ddb-backup "$1" --rate 0 --data db --encrypt-to key.pub 's3://shop/a b+c'
 }
-create_bucket() {
-	curl -q --fail --silent --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" -X PUT "$AWS_ENDPOINT_URL/shop"
-}
 
 test_set_up 'a server with a bucket' '
-	mkdir volumes && test_start weed env -i HOME="$trash" "$(command -v weed)" -logtostderr server -dir=volumes -ip=127.0.0.1 -ip.bind=127.0.0.1 \
-		-master.telemetry=false -master.volumeSizeLimitMB=64 -volume.max=30 -master.port=$((base + 1)) -master.port.grpc=$((base + 2)) \
-		-volume.port=$((base + 3)) -volume.port.grpc=$((base + 4)) -filer.port=$((base + 5)) -filer.port.grpc=$((base + 6)) \
-		-filer.localSocket=filer.sock -s3 -s3.config=users.json -s3.port=$((base + 7)) -s3.port.grpc=$((base + 8)) -s3.port.iceberg=0 -s3.localSocket=s3.sock &&
-	test_within 60 create_bucket && ddb-backup keygen key
+	bucket_weed "$base" && export AWS_ENDPOINT_URL="http://$bucket_address" && ddb-backup keygen key
 '
 
 test_expect_success 'a backup in parts and its increment are restored' '

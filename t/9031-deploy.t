@@ -1,5 +1,5 @@
 #!/bin/sh
-# ddb-deploy(7), word by word, on fresh Debian machines: each has a network namespace and a file system of its own. What they lack is systemd as
+# The manual steps of ddb-deploy(7), on fresh Debian machines: each has a network namespace and a file system of its own. What they lack is systemd as
 # their first process, so units are started by their own command lines.
 test_seconds=1500
 # Whatever is mounted goes with the last process.
@@ -56,11 +56,8 @@ cleanup() {
 }
 trap 'test_status=$?; cleanup; (exit $test_status); test_cleanup' EXIT
 
-# The page's parts, in order: part-1, part-2 and so on.
-mandoc -T man "$top/man/ddb-deploy.7" >/dev/null && awk '
-	/^[.]Bd/ { ++n; inside = 1; next }
-	/^[.]Ed/ { inside = 0 }
-	inside { gsub(/\\\(dq/, "\""); gsub(/\\e/, "\\"); print >("part-" n) }' "$top/man/ddb-deploy.7"
+. "$top/t/lib/manual.sh"
+manual_blocks ddb-deploy.7 'BY HAND'
 
 mkdir shims
 # scp FILE... root@ADDRESS:DIR

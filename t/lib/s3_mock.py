@@ -1,4 +1,4 @@
-"""s3_mock.py DIR [CERTIFICATE]: a strict S3 server on loopback with the one bucket "shop", and faults on request.
+"""s3_mock.py DIR [CERTIFICATE]: a strict S3 server at $S3_MOCK_HOST with the one bucket "shop", and faults on request.
 
 DIR/port      written when it listens
 DIR/shop      the objects, as files
@@ -12,6 +12,7 @@ DIR/log       a line "OPERATION STATUS KEY" for each request
 import base64
 import hashlib
 import hmac
+import os
 import re
 import shutil
 import ssl
@@ -222,7 +223,7 @@ class Handler(BaseHTTPRequestHandler):
 def main():
     OBJECTS.mkdir(parents=True)
     UPLOADS.mkdir()
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+    server = ThreadingHTTPServer((os.environ["S3_MOCK_HOST"], 0), Handler)
     if len(sys.argv) > 2:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(sys.argv[2])

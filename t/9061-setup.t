@@ -1,0 +1,120 @@
+#!/bin/sh
+# ddb-deploy(7) as it is rendered: from nothing to a cluster with TLS, logins and backups, and back from the loss of all machines.
+# With these it starts from the archive, under systemd, and with SeaweedFS if that is in PATH:
+#
+#   DDB_TEST_LONG=1 DDB_TEST_ARCHIVE=$PWD/build/ddb-...tar.gz DDB_TEST_ROOT=/a/debootstrap/root/with/systemd prove t/9061-setup.t
+test_seconds=900
+[ -f "${DDB_TEST_ARCHIVE-}" ] && [ -e "${DDB_TEST_ROOT-}/lib/systemd/systemd" ] && [ -n "${DDB_TEST_ROOT-}" ] || unset DDB_TEST_ARCHIVE DDB_TEST_ROOT
+. t/lib/machines.sh
+. "$top/t/lib/bucket.sh"
+
+[ "$(stat --file-system --format=%T .)" != tmpfs ] || test_skip_all 'ddb-setup wants a disk: set TMPDIR'
+bucket_host=10.0.0.254
+manual_blocks ddb-deploy.7 DESCRIPTION
+
+# page NUMBER: runs that block with this test's credentials, up to its first failure.
+page() {
+	eval "$(sed '/^export AWS/d' "part-$1" | sed '$!s/$/ \&\&/')"
+}
+sql() {
+	psql -XAtq -v ON_ERROR_STOP=1 "$DDB_PG" -c "$1"
+}
+# bundle NUMBER [OPTION]: copies and runs that machine's.
+bundle() {
+	scp "cluster/10.0.0.$1.bundle" "10.0.0.$1:" && ssh "10.0.0.$1" sh "10.0.0.$1.bundle" ${2-}
+}
+processes() {
+	ssh 10.0.0.1 'grep -slxE "ddb-(oracle|node|route|console)" /proc/[0-9]*/comm; true'
+}
+# addresses_of stores|members: their last numbers.
+addresses_of() {
+	ddb-oracle "$1" | sed -n 's/.*	10[.]0[.]0[.]\([0-9]*\):.*/\1/p' | sort | xargs
+}
+# load NUMBER: inserts rows through that machine, and prints each id with the milliseconds at which it was acknowledged.
+load() {
+	seq "$1" 10 1000000 | sed "s/.*/INSERT INTO t VALUES (&) RETURNING id; SELECT WHERE pg_sleep($(test_size 0.2 0.005)) IS NULL AND false;/" |
+		psql -XAtq -v ON_ERROR_STOP=1 -h "10.0.0.$1" -U admin ddb | perl -MTime::HiRes=time -lne '$| = 1; print "$_ ", int 1000 * time if /\d/'
+}
+# saved_beyond MILLISECONDS PREFIX
+saved_beyond() {
+	last=$(ddb-backup list --no-header "s3://shop/$2" | tail -n 1 | cut -f 6) && test $((last / 65536)) -gt "$1" || { sleep 1 && false; }
+}
+
+test_set_up 'three machines, and a bucket' '
+	machines boot 1 2 3 && if [ -n "${DDB_TEST_LONG-}" ] && command -v weed; then bucket_weed 7300; else bucket_mock s3; fi &&
+	export AWS_ENDPOINT_URL="http://$bucket_address"
+'
+
+test_expect_success 'the desk refuses bad input, and a dry run writes nothing' '
+	for words in "new a b" "new a a b" "new a b 10.0.0.256" "new a b c -n" "new a b ../c" "-p 7101 new a b c" "-b /mnt new a b c" "-p 5433 add d" frob; do
+		test_expect_code 64 ddb-setup $words 2>err && test "$(wc -l <err)" = 1 || return
+	done && test_expect_code 66 ddb-setup add d && test_expect_code 77 env AWS_SECRET_ACCESS_KEY=wrong ddb-setup -b s3://shop/x new a b c &&
+	ddb-setup -n -b s3://shop/x new a b c && test ! -e cluster
+'
+
+test_set_up 'at most twelve commands lead to a cluster with backups' '
+	test "$(cat part-1 part-2 | sed "s/&&/\n/g" | wc -l)" -le 12 &&
+	if [ -n "${DDB_TEST_ARCHIVE-}" ]; then ln -s "$DDB_TEST_ARCHIVE" . && page 1; fi && page 2 >said && cat said &&
+	grep "starts when these are too: 10.0.0.3$" said && grep "database  postgresql://admin@10.0.0.1:5432," said && grep https://10.0.0.3:7100 said &&
+	page 3 && sql "CREATE TABLE t (id int PRIMARY KEY)"
+'
+
+test_expect_success 'it is closed, and no machine has the keys of the desk' '
+	test_expect_code 2 env PGPASSWORD=wrong psql -X "$DDB_PG" -c "" && test_expect_code 69 ssh 10.0.0.1 "mkdir none && DDB_CERTS=none ddb-oracle time --timeout 1s" &&
+	set -- curl -q --silent --fail --noproxy "*" --cacert cluster/keys/ca.crt https://10.0.0.3:7100/ && ! "$@" && test_within 90 "$@" --user "admin:$PGPASSWORD" -o page &&
+	sed "1,/^exit$/d" cluster/10.0.0.1.bundle | tar -tz >listed && test "$(grep "[.]key$" listed)" = ./certs/10.0.0.1.key &&
+	test "$(ssh 10.0.0.1 stat -c %a /etc/ddb/backup)" = 600
+'
+
+test_expect_success 'repeated, or with renewed keys, it restarts nothing' '
+	processes >before && test -s before && cp cluster/plan . && ddb-setup -b s3://shop/ddb new 10.0.0.1 10.0.0.2 10.0.0.3 && cmp plan cluster/plan &&
+	test_expect_code 73 ddb-setup new a b c && test_expect_code 73 ddb-setup -d other -b s3://shop/ddb new a b c &&
+	test_expect_code 75 ddb-setup replace 10.0.0.1 && test_expect_code 64 ddb-setup remove 10.0.0.1 &&
+	page 7 && ssh 10.0.0.1 cat /etc/ddb/certs/10.0.0.1.crt | cmp - cluster/keys/10.0.0.1.crt && processes | test_cmp before -
+'
+
+test_expect_success 'a bundle changes nothing on a machine that does not fit, or in a dry run' '
+	machines boot 4 && ddb-setup -d other new 10.0.0.1 10.0.0.4 10.0.0.9 && scp other/10.0.0.1.bundle other/10.0.0.4.bundle 10.0.0.4: &&
+	test_expect_code 78 ssh 10.0.0.4 sh 10.0.0.1.bundle 2>err && grep "no address of this machine" err &&
+	test_expect_code 65 ssh 10.0.0.4 "head -c 3000 10.0.0.4.bundle >cut && sh cut" &&
+	scp other/10.0.0.1.bundle 10.0.0.1: && test_expect_code 73 ssh 10.0.0.1 sh 10.0.0.1.bundle -f 2>err && grep "another cluster" err &&
+	test_start squatter ip netns exec 10.0.0.4 perl -MIO::Socket -e "\$s = IO::Socket::INET->new(LocalPort => 5432, Listen => 1); warn; sleep" &&
+	test_within 30 test -s squatter.err && test_expect_code 78 ssh 10.0.0.4 sh 10.0.0.4.bundle 2>err && ! test_stop squatter &&
+	grep "port 5432 is in use" err && grep "cannot reach port 7121 of 10.0.0.9" err &&
+	ssh 10.0.0.4 sh 10.0.0.4.bundle -f -n >said && grep "would write /etc/ddb/node" said && ssh 10.0.0.4 "test ! -e /etc/ddb && ! id ddb"
+'
+
+if [ -n "${DDB_TEST_ROOT-}" ]; then
+	test_expect_success 'the target stops and starts all, and a reboot of all machines brings the cluster back' '
+		ssh 10.0.0.1 systemctl stop ddb.target && test_within 60 eval "! processes | grep ." && ssh 10.0.0.1 systemctl start ddb.target &&
+		test_within 60 ddb-status check --gateways 3 --disk 100 && machines kill 1 2 3 && machines boot 1 2 3 &&
+		test_within 60 sql "INSERT INTO t VALUES (0)" && test_within 90 saved_beyond "$(date +%s%3N)" ddb && test_within 60 ddb-status check --gateways 3 --disk 100
+	'
+else
+	test_skip 'under systemd' 'set DDB_TEST_ARCHIVE and DDB_TEST_ROOT'
+fi
+
+test_expect_long 'a machine is added, and removed' '
+	page 5 && test "$(addresses_of stores)" = "1 2 3 4" && test_expect_code 75 ddb-setup remove 10.0.0.4 &&
+	ssh 10.0.0.4 systemctl disable --now ddb.target && test_within 60 ddb-setup remove 10.0.0.4 && test "$(addresses_of stores)" = "1 2 3"
+'
+
+test_expect_long 'lost machines are replaced, at another address and at their own, and their keys end' '
+	machines kill 2 && machines boot 5 && page 6 && . cluster/env && test "$(addresses_of stores), $(addresses_of members)" = "1 3 5, 1 3 5" &&
+	machines kill 3 && rm -r 10.0.0.3 && machines boot 3 && ddb-setup replace 10.0.0.3 && bundle 3 && bundle 1 && bundle 5 &&
+	test "$(addresses_of members)" = "1 3 5" && test_expect_code 77 ddb-oracle time --certs cluster/keys/10.0.0.2 &&
+	sql "INSERT INTO t VALUES (-1)" && test_within 90 saved_beyond "$(date +%s%3N)" ddb
+'
+
+# How much is lost depends on the machine's speed, so only the long run measures it.
+test_expect_success 'all machines are destroyed under load; the bucket and the desk bring the commits back' '
+	test_start first load 1 && test_start third load 3 && test_within 60 test -s first.out -a -s third.out && due=$(date +%s%3N) &&
+	if [ -n "${DDB_TEST_LONG-}" ]; then sleep 20 && due=$(($(date +%s%3N) - 5000)); else test_within 90 saved_beyond "$due" ddb; fi &&
+	machines kill 1 2 3 4 $(test_size "" 5) && rm -r 10.0.0.? && machines boot 1 2 3 && page 4 && page 8 &&
+	sql "SELECT id FROM t" | sort >restored && cat first.out third.out | sort >acknowledged &&
+	join -v 1 acknowledged restored >lost && awk -v due="$due" "\$2 <= due" lost | test_cmp /dev/null - &&
+	test_within 90 saved_beyond "$(date +%s%3N)" ddb-2 && test "$(ddb-setup -d second rehearse | tail -n 1 | cut -f 4)" = "$(wc -l <restored)"
+'
+[ -z "${DDB_TEST_LONG-}" ] || test_note "of $(wc -l <acknowledged) commits $(wc -l <lost) were lost, of the last $(sort -k 2 lost | awk -v due="$due" '{ print due + 5000 - $2; exit }') ms"
+
+test_done
