@@ -1,6 +1,7 @@
 #!/bin/sh
 # Man pages: one for every program, clean, and complete.
 . t/lib/tap.sh
+. "$top/t/lib/manual.sh"
 
 for page in "$top"/man/*.[1-8]; do
 	test_expect_success "$(basename "$page") is clean mdoc" '
@@ -56,6 +57,30 @@ test_expect_success 'a reference to a section finds it on the same page' '
 		done
 	done >missing &&
 	test_cmp /dev/null missing
+'
+
+# examples MODE: the literal blocks, displays and quotations of all pages, as mdoc or as the text that was meant. Lines with a macro are left out.
+examples() {
+	perl -lne '
+		BEGIN { $mdoc = shift eq "mdoc" }
+		my $in_block = /^\.Bd -literal/ .. /^\.Ed/;
+		next unless $in_block ? /^[^.]/ : /^\.(Dl|Ql) /;
+		unless ($in_block) {
+			s/( [.,;:)])+$// if /^\.Ql/;
+			s/^\.\w+ //;
+			next if /(^| )(Ar|Cm|Fl|Li|Ns|Op|Pa) /;
+		}
+		if ($mdoc) { print $in_block ? ".Bd -literal\n$_\n.Ed" : ".Dl $_"; next }
+		s/^"([^"]*)"$/$1/ unless $in_block;
+		my %escapes = ("&" => "", e => "\\", "-" => "-", "(dq" => "\x22", "(aq" => "\x27");
+		s/\\(\(..|.)/$escapes{$1} \/\/ $&/ge;
+		print' "$1" "$top"/man/*.[1-8]
+}
+
+# Other tests run examples from the source of a page. mdoc moves lone punctuation, and drops quotation marks and unknown escapes.
+test_expect_success 'every example is rendered as it is written' '
+	examples text >written && examples mdoc | manual_render >rendered && test "$(wc -l <written)" -gt 300 &&
+	for file in written rendered; do awk "NF { \$1 = \$1; print }" $file >$file.words; done && diff written.words rendered.words
 '
 
 test_done

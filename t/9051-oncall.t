@@ -21,13 +21,14 @@ job() {
 	return $job_status
 }
 systemctl() {
+	[ "$1" != try-restart ] || { cluster_kill "oracle-$machine" TERM && cluster_kill "node-$machine" TERM; } || return
 	ddb-up "$cluster" >/dev/null
 }
 journalctl() {
 	sort "$cluster"/*/log gateway.log
 }
 apt() {
-	cluster_kill "oracle-$machine" TERM && cluster_kill "node-$machine" TERM && ddb-up "$cluster" >/dev/null
+	:
 }
 # The disk of this machine may be as full as it likes.
 is_well() {
