@@ -32,11 +32,22 @@ Connection::Connection(net::Loop& loop, const client::ClusterOptions& options)
 Result<void> Connection::run(const std::function<Result<void>()>& job) {
   std::optional<Result<void>> done;
   fibers_.spawn([&] {
-    const auto now = kv_.now();
-    done = now ? job() : std::unexpected(now.error());
+    const auto reached = reach_cluster();
+    done = reached ? job() : reached;
   });
   client_.loop().run_until([&] { return done.has_value() && fibers_.count() == 0; });
   return done.value_or(fail(Code::unknown_outcome, "the program is stopping"));
+}
+
+/// A program that was started with its cluster may have been greeted before that had an id. Its backups and cursors would
+/// then count as another cluster's at its next start.
+Result<void> Connection::reach_cluster() {
+  if (const auto now = kv_.now(); !now) return std::unexpected(now.error());
+  if (cluster() != 0) return {};
+  client::ClusterClient fresh{client_.loop(), client_.options()};
+  if (const auto now = client::KvClient{fresh, fibers_}.now(); !now) return std::unexpected(now.error());
+  client_.oracle().set_cluster(fresh.oracle().identity().cluster);
+  return {};
 }
 
 Result<std::unique_ptr<gateway::OpenDatabase>> Connection::open_database(uint64_t number) {

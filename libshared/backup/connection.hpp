@@ -68,6 +68,7 @@ class Connection {
  private:
   friend class Aside;
 
+  Result<void> reach_cluster();
   bool pause_after(const Error& error, int failures);
 
   client::ClusterClient client_;

@@ -630,6 +630,7 @@ void OracleClient::unwatch(WatchId id) {
 
 net::Loop& OracleClient::loop() { return impl_->loop; }
 const net::Identity& OracleClient::identity() const { return impl_->identity; }
+void OracleClient::set_cluster(uint64_t cluster) { impl_->identity.cluster = cluster; }
 std::vector<net::Address> OracleClient::addresses() const {
   std::vector<net::Address> out;
   for (const auto& member : impl_->members) out.push_back(member.address);

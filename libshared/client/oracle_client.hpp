@@ -77,6 +77,8 @@ class OracleClient {
 
   net::Loop& loop();
   const net::Identity& identity() const;
+  /// Sets the cluster of identity(). That stays zero by itself while all connections date from before the oracle's founding.
+  void set_cluster(uint64_t cluster);
   /// Of the members, as far as they are known by now.
   std::vector<net::Address> addresses() const;
 
