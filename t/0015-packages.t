@@ -36,9 +36,13 @@ test_expect_success 'packages are built, and hold programs, pages and units' '
 	test -s root/usr/lib/libddb-sqlite.so && grep -x prefix=/usr root/usr/lib/pkgconfig/ddb-sqlite.pc
 '
 
+test_expect_success 'an upgrade neither stops nor restarts a service' '
+	dpkg-deb --control build/ddb-server_*.deb control && test -s control/postinst && ! grep deb-systemd-invoke control/*inst
+'
+
 test_expect_success 'systemd knows all that the units say' '
 	mkdir root/bin && cp /bin/sh root/bin && if command -v systemd-analyze >/dev/null; then
-		systemd-analyze --root="$root" verify ddb-oracle@1.service ddb-node@1.service ddb-route@1.service ddb-auto.service 2>said
+		systemd-analyze --root="$root" verify ddb-oracle@1.service ddb-node@1.service ddb-route@1.service ddb-auto.service ddb-backup.service ddb-console.service ddb.target 2>said
 		cat said && ! grep -i "unknown\|ignoring\|not executable" said
 	fi &&
 	for unit in root/lib/systemd/system/ddb-*.service; do
