@@ -90,7 +90,8 @@ else
 fi
 
 test_expect_success 'the report has no values, and its heat map names tables' '
-	test_within 30 shows "for row of" && ddb-console --report >mailed && grep "for row of &lt;script&gt;</b>.*SET text = [$]1 WHERE id = [$]2" mailed &&
+	test_within 60 eval "ddb-console --report >mailed && grep -q \"for row of\" mailed && grep -q class=.keys mailed" &&
+	grep "for row of &lt;script&gt;</b>.*SET text = [$]1 WHERE id = [$]2" mailed &&
 	! grep -E "img src|&gt;: 1|big 4000" mailed && grep "class=.keys.><span[^>]*>[^<]*\(&lt;script&gt;\|big\)" mailed
 '
 

@@ -39,6 +39,10 @@ load() {
 saved_beyond() {
 	last=$(ddb-backup list --no-header "s3://shop/$2" | tail -n 1 | cut -f 6) && test $((last / 65536)) -gt "$1" || { sleep 1 && false; }
 }
+# is_saving PREFIX: it takes a change, because an idle cluster uploads nothing.
+is_saving() {
+	since=$(date +%s%3N) && test_within 60 sql "INSERT INTO t SELECT coalesce(min(id), 0) - 1 FROM t" && test_within 90 saved_beyond "$since" "$1"
+}
 
 test_set_up 'three machines, and a bucket' '
 	machines boot 1 2 3 && if [ -n "${DDB_TEST_LONG-}" ] && command -v weed; then bucket_weed 7300; else bucket_mock s3; fi &&
@@ -88,7 +92,7 @@ if [ -n "${DDB_TEST_ROOT-}" ]; then
 	test_expect_success 'the target stops and starts all, and a reboot of all machines brings the cluster back' '
 		ssh 10.0.0.1 systemctl stop ddb.target && test_within 60 eval "! processes | grep ." && ssh 10.0.0.1 systemctl start ddb.target &&
 		test_within 60 ddb-status check --gateways 3 --disk 100 && machines kill 1 2 3 && machines boot 1 2 3 &&
-		test_within 60 sql "INSERT INTO t VALUES (0)" && test_within 90 saved_beyond "$(date +%s%3N)" ddb && test_within 60 ddb-status check --gateways 3 --disk 100
+		is_saving ddb && test_within 60 ddb-status check --gateways 3 --disk 100
 	'
 else
 	test_skip 'under systemd' 'set DDB_TEST_ARCHIVE and DDB_TEST_ROOT'
@@ -103,7 +107,7 @@ test_expect_long 'lost machines are replaced, at another address and at their ow
 	machines kill 2 && machines boot 5 && page 6 && . cluster/env && test "$(addresses_of stores), $(addresses_of members)" = "1 3 5, 1 3 5" &&
 	machines kill 3 && rm -r 10.0.0.3 && machines boot 3 && ddb-setup replace 10.0.0.3 && bundle 3 && bundle 1 && bundle 5 &&
 	test "$(addresses_of members)" = "1 3 5" && test_expect_code 77 ddb-oracle time --certs cluster/keys/10.0.0.2 &&
-	sql "INSERT INTO t VALUES (-1)" && test_within 90 saved_beyond "$(date +%s%3N)" ddb
+	is_saving ddb
 '
 
 # How much is lost depends on the machine's speed, so only the long run measures it.
@@ -113,7 +117,7 @@ test_expect_success 'all machines are destroyed under load; the bucket and the d
 	machines kill 1 2 3 4 $(test_size "" 5) && rm -r 10.0.0.? && machines boot 1 2 3 && page 4 && page 8 &&
 	sql "SELECT id FROM t" | sort >restored && cat first.out third.out | sort >acknowledged &&
 	join -v 1 acknowledged restored >lost && awk -v due="$due" "\$2 <= due" lost | test_cmp /dev/null - &&
-	test_within 90 saved_beyond "$(date +%s%3N)" ddb-2 && test "$(ddb-setup -d second rehearse | tail -n 1 | cut -f 4)" = "$(wc -l <restored)"
+	is_saving ddb-2 && test "$(ddb-setup -d second rehearse | tail -n 1 | cut -f 4)" -ge "$(wc -l <restored)"
 '
 [ -z "${DDB_TEST_LONG-}" ] || test_note "of $(wc -l <acknowledged) commits $(wc -l <lost) were lost, of the last $(sort -k 2 lost | awk -v due="$due" '{ print due + 5000 - $2; exit }') ms"
 

@@ -3,7 +3,7 @@
 
 memory_megabytes_min=900 # what a machine of 1 GB reports
 disk_megabytes_min=2000
-clock_error_seconds_max=5
+clock_error_seconds_max=30 # each new leader of the oracle may begin some seconds ahead
 
 # problem MESSAGE: stops the installation when all checks have run, unless -f was given.
 problem() {
