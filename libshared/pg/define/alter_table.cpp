@@ -166,7 +166,7 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
   if (is_there) std::erase_if(with.columns, [&](const sql::Column& one) { return sql::same_name(one.name, column); });
   with.id = 0;  // SQLite adds no UNIQUE, so here that of a temporary table is an index too
   Elements parts = table_elements(schema_, {&element, 1}, with);
-  if (is_there) parts.sequences.clear(), parts.uniques.clear();
+  if (is_there) parts.sequences.clear(), parts.uniques.clear(), parts.constraints.clear();
   else table.columns = std::move(with.columns), table.next_column_id = with.next_column_id;
   run(parts.sequences);
   for (const std::string& added : parts.columns)

@@ -147,7 +147,7 @@ class ElementWriter {
     const bool in_key = column.find("PRIMARY") != nullptr || is_named(key_, column.name);
     if (in_key && column.find("GENERATED") != nullptr)
       unsupported("a generated column in a PRIMARY KEY", "make it UNIQUE and NOT NULL");
-    const bool numbers_rows = in_key && key_.size() <= 1 && counts_as_key(drawn);
+    const bool numbers_rows = in_key && !alters() && key_.size() <= 1 && counts_as_key(drawn);
     const bool as_in_sqlite = column.spelled == "integer" && column.find("DEFAULT") == nullptr;
     const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
     const std::string sequence = !options.name.empty() ? options.name
@@ -171,6 +171,7 @@ class ElementWriter {
     return column.rest.empty() ? out : out + " " + column.rest;
   }
 
+  bool alters() const { return !table_.sql.empty(); }
   bool is_temporary() const { return place_of(schema_, table_.name).schema == temporary_schema; }
 
   /// The sequences of temporary tables are shared by all sessions, but not with a stored table of the same name.
@@ -207,6 +208,8 @@ class ElementWriter {
     const sql::IndexWords words{.included = names_of(node["including"]),
                                 .options = storage_options(clause.text, node["options"])};
     const std::string list = column != nullptr ? "" : " (" + name_list(columns) + words.mark() + ")";
+    if (is_kind(node, "PRIMARY") && column != nullptr && alters())  // SQLite adds no column that is a key
+      return out_.constraints.push_back(name + "PRIMARY KEY (" + name_list(columns) + ")"), "";
     if (is_kind(node, "PRIMARY")) {
       out_.notices.push_back(
           fmt::format("CREATE TABLE / PRIMARY KEY will create implicit index \"{0}_pkey\" for table \"{0}\"", table_.name));
