@@ -105,6 +105,9 @@ class Closure {
     std::erase_if(access.grants, [&](const sql::Grant& grant) { return is_other(grant.object); });
     std::erase_if(access.owners, [&](const sql::Owner& owner) { return is_other(owner.object); });
     std::erase_if(access.audited, is_other);
+    std::ranges::remove_copy_if(saved_.access->invoker_views, std::back_inserter(access.invoker_views), is_other);
+    std::ranges::remove_copy_if(saved_.access->revocations, std::back_inserter(access.revocations), is_other,
+                                &sql::Revocation::object);
     chosen_.schema.access = std::make_shared<const sql::Access>(std::move(access));
     return std::move(chosen_);
   }

@@ -50,14 +50,21 @@ void sort_by_id(Map& objects) {
 
 /// Rights on objects that were dropped go: their ids may mean others now.
 sql::Access renumbered(sql::Access access, const std::map<uint64_t, uint64_t>& ids) {
-  const auto is_gone = [&](uint64_t object) { return object != sql::the_database && !ids.contains(object); };
-  const auto renumber = [&](uint64_t& object) { object = object == sql::the_database ? object : ids.at(object); };
+  const auto is_fixed = [](uint64_t object) { return object == sql::the_database || object == sql::public_schema; };
+  const auto is_gone = [&](uint64_t object) { return !is_fixed(object) && !ids.contains(object); };
+  const auto renumber = [&](uint64_t& object) { object = is_fixed(object) ? object : ids.at(object); };
   std::erase_if(access.grants, [&](const sql::Grant& grant) { return is_gone(grant.object); });
   std::erase_if(access.owners, [&](const sql::Owner& owner) { return is_gone(owner.object); });
   std::erase_if(access.audited, is_gone);
+  std::erase_if(access.invoker_views, is_gone);
+  std::erase_if(access.revocations, [&](const sql::Revocation& one) { return is_gone(one.object); });
+  std::erase_if(access.defaults, [&](const sql::DefaultGrant& one) { return is_gone(one.schema); });
   for (sql::Grant& grant : access.grants) renumber(grant.object);
   for (sql::Owner& owner : access.owners) renumber(owner.object);
   for (uint64_t& object : access.audited) renumber(object);
+  for (uint64_t& view : access.invoker_views) renumber(view);
+  for (sql::Revocation& one : access.revocations) renumber(one.object);
+  for (sql::DefaultGrant& one : access.defaults) renumber(one.schema);
   return access;
 }
 

@@ -20,12 +20,21 @@ void RoleMap::copy_rights(const sql::Access& from, sql::Access& to) {
     if (!role) continue;
     sql::Grant& copy = to.grants.emplace_back(grant);
     copy.role = *role;
-    for (sql::GrantSource& source : copy.sources) source.grantor = present_id(source.grantor).value_or(sql::GrantSource::unknown);
+    for (sql::GrantSource& source : copy.sources) {
+      // With an unknown grantor, a grant on the database would hold for all its schemas.
+      const bool would_widen = grant.object == sql::the_database && source.grantor != sql::GrantSource::unknown;
+      source.grantor = present_id(source.grantor).value_or(would_widen ? sql::GrantSource::owner : sql::GrantSource::unknown);
+    }
   }
   for (const sql::DefaultGrant& grant : from.defaults) {
     const auto maker = present_id(grant.maker), role = present_id(grant.role);
-    if (maker && role) to.defaults.push_back({*maker, grant.sequences, *role, grant.rights, grant.grantable});
+    if (maker && role)
+      to.defaults.push_back({*maker, grant.sequences, *role, grant.rights, grant.grantable, grant.on, grant.schema});
   }
+  for (const sql::Revocation& one : from.revocations) {
+    if (const auto role = present_id(one.role)) to.revocations.push_back({one.object, *role, one.rights});
+  }
+  to.invoker_views.insert(to.invoker_views.end(), from.invoker_views.begin(), from.invoker_views.end());
   to.audited.insert(to.audited.end(), from.audited.begin(), from.audited.end());
 }
 

@@ -123,6 +123,19 @@ Result<sql::Catalog*> Gateway::role_catalog() {
   return &roles_->catalog();
 }
 
+/// Only in the main database does a name that was never created mean that one.
+Result<std::shared_ptr<sql::Catalog>> Gateway::catalog_named(const std::string& name, OpenDatabase& from) {
+  const std::shared_ptr<OpenDatabase> stays_open;
+  if (name == from.name()) return std::shared_ptr<sql::Catalog>{stays_open, &from.catalog()};
+  bool is_new = false;
+  const auto other = from.name().empty() ? others_.find(name, is_new, sql::UnknownName::borrow) : others_.find_listed(name);
+  if (!other) return std::unexpected(other.error());
+  if (*other) return std::shared_ptr<sql::Catalog>{*other, &(*other)->catalog()};
+  const auto main = role_catalog();
+  if (!main) return std::unexpected(main.error());
+  return std::shared_ptr<sql::Catalog>{stays_open, *main};
+}
+
 void Gateway::look_after_others() {
   looker_.after(look_interval, [this] {
     looking_ = true;
@@ -164,6 +177,7 @@ Result<std::unique_ptr<sql::Session>> Gateway::with_turns(OpenDatabase& database
 
 Result<std::unique_ptr<sql::Session>> Gateway::session_without_turns(OpenDatabase& database, env::Kv& kv, sql::SessionOptions options) {
   if (!database.name().empty()) options.open_roles = [this] { return role_catalog(); };
+  options.open_database = [this, &database](const std::string& name) { return catalog_named(name, database); };
   options.is_adopted = database.is_adopted();
   if (!transaction_limit()) return std::unexpected(transaction_limit().error());
   options.transaction_bytes_max = *transaction_limit();

@@ -86,6 +86,7 @@ class Gateway {
   Result<std::unique_ptr<OpenDatabase>> find(const std::string& database);
   Result<sql::Catalog*> role_catalog();
   void look_after_others();
+  Result<std::shared_ptr<sql::Catalog>> catalog_named(const std::string& name, OpenDatabase& from);
 
   net::Loop& loop_;
   std::function<void(const Error&)> trouble_;

@@ -18,8 +18,8 @@ constexpr Duration drop_retry = std::chrono::milliseconds{100};
 
 }  // namespace
 
-Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& name, bool& is_new) {
-  const auto found = databases_.find(name);
+Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& name, bool& is_new, sql::UnknownName unknown) {
+  const auto found = databases_.find(name, unknown);
   if (!found) return std::unexpected(found.error());
   is_new = found->is_new;
   if (found->record.kind == sql::DatabaseKind::main) return nullptr;

@@ -26,7 +26,8 @@ class OtherDatabases {
   explicit OtherDatabases(Room room) : room_{std::move(room)}, databases_{room_.meta} {}
 
   /// Of a client that asks for it by name. nullptr: it works in the main one. Errors: of sql::Databases::find().
-  Result<std::shared_ptr<OpenDatabase>> find(const std::string& name, bool& is_new);
+  Result<std::shared_ptr<OpenDatabase>> find(const std::string& name, bool& is_new,
+                                             sql::UnknownName unknown = sql::UnknownName::alias);
   /// The same, but a name that list() does not have is not_found.
   Result<std::shared_ptr<OpenDatabase>> find_listed(const std::string& name);
   /// As sql::Databases. drop() waits a little for clients that have just gone.

@@ -6,6 +6,7 @@
 #include "cli/text.hpp"
 #include "codec/database_keys.hpp"
 #include "gateway/default_limits.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -31,6 +32,9 @@ sql::SqlResult<sql::Session*> ServedSession::open() {
   if (context_.log_ins != nullptr) with.audit = context_.log_ins->audit_of(who_);
   auto session = opener_(std::move(with));
   if (!session) return std::unexpected(sql::SqlError{session.error(), {}, {}});
+  const auto rights = (*session)->rights();
+  if (!rights) return std::unexpected(sql::to_sql_error(rights.error()));
+  if (auto may = sql::check_connect(**rights, account_->database); !may) return std::unexpected(may.error());
   if (auto limited = apply_limits(**session); !limited) return std::unexpected(limited.error());
   session_ = *std::move(session);
   session_->identify(id_);

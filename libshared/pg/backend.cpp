@@ -28,6 +28,11 @@ Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std
   environment.process = given.process;
   environment.access = given.access;
   environment.databases = given.databases.names;
+  environment.committed_schema = [&given, main = given.schema](const std::string& database) -> std::shared_ptr<const sql::Schema> {
+    if (database.empty() || !given.databases.connect) return given.schema();
+    const auto other = given.databases.connect(database, sql::UnknownName::borrow);
+    return !other ? nullptr : other->schema ? other->schema() : main();
+  };
   environment.cluster = given.locks.meta;
   environment.row_locks = given.locks.row_locks;
   environment.schema = [&parts] { return parts.schemas.present_and_known(); };

@@ -70,10 +70,11 @@ class Dump {
     } listed;
     if (!sink_.keeps_rights() && !options_.left_out) return {};
     if (auto read = session_.execute("PRAGMA rights", {}, listed); !read) return std::unexpected(error_of(read.error()));
-    // A loaded table is closed to other roles, but a loaded function is open to all. Its owner needs the tables' rights too.
-    if (std::ranges::none_of(listed.found, [](const auto& one) { return one.first.ends_with(')'); })) return {};
+    // A loaded table is closed to other roles, but a function, a schema and the database, whose name is empty, are open to all.
+    const auto is_open = [](const auto& one) { return one.first.empty() || one.first.ends_with(')') || one.first.ends_with('.'); };
+    if (std::ranges::none_of(listed.found, is_open) && (!schema_->access || schema_->access->invoker_views.empty())) return {};
     for (const auto& [name, statements] : listed.found) {
-      if (!wanted(name) || (schema_->find_table(name) == nullptr && schema_->find_view(name) == nullptr)) continue;
+      if (!wanted(name) || (!name.empty() && schema_->find_table(name) == nullptr && schema_->find_view(name) == nullptr)) continue;
       if (sink_.keeps_rights()) {
         if (auto told = sink_.statement("PRAGMA rights=" + sql::quote_text(statements)); !told) return told;
       } else if (name.ends_with(')')) {

@@ -213,7 +213,8 @@ SqlResult<void> Executor::may_lock_rows(const std::string& relation, const Right
   if (!rights.may_some(Right::update, table != nullptr ? table->id : view->id))
     return std::unexpected(SqlError{denied(table != nullptr ? "table" : "view", relation, Right::update), "42501", std::nullopt});
   if (view == nullptr) return {};
-  const auto owner = rights_of(rights.has_made(view->id) ? role_ : grants_->owner_of(view->id));
+  const auto owner =
+      rights_of(rights.has_made(view->id) || grants_->is_invoker_view(view->id) ? role_ : grants_->owner_of(view->id));
   if (!owner) return std::unexpected(to_sql_error(owner.error()));
   const ParsedStatement s = parse_statement(view->sql);
   for (const SourceName& source : sources_of(s))

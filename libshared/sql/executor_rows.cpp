@@ -372,6 +372,7 @@ class Executor::RowByRow {
     auto done = store(event, places, row, found, pages, is_late ? &returned : plan_.columns.empty() ? nullptr : &returned_);
     auto written = std::exchange(e_.triggers_.statement().written, std::nullopt);
     if (done && !returned.empty()) done = compute_returning(returned.front());
+    if (done && plan_.triggers && plan_.triggers->tests_each_row(event)) done = e_.triggers_.test_conditions();
     if (!done || !written || written->event != event) return done;
     const auto fired = fire_bodies(Timing::after, *written);
     return fired ? SqlResult<void>{} : std::unexpected(fired.error());

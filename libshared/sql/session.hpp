@@ -30,6 +30,7 @@ class RowWatcher;
 class WriteTurn;
 struct Schema;
 struct Table;
+enum class TruncatePhase : uint8_t;
 
 /// When a key that an INSERT believes absent turns out to exist.
 enum class UniqueCheck : uint8_t {
@@ -80,6 +81,8 @@ struct SessionOptions {
   Catalog* roles = nullptr;    // of the main database, which has them, if this is another; outlives the session
   /// In place of `roles`: opens the main database when a statement first needs a role. May suspend the caller.
   std::function<Result<Catalog*>()> open_roles = {};
+  /// Opens a database by its name, for GRANT ... ON DATABASE. May suspend the caller. nullptr: every name means this one.
+  std::function<Result<std::shared_ptr<Catalog>>(const std::string& name)> open_database = {};
   /// The database was a SQLite file, so PRAGMA foreign_keys needs no rights (SE17).
   bool is_adopted = false;
   RowWatcher* watcher = nullptr;  // outlives the session
@@ -221,6 +224,8 @@ class Session {
   Result<void> give_database(uint64_t role);
   /// As the option `roles`, from the next statement on.
   void find_roles_in(Catalog& main);
+  /// Restricts the next TRUNCATE to one of its phases, so that several tables can go through each together.
+  void truncate_only(TruncatePhase phase);
   /// In lower case, tables, views and indexes that nobody is to tell the client of: the role has no right to them at all (SE9). nullptr:
   /// there are none.
   std::shared_ptr<const std::set<std::string>> hidden() const;

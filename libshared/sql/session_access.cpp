@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/access/grants.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/session_impl.hpp"
 
@@ -29,6 +30,20 @@ std::set<std::string> roles_named(const ParsedStatement& s, const Access& roles)
   return names;
 }
 
+/// With only their ids and names.
+std::vector<View> views_named(const ParsedStatement& s, const Schema& schema) {
+  std::vector<View> views;
+  for (size_t i = 2; i < s.tokens.size(); ++i)
+    for (const std::string& name : {s.name(i), s.name(i) + ".", s.name(i - 2) + "." + s.name(i)})
+      if (const View* const view = schema.find_view(name)) views.push_back({.id = view->id, .name = view->name, .sql = {}});
+  return views;
+}
+
+Schema with_views(Schema schema, const std::vector<View>& views) {
+  for (const View& view : views) schema.views[view.id] = view;
+  return schema;
+}
+
 bool has_objects(const Access& access, uint64_t role) {
   return std::ranges::count(access.owners, role, &Owner::role) > 0 || std::ranges::count(access.grants, role, &Grant::role) > 0;
 }
@@ -51,7 +66,8 @@ SqlResult<void> Session::Impl::may_define(const ParsedStatement& s) {
   const auto schema = executor.present_schema();
   if (s.head.tag == "CREATE TRIGGER")  // when it fires, nobody asks
     if (auto may = may_call(rights, *schema, executor.program_triggers().function_of(s.text)); !may) return may;
-  if (executor.temporary().owns(s)) return {};
+  const bool is_temporary = executor.temporary().owns(s);
+  if (auto may = check_scopes_of_definition(rights, *schema, s, is_temporary); !may || is_temporary) return may;
   const bool of_another = s.head.kind != StatementKind::create || s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER";
   if (of_another) {
     const uint64_t target = object_changed_by(s, *schema);
@@ -63,8 +79,6 @@ SqlResult<void> Session::Impl::may_define(const ParsedStatement& s) {
                              : target == 0                 ? ""
                                                            : "view " + schema->views.at(target).name;
     if (!may) return denied_as({Code::refused, "must be owner of " + name, {}, {}});
-  } else if (!rights.may(Right::create, the_database)) {
-    return denied_as({Code::refused, "permission denied for schema public", "a superuser can GRANT CREATE ON SCHEMA public", {}});
   }
   for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
     if (!s.is(i, "REFERENCES") || s.head.tag == "CREATE TRIGGER") continue;
@@ -150,19 +164,22 @@ SqlResult<StatementResult> Session::Impl::truncate(const ParsedStatement& s, Del
   const size_t at = s.is(1, "TABLE") ? 2 : 1;
   if (!s.is_name(at) || at + 1 != s.tokens.size()) return refuse("TRUNCATE takes the name of one table", Code::usage);
   const std::string name = s.name(at);
-  const std::string statement = "DELETE FROM " + quote_name(name);
+  const TruncatePhase phase = std::exchange(truncate_phase, TruncatePhase::all);
+  const bool deletes = phase == TruncatePhase::all || phase == TruncatePhase::rows;
+  const std::string statement = "DELETE FROM " + quote_name(name) + (deletes ? "" : " WHERE 0");
   const auto rights = executor.rights();
   if (!rights) return std::unexpected(to_sql_error(rights.error()));
   const auto schema = executor.present_schema();
   const Table* const table = executor.temporary().owns("", name) ? nullptr : schema->find_table(name);
   const auto run_muted = [&] {
-    executor.program_triggers().mute(true);
+    executor.program_triggers().truncate({{name, phase}});
     auto done = run({statement, {}, nullptr}, delivery);
-    executor.program_triggers().mute(false);
+    executor.program_triggers().truncate(std::nullopt);
     if (executor.program_triggers().any()) replayable = false;  // the DELETE would fire them
     return done;
   };
   if (table == nullptr) return run_muted();
+  if (auto may = check_scope(**rights, *schema, table->name, Right::usage); !may) return std::unexpected(may.error());
   const bool may_all = (*rights)->everything();
   if (!may_all && !(*rights)->may(Right::truncate, table->id)) return denied_as(denied("table", table->name, Right::truncate));
   if (!open && !executor.is_running() && options.awaits_writers && uses_gates()) return truncate_alone(s, delivery);
@@ -201,12 +218,49 @@ SqlResult<StatementResult> Session::Impl::change_access(const ParsedStatement& s
   }
   if (as_of || !fixed_setting().empty()) return std::unexpected(only_reads());
   if (executor.is_read_only()) return std::unexpected(read_only_session());
+  const auto is_done = grant_on_other_databases(s);
+  if (!is_done) return std::unexpected(is_done.error());
+  if (*is_done) return result;
   const auto waits = open ? put_off_access(s, statement.kind) : false;
   if (!waits) return std::unexpected(waits.error());
   if (*waits) return result;
   if (auto done = change_access_now({std::string{s.cut({0, s.tokens.size()})}, statement.kind, executor.role()}); !done)
     return std::unexpected(done.error());
   return result;
+}
+
+/// Checks a GRANT or REVOKE on all databases that it names before any is changed. True: the session's own is not among them.
+SqlResult<bool> Session::Impl::grant_on_other_databases(const ParsedStatement& s) {
+  std::vector<Granted> others;
+  const std::vector<std::string> names = options.open_database ? databases_named(s) : std::vector<std::string>{};
+  for (const std::string& name : names) {
+    const auto database = name.empty() ? nullptr : options.open_database(name);
+    if (!database && database.error().code == Code::not_found)
+      return std::unexpected(SqlError{database.error(), "3D000", std::nullopt});
+    if (!database) return std::unexpected(to_sql_error(database.error()));
+    Granted one{std::string{s.cut({0, s.tokens.size()})}, AccessKind::grants, executor.role(), *database};
+    if (auto may = one.database ? change_other_database(one, true) : SqlResult<void>{}; !may) return std::unexpected(may.error());
+    if (one.database && one.database.get() != &catalog) others.push_back(std::move(one));
+  }
+  for (const Granted& one : others) {
+    if (open) granted.push_back(one), replayable = false;
+    else if (auto done = change_other_database(one, false); !done) return std::unexpected(done.error());
+  }
+  return !names.empty() && others.size() == names.size();
+}
+
+SqlResult<void> Session::Impl::change_other_database(const Granted& statement, bool only_checks) {
+  const auto roles = executor.roles();
+  if (!roles) return std::unexpected(to_sql_error(roles.error()));
+  std::string state;
+  const auto done = statement.database->change_access([&](const Schema& now, Access& access) {
+    const Rights rights = Rights::of_session(roles->get(), now.access, statement.role);
+    Access copy = access;
+    return apply(parse_statement(statement.text), {.schema = now, .roles = **roles, .rights = rights, .salt = {}},
+                 only_checks ? copy : access, state);
+  });
+  if (done) return {};
+  return std::unexpected(state.empty() ? to_sql_error(done.error()) : SqlError{done.error(), state, std::nullopt});
 }
 
 /// False: it has to run at once. So do statements about roles, unless they depend on the transaction: a DROP ROLE of a role that has
@@ -241,16 +295,16 @@ SqlResult<bool> Session::Impl::put_off_access(const ParsedStatement& s, AccessKi
   const Access& known = options.roles != nullptr ? **roles : access;
   if (may) may = apply(s, {.schema = *schema, .roles = known, .rights = **rights, .salt = drawn_salt()}, access, state);
   if (!may) return std::unexpected(SqlError{may.error(), state, std::nullopt});
-  granted.push_back({std::string{s.cut({0, s.tokens.size()})}, kind, executor.role()});
+  granted.push_back({std::string{s.cut({0, s.tokens.size()})}, kind, executor.role(), nullptr, views_named(s, *schema)});
   replayable = false;
   return true;
 }
 
-/// After the commit of a database whose roles the main one keeps. Returns the errors.
-std::vector<std::string> Session::Impl::drop_roles_elsewhere(const std::vector<Granted>& statements) {
+/// After the commit: runs the statements that change another database, such as the main one with the roles. Returns the errors.
+std::vector<std::string> Session::Impl::change_access_elsewhere(const std::vector<Granted>& statements) {
   std::vector<std::string> wrong;
   for (const Granted& statement : statements)
-    if (statement.kind == AccessKind::roles && options.roles != nullptr)
+    if (statement.database || (statement.kind == AccessKind::roles && options.roles != nullptr))
       if (const auto done = change_access_now(statement); !done) wrong.push_back(done.error().error.message);
   return wrong;
 }
@@ -269,6 +323,7 @@ void Session::Impl::note_for_audit(std::string_view tag, const ParsedStatement& 
 }
 
 SqlResult<void> Session::Impl::change_access_now(const Granted& statement) {
+  if (statement.database) return change_other_database(statement, false);
   const auto rights = executor.rights_of(statement.role);
   const auto known = rights ? executor.roles() : std::unexpected(rights.error());
   if (!known) return std::unexpected(to_sql_error(known.error()));
@@ -294,7 +349,8 @@ void Session::Impl::note_maker(const ParsedStatement& s, const Schema& before) {
     const auto has_it = [&](const Schema& schema) {
       return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr;
     };
-    if (!has_it(before) && has_it(*after)) makers[to_lower(name)] = executor.role();
+    if (!has_it(before) && has_it(*after))
+      makers.try_emplace(to_lower(name), Maker{.granted = granted.size()}).first->second.role = executor.role();
   }
   if (s.head.kind != StatementKind::alter) return;
   const uint64_t id = object_changed_by(s, before);
@@ -306,24 +362,30 @@ void Session::Impl::note_maker(const ParsedStatement& s, const Schema& before) {
 bool Session::Impl::changes_access() const {
   const auto access = catalog.schema()->access;
   const bool owns = std::ranges::any_of(
-      makers, [&](const auto& made) { return made.second != everybody || (access && !access->defaults.empty()); });
+      makers, [&](const auto& made) { return made.second.role != everybody || (access && !access->defaults.empty()); });
   return owns || !granted.empty() || (access && !rebuilt.empty());
 }
 
 /// Uses the schema and roles of the commit, because what a GRANT names may have been dropped since.
 Result<void> Session::Impl::edit_access(const Schema& after, Access& access, std::string& state) {
   inherit_access(rebuilt, after, access);
+  std::multimap<size_t, std::pair<uint64_t, uint64_t>> made;  // objects and their makers, by the statements before them
   for (const auto& [name, maker] : makers) {
     const Table* const table = after.find_table(name);
     const View* const view = after.find_view(name);
-    if (table != nullptr && !before_making->tables.contains(table->id)) own(access, after, {table->id}, maker);
-    if (view != nullptr && !before_making->views.contains(view->id)) own(access, after, {view->id}, maker);
+    if (table != nullptr && !before_making->tables.contains(table->id)) made.insert({maker.granted, {table->id, maker.role}});
+    if (view != nullptr && !before_making->views.contains(view->id)) made.insert({maker.granted, {view->id, maker.role}});
   }
+  const auto own_before = [&](size_t statement) {
+    for (auto one = made.begin(); one != made.end() && one->first <= statement; one = made.erase(one))
+      own(access, after, {one->second.first}, one->second.second);
+  };
   Result<Rights> rights;
   const auto elsewhere = options.roles != nullptr ? options.roles->access() : nullptr;
   if (!elsewhere) return std::unexpected(elsewhere.error());
-  for (const auto& [text, kind, role] : granted) {
-    if (kind == AccessKind::roles && *elsewhere) continue;
+  for (size_t i = 0; const auto& [text, kind, role, database, views] : granted) {
+    own_before(i++);
+    if (database || (kind == AccessKind::roles && *elsewhere)) continue;
     if (rights->role() != role) rights = executor.rights_of(role);
     if (!rights) return std::unexpected(rights.error());
     const ParsedStatement s = parse_statement(text);
@@ -334,10 +396,13 @@ Result<void> Session::Impl::edit_access(const Schema& after, Access& access, std
                    state);
     };
     auto may = apply_in(after);
-    if (!may && state == "42P01")
-      state.clear(), may = apply_in(*catalog.schema());  // the transaction has dropped or renamed it since
+    // The transaction may have dropped or renamed an object since.
+    const auto is_missing = [&] { return !may && (state == "42P01" || state == "3F000"); };
+    if (is_missing()) state.clear(), may = apply_in(with_views(after, views));
+    if (is_missing()) state.clear(), may = apply_in(*catalog.schema());
     if (!may) return may;
   }
+  own_before(SIZE_MAX);
   return {};
 }
 
@@ -375,6 +440,7 @@ Result<void> Session::give_database(uint64_t role) {
 }
 
 Result<const Rights*> Session::rights() { return impl_->executor.rights(); }
+void Session::truncate_only(TruncatePhase phase) { impl_->truncate_phase = phase; }
 void Session::act_as(uint64_t role) { impl_->executor.act_as(role); }
 std::shared_ptr<const std::set<std::string>> Session::hidden() const { return impl_->executor.hidden(); }
 }  // namespace ddb::sql

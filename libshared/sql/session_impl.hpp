@@ -205,10 +205,18 @@ struct Session::Impl {
     std::string text;
     AccessKind kind;
     uint64_t role;  // that has said it
+    std::shared_ptr<Catalog> database = {};  // that it names; nullptr: the session's own
+    std::vector<View> views = {};            // and schemas that it names, as they were called then
   };
+  struct Maker {
+    uint64_t role = everybody;
+    size_t granted = 0;  // the statements of `granted` that came before, whose default privileges apply
+  };
+  SqlResult<bool> grant_on_other_databases(const ParsedStatement& s);
+  SqlResult<void> change_other_database(const Granted& statement, bool only_checks);
   StatementSqlResult change_access(const ParsedStatement& s, const AccessStatement& statement);
   SqlResult<bool> put_off_access(const ParsedStatement& s, AccessKind kind);
-  std::vector<std::string> drop_roles_elsewhere(const std::vector<Granted>& statements);
+  std::vector<std::string> change_access_elsewhere(const std::vector<Granted>& statements);
   SqlResult<void> change_access_now(const Granted& statement);
   /// Sets options.roles, if another database has them.
   SqlResult<void> find_roles();
@@ -264,10 +272,11 @@ struct Session::Impl {
   int attempts = 0;
   size_t locks_passed = 0;  // to the last one
   std::vector<Later> later;
+  TruncatePhase truncate_phase = TruncatePhase::all;  // of the next TRUNCATE
   std::vector<Granted> granted;                  // GRANT and the like, which take effect with its commit
   Savepoints<size_t> granted_at;                 // how many there were
   std::shared_ptr<const Schema> before_making;   // before its first CREATE
-  std::map<std::string, uint64_t> makers;        // the roles that have created tables and views in it, by their names in lower case
+  std::map<std::string, Maker> makers;           // the roles that have created tables and views in it, by their names in lower case
   std::vector<Successor> rebuilt;                // which inherit owners and grants with its commit
 
   std::vector<std::pair<uint64_t, int64_t>> set_back_in_transaction;  // tables, with their highest numbers before

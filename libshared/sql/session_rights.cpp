@@ -23,6 +23,8 @@ SqlResult<StatementResult> Session::Impl::pragma_rights(const ParsedStatement& s
   };
   for (const auto& [id, table] : schema->tables) add(id, table.name);
   for (const auto& [id, view] : schema->views) add(id, view.name);
+  if (const auto statements = database_statements(*schema, **roles); !statements.empty())
+    outcome.rows.push_back({Value{std::string{}}, Value{fmt::format("{}", fmt::join(statements, "; "))}});
   return deliver(std::move(outcome), delivery);
 }
 
@@ -47,7 +49,8 @@ SqlResult<StatementResult> Session::Impl::restore_rights(const ParsedStatement& 
       if (done.error().sqlstate != "42704" && done.error().sqlstate != "42501") return done;
       const std::string warning = "some owners and rights are not restored: " + done.error().error.message;
       if (unrestored.insert(warning).second) result.warnings.push_back(warning);
-      if (!step.is(0, "GRANT")) break;
+      const bool lacks_role = step.is(0, "REVOKE") && done.error().sqlstate == "42704";
+      if (!step.is(0, "GRANT") && !step.is(1, "DEFAULT") && !lacks_role) break;
     }
     return result;
   });

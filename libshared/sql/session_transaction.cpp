@@ -84,7 +84,7 @@ SqlResult<StatementResult> Session::Impl::commit(const ParsedStatement& s) {
       close();
       StatementResult result = result_of(s);
       result.warnings = catch_up(put_off);
-      std::ranges::move(drop_roles_elsewhere(of_access), std::back_inserter(result.warnings));
+      std::ranges::move(change_access_elsewhere(of_access), std::back_inserter(result.warnings));
       if (!unfinished.empty()) result.warnings.push_back(unfinished);
       for (std::string& warning : result.warnings) warning = "the transaction was committed, but not completely: " + warning;
       return result;
@@ -139,6 +139,7 @@ SqlResult<void> Session::Impl::change_savepoints(StatementKind kind, const std::
   const auto definitions = transaction.roll_back_to(name);
   if (!definitions) return refuse("no such savepoint: " + name);
   if (const size_t* const kept = granted_at.roll_back_to(name)) granted.resize(*kept);
+  for (auto& [made, maker] : makers) maker.granted = std::min(maker.granted, granted.size());
   if (auto undone = of_temporary(); !undone) return undone;
   const auto restored = executor.undo_definitions(*definitions);
   return restored ? SqlResult<void>{} : std::unexpected(to_sql_error(restored.error()));

@@ -13,11 +13,13 @@ The server is new, on 127.0.0.1, trusts its clients, and has the superuser boss.
     ... => VERDICT / VERDICT         where ddb differs on purpose, its verdict is the second; a third is for RPC and HTTP
 
 RPC and HTTP speak SQLite's dialect, so they may answer a line of `each` with a syntax error, if they refuse all three roles.
+They get the names in the schemas sales and vault in quotes.
 """
 
 import base64
 import http.client
 import json
+import re
 import socket
 import sys
 
@@ -135,7 +137,12 @@ class Runner:
     def run_as(self, who, statements):
         role, by_pg, database = who.partition("@")
         pg = self.client if self.speaks_pg else Pg
-        session = pg(self.pg_port, role, database) if by_pg else self.client(self.port, role)
+        try:
+            session = pg(self.pg_port, role, database) if by_pg else self.client(self.port, role)
+        except psycopg2.OperationalError as error:  # which has no SQLSTATE
+            return "42501" if "permission denied" in str(error) else "3D000" if "does not exist" in str(error) else str(error)
+        if not isinstance(session, Pg):
+            statements = [re.sub(r"\b(sales|vault)\.\w+", r'"\g<0>"', sql) for sql in statements]
         found = verdict(session, statements, self.errors)
         session.close()
         return found

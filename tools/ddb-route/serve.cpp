@@ -355,9 +355,9 @@ class Daemon {
   /// Those beside the main one.
   pg::DatabaseRoom databases() {
     gateway::OtherDatabases& others = gateway_.others();
-    return {.connect = [this, &others](const std::string& name) -> Result<pg::Connected> {
+    return {.connect = [this, &others](const std::string& name, sql::UnknownName unknown) -> Result<pg::Connected> {
               pg::Connected connected;
-              auto found = others.find(name, connected.is_new);
+              auto found = others.find(name, connected.is_new, unknown);
               if (!found) return std::unexpected(found.error());
               if (const std::shared_ptr<gateway::OpenDatabase> database = *std::move(found)) {
                 connected.open_session = [this, database](sql::SessionOptions with) { return gateway_.session_in(*database, std::move(with)); };

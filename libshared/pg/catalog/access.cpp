@@ -3,9 +3,13 @@
 #include <sqlite3.h>
 
 #include <array>
+#include <map>
+#include <tuple>
 
 #include "pg/catalog/values.hpp"
+#include "sql/access/grants.hpp"
 #include "sql/access/rights.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/access/statement.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -31,13 +35,19 @@ std::string item(std::string_view who, std::string_view may, std::string_view ow
   return may.empty() ? std::string{} : std::string{who} + "=" + std::string{may} + "/" + std::string{owner};
 }
 
+/// In quotes where its name would be read as something else.
+std::string quoted_role(const std::string& name) {
+  const bool plain = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string::npos;
+  return plain ? name : "\"" + name + "\"";
+}
+
 void acl_default(sqlite3_context* context, int, sqlite3_value** arguments) {
   const auto* const environment = static_cast<const Environment*>(sqlite3_user_data(context));
   const auto* const kind = reinterpret_cast<const char*>(sqlite3_value_text(arguments[0]));
   if (kind == nullptr || sqlite3_value_type(arguments[1]) == SQLITE_NULL) return;
   for (const Access& access : accesses) {
     if (access.kind != *kind) continue;
-    const std::string user = *kind == 'f' ? role_name(*environment, sqlite3_value_int64(arguments[1])) : environment->user;
+    const std::string user = quoted_role(role_name(*environment, sqlite3_value_int64(arguments[1])));
     const std::string all = item("", access.all, user), owner = item(user, access.owner, user);
     const std::string text = fmt::format("{{{}{}{}}}", all, all.empty() || owner.empty() ? "" : ",", owner);
     return sqlite3_result_text(context, text.c_str(), static_cast<int>(text.size()), SQLITE_TRANSIENT);
@@ -53,19 +63,13 @@ constexpr std::array shown_rights{
     std::pair{sql::Right::insert, 'a'},    std::pair{sql::Right::select, 'r'},   std::pair{sql::Right::update, 'w'},
     std::pair{sql::Right::erase, 'd'},     std::pair{sql::Right::truncate, 'D'}, std::pair{sql::Right::references, 'x'},
     std::pair{sql::Right::trigger, 't'},   std::pair{sql::Right::usage, 'U'},    std::pair{sql::Right::create, 'C'},
-    std::pair{sql::Right::temporary, 'T'}, std::pair{sql::Right::connect, 'c'}};
+    std::pair{sql::Right::temporary, 'T'}, std::pair{sql::Right::connect, 'c'},  std::pair{sql::Right::execute, 'X'}};
 
 std::string letters_of(sql::Rightset rights, sql::Rightset grantable) {
   std::string text;
   for (const auto& [right, letter] : shown_rights)
     if (has(rights, right)) text += std::string{letter} + (has(grantable, right) ? "*" : "");
   return text;
-}
-
-/// In quotes where its name would be read as something else.
-std::string quoted_role(const std::string& name) {
-  const bool plain = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string::npos;
-  return plain ? name : "\"" + name + "\"";
 }
 
 std::string named(const Environment& environment, uint64_t role) {
@@ -140,12 +144,77 @@ void has_privilege(sqlite3_context* context, int count, sqlite3_value** argument
   sqlite3_result_int(context, may ? 1 : 0);
 }
 
+std::string asked_text(sqlite3_value* value) { return reinterpret_cast<const char*>(sqlite3_value_text(value)); }
+
+/// Whether the rights include one in a list such as 'CREATE, USAGE WITH GRANT OPTION'.
+bool holds_listed(const sql::Rights& rights, uint64_t scope, const std::string& list) {
+  const sql::ParsedStatement s = sql::parse_statement(list);
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    for (const auto& [right, letter] : std::span{shown_rights}.subspan(table_rights)) {
+      if (!s.is(i, to_string(right)) && (right != sql::Right::temporary || !s.is(i, "TEMP"))) continue;
+      if (s.is(i + 1, "WITH") ? rights.may_grant(static_cast<sql::Rightset>(right), scope) : rights.holds(right, scope))
+        return true;
+    }
+  }
+  return false;
+}
+
+/// The schema with this name or oid; nullopt: one of PostgreSQL's own, or none.
+std::optional<uint64_t> scope_asked_about(const Schema& schema, sqlite3_value* value) {
+  if (sqlite3_value_type(value) != SQLITE_INTEGER) return sql::find_scope(schema, asked_text(value));
+  const int64_t oid = sqlite3_value_int64(value);
+  if (oid == public_namespace) return sql::public_schema;
+  const auto found = std::ranges::find_if(schema.views, [&](const auto& entry) { return oid_of(entry.first) == oid; });
+  return found == schema.views.end() ? std::nullopt : std::optional{found->first};
+}
+
+/// The schema of the database with this name or oid; nullptr: it cannot be opened.
+std::shared_ptr<const Schema> database_asked_about(const Environment& environment, sqlite3_value* value) {
+  const bool is_oid = sqlite3_value_type(value) == SQLITE_INTEGER;
+  std::string name = asked_text(value);
+  for (const auto& [known, oid] : is_oid ? databases_of(environment) : std::map<std::string, int64_t>{})
+    if (oid == sqlite3_value_int64(value)) name = known;
+  return name == environment.database || !environment.committed_schema ? environment.whole_schema()
+                                                                       : environment.committed_schema(name);
+}
+
+/// has_schema_privilege([user,] schema, rights) and has_database_privilege([user,] database, rights).
+template <bool of_database>
+void has_scope_privilege(sqlite3_context* context, int count, sqlite3_value** arguments) {
+  constexpr uint64_t stranger = UINT64_MAX;  // has only the rights of PUBLIC
+  const auto& environment = *static_cast<const Environment*>(sqlite3_user_data(context));
+  if (count < 2 || std::ranges::count(arguments, arguments + count, SQLITE_NULL, sqlite3_value_type) > 0) return;
+  const bool is_public = count > 2 && sql::view_of(arguments[0]) == sql::ValueView{std::string_view{"public"}};
+  const uint64_t role = is_public ? stranger : role_asked_about(environment, count > 2, arguments[0]);
+  if (role == environment.role && is_superuser(environment)) return sqlite3_result_int(context, 1);
+  const auto schema = of_database ? database_asked_about(environment, arguments[count - 2]) : environment.whole_schema();
+  if (schema == nullptr) return;
+  const auto scope = of_database ? sql::the_database : scope_asked_about(*schema, arguments[count - 2]);
+  const std::string wanted = asked_text(arguments[count - 1]);
+  sqlite3_result_int(context, scope ? holds_listed(rights_in(environment, *schema, role), *scope, wanted)
+                                    : sql::to_lower(wanted).contains("usage"));
+}
+
+/// A row for the whole database also has the rights that its owner and PUBLIC have anyway.
 void pg_default_acl(Rows& out, const Schema& schema) {
-  for (int64_t oid = first_oid;
-       const sql::DefaultGrant& grant : schema.access ? schema.access->defaults : std::vector<sql::DefaultGrant>{}) {
-    const std::string maker = quoted_role(role_name(out.environment, role_oid(grant.maker)));
-    out.add({oid++, role_oid(grant.maker), 0, grant.sequences ? "S" : "r",
-             "{" + named(out.environment, grant.role) + "=" + letters_of(grant.rights, grant.grantable) + "/" + maker + "}"});
+  constexpr std::string_view letters = " rsfn";  // by sql::DefaultsOn
+  std::map<std::tuple<uint64_t, uint64_t, char>, std::vector<sql::DefaultGrant>> rows;
+  for (const sql::DefaultGrant& one : schema.access ? schema.access->defaults : std::vector<sql::DefaultGrant>{})
+    if (one.schema == sql::the_database || !sql::scope_name(schema, one.schema).empty())
+      rows[{one.maker, one.schema, letters[static_cast<size_t>(one.kind())]}].push_back(one);
+  for (int64_t oid = first_oid; const auto& [key, grants] : rows) {
+    const auto [role, scope, kind] = key;
+    const std::string maker = quoted_role(role_name(out.environment, role_oid(role)));
+    const Access& usual = *std::ranges::find(accesses, kind, &Access::kind);
+    Array items;
+    if (scope == sql::the_database) items = {item("", usual.all, maker), item(maker, usual.owner, maker)};
+    for (const sql::DefaultGrant& one : grants) {
+      if (has(one.rights, sql::Right::restricted)) items.at(0) = "";
+      items.emplace_back(item(named(out.environment, one.role), letters_of(one.rights, one.grantable), maker));
+    }
+    std::erase(items, "");
+    const int64_t space = scope == sql::the_database ? 0 : scope == sql::public_schema ? public_namespace : oid_of(scope);
+    out.add({oid++, role_oid(role), space, kind == 's' ? 'S' : kind, items});
   }
 }
 
@@ -215,7 +284,8 @@ codec::Value shown_access(const Environment& environment, const sql::Schema& sch
               owner;
   if (text.empty()) return {};
   const bool whole = column == sql::all_columns;
-  return "{" + (whole ? owner + "=arwdDxt/" + owner + "," : "") + text + "}";
+  const bool is_sequence = schema.tables.contains(object) && sql::Sequence::of(schema.tables.at(object));
+  return "{" + (whole ? item(owner, is_sequence ? "rwU" : "arwdDxt", owner) + "," : "") + text + "}";
 }
 
 codec::Value shown_function_access(const Environment& environment, const sql::Schema& schema, uint64_t function) {
@@ -230,6 +300,49 @@ codec::Value shown_function_access(const Environment& environment, const sql::Sc
   return fmt::format("{{{}{}{}}}", restricted ? "" : item("", "X", owner) + ",", item(owner, "X", owner), others);
 }
 
+codec::Value shown_scope_access(const Environment& environment, const sql::Schema& schema, uint64_t scope) {
+  static const sql::Access none;
+  const sql::Access& access = schema.access ? *schema.access : none;
+  const bool is_public = scope == sql::public_schema;
+  const sql::Rightset implicit = sql::implicit_rights(access, scope);
+  std::vector<sql::Grant> grants = sql::grants_on_scope(access, scope);
+  if (!is_public && grants.empty() && implicit == sql::implicit_rights(none, scope)) return {};
+  if (std::ranges::count(grants, sql::everybody, &sql::Grant::role) == 0) grants.emplace(grants.begin());
+  const uint64_t role = is_public ? access.owner_of(scope) : sql::effective_owner(access, scope);
+  const std::string grantor =
+      quoted_role(role_name(environment, is_public && role == sql::everybody ? database_owner : role_oid(role)));
+  Array items{item(grantor, scope == sql::the_database ? "CTc" : "UC", grantor)};
+  for (const sql::Grant& one : grants) {
+    const sql::Rightset rights = one.role == sql::everybody ? one.rights | implicit : one.role == role ? 0 : one.rights;
+    if (rights != 0) items.emplace_back(item(named(environment, one.role), letters_of(rights, one.grantable), grantor));
+  }
+  return array_text(items);
+}
+
+sql::Rights rights_in(const Environment& environment, const sql::Schema& schema, uint64_t role) {
+  sql::Rights rights = sql::Rights::of_session(&roles_of(environment), schema.access, role);
+  const auto committed = rights.everything() || role != environment.role || !environment.committed_schema
+                             ? nullptr
+                             : environment.committed_schema({});
+  if (committed == nullptr || committed.get() == &schema) return rights;
+  std::set<uint64_t> own;
+  for (const auto& [id, view] : schema.views)
+    if (!namespace_of(view).empty() && !committed->views.contains(id)) own.insert(id);
+  rights.add_own(std::move(own));
+  return rights;
+}
+
+std::vector<std::string> usable_part(std::vector<std::string> path, const Environment& environment, const sql::Schema& schema) {
+  const bool strict = environment.settings->parsed().strict;
+  if (!strict && (!schema.access || schema.access->revocations.empty())) return path;
+  const sql::Rights rights = rights_in(environment, schema, environment.role);
+  std::erase_if(path, [&](const std::string& name) {
+    const auto scope = sql::find_scope(schema, name);
+    return scope && !(strict ? rights.holds(sql::Right::usage, *scope) : rights.may_in(sql::Right::usage, *scope));
+  });
+  return path;
+}
+
 const Catalogs access_catalogs{
     {"pg_default_acl", pg_default_acl},       {"table_privileges", table_privileges},    {"role_table_grants", table_privileges},
     {"column_privileges", column_privileges}, {"role_column_grants", column_privileges},
@@ -240,7 +353,9 @@ Result<void> add_access_functions(sqlite3* db, Environment* environment) {
     return sqlite3_create_function(db, name, arguments, SQLITE_UTF8, environment, function, nullptr, nullptr);
   };
   int rc = add("acldefault", 2, acl_default) | add("has_column_privilege", -1, has_privilege<true>) |
-           add("has_function_privilege", -1, has_function_privilege);
+           add("has_function_privilege", -1, has_function_privilege) |
+           add("has_schema_privilege", -1, has_scope_privilege<false>) |
+           add("has_database_privilege", -1, has_scope_privilege<true>);
   for (const char* const name : {"has_table_privilege", "has_sequence_privilege", "has_any_column_privilege"})
     rc |= add(name, -1, has_privilege<false>);
   return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sql::sqlite_error(db));

@@ -28,10 +28,15 @@ bool has_all_rights(const Environment& environment, uint64_t id) {
   return role != nullptr && role->superuser;
 }
 
+bool session_acts_as(const Environment& environment, uint64_t role) {
+  return is_superuser(environment) ||
+         (role != sql::everybody && sql::Rights::of_session(&roles_of(environment), nullptr, environment.role).acts_as(role));
+}
+
 /// The columns of version 1.10 of the extension. Everybody sees the numbers, but texts only of the own role.
 void pg_stat_statements(Rows& out, const Schema&) {
   const Environment& environment = out.environment;
-  const bool sees_all = is_superuser(environment);
+  const bool sees_all = session_acts_as(environment, sql::predefined::read_all_stats);
   auto databases = databases_of(environment);
   out.count_nothing();  // blocks, plans and the like
   for (const auto& one : environment.statements ? environment.statements() : std::vector<gateway::StatementTotals>{}) {
@@ -62,14 +67,13 @@ void pg_stat_activity(Rows& out, const Schema&) {
 bool is_superuser(const Environment& environment) { return has_all_rights(environment, environment.role); }
 
 bool may_see(const Environment& environment, const Activity& one) {
-  if (environment.role == one.role || is_superuser(environment)) return true;
-  const auto access = environment.access ? environment.access() : nullptr;
-  const auto rights = access ? sql::Rights::of(*access, access, environment.role) : std::nullopt;
-  return rights && one.role != sql::everybody && rights->acts_as(one.role);
+  return environment.role == one.role || session_acts_as(environment, one.role) ||
+         session_acts_as(environment, sql::predefined::read_all_stats);
 }
 
 bool may_signal(const Environment& environment, const Activity& one) {
-  return has_all_rights(environment, one.role) ? is_superuser(environment) : may_see(environment, one);
+  if (has_all_rights(environment, one.role)) return is_superuser(environment);
+  return session_acts_as(environment, one.role) || session_acts_as(environment, sql::predefined::signal_backend);
 }
 
 const Catalogs activity_views{

@@ -13,6 +13,7 @@
 #include "pg/define/shown_expression.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/types.hpp"
+#include "sql/access/rights.hpp"
 #include "sql/catalog/index_words.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/schema.hpp"
@@ -154,10 +155,16 @@ std::optional<int64_t> role_number(const Environment& environment, std::string_v
 /// {ada=r/boss}; NULL: nothing was granted on it.
 codec::Value shown_access(const Environment& environment, const sql::Schema& schema, uint64_t object,
                           uint32_t column = sql::all_columns);
+/// pg_namespace.nspacl or pg_database.datacl.
+codec::Value shown_scope_access(const Environment& environment, const sql::Schema& schema, uint64_t scope);
+/// The rights of a role in the session's schema. The present role owns the schemas that its transaction has created.
+sql::Rights rights_in(const Environment& environment, const sql::Schema& schema, uint64_t role);
+/// Removes from a search path the schemas that the present role may not use.
+std::vector<std::string> usable_part(std::vector<std::string> path, const Environment& environment, const sql::Schema& schema);
 bool is_superuser(const Environment& environment);
-/// Superusers, and those who have the rights of its role.
+/// Superusers, and those who have the rights of its role or of pg_read_all_stats.
 bool may_see(const Environment& environment, const Activity& one);
-/// The same, but only superusers interrupt or end the session of a superuser.
+/// The same with pg_signal_backend, but only superusers interrupt or end the session of a superuser.
 bool may_signal(const Environment& environment, const Activity& one);
 /// Those that hold the client of this process up, at a lock of any kind, each once.
 std::vector<int64_t> blocking(const Environment& environment, int64_t process);

@@ -41,7 +41,8 @@ std::string qualified(const Schema& schema, std::string_view name) {
 /// pg_trigger.tgtype (PostgreSQL 15, pg_trigger.h).
 int64_t trigger_bits(const TriggerCommand& trigger) {
   int64_t bits = (trigger.each_row ? 1 : 0) + (trigger.timing == "BEFORE" ? 2 : trigger.timing == "INSTEAD OF" ? 64 : 0);
-  for (const std::string& event : trigger.events) bits += event == "INSERT" ? 4 : event == "DELETE" ? 8 : 16;
+  for (const std::string& event : trigger.events)
+    bits += event == "INSERT" ? 4 : event == "DELETE" ? 8 : event == "TRUNCATE" ? 32 : 16;
   return bits;
 }
 
@@ -264,6 +265,7 @@ void pg_trigger(Rows& out, const Schema& schema) {
     out.add("oid, tgrelid, tgname, tgfoid",
             {oid_of(stored->id), table == nullptr ? 0 : oid_of(table->id), said.name, view == nullptr ? 0 : oid_of(view->id)});
     out.set("tgtype, tgenabled, tgnargs, tgattr, tgargs", {trigger_bits(said), "O", said.arguments.size(), "", ""});
+    out.set("tgoldtable, tgnewtable", {or_null(said.old_table), or_null(said.new_table)});
   }
 }
 
@@ -283,8 +285,10 @@ void information_triggers(Rows& out, const Schema& schema) {
     const std::string condition = trigger_condition(schema, *one.stored, one.said, Parentheses::all);
     for (const std::string& event : one.said.events) {
       const std::string word = event.substr(0, event.find(' '));  // UPDATE OF a
+      if (word == "TRUNCATE") continue;                           // the standard has no such event
       out.add({Place{table.schema, one.said.name}, word, table, order_of(all, one, word), or_null(condition),
-               trigger_action(schema, one.said), one.said.each_row ? "ROW" : "STATEMENT", one.said.timing});
+               trigger_action(schema, one.said), one.said.each_row ? "ROW" : "STATEMENT", one.said.timing,
+               or_null(one.said.old_table), or_null(one.said.new_table)});
     }
   }
 }
@@ -315,6 +319,9 @@ std::string trigger_text_of(const Schema& schema, int64_t oid, Parentheses paren
   const bool bare = parentheses != Parentheses::all && place_of(schema, found->second.table).schema == "public";
   return "CREATE TRIGGER " + shown_identifier(said->name) + " " + said->timing + " " + events + " ON " +
          (bare ? shown_identifier(found->second.table) : qualified(schema, found->second.table)) +
+         (said->has_transitions() ? " REFERENCING" : "") +
+         (said->old_table.empty() ? "" : " OLD TABLE AS " + shown_identifier(said->old_table)) +
+         (said->new_table.empty() ? "" : " NEW TABLE AS " + shown_identifier(said->new_table)) +
          (said->each_row ? " FOR EACH ROW " : " FOR EACH STATEMENT ") +
          (said->condition.empty() ? "" : "WHEN (" + trigger_condition(schema, found->second, *said, parentheses) + ") ") +
          trigger_action(schema, *said);

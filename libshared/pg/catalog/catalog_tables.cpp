@@ -49,11 +49,13 @@ void pg_class(Rows& out, const Schema& schema) {
   };
   const auto set_rights = [&](uint64_t id) {
     out.set("relowner, relacl", {owner_oid(schema, id), shown_access(out.environment, schema, id)});
+    if (schema.access && schema.access->is_invoker_view(id)) out.set("reloptions", {"{security_invoker=true}"});
   };
   for (const SequenceView& sequence : sequences_in(schema)) {
     add(sequence.oid, sequence.name, sequence.name, "S", 3);
     const sql::Table* const own = schema.find_table(sequence.name);  // one that only numbers a key has no grants
     if (own != nullptr && sql::Sequence::of(*own)) set_rights(own->id);
+    else if (sequence.table != nullptr) out.set("relowner", {owner_oid(schema, sequence.table->id)});
   }
   const auto constraints = constraints_of(schema);
   for (const auto& [id, table] : schema.tables) {
@@ -93,10 +95,13 @@ void pg_class(Rows& out, const Schema& schema) {
 
 void pg_namespace(Rows& out, const Schema& schema) {
   out.add({catalog_namespace, "pg_catalog", owner});
-  out.add({public_namespace, "public", public_owner(out.environment), public_access});
+  const int64_t given = owner_oid(schema, sql::public_schema);
+  out.add({public_namespace, "public", given == owner ? public_owner(out.environment) : given,
+           shown_scope_access(out.environment, schema, sql::public_schema)});
   out.add({information_namespace, "information_schema", owner});
   for (const auto& [id, view] : schema.views)
-    if (const auto name = namespace_of(view); !name.empty()) out.add({oid_of(id), name, owner});
+    if (const auto name = namespace_of(view); !name.empty())
+      out.add({oid_of(id), name, owner_oid(schema, id), shown_scope_access(out.environment, schema, id)});
   if (!schema.tables.empty() && schema.tables.rbegin()->first >= temporary_ids)
     out.add({temporary_namespace, temporary_schema, owner});
 }
@@ -287,9 +292,11 @@ void pg_extension(Rows& out, const Schema& schema) {
 void pg_database(Rows& out, const Schema& schema) {
   const uint64_t role = schema.access ? sql::database_owner(*schema.access) : sql::everybody;
   const int64_t own = roles_of(out.environment).find(role) != nullptr ? role_oid(role) : owner;
-  for (const auto& [name, oid] : databases_of(out.environment))
+  for (const auto& [name, oid] : databases_of(out.environment)) {
     out.add(
         {oid, name, name == out.environment.database ? own : owner, 6, "c", false, true, -1, 0, 1, 1663, "C.UTF-8", "C.UTF-8"});
+    if (name == out.environment.database) out.set("datacl", {shown_scope_access(out.environment, schema, sql::the_database)});
+  }
 }
 
 void pg_tablespace(Rows& out, const Schema&) { out.add({1663, "pg_default", owner}); }

@@ -74,6 +74,8 @@ struct Environment {
   std::function<int64_t()> trigger_depth = [] { return 0; };
   /// Of a database, or of all without a name; measured once for a statement.
   std::function<const keeper::MeasuredSpace&(const std::string& database)> space = {};
+  /// The committed schema of a database, or of this one without a name; nullptr: it cannot be opened. May suspend the caller.
+  std::function<std::shared_ptr<const sql::Schema>(const std::string& database)> committed_schema = {};
 };
 
 /// Adds version(), now() and their like to a connection. `environment` must outlive it.

@@ -27,6 +27,8 @@ std::vector<ShownRole> shown_roles(const Environment& environment) {
     out.push_back({owner, {.name = environment.user, .login = true, .superuser = true}});
   else out.push_back({owner, {.name = "pg_database_owner"}});
   for (const sql::Role& role : access.roles) out.push_back({role_oid(role.id), role});
+  if (!access.roles.empty())  // else they could have no members
+    for (const sql::Role& role : sql::predefined_roles()) out.push_back({role_oid(role.id), role});
   if (public_owner(environment) == database_owner) out.push_back({database_owner, {.name = "pg_database_owner"}});
   return out;
 }

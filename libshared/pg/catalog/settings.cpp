@@ -49,6 +49,7 @@ constexpr std::array known_settings{
     Known{"ddb.as_of_system_time", "off"},
     Known{"ddb.migration", ""},
     Known{"ddb.seen", "0"},
+    Known{"ddb.strict", "off"},
     Known{"backslash_quote", "safe_encoding"},
     Known{"bytea_output", "hex"},
     Known{"check_function_bodies", "on"},
@@ -162,7 +163,7 @@ std::optional<std::string> normal(std::string_view name, std::string_view value,
     const auto unit = std::ranges::find_if(time_units, [&](const TimeUnit& one) { return *time % one.milliseconds == 0; });
     return *time == 0 ? "0" : fmt::format("{}{}", *time / unit->milliseconds, unit->name);
   }
-  const bool is_switch = name == "standard_conforming_strings" || name == "default_transaction_read_only" || name == "transaction_read_only";
+  const bool is_switch = name == "ddb.strict" || name == "standard_conforming_strings" || name == "default_transaction_read_only" || name == "transaction_read_only";
   const bool takes_switch = !name.contains('.') && name != "application_name" && (current == "on" || current == "off");
   if (!is_switch && !takes_switch) return std::string{value};
   if (is_one_of({"on", "true", "yes", "1"})) return "on";
@@ -309,6 +310,7 @@ const Settings::Parsed& Settings::parse() const {
   }
   const std::string_view style = value("datestyle");
   parsed_.zone.set_first(style.ends_with("DMY") ? Zone::First::day : style.ends_with("YMD") ? Zone::First::year : Zone::First::month);
+  parsed_.strict = value("ddb.strict") == "on";
   const std::string_view level = value("transaction_isolation");
   parsed_.isolation = level == "serializable"      ? env::Isolation::serializable
                       : level == "repeatable read" ? env::Isolation::snapshot

@@ -53,6 +53,7 @@ class Settings {
     env::Isolation isolation = env::Isolation::read_committed;
     bool read_only = false;  // transaction_read_only
     bool standard_strings = true;
+    bool strict = false;  // ddb.strict
     // Milliseconds; zero: none.
     int64_t statement_timeout = 0;
     int64_t lock_timeout = 0;

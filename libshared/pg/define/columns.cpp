@@ -14,6 +14,7 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
+#include "sql/catalog/twin_names.hpp"
 
 namespace ddb::pg::define {
 
@@ -34,6 +35,28 @@ std::string modifiers(const Node& type) {
   return out.empty() ? out : "(" + out + ")";
 }
 
+bool is_listed_in(std::string_view list, const std::string& name) { return list.contains(" " + name + " "); }
+
+/// Whether a column of this type has to be declared as text, because ddb does not know the type, and SQLite would make 7 of '007'.
+/// Under ddb.strict it throws 42704 if PostgreSQL does not know the type either.
+bool needs_text_affinity(const Text& text, const Node& type) {
+  constexpr std::string_view of_postgres =
+      " aclitem bit cid datemultirange int2vector int4multirange int8multirange jsonpath "
+      "macaddr8 nummultirange oidvector pg_lsn pg_snapshot refcursor regclass regcollation regdictionary regnamespace regoper "
+      "regoperator regproc regprocedure regrole regtype serial2 tid tsmultirange tstzmultirange txid_snapshot varbit xid xid8 "
+      "xml ";
+  constexpr std::string_view of_others =
+      " any byte currency float32 float64 halfvec hugeint int1 int16 int3 int32 int64 long "
+      "mediumint num number short signed smallmoney sparsevec tinyint uint uint16 uint32 uint64 uint8 unsigned vector year ";
+  const std::string name = sql::to_lower(type["names"].back().text());
+  if (checked_type(as_declared(name)) != oid::unknown || !sql::stored_spelling(text.schema(), text.named(type["names"])).empty())
+    return false;
+  if (is_listed_in(of_postgres, name)) return name == "xml";
+  if (text.reading().strict) stop("42704", fmt::format("type \"{}\" does not exist", name), type.offset());
+  const uint32_t by_affinity = declared_type(name).oid;
+  return by_affinity != oid::text && by_affinity != oid::bytea && !is_listed_in(of_others, name);
+}
+
 std::string type_declaration(const Text& text, const Node& type) {
   const Node& names = type["names"];
   const std::string name{names.back().text()}, numbers = modifiers(type);
@@ -42,6 +65,8 @@ std::string type_declaration(const Text& text, const Node& type) {
   if (std::string made = own ? "" : made_declaration(text.schema(), text.named(names), array); !made.empty()) return made;
   if (names.size() > 1 && !own && names.at(0).text() != "public" && checked_type(name) == oid::unknown)
     stop("42704", fmt::format("type \"{}.{}\" does not exist", names.at(0).text(), name), type.offset());
+  if (needs_text_affinity(text, type) && !array)
+    return declared_type(name).oid == oid::int8 ? "text" : plain_name(name) + " text";
   if (const std::string words{array ? array_type_named(name).name : ""}; array)
     return declared_type(words + numbers).modifier < 0 ? words : words + numbers;
   if (is_renamed(type_of_cast(name))) return as_declared(name);

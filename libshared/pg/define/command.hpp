@@ -65,6 +65,7 @@ struct DefaultsCommand {
 struct ScriptCommand {
   std::string tag;
   std::vector<std::string> statements;
+  std::vector<std::string> after = {};  // set the options of a view, once it has the rights of the one that it replaces
 };
 /// CREATE TABLE, INDEX, VIEW or TRIGGER, in SQLite's words.
 struct CreateCommand {
@@ -180,6 +181,7 @@ struct SchemaCommand {
   bool conditional = false;                // IF EXISTS, IF NOT EXISTS
   bool cascades = false;                   // to all that is in them
   std::vector<std::string> elements = {};  // statements that make what it begins with
+  std::string owner = {};                  // of AUTHORIZATION; empty: the present role
 };
 /// LISTEN and UNLISTEN.
 struct ListenCommand {

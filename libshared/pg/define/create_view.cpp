@@ -41,6 +41,21 @@ bool means_the_same(const Text& text, Part query) {
   return true;
 }
 
+/// The statements that give a view the options of its WITH, in place of those of the view that it replaces.
+std::vector<std::string> option_statements(const Node& options, const std::string& name, const sql::Schema& schema) {
+  const sql::View* const replaced = schema.find_view(name);
+  std::string value = replaced != nullptr && schema.access && schema.access->is_invoker_view(replaced->id) ? "false" : "";
+  options.skip();
+  for (const Node& option : options) {
+    if (option["defname"].text() != "security_invoker")
+      unsupported(fmt::format("a view with {}", option["defname"].text()), option.offset());
+    const Node& given = option["arg"];
+    value = !given ? "true" : given["names"] ? given["names"].back().text() : given.text();
+  }
+  if (value.empty()) return {};
+  return {fmt::format("ALTER VIEW {} SET (security_invoker = {})", sql::quote_name(name), sql::quote_text(value))};
+}
+
 /// Of an IntoClause: a table of the query's types, and an INSERT.
 CreateAsCommand table_of_query(const Text& text, const Node& into, const std::string& query, bool conditional = false) {
   const Node &relation = into["rel"], &names = into["colNames"];
@@ -76,7 +91,8 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
 
 std::string view_text(const Text& text, const std::string& head, Part query) {
   auto written = stored_query(text.words(query), text.reading(), true);
-  if (!written && written.error().sqlstate == "42P01" && !has_namespaces(text.schema())) {  // to SQLite its table may come later
+  if (!written && written.error().sqlstate == "42P01" && !has_namespaces(text.schema()) && !text.reading().strict) {
+    // To SQLite its table may come later.
     if (means_the_same(text, query))
       return head + " AS " + must(in_sqlite(with_temporary_names(text.text(query), text.reading())));
     Reading reading = text.reading();
@@ -91,8 +107,6 @@ Command create_view(const Text& text, const Node& root) {
   const Node& relation = root["view"];
   if (text.find(0, "RECURSIVE") < relation.offset()) unsupported("CREATE RECURSIVE VIEW", 0, "write WITH RECURSIVE in its query");
   if (root["withCheckOption"].text() != "NO_CHECK_OPTION") unsupported("WITH CHECK OPTION");
-  if (const Node& option = root["options"].at(0))
-    unsupported(fmt::format("a view with {}", option["defname"].text()), option.offset());
   root["query"].skip();
   const std::string body = view_text(text, "", {text.behind(relation.offset(), "AS"), text.end()});
   const bool temporary = text.is_temporary(relation) || names_temporary(body, text.schema());
@@ -103,11 +117,14 @@ Command create_view(const Text& text, const Node& root) {
   if (root["replace"] && has_other_case(text.schema(), name)) name = unused_spelling(text.schema(), name);
   const std::string head = (temporary ? "CREATE TEMP VIEW " : "CREATE VIEW ") + plain_name(name) + column_list(root["aliases"]);
   std::string sql = head + body;
-  if (!root["replace"]) return CreateCommand{.sql = std::move(sql)};
+  std::vector<std::string> after = option_statements(root["options"], name, text.schema());
+  if (temporary) after.clear();  // it always runs with the caller's rights
+  if (!root["replace"]) return CreateCommand{.sql = std::move(sql), .after = std::move(after)};
   // The new query has to be good before the old one goes.
   return ScriptCommand{"CREATE VIEW",
                        {"EXPLAIN QUERY PLAN " + body.substr(std::string_view{" AS "}.size()),
-                        "DROP VIEW IF EXISTS " + sql::quote_name(name), std::move(sql)}};
+                        "DROP VIEW IF EXISTS " + sql::quote_name(name), std::move(sql)},
+                       std::move(after)};
 }
 
 Command create_as(const Text& text, const Node& root) {

@@ -19,7 +19,9 @@ void name_relation(const Node& relation, const Reading& reading, sql::Edits& edi
     edits.replace(relation.offset(), source_of(reading).behind_name(relation.offset()), sql::quote_name(stored));
 }
 
-Command create_database(const Node& node, const Reading&) {
+bool has_option(const Node& node, std::string_view name) { return std::ranges::count(node["options"], name, option_name) > 0; }
+
+Command create_database(const Node& node, const Reading& reading) {
   DatabaseCommand out{.name = text_of(node, "dbname"), .creates = true};
   for (const Node& option : node["options"]) {
     const std::string_view name = option_name(option);
@@ -29,6 +31,10 @@ Command create_database(const Node& node, const Reading&) {
     if (name == "template" && value != "template0" && value != "template1")
       unsupported("copying a database", "load a dump into the new one");
     if (name == "encoding" && value != "utf8" && value != "utf-8" && value != "unicode") unsupported("an encoding but UTF8");
+    const bool sorts_by_bytes = value == "c" || value == "posix" || value.starts_with("c.");
+    const bool is_order = name == "lc_collate" || name == "icu_locale" || (name == "locale" && !has_option(node, "lc_collate"));
+    if (reading.strict && is_order && !sorts_by_bytes)
+      unsupported("a database with the locale " + text_of(option, "arg"), "use C.UTF-8, and give columns a COLLATE");
   }
   return out;
 }
@@ -57,7 +63,8 @@ Command create_schema(const Node& node, const Reading& reading) {
   const std::string owner = role_name(node["authrole"]);
   SchemaCommand out{.names = {node["schemaname"] ? text_of(node, "schemaname") : owner},
                     .creates = true,
-                    .conditional = says(node, "if_not_exists")};
+                    .conditional = says(node, "if_not_exists"),
+                    .owner = owner};
   if (out.names.front().empty()) unsupported("a schema that is called as the current user", "give it a name");
   const Node& elements = node["schemaElts"];
   elements.skip();
@@ -98,13 +105,15 @@ Command drop_extensions(const Node& node, const Reading&) {
   return out;
 }
 
-/// Only databases, relations and functions have owners here.
-Command change_owner(const Node& node, const Reading&) {
+/// Only databases, schemas, relations and functions have owners here.
+Command change_owner(const Node& node, const Reading& reading) {
   node.skip();
   const std::string kind = object_of(node, "objectType");
   if (kind == "DATABASE")
     return DatabaseCommand{.name = text_of(node, "object"), .owner = role_name(node["newowner"]), .alters = true};
-  if (kind != "SCHEMA" && kind != "TYPE" && kind != "DOMAIN") unsupported("the owner of such an object");
+  if (kind == "SCHEMA")
+    return AccessCommand{.sql = std::string{reading.text}, .tag = "ALTER SCHEMA", .owner = role_name(node["newowner"])};
+  if (kind != "TYPE" && kind != "DOMAIN") unsupported("the owner of such an object");
   return NoCommand{"ALTER " + kind};
 }
 
@@ -136,7 +145,8 @@ bool alters_access(const Node& node) {
   const std::string_view kind = node["objtype"].text();
   const Node& change = node["cmds"].at(0);
   if (node["cmds"].size() != 1 || kind == "OBJECT_INDEX" || kind == "OBJECT_TYPE") return false;
-  return change["subtype"].text() == "AT_ChangeOwner" || change["def"].at(0)["defname"].text() == "audit";
+  const std::string_view option = change["def"].at(0)["defname"].text();
+  return change["subtype"].text() == "AT_ChangeOwner" || option == "audit" || option == "security_invoker";
 }
 
 const CommandKinds database_commands{

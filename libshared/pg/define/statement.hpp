@@ -20,6 +20,7 @@ struct Statement {
     std::weak_ptr<const sql::Schema> schema;
     std::optional<std::string> path;  // search_path; nullopt: there was no schema beside public
     std::vector<uint32_t> types;      // that the client has declared
+    uint64_t role = sql::everybody;   // which decides what `path` means
   };
 
   /// What the last portal made of `columns`, for the next one with the same formats and types.

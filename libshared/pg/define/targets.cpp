@@ -51,6 +51,8 @@ std::string nearly_named(std::string_view space, std::string_view name, const Re
   return is_found && !has_other_case(schema, stored) ? "" : qualified_name(schema, actual.empty() ? stored : actual);
 }
 
+}  // namespace
+
 bool skips_type(const Node& names, bool if_exists, const Reading& reading) {
   const std::string other = nearly_named(names.at(names.size() - 2).text(), names.back().text(), reading);
   return !other.empty() && near_miss(if_exists, "42704", "type", names.back().text(), other);
@@ -64,8 +66,6 @@ bool skips_routine(const Node& names, bool if_exists, const Reading& reading) {
     return false;
   return near_miss(if_exists, "42883", "function", names.back().text(), qualified_name(reading.schema, found.front().name));
 }
-
-}  // namespace
 
 bool has_other_case(const sql::Schema& schema, const std::string& stored) {
   if (const sql::Table* const table = schema.find_table(stored)) return is_other_case(stored, table->name, table->sql);

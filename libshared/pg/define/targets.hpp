@@ -17,6 +17,9 @@ std::optional<Command> check_targets(const Node& root, const Reading& reading);
 bool skips_object(const Node& drop, const Node& object, const Reading& reading);
 /// Checks a relation. `space`: its schema; empty: any of the path.
 bool skips_relation(std::string_view space, std::string_view name, bool if_exists, const Reading& reading);
+/// Checks a type or a function, by its list of names.
+bool skips_type(const Node& names, bool if_exists, const Reading& reading);
+bool skips_routine(const Node& names, bool if_exists, const Reading& reading);
 /// Checks the column or constraint of an AlterTableCmd or RenameStmt. `relation`: the stored name of its table or type.
 bool skips_change(const Node& change, const std::string& relation, const sql::Schema& schema);
 

@@ -72,7 +72,8 @@ std::string Text::new_name(const Node& relation, bool conditional) const {
   std::string stored = new_name(relation["schemaname"].text(), name, is_temporary(relation));
   if (is_temporary(relation)) return stored;
   const bool exact = sql::unquote(at(token_at(behind_name(relation.offset())) - 1)) == name;
-  return exact && !conditional ? unused_spelling(schema(), stored) : sql::twin_or_same(schema(), std::move(stored));
+  return reading_.strict || (exact && !conditional) ? unused_spelling(schema(), stored)
+                                                    : sql::twin_or_same(schema(), std::move(stored));
 }
 
 std::string Text::named(const Node& names, size_t behind) const {

@@ -9,6 +9,7 @@
 #include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/rights.hpp"
+#include "sql/access/statement.hpp"
 
 namespace ddb::pg {
 
@@ -54,7 +55,7 @@ void ClusterDefiner::drop_database(const DatabaseCommand& command) {
 
 bool ClusterDefiner::exists(const std::string& database) const {
   const auto& names = state().surroundings.databases.names;
-  return !names || std::ranges::count(of_database(names()), database) > 0;
+  return !names || database == state().environment.database || std::ranges::count(of_database(names()), database) > 0;
 }
 
 void ClusterDefiner::check_exists(const std::string& database) const {
@@ -70,7 +71,7 @@ bool ClusterDefiner::acts_as(uint64_t role) const {
 void ClusterDefiner::check_owns(const std::string& database) const {
   if (is_superuser()) return;
   const auto& connect = state().surroundings.databases.connect;
-  const Connected other = connect ? of_database(connect(database)) : Connected{};
+  const Connected other = connect ? of_database(connect(database, sql::UnknownName::borrow)) : Connected{};
   const auto grants = other.schema ? other.schema()->access : state().roles();
   if (!grants || !acts_as(sql::database_owner(*grants))) stop("42501", "must be owner of database " + database);
 }
@@ -84,7 +85,7 @@ void ClusterDefiner::check_may_give(const sql::Role* owner) const {
 }
 
 std::string ClusterDefiner::give_database(const DatabaseCommand& command) {
-  if (command.name != state().environment.database) check_exists(command.name);
+  check_exists(command.name);
   check_owns(command.name);
   const auto access = state().roles();
   const sql::Role* const owner = !access ? nullptr : command.owner.empty() ? present_role(access) : access->find(command.owner);
@@ -95,8 +96,8 @@ std::string ClusterDefiner::give_database(const DatabaseCommand& command) {
 }
 
 void ClusterDefiner::own_database(const std::string& name, uint64_t role) {
-  const Connected made = of_database(state().surroundings.databases.connect(name));
-  const auto here = state().surroundings.databases.connect(state().environment.database);
+  const Connected made = of_database(state().surroundings.databases.connect(name, sql::UnknownName::borrow));
+  const auto here = state().surroundings.databases.connect(state().environment.database, sql::UnknownName::borrow);
   if (!made.open_session && (!here || here->open_session))
     stop("0A000", "\"" + name + "\" is the main database", "connect to it");
   const auto session = must(made.open_session ? made.open_session({}) : state().surroundings.open_session({}));
@@ -107,6 +108,8 @@ std::string ClusterDefiner::change_access(const AccessCommand& command) {
   const auto access = state().roles();
   // Dumps name the owners that there were elsewhere; where there are none of them it is whoever loads it.
   if (!command.owner.empty() && (!access || access->find(command.owner) == nullptr)) return command.tag;
+  for (const std::string& database : sql::databases_named(sql::parse_statement(command.sql)))
+    if (state().settings.parsed().strict) check_exists(database);
   must(session().execute(command.sql));
   const sql::Role* const renamed = access ? access->find(command.renamed) : nullptr;
   if (renamed != nullptr && sql::is_md5_verifier(renamed->verifier)) notice("MD5 password cleared because of role rename");

@@ -56,7 +56,7 @@ void Definer::perform(Statement& statement) {
 }
 
 void Definer::perform_all(const std::vector<std::string>& statements) {
-  for (const std::string& text : statements) perform(*must(unplaced(planner_.read(text))));
+  for (const std::string& text : statements) perform(*must(unplaced(planner_.read_own(text))));
 }
 
 void Definer::run_after(const std::vector<std::string>& cascade, const std::vector<std::string>& statements, bool alone) {

@@ -80,7 +80,7 @@ sql::Policy PolicyDefiner::checked(const std::string& table, sql::Policy policy)
   for (std::string* const expression : {&policy.visible, &policy.check}) {
     if (expression->empty()) continue;
     if (const auto path = schemas().search_path(*schema)) *expression = with_schemas(*expression, table, *schema, *path);
-    const auto query = planner().read(policy_query(*schema, table, *expression));
+    const auto query = planner().read_own(policy_query(*schema, table, *expression));
     if (query && names_temporary((*query)->sql(), *with_temporaries()))
       stop("0A000", "a policy cannot read a temporary relation", "name the stored one with its schema");
     const auto planned = query ? planner().describe(**query) : std::unexpected(query.error());

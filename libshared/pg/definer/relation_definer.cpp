@@ -72,6 +72,12 @@ bool is_unique_in(const sql::Table& parent, const std::vector<std::string>& colu
 }  // namespace
 
 std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone) {
+  if (!command.after.empty())
+    return atomically(alone, [&] {
+      run_script({command.tag, command.statements}, false);
+      execute(command.after);
+      return command.tag;
+    });
   const bool comments = schemas().has_partitions() && command.tag == "COMMENT";
   if (comments && Partition::find(*schema(), sql::parse_statement(command.statements.front()).name(2))) return command.tag;
   const auto before = schema();
@@ -137,7 +143,7 @@ std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span
   std::string tag = create({.sql = command.definition, .at_commit = command.at_commit},
                            command.insertion.empty() && command.fills ? parameters : parameters.first(0), false);
   if (!command.insertion.empty()) {
-    const auto insertion = must(unplaced(planner().read(command.insertion)));
+    const auto insertion = must(unplaced(planner().read_own(command.insertion)));
     NoRows none;
     session().fill_new_table(!transaction().in_block());
     const auto filled = executor().execute_sql(*insertion, parameters, none);
@@ -172,8 +178,18 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
     tables.push_back(others[0].table->name);
   }
   await_writers(tables);
+  const auto run = [&](sql::TruncatePhase phase, const std::vector<std::string>& order) {
+    for (const std::string& table : order) {
+      if (phase != sql::TruncatePhase::rows && with_temporaries()->triggers_of(table).empty()) continue;
+      session().truncate_only(phase);
+      const auto done = define::caught([&] { execute({"TRUNCATE " + sql::quote_name(table)}); });
+      session().truncate_only(sql::TruncatePhase::all);
+      must(done);
+    }
+  };
+  run(sql::TruncatePhase::before, tables);
+  run(sql::TruncatePhase::rows, children_first(tables, *schema));
   std::vector<std::string> statements;
-  for (const auto& table : children_first(tables, *schema)) statements.push_back("TRUNCATE " + sql::quote_name(table));
   for (const auto& name : command.restart ? tables : std::vector<std::string>{}) {
     const sql::Table* const table = schema->find_table(name);
     for (const sql::Column& column : table == nullptr ? std::vector<sql::Column>{} : table->columns) {
@@ -186,6 +202,7 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
     }
   }
   execute(statements);
+  run(sql::TruncatePhase::after, tables);
   return "TRUNCATE TABLE";
 }
 
@@ -380,7 +397,7 @@ std::string RelationDefiner::refresh_materialized(const MaterializedCommand& com
   return atomically(alone, [&] {
     as_owner(*table, [&] {
       execute_own("DELETE FROM " + sql::quote_name(name));
-      if (command.filled) execute_own(must(planner().read(insertion))->sql());
+      if (command.filled) execute_own(must(planner().read_own(insertion))->sql());
     });
     return "REFRESH MATERIALIZED VIEW";
   });

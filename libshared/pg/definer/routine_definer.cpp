@@ -134,9 +134,11 @@ void check_columns(const TriggerCommand& command, const sql::Table& table) {
       stop("42P17", fmt::format("{} trigger's WHEN condition cannot reference {} values", event, s.is(i, "OLD") ? "OLD" : "NEW"));
     if (!s.symbol(i + 2, "*") && !s.is(i + 2, "TABLEOID") && table.find_column(s.name(i + 2)) == nullptr) absent(s.name(i + 2));
   }
-  const sql::ParsedStatement update = sql::parse_statement(command.events.back());
-  for (size_t i = 2; i < update.tokens.size(); i += 2)
-    if (table.find_column(update.name(i)) == nullptr) absent(update.name(i));
+  for (const std::string& event : command.events) {
+    const sql::ParsedStatement update = sql::parse_statement(event);
+    for (size_t i = 2; i < update.tokens.size(); i += 2)
+      if (table.find_column(update.name(i)) == nullptr) absent(update.name(i));
+  }
 }
 
 std::string stored_rule(std::string_view name, std::string_view table) {

@@ -14,6 +14,23 @@
 
 namespace ddb::pg {
 
+namespace {
+
+/// The statements that give a new schema and all that is in it to a role.
+std::vector<std::string> giving_statements(const sql::Schema& schema, const std::string& name, const std::string& role) {
+  const std::string to = " OWNER TO " + sql::quote_name(role);
+  std::vector<std::string> out;
+  const auto add = [&](const auto& objects) {
+    for (const auto& [id, object] : objects)
+      if (place_of(schema, object.name).schema == name) out.push_back("ALTER TABLE " + sql::quote_name(object.name) + to);
+  };
+  add(schema.tables);
+  add(schema.views);
+  return out;
+}
+
+}  // namespace
+
 std::string SchemaDefiner::create_schema(const SchemaCommand& command, bool alone) {
   const std::string& name = command.names.front();
   const auto schema = this->schema();
@@ -27,8 +44,11 @@ std::string SchemaDefiner::create_schema(const SchemaCommand& command, bool alon
     stop("42939", fmt::format("schema name \"{}\" is not supported", name),
          "take one without a point that does not begin with pg_");
   const bool own = is_own(alone);
-  run_together({create_namespace(name)}, alone && command.elements.empty());
+  const auto roles = state().roles();
+  const bool gives = roles && roles->find(command.owner) != nullptr;  // scripts name owners that there are elsewhere
+  run_together({create_namespace(name)}, alone && command.elements.empty() && !gives);
   create_elements(command);
+  if (gives) execute(giving_statements(*this->schema(), name, command.owner));
   if (own) commit();
   return "CREATE SCHEMA";
 }

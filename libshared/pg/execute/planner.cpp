@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "pg/catalog/catalog.hpp"
 #include "pg/define/checked_change.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/execute/changing_with.hpp"
@@ -51,13 +52,25 @@ bool nests_too_deeply(std::string_view text) {
 }  // namespace
 
 Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, std::span<const uint32_t> parameter_types) {
+  const bool strict = state_.settings.parsed().strict;
   return {.text = text,
           .schema = schema,
           .zone = state_.settings.zone(),
           .path = schemas_.search_path(schema),
           .parameters = parameter_types,
           .unix_microseconds = state_.surroundings.unix_microseconds(),
-          .escapes = !state_.settings.parsed().standard_strings};
+          .escapes = !state_.settings.parsed().standard_strings,
+          .strict = strict,
+          .rights = strict ? rights_in(state_.environment, schema, state_.environment.role) : sql::Rights{},
+          .database = state_.environment.database};
+}
+
+SqlResult<std::shared_ptr<Statement>> Planner::read_own(std::string_view text) {
+  if (!state_.settings.parsed().strict) return read(text);
+  const auto schema = schemas_.with_temporaries();
+  Reading reading = reading_of(*schema, text);
+  reading.strict = false;
+  return read(std::move(reading));
 }
 
 SqlResult<void> Planner::look_for(std::string_view text) {
@@ -197,7 +210,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::planned(std::string_view text, st
   auto made = read(text, types);
   if (!made) return made;
   Statement& statement = **made;
-  statement.origin = {.schema = present, .path = {}, .types = types};
+  statement.origin = {.schema = present, .path = {}, .types = types, .role = state_.environment.role};
   if (!statement.is_sql() || schemas_.search_path(*present)) statement.origin.path = state_.settings.get("search_path");
   statement.parameter_types = std::move(types);
   if (auto runs = may_run(statement); !runs) return std::unexpected(runs.error());
@@ -214,7 +227,8 @@ SqlResult<std::shared_ptr<Statement>> Planner::statement_to_run(const std::strin
   if (transaction_.has_failed() || std::holds_alternative<BeginCommand>(kept->command) ||
       std::holds_alternative<EndCommand>(kept->command))
     return kept;
-  if (origin.schema.lock() == schema_of_names() && (!origin.path || origin.path == state_.settings.get("search_path")))
+  if (origin.schema.lock() == schema_of_names() &&
+      (!origin.path || (origin.role == state_.environment.role && origin.path == state_.settings.get("search_path"))))
     return kept;
   auto again = planned(kept->text, origin.types);
   // The client goes on sending and expecting the types that it was told.

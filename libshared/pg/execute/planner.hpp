@@ -23,6 +23,8 @@ class Planner {
 
   /// With the settings of the session.
   Reading reading_of(const sql::Schema& schema, std::string_view text = {}, std::span<const uint32_t> parameter_types = {});
+  /// Reads a statement that ddb has written itself, to which ddb.strict does not apply.
+  SqlResult<std::shared_ptr<Statement>> read_own(std::string_view text);
   /// Learns of a definition that another gateway has just committed, if the text may concern it.
   SqlResult<void> look_for(std::string_view text);
   /// `parameter_types`: as far as the client has declared them.

@@ -1,5 +1,7 @@
 #include "pg/execute/read_statement.hpp"
 
+#include "pg/define/exact_names.hpp"
+#include "pg/define/long_names.hpp"
 #include "pg/define/read_command.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/translate/folding.hpp"
@@ -45,6 +47,15 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try
   auto tree = Tree::of(reading.text);
   // libpg_query refuses a comment within NOT IN, WITH TIME ZONE and other pairs of words for which it looks ahead.
   if (!tree && may_have_comments(reading.text)) tree = Tree::of(without_comments(reading.text));
+  const auto plain = tree ? without_database_names(tree->root(), reading) : std::nullopt;
+  if (!plain) return std::unexpected(plain.error());
+  if (const auto text = *plain || !tree ? *plain : with_known_lengths(reading)) {
+    Reading again = reading;
+    again.text = *text;
+    return read_statement(again);
+  }
+  if (auto exact = tree ? check_exact_names(tree->root(), reading) : SqlResult<void>{}; !exact)
+    return std::unexpected(exact.error());
   if (is_query(reading.text) && !(tree && into_clause(tree->root()))) return query_statement(reading, std::move(tree));
   if (tree)
     if (auto read = statement_of_tree(tree->root(), reading); !read || *read) return read;

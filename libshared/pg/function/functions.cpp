@@ -48,7 +48,9 @@ int64_t transaction_number(const Call& call) { return call.beginning() + unix_mi
 std::string version() { return std::string{"PostgreSQL 15.0 (ddb), SQL by SQLite "} + sqlite3_libversion(); }
 void current_database(const Call& call) { call.give(call.environment().database); }
 std::vector<std::string> search_path(const Call& call) {
-  return path_of(call.environment().settings->get("search_path").value_or("public"), call.environment().user, *call.schema());
+  const Environment& session = call.environment();
+  const auto schema = call.schema();
+  return usable_part(path_of(session.settings->get("search_path").value_or("public"), session.user, *schema), session, *schema);
 }
 /// The first one of those that exist.
 void current_schema(const Call& call) {
@@ -296,8 +298,11 @@ std::optional<int64_t> find_relation(const Call& call, std::string_view name) {
     return relation_number(*schema, stored_name(temporary_schema, bare.substr(point + 1)));
   const Environment& session = call.environment();
   for (const std::string& one :
-       path_with_temporaries(session.settings->get("search_path").value_or("public"), session.user, *schema))
+       usable_part(path_with_temporaries(session.settings->get("search_path").value_or("public"), session.user, *schema), session,
+                   *schema))
     if (const auto found = one == "pg_catalog" ? std::nullopt : relation_number(*schema, stored_name(one, own))) return found;
+  if (session.settings->parsed().strict && !name.contains('.') && find_system_relation(sql::to_lower(bare)) == nullptr)
+    return std::nullopt;
   return relation_number(*schema, name);
 }
 std::optional<std::string> shown_relation(const Call& call, int64_t number) {
@@ -569,8 +574,6 @@ constinit const FunctionList of_the_session{
     Function{"pg_type_is_visible", strict<is_visible_object>},
     Function{"pg_function_is_visible", strict<is_visible_object>},
     Function{"pg_relation_is_publishable", entry<always<0>>},
-    Function{"has_schema_privilege", entry<always<1>>},
-    Function{"has_database_privilege", entry<always<1>>},
     Function{"pg_get_expr", entry<expression>},
     Function{"pg_get_indexdef", entry<index_definition>},
     Function{"pg_index_column_has_property", entry<index_property>},

@@ -43,7 +43,7 @@ bool is_member(const sql::Access& all, const sql::Role* role, const sql::Role* g
          });
 }
 
-/// pg_has_role([user,] role, 'USAGE' or 'MEMBER'). Only superusers have the rights of PostgreSQL's predefined roles.
+/// pg_has_role([user,] role, 'USAGE' or 'MEMBER').
 void give_has_role(const Call& call) {
   const Environment& environment = call.environment();
   const auto name = [&](int i) {

@@ -236,6 +236,11 @@ const Node& Node::operator[](std::string_view member) const {
   return absent_node;
 }
 
+const Node& Node::peek(std::string_view member) const {
+  const auto found = std::ranges::find(children_, member, &Node::member_);
+  return found == children_.end() ? absent_node : *found;
+}
+
 const Node& Node::at(size_t i) const { return i < children_.size() ? children_[i] : absent_node; }
 
 int64_t Node::number() const {

@@ -22,6 +22,8 @@ class Node {
 
   /// Asking for a member marks it as read: see unread().
   const Node& operator[](std::string_view member) const;
+  /// A member, without marking it as read.
+  const Node& peek(std::string_view member) const;
   /// Of a name, a number, "true", or the value of an enumeration: "JOIN_LEFT".
   std::string_view text() const { return text_; }
   /// Zero if it is absent.

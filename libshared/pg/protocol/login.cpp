@@ -9,6 +9,7 @@
 #include "gateway/session_defaults.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/type/values.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
@@ -17,6 +18,24 @@ namespace {
 
 constexpr std::string_view binding_suffix = "-PLUS";
 constexpr std::string_view mechanism = "SCRAM-SHA-256";
+
+/// Whether the role owns anything in the database, or was granted a right there.
+bool can_work_in(const sql::Access& grants, const sql::Rights& rights) {
+  const auto is_own = [&](const auto& one) { return rights.acts_as(one.role); };
+  return rights.holds(sql::Right::connect, sql::the_database) &&
+         (rights.sees(sql::the_database) || std::ranges::any_of(grants.owners, is_own) ||
+          std::ranges::any_of(grants.grants, is_own));
+}
+
+/// Clients count on postgres and template1 being there.
+sql::UnknownName if_unknown(const std::string& database, const SessionState& state) {
+  if (state.settings.parsed().strict && database != "postgres" && database != "template1") return sql::UnknownName::refuse;
+  const auto main = state.roles();
+  const sql::Role* const role = main ? main->find(state.login_role) : nullptr;
+  const bool may_work = role == nullptr || (!role->inherits && !role->member_of.empty()) ||  // after SET ROLE
+                        can_work_in(*main, sql::Rights::of_session(main.get(), main, role->id));
+  return may_work ? sql::UnknownName::alias : sql::UnknownName::borrow;
+}
 
 }  // namespace
 
@@ -120,6 +139,8 @@ void Login::welcome(uint64_t role) {
   if (const auto begun = begin_with_defaults(refused); !begun) return turn_away(begun.error());
   const auto is_new = connect_to(state_.environment.database);
   if (!is_new) return turn_away(is_new.error());
+  const sql::Rights rights = sql::Rights::of_session(state_.roles().get(), state_.surroundings.schema()->access, role);
+  if (const auto may = sql::check_connect(rights, state_.environment.database); !may) return turn_away(may.error());
   monitor_.open_account();
   state_.settings.initialize("session_authorization", state_.environment.user);
   if (!is_superuser(state_.environment)) state_.settings.initialize("is_superuser", "off");
@@ -157,7 +178,7 @@ SqlResult<void> Login::begin_with_defaults(std::vector<std::string>& refused) {
 /// True: the name is a new one for the main database.
 SqlResult<bool> Login::connect_to(const std::string& name) {
   if (!state_.surroundings.databases.connect) return false;
-  auto connected = state_.surroundings.databases.connect(name);
+  auto connected = state_.surroundings.databases.connect(name, if_unknown(name, state_));
   if (!connected) return std::unexpected(database_error(std::move(connected.error())));
   if (connected->open_session) {
     state_.surroundings.open_session = std::move(connected->open_session);

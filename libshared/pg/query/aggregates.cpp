@@ -37,6 +37,7 @@ Value Writer::aggregate(const Node& node, Scope& scope) {
   for (size_t i = 0; owner != nullptr && owner->references == before[i]; ++i) owner = owner->outer;
   if (owner == nullptr) owner = &scope;
   ++owner->aggregates;
+  if (owner->grouping) owner->grouping->note_aggregate(node);
   if (owner == &scope) return scope.groups ? scope.groups->lift(value) : value;
   owner->needs_groups = true;
   if (!owner->groups) return value;

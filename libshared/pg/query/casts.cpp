@@ -11,6 +11,7 @@
 #include "pg/type/datetime.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/interval.hpp"
+#include "pg/type/name_resolver.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
@@ -182,7 +183,9 @@ Kind Conversions::named(const Node& type) const {
       {"tinyint", oid::int8},     {"mediumint", oid::int8},       {"unsigned", oid::int8}};
   const Node& names = type["names"];
   const std::string_view name = names.back().text(), space = names.size() > 1 ? names.at(0).text() : "";
-  const auto made = space == "pg_catalog" ? std::nullopt : made_type(context_.schema, context_.stored_name(space, name));
+  const auto made = space == "pg_catalog"
+                        ? std::nullopt
+                        : made_type(context_.schema, NameResolver{context_.schema, context_.path}.type(space, name));
   const auto known_type = made ? made->type : look_up(others, name);
   Kind kind = known_type ? Kind{.type = *known_type} : kind_of(as_declared(name), true);
   // A column may be declared as an array of these, and holds texts then.

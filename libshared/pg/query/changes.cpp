@@ -221,6 +221,8 @@ const sql::Table& Writer::changed_table(const Node& change, Scope& scope, std::v
   const Node& relation = change["relation"];
   const bool has_space = conflict_policy(relation).empty() || relation["catalogname"];
   const std::string_view name = relation["relname"].text();
+  if (variables_ != nullptr && !relation["schemaname"] && variables_->table(name))
+    stop("0A000", fmt::format("relation \"{}\" cannot be the target of a modifying statement", name), relation.offset());
   const std::string own = context_.stored_name(has_space ? relation["schemaname"].text() : "", name);
   const sql::View* const view = context_.columns_of_view ? context_.schema.find_view(own) : nullptr;
   const sql::Table* table = context_.schema.find_table(own);

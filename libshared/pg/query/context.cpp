@@ -1,10 +1,8 @@
 #include "pg/query/context.hpp"
 
 #include "pg/query/value.hpp"
+#include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
-#include "pg/type/system_relations.hpp"
-#include "sql/catalog/sequence.hpp"
-#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg::queries {
@@ -15,19 +13,7 @@ bool names_relation_first(std::string_view function) {
 }
 
 std::string Context::stored_name(std::string_view space, std::string_view name) const {
-  if (is_temporary_space(schema, space)) return pg::stored_name(temporary_schema, name);
-  if (space == "main" && find_namespace(schema, space) == nullptr) return std::string{name};
-  if (!space.empty()) return sql::twin_or_same(schema, pg::stored_name(space, name));
-  std::string in_other_case;
-  for (const std::string& one : path) {
-    if (one == "pg_catalog" && find_system_relation(name) != nullptr) break;
-    std::string found = sql::twin_or_same(schema, pg::stored_name(one, name));
-    if (one.starts_with("pg_") && !has_temporary(schema, found)) continue;
-    const std::string spelling = sql::stored_spelling(schema, found);
-    if (spelling == found || (spelling.empty() && sql::find_sequence(schema, sql::quote_name(found)))) return found;
-    if (!spelling.empty() && in_other_case.empty()) in_other_case = std::move(found);
-  }
-  return in_other_case.empty() ? sql::twin_or_same(schema, std::string{name}) : in_other_case;
+  return NameResolver{schema, path}.relation(space, name);
 }
 
 std::string Context::stored_text(std::string_view text) const {

@@ -38,6 +38,7 @@ struct Context {
   std::span<const uint32_t> parameters = {};  // their types, as far as the client has declared them
   bool view = false;                          // the query is stored, and other clients may run it
   bool awaits_tables = false;                 // a relation that does not exist may come later, with columns of any type (TY3)
+  bool strict = false;                        // ddb.strict
   Stored stored = Stored::no;
   std::span<const std::string> path = {};  // the schemas that are searched for names; empty: public, and nothing temporary
   std::string_view alias_prefix = {};      // of all aliases, if it becomes a part of another statement

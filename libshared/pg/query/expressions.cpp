@@ -5,6 +5,7 @@
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/decimal.hpp"
+#include "pg/type/name_resolver.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg::queries {
@@ -69,6 +70,7 @@ Value Writer::expression(const Node& node, Scope& scope) {
                 : context_.is_loose()  ? portable(node, scope)
                 : context_.is_stored() ? exact(node, scope)
                                        : any_expression(node, scope);
+  if (scope.grouping) scope.grouping->note_expression(node, value.sql);
   if (ahead_.contains(&node) && !node.is("FuncCall")) value = ahead(std::move(value));
   value.kind.fields = conversions_.fields(value.kind);  // they decide which records are equal
   if (value.sql.size() > bytes_max_)
@@ -146,6 +148,8 @@ Value Writer::column(const Node& node, Scope& scope) {
   const Node& names = node["fields"];
   const std::string_view name = names.back().text(), table = names.size() > 1 ? names.at(names.size() - 2).text() : "";
   auto found = names.back().is("A_Star") ? scope.row(table) : scope.column(table, name, node.offset());
+  if (found && context_.strict && !names.back().is("A_Star") && !scope.note_exact(node, table, name))
+    stop("42703", fmt::format("column \"{}\" does not exist", name), node.offset());
   const Source* const named = found || !table.empty() ? nullptr : scope.source(name).second;
   if (named != nullptr && (named->alias.empty() || named->table != 0 || !context_.schema.find_table(name)))
     found = scope.row(name);
@@ -180,7 +184,7 @@ Value Writer::cast(const Node& node, Scope& scope) {
       of_bits ? called("pg_bits", text_constant(std::string{given["bsval"].text()}), oid::bit) : expression(given, scope);
   if (type.type == regclass && value.form == Form::untyped) value = text_constant(context_.stored_text(value.said));
   if (type.type == oid::regtype && value.form == Form::untyped &&
-      made_type(context_.schema, context_.stored_name("", value.said)))
+      made_type(context_.schema, NameResolver{context_.schema, context_.path}.type("", value.said)))
     value = text_constant(context_.stored_name("", value.said));
   return conversions_.cast(std::move(value), type);
 }

@@ -44,7 +44,11 @@ std::pair<const Node*, Value> Writer::group_key(const Node& key, const Node& sel
     if (place <= 0 && name.empty()) break;
     std::vector<Target> all;
     if (place > 0 && item["val"]["fields"].back().is("A_Star")) star(item["val"], scope, all);
-    if (place > 0 && std::cmp_less_equal(place, all.size())) return {nullptr, all[static_cast<size_t>(place) - 1].value};
+    if (place > 0 && std::cmp_less_equal(place, all.size())) {
+      const Value& column = all[static_cast<size_t>(place) - 1].value;
+      if (scope.grouping) scope.grouping->note_key(nullptr, column.sql);
+      return {nullptr, column};
+    }
     const bool is_named = !name.empty() && (item["name"] ? item["name"].text() : result_name(item["val"])) == name;
     if ((all.empty() && place == 1) || is_named) {
       meant = &item["val"];
@@ -56,6 +60,7 @@ std::pair<const Node*, Value> Writer::group_key(const Node& key, const Node& sel
   const size_t aggregates = scope.aggregates;
   Value value = conversions_.resolved(expression(*meant, scope));
   if (scope.aggregates > aggregates) stop("42803", "aggregate functions are not allowed in GROUP BY", meant->offset());
+  if (scope.grouping) scope.grouping->note_key(meant, value.sql);
   return {meant, std::move(value)};
 }
 

@@ -47,6 +47,7 @@ auto is_like(const Value& value) {
 
 Select Writer::plain(const Node& node, Scope* outer) {
   Scope scope{.outer = outer, .windows = &node["windowClause"], .locks = &node["lockingClause"]};
+  if (context_.strict) scope.grouping.emplace();
   const std::string sources = from(node["fromClause"], scope);
   scope.results = &node["targetList"];
   std::string where, volatile_mark;
@@ -67,6 +68,9 @@ Select Writer::plain(const Node& node, Scope* outer) {
     select = clauses(node, scope, rows, where, keys);
   };
   if (scope.needs_groups) read_again();
+  if (scope.grouping && select.aggregates)
+    scope.grouping->check(node, scope.sources, context_.schema,
+                          [&](const Node& a, const Node& b) { return is_same(a, b, scope); });
   scope.windows->skip();  // those that nothing uses
   const auto is_varying_result = [&](const SortKey& key) {
     return varies(key.value.sql) && (node["distinctClause"] || std::ranges::any_of(select.targets, is_like(key.value)));
@@ -193,6 +197,7 @@ void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out)
       return out.push_back(Target::open(source.star));
     }
     for (const Column& column : source.columns) {
+      if (owner.grouping) owner.grouping->note_column(reference, column.sql);
       out.push_back({.name = column.name,
                      .value = owner.seen(column.value()),
                      .column = column.sql,

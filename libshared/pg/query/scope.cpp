@@ -61,6 +61,16 @@ std::optional<Value> Scope::column(std::string_view table, std::string_view name
   return outer == nullptr ? std::nullopt : outer->column(table, name, offset);
 }
 
+bool Scope::note_exact(const Node& reference, std::string_view table, std::string_view name) {
+  const auto [owner, named] = table.empty() ? std::pair<Scope*, const Source*>{this, nullptr} : source(table);
+  const auto searched =
+      named != nullptr ? std::span<const Source>{named, 1} : std::span<const Source>{sources}.subspan(first_visible);
+  const Column* const found = find_column(searched, name, reference.offset(), named != nullptr);
+  if (found == nullptr) return outer->note_exact(reference, table, name);
+  if (owner->grouping) owner->grouping->note_column(reference, found->sql);
+  return found->name == name;
+}
+
 std::optional<Value> Scope::row(std::string_view table) {
   const auto [owner, named] = source(table);
   if (named == nullptr) return std::nullopt;

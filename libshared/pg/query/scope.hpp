@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "pg/parse/tree.hpp"
+#include "pg/query/grouping_check.hpp"
 #include "pg/query/value.hpp"
 
 namespace ddb::pg::queries {
@@ -83,11 +84,14 @@ struct Scope {
   bool needs_groups = false;       // SQLite cannot do it in one SELECT
   bool keeps_rows = false;         // but its subquery makes no groups
   std::optional<Groups> groups = {};
+  std::optional<GroupingCheck> grouping = {};  // of a SELECT under ddb.strict
 
   /// The value as the clause that is read has to say it.
   Value seen(Value value);
   /// In this scope or one around it. nullopt: there is none. 42702.
   std::optional<Value> column(std::string_view table, std::string_view name, size_t offset);
+  /// Under ddb.strict, for a ColumnRef that column() has found. Tells the GroupingCheck of its query. False: the case differs.
+  bool note_exact(const Node& reference, std::string_view table, std::string_view name);
   /// A row of the source with this name.
   std::optional<Value> row(std::string_view table);
   /// The scope that has such a source, and the source; nullptr: none has.

@@ -45,6 +45,18 @@ std::string leave_merging_to_sqlite(const Node& join, Source& left, Source& righ
   return names.empty() ? "" : " USING (" + names + ")";
 }
 
+/// Gives `source` the columns of a transition table, and returns its query. OFFSET makes SQLite copy the rows, which it can then
+/// index for a join.
+std::string read_transition_table(const Value& rows, const std::string& alias, Source& source) {
+  std::vector<std::string> names;
+  for (const auto& [name, kind] : *rows.kind.fields) {
+    names.push_back(name);
+    source.columns.push_back(column_in(alias, name, kind));
+  }
+  source.type = rows.kind.type;
+  return fmt::format("(SELECT * FROM {}({}) LIMIT -1 OFFSET 0)", lateral_function(names), rows.sql);
+}
+
 void make_optional(std::span<Source> sources) {
   for (Source& source : sources) {
     source.optional = true;
@@ -142,6 +154,8 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
                     "read the table there");
       ++returning_->rereads;
     }
+  } else if (const auto rows = variables_ != nullptr && space.empty() ? variables_->table(name) : std::nullopt) {
+    stored = read_transition_table(*rows, alias, source);
   } else if (table != nullptr && !table->text && !sql::Sequence::of(*table)) {
     source = source_of(*table, alias);
     if (own != name) source.name = name;

@@ -83,12 +83,16 @@ constexpr size_t rows_bytes_max = size_t{256} << 20;  // of one query
 
 // pg_rows(): rows one behind the other, each after its length.
 
-void append_row(Bytes& rows, int count, sqlite3_value** values) {
-  std::vector<codec::ValueView> cells;
-  for (int i = 0; i < count; ++i) cells.push_back(sql::view_of(values[i]));
+void append_row(Bytes& rows, const std::vector<codec::ValueView>& cells) {
   const Bytes row = codec::encode_row(0, cells);
   const auto size = static_cast<uint32_t>(row.size());
   rows.append(reinterpret_cast<const char*>(&size), sizeof size).append(row);
+}
+
+void append_row(Bytes& rows, int count, sqlite3_value** values) {
+  std::vector<codec::ValueView> cells;
+  for (int i = 0; i < count; ++i) cells.push_back(sql::view_of(values[i]));
+  append_row(rows, cells);
 }
 
 void add_row(sqlite3_context* context, int count, sqlite3_value** values) {
@@ -164,6 +168,17 @@ std::string lateral_function(const std::vector<std::string>& columns) {
 int add_rows_aggregate(sqlite3* db) {
   return sqlite3_create_function_v2(db, "pg_rows", -1, SQLITE_UTF8, nullptr, nullptr, add_row, give_rows, nullptr) |
          sqlite3_create_function_v2(db, "pg_one_row", -1, SQLITE_UTF8, nullptr, give_one_row, nullptr, nullptr, nullptr);
+}
+
+Bytes packed_rows(std::span<const std::span<const codec::Value>> rows) {
+  Bytes out;
+  std::vector<codec::ValueView> cells;
+  for (const std::span<const codec::Value> row : rows) {
+    cells.clear();
+    for (const codec::Value& value : row) cells.push_back(codec::to_view(value));
+    append_row(out, cells);
+  }
+  return out;
 }
 
 bool TableFunctions::any_in(std::string_view sql) { return sql.contains(unnest_prefix) || sql.contains(lateral_prefix); }

@@ -4,9 +4,13 @@
 
 #include <cstdint>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "base/bytes.hpp"
+#include "codec/value.hpp"
 
 struct sqlite3;
 
@@ -23,6 +27,8 @@ std::string unnest_function(size_t arrays, const std::vector<std::string>& colum
 std::string lateral_function(const std::vector<std::string>& columns);
 /// pg_rows(), an aggregate: all rows of a query in one value. pg_one_row() makes such a value of its arguments. SQLite's code.
 int add_rows_aggregate(sqlite3* db);
+/// The value that pg_rows() makes of these rows.
+Bytes packed_rows(std::span<const std::span<const codec::Value>> rows);
 
 /// Gives a connection those that a text calls.
 class TableFunctions {

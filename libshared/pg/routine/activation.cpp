@@ -8,6 +8,7 @@
 
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/query/table_functions.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/type/composite.hpp"
 
@@ -67,22 +68,29 @@ Value Activation::call(std::span<const codec::ValueView> arguments) {
   return result_ ? values().packed(*result_) : Value{};
 }
 
-bool Activation::prepare(const std::shared_ptr<const Cache::Trigger>& trigger, const sql::Firing& firing) {
+void Activation::declare_rows(const Cache::Trigger& trigger, const sql::Firing& firing) {
   for (const auto& [name, row] : {std::pair{"old", firing.old_row}, {"new", firing.new_row}}) {
-    Datum& datum = scope_[declare(name, function_->label, {trigger->row})].datum;
+    Datum& datum = scope_[declare(name, function_->label, {trigger.row})].datum;
     if (row.empty()) continue;
     if (row.size() != datum.fields.size())
       stop("55006", "table " + firing.trigger.table + " was altered before its triggers had run");
     datum.value = int64_t{1}, datum.fields.assign(row.begin(), row.end());
   }
+}
+
+bool Activation::applies(const std::shared_ptr<const Cache::Trigger>& trigger, const sql::Firing& firing) {
+  declare_rows(*trigger, firing);
   owner_ = trigger;
-  const bool applies = holds(trigger->command.condition);
-  owner_ = function_;
-  return applies;
+  return holds(trigger->command.condition);
 }
 
 bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) {
-  static constexpr std::array operations{"INSERT", "UPDATE", "DELETE"};
+  static constexpr std::array operations{"INSERT", "UPDATE", "DELETE", "TRUNCATE"};
+  declare_rows(trigger, firing);
+  if (const std::string& name = trigger.command.old_table; !name.empty())
+    scope_.add_table({name, trigger.row}, codec::Blob{packed_rows(firing.transitions->old_rows)});
+  if (const std::string& name = trigger.command.new_table; !name.empty())
+    scope_.add_table({name, trigger.row}, codec::Blob{packed_rows(firing.transitions->new_rows)});
   std::vector<sql::Parameter> key;
   for (const size_t place : trigger.key) key.push_back({{}, (firing.new_row.empty() ? firing.old_row : firing.new_row)[place]});
   const int64_t relation = key.empty() ? 0 : std::get<int64_t>(rows_of(host_, *trigger.partition, key, nullptr).rows.at(0).at(0));
@@ -119,7 +127,9 @@ std::shared_ptr<const Compiled> Activation::compiled(const void* site, std::stri
   Cache& cache = *caches_.back();
   for (const auto& variant : cache.sites[site].variants)
     if (variant->fits(scope_)) return variant;
-  auto made = Compiled::of(text, scope_, {function_->space, function_->block->conflicts, rows_max, is_expression}, known, host_);
+  const Routine* const routine = owner_ == function_ ? &routine_ : nullptr;  // a trigger's WHEN is no part of it
+  auto made =
+      Compiled::of(text, scope_, {function_->space, function_->block->conflicts, rows_max, is_expression, routine}, known, host_);
   Cache::Site& kept = cache.sites[site];
   if (kept.variants.size() == variants_max) kept.variants.clear();
   kept.owner = owner_;
@@ -148,9 +158,10 @@ OpenCursor Activation::query(const BlockStep& step, size_t rows_max, size_t kept
   Scope given;
   for (const std::string& argument : step.arguments)
     given.add({.name = fmt::format("${}", given.size() + 1), .datum = evaluate(argument)});
+  given.add_tables(scope_);
   OpenCursor last{nullptr, {std::make_shared<const std::vector<NamedKind>>()}};
   for (const std::string_view part : split(*text)) {
-    const auto statement = Compiled::of(part, given, {.space = function_->space}, values(), host_);
+    const auto statement = Compiled::of(part, given, {.space = function_->space, .routine = &routine_}, values(), host_);
     last = {statement->statement, execute(*statement, given, kept)};
   }
   return last;

@@ -19,8 +19,8 @@ class Activation {
 
   /// Returns the result as SQL has it: rows as an array.
   Value call(std::span<const codec::ValueView> arguments);
-  /// Declares NEW and OLD. False: the trigger's condition does not hold.
-  bool prepare(const std::shared_ptr<const Cache::Trigger>& trigger, const sql::Firing& firing);
+  /// As sql::Routines::applies().
+  bool applies(const std::shared_ptr<const Cache::Trigger>& trigger, const sql::Firing& firing);
   /// As sql::Routines::fire().
   bool fire(const Cache::Trigger& trigger, const sql::Firing& firing);
 
@@ -40,6 +40,7 @@ class Activation {
 
   size_t declare(std::string name, std::string_view label, Declared type);
   void declare(const Block::Variable& variable, std::string_view label);
+  void declare_rows(const Cache::Trigger& trigger, const sql::Firing& firing);
   void assign(Slot slot, Datum datum);
   void assign(const std::vector<std::string>& into, const Columns& columns, const std::vector<Value>* row);
   void set_found(bool found) { scope_[found_].datum.value = int64_t{found}; }

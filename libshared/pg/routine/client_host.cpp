@@ -11,7 +11,7 @@ namespace ddb::pg::routines {
 const std::string& ClientHost::settings() {
   if (std::exchange(version_, state_.settings.version()) != state_.settings.version())
     path_and_zone_ = *state_.settings.get("search_path") + '\n' + *state_.settings.get("TimeZone") +
-                     (state_.settings.parsed().standard_strings ? "\n" : "\\\n");
+                     *state_.settings.get("ddb.strict") + (state_.settings.parsed().standard_strings ? "\n" : "\\\n");
   return settings_.assign(path_and_zone_).append(state_.environment.user);
 }
 

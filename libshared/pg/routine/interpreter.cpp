@@ -179,7 +179,14 @@ SqlResult<void> Interpreter::run(const std::shared_ptr<const Block>& block) {
 std::optional<sql::Routines::Traits> Interpreter::traits_of(const sql::Trigger& trigger) {
   const auto command = trigger_command(trigger);
   if (!command) return std::nullopt;
-  return Traits{command->each_row, command->deferrable, command->deferred, command->function + "()"};
+  return Traits{.each_row = command->each_row,
+                .deferrable = command->deferrable,
+                .deferred = command->deferred,
+                .function = command->function + "()",
+                .on_truncate = trigger.name.ends_with(", truncate"),
+                .has_transitions = command->has_transitions(),
+                .has_condition = !command->condition.empty(),
+                .condition_calls = command->condition_calls};
 }
 
 std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const sql::Trigger& stored) {
@@ -209,13 +216,21 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
   return cache.triggers[stored.sql] = std::move(out);
 }
 
+SqlResult<bool> Interpreter::applies(const sql::Firing& firing) {
+  return attempt([&] {
+    const Level level{*this};
+    const auto held = cache();
+    const auto tested = trigger(*held, firing.trigger);
+    return Activation{*this, tested->function}.applies(tested, firing);
+  });
+}
+
 SqlResult<bool> Interpreter::fire(const sql::Firing& firing) {
   return attempt([&] {
     const Level level{*this, true};
     const auto held = cache();
     const auto fired = trigger(*held, firing.trigger);
     Activation activation{*this, fired->function};
-    if (!activation.prepare(fired, firing)) return true;
     bool goes_on = false;
     within(*fired->function, [&] { goes_on = activation.fire(*fired, firing); });
     return goes_on;

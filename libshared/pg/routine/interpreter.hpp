@@ -51,6 +51,7 @@ class Interpreter final : public sql::Routines {
   explicit Interpreter(Host& host, size_t stack_bytes = size_t{1} << 20) : host_{host}, stack_bytes_{stack_bytes} {}
 
   std::optional<Traits> traits_of(const sql::Trigger& trigger) override;
+  SqlResult<bool> applies(const sql::Firing& firing) override;
   SqlResult<bool> fire(const sql::Firing& firing) override;
   SqlResult<Value> call(std::span<const codec::ValueView> arguments) override;
   /// DO.

@@ -35,12 +35,14 @@ class PlainHost : public Host {
  public:
   const std::string& settings() override { return path_; }
   Reading reading(const sql::Schema& schema) override {
-    return {
-        .text = {}, .schema = schema, .path = has_namespaces(schema) ? std::optional{path_of(path_, "", schema)} : std::nullopt};
+    return {.text = {},
+            .schema = schema,
+            .path = has_namespaces(schema) || path_ != "public" ? std::optional{path_of(path_, "", schema)} : std::nullopt};
   }
   SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override {
-    auto statement = is_query(reading.text) ? query_statement(reading, Tree::of(reading.text)) : nullptr;
-    if (!statement || (*statement != nullptr && !(*statement)->written.minds_locks && !(*statement)->has_changing_with()))
+    auto statement = is_query(reading.text) ? read_statement(reading) : nullptr;
+    if (!statement || (*statement != nullptr && (*statement)->is_sql() && !(*statement)->written.minds_locks &&
+                       !(*statement)->has_changing_with()))
       return statement;
     return needs_client(std::string{reading.text.substr(0, reading.text.find('\n'))});
   }
@@ -74,6 +76,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
       if (sql::calls_routine(view.sql)) prepare_for(view.sql);
   }
   std::optional<Traits> traits_of(const sql::Trigger& trigger) override { return interpreter_.traits_of(trigger); }
+  SqlResult<bool> applies(const sql::Firing& firing) override { return prepare_for({}), interpreter_.applies(firing); }
   SqlResult<bool> fire(const sql::Firing& firing) override { return prepare_for({}), interpreter_.fire(firing); }
   SqlResult<Value> call(std::span<const codec::ValueView> arguments) override {
     return prepare_for({}), interpreter_.call(arguments);

@@ -36,8 +36,16 @@ class Binder final : public queries::Variables {
     return out;
   }
 
+  std::optional<queries::Value> table(std::string_view name) override {
+    const auto found = std::ranges::find(scope_.tables(), name, &NamedKind::name);
+    if (found == scope_.tables().end()) return std::nullopt;
+    reads_table_ = true;
+    return queries::Value{.sql = parameter(scope_.rows_of(*found)).sql, .kind = found->kind};
+  }
+
   /// The text with parameters in place of the variables, for what is read again while it runs.
   std::string with_parameters(std::string_view text) const {
+    if (reads_table_) stop("0A000", "a transition table is not supported in CREATE TABLE AS or beside FOR UPDATE");
     const Tokens tokens = scan(text);
     sql::Edits edits{text};
     for (const auto& [offset, use] : uses_)
@@ -58,6 +66,7 @@ class Binder final : public queries::Variables {
 
   const Scope& scope_;
   Compiled& compiled_;
+  bool reads_table_ = false;
   std::map<size_t, std::pair<size_t, std::string>> uses_;  // by offset: the number of names, and what stands for them
 };
 
@@ -83,6 +92,20 @@ size_t query_of_new_table(std::string_view text) {
 }
 
 }  // namespace
+
+/// No name of a client's has a zero byte.
+void Scope::add_table(const NamedKind& table, Value rows) {
+  tables_.push_back(table);
+  add({.name = '\0' + table.name, .datum = {{.type = oid::bytea}, std::move(rows)}});
+}
+
+void Scope::add_tables(const Scope& other) {
+  for (const NamedKind& table : other.tables_) add_table(table, other.value_at(other.rows_of(table)));
+}
+
+Slot Scope::rows_of(const NamedKind& table) const {
+  return {static_cast<size_t>(std::ranges::find(all_, '\0' + table.name, &Variable::name) - all_.begin())};
+}
 
 std::optional<size_t> Scope::last(std::string_view label, std::string_view name) const {
   for (size_t slot = all_.size(); slot-- > 0;)
@@ -129,6 +152,7 @@ const Value& Scope::value_at(Slot slot) const {
 std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope& scope, const Options& options, Values& values,
                                              Host& host) {
   auto out = std::make_shared<Compiled>();
+  out->tables = scope.tables();
   if (out->sole = options.is_expression ? scope.find(dotted_names(text)) : std::nullopt; out->sole) {
     if (out->sole->field) out->guards.push_back({out->sole->variable, scope[out->sole->variable].datum.kind, std::nullopt});
     return out;
@@ -137,7 +161,11 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
   binder.conflicts = options.conflicts, binder.rows_max = options.rows_max;
   const size_t query = options.is_expression ? 0 : query_of_new_table(text);
   const std::string said = (options.is_expression ? "SELECT " : "") + std::string{text.substr(query)};
-  Reading reading = values.reading(options.space);
+  const bool is_definer = options.routine != nullptr && options.routine->definer;
+  const auto is_path = [](const auto& setting) { return setting.first == "search_path"; };
+  const bool keeps_to_path = values.reading({}).strict || (is_definer && std::ranges::any_of(options.routine->settings, is_path));
+  Reading reading = values.reading(keeps_to_path ? "" : options.space);
+  reading.exact_names = is_definer;
   reading.text = said, reading.variables = &binder;
   auto statement = host.read(reading);
   if (query > 0 || (statement && (*statement)->locks())) {
@@ -159,6 +187,8 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
 }
 
 bool Compiled::fits(const Scope& scope) const {
+  const auto is_same = [](const NamedKind& a, const NamedKind& b) { return a.name == b.name && a.kind.fields == b.kind.fields; };
+  if (!std::ranges::equal(tables, scope.tables(), is_same)) return false;
   return std::ranges::all_of(guards, [&](const Guard& guard) {
     const Datum& datum = scope[guard.variable].datum;
     return is_same_kind(datum.kind, guard.kind) && guard.is_null.value_or(datum.is_null()) == datum.is_null();

@@ -37,6 +37,15 @@ class Scope {
   Variable& operator[](size_t slot) { return all_[slot]; }
   const Variable& operator[](size_t slot) const { return all_[slot]; }
 
+  /// Adds a trigger's transition table. `rows`: their packed_rows().
+  void add_table(const NamedKind& table, Value rows);
+  /// Adds those of another scope.
+  void add_tables(const Scope& other);
+  /// The names of the transition tables, with the kinds of their rows.
+  const std::vector<NamedKind>& tables() const { return tables_; }
+  /// The slot with the rows of one of tables().
+  Slot rows_of(const NamedKind& table) const;
+
   /// [label.]variable[.field]. nullopt: there is no such variable. It throws 42703 and 55000 about the field.
   std::optional<Slot> find(std::span<const std::string> names) const;
   /// The same of names with points between them. It throws 42601 if there is none.
@@ -48,6 +57,7 @@ class Scope {
   std::optional<size_t> last(std::string_view label, std::string_view name) const;
 
   std::vector<Variable> all_;
+  std::vector<NamedKind> tables_;
 };
 
 /// A statement or an expression, read for the types that its variables had then.
@@ -57,6 +67,7 @@ struct Compiled {
     Conflicts conflicts = {};
     size_t rows_max = 0;
     bool is_expression = false;
+    const Routine* routine = nullptr;  // that it belongs to
   };
   /// It throws Refusals.
   static std::shared_ptr<const Compiled> of(std::string_view text, const Scope& scope, const Options& options, Values& values,
@@ -75,6 +86,7 @@ struct Compiled {
   Columns columns = {};
   std::vector<Slot> slots = {};  // by parameter
   std::vector<Guard> guards = {};
+  std::vector<NamedKind> tables = {};     // of its scope
   std::vector<std::string> outputs = {};  // as queries::Variables has them
 };
 

@@ -8,6 +8,7 @@
 
 #include "base/result.hpp"
 #include "pg/catalog/advisory_locks.hpp"
+#include "sql/catalog/databases.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/session.hpp"
@@ -31,7 +32,7 @@ struct Connected {
 
 /// Calls may suspend the caller. Errors: as sql::Databases.
 struct DatabaseRoom {
-  std::function<Result<Connected>(const std::string& name)>
+  std::function<Result<Connected>(const std::string& name, sql::UnknownName unknown)>
       connect;  // nullptr: there is one database, under every name, and no other call
   std::function<Result<void>(const std::string& name)> create = {};
   std::function<Result<void>(const std::string& name)> drop = {};

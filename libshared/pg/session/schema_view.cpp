@@ -43,7 +43,7 @@ std::optional<std::vector<std::string>> SchemaView::search_path(const sql::Schem
   const std::string setting = state_.settings.get("search_path").value_or("public");
   const bool is_usual = setting == "\"$user\", public" || setting == "public";
   if (is_usual && temporaries_.empty() && !has_namespaces(schema)) return std::nullopt;
-  return path_with_temporaries(setting, state_.environment.user, schema);
+  return usable_part(path_with_temporaries(setting, state_.environment.user, schema), state_.environment, schema);
 }
 
 void SchemaView::note_definition(std::string_view sql) {

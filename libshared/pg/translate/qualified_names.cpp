@@ -8,6 +8,7 @@
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/catalog/twin_names.hpp"
@@ -83,7 +84,9 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
       if (const std::string stored = names.stored_text(one.name); stored != one.name)
         edits.replace(offset, tokens[first].end(), sql::quote_text(stored));
     } else if (sql::same_name(tokens.name(last), one.name)) {
-      std::string stored = names.stored_name(one.space, one.name);
+      const NameResolver resolver{schema, names.path};
+      std::string stored =
+          one.kind == Mention::Of::relation ? resolver.relation(one.space, one.name) : resolver.type(one.space, one.name);
       if (one.kind == Mention::Of::function && !made_type(schema, stored))
         stored = routine_name(one.node["funcname"], schema, path);
       const std::string_view space = place_of(schema, stored).schema;

@@ -77,6 +77,7 @@ class QueryReader {
             .parameters = reading.parameters,
             .view = view,
             .awaits_tables = reading.awaits_tables,
+            .strict = reading.strict,
             .stored = stored,
             .path = reading.path ? *reading.path : std::span<const std::string>{},
             .alias_prefix = reading.alias_prefix,
@@ -134,7 +135,7 @@ class QueryReader {
                           error.error.message == "subquery has too many columns" ||  // (SELECT a, b) = (1, 2)
                           (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(tokens, error);
     if ((parsed ? !of_names : !error.error.message.starts_with("syntax error")) || names_other_schema(reading) ||
-        (reading.variables != nullptr && parsed))
+        ((reading.variables != nullptr || (reading.strict && !past)) && parsed))
       return std::unexpected(std::move(error));
     return as_it_is(reading, std::move(error), parsed, past.has_value());
   }

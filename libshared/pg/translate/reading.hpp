@@ -12,6 +12,7 @@
 #include "pg/query/query.hpp"
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
+#include "sql/access/rights.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
@@ -30,6 +31,10 @@ struct Reading {
   queries::Describe describe = {};            // the same
   bool awaits_tables = false;                 // the same
   queries::Variables* variables = nullptr;    // the same
+  bool strict = false;                        // ddb.strict: PostgreSQL's errors take the place of ddb's leniency
+  bool exact_names = false;                   // they do so for the names of objects, even without `strict`
+  sql::Rights rights = {};                    // of the role, if `strict`
+  std::string_view database = {};             // its name; empty: unknown
 
   /// Of an expression or a statement within a definition: see queries::write_part(), whose Refusal this throws.
   queries::Value part(const Node& node, std::vector<queries::Source> rows, queries::Stored stored,

@@ -3,17 +3,21 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "pg/parse/scan.hpp"
+#include "pg/query/signatures.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/definitions.hpp"
 #include "pg/type/identifier.hpp"
+#include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/access/rights.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 
@@ -149,6 +153,29 @@ SqlResult<Routine> read_aggregate(const StoredText& stored, Routine out) {
   return out;
 }
 
+SqlResult<void> add_transition(const Node& transition, TriggerCommand& trigger) {
+  const bool is_new = bool{transition["isNew"]};
+  const std::string& event = trigger.events.back();
+  const std::string words = is_new ? "NEW TABLE" : "OLD TABLE";
+  if (!transition["isTable"]) return refuse("0A000", "ROW variable naming in the REFERENCING clause is not supported");
+  if (trigger.timing != "AFTER") return refuse("42P17", "transition table name can only be specified for an AFTER trigger");
+  if (event == "TRUNCATE") return refuse("0A000", "TRUNCATE triggers with transition tables are not supported");
+  if (trigger.events.size() > 1)
+    return refuse("0A000", "transition tables cannot be specified for triggers with more than one event");
+  if (event.starts_with("UPDATE OF"))
+    return refuse("0A000", "transition tables cannot be specified for triggers with column lists");
+  if (event == (is_new ? "DELETE" : "INSERT")) return refuse("42P17", words + " cannot be specified for a trigger on " + event);
+  if (!std::exchange(is_new ? trigger.new_table : trigger.old_table, transition["name"].text()).empty())
+    return refuse("42P17", words + " cannot be specified multiple times");
+  if (trigger.old_table == trigger.new_table) return refuse("42P17", "OLD TABLE name and NEW TABLE name cannot be the same");
+  return {};
+}
+
+bool calls_users_function(const Node& node) {
+  return (node.is("FuncCall") && queries::signatures_of(node["funcname"].back().text()).empty()) ||
+         std::ranges::any_of(node, calls_users_function);
+}
+
 constexpr std::string_view not_run_words = "raise_error('this trigger calls a stored function, which cannot run here')";
 
 /// The places of the names behind NEW. and OLD.
@@ -226,8 +253,7 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
     out.table = pg::stored_name(table["schemaname"].text(), table["relname"].text());
   if (fit_for_comment(out.definition).contains("*/"))
     return refuse("0A000", "a name with */ in it is not supported in a trigger");
-  if ((events & truncates) != 0) return refuse("0A000", "triggers on TRUNCATE are not supported");
-  if (node["transitionRels"]) return refuse("0A000", "REFERENCING is not supported in triggers");
+  if ((events & truncates) != 0 && out.each_row) return refuse("0A000", "TRUNCATE FOR EACH ROW triggers are not supported");
   if (timing == instead && (node["whenClause"] || node["columns"]))
     return refuse("0A000", "INSTEAD OF triggers cannot have WHEN conditions or column lists");
   if (!out.each_row && timing == instead) return refuse("0A000", "INSTEAD OF triggers must be FOR EACH ROW");
@@ -236,6 +262,10 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
   if ((events & inserts) != 0) out.events.emplace_back("INSERT");
   if ((events & deletes) != 0) out.events.emplace_back("DELETE");
   if ((events & updates) != 0) out.events.push_back("UPDATE" + columns);
+  if ((events & truncates) != 0) out.events.emplace_back("TRUNCATE");
+  for (const Node& transition : node["transitionRels"])
+    if (auto added = add_transition(transition, out); !added) return std::unexpected(added.error());
+  out.condition_calls = calls_users_function(node["whenClause"]);
   for (const Node& argument : node["args"]) out.arguments.emplace_back(argument.text());
   const DefinitionSource source = stored->source();
   if (node["whenClause"]) out.condition = source.text(source.list_at(source.find(table.offset(), "WHEN")).at(0));
@@ -243,13 +273,7 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
 }
 
 std::string routine_name(const Node& names, const sql::Schema& schema, const std::optional<std::vector<std::string>>& path) {
-  if (names.size() > 1 || !path) return spelled_name(names);
-  for (const std::string& space : *path) {
-    if (space.starts_with("pg_")) continue;  // a temporary function is only found with its schema
-    const std::string stored = stored_name(space, names.back().text()), begin = stored + "(";
-    if (std::ranges::any_of(schema.views, [&](const auto& entry) { return entry.second.name.starts_with(begin); })) return stored;
-  }
-  return spelled_name(names);
+  return names.size() > 1 ? spelled_name(names) : NameResolver{schema, path}.routine(names.back().text());
 }
 
 std::string Routine::signature() const {
@@ -300,7 +324,8 @@ std::vector<queries::Callee> routines_named(const Node& names, const sql::Schema
     if (!view.name.ends_with(')') || !sql::same_name(std::string_view{view.name}.substr(0, view.name.find('(')), name)) continue;
     auto found = Routine::of(view);
     if (!found) continue;
-    found->restricted = schema.access && sql::is_restricted(*schema.access, id);
+    found->restricted = schema.access && (sql::is_restricted(*schema.access, id) ||
+                                          sql::is_closed(*schema.access, sql::scope_of(schema, view.name)));
     out.push_back(static_cast<queries::Callee&&>(*found));
   }
   return out;
@@ -315,14 +340,17 @@ std::vector<std::string> DropFunctionCommand::Name::views_in(const sql::Schema& 
   return found;
 }
 
-std::string TriggerCommand::create_text(const std::string& event, bool temporary) const {
-  const std::string stored = fmt::format("{} on {}, {}", name, table, sql::to_lower(event.substr(0, event.find(' '))));
+std::string TriggerCommand::create_text(const std::string& named, bool temporary) const {
+  const std::string event = named == "TRUNCATE" ? "DELETE" : named;
+  const std::string stored = fmt::format("{} on {}, {}", name, table, sql::to_lower(named.substr(0, named.find(' '))));
   const std::string said = fit_for_comment(definition);
   std::string columns;
   // SQLite follows the renaming of the columns that the condition names, and keeps them from being dropped.
   const sql::ParsedStatement s = sql::parse_statement(condition);
   for (const size_t column : row_columns(s)) columns += fmt::format(", {}.{}", s.at(column - 2), sql::quote_name(s.name(column)));
-  const std::string when = timing == "INSTEAD OF"
+  // Release 0.3 cannot read these kinds, and would skip them because of pg_fires() (RT4).
+  const bool is_new_kind = has_transitions() || events.back() == "TRUNCATE";
+  const std::string when = timing == "INSTEAD OF" || (is_new_kind && !temporary)
                                ? ""
                                : fmt::format(" WHEN pg_fires({}{})", sql::quote_text(stored),
                                              temporary && each_row && timing == "BEFORE" ? ", " + sql::quote_text(table) : "");

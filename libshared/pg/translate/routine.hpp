@@ -68,7 +68,7 @@ struct TriggerCommand {
   std::string name;
   std::string table;
   std::string timing;                    // BEFORE, AFTER, INSTEAD OF
-  std::vector<std::string> events = {};  // of "INSERT", "DELETE" and "UPDATE OF a, b", in this order
+  std::vector<std::string> events = {};  // of "INSERT", "DELETE", "UPDATE OF a, b" and "TRUNCATE", in this order
   std::string condition = {};            // of WHEN; empty: none
   std::string function;
   std::vector<std::string> arguments = {};  // TG_ARGV
@@ -77,6 +77,10 @@ struct TriggerCommand {
   bool each_row = true;  // false: FOR EACH STATEMENT
   bool deferrable = false;
   bool deferred = false;
+  std::string old_table = {}, new_table = {};  // of REFERENCING; empty: none
+  bool condition_calls = false;                // a function that is not built in
+
+  bool has_transitions() const { return !old_table.empty() || !new_table.empty(); }
 
   /// As Routine::read().
   static SqlResult<TriggerCommand> read(std::string definition);

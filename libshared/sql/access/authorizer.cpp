@@ -10,6 +10,7 @@
 
 #include "sql/access/policies.hpp"
 #include "sql/access/read_columns.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/access/statement.hpp"
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/row_security.hpp"
@@ -298,17 +299,24 @@ struct Authorizer::Impl final : Examiner {
     return {};
   }
 
+  /// A view with security_invoker is checked for the caller, even within a superuser's view.
+  bool may_read_invoker_view(const std::string& query) const { return !grants->invoker_views.empty() && reads_view(query); }
+
+  bool reads_view(const std::string& query) const {
+    const ParsedStatement s = parse_statement(query);
+    return std::ranges::any_of(sources_of(s),
+                               [&](const SourceName& one) { return schema->find_view(s.name(one.name)) != nullptr; });
+  }
+
   /// Checks the view or the triggers that this access runs, with the owner's rights. An object without an owner was created with
   /// all rights.
   SqlResult<void> on_behalf(Right right, uint64_t id, const std::string& name, const View* view, const Access& roles, int depth) {
     if (!entered.emplace(right, id).second) return {};
-    const bool new_one = self->has_made(id);  // not committed yet
-    const uint64_t owner = new_one ? self->role() : grants->owner_of(id);
     const std::string query =
         view != nullptr ? (right == Right::select ? query_of(*view) : "") : content_query_of(schema->find_table(name), *schema);
-    if (owner == everybody || (right == Right::select && query.empty())) return {};
-    const auto rights = new_one ? std::optional{*self} : Rights::of(roles, grants, owner);
-    if (rights && rights->everything()) return {};
+    if (right == Right::select && query.empty()) return {};
+    const auto rights = view != nullptr && right == Right::select ? rights_of_view(id) : rights_of_owner(id);
+    if (rights && rights->everything() && !may_read_invoker_view(query)) return {};
     if (!rights && view == nullptr && query.empty() && schema->triggers_of(name).empty()) return {};
     if (!rights)
       return std::unexpected(SqlError{{Code::refused,
@@ -394,11 +402,9 @@ struct Authorizer::Impl final : Examiner {
   }
 
   SqlResult<void> query_free_of_policies(const std::string& query, uint64_t object, const Access& roles, Visits& visits) {
-    const auto owner = rights_of_owner(object);
+    const auto owner = rights_of_view(object);
     if (query.empty() || !owner) return {};  // allowed() has refused an owner that was dropped
-    const ParsedStatement s = parse_statement(query);
-    const auto is_view = [&](const SourceName& source) { return schema->find_view(s.name(source.name)) != nullptr; };
-    if (owner->everything() && std::ranges::none_of(sources_of(s), is_view)) return {};
+    if (owner->everything() && !reads_view(query)) return {};
     const auto inside = touched_by(query);
     return inside ? free_of_policies(*inside, roles, *owner, visits) : std::unexpected(to_sql_error(inside.error()));
   }
@@ -438,7 +444,10 @@ struct Authorizer::Impl final : Examiner {
     Visits visits;
     return triggers_free_of_policies(change, *all_roles, rights, visits);
   }
-  std::optional<Rights> rights_of_owner(uint64_t object) override {
+  std::optional<Rights> rights_of_view(uint64_t view) override {
+    return grants->is_invoker_view(view) ? *self : rights_of_owner(view);
+  }
+  std::optional<Rights> rights_of_owner(uint64_t object) const {
     if (self->has_made(object)) return *self;
     const uint64_t owner = grants->owner_of(object);
     return owner == everybody ? Rights{} : Rights::of(*all_roles, grants, owner);
@@ -542,6 +551,11 @@ SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_
   auto touched = impl_->touched_by(std::string{s.cut({0, s.tokens.size()})});
   if (!touched) return std::unexpected(to_sql_error(touched.error()));
   Impl::complete(s, *schema, *touched);
+  for (const Touch& touch : *touched) {
+    if (schema->find_table(touch.object) == nullptr && schema->find_view(touch.object) == nullptr) continue;
+    if (auto may = check_scope(rights, *schema, touch.object, Right::usage); !may) return may;
+  }
+  if (auto may = check_scopes_of_calls(rights, *schema, s); !may) return may;
   if (auto may = impl_->allowed(*touched, roles, rights, 0); !may || !has_security_notes(*schema)) return may;
   return impl_->without_stand_ins(impl_->check_unrestricted(*touched, rights));
 }

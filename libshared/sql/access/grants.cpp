@@ -24,10 +24,17 @@ void erase_empty_grants(Access& access) {
   std::erase_if(access.grants, [](const Grant& grant) { return grant.rights == 0; });
 }
 
+Rightset revoked_from(const Access& grants, uint64_t scope, uint64_t role) {
+  Rightset all = 0;
+  for (const Revocation& one : grants.revocations)
+    if (one.object == scope && (one.role == role || one.role == everybody)) all |= one.rights;
+  return all;
+}
+
 /// The grant options on one object that come from its owner, directly or through other roles. A cycle does not support itself.
 class RootedOptions {
  public:
-  RootedOptions(const Access& access, uint64_t object) : owner_{access.owner_of(object)} {
+  RootedOptions(const Access& access, uint64_t object) : owner_{effective_owner(access, object)} {
     for (bool grown = true; std::exchange(grown, false);) {
       for (const Grant& grant : access.grants) {
         if (grant.object != object) continue;
@@ -130,6 +137,49 @@ uint64_t database_owner(const Access& grants) {
   for (const Grant& grant : grants.grants | std::views::reverse)  // former owners have kept their grants
     if (grant.object == the_database && std::ranges::any_of(grantors_of(grant), gives_all)) return grant.role;
   return everybody;
+}
+
+uint64_t effective_owner(const Access& grants, uint64_t object) {
+  const uint64_t owner = grants.owner_of(object);
+  return owner == everybody && (object == the_database || object == public_schema) ? database_owner(grants) : owner;
+}
+
+Rightset implicit_rights(const Access& grants, uint64_t scope) {
+  if (scope != the_database && scope != public_schema) return 0;
+  const Rightset at_first = scope == the_database ? Right::connect | Right::temporary : static_cast<Rightset>(Right::usage);
+  return at_first & ~revoked_from(grants, scope, everybody);
+}
+
+Rightset rights_on_all_schemas(const Grant& grant) {
+  for (const GrantSource& source : grantors_of(grant))
+    if (source.grantor == GrantSource::unknown) return source.rights & (Right::create | Right::usage);
+  return 0;
+}
+
+std::vector<Grant> grants_on_scope(const Access& grants, uint64_t scope) {
+  const Rightset possible =
+      scope == the_database ? Right::create | Right::connect | Right::temporary : Right::create | Right::usage;
+  Access merged;
+  for (const Grant& grant : grants.grants) {
+    if (grant.object == scope) {
+      for (const GrantSource& source : grantors_of(grant))
+        add_grant(merged, {scope, all_columns, grant.role, source.rights & possible, source.grantable & possible},
+                  source.grantor);
+    } else if (grant.object == the_database) {
+      const Rightset kept = rights_on_all_schemas(grant) & ~revoked_from(grants, scope, grant.role);
+      add_grant(merged, {scope, all_columns, grant.role, kept}, GrantSource::owner);
+    }
+  }
+  erase_empty_grants(merged);
+  return std::move(merged.grants);
+}
+
+void note_revocation(Access& access, Revocation revoked) {
+  if (revoked.object == the_database) revoked.rights &= revoked.role == everybody ? Right::connect | Right::temporary : 0;
+  const auto key = [](const Revocation& one) { return std::pair{one.object, one.role}; };
+  const auto known = std::ranges::find(access.revocations, key(revoked), key);
+  if (known != access.revocations.end()) known->rights |= revoked.rights;
+  else if (revoked.rights != 0) access.revocations.push_back(revoked);
 }
 
 void set_owner(Access& access, uint64_t object, uint64_t role) {

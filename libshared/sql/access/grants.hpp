@@ -27,6 +27,18 @@ bool revoke_abandoned(Access& access, uint64_t object);
 /// grant it all rights on the database with the grant option.
 uint64_t database_owner(const Access& grants);
 
+/// The owner of any object. The database's owner has public, unless that was given to another role.
+uint64_t effective_owner(const Access& grants, uint64_t object);
+
+/// The rights that PUBLIC has without a grant: CONNECT and TEMPORARY on the database and USAGE on public, until they are revoked.
+Rightset implicit_rights(const Access& grants, uint64_t scope);
+/// Releases before 0.4.0 store a grant on any schema as one on the database. Returns that part of a grant on the database.
+Rightset rights_on_all_schemas(const Grant& grant);
+/// The grants on a schema or the database, one for each role, with rights_on_all_schemas() but without implicit_rights().
+std::vector<Grant> grants_on_scope(const Access& grants, uint64_t scope);
+/// Records a REVOKE on a schema or the database, unless removing the grant is enough (SE18).
+void note_revocation(Access& access, Revocation revoked);
+
 /// everybody: only superusers own the object.
 void set_owner(Access& access, uint64_t object, uint64_t role);
 

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "sql/access/grants.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/access/statement.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -32,7 +34,7 @@ std::string rights_text(Rightset rights, const Column* column = nullptr) {
 std::string granted_object(const Schema& schema, uint64_t object) {
   if (const auto table = schema.tables.find(object); table != schema.tables.end()) return table->second.name;
   if (const auto view = schema.views.find(object); view != schema.views.end()) return view->second.name;
-  return object == the_database ? "(database)" : "";
+  return object == the_database ? "(database)" : object == public_schema ? "(public)" : "";
 }
 
 /// nullptr: the grant is on a whole object, or its column was dropped.
@@ -43,10 +45,62 @@ const Column* granted_column(const Schema& schema, const Grant& grant) {
 
 std::string closing_statement(const std::string& function) { return "REVOKE EXECUTE ON FUNCTION " + function + " FROM PUBLIC"; }
 
+/// Empty: the role was dropped.
+std::string grantee_text(const Access& roles, uint64_t id) {
+  const Role* const role = roles.find(id);
+  return id == everybody ? "PUBLIC" : role == nullptr ? "" : quote_name(role->name);
+}
+
+/// "SCHEMA shop"; empty: the object is neither a schema nor the database.
+std::string scope_text(const Schema& schema, uint64_t object) {
+  const std::string_view name = scope_name(schema, object);
+  return object == the_database ? "DATABASE CURRENT_CATALOG" : name.empty() ? "" : "SCHEMA " + quote_name(name);
+}
+
+/// Appends what makes an object less open than a new one is.
+void append_restrictions(const Schema& schema, const Access& roles, uint64_t object, std::vector<std::string>& out) {
+  const std::string name = quote_name(granted_object(schema, object));
+  if (is_restricted(*schema.access, object)) out.push_back(closing_statement(name));
+  if (schema.access->is_invoker_view(object)) out.push_back("ALTER VIEW " + name + " SET (security_invoker = true)");
+  for (const Revocation& one : schema.access->revocations)
+    if (const std::string role = one.object == object ? grantee_text(roles, one.role) : ""; !role.empty())
+      out.push_back(fmt::format("REVOKE {} ON {} FROM {}", rights_text(one.rights), scope_text(schema, object), role));
+}
+
+/// An object that replaces another must not get by default what was revoked from that.
+void append_undone_defaults(const Schema& schema, const Access& roles, uint64_t object, std::vector<std::string>& out) {
+  const std::string name = quote_name(granted_object(schema, object)), scope = scope_text(schema, object);
+  std::set<std::string> statements;
+  for (const DefaultGrant& one : schema.access->defaults) {
+    for (const Grant& grant : default_grants(*schema.access, schema, object, one.maker)) {
+      const std::string role = grantee_text(roles, grant.role);
+      if (has(grant.rights, Right::restricted)) statements.insert("GRANT EXECUTE ON FUNCTION " + name + " TO PUBLIC");
+      else if (!role.empty())
+        statements.insert(fmt::format("REVOKE ALL ON {}{} FROM {}", has(grant.rights, Right::execute) ? "FUNCTION " : "",
+                                      scope.empty() ? name : scope, role));
+    }
+  }
+  out.insert(out.end(), statements.begin(), statements.end());
+}
+
+void append_default(const Schema& schema, const Access& roles, const DefaultGrant& grant, std::vector<std::string>& out) {
+  const std::string maker = grantee_text(roles, grant.maker), role = grantee_text(roles, grant.role);
+  const std::string scope = scope_text(schema, grant.schema);
+  if (maker.empty() || role.empty() || scope.empty()) return;
+  const std::string head = fmt::format("ALTER DEFAULT PRIVILEGES{}{}", grant.maker == everybody ? "" : " FOR ROLE " + maker,
+                                       grant.schema == the_database ? "" : " IN " + scope);
+  if (has(grant.rights, Right::restricted)) return out.push_back(head + " REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC");
+  for (const bool option : {false, true})
+    if (const Rightset rights = option ? grant.grantable : grant.rights & ~grant.grantable; rights != 0)
+      out.push_back(fmt::format("{} GRANT {} ON {} TO {}{}", head, rights_text(rights), to_string(grant.kind()), role,
+                                option ? " WITH GRANT OPTION" : ""));
+}
+
 void append_grants(const Schema& schema, const Access& roles, uint64_t object, std::vector<std::string>& out) {
   constexpr auto execute = static_cast<Rightset>(Right::execute);
-  const std::string name = quote_name(granted_object(schema, object));
-  for (const Grant& grant : schema.access->grants) {
+  const std::string scope = scope_text(schema, object), name = scope.empty() ? quote_name(granted_object(schema, object)) : scope;
+  const std::vector<Grant> on_scope = scope.empty() ? std::vector<Grant>{} : grants_on_scope(*schema.access, object);
+  for (const Grant& grant : scope.empty() ? schema.access->grants : on_scope) {
     if (grant.object != object) continue;
     const Role* const role = roles.find(grant.role);
     const Column* const column = granted_column(schema, grant);
@@ -72,7 +126,8 @@ void append_grants(const Schema& schema, const Access& roles, uint64_t object, s
 std::vector<std::string> granting_statements(const Schema& schema, const Access& roles, uint64_t object) {
   std::vector<std::string> out;
   if (!schema.access) return out;
-  if (is_restricted(*schema.access, object)) out.push_back(closing_statement(quote_name(granted_object(schema, object))));
+  append_undone_defaults(schema, roles, object, out);
+  append_restrictions(schema, roles, object, out);
   append_grants(schema, roles, object, out);
   return out;
 }
@@ -86,13 +141,25 @@ std::vector<std::string> restoring_statements(const Schema& schema, const Access
   const bool is_view = view != schema.views.end(), restricted = is_restricted(*schema.access, object);
   const bool lends_rights =
       owner != everybody && is_view && view->second.name.ends_with(')') && view->second.sql.contains(definer_mark);
-  const std::string alter = (is_view ? "ALTER VIEW " : "ALTER TABLE ") + name;
-  if (restricted || lends_rights) out.push_back(closing_statement(name));
+  const std::string scope = scope_text(schema, object);
+  const std::string alter = "ALTER " + (scope.empty() ? (is_view ? "VIEW " : "TABLE ") + name : scope);
+  append_restrictions(schema, roles, object, out);
+  if (lends_rights && !restricted) out.push_back(closing_statement(name));
   if (const Role* const role = roles.find(owner)) out.push_back(alter + " OWNER TO " + quote_name(role->name));
   else if (owner != everybody) return out;  // the owner was dropped
   if (lends_rights && !restricted) out.push_back("GRANT EXECUTE ON FUNCTION " + name + " TO PUBLIC");
   append_grants(schema, roles, object, out);
   if (std::ranges::count(schema.access->audited, object) > 0) out.push_back(alter + " SET (audit = true)");
+  return out;
+}
+
+std::vector<std::string> database_statements(const Schema& schema, const Access& roles) {
+  std::vector<std::string> out;
+  if (!schema.access) return out;
+  append_restrictions(schema, roles, the_database, out);
+  append_grants(schema, roles, the_database, out);
+  for (const DefaultGrant& grant : schema.access->defaults) append_default(schema, roles, grant, out);
+  std::ranges::move(restoring_statements(schema, roles, public_schema), std::back_inserter(out));
   return out;
 }
 

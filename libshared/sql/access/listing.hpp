@@ -17,6 +17,9 @@ std::vector<std::string> granting_statements(const Schema& schema, const Access&
 /// the statements may stop at any point without giving a role more than it had.
 std::vector<std::string> restoring_statements(const Schema& schema, const Access& roles, uint64_t object);
 
+/// The statements that restore the rights on the database and on public, and all default privileges.
+std::vector<std::string> database_statements(const Schema& schema, const Access& roles);
+
 /// Tools before 0.4.0 kept a second list of roles in the database of their option --database. Gateways take the ids of such stray
 /// roles for those of the cluster's roles.
 struct StrayGrant {

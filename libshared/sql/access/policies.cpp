@@ -228,9 +228,9 @@ class Securer {
                        merges ? "" : harmless.of_source(source, alias) + " LIMIT -1 OFFSET 0");
   }
 
-  /// As in PostgreSQL, the policies within a view are those for its owner.
+  /// As in PostgreSQL, the policies within a view are those for its owner, or with security_invoker for the caller.
   std::string rows_of_view(const View& view, const std::string& columns) {
-    const auto owner = judge_.rights_of_owner(view.id);
+    const auto owner = judge_.rights_of_view(view.id);
     const std::string runnable = runnable_sql(view);
     const ParsedStatement create = parse_statement(runnable);
     const size_t as = find_word(create, {0, create.tokens.size()}, "AS");

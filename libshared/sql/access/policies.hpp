@@ -53,8 +53,8 @@ class Examiner {
   virtual SqlResult<void> check_triggers(const Touch& change, const Rights& rights) = 0;
   /// Makes an empty table with the columns of a table or view, and returns these, quoted and with commas between them.
   virtual Result<std::string> add_stand_in(const std::string& name, const std::string& object) = 0;
-  /// nullopt: the role does not exist any more.
-  virtual std::optional<Rights> rights_of_owner(uint64_t object) = 0;
+  /// The rights that a view's query runs with. nullopt: its owner does not exist any more.
+  virtual std::optional<Rights> rights_of_view(uint64_t view) = 0;
 };
 
 /// Of a query or a change whose rights have been checked. 42501: it touches a restricted table where no policies can be put; 42P17: they need

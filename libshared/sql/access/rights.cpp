@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "sql/access/grants.hpp"
+
 namespace ddb::sql {
 
 std::optional<Rights> Rights::of(const Access& roles, std::shared_ptr<const Access> grants, uint64_t role) {
@@ -26,9 +28,18 @@ std::optional<Rights> Rights::of(const Access& roles, std::shared_ptr<const Acce
   return rights;
 }
 
+Rights Rights::of_session(const Access* roles, std::shared_ptr<const Access> grants, uint64_t role) {
+  Rights rights;
+  if (role == everybody || roles == nullptr) return rights;
+  rights.grants_ = grants ? std::move(grants) : std::make_shared<const Access>();
+  rights.role_ = role;
+  rights.acts_as_ = {everybody};
+  return of(*roles, rights.grants_, role).value_or(rights);
+}
+
 bool Rights::owns(uint64_t object) const {
   if (everything() || own_.contains(object)) return true;
-  const uint64_t owner = grants_->owner_of(object);
+  const uint64_t owner = effective_owner(*grants_, object);
   return owner != everybody && acts_as_.contains(owner);
 }
 
@@ -39,8 +50,33 @@ bool Rights::granted(uint64_t object, Fits fits) const {
   });
 }
 
+bool Rights::has_on_all_data(Right right) const {
+  if (right == Right::select) return acts_as(predefined::read_all_data);
+  return has(Right::insert | Right::update | Right::erase, right) && acts_as(predefined::write_all_data);
+}
+
+bool Rights::is_revoked(Right right, uint64_t scope) const {
+  return std::ranges::any_of(grants_->revocations, [&](const Revocation& one) {
+    return one.object == scope && has(one.rights, right) && acts_as(one.role);
+  });
+}
+
+bool Rights::holds(Right right, uint64_t scope) const {
+  if (everything() || has(implicit_rights(*grants_, scope), right) || may(right, scope)) return true;
+  if (scope == the_database) return false;
+  if (right == Right::usage && (acts_as(predefined::read_all_data) || acts_as(predefined::write_all_data))) return true;
+  return !is_revoked(right, scope) &&
+         granted(the_database, [&](const Grant& grant) { return has(rights_on_all_schemas(grant), right); });
+}
+
+bool Rights::may_in(Right right, uint64_t scope) const {
+  if (everything()) return true;
+  const bool is_lenient = right == Right::usage || (scope == public_schema && may(Right::create, the_database));
+  return (is_lenient && !is_revoked(right, scope)) || holds(right, scope);
+}
+
 bool Rights::may(Right right, uint64_t object, uint32_t column) const {
-  return owns(object) || granted(object, [&](const Grant& grant) {
+  return owns(object) || has_on_all_data(right) || granted(object, [&](const Grant& grant) {
            return has(grant.rights, right) && (grant.column == all_columns || grant.column == column);
          });
 }
@@ -55,10 +91,12 @@ bool Rights::may_execute(uint64_t function) const {
 }
 
 bool Rights::may_some(Right right, uint64_t object) const {
-  return owns(object) || granted(object, [&](const Grant& grant) { return has(grant.rights, right); });
+  return owns(object) || has_on_all_data(right) || granted(object, [&](const Grant& grant) { return has(grant.rights, right); });
 }
 
 bool Rights::sees(uint64_t object) const {
+  if (acts_as(predefined::read_all_data) || acts_as(predefined::write_all_data) || acts_as(predefined::read_all_stats))
+    return true;
   return owns(object) || granted(object, [](const Grant& grant) { return grant.rights != 0; });
 }
 

@@ -26,6 +26,8 @@ class Rights {
  public:
   /// `roles`: of the main database; `grants`: of the one that is worked in. nullopt: there is no such role.
   static std::optional<Rights> of(const Access& roles, std::shared_ptr<const Access> grants, uint64_t role);
+  /// Like of(), but both may be nullptr. A session without a role may do everything, and a dropped role what PUBLIC may.
+  static Rights of_session(const Access* roles, std::shared_ptr<const Access> grants, uint64_t role);
   /// Of somebody who may do everything.
   Rights() = default;
   /// It has made these itself, and nobody else knows of them yet.
@@ -42,6 +44,11 @@ class Rights {
   /// `column`: all_columns asks for the whole object.
   bool may(Right right, uint64_t object, uint32_t column = all_columns) const;
   bool may_execute(uint64_t function) const;
+  /// A right on a schema or the database by PostgreSQL's rules, as has_schema_privilege() reports it.
+  bool holds(Right right, uint64_t scope) const;
+  /// Like holds(), with ddb's leniency where no REVOKE forbids it: USAGE needs no grant, and CREATE on the database is also
+  /// one on public (SE18).
+  bool may_in(Right right, uint64_t scope) const;
   /// On the object, or some column of it.
   bool may_some(Right right, uint64_t object) const;
   /// Anything at all: else it does not even see that there is such a table.
@@ -52,6 +59,8 @@ class Rights {
  private:
   template <class Fits>
   bool granted(uint64_t object, Fits fits) const;
+  bool is_revoked(Right right, uint64_t scope) const;
+  bool has_on_all_data(Right right) const;
 
   std::shared_ptr<const Access> grants_;
   uint64_t role_ = everybody;

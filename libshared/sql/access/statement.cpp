@@ -11,6 +11,7 @@
 
 #include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/access/scram.hpp"
 #include "sql/catalog/sequence.hpp"
 #include "sql/parse/token_cursor.hpp"
@@ -41,21 +42,30 @@ constexpr Rightset of_databases = Right::create | Right::connect | Right::tempor
 constexpr auto of_functions = static_cast<Rightset>(Right::execute);
 constexpr Rightset of_schemas = Right::create | Right::usage;
 
-/// Adds to a default grant, or takes away from it; what is empty goes.
+struct DefaultKind {
+  std::string_view word;
+  DefaultsOn on;
+  Rightset possible;
+};
+constexpr std::array default_kinds{
+    DefaultKind{"TABLES", DefaultsOn::tables, of_tables}, DefaultKind{"SEQUENCES", DefaultsOn::sequences, of_sequences},
+    DefaultKind{"FUNCTIONS", DefaultsOn::functions, of_functions}, DefaultKind{"ROUTINES", DefaultsOn::functions, of_functions},
+    DefaultKind{"SCHEMAS", DefaultsOn::schemas, of_schemas}};
+
+/// Adds to a default grant, or takes away from it; what is empty goes. One without a recorded schema may have been for public.
 void change_default(std::vector<DefaultGrant>& all, const DefaultGrant& wanted, bool gives, bool option_alone) {
-  const auto found = std::ranges::find_if(all, [&](const DefaultGrant& one) {
-    return one.maker == wanted.maker && one.sequences == wanted.sequences && one.role == wanted.role;
-  });
-  if (gives) {
-    if (found == all.end()) return all.push_back(wanted);
-    found->rights |= wanted.rights;
-    found->grantable |= wanted.grantable;
-    return;
+  const auto is_meant = [&](const DefaultGrant& one) {
+    const bool may_be_public = !gives && one.on == DefaultsOn::unrecorded && wanted.schema == public_schema;
+    return one.maker == wanted.maker && one.kind() == wanted.on && one.role == wanted.role &&
+           (one.schema == wanted.schema || may_be_public);
+  };
+  if (gives && std::ranges::none_of(all, is_meant)) all.push_back(wanted);
+  for (DefaultGrant& one : all) {
+    if (!is_meant(one)) continue;
+    one.grantable = gives ? one.grantable | wanted.grantable : one.grantable & ~wanted.rights;
+    if (!option_alone) one.rights = gives ? one.rights | wanted.rights : one.rights & ~wanted.rights;
   }
-  if (found == all.end()) return;
-  found->grantable &= ~wanted.rights;
-  if (!option_alone) found->rights &= ~wanted.rights;
-  if (found->rights == 0) all.erase(found);
+  std::erase_if(all, [](const DefaultGrant& one) { return one.rights == 0; });
 }
 
 class Statement : TokenCursor {
@@ -86,6 +96,7 @@ class Statement : TokenCursor {
     sqlstate_ = "42601";
     return fail(Code::usage, more() ? fmt::format("syntax error at or near \"{}\"", s_.at(at_)) : "syntax error at end of input");
   }
+  std::unexpected<Error> reserved(const std::string& role) { return refuse("42939", "role name \"{}\" is reserved", role); }
   Result<void> ended() { return more() ? Result<void>{syntax()} : Result<void>{}; }
 
   bool if_exists() {
@@ -140,6 +151,14 @@ class Statement : TokenCursor {
     return refuse("42P01", "relation \"{}\" does not exist", called);
   }
 
+  Result<Object> schema() {
+    const std::string called = name();
+    if (called.empty()) return syntax();
+    const auto id = find_scope(room_.schema, called);
+    if (!id) return refuse("3F000", "schema \"{}\" does not exist", called);
+    return Object{*id, called};
+  }
+
   // Roles.
 
   Result<void> may_change(const Role& role, bool own_password) {
@@ -154,8 +173,7 @@ class Statement : TokenCursor {
     Role made{.id = access_.next_role, .name = name(), .login = is_user};
     if (made.name.empty()) return syntax();
     if (auto may = may_change(made, false); !may) return may;
-    if (made.name == "public" || made.name == "none" || made.name.starts_with("pg_"))
-      return refuse("42939", "role name \"{}\" is reserved", made.name);
+    if (made.name == "public" || made.name == "none" || made.name.starts_with("pg_")) return reserved(made.name);
     if (access_.find(made.name) != nullptr) return refuse("42710", "role \"{}\" already exists", made.name);
     if (auto done = options(made); !done) return done;
     ++access_.next_role;
@@ -176,7 +194,7 @@ class Statement : TokenCursor {
     const auto id = role();
     if (!id) return std::unexpected(id.error());
     const auto found = std::ranges::find(access_.roles, *id, &Role::id);
-    if (found == access_.roles.end()) return syntax();
+    if (found == access_.roles.end()) return *id == everybody ? syntax() : reserved(name_of(*id));
     if (auto may = may_change(*found, sets_password_alone()); !may) return may;
     if (accept("RENAME")) {
       if (!accept("TO")) return syntax();
@@ -296,6 +314,8 @@ class Statement : TokenCursor {
       const std::string called = name();
       const auto found = std::ranges::find(access_.roles, called, &Role::name);
       if (called.empty()) return syntax();
+      if (found == access_.roles.end() && access_.find(called) != nullptr)
+        return refuse("2BP01", "cannot drop role {} because it is required by the database system", called);
       if (found == access_.roles.end() && conditional) continue;
       if (found == access_.roles.end()) return refuse("42704", "role \"{}\" does not exist", called);
       if (auto may = may_change(*found, false); !may) return may;
@@ -311,6 +331,7 @@ class Statement : TokenCursor {
   }
 
   std::string named(uint64_t object) const {
+    if (const auto scope = scope_name(room_.schema, object); !scope.empty()) return "schema " + std::string{scope};
     if (const auto table = room_.schema.tables.find(object); table != room_.schema.tables.end())
       return "table " + table->second.name;
     if (const auto view = room_.schema.views.find(object); view != room_.schema.views.end()) return "view " + view->second.name;
@@ -438,6 +459,8 @@ class Statement : TokenCursor {
     Rightset possible = 0;
     const Table* table = nullptr;
     const View* view = nullptr;
+
+    bool is_scope() const { return possible == of_schemas || possible == of_databases; }
   };
 
   Target target_of(const Object& object) const {
@@ -461,23 +484,29 @@ class Statement : TokenCursor {
       at_ += 2;
       if (!accept("IN") || !accept("SCHEMA")) return syntax();
       do {
-        const std::string schema = name();
+        if (accept_system_schema()) continue;
+        const auto scope = schema();
+        if (!scope) return std::unexpected(scope.error());
         for (const auto& [id, table] : room_.schema.tables)
-          if (in_schema(table.name, schema) && Sequence::of(table).has_value() == sequences)
+          if (scope_of(room_.schema, table.name) == scope->id && Sequence::of(table).has_value() == sequences)
             all.push_back(target_of({id, table.name, &table}));
         for (const auto& [id, view] : room_.schema.views)
-          if (!sequences && in_schema(view.name, schema)) all.push_back(target_of({id, view.name, nullptr}));
+          if (!sequences && scope_of(room_.schema, view.name) == scope->id) all.push_back(target_of({id, view.name, nullptr}));
       } while (accept_symbol(","));
       return all;
     }
-    if (accept("DATABASE") || word("SCHEMA")) {
-      const bool schema = accept("SCHEMA");
-      do
-        all.push_back({.id = the_database,
-                       .kind = schema ? "schema" : "database",
-                       .name = name(),
-                       .possible = schema ? of_schemas : of_databases});
+    if (accept("DATABASE")) {
+      do all.push_back({the_database, "database", name(), of_databases});
       while (accept_symbol(","));
+      return all;
+    }
+    if (accept("SCHEMA")) {
+      do {
+        if (accept_system_schema()) continue;
+        const auto scope = schema();
+        if (!scope) return std::unexpected(scope.error());
+        all.push_back({scope->id, "schema", scope->name, of_schemas});
+      } while (accept_symbol(","));
       return all;
     }
     for (const char* const other : {"TYPE", "DOMAIN", "LANGUAGE"})
@@ -494,10 +523,12 @@ class Statement : TokenCursor {
     return all;
   }
 
-  static bool in_schema(std::string_view stored, std::string_view schema) {
-    const size_t point = stored.find('.');
-    return schema == "public" || schema == "main" ? point == stored.npos
-                                                  : point != stored.npos && stored.substr(0, point) == schema;
+  /// The catalogs have no grants: they show each role what it may see.
+  bool accept_system_schema() {
+    const std::string called = at_name() ? folded_name(s_, at_) : "";
+    if (called != "pg_catalog" && called != "information_schema") return false;
+    ++at_;
+    return true;
   }
 
   Result<uint32_t> column_of(const Target& target, const std::string& called) {
@@ -508,21 +539,28 @@ class Statement : TokenCursor {
     return refuse("42703", "column \"{}\" of relation \"{}\" does not exist", called, target.name);
   }
 
-  /// `makers`: whose new objects it is about; nullptr: of objects that are there.
-  Result<void> grant(bool gives, const std::vector<uint64_t>* makers) {
+  /// The objects that ALTER DEFAULT PRIVILEGES is about.
+  struct Future {
+    std::vector<uint64_t> makers{};
+    std::vector<uint64_t> schemas{};
+  };
+
+  /// `future`: nullptr for objects that exist.
+  Result<void> grant(bool gives, const Future* future) {
     const bool option_alone = !gives && word("GRANT") && word(1, "OPTION") && (at_ += 3, true);
     const auto rights = wanted();
     if (!rights) return std::unexpected(rights.error());
     if (!accept("ON")) return syntax();
     std::vector<Target> on;
-    bool of_new_sequences = false;
-    if (makers == nullptr) {
+    const auto kind = std::ranges::find(default_kinds, upper(), &DefaultKind::word);
+    if (future == nullptr) {
       auto found = targets();
       if (!found) return std::unexpected(found.error());
       on = *std::move(found);
+    } else if (kind != default_kinds.end() || (gives && word("TYPES"))) {
+      ++at_;
     } else {
-      of_new_sequences = accept("SEQUENCES");
-      if (!of_new_sequences && !accept("TABLES")) return refuse("0A000", "default privileges are of TABLES and SEQUENCES");
+      return word("TYPES") ? refuse("0A000", "rights on types are not supported: everybody may use them") : syntax();
     }
     if (!accept(gives ? "TO" : "FROM")) return syntax();
     const auto to = roles(true);
@@ -532,17 +570,32 @@ class Statement : TokenCursor {
     const bool cascades = accept("CASCADE");
     if (!cascades) accept("RESTRICT");
     if (auto done = ended(); !done) return done;
-    if (makers != nullptr) return by_default(gives, option_alone, option, *rights, of_new_sequences, *makers, *to);
+    if (future != nullptr)
+      return kind == default_kinds.end() ? Result<void>{} : by_default(gives, option_alone, option, *rights, *kind, *future, *to);
     for (const Target& target : on) {
       for (const uint64_t role : *to) {
         if (auto done = grant_on(target, gives, option_alone, option, *rights, role); !done) return done;
       }
-      if (!gives && revoke_abandoned(access_, target.id) && !cascades) {
+      if (!gives && revoke_dependent(target) && !cascades) {
         sqlstate_ = "2BP01";
         return fail(Code::refused, "dependent privileges exist", "use CASCADE to revoke them too");
       }
     }
     return {};
+  }
+
+  /// Returns whether any rights have lost the grant option that they were given by.
+  bool revoke_dependent(const Target& target) {
+    if (!target.is_scope()) return revoke_abandoned(access_, target.id);
+    const std::vector<Grant> before = grants_on_scope(access_, target.id);
+    if (!revoke_abandoned(access_, target.id)) return false;
+    const std::vector<Grant> after = grants_on_scope(access_, target.id);
+    for (const Grant& was : before) {
+      const auto is = std::ranges::find(after, was.role, &Grant::role);
+      const Rightset kept = implicit_rights(access_, target.id) | (is == after.end() ? 0 : is->rights);
+      note_revocation(access_, {target.id, was.role, was.rights & ~kept});
+    }
+    return true;
   }
 
   Result<void> grant_on(const Target& target, bool gives, bool option_alone, bool option, const Wanted& wanted, uint64_t role) {
@@ -555,6 +608,7 @@ class Statement : TokenCursor {
       if (restricts && !owns) return refuse("42501", "must be owner of function {}", target.name);
       if (restricts) rights = static_cast<Rightset>(Right::restricted);
       const Grant said{target.id, column, role, option_alone ? 0 : rights, option || option_alone ? rights : 0};
+      if (!gives && target.is_scope() && (owns || role != everybody)) note_revocation(access_, {target.id, role, said.rights});
       if (gives == restricts) revoke_grant(access_, said, room_.rights);
       else if (owns && gives && named_grantor_) add_grant(access_, said, *named_grantor_);
       else add_grant(access_, said, room_.rights);
@@ -575,61 +629,86 @@ class Statement : TokenCursor {
     return {};
   }
 
-  Result<void> by_default(bool gives, bool option_alone, bool option, const Wanted& wanted, bool sequences,
-                          const std::vector<uint64_t>& makers, const std::vector<uint64_t>& to) {
-    const Rightset possible = sequences ? of_sequences : of_tables;
-    const Rightset rights = wanted.all ? possible : wanted.rights;
-    if ((rights & ~possible) != 0 || rights == 0)
-      return refuse("0LP01", "invalid privilege type for {}", sequences ? "sequences" : "tables");
-    for (const uint64_t maker : makers) {
+  Result<void> by_default(bool gives, bool option_alone, bool option, const Wanted& wanted, const DefaultKind& kind,
+                          const Future& future, const std::vector<uint64_t>& to) {
+    const Rightset rights = wanted.all ? kind.possible : wanted.rights;
+    if ((rights & ~kind.possible) != 0 || rights == 0)
+      return refuse("0LP01", "invalid privilege type for {}", to_lower(kind.word));
+    if (kind.on == DefaultsOn::schemas && future.schemas.front() != the_database)
+      return refuse("0LP01", "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS");
+    for (const uint64_t maker : future.makers) {
       if (!room_.rights.acts_as(maker))
         return refuse("42501", "permission denied to change default privileges of \"{}\"", name_of(maker));
-      for (const uint64_t role : to)
-        change_default(access_.defaults, {maker, sequences, role, rights, option ? rights : 0}, gives, option_alone);
+      for (const uint64_t scope : future.schemas) {
+        for (const uint64_t role : to) {
+          DefaultGrant said{maker, kind.on == DefaultsOn::sequences, role, rights, option ? rights : 0, kind.on, scope};
+          // The defaults of a schema only add to those of the database.
+          const bool restricts = kind.on == DefaultsOn::functions && role == everybody && scope == the_database && !option_alone;
+          if (restricts) said.rights = static_cast<Rightset>(Right::restricted);
+          change_default(access_.defaults, said, gives != restricts, option_alone);
+        }
+      }
     }
     return {};
   }
 
-  /// ALTER DEFAULT PRIVILEGES [FOR ROLE a, b] [IN SCHEMA public] GRANT | REVOKE ...
+  /// ALTER DEFAULT PRIVILEGES [FOR ROLE a, b] [IN SCHEMA c, d] GRANT | REVOKE ...
   Result<void> default_privileges() {
-    std::vector<uint64_t> makers{room_.rights.role()};
-    if (accept("FOR")) {
-      ++at_;
-      auto said = roles();
-      if (!said) return std::unexpected(said.error());
-      makers = *std::move(said);
+    Future future{.makers = {room_.rights.role()}};
+    while (word("FOR") || word("IN")) {
+      const bool of_roles = word("FOR");
+      at_ += 2;
+      if (of_roles) {
+        auto said = roles();
+        if (!said) return std::unexpected(said.error());
+        future.makers = *std::move(said);
+        continue;
+      }
+      do {
+        const auto scope = schema();
+        if (!scope) return std::unexpected(scope.error());
+        future.schemas.push_back(scope->id);
+      } while (accept_symbol(","));
     }
-    if (accept("IN")) {
-      if (!accept("SCHEMA")) return syntax();
-      if (name() != "public") return refuse("0A000", "default privileges are of all schemas, or of public");
-    }
+    if (future.schemas.empty()) future.schemas = {the_database};
     const bool gives = word("GRANT");
     if (!gives && !word("REVOKE")) return syntax();
     ++at_;
-    return grant(gives, &makers);
+    return grant(gives, &future);
   }
 
   // Owners.
 
-  /// ... SET (audit = true), or RESET (audit)
-  Result<void> audit(const Object& target) {
+  /// ... SET (audit = true), or RESET (audit); the same with security_invoker
+  Result<void> set_option(const Object& target) {
     const bool sets = accept("SET");
-    if ((!sets && !accept("RESET")) || !accept_symbol("(") || !accept("AUDIT")) return syntax();
+    if ((!sets && !accept("RESET")) || !accept_symbol("(")) return syntax();
+    const bool audits = accept("AUDIT");
+    if (!audits && !accept("SECURITY_INVOKER")) return syntax();
     const std::string value = sets && accept_symbol("=") && more() ? to_lower(unquote(s_.at(at_++))) : sets ? "true" : "false";
     if (!accept_symbol(")")) return syntax();
-    if (!room_.rights.everything()) return refuse("42501", "permission denied: it takes a superuser to say what is audited");
-    std::erase(access_.audited, target.id);
-    if (value == "true" || value == "on" || value == "1") access_.audited.push_back(target.id);
+    const bool is_on = value == "true" || value == "on" || value == "yes" || value == "1";
+    if (audits) {
+      if (!room_.rights.everything()) return refuse("42501", "permission denied: it takes a superuser to say what is audited");
+    } else {
+      if (!room_.rights.owns(target.id)) return refuse("42501", "must be owner of view {}", target.name);
+      if (target.table != nullptr || target.name.ends_with(')')) return refuse("42809", "\"{}\" is not a view", target.name);
+      if (!is_on && value != "false" && value != "off" && value != "no" && value != "0")
+        return refuse("22023", "invalid value for boolean option \"security_invoker\": {}", value);
+    }
+    std::vector<uint64_t>& marked = audits ? access_.audited : access_.invoker_views;
+    std::erase(marked, target.id);
+    if (is_on) marked.push_back(target.id);
     return ended();
   }
 
-  /// ALTER TABLE | VIEW | SEQUENCE [IF EXISTS] name OWNER TO role
+  /// ALTER TABLE | VIEW | SEQUENCE | SCHEMA [IF EXISTS] name OWNER TO role
   Result<void> alter_owner() {
     const bool conditional = if_exists();
     accept("ONLY");
-    const auto target = object();
+    const auto target = s_.is(1, "SCHEMA") ? schema() : object();
     if (!target) return conditional ? Result<void>{} : std::unexpected(target.error());
-    if (!word("OWNER")) return audit(*target);
+    if (!word("OWNER")) return set_option(*target);
     at_ += 2;
     const auto next = role();
     if (!next) return std::unexpected(next.error());
@@ -709,13 +788,23 @@ std::optional<AccessStatement> access_statement(const ParsedStatement& s) {
   const bool owner = s.is(0, "ALTER") && count >= 6 && s.is(count - 3, "OWNER") && s.is(count - 2, "TO");
   const size_t setting =
       find_word(s, {0, count}, "SET") < count ? find_word(s, {0, count}, "SET") : find_word(s, {0, count}, "RESET");
-  const bool audit = s.is(0, "ALTER") && setting + 2 < count && s.symbol(setting + 1, "(") && s.is(setting + 2, "AUDIT");
-  if ((owner || audit) && (s.is(1, "TABLE") || s.is(1, "VIEW") || s.is(1, "SEQUENCE"))) {
+  const bool option =
+      s.is(0, "ALTER") && s.symbol(setting + 1, "(") && (s.is(setting + 2, "AUDIT") || s.is(setting + 2, "SECURITY_INVOKER"));
+  if ((owner && s.is(1, "SCHEMA")) || ((owner || option) && (s.is(1, "TABLE") || s.is(1, "VIEW") || s.is(1, "SEQUENCE")))) {
     std::string kind{s.at(1)};
     for (char& c : kind) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
     return AccessStatement{AccessKind::grants, "ALTER " + kind};
   }
   return std::nullopt;
+}
+
+std::vector<std::string> databases_named(const ParsedStatement& s) {
+  std::vector<std::string> names;
+  const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
+  if (s.is(0, "ALTER") || !s.is(on + 1, "DATABASE")) return names;
+  for (size_t i = on + 2; s.is_name(i) && (names.empty() || s.symbol(i - 1, ",")); i += 2)
+    names.push_back(s.is(i, "CURRENT_CATALOG") ? "" : folded_name(s, i));
+  return names;
 }
 
 Result<void> apply(const ParsedStatement& s, const AccessRoom& room, Access& access, std::string& sqlstate) {
@@ -749,13 +838,30 @@ Result<uint64_t> role_to_be(const ParsedStatement& s, const Access& roles, uint6
 void own(Access& access, const Schema& schema, const std::vector<uint64_t>& objects, uint64_t maker) {
   for (const uint64_t object : objects) {
     if (maker != everybody && access.owner_of(object) == everybody) access.owners.push_back({object, maker});
-    const auto table = schema.tables.find(object);
-    const bool sequence = table != schema.tables.end() && Sequence::of(table->second);
-    for (const DefaultGrant& grant : access.defaults)
-      if (grant.maker == maker && grant.sequences == sequence)
-        add_grant(access, {object, all_columns, grant.role, grant.rights, grant.grantable}, GrantSource::owner);
+    for (const Grant& grant : default_grants(access, schema, object, maker)) add_grant(access, grant, GrantSource::owner);
   }
 }
+
+std::vector<Grant> default_grants(const Access& access, const Schema& schema, uint64_t object, uint64_t maker) {
+  const Table* const table = schema.tables.contains(object) ? &schema.tables.at(object) : nullptr;
+  if (access.defaults.empty() || (table == nullptr && !schema.views.contains(object))) return {};
+  const std::string& name = table != nullptr ? table->name : schema.views.at(object).name;
+  const uint64_t scope = scope_of(schema, name);
+  DefaultsOn kind = scope == the_database ? DefaultsOn::schemas
+                    : name.ends_with(')') ? DefaultsOn::functions
+                                          : DefaultsOn::tables;
+  if (table != nullptr) kind = Sequence::of(*table) ? DefaultsOn::sequences : DefaultsOn::tables;
+  std::vector<Grant> out;
+  for (const DefaultGrant& one : access.defaults)
+    if (one.maker == maker && one.kind() == kind && (one.schema == the_database || one.schema == scope))
+      out.push_back({object, all_columns, one.role, one.rights, one.grantable});
+  // EXECUTE for PUBLIC is stored as the absence of a restriction.
+  if (std::ranges::any_of(out, [](const Grant& one) { return one.role == everybody && one.rights == of_functions; }))
+    std::erase_if(out, [](const Grant& one) { return one.role == everybody; });
+  return out;
+}
+
+std::string_view to_string(DefaultsOn kind) { return std::ranges::find(default_kinds, kind, &DefaultKind::on)->word; }
 
 SqlResult<void> may_call(const Rights& rights, const Schema& schema, std::string_view function) {
   const View* const view = rights.everything() ? nullptr : schema.find_view(function);

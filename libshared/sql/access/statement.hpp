@@ -21,6 +21,9 @@ struct AccessStatement {
 /// nullopt: it is none of these.
 std::optional<AccessStatement> access_statement(const ParsedStatement& s);
 
+/// The names in GRANT or REVOKE ... ON DATABASE; an empty one for CURRENT_CATALOG. apply() acts on the database that it is given.
+std::vector<std::string> databases_named(const ParsedStatement& s);
+
 struct AccessRoom {
   const Schema& schema;  // of the database that it is run in
   const Access& roles;   // of the main one
@@ -37,6 +40,10 @@ Result<uint64_t> role_to_be(const ParsedStatement& s, const Access& roles, uint6
 
 /// Who has made them owns these objects, and what is granted by default on such is.
 void own(Access& access, const Schema& schema, const std::vector<uint64_t>& objects, uint64_t maker);
+/// The grants that the object would get by default if `maker` created it now.
+std::vector<Grant> default_grants(const Access& access, const Schema& schema, uint64_t object, uint64_t maker);
+/// "TABLES", for the kind() of a DefaultGrant.
+std::string_view to_string(DefaultsOn kind);
 
 /// A name as PostgreSQL takes it: without quotes in lower case.
 std::string folded_name(const ParsedStatement& s, size_t token);

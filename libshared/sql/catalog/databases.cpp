@@ -102,7 +102,7 @@ Result<bool> Databases::has(std::string_view name) {
   return record->kind != DatabaseKind::dropped;
 }
 
-Result<NamedDatabase> Databases::find(std::string_view name) {
+Result<NamedDatabase> Databases::find(std::string_view name, UnknownName unknown) {
   const auto entry = read(name);
   if (!entry) return std::unexpected(entry.error());
   if (entry->mod_revision) {
@@ -112,6 +112,12 @@ Result<NamedDatabase> Databases::find(std::string_view name) {
     return NamedDatabase{std::string{name}, *record};
   }
   const DatabaseRecord is_main;
+  if (unknown == UnknownName::borrow) return NamedDatabase{std::string{name}, is_main};
+  if (unknown == UnknownName::refuse) {
+    const auto all = list();
+    if (!all) return std::unexpected(all.error());
+    if (std::ranges::count(*all, is_main, &NamedDatabase::record) > 0) return is_gone(name);
+  }
   const auto noted = meta_.txn({{name_key(name), {}}}, {put(name_key(name), codec::encode(is_main))});
   if (!noted) return std::unexpected(noted.error());
   if (!noted->succeeded) return find(name);  // somebody else was first

@@ -40,6 +40,13 @@ struct NamedDatabase {
   bool is_new = false;  // the name was never heard of before, though others have been created
 };
 
+/// What becomes of a name that was never created.
+enum class UnknownName : uint8_t {
+  alias,   // it means the main database from now on (DB1)
+  borrow,  // it means that only this time, for a role that can do nothing there
+  refuse,  // not_found, unless the main database has no name yet
+};
+
 /// Errors of all calls: of env::Meta.
 class Databases {
  public:
@@ -48,7 +55,7 @@ class Databases {
   /// By name; without those that were dropped.
   Result<std::vector<NamedDatabase>> list();
   /// What a program that asks for it works in (DB1). not_found: DB2.
-  Result<NamedDatabase> find(std::string_view name);
+  Result<NamedDatabase> find(std::string_view name, UnknownName unknown = UnknownName::alias);
   /// Whether the name has been created or asked for, and not dropped.
   Result<bool> has(std::string_view name);
   /// Empty. exists: it is there, or is the main one.

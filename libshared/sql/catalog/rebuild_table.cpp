@@ -229,6 +229,11 @@ void inherit_access(const std::vector<Successor>& all, const Schema& now, Access
   for (const Successor& next : all) {
     if (const uint64_t owner = access.owner_of(next.of); owner != everybody) access.owners.push_back({next.id, owner});
     if (std::ranges::find(access.audited, next.of) != access.audited.end()) access.audited.push_back(next.id);
+    if (access.is_invoker_view(next.of)) access.invoker_views.push_back(next.id);
+    for (Revocation& one : access.revocations)
+      if (one.object == next.of) one.object = next.id;
+    for (DefaultGrant& one : access.defaults)
+      if (one.schema == next.of) one.schema = next.id;
     for (Grant grant : std::vector{access.grants}) {
       if (grant.object != next.of) continue;
       grant.object = next.id;
@@ -244,6 +249,7 @@ void inherit_access(const std::vector<Successor>& all, const Schema& now, Access
   std::erase_if(access.owners, [&](const Owner& owner) { return is_gone(owner.object); });
   std::erase_if(access.grants, [&](const Grant& grant) { return is_gone(grant.object); });
   std::erase_if(access.audited, is_gone);
+  std::erase_if(access.invoker_views, is_gone);
 }
 
 }  // namespace ddb::sql

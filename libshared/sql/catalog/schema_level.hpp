@@ -18,7 +18,7 @@ namespace ddb::sql {
 using proto::SchemaLevel;
 
 /// All that this program knows.
-constexpr uint32_t known_level = 12;
+constexpr uint32_t known_level = 13;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
 
@@ -41,6 +41,7 @@ constexpr std::string_view postgres_words_mark = "/* pg: ";
 ///      Or a gin index has the tokens of jsonb or of arrays: an earlier program would write other entries
 ///  11  a table is in a group, or is joining or leaving one: an earlier program would find it empty
 ///  12  a table or an index calls a function of a user (write/routines.hpp), or a foreign key is partial: as in 6
+///  13  Access::needs_scopes(): an earlier program would ignore a REVOKE or security_invoker, and lose it
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

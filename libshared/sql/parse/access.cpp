@@ -4,14 +4,42 @@
 
 namespace ddb::sql {
 
-const Role* Access::find(std::string_view name) const {
-  const auto found = std::ranges::find(roles, name, &Role::name);
-  return found == roles.end() ? nullptr : &*found;
+namespace {
+
+const Role* find_role(std::span<const Role> stored, const auto& wanted, auto field) {
+  for (const std::span<const Role> roles : {stored, predefined_roles()})
+    if (const auto found = std::ranges::find(roles, wanted, field); found != roles.end()) return &*found;
+  return nullptr;
 }
 
-const Role* Access::find(uint64_t id) const {
-  const auto found = std::ranges::find(roles, id, &Role::id);
-  return found == roles.end() ? nullptr : &*found;
+}  // namespace
+
+std::span<const Role> predefined_roles() {
+  using namespace predefined;
+  static const std::vector<Role> all{
+      {.id = read_all_data, .name = "pg_read_all_data"},
+      {.id = write_all_data, .name = "pg_write_all_data"},
+      {.id = monitor, .name = "pg_monitor", .member_of = {{read_all_settings}, {read_all_stats}, {stat_scan_tables}}},
+      {.id = read_all_settings, .name = "pg_read_all_settings"},
+      {.id = read_all_stats, .name = "pg_read_all_stats"},
+      {.id = stat_scan_tables, .name = "pg_stat_scan_tables"},
+      {.id = signal_backend, .name = "pg_signal_backend"},
+  };
+  return all;
+}
+
+const Role* Access::find(std::string_view name) const { return find_role(roles, name, &Role::name); }
+
+const Role* Access::find(uint64_t id) const { return find_role(roles, id, &Role::id); }
+
+bool Access::is_invoker_view(uint64_t view) const { return std::ranges::count(invoker_views, view) > 0; }
+
+/// Those releases accept default privileges IN SCHEMA public themselves.
+bool Access::needs_scopes() const {
+  const auto is_new = [](const DefaultGrant& one) {
+    return one.on > DefaultsOn::sequences || (one.schema != the_database && one.schema != public_schema);
+  };
+  return !revocations.empty() || !invoker_views.empty() || std::ranges::any_of(defaults, is_new);
 }
 
 uint64_t Access::owner_of(uint64_t object) const {

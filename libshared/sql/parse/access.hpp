@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,8 +21,8 @@ enum class Right : uint32_t {
   truncate = 16,
   references = 32,
   trigger = 64,
-  create = 128,  // tables, in the database
-  usage = 256,   // of a sequence
+  create = 128,  // of a database: schemas; of a schema: objects in it
+  usage = 256,   // of a sequence or schema
   connect = 512,
   temporary = 1024,
   execute = 2048,     // of the view that holds a function
@@ -35,6 +36,19 @@ constexpr bool has(Rightset all, Right one) { return (all & static_cast<Rightset
 constexpr uint64_t everybody = 0;     // as a role: PUBLIC; as an owner: nobody but superusers
 constexpr uint64_t the_database = 0;  // as an object
 constexpr uint32_t all_columns = 0;
+/// As an object. Any other schema has the id of the view that stands for it.
+constexpr uint64_t public_schema = UINT64_MAX;
+
+/// The ids of PostgreSQL's predefined roles. They are stored in memberships: never reuse.
+namespace predefined {
+constexpr uint64_t read_all_data = uint64_t{1} << 27;
+constexpr uint64_t write_all_data = read_all_data + 1;
+constexpr uint64_t monitor = read_all_data + 2;
+constexpr uint64_t read_all_settings = read_all_data + 3;
+constexpr uint64_t read_all_stats = read_all_data + 4;
+constexpr uint64_t stat_scan_tables = read_all_data + 5;
+constexpr uint64_t signal_backend = read_all_data + 6;
+}  // namespace predefined
 
 /// Ends the name of the view that holds the query of a materialized view. Both have the same owner.
 constexpr std::string_view materialized_query_suffix = "$query";
@@ -72,6 +86,9 @@ struct Role {
   }
 };
 
+/// The roles that every cluster has without storing them.
+std::span<const Role> predefined_roles();
+
 /// The part of a grant that one role has given.
 struct GrantSource {
   static constexpr uint64_t owner = 0;             // as a grantor: the object's owner, or a superuser
@@ -86,7 +103,7 @@ struct GrantSource {
 };
 
 struct Grant {
-  uint64_t object = the_database;  // a table, view or sequence, by its id
+  uint64_t object = the_database;  // a table, view, sequence or schema, by its id
   uint32_t column = all_columns;
   uint64_t role = everybody;
   Rightset rights = 0;
@@ -107,19 +124,35 @@ struct Owner {
   static constexpr auto fields() { return FieldList<&Owner::object, &Owner::role>{}; }
 };
 
-/// What is granted on each table, or sequence, that a role makes from now on.
+/// Numbers are stored: never reuse.
+enum class DefaultsOn : uint8_t { unrecorded = 0, tables = 1, sequences = 2, functions = 3, schemas = 4 };
+
+/// What is granted on each object of one kind that a role creates from now on.
 struct DefaultGrant {
   uint64_t maker = everybody;
-  bool sequences = false;  // else tables and views
+  bool sequences = false;  // the kind, for releases before 0.4.0
   uint64_t role = everybody;
   Rightset rights = 0;
   Rightset grantable = 0;
+  DefaultsOn on = DefaultsOn::unrecorded;  // those releases record no schema either, though one may have been named
+  uint64_t schema = the_database;          // the_database: any
 
+  DefaultsOn kind() const { return on != DefaultsOn::unrecorded ? on : sequences ? DefaultsOn::sequences : DefaultsOn::tables; }
   bool operator==(const DefaultGrant&) const = default;
   static constexpr auto fields() {
     return FieldList<&DefaultGrant::maker, &DefaultGrant::sequences, &DefaultGrant::role, &DefaultGrant::rights,
-                     &DefaultGrant::grantable>{};
+                     &DefaultGrant::grantable, &DefaultGrant::on, &DefaultGrant::schema>{};
   }
+};
+
+/// A REVOKE on a schema or the database. From then on the role and its members have these rights only by a grant (SE18).
+struct Revocation {
+  uint64_t object = the_database;
+  uint64_t role = everybody;
+  Rightset rights = 0;
+
+  bool operator==(const Revocation&) const = default;
+  static constexpr auto fields() { return FieldList<&Revocation::object, &Revocation::role, &Revocation::rights>{}; }
 };
 
 /// Of one database; roles are all kept with the main one.
@@ -131,16 +164,21 @@ struct Access {
   std::vector<Owner> owners{};
   std::vector<DefaultGrant> defaults{};
   std::vector<uint64_t> audited{};  // tables and views of which it is noted who uses them (SE12)
+  std::vector<Revocation> revocations{};
+  std::vector<uint64_t> invoker_views{};  // with security_invoker: their queries run with the caller's rights
 
-  /// nullptr: none.
+  /// Finds predefined roles too. nullptr: none.
   const Role* find(std::string_view name) const;
   const Role* find(uint64_t id) const;
   uint64_t owner_of(uint64_t object) const;
+  bool is_invoker_view(uint64_t view) const;
+  /// True if a release before 0.4.0 would allow more than this does, because it ignores some fields.
+  bool needs_scopes() const;
 
   bool operator==(const Access&) const = default;
   static constexpr auto fields() {
     return FieldList<&Access::next_role, &Access::secret, &Access::roles, &Access::grants, &Access::owners, &Access::defaults,
-                     &Access::audited>{};
+                     &Access::audited, &Access::revocations, &Access::invoker_views>{};
   }
 };
 

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "sql/catalog/alter_table.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/query.hpp"
 
@@ -27,12 +28,41 @@ TriggerSet::One head_of(const Trigger& trigger, Routines::Traits traits) {
   const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
   for (size_t i = 0; i < on; ++i) {
     if (s.is(i, "AFTER")) one.timing = Timing::after;
-    if (s.is(i, "DELETE")) one.event = Event::erase;
+    if (s.is(i, "DELETE")) one.event = one.traits.on_truncate ? Event::truncate : Event::erase;
     if (!s.is(i, "UPDATE")) continue;
     one.event = Event::update;
     for (i += 2; i < on; i += 2) one.columns.push_back(s.name(i));
   }
   return one;
+}
+
+/// UPDATE OF a generated column fires when a column that it reads is set, or may be set by a BEFORE trigger.
+void follow_generated_columns(TriggerSet& set, const Table& table) {
+  for (TriggerSet::One& one : set.all) {
+    for (const std::string& name : std::vector{one.columns}) {
+      const Column* const column = table.find_column(name);
+      if (column == nullptr || column->generated == Generated::no) continue;
+      if (set.has_for_rows(Timing::before, Event::update)) {
+        one.columns.clear();
+        break;
+      }
+      const ParsedStatement create = parse_statement(table.sql);
+      const TokenSpan whole = column_definition(create, column->name);
+      const size_t open = find_word(create, whole, "AS") + 1;
+      for (size_t i = open, end = skip_parentheses(create, open, whole.last); i < end; ++i)
+        if (create.is_identifier(i) && !create.symbol(i + 1, "(")) one.columns.push_back(create.name(i));
+    }
+  }
+}
+
+Transitions transitions_of(const Change& change, std::span<const Change> rows) {
+  Transitions out;
+  for (const Change& row : rows) {
+    if (row.event != change.event || row.triggers->relation != change.triggers->relation) continue;
+    if (!row.old_row.empty()) out.old_rows.emplace_back(row.old_row);
+    if (!row.new_row.empty()) out.new_rows.emplace_back(row.new_row);
+  }
+  return out;
 }
 
 TriggerSet& set_of(std::map<std::string, std::shared_ptr<TriggerSet>>& sets, const std::string& relation) {
@@ -65,8 +95,13 @@ bool TriggerSet::One::is_for(Timing when, Event change, const Assigned& assigned
 }
 
 bool TriggerSet::needs_each_row(Event event) const {
-  return std::ranges::count(bodies, event, &One::event) > 0 ||
+  return std::ranges::count(bodies, event, &One::event) > 0 || tests_each_row(event) ||
          std::ranges::any_of(all, [&](const One& one) { return one.timing == Timing::before && one.event == event; });
+}
+
+bool TriggerSet::tests_each_row(Event event) const {
+  return std::ranges::any_of(
+      all, [&](const One& one) { return one.event == event && one.traits.each_row && one.traits.condition_calls; });
 }
 
 bool TriggerSet::has_for_rows(Timing timing, Event event) const {
@@ -82,6 +117,8 @@ void ProgramTriggers::use_schema(const Schema& schema, bool has_temporary, bool 
   std::vector<const Trigger*> bodies;
   for (const auto& [id, trigger] : schema.triggers)
     if (!add_program(trigger, stored_)) bodies.push_back(&trigger);
+  for (const auto& [relation, set] : stored_)
+    if (const Table* const table = schema.find_table(relation)) follow_generated_columns(*set, *table);
   const auto own =
       has_temporary ? Query::prepare(db_, "SELECT name, tbl_name, sql FROM temp.sqlite_schema WHERE type = 'trigger'") : Query{};
   std::deque<Trigger> temporary;
@@ -143,12 +180,38 @@ std::shared_ptr<const TriggerSet> ProgramTriggers::of(std::string_view relation,
   return found == sets.end() ? nullptr : found->second;
 }
 
-SqlResult<bool> ProgramTriggers::fire(const TriggerSet::One& one, Change& change) const {
-  if (muted_) return true;
-  return routines_->fire({.trigger = one.trigger, .event = change.event, .old_row = change.old_row, .new_row = change.new_row});
+SqlResult<bool> ProgramTriggers::applies(const TriggerSet::One& one, Change& change) {
+  if (!one.traits.has_condition) return true;
+  auto truncation = std::exchange(truncation_, std::nullopt);
+  auto holds = routines_->applies({one.trigger, change.event, change.old_row, change.new_row});
+  truncation_ = std::move(truncation);
+  return holds;
+}
+
+/// The statements of a TRUNCATE trigger are no part of the truncation.
+SqlResult<bool> ProgramTriggers::fire(const TriggerSet::One& one, Change& change, const Transitions* transitions) {
+  auto truncation = std::exchange(truncation_, std::nullopt);
+  auto fired = routines_->fire({one.trigger, change.event, change.old_row, change.new_row, transitions});
+  truncation_ = std::move(truncation);
+  return fired;
+}
+
+SqlResult<bool> ProgramTriggers::fire_before(Change& change) {
+  for (const TriggerSet::One& one : change.triggers->all) {
+    auto holds = is_fired_by(one, Timing::before, change) ? applies(one, change) : false;
+    if (!holds) return holds;
+    if (auto fired = *holds ? fire(one, change) : true; !fired || (!*fired && !change.is_statement())) return fired;
+  }
+  return true;
+}
+
+bool ProgramTriggers::runs_phase(TruncatePhase phase) const {
+  return !truncation_ || truncation_->phase == TruncatePhase::all || truncation_->phase == phase;
 }
 
 SqlResult<void> ProgramTriggers::begin(Change change) {
+  if (truncation_ && !same_name(truncation_->table, change.triggers->relation)) return {};
+  if (truncation_) change.event = Event::truncate;
   if (change.event == Event::update) statement_.target = change.triggers->relation, statement_.assigned = change.assigned;
   const auto is_same = [&](const Change& other) {
     return other.event == change.event && other.triggers->relation == change.triggers->relation;
@@ -157,20 +220,31 @@ SqlResult<void> ProgramTriggers::begin(Change change) {
   // Of an upsert the UPDATE ends first.
   const bool upserts = !statement_.begun.empty() && statement_.begun.front().event == Event::insert;
   statement_.begun.insert(upserts ? statement_.begun.begin() : statement_.begun.end(), change);
-  for (const TriggerSet::One& one : change.triggers->all) {
-    if (!is_fired_by(one, Timing::before, change)) continue;
-    if (const auto fired = fire(one, change); !fired) return std::unexpected(fired.error());
+  const auto fired = runs_phase(TruncatePhase::before) ? fire_before(change) : true;
+  return fired ? SqlResult<void>{} : std::unexpected(fired.error());
+}
+
+SqlResult<bool> ProgramTriggers::before_row(Change& change) {
+  return change.triggers == nullptr || truncation_ ? true : fire_before(change);
+}
+
+SqlResult<void> ProgramTriggers::test_conditions(std::span<Change> changes) {
+  for (Change& change : changes) {
+    for (size_t place = 0; place < change.triggers->all.size(); ++place) {
+      const TriggerSet::One& one = change.triggers->all[place];
+      const auto holds = is_fired_by(one, Timing::after, change) ? applies(one, change) : true;
+      if (!holds) return std::unexpected(holds.error());
+      if (!*holds) change.skipped.push_back(place);
+    }
   }
   return {};
 }
 
-SqlResult<bool> ProgramTriggers::before_row(Change& change) const {
-  if (change.triggers == nullptr) return true;
-  for (const TriggerSet::One& one : change.triggers->all) {
-    if (!is_fired_by(one, Timing::before, change)) continue;
-    if (auto fired = fire(one, change); !fired || !*fired) return fired;
-  }
-  return true;
+SqlResult<void> ProgramTriggers::test_conditions() {
+  std::vector<Change> rows = std::exchange(statement_.rows, {});  // a nested statement replaces statement_
+  auto tested = test_conditions(std::span{rows}.subspan(std::exchange(statement_.tested, rows.size())));
+  statement_.rows = std::move(rows);
+  return tested;
 }
 
 Assigned ProgramTriggers::assigned_in(const Change& change, std::span<const Column> columns) const {
@@ -197,13 +271,16 @@ void ProgramTriggers::note_row(std::string_view relation, bool temporary, std::s
                           .new_row = owned_values(after, bytes),
                           .old_rowid = before == nullptr ? -1 : before->rowid,
                           .new_rowid = after == nullptr ? -1 : after->rowid};
-  if (muted_) return;
+  if (truncation_) return;
   // REPLACE and the actions of foreign keys write without begin().
   const auto is_same = [&](const Change& other) {
     return other.event == change.event && other.triggers->relation == change.triggers->relation;
   };
   if (std::ranges::none_of(statement_.begun, is_same)) statement_.begun.push_back(change);
-  if (!change.triggers->has_for_rows(Timing::after, change.event)) return;
+  const auto needs_row = [&](const TriggerSet::One& one) {
+    return one.timing == Timing::after && one.event == change.event && (one.traits.each_row || one.traits.has_transitions);
+  };
+  if (std::ranges::none_of(change.triggers->all, needs_row)) return;
   change.old_row = owned_values(before, statement_.bytes);
   change.new_row = owned_values(after, statement_.bytes);
   change.assigned = assigned_in(change, columns);
@@ -218,7 +295,9 @@ void ProgramTriggers::begin_part(bool nested) {
 }
 
 SqlResult<void> ProgramTriggers::end_statement(const Defers& defers) {
+  if (auto tested = test_conditions(); !tested) return tested;
   Statement ended = std::exchange(statement_, {});
+  if (!runs_phase(TruncatePhase::after)) return {};
   if (Parts* const parts = ended.parts.get(); parts != nullptr && std::exchange(parts->continues, false)) {
     std::ranges::move(ended.rows, std::back_inserter(parts->rows));
     parts->begun = std::move(ended.begun);
@@ -227,13 +306,15 @@ SqlResult<void> ProgramTriggers::end_statement(const Defers& defers) {
   }
   // A copy, because the last part may be repeated if a trigger fails.
   if (ended.parts != nullptr) ended.rows.insert(ended.rows.begin(), ended.parts->rows.begin(), ended.parts->rows.end());
+  if (auto tested = test_conditions(ended.begun); !tested) return tested;
   for (std::vector<Change>* const changes : {&ended.rows, &ended.begun}) {
     for (Change& change : *changes) {
       for (size_t place = 0; place < change.triggers->all.size(); ++place) {
         const TriggerSet::One& one = change.triggers->all[place];
-        if (!is_fired_by(one, Timing::after, change)) continue;
+        if (!is_fired_by(one, Timing::after, change) || std::ranges::count(change.skipped, place) > 0) continue;
+        const Transitions transitions = one.traits.has_transitions ? transitions_of(change, ended.rows) : Transitions{};
         if (one.traits.deferrable && defers(one.traits)) deferred_.push_back({.change = change, .place = place});
-        else if (const auto fired = fire(one, change); !fired) return std::unexpected(fired.error());
+        else if (const auto fired = fire(one, change, &transitions); !fired) return std::unexpected(fired.error());
       }
     }
   }

@@ -42,6 +42,8 @@ struct TriggerSet {
 
   /// Some have to run between the rows of such a change (RT2).
   bool needs_each_row(Event event) const;
+  /// The WHEN of some has to be evaluated as soon as a row is written.
+  bool tests_each_row(Event event) const;
   bool has_for_rows(Timing timing, Event event) const;
 };
 
@@ -56,6 +58,7 @@ class ProgramTriggers {
     std::vector<Value> old_row = {};
     std::vector<Value> new_row = {};
     int64_t old_rowid = -1, new_rowid = -1;
+    std::vector<size_t> skipped = {};  // the places of the AFTER triggers whose WHEN is false
 
     bool is_statement() const { return old_row.empty() && new_row.empty(); }
   };
@@ -75,6 +78,11 @@ class ProgramTriggers {
     std::optional<Change> written = {};  // the last row of a relation with bodies
     std::shared_ptr<Parts> parts = {};   // that it is one of; nullptr: it is whole
     std::shared_ptr<Parts> nested = {};  // of a statement that its programs run
+    size_t tested = 0;                   // the rows whose `skipped` is known
+  };
+  struct Truncation {
+    std::string table;
+    TruncatePhase phase = TruncatePhase::all;
   };
   /// Whether a deferrable trigger waits for the commit.
   using Defers = std::function<bool(const Routines::Traits&)>;
@@ -86,8 +94,8 @@ class ProgramTriggers {
   /// Again after temporary objects have changed. `enabled`: false hides all triggers.
   void use_schema(const Schema& schema, bool has_temporary, bool enabled);
   bool any() const { return !stored_.empty() || !temporary_.empty(); }
-  /// While on, none fires: TRUNCATE deletes no rows, as they see it.
-  void mute(bool on) { muted_ = on; }
+  /// Makes a DELETE fire only the table's TRUNCATE triggers, until it is called with nullopt.
+  void truncate(std::optional<Truncation> truncation) { truncation_ = std::move(truncation); }
   bool runs(const Trigger& trigger) const { return routines_ != nullptr && routines_->traits_of(trigger); }
   bool has_bodies(std::string_view relation) const { return with_bodies_.contains(to_lower(relation)); }
   /// The stored name of the function that this CREATE TRIGGER has the interpreter call; empty: none.
@@ -100,10 +108,12 @@ class ProgramTriggers {
   /// A change of the relation begins, by the statement or by a foreign key. Runs the BEFORE triggers for the statement, once.
   SqlResult<void> begin(Change change);
   /// Runs the BEFORE or INSTEAD OF triggers of one row, and leaves its new values in `change`. False: the row is skipped.
-  SqlResult<bool> before_row(Change& change) const;
+  SqlResult<bool> before_row(Change& change);
   /// A row is being written. `columns`: their names; empty: unknown.
   void note_row(std::string_view relation, bool temporary, std::span<const Column> columns, const RowView* before,
                 const RowView* after);
+  /// Evaluates WHEN of the AFTER triggers for the rows that were noted since the last call.
+  SqlResult<void> test_conditions();
   /// The columns that the running statement assigns in this row, or else those whose values differ.
   Assigned assigned_in(const Change& change, std::span<const Column> columns) const;
   /// Between the parts of a statement; nullptr: there is none. `nested`: within the running statement.
@@ -135,11 +145,15 @@ class ProgramTriggers {
   /// False: it is no program.
   bool add_program(const Trigger& trigger, Sets& sets) const;
   void add_bodies(const Schema& schema, const std::vector<const Trigger*>& bodies, bool has_temporary);
-  SqlResult<bool> fire(const TriggerSet::One& one, Change& change) const;
+  SqlResult<bool> applies(const TriggerSet::One& one, Change& change);
+  SqlResult<bool> fire(const TriggerSet::One& one, Change& change, const Transitions* transitions = nullptr);
+  SqlResult<bool> fire_before(Change& change);
+  SqlResult<void> test_conditions(std::span<Change> changes);
+  bool runs_phase(TruncatePhase phase) const;
 
   sqlite3* db_;
   Routines* routines_ = nullptr;
-  bool muted_ = false;
+  std::optional<Truncation> truncation_;
   Sets stored_, temporary_;
   std::set<std::string> with_bodies_;
   Statement statement_;

@@ -8,7 +8,7 @@
 //   RT2. Nothing is written while SQLite runs another write, because SQLite can neither open a savepoint nor keep a new stage then. So a
 //        change that calls functions or has BEFORE triggers runs row by row (row_change.hpp). A CHECK can call only programs that read.
 //        A trigger in SQLite's dialect that may lead to a program runs between the rows too, statement by statement (trigger_body.hpp).
-//   RT3. AFTER triggers run when their statement has written all rows, and its foreign keys have acted.
+//   RT3. AFTER triggers run when their statement has written all rows, and its foreign keys have acted. Their WHEN is evaluated before any of them runs.
 //   RT4. A session without an interpreter runs the stored text of such a trigger, which fails. So no trigger is ever skipped.
 //   RT5. The schema cannot change while SQLite has a cursor open. So a query stops before a call that is marked, makes the call without
 //        cursors, and starts again with the result. It does so only while it has had no effect.
@@ -20,6 +20,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sql/parse/answer.hpp"
 #include "sql/parse/schema.hpp"
@@ -40,14 +41,22 @@ constexpr std::string_view once_mark = "$once";
 /// It may be wrong about a text within a literal, which costs only time.
 inline bool calls_routine(std::string_view sql) { return sql.contains(call_function); }
 
-enum class Event : uint8_t { insert, update, erase };
+enum class Event : uint8_t { insert, update, erase, truncate };
+/// The parts of a TRUNCATE: its BEFORE triggers, the deletion, and its AFTER triggers.
+enum class TruncatePhase : uint8_t { all, before, rows, after };
+
+/// The rows that one statement has changed in one table by one event, for REFERENCING.
+struct Transitions {
+  std::vector<std::span<const Value>> old_rows = {}, new_rows = {};
+};
 
 /// One run of a trigger. A row has a value for each column; it is empty if the event has none, or the trigger is for the statement.
 struct Firing {
   const Trigger& trigger;
   Event event;
   std::span<const Value> old_row = {};
-  std::span<Value> new_row = {};  // a BEFORE or INSTEAD OF trigger may change it
+  std::span<Value> new_row = {};             // a BEFORE or INSTEAD OF trigger may change it
+  const Transitions* transitions = nullptr;  // if its Traits ask for them
 };
 
 /// Of one session. Calls may suspend the caller, and use the session.
@@ -58,6 +67,10 @@ class Routines {
     bool deferrable = false;    // it runs at the commit after SET CONSTRAINTS ... DEFERRED
     bool deferred = false;      // it does so unless SET CONSTRAINTS says otherwise
     std::string function = {};  // the stored name of what it calls
+    bool on_truncate = false;   // SQLite has no such event, so it is stored as a trigger ON DELETE
+    bool has_transitions = false;
+    bool has_condition = false;
+    bool condition_calls = false;  // a user's function, which may read the rows that are written so far
   };
 
   virtual ~Routines() = default;
@@ -65,7 +78,9 @@ class Routines {
   virtual void use_schema(sqlite3* /*db*/, const Schema&) {}
   /// nullopt: SQLite runs this trigger.
   virtual std::optional<Traits> traits_of(const Trigger& trigger) = 0;
-  /// False: a BEFORE or INSTEAD OF trigger skips the row.
+  /// Evaluates the trigger's WHEN.
+  virtual SqlResult<bool> applies(const Firing& firing) = 0;
+  /// Runs the trigger without regard to WHEN. False: a BEFORE or INSTEAD OF trigger skips the row.
   virtual SqlResult<bool> fire(const Firing& firing) = 0;
   /// With the arguments of pg_call().
   virtual SqlResult<Value> call(std::span<const ValueView> arguments) = 0;

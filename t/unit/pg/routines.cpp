@@ -55,8 +55,7 @@ TEST_CASE("what a function cannot do is refused by name") {
   talk.sql("CREATE TABLE t (id int PRIMARY KEY, v text); CREATE FUNCTION f() RETURNS trigger AS 'BEGIN END' LANGUAGE plpgsql");
   CHECK(
       talk.sql("CREATE FUNCTION g() RETURNS int LANGUAGE plpython3u AS 'return 1'").contains("E 0A000 functions in plpython3u"));
-  CHECK(talk.sql("CREATE TRIGGER x AFTER INSERT ON t REFERENCING NEW TABLE AS n EXECUTE FUNCTION f()")
-            .contains("E 0A000 REFERENCING"));
+  CHECK(talk.sql("CREATE TRIGGER x AFTER INSERT ON t REFERENCING NEW ROW AS n EXECUTE FUNCTION f()").contains("E 0A000 ROW"));
 }
 
 TEST_CASE("functions in SQL, and those in PL/pgSQL that return a value") {

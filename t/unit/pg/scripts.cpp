@@ -83,6 +83,8 @@ TEST_CASE("script: relations that are temporary, have no columns, or have names 
   run_script("relations");
 }
 TEST_CASE("script: temporary relations hide stored ones only from names without a schema") { run_script("shadows"); }
+TEST_CASE("script: long and qualified names, and ddb.strict") { run_script("strict"); }
+TEST_CASE("script: transition tables, TRUNCATE triggers and WHEN (RT3)") { run_script("transitions"); }
 TEST_CASE("script: DROP, ALTER and TRUNCATE take names exactly") { run_script("targets"); }
 TEST_CASE("script: comments in definitions") { run_script("comments"); }
 TEST_CASE("script: changes through views") { run_script("views"); }
@@ -99,6 +101,14 @@ TEST_CASE("crypt refuses a salt that would hold up the gateway") {
   Talk talk;
   for (const std::string kind : {"'bf', 15", "'xdes', 16777215", "'sha512crypt', 1000001"})
     CHECK(outcome_of(talk, "SELECT crypt('x', gen_salt(" + kind + "))") == "ERROR 54000");
+}
+
+TEST_CASE("a column of an unknown type keeps its values, and ddb.strict refuses a locale that would be ignored") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (a postal_code, b fingerprint, c tinyint); INSERT INTO t VALUES ('007', '1e3', '07')"));
+  CHECK(rows(talk, "SELECT * FROM t") == "007|1e3|7");
+  REQUIRE(does(talk, "SET ddb.strict = on"));
+  CHECK(talk.sql("CREATE DATABASE d LOCALE 'en_US.UTF-8'").contains("E 0A000 a database with the locale"));
 }
 
 TEST_CASE("every rowid has a ctid that finds its row, and is still a number if asked") {

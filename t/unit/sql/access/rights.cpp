@@ -315,7 +315,7 @@ TEST_CASE_FIXTURE(Town, "SE9: owners define, others do not") {
   CHECK(run(*bob, "SELECT * FROM bunk") == "1\n");
   CHECK(run(*mayor, "DROP ROLE ada") ==
         "Error: role \"ada\" cannot be dropped because some objects depend on it: owner of table room, owner of table bunk, "
-        "privileges for the database, privileges for table house\n");
+        "privileges for schema public, privileges for table house\n");
   CHECK(test::script(*mayor, "REASSIGN OWNED BY ada TO bob; DROP OWNED BY ada; DROP ROLE ada").empty());
   CHECK(run(*ada, "SELECT 1") == "Error: this session's role does not exist any more\n");
   CHECK(run(*bob, "DROP TABLE bunk").empty());
@@ -615,6 +615,19 @@ TEST_CASE_FIXTURE(Town, "SE16: grant options in a cycle do not support each othe
   CHECK(run(*bob, "GRANT SELECT (what) ON secret TO readers, bob WITH GRANT OPTION").empty());
   CHECK(run(*mayor, "REVOKE SELECT ON secret FROM ada CASCADE").empty());
   CHECK(database.catalog->schema()->access->grants.empty());
+}
+
+TEST_CASE_FIXTURE(Town, "SE18: CREATE of an earlier release holds in every schema until it is revoked there") {
+  CHECK(test::script(*mayor, "CREATE VIEW \"shop.\" AS SELECT 1; GRANT CREATE ON DATABASE town TO bob").empty());
+  CHECK(run(*bob, "CREATE TABLE \"shop.a\" (n)") == "Error: permission denied for schema shop\n");
+  REQUIRE(database.catalog->change_access([](const sql::Schema&, sql::Access& access) {
+    for (sql::Grant& grant : access.grants) grant.sources.clear();
+    return Result<void>{};
+  }));
+  CHECK(run(*bob, "CREATE TABLE \"shop.a\" (n)").empty());
+  CHECK(run(*mayor, "REVOKE CREATE ON SCHEMA shop FROM bob").empty());
+  CHECK(run(*bob, "CREATE TABLE \"shop.b\" (n)") == "Error: permission denied for schema shop\n");
+  CHECK(run(*bob, "CREATE TABLE b (n)").empty());
 }
 
 TEST_CASE_FIXTURE(Town, "SE16: grants of earlier releases have no grantor, and tell who owns a database") {

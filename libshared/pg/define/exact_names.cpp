@@ -1,0 +1,160 @@
+#include "pg/define/exact_names.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "pg/define/refusals.hpp"
+#include "pg/define/targets.hpp"
+#include "pg/parse/scan.hpp"
+#include "pg/query/signatures.hpp"
+#include "pg/type/name_resolver.hpp"
+#include "pg/type/namespaces.hpp"
+#include "pg/type/types.hpp"
+#include "sql/access/scopes.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// The RangeVar or the list of names of what a statement creates in a schema; an absent node if there is none.
+const Node& created_by(const Node& root) {
+  static constexpr std::pair<std::string_view, std::string_view> members[]{
+      {"CreateStmt", "relation"},         {"ViewStmt", "view"},
+      {"CreateSeqStmt", "sequence"},      {"CompositeTypeStmt", "typevar"},
+      {"CreateEnumStmt", "typeName"},     {"CreateRangeStmt", "typeName"},
+      {"CreateDomainStmt", "domainname"}, {"CreateFunctionStmt", "funcname"},
+      {"DefineStmt", "defnames"}};
+  for (const auto& [type, member] : members)
+    if (root.is(type)) return root.peek(member);
+  return root.peek(root.is("SelectStmt") ? "intoClause" : "into").peek("rel");
+}
+
+std::string_view schema_in(const Node& name) {
+  return (name.peek("relname") ? name.peek("schemaname") : name.at(name.size() - 2)).text();
+}
+
+/// Throws Refusals.
+class ExactNames {
+ public:
+  ExactNames(const Node& root, const Reading& reading) : root_{root}, created_{created_by(root)}, reading_{reading} {}
+
+  void check() {
+    if (created_ && reading_.strict && created_.peek("relpersistence").text() != "t") check_creation();
+    if (root_.is("CreateStmt")) own_names_.push_back(created_.peek("relname").text());  // it may refer to itself
+    visit(root_);
+  }
+
+ private:
+  void check_creation() const {
+    const auto is_system = [](const std::string& space) { return space.starts_with("pg_"); };
+    if (!schema_in(created_).empty()) return require(sql::Right::create, schema_in(created_));
+    if (reading_.path && std::ranges::all_of(*reading_.path, is_system))
+      define::stop("3F000", "no schema has been selected to create in");
+    require(sql::Right::create, reading_.path ? creation_schema(*reading_.path) : "public");
+  }
+
+  void require(sql::Right right, std::string_view space) const {
+    const auto scope = reading_.strict && !space.empty() ? sql::find_scope(reading_.schema, space) : std::nullopt;
+    if (scope && !reading_.rights.holds(right, *scope)) define::stop(sql::denied_in(reading_.schema, *scope, right));
+  }
+
+  void visit(const Node& node) {
+    if (node.size() == 0 || &node == &created_ || node.member() == "lockedRels" || node.member() == "schemaElts") return;
+    if (node.peek("relname")) check_relation(node);
+    if (const Node& names = node.peek("names"); names && !node.peek("pct_type")) {
+      require(sql::Right::usage, schema_in(names));
+      if (checked_type(as_declared(names.back().text())) == oid::unknown) define::skips_type(names, may_be_missing(), reading_);
+    }
+    if (const Node& names = node.peek("funcname"); names && &names != &created_) {
+      require(sql::Right::usage, schema_in(names));
+      const std::string_view name = names.back().text();  // with a point it is a stored one
+      if (!name.contains('.') && queries::signatures_of(name).empty()) define::skips_routine(names, false, reading_);
+    }
+    if (reading_.strict && (node.is("InsertStmt") || node.is("UpdateStmt"))) check_assigned(node);
+    const size_t visible = own_names_.size();
+    for (const Node& part : node.peek("withClause").peek("ctes")) own_names_.push_back(part.peek("ctename").text());
+    for (const Node& child : node) visit(child);
+    own_names_.resize(visible);
+  }
+
+  bool may_be_missing() const { return bool{root_.peek("missing_ok")}; }
+
+  void check_relation(const Node& relation) const {
+    const std::string_view space = schema_in(relation), name = relation.peek("relname").text();
+    if (space.empty() &&
+        (std::ranges::count(own_names_, name) > 0 || (reading_.variables != nullptr && reading_.variables->table(name))))
+      return;
+    require(sql::Right::usage, space == "public" ? place_of(reading_.schema, name).schema : space);  // see bound_name()
+    define::skips_relation(space, name, may_be_missing(), reading_);
+  }
+
+  void check_assigned(const Node& change) const {
+    const Node& relation = change.peek("relation");
+    const NameResolver names{reading_.schema, reading_.path};
+    const sql::Table* const table =
+        reading_.schema.find_table(names.relation(schema_in(relation), relation.peek("relname").text()));
+    for (const Node& target : change.peek(change.is("InsertStmt") ? "cols" : "targetList")) {
+      const std::string_view name = target.peek("name").text();
+      const sql::Column* const column = table == nullptr ? nullptr : table->find_column(name);
+      if (column != nullptr && column->name != name)
+        define::stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, table->name), target.offset());
+    }
+  }
+
+  const Node& root_;
+  const Node& created_;
+  const Reading& reading_;
+  std::vector<std::string_view> own_names_;  // that the statement defines itself, such as the parts of WITH
+};
+
+/// Appends the offsets of the names that begin with the database.
+void find_database_names(const Node& node, const Reading& reading, std::vector<size_t>& offsets) {
+  const auto check = [&](std::string_view database) {
+    if (!reading.database.empty() && database != reading.database)
+      define::stop("0A000", fmt::format("cross-database references are not implemented: {}", database), node.offset());
+  };
+  for (const Node& child : node) {
+    const std::string_view member = child.member();
+    const bool is_list = child.size() == 4 ? member == "fields"
+                                           : child.size() == 3 && (member == "funcname" || member == "objname" ||
+                                                                   (member == "names" && !node.peek("pct_type")));
+    if (is_list || member == "catalogname") {
+      check((is_list ? child.at(0) : child).text());
+      if (node.offset() != std::string_view::npos) offsets.push_back(node.offset());
+    } else if (child.size() > 0) {
+      find_database_names(child, reading, offsets);
+    }
+  }
+  if (!node.is("DropStmt")) return;
+  const std::string_view kind = node.peek("removeType").text();
+  const size_t parts = kind == "OBJECT_TRIGGER" || kind == "OBJECT_RULE" || kind == "OBJECT_POLICY" ? 4 : 3;
+  for (const Node& names : node.peek("objects"))
+    if (names.is("List") && names.size() == parts) check(names.at(0).text());
+}
+
+}  // namespace
+
+SqlResult<void> check_exact_names(const Node& root, const Reading& reading) {
+  if (!reading.strict && !reading.exact_names && !root.type().ends_with("PolicyStmt")) return {};
+  return define::caught([&] { ExactNames{root, reading}.check(); });
+}
+
+SqlResult<std::optional<std::string>> without_database_names(const Node& root, const Reading& reading) {
+  if (reading.text.find('.') == reading.text.rfind('.')) return std::nullopt;
+  return define::caught([&]() -> std::optional<std::string> {
+    std::vector<size_t> offsets;
+    find_database_names(root, reading, offsets);
+    if (offsets.empty()) return std::nullopt;
+    const Tokens tokens = scan(reading.text);
+    std::string text{reading.text};
+    for (const size_t offset : offsets) {
+      const size_t point = tokens.index_at(offset) + 1, size = tokens[point].end() - offset;
+      if (tokens.is(point, ".")) text.replace(offset, size, size, ' ');
+    }
+    return text == reading.text ? std::nullopt : std::optional{text};
+  });
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,123 @@
+#include "pg/define/long_names.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "pg/parse/scan.hpp"
+#include "pg/translate/query_reader.hpp"
+#include "pg/type/namespaces.hpp"
+#include "pg/type/utf8.hpp"
+#include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/foreign_key.hpp"
+#include "sql/parse/rewriter.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr size_t cut_name_max = 63;
+constexpr size_t cut_name_min = cut_name_max - 3;  // no character is split
+
+std::string_view cut_name(std::string_view name, size_t size = cut_name_max) {
+  while (size > 0 && size < name.size() && !begins_character(name[size])) --size;
+  return name.substr(0, size);
+}
+
+/// In a name that it makes up, table_columns_label, PostgreSQL keeps the label and shortens the longer of the other parts.
+/// Empty: the name is not of that form.
+std::string shortened_name(std::string_view name, std::string_view table) {
+  constexpr size_t label_max = 8;
+  const size_t last = name.rfind('_');
+  if (!name.starts_with(std::string{table} + "_") || name.size() - last > label_max) return {};
+  const std::string_view columns = name.substr(table.size(), last - table.size()), label = name.substr(last);
+  size_t first = table.size(), second = columns.size();
+  while (first + second + label.size() > cut_name_max) --(first >= second ? first : second);
+  return fmt::format("{}{}{}", cut_name(table, first), cut_name(columns, second), label);
+}
+
+/// The names in a schema that are long, or may have been cut.
+class LongNames {
+ public:
+  LongNames(const sql::Schema& schema, bool with_constraints) : schema_{schema} {
+    for (const auto& [id, table] : schema.tables) {
+      add(table.name);
+      for (const sql::Column& column : table.columns) add(column.name);
+      for (const sql::Index& index : table.indexes) add(index.name, table.name);
+      if (with_constraints) add_constraints(table);
+    }
+    for (const auto& [id, view] : schema.views) add(std::string_view{view.name}.substr(0, view.name.find('(')));
+    for (const auto& [id, trigger] : schema.triggers) add(std::string_view{trigger.name}.substr(0, trigger.name.find(" on ")));
+  }
+
+  std::string_view meant_by(const std::string& name, bool strict) const {
+    if (known_.contains(name)) return name;
+    const std::string cut{cut_name(name)};
+    if (known_.contains(cut)) return cut_name(name);
+    const auto whole = wholes_.find(strict ? cut : name);
+    if (whole != wholes_.end() && whole->second.size() == 1) return *whole->second.begin();
+    return strict ? cut_name(name) : name;
+  }
+
+ private:
+  void add(std::string_view stored, std::string_view table = {}) {
+    if (stored.size() < cut_name_min) return;
+    const std::string_view name = place_of(schema_, stored).name;
+    known_.emplace(stored);
+    known_.emplace(name);
+    if (name.size() <= cut_name_max) return;
+    wholes_[std::string{cut_name(name)}].emplace(name);
+    if (!table.empty()) wholes_[shortened_name(name, place_of(schema_, table).name)].emplace(name);
+  }
+
+  void add_constraints(const sql::Table& table) {
+    const sql::ParsedStatement s = sql::parse_statement(table.sql);
+    add(table.name + "_pkey", table.name);
+    for (const sql::NamedConstraint& one : sql::named_constraints(s, table, sql::foreign_keys(schema_, table)))
+      add(one.name, table.name);
+    for (size_t i = 0; i < s.tokens.size(); ++i)
+      if (s.is(i, "CONSTRAINT")) add(s.name(i + 1));
+  }
+
+  const sql::Schema& schema_;
+  std::set<std::string> known_;
+  std::map<std::string, std::set<std::string>> wholes_;  // by their short forms
+};
+
+/// Spares most statements their tokens.
+bool may_have_long_name(std::string_view text) {
+  size_t run = 0;
+  bool is_quoted = false;
+  return std::ranges::any_of(text, [&](char c) {
+    is_quoted = is_quoted != (c == '"');
+    run = is_quoted || static_cast<unsigned char>(c) >= '0' ? run + 1 : 0;
+    return run >= cut_name_min;
+  });
+}
+
+}  // namespace
+
+std::optional<std::string> with_known_lengths(const Reading& reading) {
+  if (!may_have_long_name(reading.text)) return std::nullopt;
+  const Tokens tokens = scan(reading.text);
+  const bool has_variables = reading.variables != nullptr && is_query(reading.text);  // whose names and offsets have to stay
+  const bool names_constraint = sql::to_lower(reading.text).contains("constraint");
+  std::optional<LongNames> names;
+  sql::Edits edits{reading.text};
+  for (size_t i = 0; i < tokens.last(); ++i) {
+    if (!tokens.is_name(i) || tokens[i].size < cut_name_min) continue;
+    if (!names) names.emplace(reading.schema, names_constraint);
+    const std::string name = tokens[i].kind == sql::TokenKind::word ? sql::to_lower(tokens.text(i)) : tokens.name(i);
+    const std::string_view meant = names->meant_by(name, reading.strict && !has_variables);
+    if (meant == name || (has_variables && meant.size() > name.size())) continue;
+    const bool is_word = tokens[i].kind == sql::TokenKind::word && meant.size() < name.size();
+    std::string written = is_word ? std::string{meant} : sql::quote_name(meant);
+    written.resize(std::max<size_t>(written.size(), tokens[i].size), ' ');
+    edits.replace(tokens[i].offset, tokens[i].end(), std::move(written));
+  }
+  return edits.empty() ? std::nullopt : std::optional{edits.apply()};
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,15 @@
+// PostgreSQL cuts names to 63 bytes, so its clients use the long and the cut form of a name for one object. ddb stores names whole.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "pg/translate/reading.hpp"
+
+namespace ddb::pg {
+
+/// The text with each name that the schema lacks replaced by its other form, if the schema has exactly one. Under ddb.strict all
+/// other long names are cut. nullopt: nothing changes, which is also the result for a text that this has returned.
+std::optional<std::string> with_known_lengths(const Reading& reading);
+
+}  // namespace ddb::pg
