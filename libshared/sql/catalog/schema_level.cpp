@@ -97,6 +97,7 @@ bool has_program_collation(const Table& table) {
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
+  if (schema.access && schema.access->needs_scopes()) return {13, "0.4.0"};
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
