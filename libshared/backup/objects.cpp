@@ -10,6 +10,8 @@
 #include "sql/catalog/sequence.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
+#include "sql/schema_text/view_text.hpp"
 
 namespace ddb::backup {
 
@@ -79,7 +81,14 @@ class Closure {
   }
 
   void add(const sql::View& view) {
-    if (chosen_.schema.views.emplace(view.id, view).second) add_code(view.sql, view.name);
+    if (!chosen_.schema.views.emplace(view.id, view).second) return;
+    const sql::ViewText text = sql::ViewText::decode(view.sql);
+    if (!text.is_bound()) return add_code(view.sql, view.name);
+    if (const sql::View* const space = saved_.find_view(view.name.substr(0, view.name.find('.') + 1))) need(*space);
+    for (const sql::Reference& use : text.query.references) {
+      if (const sql::View* const other = saved_.find_view(use.object)) need(*other);
+      if (const sql::Table* const table = saved_.find_table(use.object)) need(*table);
+    }
   }
 
   void add(const sql::Trigger& trigger) {
@@ -90,7 +99,8 @@ class Closure {
   void add_parts_of(const std::string& name) {
     for (const sql::Trigger* trigger : saved_.triggers_of(name)) add(*trigger);
     for (const auto& [id, view] : saved_.views) {
-      const bool is_partition = view.sql.contains("/* partition */") && mentions(sql::to_lower(view.sql), sql::to_lower(name));
+      const bool is_partition =
+          view.sql.contains(sql::partition_condition_mark) && mentions(sql::to_lower(view.sql), sql::to_lower(name));
       if (is_partition || sql::same_name(view.name, name + "$query")) need(view);
     }
   }

@@ -95,7 +95,7 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
           [&](const CreateAsCommand& command) { return definers.relations.create_as(command, parameters, alone); },
           [&](const ScriptCommand& command) { return definers.relations.run_script(command, alone); },
           [&](const SequenceCommand& command) { return definers.relations.define_sequence(command, alone); },
-          [&](const RenameIndexCommand& command) { return definers.relations.rename_index(command); },
+          [&](const RenameIndexCommand& command) { return definers.relations.rename_index(command, alone); },
           [&](const ReindexCommand& command) { return definers.relations.reindex(command); },
           [&](const TruncateCommand& command) { return definers.partitions.truncate(command, alone); },
           [&](const DropCommand& command) { return definers.partitions.drop(command, alone); },

@@ -90,6 +90,8 @@ class Executor {
   /// DDL. In a transaction it alone sees what that does, until it commits. A failure leaves it as it was.
   SqlResult<void> define(std::string_view ddl);
   SqlResult<void> alter(const AlterTable& wanted);
+  /// Gives objects other texts in the open transaction.
+  SqlResult<void> restate(std::span<const Restatement> restatements);
   /// A point to come back to with undo_definitions(), which does nothing to rows.
   Draft::Mark definitions() const { return draft_ ? draft_->mark() : 0; }
   /// The transaction has made the table: nobody else has rows in it before the commit.

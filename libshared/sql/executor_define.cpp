@@ -116,6 +116,10 @@ SqlResult<void> Executor::alter(const AlterTable& wanted) {
   return in_draft([&](Draft& draft) { return draft.alter(wanted); });
 }
 
+SqlResult<void> Executor::restate(std::span<const Restatement> restatements) {
+  return in_draft([&](Draft& draft) { return draft.restate(restatements); });
+}
+
 /// Gives the transaction a schema of its own.
 void Executor::open_draft() {
   if (draft_) return;

@@ -28,6 +28,7 @@ class Rights;
 class Routines;
 class RowWatcher;
 class WriteTurn;
+struct Restatement;
 struct Schema;
 struct Table;
 
@@ -167,6 +168,11 @@ class Session {
   void lock_timeout(std::optional<Duration> most);
   /// SC13: takes the lock that this definition will take, so that schema() is the one that it will change. Outside a transaction it only waits.
   SqlResult<void> lock_definition(std::string_view ddl);
+  /// 42501: the role may not run this definition. Nothing runs.
+  SqlResult<void> may_define(std::string_view ddl);
+  /// Gives objects other texts, all at once, in the open transaction. No SQL can ask for this: the caller has checked the role's right to
+  /// the change that they follow from, and knows that they hold for the stored rows.
+  SqlResult<void> restate(std::span<const Restatement> restatements);
   /// K7: the client can only roll back, to the newest savepoint or further, so others need not wait for the rows that it has locked since.
   void unlock_since_savepoint();
   /// Others may have to wait for the open transaction.

@@ -394,4 +394,28 @@ SqlResult<std::string> Session::Impl::create_table_like(const ParsedStatement& s
   return *std::move(sql);
 }
 
+SqlResult<void> Session::may_define(std::string_view ddl) { return impl_->may_define(parse_statement(ddl)); }
+
+SqlResult<void> Session::restate(std::span<const Restatement> restatements) {
+  Impl& self = *impl_;
+  if (auto settled = self.settle(); !settled) return settled;
+  if (!self.open) return refuse("objects get other texts only in a transaction", Code::refused);
+  if (self.as_of || !self.fixed_setting().empty()) return std::unexpected(only_reads());
+  if (self.executor.is_read_only()) return std::unexpected(read_only_session());
+  if (auto may = self.executor.is_running() ? self.executor.may_define_within() : SqlResult<void>{}; !may) return may;
+  auto begun = self.turn ? self.take_turn(WriteTurn::Need::rows) : Result<void>{};
+  if (begun) begun = self.executor.begin();
+  if (!begun) return std::unexpected(to_sql_error(begun.error()));
+  self.replayable = false;
+  const auto before = self.executor.present_schema();
+  if (auto done = self.executor.restate(restatements); !done) return done;
+  for (const auto& [id, text] : restatements) {
+    const ParsedStatement s = parse_statement(text);
+    const auto maker = before->views.contains(id) ? self.makers.find(to_lower(before->views.at(id).name)) : self.makers.end();
+    if (maker != self.makers.end()) self.makers[to_lower(s.head.object.back())] = maker->second;
+    self.note_for_audit("ALTER" + s.head.tag.substr(s.head.tag.find(' ')), s, StatementResult{});
+  }
+  return {};
+}
+
 }  // namespace ddb::sql

@@ -4,9 +4,12 @@
 #include <utility>
 
 #include "pg/catalog/operator_classes.hpp"
+#include "pg/define/expression_words.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/folding.hpp"
@@ -24,6 +27,7 @@
 #include "sql/catalog/exclusion.hpp"
 #include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 
 namespace ddb::pg {
 
@@ -137,7 +141,8 @@ std::string primary_key_name(const sql::Table& table) {
 /// Earlier ADD UNIQUEs made an index like another, but for its name.
 bool is_constraint(const sql::Table& table, const sql::Index& index) {
   return index.origin == sql::IndexOrigin::unique || index.sql.contains(constraint_mark) ||
-         (index.unique && index.where.empty() && sql::same_name(index.name, constraint_name(table, index)));
+         (index.unique && index.where.empty() && !index.sql.contains(sql::no_constraint_mark) &&
+          sql::same_name(index.name, constraint_name(table, index)));
 }
 
 void take_type_of_column(SequenceView& one) {
@@ -189,15 +194,6 @@ std::string description(const sql::Table& table, size_t position) {
              : "";
 }
 
-/// What CREATE TYPE has made, as the database calls it: shop."Mood"[]
-static std::string words_of_made(std::string_view made) {
-  const bool array = made.ends_with("[]");
-  if (array) made.remove_suffix(2);
-  const size_t point = made.find('.');
-  const Place place = point == made.npos ? Place{{}, made} : Place{made.substr(0, point), made.substr(point + 1)};
-  return shown_place(place, point != made.npos) + (array ? "[]" : "");
-}
-
 std::string default_text(const sql::Table& table, const sql::Column& column) {
   if (sql::identity_of(column) != sql::Identity::none) return {};
   const bool key = column.id == table.rowid_alias && !sql::Sequence::of(table);
@@ -209,9 +205,7 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
         (text == "Infinity" || text == "9e999" || text == "-9e999"))  // see typed_default()
       return (text.starts_with('-') ? "'-Infinity'::" : "'Infinity'::") + type_words(declared_type(column.type).oid, -1);
     if (text == now_default) return "now()";
-    constexpr std::string_view said = " /* default: ";  // as define::default_value() has it
-    if (const size_t begin = text.find(said); begin != text.npos)
-      return text.substr(begin + said.size(), text.rfind(" */") - begin - said.size());
+    if (auto source = kept_default(column.default_sql)) return shown_definition(*source);
     for (const std::string_view word : {"CURRENT_TIMESTAMP", "CURRENT_DATE"})
       if (sql::equal_nocase(text, word)) return std::string{word};
     if (sql::equal_nocase(text, "true") || sql::equal_nocase(text, "false")) return sql::to_lower(text);
@@ -283,7 +277,7 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
                    .where = index.where});
     take_words(index.sql);
     out.back().equal_nulls = queries::has_equal_nulls(index);
-    if (index.sql.contains("/* comment")) out.back().comment = sql::comment_on(sql::parse_statement(index.sql), "");
+    if (index.sql.contains(sql::comment_begin)) out.back().comment = sql::comment_on(sql::parse_statement(index.sql), "");
     if (const auto exclusion = sql::Exclusion::of(index.sql)) take_exclusion(out.back(), *exclusion);
     for (sql::KeyColumn& key : out.back().columns) show_constructor(key.expression);
   }
@@ -341,11 +335,7 @@ std::string constraint_text(const IndexView& index) {
   return out + (index.deferred ? " DEFERRABLE INITIALLY DEFERRED" : index.deferrable ? " DEFERRABLE" : "");
 }
 
-bool is_relation(const sql::View& view) {
-  return !Enumeration::of(view) && !Composite::of(view) && !RangeType::of(view) && namespace_of(view).empty() &&
-         !is_extension_note(view) && !Routine::of(view) && !Domain::of(view) && materialized_by(view.name).empty() &&
-         !Partition::of(view);
-}
+bool is_relation(const sql::View& view) { return kind_of_object(view) == ObjectKind::view; }
 
 std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid) {
   for (const auto& [id, table] : schema.tables) {

@@ -131,7 +131,7 @@ std::string unqualified(std::string name);
 std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid);
 std::optional<int64_t> relation_number(const sql::Schema& schema, std::string_view name);
 
-/// The tables, and the views that were there before it, whose names stand in a view; by their oids.
+/// The tables and views that a view uses, by their oids.
 std::map<int64_t, std::string> relations_named_in(const sql::View& view, const sql::Schema& schema);
 
 /// Adds acldefault(), who may do what with an object of which nobody has said it, and has_table_privilege() and its like.

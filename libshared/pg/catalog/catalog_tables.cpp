@@ -1,5 +1,6 @@
 // What clients read about the schema: rows of pg_class and its like, as far as psql and drivers look.
 #include <algorithm>
+#include <set>
 
 #include "pg/catalog/constraints.hpp"
 #include "pg/catalog/expiry_dependents.hpp"
@@ -7,7 +8,9 @@
 #include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/depend/dependencies.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/extensions.hpp"
@@ -26,6 +29,7 @@ constexpr const char* public_access = "{pg_database_owner=UC/pg_database_owner,=
 constexpr int64_t heap = 2;
 constexpr int64_t other_databases = 15'000;
 constexpr int64_t oid_of_class = 1259, oid_of_attrdef = 2604, oid_of_namespace = 2615, oid_of_rewrite = 2618;
+constexpr int64_t oid_of_type = 1247, oid_of_proc = 1255, oid_of_constraint = 2606;
 constexpr int64_t rule_oids = int64_t{1} << 28;  // of views
 
 /// Years before 1 and after 9999 are without their rank.
@@ -68,7 +72,7 @@ void pg_class(Rows& out, const Schema& schema) {
         has_no_columns(table.columns) ? 0 : table.columns.size());
     set_rights(id);
     const auto [enabled, forced] = sql::RowSecurity::of(schema, table.name);
-    out.set("relam, relhasindex, relchecks", {heap, !indexes.empty(), checks});
+    out.set("reltype, relam, relhasindex, relchecks", {type_of_composite(table.name), heap, !indexes.empty(), checks});
     out.set("relhastriggers, relrowsecurity, relforcerowsecurity",
             {has_keys || !schema.triggers_of(table.name).empty(), enabled, forced});
     if (const auto partition = Partition::find(schema, table.name))
@@ -83,7 +87,8 @@ void pg_class(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views)
     if (is_relation(view)) add(oid_of(id), view.name, view.name, "v", 0), set_rights(id);
   for (const auto& [id, view] : schema.views)
-    if (const auto type = Composite::of(view)) add(oid_of(id), view.name, view.name, "c", type->attributes.size());
+    if (const auto type = Composite::of(view))
+      add(oid_of(id), view.name, view.name, "c", type->attributes.size()), out.set("reltype", {type->type()});
   for (const SystemRelation& one : system_relations()) {
     add(one.oid, one.name, "", one.view ? "v" : "r", one.columns.size());
     out.set("relnamespace", {one.schema == "pg_catalog" ? catalog_namespace : information_namespace});
@@ -231,15 +236,72 @@ void pg_rewrite(Rows& out, const Schema& schema) {
     if (const int64_t made = relation_of(schema, view); made != 0) out.add({made + rule_oids, "_RETURN", made, "1", "O", true});
 }
 
+/// A catalog's number, an object's there, and a column's or zero.
+using ObjectAddress = std::array<int64_t, 3>;
+
+std::optional<ObjectAddress> address_of(const Schema& schema, const std::string& object, const std::string& part = {}) {
+  if (const sql::Table* const table = schema.find_table(object)) {
+    const sql::Column* const column = table->find_column(part);
+    return ObjectAddress{oid_of_class, oid_of(table->id),
+                         column == nullptr ? 0 : static_cast<int64_t>(table->position(column->id)) + 1};
+  }
+  const sql::View* const view = schema.find_view(object);
+  if (view == nullptr) return std::nullopt;
+  if (const auto made = made_type(schema, object)) return ObjectAddress{oid_of_type, made->type, 0};
+  const ObjectKind kind = kind_of_object(*view);
+  return ObjectAddress{kind == ObjectKind::routine  ? oid_of_proc
+                       : kind == ObjectKind::domain ? oid_of_type
+                                                    : oid_of_class,
+                       oid_of(view->id), 0};
+}
+
+/// nullopt: a dump has it behind all that it can use.
+std::optional<ObjectAddress> address_of(const Schema& schema, const depend::Dependent& one) {
+  using Part = depend::Dependent::Kind;
+  const auto own = address_of(schema, one.owner, one.name);
+  if (!own || one.kind == Part::routine || one.kind == Part::domain || one.kind == Part::column || one.kind == Part::generated)
+    return own;
+  if (one.kind == Part::view) return ObjectAddress{oid_of_rewrite, (*own)[1] + rule_oids, 0};
+  if (one.kind == Part::default_value) return ObjectAddress{oid_of_attrdef, default_oid((*own)[1], (*own)[2]), 0};
+  for (const ConstraintView& check :
+       one.kind == Part::check ? constraints_around(schema, {one.owner}) : std::vector<ConstraintView>{})
+    if (check.table->name == one.owner && check.name == one.name) return ObjectAddress{oid_of_constraint, check.oid, 0};
+  return std::nullopt;
+}
+
+/// Sequences have rows of their own. Tables are only looked into if they call a function or have a type of the user's.
+void add_references(Rows& out, const Schema& schema) {
+  depend::Dependencies dependencies{schema, {.text = "", .schema = schema, .zone = out.environment.settings->zone()}};
+  std::set<std::pair<ObjectAddress, ObjectAddress>> rows;
+  const auto add = [&](uint64_t id) {
+    for (const depend::Dependent& one : dependencies.parts_of(id)) {
+      for (const sql::Reference& use : one.text.references) {
+        const auto used = use.kind == sql::Reference::Kind::alias || use.object == one.owner
+                              ? std::nullopt
+                              : address_of(schema, use.object, use.part);
+        const auto user = used ? address_of(schema, one) : std::nullopt;
+        if (user && ((*user)[0] != oid_of_attrdef || (*used)[0] != oid_of_class)) rows.emplace(*user, *used);
+      }
+    }
+  };
+  const auto has_made_type = [](const sql::Column& column) { return !made_name(column.type).empty(); };
+  for (const auto& [id, table] : schema.tables)
+    if (std::ranges::any_of(table.columns, has_made_type) || !callees_in(table.sql).empty()) add(id);
+  for (const auto& [id, view] : schema.views) add(id);
+  for (const auto& [user, used] : rows)
+    if (const auto next = rows.upper_bound({user, used});
+        used[2] != 0 || next == rows.end() || next->first != user || next->second[1] != used[1])
+      out.add({user[0], user[1], user[2], used[0], used[1], used[2], "n"});  // a table only if none of its columns
+}
+
 /// A sequence depends on the column that it belongs to, and the column's DEFAULT on the sequence; a view, by its rule, on what it reads.
 void pg_depend(Rows& out, const Schema& schema) {
   add_type_dependencies(out, schema);
+  add_references(out, schema);
   for (const auto& [id, view] : schema.views) {
     const int64_t made = relation_of(schema, view), rule = made + rule_oids;
     if (made == 0) continue;
     out.add({oid_of_rewrite, rule, 0, oid_of_class, made, 0, "i"});
-    for (const auto& [read, name] : relations_named_in(view, schema))
-      out.add({oid_of_rewrite, rule, 0, oid_of_class, read, 0, "n"});
   }
   const std::vector<SequenceView> sequences = sequences_in(schema);
   const auto add_default = [&](const sql::Table& table, size_t position, const SequenceView& drawn) {
@@ -280,7 +342,9 @@ void pg_am(Rows& out, const Schema& schema) {
 /// Dumps create all but plpgsql, which every database of PostgreSQL's has.
 void pg_extension(Rows& out, const Schema& schema) {
   for (const Extension& one : extensions())
-    if (one.is_installed(schema)) out.add({one.oid, one.name, owner, catalog_namespace, !one.is_language(), one.version});
+    if (one.is_installed(schema))
+      out.add(
+          {one.oid, one.name, owner, one.is_in_public() ? public_namespace : catalog_namespace, !one.is_language(), one.version});
 }
 
 /// Each database stores its own owner, so only that of the present one is known. pg_dump asks for no other.
@@ -297,14 +361,12 @@ void pg_tablespace(Rows& out, const Schema&) { out.add({1663, "pg_default", owne
 }  // namespace
 
 std::map<int64_t, std::string> relations_named_in(const sql::View& view, const Schema& schema) {
-  const sql::ParsedStatement s = sql::parse_statement(view.sql);
+  depend::Dependencies dependencies{schema, {.text = "", .schema = schema}};
   std::map<int64_t, std::string> found;
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (!s.is_name(i)) continue;
-    if (const sql::Table* const table = schema.find_table(s.name(i))) found.emplace(oid_of(table->id), table->name);
-    if (const sql::View* const other = schema.find_view(s.name(i)); other != nullptr && other->id < view.id)
-      found.emplace(oid_of(other->id), other->name);
-  }
+  for (const depend::Dependent& query : dependencies.parts_of(view.id))
+    for (const sql::Reference& use : query.text.references)
+      if (const auto used = address_of(schema, use.object); used && (*used)[0] == oid_of_class)
+        found.emplace((*used)[1], use.object);
   return found;
 }
 

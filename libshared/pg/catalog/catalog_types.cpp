@@ -27,6 +27,7 @@ struct TypeRow {
   int64_t array = 0;
   int64_t space = catalog_namespace;
   int64_t relation = 0;  // that has its attributes
+  int64_t role = owner;
 
   /// `does`: in, out, recv or send.
   std::string function(std::string_view does) const {
@@ -36,7 +37,7 @@ struct TypeRow {
 
 void add_type(Rows& out, const TypeRow& t) {
   const char align = t.size == 8 ? 'd' : t.size == 2 ? 's' : t.size == 1 ? 'c' : 'i';
-  out.add({t.oid, t.name, t.space, owner, t.size, is_by_value(t.size), t.kind, t.category});
+  out.add({t.oid, t.name, t.space, t.role, t.size, is_by_value(t.size), t.kind, t.category});
   out.set("typisdefined, typdelim, typrelid", {true, t.oid == oid::box || t.oid == oid::box_array ? ";" : ",", t.relation});
   out.set("typsubscript", {t.element == 0 ? "-" : t.size < 0 ? "array_subscript_handler" : "raw_array_subscript_handler"});
   out.set("typinput, typoutput, typreceive, typsend",
@@ -76,8 +77,9 @@ std::vector<TypeRow> made_types(const Schema& schema) {
                                         : TypeRow{type, name, "enum_", 'e', 'E', 4};
     row.array = array_type_of(type).oid, row.space = namespace_oid(schema, stored),
     row.relation = is_composite(type) ? oid_of(id) : 0;
+    row.role = owner_oid(schema, id);
     out.push_back(row);
-    out.push_back({array_type_of(type).oid, "_" + name, "array_", 'b', 'A', -1, type, 0, row.space});
+    out.push_back({array_type_of(type).oid, "_" + name, "array_", 'b', 'A', -1, type, 0, row.space, 0, row.role});
   };
   for (const auto& [id, view] : schema.views)
     if (const auto made = schema.tables.contains(id) ? std::nullopt : made_type(schema, view.name))
@@ -96,6 +98,7 @@ void pg_type(Rows& out, const Schema& schema) {
     if (below == all.end()) continue;
     add_type(out, *below);  // but for these columns
     out.set("oid, typname, typnamespace", {domain.oid, place_of(schema, domain.name).name, namespace_oid(schema, domain.name)});
+    out.set("typowner", {owner_oid(schema, schema.find_view(domain.name)->id)});
     out.set("typtype, typrelid, typelem, typarray, typnotnull", {"d", 0, 0, 0, domain.not_null});
     out.set("typbasetype, typtypmod", {domain.base, domain.base == domain.type.oid ? domain.type.modifier : -1});
     out.set("typdefaultbin, typdefault", {or_null(domain.default_sql), or_null(domain.default_sql)});

@@ -8,9 +8,9 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/not_valid.hpp"
 #include "sql/catalog/schema_part.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 
 namespace ddb::pg {
 
@@ -51,19 +51,30 @@ std::vector<size_t> from_one(std::vector<size_t> positions) {
 
 ConstraintView view_of(const sql::ForeignKey& key, const sql::Schema& schema) {
   const Place parent = place_of(schema, key.parent_name);
-  std::string text = "FOREIGN KEY (" + column_names(*key.child, key.child_columns) + ") REFERENCES " + shown_place(parent, parent.schema != "public");
+  std::string text = "FOREIGN KEY (" + column_names(*key.child, key.child_columns) + ") REFERENCES " +
+                     shown_place(parent, parent.schema != "public");
   if (key.parent != nullptr && !key.mismatch) text += "(" + column_names(*key.parent, key.parent_columns) + ")";
   // Of one column it means the same as without.
-  const sql::ParsedStatement s = sql::parse_statement(key.child->sql.contains(" MATCH FULL") ? std::string_view{key.child->sql} : "");
-  const bool full = key.full || (key.child_columns.size() == 1 && !s.tokens.empty() && s.is(sql::find_word(s, key.text, "MATCH") + 1, "FULL"));
+  const sql::ParsedStatement s =
+      sql::parse_statement(key.child->sql.contains(" MATCH FULL") ? std::string_view{key.child->sql} : "");
+  const bool full =
+      key.full || (key.child_columns.size() == 1 && !s.tokens.empty() && s.is(sql::find_word(s, key.text, "MATCH") + 1, "FULL"));
   if (full) text += " MATCH FULL";
   if (key.on_update != KeyAction::no_action) text += " ON UPDATE " + std::string{words_of(key.on_update)};
   if (key.on_delete != KeyAction::no_action) text += " ON DELETE " + std::string{words_of(key.on_delete)};
   if (key.deferred) text += " DEFERRABLE INITIALLY DEFERRED";
   else if (key.deferrable) text += " DEFERRABLE";
-  return {.table = key.child, .name = {}, .text = std::move(text),
-          .columns = from_one(key.child_columns), .parent = key.parent, .parent_columns = from_one(key.parent_columns),
-          .on_update = letter_of(key.on_update), .on_delete = letter_of(key.on_delete), .deferred = key.deferred, .deferrable = key.deferrable, .full = full};
+  return {.table = key.child,
+          .name = {},
+          .text = std::move(text),
+          .columns = from_one(key.child_columns),
+          .parent = key.parent,
+          .parent_columns = from_one(key.parent_columns),
+          .on_update = letter_of(key.on_update),
+          .on_delete = letter_of(key.on_delete),
+          .deferred = key.deferred,
+          .deferrable = key.deferrable,
+          .full = full};
 }
 
 /// Those that an expression names, in the order in which it does.
@@ -92,8 +103,12 @@ std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parenth
       size_t open = named[i].text.first + (s.is(named[i].text.first, "CONSTRAINT") ? 3 : 1);
       size_t end = named[i].text.last;
       for (; s.symbol(open + 1, "(") && sql::skip_parentheses(s, open + 1, end) == end - 1; ++open) --end;  // said twice
-      own.insert(own.begin() + static_cast<ptrdiff_t>(i), {.table = &table, .name = {}, .text = "CHECK (" + shown_expression(s.cut({open, end}), table, parentheses) + ")",
-                                                           .columns = columns_in(s, {open, end}, table), .parent_columns = {}});
+      own.insert(own.begin() + static_cast<ptrdiff_t>(i),
+                 {.table = &table,
+                  .name = {},
+                  .text = "CHECK (" + shown_expression(s.cut({open, end}), table, parentheses) + ")",
+                  .columns = columns_in(s, {open, end}, table),
+                  .parent_columns = {}});
     }
     for (size_t i = 0; i < own.size(); ++i) {
       own[i].name = named[i].name;
@@ -103,7 +118,8 @@ std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parenth
     for (size_t i = checks; i-- > 0;)
       if (serves_partitions(s.cut(named[i].text))) own.erase(own.begin() + static_cast<ptrdiff_t>(i));
     if (own.size() > constraints_max) own.resize(constraints_max);
-    for (size_t i = 0; i < own.size(); ++i) own[i].oid = constraint_oids + static_cast<int64_t>(id) * constraints_max + static_cast<int64_t>(i);
+    for (size_t i = 0; i < own.size(); ++i)
+      own[i].oid = constraint_oids + static_cast<int64_t>(id) * constraints_max + static_cast<int64_t>(i);
     std::ranges::move(own, std::back_inserter(out));
   }
   return out;

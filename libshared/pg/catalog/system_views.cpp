@@ -5,7 +5,9 @@
 #include "pg/catalog/setting_table.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/retranslation.hpp"
+#include "pg/depend/change_planner.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/extensions.hpp"
 #include "sql/catalog/row_security.hpp"
@@ -121,7 +123,38 @@ void pg_available_extension_versions(Rows& out, const Schema& schema) {
              only_if(one.is_language(), "pg_catalog"), null, one.comment});
 }
 
+/// What a change by an earlier release has damaged. Only its author knows what it meant, so the remedy is a comment.
+void add_damaged(Rows& out, const Schema& schema) {
+  depend::Dependencies dependencies{schema, {.text = "", .schema = schema, .zone = out.environment.settings->zone()}};
+  const auto add = [&](const auto& objects) {
+    for (const auto& [id, object] : objects) {
+      for (const depend::Dependent& one : dependencies.parts_of(id)) {
+        const Place place = place_of(schema, one.owner);
+        if (!one.damage.empty())
+          out.add({shown_place(place, place.schema != "public"), "damaged", described(one), one.damage,
+                   "-- define it again, with the present names"});
+      }
+    }
+  };
+  add(schema.tables), add(schema.views), add(schema.triggers);
+}
+
+/// Earlier releases gave views SQLite's clock, which has UTC and whole seconds.
+void add_outdated_views(Rows& out, const Schema& schema) {
+  const Zone zone = out.environment.settings->zone();
+  for (const auto& [id, view] : schema.views) {
+    const sql::ViewText text = sql::ViewText::decode(view.sql);
+    const bool has_clock = !text.is_bound() && (speaks_of(text.sql, "CURRENT_DATE") || speaks_of(text.sql, "CURRENT_TIMESTAMP"));
+    if (!has_clock || !is_relation(view) || !present_source(text, schema, zone)) continue;
+    const Place place = place_of(schema, view.name);
+    out.add({shown_place(place, place.schema != "public"), "view", place.name, text.query.source,
+             "CREATE OR REPLACE VIEW " + shown_place(place, true) + " AS" + view_query(view, schema, zone)});
+  }
+}
+
 void ddb_outdated_expressions(Rows& out, const Schema& schema) {
+  add_damaged(out, schema);
+  add_outdated_views(out, schema);
   for (const auto& [id, table] : schema.tables) {
     const Place place = place_of(schema, table.name);
     const std::string relation = shown_place(place, place.schema != "public");

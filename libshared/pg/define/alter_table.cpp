@@ -14,7 +14,7 @@
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/not_valid.hpp"
+#include "sql/parse/marks.hpp"
 
 namespace ddb::pg::define {
 
@@ -151,7 +151,11 @@ void TableChanges::end_retyping() {
     return std::ranges::any_of(
         actions, [&](const auto& action) { return sql::same_name(action.constraint, place_of(schema_, one.name).name); });
   });
+  const size_t begin = actions.size();
   replace(dependents, all.keeping, all.converting);
+  for (size_t i = begin; i < actions.size(); ++i)
+    for (const auto& [id, type] : all.types)
+      if (const sql::Column* const column = table.column(id)) actions[i].retyped.push_back(column->name);
   std::ranges::move(later, std::back_inserter(actions));
 }
 
@@ -198,7 +202,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   const std::string name{node["name"].text()}, column = "ALTER COLUMN " + plain_name(name);
   const bool conditional = bool{node["missing_ok"]};
   const Node& given = node["def"];
-  (void)node["behavior"];
+  const bool cascades = node["behavior"].text() == "DROP_CASCADE";
   const bool has_index = schema_.find_table_of_index(beside(schema_, table.name, name)) != nullptr;
   const bool needs_ddb = kind == "AT_AlterColumnType" || kind == "AT_ColumnDefault" || kind.ends_with("NotNull") ||
                          (kind == "AT_AddConstraint" && given["contype"].text() != "CONSTR_UNIQUE") ||
@@ -221,7 +225,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   if (kind == "AT_SetOptions" || kind == "AT_ResetOptions") run(own_options(table.name, node));
   if (kind == "AT_ValidateConstraint") return validate(name);
   if (kind == "AT_ColumnDefault") return change_default(text, node, part);
-  AlterCommand::Action action{.sql = {}, .column = conditional ? name : ""};
+  AlterCommand::Action action{.sql = {}, .column = conditional ? name : "", .cascades = cascades};
   if (kind == "AT_DropColumn") {
     if (table.columns.size() == 1 && sql::same_name(table.columns.front().name, name)) {
       pass("ADD COLUMN " + sql::quote_name(no_columns) + " text");

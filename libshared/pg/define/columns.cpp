@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "pg/define/expression_words.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/query/conversions.hpp"
 #include "pg/query/portable.hpp"
@@ -119,12 +120,11 @@ std::optional<std::string> literal_default(const Node& node, const std::string& 
 /// For these every connection has words, by which the catalogs know them again; nullopt: it is another.
 std::optional<std::string> shared_default(const Node& node) {
   const std::string_view function = node.is("FuncCall") && !node["args"] ? node["funcname"].back().text() : "";
-  if (function == "now" || function == "transaction_timestamp" || function == "statement_timestamp" ||
-      function == "clock_timestamp")
+  if (function == "now" || function == "transaction_timestamp" || function == "statement_timestamp")
     return std::string{now_default};
   if (function == "gen_random_uuid") return fmt::format("({})", uuid_default);
   if (function == "uuid_generate_v4" || function.starts_with("uuid_generate_v1"))
-    return fmt::format("({} /* default: {}() */)", uuid_default, function);
+    return with_default_source(uuid_default, std::string{function} + "()");
   if (node["op"].text().starts_with("SVFOP_CURRENT_TIMESTAMP")) return "CURRENT_TIMESTAMP";  // the column rounds it
   return std::nullopt;
 }
@@ -170,15 +170,13 @@ std::string default_value(const Expression& value, const std::string& declared) 
   if (written) return node.skip(), *std::move(written);
   const queries::Value portable = value.value({}, queries::Stored::loosely);
   if (node.is("SQLValueFunction") && portable.sql.starts_with("CURRENT_")) return portable.sql;
-  const bool differs =
-      portable.sql.contains("random()") || portable.sql.contains("CURRENT_") || queries::is_json(portable.type());
+  const bool differs = portable.sql.contains("random()") || portable.sql.contains("clock_timestamp(") ||
+                       portable.sql.contains("CURRENT_") || queries::is_json(portable.type());
   const sql::Column column{.name = "default", .type = declared, .default_sql = {}, .missing = {}};
   const bool is_sqlites = !differs && queries::session_function(portable.sql).empty();
   const std::string sql = is_sqlites ? exact_default(value, column, portable.sql) : value.for_column({}, column).sql;
   if (is_sqlites && sql == portable.sql) return "(" + sql + ")";
-  std::string said = without_comments(value.text.words(value.part));
-  for (size_t at = said.find("*/"); at != std::string::npos; at = said.find("*/")) said.insert(at + 1, " ");
-  return fmt::format("({} /* default: {} */)", sql, said);
+  return with_default_source(sql, value.stored_words());
 }
 
 }  // namespace ddb::pg::define

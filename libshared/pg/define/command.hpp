@@ -84,21 +84,22 @@ struct CreateAsCommand {
 };
 /// CREATE, ALTER and DROP TYPE, of enumerations, composite types and ranges.
 struct TypeCommand {
-  enum class Kind : uint8_t { create, compose, range, add, rename, drop, nothing };
-  Kind kind = Kind::nothing;
+  enum class Kind : uint8_t { create, compose, range, add, rename, drop };
+  Kind kind = Kind::create;
   std::vector<std::string> names;                     // one, but of drop
   std::vector<std::string> labels;                    // of create; the one to be added; the one to be renamed and its new name
   std::vector<Composite::Attribute> attributes = {};  // of compose
   std::string neighbour = {};                         // which the new label goes before, or behind; empty: it is the last
   uint32_t element = oid::unknown;                    // of range: one of ranged_types
   bool before = false;
+  bool cascades = false;
   bool conditional = false;  // IF EXISTS, IF NOT EXISTS
 };
-/// CREATE, REFRESH, DROP, and ALTER ... RENAME TO: see materialized.hpp.
+/// CREATE, REFRESH and DROP: see materialized.hpp.
 struct MaterializedCommand {
-  enum class Kind : uint8_t { create, refresh, drop, rename };
+  enum class Kind : uint8_t { create, refresh, drop };
   Kind kind = Kind::create;
-  std::vector<std::string> names;  // several: to be dropped; two: the old and the new one
+  std::vector<std::string> names;  // several: to be dropped
   CreateAsCommand table = {};      // of CREATE
   std::string view = {};           // the same: CREATE VIEW, in SQLite's words
   bool conditional = false;        // IF EXISTS, IF NOT EXISTS
@@ -115,7 +116,8 @@ struct DropCommand {
   std::string kind;  // in capitals
   std::vector<std::string> names;
   bool if_exists = false;
-  bool cascades = false;  // to foreign keys and views that need them
+  bool cascades = false;    // to all that needs them
+  bool is_planned = false;  // that is gone already
 };
 /// CREATE or ALTER SEQUENCE.
 struct SequenceCommand {
@@ -123,6 +125,7 @@ struct SequenceCommand {
   bool creates = false;
   bool conditional = false;  // IF EXISTS, IF NOT EXISTS
   ScriptCommand script;
+  std::string new_name = {};
 };
 /// ENABLE or DISABLE TRIGGER ALL, or USER: to PostgreSQL foreign keys are triggers, too.
 struct DisableTriggers {
@@ -143,6 +146,10 @@ struct AlterCommand {
     std::string new_name = {};                   // of the constraint, which stays then
     std::optional<DisableTriggers> relief = {};  // instead of all that
     std::string index = {};                      // that `sql` makes, from its ON on; a number behind its name if that is taken
+    std::vector<std::string> retyped = {};       // columns
+    std::string renamed = {};                    // a column
+    std::string renamed_to = {};                 // the new name of that column, or else of the table
+    bool cascades = false;                       // to what needs the dropped column
   };
   std::string table;
   bool if_exists = false;

@@ -48,6 +48,9 @@ std::string existing_name(const Node& names, const Reading& reading);
 std::string created_name(const Node& names, const Reading& reading);
 std::string created_name(std::string_view space, std::string_view name, const Reading& reading);
 
+/// The stored name that a RenameStmt or an AlterObjectSchemaStmt gives to the object with this one. 3F000.
+std::string changed_name(const Node& node, const std::string& stored, const Reading& reading);
+
 /// Of SET and RESET.
 Command set(const Node& node, const Reading& reading);
 /// ALTER TABLE with OWNER TO or SET (audit) as its only change.

@@ -14,6 +14,7 @@
 #include "sql/catalog/index_words.hpp"
 #include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 
 namespace ddb::pg::define {
 
@@ -174,6 +175,7 @@ Command create_index(const Text& text, const Node& root) {
   for (size_t i = 0; i < parts.size(); ++i)
     append(keys, index_key(text, root["indexParams"].at(i), parts[i], table, words, equal_nulls).sql);
   if (equal_nulls) keys += queries::equal_nulls_mark;
+  if (root["unique"] && root["idxname"].text().ends_with("_key")) keys += sql::no_constraint_mark;
   for (const Node& included : root["indexIncludingParams"]) {
     const std::string& name = words.included.emplace_back(included["name"].text());
     if (!table.columns.empty() && table.find_column(name) == nullptr) stop("42703", "column \"" + name + "\" does not exist");

@@ -84,7 +84,7 @@ std::string view_text(const Text& text, const std::string& head, Part query) {
     if (auto later = stored_query(text.words(query), reading, true)) written = std::move(later);
   }
   if (!written && written.error().position) written.error().position->offset += query.begin;
-  return head + " AS " + with_source(must(std::move(written)));
+  return head + " AS " + view_body(must(std::move(written)), text.reading());
 }
 
 Command create_view(const Text& text, const Node& root) {

@@ -1,6 +1,7 @@
 // Databases, schemas, extensions, roles and rights.
 
 #include "pg/define/command_readers.hpp"
+#include "pg/define/definition.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/type/extensions.hpp"
 #include "sql/access/password.hpp"
@@ -130,6 +131,11 @@ Command roles_or_rights(const Node& node, const Reading& reading) {
 
 constexpr const char* other_search = "use the configuration simple or english";
 
+Command rename_schema(const Node& node, const Reading&) {
+  node.skip();
+  return as_command({"ALTER SCHEMA", text_of(node, "subname"), {RenameSchema{text_of(node, "newname")}}});
+}
+
 }  // namespace
 
 bool alters_access(const Node& node) {
@@ -147,7 +153,7 @@ const CommandKinds database_commands{
     {{"RenameStmt"}, {"OBJECT_DATABASE"}, nullptr, "renaming a database", "load a dump into a new one"},
     {{"CreateSchemaStmt"}, {}, create_schema},
     {{"DropStmt"}, {"OBJECT_SCHEMA"}, drop_schemas},
-    {{"RenameStmt"}, {"OBJECT_SCHEMA"}, nullptr, "renaming a schema", "ALTER TABLE ... SET SCHEMA moves tables to another one"},
+    {{"RenameStmt"}, {"OBJECT_SCHEMA"}, rename_schema},
     {{"CreateExtensionStmt"}, {}, create_extension},
     {{"DropStmt"}, {"OBJECT_EXTENSION"}, drop_extensions},
     {{"DefineStmt"}, {"OBJECT_TSCONFIGURATION", "OBJECT_TSDICTIONARY"}, nullptr, "CREATE TEXT SEARCH", other_search},

@@ -124,6 +124,14 @@ Definition partition_of(const Text& text, const Node& root) {
 
 std::optional<Definition::Step> own_step(const Text& text, const Node& root, const Node& change, Part part) {
   const std::string_view kind = change["subtype"].text(), object = root["objtype"].text();
+  if (const Node& given = change["def"]; kind == "AT_AlterConstraint" || given["indexname"]) {
+    change.skip();
+    const std::string name{given["conname"].text()};
+    const bool deferrable = bool{given["deferrable"]}, deferred = bool{given["initdeferred"]};
+    if (kind == "AT_AlterConstraint") return DeferForeignKey{name, deferrable, deferred};
+    return AdoptIndex{std::string{given["indexname"].text()}, name, given["contype"].text() == "CONSTR_PRIMARY", deferrable,
+                      deferred};
+  }
   if (object != "OBJECT_TYPE" && !kind.ends_with("RowSecurity") && !kind.ends_with("tachPartition")) return std::nullopt;
   change.skip();
   if (object == "OBJECT_TYPE") return changed_attribute(change, part, text);

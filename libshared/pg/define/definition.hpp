@@ -1,5 +1,5 @@
-// Definitions that take several steps, each of which depends on the schema as it is then: partitions, row-level security, and attributes of
-// composite types. All names of relations and types are the stored ones.
+// Definitions that take several steps, each of which depends on the schema as it is then: partitions, row-level security, and changes of
+// objects that others may depend on. All names of relations and types are the stored ones.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,7 @@
 
 #include "pg/define/command.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/routine_options.hpp"
 #include "sql/catalog/row_security.hpp"
 
 namespace ddb::pg {
@@ -56,9 +57,65 @@ struct ChangeAttribute {
   bool if_exists = false;
 };
 
+/// RENAME TO or SET SCHEMA of a view, a type or a routine.
+struct RenameObject {
+  std::string name;  // without the arguments of a routine
+};
+
+/// Of a view's column, or a composite type's attribute.
+struct RenameField {
+  std::string name;
+  std::string new_name;
+};
+
+struct RenameTrigger {
+  std::string name;
+  std::string new_name;
+  bool of_rule = false;
+};
+
+/// After SET SCHEMA of a table: its indexes, constraints and sequences follow.
+struct MoveParts {
+  std::string table;  // its new name
+};
+
+struct RenameSchema {
+  std::string name;
+};
+
+struct AlterRoutine {
+  std::vector<RoutineOption> options;
+};
+
+/// ALTER CONSTRAINT
+struct DeferForeignKey {
+  std::string name;
+  bool deferrable = false;
+  bool deferred = false;
+};
+
+/// ADD UNIQUE or PRIMARY KEY USING INDEX
+struct AdoptIndex {
+  std::string index;
+  std::string name;  // of the constraint; empty: that of the index
+  bool primary = false;
+  bool deferrable = false;
+  bool deferred = false;
+};
+
+/// ALTER DOMAIN, of its DEFAULT or a constraint.
+struct ChangeDomain {
+  enum class Kind : uint8_t { set_default, set_not_null, drop_not_null, add_check, drop_check, rename_check, validate };
+  Kind kind = Kind::set_default;
+  std::string name = {};  // of the constraint
+  std::string text = {};  // the expression, or the new name; empty for DROP DEFAULT
+  bool if_exists = false;
+};
+
 struct Definition {
   using Step = std::variant<PlainStep, PartitionBy, AddPartition, DetachPartition, AttachIndex, SwitchRowSecurity, ChangePolicy,
-                            ChangeAttribute>;
+                            ChangeAttribute, RenameObject, RenameField, RenameTrigger, MoveParts, RenameSchema, AlterRoutine,
+                            DeferForeignKey, AdoptIndex, ChangeDomain>;
   std::string tag;
   std::string object;  // the table or type that the steps are about
   std::vector<Step> steps = {};
@@ -66,5 +123,9 @@ struct Definition {
   std::string created = {};  // the relation that it creates
   bool if_not_exists = false;
 };
+
+inline Command as_command(Definition definition) {
+  return DefineCommand{std::make_shared<const Definition>(std::move(definition))};
+}
 
 }  // namespace ddb::pg

@@ -6,16 +6,16 @@
 
 #include "pg/parse/scan.hpp"
 #include "pg/parse/tree.hpp"
+#include "pg/translate/folding.hpp"
 #include "pg/type/identifier.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
 
 namespace {
-
-constexpr std::string_view words_end = " */";
 
 /// A column with such a name is in quotes.
 bool is_word_of_expressions(const sql::ParsedStatement& s, size_t token) {
@@ -36,19 +36,16 @@ void number_columns(const Node& node, std::string_view text, const std::vector<c
                 "$" + std::to_string(found - columns.begin() + 1));
 }
 
-/// Between the tokens of the SQL, because a literal may look like it.
-std::optional<std::string> comment_in(std::string_view sql) {
-  if (!sql.contains(sql::postgres_words_mark)) return std::nullopt;
+/// Between the tokens of the SQL, because a literal may look like it. It is not unescaped.
+std::optional<std::string_view> comment_in(std::string_view sql, std::string_view begin) {
+  if (!sql.contains(begin)) return std::nullopt;
   size_t behind = 0;
   for (const sql::Token& token : sql::tokenize(sql)) {
-    const std::string_view gap = sql.substr(behind, token.offset - behind);
+    std::string_view gap = sql.substr(behind, token.offset - behind);
     behind = token.end();
-    const size_t mark = gap.find(sql::postgres_words_mark);
-    if (mark == std::string_view::npos) continue;
-    std::string out;
-    for (size_t i = mark + sql::postgres_words_mark.size(); i < gap.size() && !gap.substr(i).starts_with(words_end); ++i)
-      out += gap[i] == '\\' && i + 1 < gap.size() ? gap[++i] : gap[i];
-    return out;
+    if (!gap.contains(begin)) continue;
+    gap.remove_prefix(gap.find(begin) + begin.size());
+    return gap.substr(0, gap.find(sql::mark_end));
   }
   return std::nullopt;
 }
@@ -79,25 +76,34 @@ std::string with_words(std::string_view sql, std::string_view words, const sql::
   std::string out{sql.substr(0, last)};
   const bool spaced = out.ends_with(' ');
   (out += spaced ? "" : " ") += sql::postgres_words_mark;
-  for (const char c : edits.apply(select.size(), query.size())) {
-    if (c == '\\' || (c == '/' && out.ends_with('*')) || (c == '*' && out.ends_with('/'))) out += '\\';
-    out += c;
-  }
-  return out.append(words_end).append(spaced ? " " : "").append(sql.substr(last));
+  out += sql::escaped_for_mark(edits.apply(select.size(), query.size()));
+  return out.append(sql::mark_end).append(spaced ? " " : "").append(sql.substr(last));
 }
 
 std::optional<std::string> kept_words(std::string_view sql, const sql::Table& table) {
-  const auto words = comment_in(sql);
-  if (!words) return std::nullopt;
+  const auto escaped = comment_in(sql, sql::postgres_words_mark);
+  if (!escaped) return std::nullopt;
+  const std::string words = sql::unescaped_from_mark(*escaped);
   const std::vector<const sql::Column*> columns = named_columns(sql, table);
-  sql::Edits edits{*words};
-  for (const Token& token : scan(*words)) {
+  sql::Edits edits{words};
+  for (const Token& token : scan(words)) {
     size_t number = 0;
-    if (token.form == Form::numbered) std::from_chars(words->data() + token.offset + 1, words->data() + token.end(), number);
+    if (token.form == Form::numbered) std::from_chars(words.data() + token.offset + 1, words.data() + token.end(), number);
     if (number > 0 && number <= columns.size())
       edits.replace(token.offset, token.end(), shown_identifier(columns[number - 1]->name));
   }
   return edits.apply();
+}
+
+std::string with_default_source(std::string_view sql, std::string_view words) {
+  std::string said = fit_for_comment(words);
+  for (size_t at = said.find("*/"); at != std::string::npos; at = said.find("*/")) said.insert(at + 1, " ");  // in a name
+  return "(" + std::string{sql}.append(sql::default_source_begin).append(said).append(sql::mark_end) + ")";
+}
+
+std::optional<std::string> kept_default(std::string_view sql) {
+  const auto words = comment_in(sql, sql::default_source_begin);
+  return words ? std::optional<std::string>{*words} : std::nullopt;
 }
 
 }  // namespace ddb::pg

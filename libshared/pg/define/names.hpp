@@ -64,4 +64,11 @@ inline bool speaks_of(std::string_view sql, std::string_view name) {
   return false;
 }
 
+/// A stored CREATE INDEX with another name.
+inline std::string with_index_name(std::string create, std::string_view name) {
+  const sql::ParsedStatement s = sql::parse_statement(create);
+  const sql::Token old = s.tokens[sql::find_word(s, {0, s.tokens.size()}, "ON") - 1];
+  return create.replace(old.offset, old.size, sql::quote_name(name));
+}
+
 }  // namespace ddb::pg

@@ -1,6 +1,9 @@
 // Statements that only name relations: DROP, RENAME, SET SCHEMA, TRUNCATE and COMMENT.
 #include <fmt/format.h>
 
+#include "pg/define/materialized.hpp"
+#include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/type/namespaces.hpp"
@@ -29,7 +32,9 @@ Command renamed_part(const std::string& table, const Node& root) {
                       {{.sql = "ALTER TABLE " + sql::quote_name(table) + " RENAME " + sql,
                         .column = {},
                         .constraint = of_column ? "" : name,
-                        .new_name = of_column ? "" : wanted}}};
+                        .new_name = of_column ? "" : wanted,
+                        .renamed = of_column ? name : "",
+                        .renamed_to = of_column ? wanted : ""}}};
 }
 
 /// A constraint that was given no name is called after its table. These changes store those names, which a renamed table keeps.
@@ -46,6 +51,15 @@ std::vector<AlterCommand::Action> fixing_names(const sql::Schema& schema, const 
           {.sql = fmt::format("ALTER TABLE {0} RENAME CONSTRAINT {1} TO {1}", sql::quote_name(name), sql::quote_name(constraint)),
            .column = {}});
   return out;
+}
+
+/// Whether the name is that of a type. 42809: it is a composite one, which is a relation too.
+bool names_type(const sql::Schema& schema, const std::string& name, const std::string& wanted) {
+  const sql::View* const view = schema.find_view(name);
+  const ObjectKind kind = view == nullptr ? ObjectKind::view : kind_of_object(*view);
+  if (kind == ObjectKind::composite)
+    stop("42809", fmt::format("\"{}\" is not a {}", name, sql::to_lower(wanted)), "it is a type");
+  return is_type_kind(kind);
 }
 
 /// The index of a primary key is no object to SQL. nullopt: no key has this name.
@@ -69,8 +83,11 @@ std::optional<Command> drop_relations(const Text& text, const Node& root) {
   if (!is_relation_kind(kind)) return std::nullopt;
   root.skip();
   DropCommand out{kind, {}, bool{root["missing_ok"]}, root["behavior"].text() == "DROP_CASCADE"};
-  for (const Node& names : root["objects"])
-    if (!skips_object(root, names, text.reading())) out.names.push_back(text.named(names));
+  for (const Node& names : root["objects"]) {
+    if (skips_object(root, names, text.reading())) continue;
+    if (!names_type(text.schema(), text.named(names), kind)) out.names.push_back(text.named(names));
+    else if (!out.if_exists) stop("42P01", is_missing(sql::to_lower(kind), text.named(names)));
+  }
   if (kind == "MATVIEW")
     return MaterializedCommand{
         .kind = MaterializedCommand::Kind::drop, .names = out.names, .conditional = out.if_exists, .cascades = out.cascades};
@@ -83,27 +100,36 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   if (!is_relation_kind(kind) && kind != "COLUMN" && kind != "TABCONSTRAINT") return std::nullopt;
   root.skip();
   const std::string name = text.existing(root["relation"]);
+  if (names_type(text.schema(), name, "table")) stop("42P01", is_missing("relation", name));
+  const sql::View* const view = text.schema().find_view(name);
+  const std::string said = kind == "COLUMN" ? object_kind(root["relationType"]) : kind;
+  const std::string tag = said == "MATVIEW" ? "ALTER MATERIALIZED VIEW" : "ALTER " + said;
+  if (kind == "COLUMN" && view != nullptr && kind_of_object(*view) == ObjectKind::view)
+    return as_command({tag, name, {RenameField{std::string{root["subname"].text()}, std::string{root["newname"].text()}}}});
   if (!is_relation_kind(kind)) return renamed_part(name, root);
-  if (kind == "VIEW" ||
-      (text.schema().find_view(name) != nullptr && text.schema().find_table(name) == nullptr && kind == "TABLE"))
-    unsupported(moves ? "ALTER VIEW ... SET SCHEMA" : "ALTER VIEW ... RENAME", 0, "drop it, and create it again");
+  if (kind == "VIEW" && has_temporary(text.schema(), name))
+    unsupported("renaming a temporary view", 0, "drop it, and create it again");
+  if (kind == "VIEW" ? text.schema().find_table(name) != nullptr
+                     : kind == "MATVIEW" && has_relation(text.schema(), name) && find_query(text.schema(), name) == nullptr)
+    stop("42809", fmt::format("\"{}\" is not a {}view", name, kind == "VIEW" ? "" : "materialized "));
   if (moves && has_temporary(text.schema(), name)) stop("0A000", "cannot move objects into or out of temporary schemas");
   const std::string wanted =
       unused_spelling(text.schema(), moves ? text.new_name(root["newschema"].text(), root["relation"]["relname"].text(), false)
                                            : beside(text.schema(), name, root["newname"].text()));
-  if (moves && wanted == name) return NoCommand{kind == "MATVIEW" ? "ALTER MATERIALIZED VIEW" : "ALTER " + kind};
+  if (moves && wanted == name) return NoCommand{tag};
+  if (kind == "VIEW" || (kind == "TABLE" && view != nullptr)) return as_command({tag, name, {RenameObject{wanted}}, conditional});
   if (kind == "INDEX" && text.schema().find_table_of_index(name) == nullptr)
     if (auto key = renamed_key(text.schema(), name, wanted)) return key;
-  if (kind == "INDEX") return RenameIndexCommand{name, wanted, conditional};
-  if (kind == "MATVIEW")
-    return MaterializedCommand{.kind = MaterializedCommand::Kind::rename, .names = {name, wanted}, .conditional = conditional};
+  if (kind == "INDEX" || (!moves && text.schema().find_table_of_index(name) != nullptr))
+    return RenameIndexCommand{name, wanted, conditional};
   if (const auto found = sql::find_sequence(text.schema(), sql::quote_name(name)))
-    return SequenceCommand{name, false, conditional, {"ALTER " + kind, renamed_sequence(text.schema(), *found, wanted)}};
+    return SequenceCommand{name, false, conditional, {"ALTER " + kind, renamed_sequence(text.schema(), *found, wanted)}, wanted};
   std::string sql = "ALTER TABLE " + sql::quote_name(name) + " RENAME TO " + sql::quote_name(wanted);
   if (kind == "SEQUENCE") return SequenceCommand{name, false, conditional, {"ALTER SEQUENCE", {std::move(sql)}}};
-  AlterCommand out{name, conditional, moves ? std::vector<AlterCommand::Action>{} : fixing_names(text.schema(), name)};
-  out.actions.push_back({.sql = std::move(sql), .column = {}});
-  return out;
+  AlterCommand out{name, conditional, fixing_names(text.schema(), name)};
+  out.actions.push_back({.sql = std::move(sql), .column = {}, .renamed_to = wanted});
+  if (moves) return as_command({tag, name, {PlainStep{std::move(out)}, MoveParts{wanted}}, conditional});
+  return kind == "TABLE" ? Command{std::move(out)} : as_command({tag, name, {PlainStep{std::move(out)}}});
 }
 
 Command truncate_tables(const Text& text, const Node& root) {

@@ -12,6 +12,7 @@
 #include "sql/catalog/alter_table.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/marks.hpp"
 
 namespace ddb::pg {
 
@@ -21,9 +22,8 @@ using BoundValue = PartitionBound::Value;
 
 constexpr std::string_view key_mark_begin = "CONSTRAINT \"partition by ";
 constexpr std::string_view bound_mark = " AS WITH partition_bound AS (SELECT ";
-constexpr std::string_view condition_mark = " /* partition */)";
 
-std::string marked(const std::string& condition) { return "(" + condition + std::string{condition_mark}; }
+std::string marked(const std::string& condition) { return "(" + condition + std::string{sql::partition_condition_mark}; }
 
 /// A balanced tree, because SQLite limits the depth of expressions.
 std::string any_of_conditions(std::span<const std::string> conditions) {
@@ -116,7 +116,9 @@ bool has_partitioned_tables(const sql::Schema& schema) {
   return std::ranges::any_of(schema.tables, [](const auto& entry) { return entry.second.sql.contains(key_mark_begin); });
 }
 
-bool serves_partitions(std::string_view sql) { return sql.starts_with(key_mark_begin) || sql.contains(condition_mark); }
+bool serves_partitions(std::string_view sql) {
+  return sql.starts_with(key_mark_begin) || sql.contains(sql::partition_condition_mark);
+}
 
 Partitioning::Partitioning(const sql::Table& table, PartitionKey key) : table_{&table}, key_{std::move(key)} {
   for (const std::string& name : key_.columns)

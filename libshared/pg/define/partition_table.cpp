@@ -14,6 +14,7 @@
 #include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
@@ -21,9 +22,6 @@ namespace ddb::pg {
 namespace {
 
 constexpr uint64_t first_copied_index = uint64_t{1} << 26;  // above the ids of stored objects, below those that catalogs derive
-
-/// The expression of a CHECK that only holds the condition of a partial foreign key (sql::partial_key_suffix).
-constexpr std::string_view key_check = "(/* foreign key */ 1)";
 
 struct OwnCheck {
   std::string stored;      // its name in the parent
@@ -104,7 +102,8 @@ std::string shared_columns(const sql::Schema& schema, const sql::Table& parent, 
 
 std::string partition_text(const sql::Table& parent, const Partition& partition, std::string columns) {
   for (const auto& [stored, expression] : own_checks(parent, partition))
-    if (const std::string text = expression == key_check ? key_of_check(parent, stored) : "CHECK " + expression; !text.empty())
+    if (const std::string text = expression == sql::partition_key_check ? key_of_check(parent, stored) : "CHECK " + expression;
+        !text.empty())
       columns += fmt::format(", CONSTRAINT {} {}", sql::quote_name(partition_check_name(stored)), text);
   return "CREATE TABLE " + sql::quote_name(partition.name) + " (" + columns + ")";
 }
@@ -245,8 +244,8 @@ SqlResult<std::vector<std::string>> constraint_on_parent(const sql::Table& paren
   const bool is_key = added.change == sql::AlterTable::Change::add_foreign_key;
   if (is_key && added.text.contains(sql::full_match)) return refuse("0A000", "MATCH FULL is not supported for a partition");
   const std::string add = "ALTER TABLE " + sql::quote_name(parent.name) + " ADD CONSTRAINT ";
-  std::vector out{
-      fmt::format("{}{} {}{})", add, sql::quote_name(*name), check_begin(partition), is_key ? key_check : added.text)};
+  std::vector out{fmt::format("{}{} {}{})", add, sql::quote_name(*name), check_begin(partition),
+                              is_key ? sql::partition_key_check : added.text)};
   if (is_key)
     out.push_back(
         fmt::format("{}{} FOREIGN KEY {}", add, sql::quote_name(*name + std::string{sql::partial_key_suffix}), added.text));

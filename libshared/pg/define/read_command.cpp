@@ -22,7 +22,7 @@ const CommandKind* kind_of_command(const Node& root) {
                                [&](const char* member) { return root[member].text() == object; });
   };
   for (const CommandKinds* const kinds :
-       {&session_commands, &query_commands, &routine_commands, &database_commands, &type_commands})
+       {&session_commands, &query_commands, &routine_commands, &type_commands, &database_commands})
     for (const CommandKind& one : *kinds)
       if (std::ranges::count(one.nodes, root.type()) > 0 && (one.objects.empty() || std::ranges::any_of(one.objects, is_about)))
         return &one;
@@ -67,6 +67,14 @@ std::string created_name(std::string_view space, std::string_view name, const Re
   if (space != "pg_temp" && find_namespace(reading.schema, space) == nullptr)
     stop("3F000", "schema \"" + std::string{space} + "\" does not exist");
   return stored_name(space, name);
+}
+
+std::string changed_name(const Node& node, const std::string& stored, const Reading& reading) {
+  const Place place = place_of(reading.schema, stored);
+  if (place.schema == temporary_schema || node["newschema"].text().starts_with("pg_"))
+    stop("0A000", "cannot move objects into or out of temporary and system schemas");
+  return node["newschema"] ? created_name(node["newschema"].text(), place.name, reading)
+                           : stored_name(place.schema, node["newname"].text());
 }
 
 std::string created_name(const Node& names, const Reading& reading) {

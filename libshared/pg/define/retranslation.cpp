@@ -12,6 +12,7 @@
 #include "pg/define/readers.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/query/null_keys.hpp"
+#include "pg/translate/binding.hpp"
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/stage_ddl.hpp"
 
@@ -55,8 +56,11 @@ class Retranslator {
  private:
   using Write = std::function<std::string(const Expression&, const sql::Table&)>;
 
-  std::string written(const std::string& words, const sql::Table& table, const Write& write) const {
-    const define::Parsed parsed{"SELECT " + words, text_};
+  std::string written(const std::string& words, const sql::Table& table, const Write& write,
+                      const std::vector<std::string>& callees = {}) const {
+    Reading reading = reading_;
+    if (!callees.empty()) reading.callees = &callees;
+    const define::Parsed parsed{"SELECT " + words, define::Text{reading}};
     return write(sole_expression(parsed), table);
   }
 
@@ -89,7 +93,7 @@ class Retranslator {
     try {
       const std::string words = kept ? *kept : shown_expression(sql, table_);
       if (!kept && retyped_ != nullptr && !define::is_same_sql(written(words, table_, write), sql)) return std::nullopt;
-      now = written(words, retyped_ != nullptr ? *retyped_ : table_, write);
+      now = written(words, retyped_ != nullptr ? *retyped_ : table_, write, callees_in(renews_ ? sql : ""));
     } catch (queries::Refusal& refusal) {
       refusal.error.position.reset();
       if (kept) throw;
@@ -171,7 +175,6 @@ class Retranslator {
 
   Reading reading_;
   bool renews_ = false;
-  const define::Text text_{reading_};
   const sql::Table& table_;
   const sql::Table* const retyped_;
   const std::optional<Partition> partition_ = Partition::find(reading_.schema, table_.name);

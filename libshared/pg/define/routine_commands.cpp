@@ -1,6 +1,7 @@
 // Functions, procedures, the triggers that call them, rules and DO. A routine and a trigger are stored as their text: this gives the
 // names in it their stored form, and ../translate/routine.cpp reads it, now and whenever it is used.
 #include "pg/define/command_readers.hpp"
+#include "pg/define/definition.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
@@ -104,6 +105,33 @@ Command change_routine_owner(const Node& node, const Reading& reading) {
       .owner = owner};
 }
 
+Command alter_routine(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string kind = object_of(node, "objtype");
+  define::skips_object(node, node["func"], reading);
+  return as_command({"ALTER " + kind,
+                     sole_routine(node["func"], kind, reading),
+                     {AlterRoutine{routine_options(node["actions"], reading.text)}}});
+}
+
+Command rename_routine(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string kind = object_of(node, node["newschema"] ? "objectType" : "renameType");
+  define::skips_object(node, node["object"], reading);
+  const std::string view = sole_routine(node["object"], kind, reading), name = view.substr(0, view.find('('));
+  const std::string wanted = changed_name(node, name, reading);
+  if (node["newschema"] && wanted == name) return NoCommand{"ALTER " + kind};
+  return as_command({"ALTER " + kind, view, {RenameObject{wanted}}});
+}
+
+Command rename_trigger_or_rule(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string kind = object_of(node, "renameType");
+  return as_command({"ALTER " + kind,
+                     existing_name(node["relation"], reading),
+                     {RenameTrigger{text_of(node, "subname"), text_of(node, "newname"), kind == "RULE"}}});
+}
+
 Command create_trigger(const Node& node, const Reading& reading) {
   node.skip();
   const std::string text = folded(reading.text);
@@ -168,7 +196,11 @@ const CommandKinds routine_commands{
     {{"CreateFunctionStmt"}, {}, create_routine},
     {{"DefineStmt"}, {"OBJECT_AGGREGATE"}, create_routine},
     {{"DropStmt"}, {"OBJECT_AGGREGATE", "OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE"}, drop_routines},
-    {{"AlterFunctionStmt"}, {}, nullptr, "ALTER FUNCTION but OWNER TO", "use CREATE OR REPLACE FUNCTION"},
+    {{"AlterFunctionStmt"}, {}, alter_routine},
+    {{"RenameStmt", "AlterObjectSchemaStmt"},
+     {"OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE", "OBJECT_AGGREGATE"},
+     rename_routine},
+    {{"RenameStmt"}, {"OBJECT_TRIGGER", "OBJECT_RULE"}, rename_trigger_or_rule},
     {{"CreateTrigStmt"}, {}, create_trigger},
     {{"DropStmt"}, {"OBJECT_TRIGGER", "OBJECT_RULE"}, drop_trigger_or_rule},
     {{"RuleStmt"}, {}, create_rule},

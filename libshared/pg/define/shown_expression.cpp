@@ -16,6 +16,7 @@
 #include "pg/translate/respelling.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/identifier.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
 
@@ -230,7 +231,7 @@ class ShownExpression {
     const sql::Column* const column = table_.find_column(name);
     if (column == nullptr) return {.text = row + shown_identifier(name)};
     Shown out{.text = row + shown_identifier(column->name), .type = checked_type(column->type)};
-    out.made = made_name(column->type);
+    out.made = words_of_made(made_name(column->type));
     return out;
   }
 
@@ -314,6 +315,15 @@ std::string shown_expression(std::string_view sql, const sql::Table& table, Pare
   return ShownExpression{draft.text(), table, parentheses, kept.has_value()}
       .read(tree->root()["targetList"].at(0)["val"])
       .value_or(words);
+}
+
+std::string words_of_made(std::string_view made) {
+  if (made.empty()) return {};
+  const bool array = made.ends_with("[]");
+  if (array) made.remove_suffix(2);
+  const size_t point = made.find('.');
+  const Place place = point == made.npos ? Place{{}, made} : Place{made.substr(0, point), made.substr(point + 1)};
+  return shown_place(place, point != made.npos) + (array ? "[]" : "");
 }
 
 }  // namespace ddb::pg

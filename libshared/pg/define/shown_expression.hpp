@@ -16,4 +16,7 @@ std::string in_postgres_words(std::string_view expression);
 enum class Parentheses : uint8_t { all, needed };
 std::string shown_expression(std::string_view sql, const sql::Table& table, Parentheses parentheses = Parentheses::all);
 
+/// What made_name() returns, with the quotes that PostgreSQL needs: shop."Mood"[].
+std::string words_of_made(std::string_view made);
+
 }  // namespace ddb::pg

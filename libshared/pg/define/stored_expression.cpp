@@ -7,6 +7,8 @@
 #include "pg/define/readers.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/query/portable.hpp"
+#include "pg/translate/folding.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sqlite_features.hpp"
@@ -65,7 +67,7 @@ class StoredWriter {
     const Result<void> usable = exact ? try_out(exact->sql, table_, stored_) : Result<void>{};
     if (exact && usable) return exact->sql = with_words(exact->sql, words(*exact, loose), table_), *exact;
     if (loose && !exact && exact.error().sqlstate == "42P17")  // its SQL may be no expression of PostgreSQL's
-      loose->sql = with_words(loose->sql, without_comments(value_.text.words(value_.part)), table_);
+      loose->sql = with_words(loose->sql, value_.stored_words(), table_);
     if (loose && (function.empty() || temporary_)) return *loose;
     if (!exact && (loose || exact.error().sqlstate == "42P17")) stop(exact.error());
     if (!loose) stop(loose.error());
@@ -89,7 +91,7 @@ class StoredWriter {
       const auto same = again ? attempt(sole_expression(again), stored_) : std::unexpected(again.error());
       if (same && same->sql == exact.sql && !plain.contains("pg_")) return plain;
     }
-    return without_comments(value_.text.words(value_.part));
+    return value_.stored_words();
   }
 
   const Expression& value_;
@@ -147,6 +149,13 @@ std::string without_comments(std::string_view expression) {
     behind = token.end();
   }
   return out;
+}
+
+std::string Expression::stored_words() const {
+  constexpr std::string_view select = "SELECT ";
+  const std::string query = std::string{select} + without_comments(text.words(part));
+  auto names = text.reading().path ? qualified_names(query, text.schema(), *text.reading().path) : std::nullopt;
+  return (names ? shown_definition(names->apply()) : query).substr(select.size());
 }
 
 }  // namespace ddb::pg::define

@@ -83,6 +83,7 @@ class ElementWriter {
             .name = std::string{(*element.node)["colname"].text()}, .rest = element.rest, .is_virtual = element.is_virtual};
         declare(column, *element.text, *element.node);
         add_column(column.name, column.declared);
+        if (column.find("PRIMARY") != nullptr) key_column_ = column.name;
         if (column.find("NOTNULL") != nullptr) not_null_.push_back(column.name);
         columns.emplace_back(out_.columns.size(), std::move(column));
         out_.columns.emplace_back();
@@ -189,7 +190,7 @@ class ElementWriter {
     const std::string name = constraint_name(node["conname"].text());
     for (const std::string_view idle : {"initially_valid", "skip_validation", "is_no_inherit", "generated_when", "indexspace"})
       (void)node[idle];  // NOT VALID is for ALTER TABLE
-    if (node["indexname"]) unsupported("ALTER TABLE ... ADD ... USING INDEX", node.offset());
+    if (node["indexname"]) unsupported("USING INDEX in CREATE TABLE", node.offset());
     if (is_kind(node, "EXCLUSION")) return out_.uniques.push_back(exclusion_of(clause.text, node, table_)), "";
     if (is_kind(node, "IDENTITY")) return {};
     if (is_kind(node, "NULL") || is_kind(node, "NOTNULL")) return name + (is_kind(node, "NULL") ? "NULL" : "NOT NULL");
@@ -216,6 +217,8 @@ class ElementWriter {
     if (equal_nulls && (continues || clause.deferrable || clause.deferred))
       unsupported("NULLS NOT DISTINCT with DEFERRABLE or ON CONFLICT", node.offset());
     if (!equal_nulls && (continues || table_.id >= temporary_ids)) return name + "UNIQUE" + list;
+    const bool is_plain = name.empty() && words.included.empty() && !equal_nulls && !clause.deferrable && !clause.deferred;
+    if (is_plain && (columns == key_ || columns == std::vector{key_column_})) return {};  // PostgreSQL makes one index of both
     out_.uniques.push_back({std::string{node["conname"].text()}, columns, words.included, clause.deferrable, clause.deferred,
                             equal_nulls ? keys_with_equal_nulls(table_, columns) : "", words.options});
     return {};
@@ -326,6 +329,7 @@ class ElementWriter {
   const bool strict_;
   std::vector<std::string> key_;       // the columns of a PRIMARY KEY of the table
   std::vector<std::string> not_null_;  // the new columns that say so
+  std::string key_column_;             // that says PRIMARY KEY itself
   std::list<Parsed> domains_;
   Elements out_;
 };

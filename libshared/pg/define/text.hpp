@@ -96,6 +96,8 @@ struct Expression {
   queries::Value value(const sql::Table& table, queries::Stored stored, const sql::Column* column = nullptr) const;
   /// As the column stores it, with PostgreSQL's functions; loosely if it is in SQLite's dialect.
   queries::Value for_column(const sql::Table& table, const sql::Column& column) const;
+  /// Its words, without comments, and with names that need no search path.
+  std::string stored_words() const;
 };
 
 /// Of "SELECT expression".

@@ -4,6 +4,9 @@
 #include <algorithm>
 
 #include "pg/define/command_readers.hpp"
+#include "pg/define/definition.hpp"
+#include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
@@ -89,10 +92,10 @@ Command create_range(const Node& node, const Reading& reading) {
   return TypeCommand{.kind = Change::range, .names = {name}, .labels = {}, .element = type};
 }
 
-/// With CASCADE, too, it is refused while a column has the type.
 Command drop_types(const Node& node, const Reading& reading) {
   node.skip();
-  TypeCommand out{.kind = Change::drop, .names = {}, .labels = {}, .conditional = says(node, "missing_ok")};
+  TypeCommand out{
+      .kind = Change::drop, .names = {}, .labels = {}, .cascades = cascades(node), .conditional = says(node, "missing_ok")};
   for (const Node& type : node["objects"])
     if (!define::skips_object(node, type, reading)) out.names.push_back(existing_name(type["names"], reading));
   return out;
@@ -115,8 +118,75 @@ Command drop_domains(const Node& node, const Reading& reading) {
   return out;
 }
 
-constexpr const char* other_type_change = "ALTER TYPE but for labels, attributes and OWNER TO";
-constexpr const char* other_domain_change = "alter the constraints of its columns";
+/// The stored name of a type that is altered. 42704, 42809.
+std::string altered_type(const Node& names, bool is_domain, const Reading& reading) {
+  std::string name = existing_name(names, reading);
+  const sql::View* const view = reading.schema.find_view(name);
+  if (!has_relation(reading.schema, name) ||
+      define::skips_relation(names.at(names.size() - 2).text(), names.back().text(), true, reading))
+    stop("42704", is_missing("type", name));
+  if (view == nullptr || !is_type_kind(kind_of_object(*view)))
+    stop("42809", name + " is a table's row type", "Use ALTER TABLE instead.");
+  if (is_domain && kind_of_object(*view) != ObjectKind::domain) stop("42809", name + " is not a domain");
+  return name;
+}
+
+Command rename_type(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string kind = object_of(node, node["newschema"] ? "objectType" : "renameType");
+  const std::string name = altered_type(node["object"], kind == "DOMAIN", reading), wanted = changed_name(node, name, reading);
+  if (node["newschema"] && wanted == name) return NoCommand{"ALTER " + kind};
+  return as_command({"ALTER " + kind, name, {RenameObject{wanted}}});
+}
+
+/// A type has the owner of the view that holds it. Dumps may name one that ddb has under no such name.
+Command change_type_owner(const Node& node, const Reading& reading) {
+  node.skip();
+  const std::string tag = "ALTER " + object_of(node, "objectType"), owner = role_name(node["newowner"]);
+  if (reading.schema.find_view(existing_name(node["object"], reading)) == nullptr) return NoCommand{tag};
+  const std::string view = sql::quote_name(altered_type(node["object"], tag == "ALTER DOMAIN", reading));
+  return AccessCommand{.sql = "ALTER VIEW " + view + " OWNER TO " + (owner.empty() ? "CURRENT_USER" : sql::quote_name(owner)),
+                       .tag = tag,
+                       .owner = owner};
+}
+
+Command rename_attribute(const Node& node, const Reading& reading) {
+  node.skip();
+  return as_command({"ALTER TYPE",
+                     existing_name(node["relation"], reading),
+                     {RenameField{text_of(node, "subname"), text_of(node, "newname")}}});
+}
+
+Command alter_domain(const Node& node, const Reading& reading) {
+  using enum ChangeDomain::Kind;
+  node.skip();
+  if (node.is("RenameStmt"))
+    return as_command({"ALTER DOMAIN",
+                       altered_type(node["object"], true, reading),
+                       {ChangeDomain{rename_check, text_of(node, "subname"), text_of(node, "newname")}}});
+  const Node& given = node["def"];
+  const std::string_view letter = node["subtype"].text();
+  ChangeDomain change{letter == "T"   ? set_default
+                      : letter == "O" ? set_not_null
+                      : letter == "N" ? drop_not_null
+                      : letter == "C" ? add_check
+                      : letter == "X" ? drop_check
+                                      : validate,
+                      letter == "C" ? text_of(given, "conname") : text_of(node, "name"), "", says(node, "missing_ok")};
+  if (change.kind == add_check && given["contype"].text() != "CONSTR_CHECK")
+    stop("42601", "a domain can only get a CHECK constraint");
+  if (given) {
+    const std::string text = folded(reading.text);
+    const DefinitionSource source = source_of(reading);
+    const auto part =
+        (change.kind == add_check ? source.list_at(given.offset()) : source.items(token_behind(text, source.find(0, "DEFAULT"))))
+            .at(0);
+    sql::Edits edits{text};
+    name_types(given, reading, edits);
+    change.text = edits.apply(part.begin, part.end);
+  }
+  return as_command({"ALTER DOMAIN", altered_type(node["typeName"], true, reading), {std::move(change)}});
+}
 
 }  // namespace
 
@@ -139,12 +209,13 @@ const CommandKinds type_commands{
     {{"DropStmt"}, {"OBJECT_TYPE"}, drop_types},
     {{"DefineStmt"}, {"OBJECT_COLLATION"}, nullptr, "CREATE COLLATION", "use one of pg_collation, such as \"sv-x-icu\""},
     {{"DefineStmt"}, {"OBJECT_TYPE"}, nullptr, "CREATE TYPE but AS ENUM, AS RANGE and AS (columns)"},
-    {{"RenameStmt", "AlterObjectSchemaStmt"}, {"OBJECT_TYPE"}, nullptr, other_type_change},
-    {{"RenameStmt"}, {"OBJECT_ATTRIBUTE"}, nullptr, "RENAME ATTRIBUTE", "drop it, and add another"},
+    {{"RenameStmt", "AlterObjectSchemaStmt"}, {"OBJECT_TYPE", "OBJECT_DOMAIN"}, rename_type},
+    {{"AlterOwnerStmt"}, {"OBJECT_TYPE", "OBJECT_DOMAIN"}, change_type_owner},
+    {{"RenameStmt"}, {"OBJECT_ATTRIBUTE"}, rename_attribute},
     {{"CreateDomainStmt"}, {}, create_domain},
     {{"DropStmt"}, {"OBJECT_DOMAIN"}, drop_domains},
-    {{"AlterDomainStmt"}, {}, nullptr, "ALTER DOMAIN", other_domain_change},
-    {{"RenameStmt"}, {"OBJECT_DOMAIN"}, nullptr, "ALTER DOMAIN", other_domain_change},
+    {{"AlterDomainStmt"}, {}, alter_domain},
+    {{"RenameStmt"}, {"OBJECT_DOMCONSTRAINT"}, alter_domain},
 };
 
 }  // namespace ddb::pg::commands

@@ -10,7 +10,7 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
-#include "pg/definer/view_renewal.hpp"
+#include "pg/definer/planned_change.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
@@ -39,30 +39,22 @@ std::vector<std::string> drops_of_sequence(const sql::Schema& schema, const sql:
   return {"DROP TABLE " + sql::quote_name(found->table->name)};
 }
 
-/// The column that a change of ALTER TABLE renames; empty: none.
-std::string renamed_column(std::string_view sql) {
-  const sql::ParsedStatement s = sql::parse_statement(sql);
-  const size_t count = s.tokens.size();
-  const bool renames = s.is(3, "RENAME") && s.is(count - 2, "TO") && (count == 7 || (count == 8 && s.is(4, "COLUMN")));
-  return renames ? s.name(count - 3) : std::string{};
+bool adds_column(const std::string& table, const AlterCommand::Action& action) {
+  return action.sql.starts_with("ALTER TABLE " + sql::quote_name(table) + " ADD COLUMN ");
 }
 
-bool has_name(const std::string& expression, std::string_view name) {
-  return std::ranges::any_of(scan(expression), [&](const Token& token) {
-    return token.kind != sql::TokenKind::string &&
-           sql::same_name(sql::unquote(expression.substr(token.offset, token.size)), name);
-  });
-}
-
-/// One statement may change the types of several columns.
-std::vector<AlterCommand::Action> one_change_each(std::vector<AlterCommand::Action> actions) {
-  for (const AlterCommand::Action& action : std::vector{actions}) {
-    const sql::ParsedStatement s = sql::parse_statement(action.sql);
-    if (!s.is(3, "ALTER")) continue;
-    for (const sql::TokenSpan part : sql::split_row(s, {3, s.tokens.size()}))
-      if (part.first > 3) actions.push_back({.sql = "ALTER TABLE t " + std::string{s.cut(part)}, .column = {}});
-  }
-  return actions;
+/// What an action means for the dependents of its table.
+std::vector<depend::Change> changes_by(const AlterCommand::Action& action, const sql::Table* table) {
+  using Verb = depend::Change::Verb;
+  constexpr auto column = sql::Reference::Kind::column;
+  if (table == nullptr) return {};
+  if (!action.dropped.empty()) return {{Verb::drop, table->name, column, action.dropped, "", action.cascades}};
+  if (!action.renamed.empty()) return {{Verb::rename, table->name, column, action.renamed, action.renamed_to}};
+  if (!action.renamed_to.empty()) return {depend::Change::renaming(table->name, action.renamed_to)};
+  if (adds_column(table->name, action)) return {{Verb::extend, table->name, column}};
+  std::vector<depend::Change> out;
+  for (const std::string& name : action.retyped) out.push_back({Verb::redefine, table->name, column, name});
+  return out;
 }
 
 /// Statements that write the table anew with the key; none: SQL has to do it, which also words what is wrong.
@@ -102,115 +94,116 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
   lock(command.table, own && !depends && command.actions.size() <= 1);
   may_alter(command);
   const auto triggers = routines_.take_triggers(command);
-  const bool renews = has_views_of_rows(*schema(), command.table);
-  for (const auto& [said, column, wanted, called, dropped, new_name, relief, makes] : command.actions) {
-    if (relief) {
-      switch_triggers(command.table, *relief);
-      continue;
-    }
-    const bool temporary = command.table.starts_with(temporary_prefix);
-    const auto schema = temporary ? with_temporaries() : this->schema();
-    const auto* table = schema->find_table(command.table);
-    std::string sql = said;
-    std::string constraint = called;
-    // What has no name of its own is called as its table is, schema and all.
-    const Place place = place_of(*schema, command.table);
-    const std::string whole =
-        called.starts_with(place.name) && schema->find_table_of_index(stored_name(place.schema, called)) != table
-            ? command.table + called.substr(place.name.size())
-            : stored_name(place.schema, called);
-    const auto is_called = [&](const ConstraintView& one) { return one.table == table && one.name == called; };
-    const bool is_given = called == whole || schema->find_table_of_index(called) == table ||
-                          std::ranges::any_of(constraints_of(*schema), is_called);
-    if (!called.empty() && !is_given) {
-      constraint = whole;
-      const std::string name = "CONSTRAINT " + sql::quote_name(called);
-      if (const size_t at = sql.find(name); at != sql.npos) sql.replace(at, name.size(), "CONSTRAINT " + sql::quote_name(whole));
-    }
-    const bool index = !constraint.empty() && table != nullptr && schema->find_table_of_index(constraint) == table;
-    const bool there = constraint.empty()
-                           ? table != nullptr && table->find_column(column) != nullptr
-                           : index || std::ranges::count(constraints_of(*schema), constraint, &ConstraintView::name) > 0;
-    if (!column.empty() && there != wanted) {
-      notice(fmt::format("{} \"{}\" of relation \"{}\" {}, skipping", constraint.empty() ? "column" : "constraint", column,
-                         command.table, there ? "already exists" : "does not exist"));
-      continue;
-    }
-    if (index && !new_name.empty()) {
-      relations_.rename_index({.index = constraint, .name = temporary ? stored_name(temporary_schema, new_name) : new_name});
-      continue;
-    }
-    if (!dropped.empty() && table != nullptr && table->find_column(dropped) == nullptr)
-      stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", dropped, command.table));
-    const bool sole = own && triggers.empty() && !renews && command.actions.size() == 1;
-    if (!constraint.empty() && new_name.empty() ? drop_numbering_key(sql, command.table, constraint) : add_key(sql, sole))
-      continue;
-    const bool adds = sql.starts_with("ALTER TABLE " + sql::quote_name(command.table) + " ADD COLUMN ");
-    const auto all = adds || !dropped.empty() ? with_temporaries() : nullptr;
-    const sql::Table* const rows = all ? all->find_table(command.table) : nullptr;
-    if (rows != nullptr) types_.follow_row_type(*rows, adds);
-    std::vector<std::string> statements;
-    if (!dropped.empty() && table != nullptr && !temporary) statements = what_goes_with(*table, dropped);
-    if (!makes.empty()) {
-      const std::string name =
-          free_name(makes, [&](const std::string& one) { return schema->find_table_of_index(one) != nullptr; });
-      statements.push_back((sql.contains(sql::deferred_mark) ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(name) +
-                           sql);
-    } else if (index) {
-      statements.push_back("DROP INDEX " + sql::quote_name(constraint));
-    }
-    if (!index && makes.empty() && !sql.empty()) statements.push_back(sql);
-    if (!dropped.empty() && table != nullptr && !temporary)
-      std::ranges::move(drops_of_sequence(*schema, *table, dropped), std::back_inserter(statements));
-    run_together(statements, sole);
+  for (std::span rest{command.actions}; !rest.empty();) {
+    size_t count = 1;  // the statements that change types are one change
+    while (count < rest.size() && !rest.front().retyped.empty() && !rest[count].retyped.empty()) ++count;
+    const AlterCommand::Action& first = rest.front();
+    if (!first.renamed.empty() || !first.constraint.empty()) store_constraint_names(command.table, first.renamed);
+    PlannedChange change{*this, changes_by(first, schema()->find_table(command.table))};
+    change.run([&] {
+      for (const AlterCommand::Action& action : rest.first(count))
+        act(command, action, own && triggers.empty() && command.actions.size() == 1);
+    });
+    rest = rest.subspan(count);
   }
-  if (renews) execute(renewed_views_of_rows(*schema(), command.table, state()));
   routines_.give_triggers(triggers);
   if (own) commit();
   return "ALTER TABLE";
 }
 
-/// A constraint or an index that a column is in goes with it; SQLite would keep the column.
+/// `sole`: it is all that the statement does.
+void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& action, bool sole) {
+  if (action.relief) return switch_triggers(command.table, *action.relief);
+  const std::string &column = action.column, &called = action.constraint, &dropped = action.dropped, &new_name = action.new_name,
+                    &makes = action.index;
+  const bool temporary = command.table.starts_with(temporary_prefix);
+  const auto schema = temporary ? with_temporaries() : this->schema();
+  const auto* table = schema->find_table(command.table);
+  std::string sql = action.sql;
+  std::string constraint = called;
+  // What has no name of its own is called as its table is, schema and all.
+  const Place place = place_of(*schema, command.table);
+  const std::string whole =
+      called.starts_with(place.name) && schema->find_table_of_index(stored_name(place.schema, called)) != table
+          ? command.table + called.substr(place.name.size())
+          : stored_name(place.schema, called);
+  const auto has_constraint = [&](const std::string& name) {
+    if (table == nullptr || table->sql.empty() || name.empty()) return false;
+    const sql::ParsedStatement s = sql::parse_statement(table->sql);
+    return schema->find_table_of_index(name) == table || !sql::key_constraint(s, *table, name).empty() ||
+           std::ranges::count(sql::named_constraints(s, *table, sql::foreign_keys(*schema, *table)), name,
+                              &sql::NamedConstraint::name) > 0;
+  };
+  const bool is_given = called == whole || has_constraint(called);
+  if (!called.empty() && !is_given) {
+    constraint = whole;
+    const std::string name = "CONSTRAINT " + sql::quote_name(called);
+    if (const size_t at = sql.find(name); at != sql.npos) sql.replace(at, name.size(), "CONSTRAINT " + sql::quote_name(whole));
+  }
+  const bool index = !constraint.empty() && table != nullptr && schema->find_table_of_index(constraint) == table;
+  const bool there = constraint.empty() ? table != nullptr && table->find_column(column) != nullptr : has_constraint(constraint);
+  if (!column.empty() && there != action.wanted) {
+    notice(fmt::format("{} \"{}\" of relation \"{}\" {}, skipping", constraint.empty() ? "column" : "constraint", column,
+                       command.table, there ? "already exists" : "does not exist"));
+    return;
+  }
+  if (index && !new_name.empty()) {
+    relations_.rename_index({.index = constraint, .name = temporary ? stored_name(temporary_schema, new_name) : new_name}, false);
+    return;
+  }
+  if (!dropped.empty() && table != nullptr && table->find_column(dropped) == nullptr)
+    stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", dropped, command.table));
+  if (!constraint.empty() && new_name.empty() ? drop_numbering_key(sql, command.table, constraint) : add_key(sql, sole)) return;
+  const bool adds = adds_column(command.table, action);
+  const auto all = adds || !dropped.empty() ? with_temporaries() : nullptr;
+  const sql::Table* const rows = all ? all->find_table(command.table) : nullptr;
+  if (rows != nullptr) types_.follow_row_type(*rows, adds);
+  std::vector<std::string> statements;
+  if (!dropped.empty() && table != nullptr && !temporary) statements = what_goes_with(*table, dropped);
+  if (!makes.empty()) {
+    const std::string name =
+        free_name(makes, [&](const std::string& one) { return schema->find_table_of_index(one) != nullptr; });
+    statements.push_back((sql.contains(sql::deferred_mark) ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(name) +
+                         sql);
+  } else if (index) {
+    statements.push_back("DROP INDEX " + sql::quote_name(constraint));
+  }
+  if (!index && makes.empty() && !sql.empty()) statements.push_back(sql);
+  if (!dropped.empty() && table != nullptr && !temporary)
+    std::ranges::move(drops_of_sequence(*schema, *table, dropped), std::back_inserter(statements));
+  run_together(statements, sole);
+}
+
+/// A key or an index that a column is in goes with it; SQLite would keep the column.
 std::vector<std::string> AlterDefiner::what_goes_with(const sql::Table& table, const std::string& column) {
   const std::string drop = "ALTER TABLE " + sql::quote_name(table.name) + " DROP CONSTRAINT ";
   const sql::Column* const dropped = table.find_column(column);
   std::vector<std::string> out;
   if (dropped == nullptr) return out;
   for (const IndexView& index : indexes_of(table)) {
-    const bool in_it = std::ranges::any_of(
-        index.columns, [&](const sql::KeyColumn& key) { return key.column == dropped->id || speaks_of(key.expression, column); });
-    if (!in_it && !speaks_of(index.where, column)) continue;
+    if (std::ranges::count(index.columns, dropped->id, &sql::KeyColumn::column) == 0 && !is_named(index.words.included, column))
+      continue;
     const bool alone = schema()->find_table_of_index(index.name) != nullptr;
     out.push_back(alone ? "DROP INDEX " + sql::quote_name(index.name) : drop + sql::quote_name(index.name));
   }
   for (const ConstraintView& one : constraints_around(*schema(), {table.name})) {
-    const bool in_it =
-        one.is_check() ? speaks_of(one.text, column) : std::ranges::count(one.columns, table.position(dropped->id) + 1) > 0;
+    const bool in_it = std::ranges::count(one.columns, table.position(dropped->id) + 1) > 0;
     if (in_it && one.table->id == table.id) out.push_back(drop + sql::quote_name(one.name));
   }
   return out;
 }
 
-/// 0A000, 2BP01: it changes a column that a partition key or a policy depends on.
+/// 42P16: it changes a column of the partition key.
 void AlterDefiner::may_alter(const AlterCommand& command) {
   const auto schema = this->schema();
   const sql::Table* const table = schema->find_table(command.table);
   if (table == nullptr) return;
   const auto key = PartitionKey::of(*table).value_or(PartitionKey{});
-  const auto policies = policies_of(*schema, command.table);
-  for (const AlterCommand::Action& action : one_change_each(command.actions)) {
-    const auto altered = sql::parse_alter_table(action.sql);
-    const std::string changed = altered && altered->change == sql::AlterTable::Change::type ? altered->name : action.dropped;
-    if (is_named(key.columns, changed))
-      stop("42P16", fmt::format("cannot {} column \"{}\" because it is part of the partition key of relation \"{}\"",
-                                action.dropped.empty() ? "alter" : "drop", changed, command.table));
-    const std::string column = changed.empty() ? renamed_column(action.sql) : changed;
-    for (const sql::Policy& policy : column.empty() ? std::vector<sql::Policy>{} : policies)
-      if (has_name(policy.visible, column) || has_name(policy.check, column))
-        stop(action.dropped.empty() ? "0A000" : "2BP01",
-             fmt::format("cannot change column \"{}\" because policy \"{}\" depends on it", column, policy.name),
-             "drop the policy first, and create it again afterwards");
-  }
+  for (const AlterCommand::Action& action : command.actions)
+    for (const std::string& changed : action.dropped.empty() ? action.retyped : std::vector{action.dropped})
+      if (is_named(key.columns, changed))
+        stop("42P16", fmt::format("cannot {} column \"{}\" because it is part of the partition key of relation \"{}\"",
+                                  action.dropped.empty() ? "alter" : "drop", changed, command.table));
 }
 
 /// ADD PRIMARY KEY; false: it is another change.

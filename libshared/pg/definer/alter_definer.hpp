@@ -20,6 +20,7 @@ class AlterDefiner : public Definer {
   std::string alter(const AlterCommand& command, bool alone);
 
  private:
+  void act(const AlterCommand& command, const AlterCommand::Action& action, bool sole);
   std::vector<std::string> what_goes_with(const sql::Table& table, const std::string& column);
   void may_alter(const AlterCommand& command);
   bool add_key(const std::string& sql, bool alone);

@@ -4,8 +4,10 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/access/rights.hpp"
+#include "sql/catalog/foreign_key.hpp"
 
 namespace ddb::pg {
 
@@ -59,15 +61,6 @@ void Definer::perform_all(const std::vector<std::string>& statements) {
   for (const std::string& text : statements) perform(*must(unplaced(planner_.read(text))));
 }
 
-void Definer::run_after(const std::vector<std::string>& cascade, const std::vector<std::string>& statements, bool alone) {
-  if (cascade.empty()) return statements.empty() ? void() : run_together(statements, alone);
-  const bool own = is_own(alone);
-  begin();
-  perform_all(cascade);
-  execute(statements);
-  if (own) commit();
-}
-
 void Definer::lock(const std::string& name, bool alone) {
   if (!alone) begin();
   const auto all = with_temporaries();
@@ -86,12 +79,12 @@ void Definer::switch_triggers(const std::string& table, const DisableTriggers& r
   switches_.set(table, {relief.of_keys, relief.of_triggers, state_.environment.role}, transaction_.is_open());
 }
 
-void Definer::move_rows(const std::string& sql) {
+void Definer::move_rows(const std::string& sql, bool checks_keys) {
   connection_->note_effect();
   const auto fires = [&](const auto& entry) { return speaks_of(sql, entry.second.table); };
   const DisableTriggers before = switches_.told();
   const bool has_triggers = std::ranges::any_of(with_temporaries()->triggers, fires);
-  must(switches_.tell_session({.of_keys = false, .of_triggers = has_triggers || before.of_triggers}));
+  must(switches_.tell_session({.of_keys = !checks_keys, .of_triggers = has_triggers || before.of_triggers}));
   const auto done = executor_.execute_own(sql), restored = switches_.tell_session(before);
   must(done), must(restored);
 }
@@ -99,6 +92,48 @@ void Definer::move_rows(const std::string& sql) {
 void Definer::after_commit(std::function<void()> action) {
   transaction_.effects().after_commit(
       [this, run = std::move(action)] { connection_.policies().needing_all_rows([&] { return run(), true; }); });
+}
+
+void Definer::check_owner(const sql::View& view) {
+  if (must(connection_->rights())->owns(view.id)) return;
+  const ObjectKind kind = kind_of_object(view);
+  if (kind == ObjectKind::schema) stop("42501", "must be owner of schema " + std::string{namespace_of(view)});
+  stop("42501", std::string{"must be owner of "} +
+                    (is_type_kind(kind)            ? "type "
+                     : kind == ObjectKind::routine ? "function "
+                                                   : "view ") +
+                    view.name);
+}
+
+void Definer::with_rights_on(const sql::Table& table, const std::function<void()>& body) {
+  if (table.id >= temporary_ids || must(connection_->rights())->owns(table.id)) body();
+  else as_owner(table, body);
+}
+
+void Definer::restate(const std::vector<sql::Restatement>& restatements) {
+  if (restatements.empty()) return;
+  begin();
+  for (const sql::Restatement& one : restatements) must(planner_.add_functions_for(one.sql));
+  auto done = connection_->restate(restatements);
+  if (!done) reword(done.error(), state_.timed_out);
+  must(unplaced(done));
+  schemas_.doubt_temporaries();
+}
+
+void Definer::store_constraint_names(const std::string& name, std::string_view column) {
+  const auto stored = schema();
+  const sql::Table* const table = stored->find_table(name);
+  if (table == nullptr || table->text) return;
+  const sql::ParsedStatement s = sql::parse_statement(table->sql);
+  sql::Edits edits{table->sql};
+  bool changes = false;
+  for (const auto& [constraint, span] : sql::named_constraints(s, *table, sql::foreign_keys(*stored, *table))) {
+    if (s.is(span.first, "CONSTRAINT")) continue;
+    edits.insert(s.tokens[span.first].offset, "CONSTRAINT " + sql::quote_name(constraint) + " ");
+    changes = changes || sql::is_digit(constraint.back()) ||
+              (!column.empty() && sql::to_lower(constraint).contains(sql::to_lower(column)));
+  }
+  if (changes) check_owner(*table, "table"), restate({{table->id, edits.apply()}});
 }
 
 }  // namespace ddb::pg

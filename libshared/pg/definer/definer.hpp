@@ -9,6 +9,7 @@
 #include "pg/define/refusals.hpp"
 #include "pg/execute/executor.hpp"
 #include "pg/execute/performer.hpp"
+#include "sql/parse/restatement.hpp"
 
 namespace ddb::pg {
 
@@ -52,8 +53,12 @@ class Definer {
   bool is_superuser() const;
   /// 42501: the present role does not own the table. `kind`: what the message calls it.
   void check_owner(const sql::Table& table, const std::string& kind);
+  /// 42501: the present role does not own what the view stands for.
+  void check_owner(const sql::View& view);
   /// Runs `body` with the rights and the name of a table's owner.
   void as_owner(const sql::Table& table, const std::function<void()>& body);
+  /// Runs `body` with the rights of a table's owner, as the present role if that has them.
+  void with_rights_on(const sql::Table& table, const std::function<void()>& body);
 
   /// Whether the statement is all there is in its transaction, and so has to commit it.
   bool is_own(bool alone) const { return alone && !transaction_.is_open(); }
@@ -75,15 +80,18 @@ class Definer {
   /// The same of texts in PostgreSQL's dialect.
   void perform_all(const std::vector<std::string>& statements);
 
-  /// Both in one transaction: first `cascade`, in PostgreSQL's dialect, then `statements`, in SQLite's.
-  void run_after(const std::vector<std::string>& cascade, const std::vector<std::string>& statements, bool alone);
+  /// Gives objects other texts, as a part of the open or the implicit transaction. The caller has checked the role's rights.
+  void restate(const std::vector<sql::Restatement>& restatements);
+  /// A constraint that was given no name is called after its columns and its place. Stores those names if they would change when
+  /// another constraint is dropped, or this column is renamed.
+  void store_constraint_names(const std::string& table, std::string_view column = {});
 
   /// Waits for other definitions of a table (SC13). `alone`: one statement follows, which needs no transaction around it.
   void lock(const std::string& name, bool alone = false);
   /// ENABLE and DISABLE TRIGGER, for this session. 42P01, 42501.
   void switch_triggers(const std::string& table, const DisableTriggers& relief);
   /// No trigger fires: to clients these rows stay where they are, or vanish with their table.
-  void move_rows(const std::string& sql);
+  void move_rows(const std::string& sql, bool checks_keys = true);
   /// Calls this after the commit, with access to all rows or none.
   void after_commit(std::function<void()> action);
 

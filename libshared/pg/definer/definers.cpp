@@ -26,7 +26,12 @@ std::string Definers::run_steps(const Definition& definition) {
                         [&](const ChangeAttribute& change) { types.step(definition.object, change); },
                         [&](const SwitchRowSecurity& change) { policies.step(definition.object, change); },
                         [&](const ChangePolicy& change) { policies.step(definition.object, change); },
-                        [&](const auto& change) { partitions.step(definition.object, change); }};
+                        [&](const ChangeDomain& change) { domains.step(definition.object, change); },
+                        [&](const auto& change) {
+                          if constexpr (requires(ObjectDefiner& one, const std::string& name) { one.step(name, change); })
+                            objects.step(definition.object, change);
+                          else partitions.step(definition.object, change);
+                        }};
   for (const Definition::Step& next : definition.steps) std::visit(step, next);
   return definition.tag;
 }

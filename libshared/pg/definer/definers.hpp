@@ -3,6 +3,8 @@
 
 #include "pg/definer/alter_definer.hpp"
 #include "pg/definer/cluster_definer.hpp"
+#include "pg/definer/domain_definer.hpp"
+#include "pg/definer/object_definer.hpp"
 #include "pg/definer/policy_definer.hpp"
 #include "pg/definer/schema_definer.hpp"
 
@@ -19,6 +21,8 @@ class Definers : Definer {
   PartitionDefiner partitions{*this, relations};
   PolicyDefiner policies{*this};
   TypeDefiner types{*this};
+  DomainDefiner domains{*this};
+  ObjectDefiner objects{*this};
   RoutineDefiner routines{*this};
   AlterDefiner tables{*this, relations, partitions, routines, types};
   SchemaDefiner namespaces{*this, partitions};

@@ -372,11 +372,6 @@ void PartitionDefiner::alter_one(const Partition& partition, const AlterCommand:
   }
   if (relations_.index_partition(sql)) return;
   const sql::ParsedStatement s = sql::parse_statement(sql);
-  if (s.is(3, "RENAME") && s.is(4, "TO") && relations_.views_of({partition.name}).empty()) {
-    Partition renamed = partition;
-    renamed.name = s.name(5);
-    return execute({"DROP VIEW " + sql::quote_name(partition.name), renamed.create_text()});
-  }
   const auto altered = sql::parse_alter_table(sql);
   if (altered && (altered->change == Change::add_check || altered->change == Change::add_foreign_key))
     return execute(must(constraint_on_parent(parent, partition, *altered)));

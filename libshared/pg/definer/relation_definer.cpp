@@ -7,11 +7,15 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/definer/planned_change.hpp"
 #include "pg/definer/view_renewal.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"
+#include "sql/parse/marks.hpp"
+#include "sql/schema_text/view_text.hpp"
 
 namespace ddb::pg {
 
@@ -44,19 +48,16 @@ std::vector<std::string> children_first(std::vector<std::string> tables, const s
   return out;
 }
 
-/// Those that draw from a sequence among these relations.
-std::vector<std::string> drops_of_defaults(const sql::Schema& schema, const std::vector<std::string>& names) {
-  std::vector<std::string> out;
-  for (const auto& [id, table] : schema.tables) {
-    for (const sql::Column& column : table.columns) {
-      const std::string name = sql::identity_of(column) == sql::Identity::none ? sql::drawn_by(column) : "";
-      const auto found = name.empty() ? std::nullopt : sql::find_sequence(schema, name);
-      if (found && sql::Sequence::of(*found->table) && is_named(names, found->table->name))
-        out.push_back(fmt::format("ALTER TABLE {} ALTER COLUMN {} DROP DEFAULT", sql::quote_name(table.name),
-                                  sql::quote_name(column.name)));
-    }
-  }
-  return out;
+/// 42809: it is no view. 42P16, if `strict`: the CREATE VIEW lacks one of its columns, or gives that another type.
+void check_replaceable(const sql::View& view, const std::string& create, bool strict) {
+  if (kind_of_object(view) != ObjectKind::view) stop("42809", "\"" + view.name + "\" is not a view");
+  const sql::ViewText was = sql::ViewText::decode(view.sql), is = sql::ViewText::decode(create);
+  const auto name = [](const sql::ViewText& text, size_t i) {
+    return i < text.columns.size() ? text.columns[i] : text.results[i].name;
+  };
+  for (size_t i = 0; strict && is.is_bound() && i < was.results.size(); ++i)
+    if (i == is.results.size() || name(was, i) != name(is, i) || was.results[i].type != is.results[i].type)
+      stop("42P16", "cannot drop, rename or change the type of view column \"" + name(was, i) + "\"");
 }
 
 /// Whether the parent has a key or a unique index on just these columns.
@@ -78,10 +79,12 @@ std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone
   const sql::Head head = command.tag == "CREATE VIEW" ? sql::parse_statement(command.statements.back()).head : sql::Head{};
   const sql::View* const replaced = head.temporary || head.object.empty() ? nullptr : before->find_view(head.object.back());
   const bool own = is_own(alone);
-  run_together(command.statements, alone && replaced == nullptr);
-  if (replaced == nullptr) return command.tag;
-  execute(kept_by_successor(*replaced, *before, state()));
-  execute(renewed_views_of_rows(*schema(), replaced->name, state()));
+  if (replaced == nullptr) return run_together(command.statements, alone), command.tag;
+  check_replaceable(*replaced, command.statements.back(), state().settings.get("ddb.strict") == "on");
+  PlannedChange{*this, {{depend::Change::Verb::redefine, replaced->name}}}.run([&] {
+    execute(command.statements);
+    execute(kept_by_successor(*replaced, *before, state()));
+  });
   if (own) commit();
   return command.tag;
 }
@@ -197,14 +200,8 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
     for (const auto& name : command.names)
       if (find_query(*schema, name) != nullptr)
         stop("42809", "\"" + name + "\" is not a table", "Use DROP MATERIALIZED VIEW to remove a materialized view.");
-    for (const auto& one : references_to(command.names, *schema)) {
-      if (!command.cascades)
-        stop("2BP01", "cannot drop table " + one.parent->name + " because other objects depend on it",
-             "constraint " + one.name + " of table " + one.table->name + " does: drop it first, or use DROP ... CASCADE");
-      statements.push_back("ALTER TABLE " + sql::quote_name(one.table->name) + " DROP CONSTRAINT " + sql::quote_name(one.name));
-    }
   }
-  if (command.cascades) std::ranges::move(drops_of_defaults(*schema, command.names), std::back_inserter(statements));
+  std::vector<depend::Change> changes;
   for (const auto& name : command.if_exists ? std::vector<std::string>{} : command.names) {
     const bool there = command.kind == "TABLE"  ? with_temporaries()->find_table(name) != nullptr
                        : command.kind == "VIEW" ? has_relation(*with_temporaries(), name)
@@ -225,45 +222,13 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
       skip(true, "42P01", is_missing(sql::to_lower(command.kind), name));
       continue;
     }
+    if (kind == "VIEW" && table != nullptr) stop("42809", "\"" + name + "\" is not a view");
     statements.push_back("DROP " + kind + (command.if_exists ? " IF EXISTS " : " ") + sql::quote_name(name));
+    if (!command.is_planned && (kind == "TABLE" ? table != nullptr : kind == "VIEW" && schema->find_view(name) != nullptr))
+      changes.push_back(depend::Change::dropping(name, command.cascades));
   }
-  const std::vector<std::string> readers = kind == "INDEX" ? std::vector<std::string>{} : views_of(command.names);
-  const bool views = command.cascades ? kind != "INDEX" && !schema->views.empty() : !readers.empty();
-  run_together(statements, alone && !views);
-  for (const auto& view : command.cascades ? std::vector<std::string>{} : readers) {
-    if (session().describe("SELECT * FROM " + sql::quote_name(view))) continue;
-    stop("2BP01",
-         "cannot drop " + sql::to_lower(command.kind) + " " + command.names.front() + " because other objects depend on it",
-         "view " + view + " does: drop it first, or use DROP ... CASCADE");
-  }
-  for (const auto& name : views&& command.cascades ? command.names : std::vector<std::string>{}) drop_views_of(name);
-  if (views && alone) commit();
+  PlannedChange{*this, changes}.run(statements, alone);
   return "DROP " + command.kind;
-}
-
-std::vector<std::string> RelationDefiner::views_of(const std::vector<std::string>& names) {
-  std::vector<std::string> out;
-  for (const auto& [id, view] : schema()->views) {
-    const bool reads = (is_relation(view) || !materialized_by(view.name).empty()) && !is_named(names, view.name) &&
-                       std::ranges::any_of(names, [&](const std::string& name) { return speaks_of(view.sql, name); });
-    if (reads && session().describe("SELECT * FROM " + sql::quote_name(view.name))) out.push_back(view.name);
-  }
-  return out;
-}
-
-/// Those that cannot be read any more, and those that read them.
-void RelationDefiner::drop_views_of(const std::string& gone) {
-  const auto schema = this->schema();
-  for (const auto& [id, view] : schema->views) {
-    const std::string name = sql::quote_name(view.name);
-    if (!speaks_of(view.sql, gone) || session().describe("SELECT * FROM " + name)) continue;
-    execute_own("DROP VIEW IF EXISTS " + name);
-    if (const std::string table{materialized_by(view.name)}; schema->find_table(table) != nullptr) {
-      execute_own("DROP TABLE IF EXISTS " + sql::quote_name(table));
-      drop_views_of(table);
-    }
-    drop_views_of(view.name);
-  }
 }
 
 /// An INTEGER PRIMARY KEY has a sequence for the eye, as t_id_seq: it comes and goes with the column.
@@ -288,15 +253,20 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
     const bool followed = command.script.statements.size() == 1 && command.script.statements[0].starts_with(rename) &&
                           schema->find_table(name) == nullptr &&
                           numbers_a_column(sql::unquote(command.script.statements[0].substr(rename.size())));
-    return followed ? command.script.tag : run_script(command.script, alone);
+    if (command.new_name.empty()) return followed ? command.script.tag : run_script(command.script, alone);
+    PlannedChange{*this, {depend::Change::renaming(name, command.new_name)}}.run(command.script.statements, alone);
+    return command.script.tag;
   }
   if (!command.creates) return run_script(command.script, alone);
   if (dropped_sequences_.erase(name) == 0) skip(command.conditional, "42P07", exists_already("relation", name));
   return command.script.tag;
 }
 
-/// By making it anew. One that its table gives its name has that already, as when the table was renamed.
-std::string RelationDefiner::rename_index(const RenameIndexCommand& command) {
+/// One that its table gives its name has that already, as when the table was renamed.
+std::string RelationDefiner::rename_index(const RenameIndexCommand& command, bool alone) {
+  const bool own = is_own(alone);
+  if (const auto known = schema(); const sql::Table* const table = known->find_table_of_index(command.index))
+    lock(table->name, own);
   const auto schema = command.index.starts_with(temporary_prefix) ? with_temporaries() : this->schema();
   const sql::Table* table = schema->find_table_of_index(command.index);
   if (table == nullptr) {
@@ -306,10 +276,16 @@ std::string RelationDefiner::rename_index(const RenameIndexCommand& command) {
   const auto index =
       std::ranges::find_if(table->indexes, [&](const sql::Index& one) { return sql::same_name(one.name, command.index); });
   if (index == table->indexes.end() || index->sql.empty()) stop("0A000", "an index that belongs to a constraint keeps its name");
-  const auto s = sql::parse_statement(index->sql);
-  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
-  execute_own(fmt::format("CREATE {}INDEX {} {}", index->unique ? "UNIQUE " : "", sql::quote_name(command.name),
-                          s.cut({on, s.tokens.size()})));
+  std::string text = with_index_name(index->sql, command.name);
+  if (index->unique && index->where.empty() && command.name.ends_with("_key") && !index->name.ends_with("_key"))
+    text.insert(sql::parse_statement(text).tokens.back().offset, sql::no_constraint_mark);
+  check_owner(*table, "table");
+  if (table->id < temporary_ids) {
+    restate({{index->id, text}});
+    if (own) commit();
+    return "ALTER INDEX";
+  }
+  execute_own(text);
   execute_own("DROP INDEX " + sql::quote_name(command.index));
   return "ALTER INDEX";
 }
@@ -336,9 +312,7 @@ std::string RelationDefiner::define_materialized(const MaterializedCommand& comm
   if (command.kind == Step::refresh) return refresh_materialized(command, alone);
   const bool own = is_own(alone);
   begin();
-  std::string tag = command.kind == Step::create ? create_materialized(command)
-                    : command.kind == Step::drop ? drop_materialized(command)
-                                                 : rename_materialized(command);
+  std::string tag = command.kind == Step::create ? create_materialized(command) : drop_materialized(command);
   if (own) commit();
   return tag;
 }
@@ -398,23 +372,6 @@ std::string RelationDefiner::drop_materialized(const MaterializedCommand& comman
   }
   if (!tables.names.empty()) drop(tables, false);
   return "DROP MATERIALIZED VIEW";
-}
-
-std::string RelationDefiner::rename_materialized(const MaterializedCommand& command) {
-  const std::string& name = command.names.front();
-  std::string tag = "ALTER MATERIALIZED VIEW";
-  const auto now = schema();
-  const sql::View* const query = find_query(*now, name);
-  if (query == nullptr) return skip(command.conditional, "42P01", is_missing("relation", name)), tag;
-  const std::string& next = command.names.back();
-  const sql::ParsedStatement s = sql::parse_statement(query->sql);  // CREATE VIEW name ...
-  execute({"ALTER TABLE " + sql::quote_name(name) + " RENAME TO " + sql::quote_name(next),
-           "DROP VIEW " + sql::quote_name(query->name),
-           "CREATE VIEW " + sql::quote_name(query_name(next)) + " " + std::string{s.cut({3, s.tokens.size()})}});
-  const auto roles = state().roles();
-  if (const sql::Role* const owner = roles && now->access ? roles->find(now->access->owner_of(query->id)) : nullptr)
-    execute_own("ALTER VIEW " + sql::quote_name(query_name(next)) + " OWNER TO " + sql::quote_name(owner->name));
-  return tag;
 }
 
 }  // namespace ddb::pg

@@ -22,7 +22,7 @@ class RelationDefiner : public Definer {
   std::string create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters, bool alone);
   /// CREATE INDEX in SQLite's words; false: it is about no partition.
   bool index_partition(const std::string& create);
-  std::string rename_index(const RenameIndexCommand& command);
+  std::string rename_index(const RenameIndexCommand& command, bool alone);
   std::string reindex(const ReindexCommand& command);
   std::string define_sequence(const SequenceCommand& command, bool alone);
   /// See define/materialized.hpp.
@@ -34,18 +34,14 @@ class RelationDefiner : public Definer {
   void await_writers(const std::vector<std::string>& tables);
   /// Of relations that are no partitions, and have none.
   std::string drop(const DropCommand& command, bool alone);
-  /// The other views that can be read, and name one of these.
-  std::vector<std::string> views_of(const std::vector<std::string>& names);
 
  private:
   void note_at_commit(const std::string& sql);
-  void drop_views_of(const std::string& gone);
   bool numbers_a_column(std::string_view sequence);
   std::string create_materialized(const MaterializedCommand& command);
   std::string refresh_materialized(const MaterializedCommand& command, bool alone);
   void match_owners(const std::string& materialized);
   std::string drop_materialized(const MaterializedCommand& command);
-  std::string rename_materialized(const MaterializedCommand& command);
 
   KeyForms& forms_;
   std::set<std::string> dropped_sequences_;  // of columns that number themselves all the same

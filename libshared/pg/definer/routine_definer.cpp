@@ -9,7 +9,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/define/readers.hpp"
-#include "pg/definer/function_dependents.hpp"
+#include "pg/definer/planned_change.hpp"
 #include "pg/definer/view_renewal.hpp"
 #include "pg/parse/block.hpp"
 #include "pg/parse/scan.hpp"
@@ -199,7 +199,18 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
   if (exists) std::ranges::move(kept_by_successor(*stored, *schema, state()), std::back_inserter(statements));
   const bool renews = before && before->volatility == 'i' && (before->body != routine.body || before->strict != routine.strict);
   const bool own = is_own(alone);
-  run_together(statements, alone && !renews);
+  std::vector<depend::Change> changes;
+  if (before && stored->name != routine.stored_name())
+    changes.push_back(depend::Change::renaming(stored->name, routine.stored_name()));
+  const auto result = [](const Routine& one) {
+    return std::tuple{one.rows, shown_columns({{"", one.returns}}), shown_columns(one.columns)};
+  };
+  const bool returns_other = before && result(*before) != result(routine);
+  if (returns_other && state().settings.get("ddb.strict") == "on")
+    stop("42P13", "cannot change return type of existing function");
+  if (returns_other || (before && before->volatility != routine.volatility))
+    changes.push_back({depend::Change::Verb::redefine, stored->name});
+  PlannedChange{*this, changes}.run(statements, alone && !renews);
   if (renews) renew_copies(routine);
   if (renews && own) commit();
   return "CREATE " + routine.kind();
@@ -226,7 +237,8 @@ void RoutineDefiner::renew_copies(const Routine& routine) {
 
 std::string RoutineDefiner::define_routine(const DropFunctionCommand& command, bool alone) {
   const auto schema = this->schema();
-  std::vector<std::string> statements, cascade;
+  std::vector<std::string> statements;
+  std::vector<depend::Change> changes;
   for (const DropFunctionCommand::Name& named : command.names) {
     const auto& [name, types] = named;
     const auto is_it = [&](const sql::View& one) { return one.name.starts_with(name + "("); };
@@ -240,17 +252,10 @@ std::string RoutineDefiner::define_routine(const DropFunctionCommand& command, b
     const sql::View& view = *schema->find_view(found[0]);
     if (command.tag != "DROP ROUTINE" && Routine::of(view)->aggregate.has_value() != (command.tag == "DROP AGGREGATE"))
       stop("42809", found[0] + (command.tag == "DROP AGGREGATE" ? " is not an aggregate" : " is an aggregate function"));
-    const std::vector<Dependent> dependents = dependents_of(*schema, view);
-    if (!dependents.empty() && !command.cascades)
-      stop("2BP01", "cannot drop function " + found[0] + " because other objects depend on it",
-           dependents[0].what + " does: drop it first, or use DROP ... CASCADE");
-    if (!dependents.empty())
-      notice("drop cascades to " +
-             (dependents.size() == 1 ? dependents[0].what : fmt::format("{} other objects", dependents.size())));
-    std::ranges::transform(dependents, std::back_inserter(cascade), &Dependent::drop);
+    changes.push_back(depend::Change::dropping(view.name, command.cascades));
     statements.push_back("DROP VIEW IF EXISTS " + sql::quote_name(found[0]));
   }
-  run_after(cascade, statements, alone);
+  if (!statements.empty()) PlannedChange{*this, changes}.run(statements, alone);
   return command.tag;
 }
 

@@ -7,6 +7,7 @@
 
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/definer/planned_change.hpp"
 #include "pg/type/extensions.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/catalog/sequence.hpp"
@@ -44,9 +45,9 @@ void SchemaDefiner::create_elements(const SchemaCommand& command) {
 }
 
 std::string SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone) {
-  const auto schema = this->schema();
   bool dropped = false;
   for (const std::string& name : command.names) {
+    const auto schema = this->schema();
     const sql::View* const space = find_namespace(*schema, name);
     if (name != "public" && (space == nullptr || namespace_of(*space) != name)) {
       skip(command.conditional, "3F000", is_missing("schema", name));
@@ -68,6 +69,15 @@ std::string SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone
     if (name != "public" && others == 1)
       notice("drop cascades to " + (tables.names.empty() ? "view " + views.names[0] : "table " + tables.names[0]));
     if (name != "public" && others > 1) notice(fmt::format("drop cascades to {} other objects", others));
+    std::ranges::stable_partition(tables.names, [&](const std::string& one) {  // DEFAULTs go before their sequences
+      return schema->find_table(one) == nullptr || !sql::Sequence::of(*schema->find_table(one));
+    });
+    std::vector<depend::Change> changes;
+    for (DropCommand* const all : {&views, &tables}) {
+      for (const std::string& object : all->names) changes.push_back(depend::Change::dropping(object, true));
+      all->is_planned = true;
+    }
+    PlannedChange{*this, changes}.run();
     if (name != "public") views.names.push_back(name + ".");
     for (const DropCommand& all : {views, tables}) {
       if (!all.names.empty()) partitions_.drop(all, false);

@@ -6,7 +6,9 @@
 
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/definer/planned_change.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/domain_mark.hpp"
@@ -29,14 +31,6 @@ std::vector<std::pair<std::string, std::string>> columns_of_type(const sql::Sche
   return out;
 }
 
-/// SQLite makes numbers of such texts in a column with this word in its type.
-bool loses_labels(const Enumeration& type) {
-  const auto number = [](const std::string& label) {
-    return !label.empty() && label.find_first_not_of("0123456789+-.eE ") == std::string::npos;
-  };
-  return sql::to_lower(type.name).contains("int") && std::ranges::any_of(type.labels, number);
-}
-
 bool lists_labels(const sql::Table& table) {
   return table.sql.contains(queries::label_order_mark) || std::ranges::any_of(table.indexes, [](const sql::Index& index) {
            return index.sql.contains(queries::label_order_mark);
@@ -50,9 +44,21 @@ bool has_marked_column(const ConstraintView& constraint) {
                              [&](size_t place) { return !domain_of(table, table.columns[place - 1].name).empty(); });
 }
 
+void check_columns_are_marked(const Domain& domain, const sql::Schema& schema) {
+  for (const ConstraintView& constraint : constraints_around(schema, {domain.constraint()}))
+    if (constraint.name == domain.constraint() && !has_marked_column(constraint))
+      stop("2BP01", "cannot drop type " + domain.name + " because other objects depend on it",
+           "a column of table " + constraint.table->name + " does: drop it first");
+}
+
+bool is_in_stored_record(const sql::Schema& schema, uint32_t type);
+
 bool stores_type(const sql::Schema& schema, uint32_t type) {
+  return !columns_of_type(schema, type).empty() || is_in_stored_record(schema, type);
+}
+
+bool is_in_stored_record(const sql::Schema& schema, uint32_t type) {
   const auto is_it = [&](uint32_t one) { return one == type || one == array_type_of(type).oid; };
-  if (!columns_of_type(schema, type).empty()) return true;
   for (const auto& [id, view] : schema.views) {
     const auto outer = Composite::of(view);
     const auto has_it = [&](const Composite::Attribute& one) { return is_it(type_written(schema, one.type).oid); };
@@ -66,73 +72,95 @@ bool stores_type(const sql::Schema& schema, uint32_t type) {
 
 std::string TypeDefiner::define_type(const TypeCommand& command, bool alone) {
   using Change = TypeCommand::Kind;
+  if (command.kind == Change::drop) return drop_types(command.names, command.conditional, command.cascades, alone), "DROP TYPE";
+  if (command.kind == Change::add || command.kind == Change::rename)
+    return atomically(alone, [&] { return change_labels(command), "ALTER TYPE"; });
   const auto schema = this->schema();
-  const bool creates = command.kind == Change::create || command.kind == Change::compose || command.kind == Change::range;
-  std::string tag = creates ? "CREATE TYPE" : command.kind == Change::drop ? "DROP TYPE" : "ALTER TYPE";
+  const std::string& name = command.names.front();
+  if (has_relation(*schema, name)) stop("42710", exists_already("type", name));
+  for (const Composite::Attribute& one : command.attributes)
+    if (type_written(*schema, one.type).oid == oid::unknown || schema->find_table(one.type) != nullptr)
+      stop("42704", is_missing("type", one.type));
+  const Enumeration labels{name, command.labels};
+  must(labels.check_storable());
+  run_together({command.kind == Change::range     ? RangeType{name, command.element}.create_text()
+                : command.kind == Change::compose ? Composite{name, command.attributes}.create_text()
+                                                  : labels.create_text()},
+               alone);
+  return "CREATE TYPE";
+}
+
+void TypeDefiner::drop_types(const std::vector<std::string>& names, bool if_exists, bool cascades, bool alone) {
+  const auto schema = this->schema();
+  std::vector<depend::Change> changes;
   std::vector<std::string> statements;
-  const auto replace = [&](const Enumeration& type) {
-    if (loses_labels(type))
-      stop("0A000", "labels that are numbers are not supported in a type with \"int\" in its name", "give the type another name");
-    if (command.kind != Change::create) statements.push_back("DROP VIEW " + sql::quote_name(type.name));
-    statements.push_back(type.create_text());
-  };
-  if (creates) {
-    const std::string& name = command.names.front();
-    if (has_relation(*schema, name)) stop("42710", exists_already("type", name));
-    for (const Composite::Attribute& one : command.attributes)
-      if (type_written(*schema, one.type).oid == oid::unknown || schema->find_table(one.type) != nullptr)
-        stop("42704", is_missing("type", one.type));
-    if (command.kind == Change::range) statements.push_back(RangeType{name, command.element}.create_text());
-    else if (command.kind == Change::compose) statements.push_back(Composite{name, command.attributes}.create_text());
-    else replace({name, command.labels});
-  }
-  if (command.kind == Change::drop) {
-    for (const std::string& name : command.names) {
-      const auto type = made_type(*schema, name);
-      if (type && schema->find_table(name) != nullptr)
-        stop("2BP01", fmt::format("cannot drop type {0} because table {0} requires it", name),
-             "You can drop table " + name + " instead.");
-      if (!type) {
-        skip(command.conditional, "42704", is_missing("type", name));
-        continue;
-      }
-      if (const auto used = columns_of_type(*schema, type->type); !used.empty())
-        stop("2BP01", "cannot drop type " + name + " because other objects depend on it",
-             "column " + used[0].second + " of table " + used[0].first + " does: drop it first");
-      statements.push_back("DROP VIEW " + sql::quote_name(name));
+  for (const std::string& name : names) {
+    if (made_type(*schema, name) && schema->find_table(name) != nullptr)
+      stop("2BP01", fmt::format("cannot drop type {0} because table {0} requires it", name),
+           "You can drop table " + name + " instead.");
+    const sql::View* const view = schema->find_view(name);
+    if (view == nullptr || !is_type_kind(kind_of_object(*view))) {
+      skip(if_exists, "42704", is_missing("type", name));
+      continue;
     }
+    if (const auto domain = Domain::of(*view)) check_columns_are_marked(*domain, *schema);
+    changes.push_back(depend::Change::dropping(view->name, cascades));
+    statements.push_back("DROP VIEW " + sql::quote_name(name));
   }
-  if (command.kind == Change::add || command.kind == Change::rename) {
-    auto type = Enumeration::find(*schema, command.names.front());
-    if (!type) stop("42704", is_missing("type", command.names.front()));
-    const auto place = [&](const std::string& label) { return std::ranges::find(type->labels, label); };
-    const std::string& made = command.labels.back();
-    if (place(made) != type->labels.end()) return skip(command.conditional, "42710", exists_already("enum label", made)), tag;
-    const std::string& known = command.kind == Change::rename ? command.labels.front() : command.neighbour;
-    auto at = known.empty() ? type->labels.end() : place(known);
-    if (!known.empty() && at == type->labels.end()) stop("22023", "\"" + known + "\" is not an existing enum label");
-    const bool appends = command.kind == Change::add && (known.empty() || (!command.before && at + 1 == type->labels.end()));
-    for (const auto& [table, column] :
-         appends ? std::vector<std::pair<std::string, std::string>>{} : columns_of_type(*schema, type->type()))
-      if (lists_labels(*schema->find_table(table)))
-        stop("0A000",
-             "this change of type " + type->name + " is not supported: a CHECK or an index of table " + table +
-                 " depends on the order of its labels",
-             "drop that first, or add the label at the end");
-    if (command.kind == Change::rename) *at = made;
-    else type->labels.insert(known.empty() || command.before ? at : at + 1, made);
-    replace(*type);
-    for (const auto& [table, column] : command.kind == Change::rename ? columns_of_type(*schema, type->type())
-                                                                      : std::vector<std::pair<std::string, std::string>>{}) {
-      const std::string name = sql::quote_name(column), before = sql::quote_text(known), now = sql::quote_text(made);
-      const bool array = declared_type(schema->find_table(table)->find_column(column)->type).oid != type->type();
-      const std::string value = array ? fmt::format("array_replace({}, {}, {})", name, before, now) : now;
-      const std::string where = array ? "" : fmt::format(" WHERE {} = {}", name, before);
-      statements.push_back(fmt::format("UPDATE {} SET {} = {}{}", sql::quote_name(table), name, value, where));
+  if (!statements.empty()) PlannedChange{*this, changes}.run(statements, alone);
+}
+
+void TypeDefiner::change_labels(const TypeCommand& command) {
+  must(session().lock_definition("DROP VIEW " + sql::quote_name(command.names.front())));
+  const auto schema = this->schema();
+  auto type = Enumeration::find(*schema, command.names.front());
+  if (!type) stop("42704", is_missing("type", command.names.front()));
+  const sql::View& view = *schema->find_view(type->name);
+  check_owner(view);
+  const bool renames = command.kind == TypeCommand::Kind::rename;
+  const std::string &made = command.labels.back(), &known = renames ? command.labels.front() : command.neighbour;
+  if (!renames && type->place(made)) return skip(command.conditional, "42710", exists_already("enum label", made));
+  if ((renames || !known.empty()) && !type->place(known)) stop("22023", "\"" + known + "\" is not an existing enum label");
+  if (type->place(made)) stop("42710", exists_already("enum label", made));
+  must(Enumeration{type->name, {made}}.check_storable());
+  if (renames)
+    return PlannedChange{*this, {{depend::Change::Verb::rename, view.name, sql::Reference::Kind::label, known, made}}}.run(
+        {}, [&] { relabel_rows(type->type(), known, made); });
+  const size_t place = known.empty() ? type->labels.size() : *type->place(known) + (command.before ? 0 : 1);
+  for (const auto& [table, column] : columns_of_type(*schema, type->type()))
+    if (place < type->labels.size() && lists_labels(*schema->find_table(table)))
+      stop("0A000",
+           fmt::format(
+               "this change of type {} is not supported: a CHECK or an index of table {} depends on the order of its labels",
+               type->name, table),
+           "drop that first, or add the label at the end");
+  type->labels.insert(type->labels.begin() + static_cast<ptrdiff_t>(place), made);
+  PlannedChange{*this, {{depend::Change::Verb::redefine, view.name}}}.run([&] { restate({{view.id, type->create_text()}}); });
+}
+
+/// To clients the values stay the same, so no trigger fires and no foreign key acts. A CHECK may compare two columns, so all change at once.
+void TypeDefiner::relabel_rows(uint32_t type, const std::string& label, const std::string& new_label) {
+  const auto schema = with_temporaries();
+  if (is_in_stored_record(*schema, type))
+    stop("0A000", "cannot rename a label of a type that a column has within a composite type",
+         "add the new label, and update that column");
+  const std::string was = sql::quote_text(label), is = sql::quote_text(new_label);
+  for (const auto& [id, table] : schema->tables) {
+    std::string values, rows;
+    for (const sql::Column& column : table.columns) {
+      const uint32_t own = declared_type(column.type).oid;
+      if ((own != type && own != array_type_of(type).oid) || column.generated != sql::Generated::no) continue;
+      const std::string name = sql::quote_name(column.name);
+      const std::string value = own == type ? fmt::format("iif({0} = {1}, {2}, {0})", name, was, is)
+                                            : fmt::format("array_replace({}, {}, {})", name, was, is);
+      queries::append(values, fmt::format("{} = {}", name, value));
+      queries::append(rows, own == type ? fmt::format("{} = {}", name, was) : fmt::format("{} <> {}", name, value), " OR ");
     }
+    const bool is_view = id >= temporary_ids ? session().temporary_text(table.name).empty() : schema->views.contains(id);
+    if (values.empty() || is_view) continue;
+    const std::string update = fmt::format("UPDATE {} SET {} WHERE {}", sql::quote_name(table.name), values, rows);
+    with_rights_on(table, [&] { move_rows(update, false); });
   }
-  run_together(statements, alone);
-  return tag;
 }
 
 void TypeDefiner::step(const std::string& type, const ChangeAttribute& change) {
@@ -155,43 +183,25 @@ void TypeDefiner::step(const std::string& type, const ChangeAttribute& change) {
   if (adds) composite->attributes.push_back({change.name, change.type});
   else if (change.kind == ChangeAttribute::Kind::retype) composite->attributes[*place].type = change.type;
   else composite->attributes.erase(composite->attributes.begin() + static_cast<ptrdiff_t>(*place));
-  execute({"DROP VIEW " + sql::quote_name(type), composite->create_text()});
+  using Verb = depend::Change::Verb;
+  const Verb verb = adds ? Verb::extend : change.kind == ChangeAttribute::Kind::retype ? Verb::redefine : Verb::drop;
+  const sql::View& view = *schema->find_view(type);
+  check_owner(view);
+  PlannedChange{*this, {{verb, view.name, sql::Reference::Kind::column, change.name}}}.run(
+      [&] { restate({{view.id, composite->create_text()}}); });
 }
 
 std::string TypeDefiner::define_domains(const DomainCommand& command, bool alone) {
   const auto schema = with_temporaries();
-  std::vector<std::string> statements, columns;
+  std::vector<std::string> names;
   for (const Domain& one : command.domains) {
-    const auto known = Domain::find(*schema, one.name);
-    if (command.creates) {
-      if (known || has_relation(*schema, one.name)) stop("42710", exists_already("type", one.name));
-      statements.push_back(one.create_text());
-      continue;
-    }
-    if (!known) {
-      skip(command.if_exists, "42704", is_missing("type", one.name));
-      continue;
-    }
-    const auto needed = [&](const sql::Table& table) {
-      stop("2BP01", "cannot drop type " + one.name + " because other objects depend on it",
-           "a column of table " + table.name + " does: drop it first");
-    };
-    const std::string mark = domain_mark(one.name);
-    for (const ConstraintView& constraint : constraints_of(*schema))
-      if (constraint.name == one.constraint() && !has_marked_column(constraint)) needed(*constraint.table);
-    for (const auto& [id, table] : schema->tables) {
-      for (const sql::Column& column : table.sql.contains(mark) ? std::span{table.columns} : std::span<const sql::Column>{}) {
-        if (domain_of(table, column.name) != one.name) continue;
-        if (!command.cascades) needed(table);
-        notice(fmt::format("drop cascades to column {} of table {}", column.name, table.name));
-        columns.push_back(fmt::format("ALTER TABLE {} DROP COLUMN {} CASCADE", qualified_name(*schema, table.name),
-                                      sql::quote_name(column.name)));
-      }
-    }
-    statements.push_back("DROP VIEW " + sql::quote_name(one.name));
+    if (command.creates && has_relation(*schema, one.name)) stop("42710", exists_already("type", one.name));
+    if (command.creates || Domain::find(*schema, one.name)) names.push_back(one.name);
+    else skip(command.if_exists, "42704", is_missing("type", one.name));
   }
-  run_after(columns, statements, alone);
-  return command.creates ? "CREATE DOMAIN" : "DROP DOMAIN";
+  if (command.creates) return run_together({command.domains.front().create_text()}, alone), "CREATE DOMAIN";
+  drop_types(names, command.if_exists, command.cascades, alone);
+  return "DROP DOMAIN";
 }
 
 /// Stored values of a row type are texts with a place for each field.

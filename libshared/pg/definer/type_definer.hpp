@@ -17,6 +17,11 @@ class TypeDefiner : public Definer {
   std::string define_domains(const DomainCommand& command, bool alone);
   /// Before a column of the table is added or dropped. 0A000: values of its row type are stored, and cannot follow.
   void follow_row_type(const sql::Table& table, bool adds);
+
+ private:
+  void drop_types(const std::vector<std::string>& names, bool if_exists, bool cascades, bool alone);
+  void change_labels(const TypeCommand& command);
+  void relabel_rows(uint32_t type, const std::string& label, const std::string& new_label);
 };
 
 }  // namespace ddb::pg

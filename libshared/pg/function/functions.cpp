@@ -253,7 +253,7 @@ void index_definition(const Call& call) {
   const auto index = find_index(*schema, call.integer(0));
   if (!index) return;
   const auto position = static_cast<size_t>(call.integer(1));
-  if (position == 0) return call.give(index_text(*index, parentheses_for(call.integer(2) != 0)));
+  if (position == 0) return give_definition(call, index_text(*index, parentheses_for(call.integer(2) != 0)));
   if (position > index->columns.size()) return call.give("");
   IndexView ascending = *index;  // a column alone is shown without its order
   ascending.columns[position - 1].descending = false;
@@ -277,7 +277,7 @@ void constraint_definition(const Call& call) {
     if (one.oid == call.integer(0)) return give_definition(call, one.text);
   for (const DomainView& domain : domains_in(*schema))
     for (const DomainView::Check& check : domain.checks)
-      if (check.oid == call.integer(0)) return call.give(check.text);
+      if (check.oid == call.integer(0)) return give_definition(call, check.text);
 }
 void give_view_definition(const Call& call) {
   const auto schema = call.schema();
@@ -373,18 +373,25 @@ SqlResult<Array> regnamespaces(const Call& call, Array names) {
     return number ? SqlResult<std::string>{std::to_string(*number)} : std::unexpected(number.error());
   });
 }
+/// a integer, m public.mood
+std::string shown_arguments(const Call& call, const std::string& list) {
+  constexpr std::string_view head = "CREATE FUNCTION f(";
+  const std::string text = shown_to(std::string{head} + list + ")", *call.schema(), search_path(call));
+  return text.substr(head.size(), text.size() - head.size() - 1);
+}
 void routine_arguments(const Call& call) {
-  if (const auto routine = find_routine(*call.schema(), call.integer(0))) call.give(routine->shown);
+  if (const auto routine = find_routine(*call.schema(), call.integer(0))) call.give(shown_arguments(call, routine->shown));
 }
 /// Those that tell it from others of its name.
 void routine_identity(const Call& call) {
-  if (const auto routine = find_routine(*call.schema(), call.integer(0))) call.give(shown_columns(routine->arguments));
+  if (const auto routine = find_routine(*call.schema(), call.integer(0)))
+    call.give(shown_arguments(call, shown_columns(routine->arguments)));
 }
 void routine_result(const Call& call) {
   const auto routine = find_routine(*call.schema(), call.integer(0));
   if (!routine || routine->procedure) return;
-  call.give(!routine->table ? (routine->rows ? "SETOF " : "") + shown_columns({{"", routine->returns}})
-                            : "TABLE(" + shown_columns(routine->columns) + ")");
+  call.give(!routine->table ? (routine->rows ? "SETOF " : "") + shown_arguments(call, shown_columns({{"", routine->returns}}))
+                            : "TABLE(" + shown_arguments(call, shown_columns(routine->columns)) + ")");
 }
 void routine_definition(const Call& call) {
   const auto routine = find_routine(*call.schema(), call.integer(0));
@@ -400,7 +407,7 @@ void trigger_definition(const Call& call) {
   if (text.empty()) return;
   const size_t function = text.find(action) + action.size();
   if (!looks_in_public(call) && text.find('.', function) > text.find('(', function)) text.insert(function, "public.");
-  call.give(text);
+  give_definition(call, text);
 }
 /// RAISE EXCEPTION: a text, and its SQLSTATE.
 void raise_error(const Call& call) {

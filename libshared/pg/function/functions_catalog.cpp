@@ -7,6 +7,7 @@
 #include "pg/catalog/information_types.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/function/call.hpp"
+#include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/lexer.hpp"
@@ -60,6 +61,30 @@ void give_has_role(const Call& call) {
   call.give(has_all || (role != nullptr && role->superuser) || is_member(all, role, all.find(group), !right.contains("member")));
 }
 
+/// pg_acl_parts(items, n): the n-th column of aclexplode(), as an array. An item is grantee=letters/grantor.
+void acl_parts(const Call& call, const std::string& items, int64_t column) {
+  constexpr std::string_view letters = "arwdDxtXUCTc";
+  static constexpr std::array privileges{"INSERT",  "SELECT",  "UPDATE", "DELETE", "TRUNCATE",  "REFERENCES",
+                                         "TRIGGER", "EXECUTE", "USAGE",  "CREATE", "TEMPORARY", "CONNECT"};
+  const auto number = [&](const std::string& role) {
+    return std::to_string(role.empty() ? 0
+                                       : role_number(call.environment(), sql::unquote(role)).value_or(role_oid(sql::everybody)));
+  };
+  Array out;
+  for (const auto& element : array_of(items)) {
+    const std::string item = element.value_or("");
+    const size_t equals = item.find('=', item.starts_with('"') ? sql::Lexer{item}.next().end() : 0),
+                 slash = item.find('/', equals);
+    if (slash == std::string::npos) return call.fail("invalid input syntax for type aclitem: \"" + item + "\"");
+    for (size_t i = equals + 1; i < slash; ++i) {
+      if (!letters.contains(item[i])) continue;
+      if (column < 2) out.emplace_back(number(column == 0 ? item.substr(slash + 1) : item.substr(0, equals)));
+      else out.emplace_back(column == 2 ? privileges.at(letters.find(item[i])) : item[i + 1] == '*' ? "t" : "f");
+    }
+  }
+  call.give(array_text(out));
+}
+
 /// The bits of UPDATE, INSERT and DELETE: views are not updatable by themselves.
 void relation_changes(const Call& call) {
   const auto schema = call.schema();
@@ -89,6 +114,7 @@ constinit const FunctionList catalog_functions{
     Function{"_pg_numeric_scale", strict<size_of_type<&TypeSizes::scale>>},
     Function{"_pg_datetime_precision", strict<size_of_type<&TypeSizes::second_digits>>},
     Function{"pg_regrole", 1, strict<regrole>}.steadily(),
+    Function{"pg_acl_parts", 2, strict<acl_parts>},
     Function{"pg_has_role", strict<give_has_role>},
     Function{"pg_relation_is_updatable", strict<relation_changes>},
     Function{"pg_get_partkeydef", strict<partition_key_words>},

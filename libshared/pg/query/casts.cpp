@@ -7,6 +7,7 @@
 
 #include "pg/query/conversions.hpp"
 #include "pg/query/refusal.hpp"
+#include "pg/query/resolutions.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/enumeration.hpp"
@@ -207,6 +208,7 @@ Value Conversions::literal(Value value, uint32_t type) const {
   if (type == oid::character && value.said.size() == 4 && value.said.starts_with('\\'))
     unsupported("an escape in a \"char\"", offset);
   if (is_string(type)) return placed(text_constant(std::move(value.said), type));
+  if (context_.resolutions != nullptr && !is_number(type)) context_.resolutions->literals.push_back({offset, value.said, type});
   if (is_enumeration(type)) {
     const auto labels = Enumeration::find(context_.schema, type);
     if (labels && !labels->place(value.said))

@@ -32,6 +32,8 @@ enum class Stored : uint8_t {
   loosely,    // with SQLite's operators and functions, whatever they compute
 };
 
+struct Resolutions;
+
 struct Context {
   const sql::Schema& schema;
   Zone zone = {};                             // in which literals are read
@@ -48,6 +50,7 @@ struct Context {
   std::function<std::vector<Callee>(const Node& names)> routines = {};  // users' functions that this name may mean
   std::function<std::string(const std::string& stored)> domain = {};    // its definition; empty: it is none
   Variables* variables = nullptr;                                       // of the function that the statement belongs to
+  Resolutions* resolutions = nullptr;                                   // is told what names mean
 
   bool is_stored() const { return stored != Stored::no; }
   bool is_loose() const { return stored == Stored::loosely; }

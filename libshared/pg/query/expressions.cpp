@@ -1,6 +1,7 @@
 // Expressions by their nodes, and those that are neither operators, calls nor queries.
 #include <charconv>
 
+#include "pg/query/resolutions.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
@@ -26,7 +27,10 @@ std::pair<std::string, bool> name_of(const Node& node) {
       if (path.at(i).is("String")) return {std::string{path.at(i).text()}, false};
     return name_of(node["arg"]);
   }
-  if (node.is("FuncCall")) return {std::string{node["funcname"].back().text()}, false};
+  if (node.is("FuncCall")) {  // a stored text has "shop.f"
+    const std::string_view function = node["funcname"].back().text();
+    return {std::string{function.substr(function.rfind('.') + 1)}, false};
+  }
   if (node.is("CollateClause")) return name_of(node["arg"]);
   if (node.is("TypeCast") || node.is("CaseExpr")) {
     auto inner = name_of(node[node.is("TypeCast") ? "arg" : "defresult"]);
@@ -59,8 +63,14 @@ std::string result_name(const Node& expression) { return name_of(expression).fir
 
 Value Writer::expression(const Node& node, Scope& scope) {
   const Descent descent{*this};
-  if (const auto key = scope.groups && !scope.in_aggregate ? key_of(node, scope) : std::nullopt)
+  if (const auto key = scope.groups && !scope.in_aggregate ? key_of(node, scope) : std::nullopt) {
+    if (context_.resolutions != nullptr) {  // the key is another node, whose names stand elsewhere
+      scope.in_aggregate = true;
+      expression(node, scope);
+      scope.in_aggregate = false;
+    }
     return node.skip(), ++scope.references, scope.groups->column(*key);
+  }
   const bool returns_query = returning_ != nullptr && &scope == &returning_->scope &&
                              (node.is("SubLink") || (node["lexpr"].is("RowExpr") && node["rexpr"].is("SubLink")));
   auto own = users_expression(node, scope);
@@ -71,6 +81,7 @@ Value Writer::expression(const Node& node, Scope& scope) {
                                        : any_expression(node, scope);
   if (ahead_.contains(&node) && !node.is("FuncCall")) value = ahead(std::move(value));
   value.kind.fields = conversions_.fields(value.kind);  // they decide which records are equal
+  if (context_.resolutions != nullptr) context_.resolutions->types.insert(value.type());
   if (value.sql.size() > bytes_max_)
     stop(refuse("54001", "statement is too complex", "it has too many queries within each other").error());
   if (const size_t offset = node.offset(); offset != std::string_view::npos && !node.is("TypeCast")) value.offset = offset;
@@ -159,6 +170,7 @@ Value Writer::column(const Node& node, Scope& scope) {
   }
   if (!found && table.empty()) stop("42703", fmt::format("column \"{}\" does not exist", name), node.offset());
   if (!found) stop("42703", fmt::format("column {}.{} does not exist", table, name), node.offset());
+  if (context_.resolutions != nullptr) context_.resolutions->add_column(node, scope);
   return *std::move(found);
 }
 
@@ -240,6 +252,7 @@ Value Writer::indirection(const Node& node, Scope& scope) {
   Value value = expression(node["arg"], scope);
   const Node& steps = node["indirection"];
   for (size_t i = 0; i < steps.size(); ++i) {
+    if (steps.at(i).is("String") && context_.resolutions != nullptr) context_.resolutions->fields[&steps.at(i)] = value.type();
     if (steps.at(i).is("String")) value = conversions_.field(value, steps.at(i).text());
     if (steps.at(i).is("A_Indices")) value = subscript(std::move(value), steps.at(i), scope, !steps.at(i + 1).is("A_Indices"));
     if (steps.at(i)["is_slice"] && steps.size() > 1 && (steps.at(i + 1).is("A_Indices") || steps.at(i - 1).is("A_Indices")))
@@ -338,9 +351,6 @@ Value Writer::session_value(const Node& node, Scope& scope) {
   if (auto column = scope.column("", word, node.offset())) return *std::move(column);
   const char* const prefix = type != oid::name ? "pg_" : word == "user" ? "current_" : "";
   Value out{.sql = fmt::format("{}{}()", prefix, word), .kind = {.type = type, .nullable = type == oid::name}};
-  // Other clients of a view have only SQLite's own.
-  if (context_.view && word == "current_date") out.sql = "CURRENT_DATE";
-  if (context_.view && word == "current_timestamp") out.sql = "(CURRENT_TIMESTAMP || '+00')";
   if (node["op"].text().ends_with("_N")) out = called("pg_places", out, type, fmt::format(", {}", node["typmod"].number()));
   return out;
 }

@@ -9,11 +9,12 @@
 #include <vector>
 
 #include "pg/query/value.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg::queries {
 
-constexpr std::string_view equal_nulls_mark = " /* nulls not distinct */";
+using sql::equal_nulls_mark;
 
 inline bool has_equal_nulls(const sql::Index& index) { return index.sql.contains(equal_nulls_mark); }
 

@@ -177,6 +177,7 @@ std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
     if (!expands)
       out.push_back({.name = item["name"] ? std::string{item["name"].text()} : result_name(node),
                      .value = std::move(value),
+                     .keeps_name = context_.view,
                      .is_own = is_own});
   }
   scope.results = results;

@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "sql/parse/marks.hpp"
+
 namespace ddb::pg::queries {
 
 /// The first function or collation in the SQL that SQLite lacks; empty: there is none.
@@ -22,7 +24,6 @@ constexpr std::string_view json_kind_open = "replace(replace(replace(replace(rep
 constexpr std::string_view json_kind_close =
     ", 'text', 'string'), 'integer', 'number'), 'real', 'number'), 'true', 'boolean'), 'false', 'boolean')";
 
-/// Within a stored condition that lists the labels of an enumeration up to some place in their order.
-constexpr std::string_view label_order_mark = "/* in order */";
+using sql::label_order_mark;
 
 }  // namespace ddb::pg::queries

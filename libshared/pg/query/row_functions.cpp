@@ -1,6 +1,8 @@
 // Functions that return rows, in FROM and in the select list. Most give arrays, which table_functions.hpp turns into rows.
+#include "pg/query/resolutions.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
+#include "pg/type/composite.hpp"
 
 namespace ddb::pg::queries {
 
@@ -184,8 +186,11 @@ Writer::From Writer::function_source(const Node& node, Scope& scope) {
       const Value value = sql.empty() ? of_element(column, kind) : Value{.sql = column, .kind = kind};
       arrays.push_back(found.arrays[i]);
       const auto fields = is_record(kind.type) ? conversions_.fields(kind) : nullptr;
+      const auto record = context_.resolutions != nullptr ? made_type(context_.schema, kind.type) : std::nullopt;
+      if (record) context_.resolutions->types.insert(kind.type);
       for (size_t place = 0; fields && place < fields->size(); ++place) {
         const Value field = conversions_.field(value, place);
+        if (record) context_.resolutions->origins[field.sql] = {&node, record->name, (*fields)[place].name};
         source.columns.push_back({(*fields)[place].name, field.sql, field.kind});
       }
       const std::string label = !own_name.empty() ? own_name : calls.size() == 1 ? name : result_name(call);

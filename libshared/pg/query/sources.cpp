@@ -1,5 +1,6 @@
 // FROM: tables, subqueries and joins.
 #include "pg/query/marks.hpp"
+#include "pg/query/resolutions.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"
@@ -106,6 +107,7 @@ void Writer::add_source(Source source, const Node& alias, Scope& scope) {
   if (names) source.star.clear();
   if (!source.name.empty() && std::ranges::count(scope.sources, source.name, &Source::name) > 0)
     stop("42712", fmt::format("table name \"{}\" specified more than once", source.name));
+  if (context_.resolutions != nullptr) ++context_.resolutions->sources;
   scope.sources.push_back(std::move(source));
 }
 
@@ -185,6 +187,8 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
   if (source.columns.empty() && !context_.awaits_tables)
     stop("42P01", fmt::format("relation \"{}{}{}\" does not exist", space, space.empty() ? "" : ".", name), node.offset());
   if (has_no_columns(source.columns)) source.columns.clear();
+  if (context_.resolutions != nullptr && common == commons_.rend() && (table != nullptr || view != nullptr))
+    context_.resolutions->add_relation(&node, table != nullptr ? table->name : view->name, source);
   if (records_reads_)
     names_read_.insert(common != commons_.rend() ? common->sql_name : sql_name(table != nullptr ? table->name : own));
   add_source(std::move(source), node["alias"], scope);
@@ -304,6 +308,7 @@ std::string Writer::merge_columns(const Node& join, Source& left, Source& right,
   std::vector<Value> equalities;
   for (const std::string& name : names) {
     std::array both{take(left, name), take(right, name)};
+    if (context_.resolutions != nullptr) context_.resolutions->merged.insert({both[0].sql, both[1].sql});
     equalities.push_back(apply("=", both[0], both[1], std::string_view::npos));
     const Kind common = conversions_.common(both);
     const auto is_common = [&](const Value& side) { return side.type() == common.type && side.kind.modifier == common.modifier; };

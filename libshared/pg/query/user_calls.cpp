@@ -1,5 +1,6 @@
 // Users' functions, their variables, and domains (callee.hpp).
 #include "pg/parse/scan.hpp"
+#include "pg/query/resolutions.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
@@ -294,6 +295,7 @@ Value Writer::of_words(const std::string& words, std::vector<Value> values, size
 Value Writer::in_domain(Value value, const std::string& domain, size_t offset) {
   const Descent descent{*this};
   const auto tree = kept_tree("CREATE DOMAIN d AS " + context_.domain(domain));
+  if (context_.resolutions != nullptr) context_.resolutions->objects.insert(domain);
   if (const std::string below = domain_named(tree->root()["typeName"]); !below.empty())
     value = in_domain(std::move(value), below, offset);
   value = conversions_.resolved(std::move(value));
@@ -534,6 +536,8 @@ std::optional<Writer::Choice> Writer::choose(const Node& node, Scope& scope, boo
   if (best->procedure != procedure)
     stop("42809", called + (procedure ? " is not a procedure" : " is a procedure"), node.offset());
   if (best->returns == "trigger") stop("0A000", "trigger functions can only be called as triggers", node.offset());
+  if (context_.resolutions != nullptr && inlining_.empty())
+    context_.resolutions->objects.insert(context_.resolutions->calls[&node] = best->stored_name());
   return Choice{std::move(*best), std::move(given), std::move(polymorphs)};
 }
 

@@ -5,23 +5,15 @@
 #include "pg/parse/scan.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/query/writer.hpp"
+#include "sql/parse/function_traits.hpp"
 
 namespace ddb::pg::queries {
 
 namespace {
 
-/// Of a name with its parenthesis, or of SQL.
-bool has_built_in_effect(std::string_view sql) {
-  static constexpr std::array<std::string_view, 7> calls{"nextval(",   "setval(",     "advisory_lock(",  "advisory_xact_lock(",
-                                                         "pg_notify(", "set_config(", "advisory_unlock("};
-  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
-}
+bool has_built_in_effect(std::string_view sql) { return sql::volatility_of_calls(sql) == sql::Volatility::effects; }
 
-bool has_built_in_draw(std::string_view sql) {
-  static constexpr std::array<std::string_view, 6> calls{"gen_salt(",   "gen_random_bytes(", "random(",
-                                                         "randomblob(", "random_uuid(",      "uuid_generate_v"};
-  return has_built_in_effect(sql) || std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
-}
+bool has_built_in_draw(std::string_view sql) { return sql::volatility_of_calls(sql) != sql::Volatility::stable; }
 
 /// Functions are VOLATILE unless they say otherwise, and most only read. Nobody can tell how often those run.
 bool writes_or_draws(const Callee& callee) {
@@ -30,7 +22,7 @@ bool writes_or_draws(const Callee& callee) {
   return std::ranges::any_of(scan(callee.body), [&](const sql::Token& token) {
     if (token.kind != sql::TokenKind::word) return false;
     const std::string word = sql::to_lower(std::string_view{callee.body}.substr(token.offset, token.size));
-    return std::ranges::count(verbs, word) > 0 || has_built_in_draw(word + "(");
+    return std::ranges::count(verbs, word) > 0 || sql::volatility_of(word) != sql::Volatility::stable;
   });
 }
 
@@ -45,13 +37,11 @@ void add_fence(Select& select) {
 
 }  // namespace
 
-bool draws(std::string_view sql) {
-  return sql.contains("pg_call(") || sql.contains("clock_timestamp(") || has_built_in_draw(sql);
-}
+bool draws(std::string_view sql) { return sql.contains("pg_call(") || has_built_in_draw(sql); }
 
 bool Writer::has_varying_call(const Node& node, bool in_subqueries) const {
   if (node.is("FuncCall")) {
-    if (has_built_in_draw(fmt::format("{}(", node["funcname"].back().text()))) return true;
+    if (sql::volatility_of(node["funcname"].back().text()) != sql::Volatility::stable) return true;
     for (Callee& callee : context_.routines ? context_.routines(node["funcname"]) : std::vector<Callee>{})
       if (callee.volatility == 'v' && std::ranges::any_of(with_callees(std::move(callee)), writes_or_draws)) return true;
   }

@@ -1,6 +1,7 @@
 #include "pg/translate/domain.hpp"
 
 #include "pg/parse/scan.hpp"
+#include "pg/translate/command_words.hpp"
 #include "pg/type/definitions.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -42,6 +43,28 @@ std::string Domain::of_column(std::string_view column) const {
       edits.replace(tokens[i].offset, tokens[i].end(), "CONSTRAINT " + sql::quote_name(constraint()) + " CHECK");
   }
   return edits.apply();
+}
+
+std::vector<Domain::Clause> Domain::clauses() const {
+  constexpr std::string_view head = "CREATE DOMAIN d AS ";
+  const auto tree = Tree::of(std::string{head} + definition);
+  if (!tree) return {};
+  const Node& all = tree->root()["constraints"];
+  const size_t collation = tree->root()["collClause"].offset();
+  const std::string usual = constraint().substr(name.find('.') + 1);
+  std::vector<Clause> out;
+  for (size_t i = 0; i < all.size(); ++i) {
+    const size_t at = all.at(i).offset(), begin = at - head.size();
+    const size_t end = std::min({all.at(i + 1).offset(), collation > at ? collation : SIZE_MAX, head.size() + definition.size()});
+    Clause one{std::string{all.at(i)["contype"].text()}, std::string{all.at(i)["conname"].text()}, begin, begin,
+               end - head.size()};
+    if (!one.name.empty()) one.body = token_behind(definition, begin, 2);
+    else if (one.kind == "CONSTR_CHECK") one.name = usual;
+    for (int number = 1; !one.name.empty() && std::ranges::count(out, one.name, &Clause::name) > 0; ++number)
+      one.name = usual + std::to_string(number);
+    out.push_back(std::move(one));
+  }
+  return out;
 }
 
 }  // namespace ddb::pg

@@ -21,6 +21,15 @@ struct Domain {
   std::string create_text() const;
   /// What stands for it behind a column's name.
   std::string of_column(std::string_view column) const;
+  /// A DEFAULT, NULL, NOT NULL or CHECK in the definition.
+  struct Clause {
+    std::string kind;  // as the grammar calls it, such as CONSTR_CHECK
+    std::string name;  // of a CHECK, as it was given or as PostgreSQL calls it
+    size_t begin = 0;
+    size_t body = 0;  // behind CONSTRAINT and the name
+    size_t end = 0;
+  };
+  std::vector<Clause> clauses() const;
   /// Of its constraint, in whichever table.
   std::string constraint() const { return name + "_check"; }
 };

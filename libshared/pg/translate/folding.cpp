@@ -8,6 +8,7 @@
 #include "pg/query/table_functions.hpp"
 #include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
@@ -143,6 +144,20 @@ std::string shown_query(std::string_view view) {
   size_t open = as - 1;
   while (open > 0 && !s.symbol(open, "(")) --open;
   return " WITH named" + shown_definition(s.cut({open, as})) + " AS (" + body + ") SELECT * FROM named;";
+}
+
+std::string fit_for_comment(std::string_view statement) {
+  const auto has_comment_mark = [](std::string_view part) { return part.contains("*/") || part.contains("/*"); };
+  const std::string text = without_comments(statement);
+  sql::Edits edits{text};
+  for (const Token& token : scan(text)) {
+    if (token.kind != TokenKind::string || !has_comment_mark(text.substr(token.offset, token.size))) continue;
+    std::string escaped = " E";
+    for (const char c : sql::quote_text(literal(text, token)))
+      escaped += c == '*' ? "\\052" : c == '\\' ? "\\\\" : std::string{c};
+    edits.replace(token.offset, token.end(), escaped);
+  }
+  return edits.apply();
 }
 
 }  // namespace ddb::pg

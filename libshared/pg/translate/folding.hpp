@@ -11,6 +11,8 @@ namespace ddb::pg {
 std::string folded(std::string_view statement);
 /// A statement with spaces in place of its comments. Offsets and lines stay.
 std::string without_comments(std::string_view statement);
+/// The same statement without anything that begins or ends a comment, except in quoted names.
+std::string fit_for_comment(std::string_view statement);
 
 /// In `name` instead of "name", which SQLite takes for a text where no column is called so. Definitions have it in their expressions
 /// alone. Offsets stay. False: a name has both ` and ] in it, and cannot be written so.

@@ -5,6 +5,7 @@
 
 #include "pg/parse/scan.hpp"
 #include "pg/query/context.hpp"
+#include "pg/query/signatures.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
@@ -35,7 +36,7 @@ void find_mentions(const Node& node, std::vector<std::string_view>& parts, const
   };
   if (const Node& name = node["relname"]; name && (node["schemaname"] || std::ranges::count(parts, name.text()) == 0))
     visit({Mention::Of::relation, node, node["schemaname"].text(), name.text()});
-  if (node.member() == "typeName") of_list(Mention::Of::type, node["names"]);
+  if (node.member() == "typeName" || node.member() == "argType") of_list(Mention::Of::type, node["names"]);
   if (node.is("ColumnRef") && node["fields"].size() == 3) visit({Mention::Of::column, node, node["fields"].at(0).text(), ""});
   if (node["typeName"]["names"].back().text() == "regclass") of_literal(node["arg"]);
   if (node.is("FuncCall")) {
@@ -65,6 +66,17 @@ bool find_mentions(std::string_view text, const sql::Schema& schema, const std::
       visit(one, draft.original_offset(offset));
     });
   return tree.has_value();
+}
+
+/// A type of the user's gets its own spelling, and its schema unless `path` finds it.
+void show_type(const Mention& one, size_t begin, std::string_view text, const sql::Schema& schema,
+               const std::vector<std::string>& path, sql::Edits& edits) {
+  const std::string written = stored_name(one.space.empty() ? "public" : one.space, one.name),
+                    stored = sql::stored_spelling(schema, written);
+  if (stored.empty() || (is_type(written) && !made_type(schema, stored))) return;
+  const Place place = place_of(schema, stored);
+  const bool is_found = std::ranges::count(path, place.schema) > 0 && shown_name(schema, stored, path) == place.name;
+  edits.replace(begin, begin + scan(text.substr(begin))[one.space.empty() ? 0 : 2].end(), shown_place(place, !is_found));
 }
 
 }  // namespace
@@ -99,7 +111,7 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
 
 std::string shown_to(std::string_view definition, const sql::Schema& schema, const std::vector<std::string>& path) {
   const bool has_public = std::ranges::count(path, "public") > 0;
-  if (has_public && path.size() == 1) return std::string{definition};
+  if (has_public && path.size() == 1 && !definition.contains('"')) return std::string{definition};
   const auto lies_there = [&](const std::string& name) {
     const bool known = schema.find_table(name) != nullptr || schema.find_view(name) != nullptr ||
                        sql::find_sequence(schema, sql::quote_name(name));
@@ -108,15 +120,27 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
   sql::Edits edits{definition};
   for (const std::string_view head : {"", "SELECT ", "ALTER TABLE public.t ADD "}) {
     const auto visit = [&](const Mention& one, size_t offset) {
-      if (one.kind == Mention::Of::function || offset < head.size()) return;
+      if (offset < head.size() || one.node.member() == "relation") return;  // that of an index or a trigger keeps its schema
       const size_t begin = offset - head.size();
+      if (one.kind == Mention::Of::function) {
+        static constexpr std::array<std::string_view, 5> of_pgcrypto{"crypt", "digest", "gen_random_bytes", "gen_salt", "hmac"};
+        const bool is_users =
+            queries::signatures_of(one.name).empty() && !routines_named(one.node["funcname"], schema, std::nullopt).empty();
+        if ((is_users || std::ranges::count(of_pgcrypto, one.name) > 0) && one.space.empty() && !has_public)
+          edits.insert(begin, "public.");
+        return;
+      }
+      if (one.kind == Mention::Of::type) return show_type(one, begin, definition, schema, path, edits);
       if (one.kind == Mention::Of::relation && !one.space.empty() && one.space != "public" &&
           shown_name(schema, stored_name(one.space, one.name), path) == one.name)
         edits.replace(begin, definition.find('.', begin) + 1, "");
+      if (const std::string name = sql::unquote(one.name);
+          one.kind == Mention::Of::literal && name != one.name && place_of(schema, name).schema != "public")
+        return edits.replace(begin, begin + first_token(definition.substr(begin)).end(),
+                             sql::quote_text(shown_place(place_of(schema, name), true)));
       if (!one.space.empty() || has_public) return;
       const bool is_literal = one.kind == Mention::Of::literal;
-      if (is_literal ? definition[begin] == '\'' && lies_there(sql::unquote(one.name))
-                     : lies_there(std::string{one.name}) && (one.kind != Mention::Of::type || made_type(schema, one.name)))
+      if (is_literal ? definition[begin] == '\'' && lies_there(sql::unquote(one.name)) : lies_there(std::string{one.name}))
         edits.insert(begin + (is_literal ? 1 : 0), "public.");
     };
     if (find_mentions(std::string{head}.append(definition), schema, visit)) break;

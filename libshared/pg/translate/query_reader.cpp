@@ -7,7 +7,10 @@
 
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/query/signatures.hpp"
+#include "pg/translate/binding.hpp"
 #include "pg/translate/domain.hpp"
+#include "pg/translate/printing.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/temporary_names.hpp"
@@ -51,11 +54,19 @@ bool is_no_type_to_sqlite(const Tokens& tokens, const SqlError& error) {
 
 /// Of a view's query, which PostgreSQL has to read as SQLite does.
 SqlResult<Tree> tree_of(const sql::View& view, const Reading& reading) {
-  const std::string definition = view_definition(view, reading.schema, reading.zone);
-  const sql::ParsedStatement s = sql::parse_statement(definition);
-  for (size_t i = 0; definition == view.sql && i < s.tokens.size(); ++i)
+  const sql::ViewText text = sql::ViewText::decode(view.sql);
+  if (const auto source = present_source(text, reading.schema, reading.zone)) return Draft{*source}.parsed(reading.schema);
+  const sql::ParsedStatement s = sql::parse_statement(text.sql);
+  for (size_t i = 0; i < s.tokens.size(); ++i)
     if (s.is(i, "LIKE")) return refuse("0A000", "the view has SQLite's LIKE");
-  return Draft{std::string_view{definition}.substr(std::min(query_offset(s), definition.size()))}.parsed(reading.schema);
+  return Draft{text.sql}.parsed(reading.schema);
+}
+
+/// Leaves those of `found` that a stored text is bound to. Where it calls none of them, it means PostgreSQL's own function if there is one.
+void keep_bound_callees(std::vector<queries::Callee>& found, const Node& names, const std::vector<std::string>& bound) {
+  const auto is_other = [&](const queries::Callee& one) { return std::ranges::count(bound, one.stored_name()) == 0; };
+  if (!std::ranges::all_of(found, is_other) || (names.size() == 1 && !queries::signatures_of(names.back().text()).empty()))
+    std::erase_if(found, is_other);
 }
 
 /// For one statement, and the views that it reads.
@@ -86,6 +97,7 @@ class QueryReader {
             .routines =
                 [&reading](const Node& names) {
                   auto found = routines_named(names, reading.schema, reading.path);
+                  if (reading.callees != nullptr) keep_bound_callees(found, names, *reading.callees);
                   for (size_t i = 0; reading.escapes && i < found.size(); ++i) found[i].body = with_escapes(found[i].body);
                   return found;
                 },
@@ -145,6 +157,7 @@ class QueryReader {
     return std::ranges::any_of(scan(reading.text), [&](const Token& token) {
       if (token.kind != sql::TokenKind::word && token.kind != sql::TokenKind::quoted) return false;
       const std::string name = sql::unquote(reading.text.substr(token.offset, token.size));
+      if (reading.text.substr(token.end()).starts_with('.') && find_namespace(reading.schema, name) != nullptr) return true;
       const std::string stored = names.stored_name("", name);
       return stored != name && !has_temporary(reading.schema, stored);
     });
@@ -246,21 +259,28 @@ class QueryReader {
     constexpr size_t depth_max = 16;
     if (const auto known = views_.find(view.id); known != views_.end()) return known->second;
     views_[view.id] = {};  // it may read itself
-    const sql::ParsedStatement s = sql::parse_statement(view.sql);
-    const size_t as = sql::find_word(s, {0, s.tokens.size()}, "AS");
+    const sql::ViewText text = sql::ViewText::decode(view.sql);
+    const std::vector<std::string> callees = text.is_bound() ? callees_of(text.query) : callees_in(text.sql);
     const auto typed = [&](std::string_view query) {
       if (query.empty() || depth_ == depth_max) return std::vector<NamedKind>{};
       ++depth_;
-      auto written = read({.text = query, .schema = reading.schema, .zone = reading.zone, .describe = reading.describe}, true);
+      auto written =
+          read({.text = query, .schema = reading.schema, .zone = reading.zone, .describe = reading.describe, .callees = &callees},
+               true);
       --depth_;
       return written ? std::move(written->columns) : std::vector<NamedKind>{};
     };
-    std::vector<NamedKind> columns = typed(kept_query(view));
+    std::vector<NamedKind> columns = typed(printed_text(text.query, reading.schema));
+    if (text.is_bound() && columns.size() != text.results.size()) {  // a client in SQLite's dialect has changed what it reads
+      const bool is_readable = !reading.describe || reading.describe("SELECT * FROM " + queries::sql_name(view.name));
+      columns.clear();
+      for (const auto& [name, type, modifier, exact] : text.results)
+        if (is_readable) columns.push_back({name, {.type = type, .modifier = modifier, .exact = exact}});
+    }
     bool has_names = !columns.empty();
-    if (columns.empty() && as + 1 < s.tokens.size()) columns = typed(s.cut({as + 1, s.tokens.size()}));
-    const bool lists = s.symbol(as - 1, ")");
-    if (lists && (as <= 2 * columns.size() || !s.symbol(as - 1 - 2 * columns.size(), "("))) columns.clear();
-    for (size_t i = 0; lists && i < columns.size(); ++i) columns[i].name = s.name(as - 2 * (columns.size() - i));
+    if (columns.empty()) columns = typed(text.sql);
+    if (!text.columns.empty() && text.columns.size() != columns.size()) columns.clear();
+    for (size_t i = 0; i < std::min(columns.size(), text.columns.size()); ++i) columns[i].name = text.columns[i];
     for (const NamedKind& column : columns) {
       const auto is_like = [&](const NamedKind& other) { return sql::same_name(other.name, column.name); };
       has_names = has_names && column.name != "?column?" && std::ranges::count_if(columns, is_like) == 1;

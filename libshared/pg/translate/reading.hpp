@@ -16,6 +16,9 @@
 
 namespace ddb::pg {
 
+/// The stored names of the users' functions that the calls of a text are bound to, which later ones of the same name cannot replace.
+using BoundCallees = std::vector<std::string>;
+
 /// It refers to the text, the schema and the parameters. Errors have their place in the text.
 struct Reading {
   std::string_view text;  // of one statement; the offsets of its nodes count from here
@@ -28,7 +31,8 @@ struct Reading {
   bool escapes = false;                       // standard_conforming_strings is off, also for the bodies of functions
   std::string_view alias_prefix = {};         // as queries::Context has it
   queries::Describe describe = {};            // the same
-  bool awaits_tables = false;                 // the same
+  const BoundCallees* callees = nullptr;      // of a stored text; nullptr: any
+  bool awaits_tables = false;                 // as queries::Context has it
   queries::Variables* variables = nullptr;    // the same
 
   /// Of an expression or a statement within a definition: see queries::write_part(), whose Refusal this throws.

@@ -15,6 +15,7 @@
 #include "pg/type/types.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
@@ -158,22 +159,6 @@ std::vector<size_t> row_columns(const sql::ParsedStatement& s, size_t first = 0)
     if ((s.is(i, "NEW") || s.is(i, "OLD")) && s.symbol(i + 1, ".") && s.is_name(i + 2) && !s.is(i + 2, "TABLEOID"))
       out.push_back(i + 2);
   return out;
-}
-
-bool has_comment_mark(std::string_view text) { return text.contains("*/") || text.contains("/*"); }
-
-/// The same statement without anything that begins or ends a comment, except in quoted names.
-std::string fit_for_comment(std::string_view statement) {
-  const std::string text = without_comments(statement);
-  sql::Edits edits{text};
-  for (const Token& token : scan(text)) {
-    if (token.kind != TokenKind::string || !has_comment_mark(text.substr(token.offset, token.size))) continue;
-    std::string escaped = " E";
-    for (const char c : sql::quote_text(literal(text, token)))
-      escaped += c == '*' ? "\\052" : c == '\\' ? "\\\\" : std::string{c};
-    edits.replace(token.offset, token.end(), escaped);
-  }
-  return edits.apply();
 }
 
 }  // namespace
@@ -326,8 +311,15 @@ std::string TriggerCommand::create_text(const std::string& event, bool temporary
                                ? ""
                                : fmt::format(" WHEN pg_fires({}{})", sql::quote_text(stored),
                                              temporary && each_row && timing == "BEFORE" ? ", " + sql::quote_text(table) : "");
-  return fmt::format("CREATE {}TRIGGER {} {} {} ON {}{} BEGIN /* {} */ SELECT {}{}; END", temporary ? "TEMP " : "",
-                     sql::quote_name(stored), timing, event, sql::quote_name(table), when, said, not_run_words, columns);
+  return fmt::format("CREATE {}TRIGGER {} {} {} ON {}{} {}{} */ SELECT {}{}; END", temporary ? "TEMP " : "",
+                     sql::quote_name(stored), timing, event, sql::quote_name(table), when, sql::trigger_source_begin, said,
+                     not_run_words, columns);
+}
+
+std::string TriggerCommand::text_in_place_of(std::string_view trigger) const {
+  const auto is_it = [&](const std::string& event) { return trigger.ends_with(sql::to_lower(event.substr(0, event.find(' ')))); };
+  const auto event = std::ranges::find_if(events, is_it);
+  return create_text(event == events.end() ? events.front() : *event, false);
 }
 
 std::string shown_columns(const std::vector<Routine::Column>& columns) {
@@ -341,7 +333,7 @@ std::string shown_columns(const std::vector<Routine::Column>& columns) {
 }
 
 std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger) {
-  const size_t begin = trigger.sql.find("BEGIN /* ");
+  const size_t begin = trigger.sql.find(sql::trigger_source_begin);
   const size_t end = begin == std::string::npos ? begin : trigger.sql.find(" */", begin);
   if (end == std::string::npos) return std::nullopt;
   return decoded(trigger.sql, [&]() -> std::optional<TriggerCommand> {

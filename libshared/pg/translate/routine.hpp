@@ -82,6 +82,8 @@ struct TriggerCommand {
   static SqlResult<TriggerCommand> read(std::string definition);
   /// The trigger of SQLite's that stands for one of its events. It holds the definition, and fails if SQLite runs it (RT4).
   std::string create_text(const std::string& event, bool temporary) const;
+  /// create_text() for the event of the stored trigger with this name.
+  std::string text_in_place_of(std::string_view trigger) const;
 };
 /// DROP TRIGGER [IF EXISTS] name ON table
 struct DropTriggerCommand {

@@ -5,41 +5,16 @@
 #include <set>
 
 #include "pg/parse/scan.hpp"
+#include "pg/translate/binding.hpp"
 #include "pg/translate/folding.hpp"
+#include "pg/translate/printing.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
+#include "pg/translate/temporary_names.hpp"
 
 namespace ddb::pg {
 
-size_t query_offset(const sql::ParsedStatement& s) {
-  const bool replaces = s.is(1, "OR") && s.is(2, "REPLACE");
-  size_t at = replaces ? 3 : 1;
-  if (s.is(at, "TEMP") || s.is(at, "TEMPORARY")) ++at;
-  if (!s.is(0, "CREATE") || !s.is(at, "VIEW")) return std::string_view::npos;
-  const size_t as = sql::find_word(s, {at, s.tokens.size()}, "AS");
-  return as + 1 < s.tokens.size() ? s.tokens[as + 1].offset : std::string_view::npos;
-}
-
 namespace {
-
-constexpr std::string_view begin_mark = "/* query: ";
-constexpr std::string_view end_mark = " */ ";
-
-std::string_view query_of(const sql::ParsedStatement& s) {
-  const size_t begin = query_offset(s);
-  return begin == std::string_view::npos ? std::string_view{} : s.text.substr(begin, s.tokens.back().end() - begin);
-}
-
-std::string kept_source(std::string_view create, size_t query) {
-  const size_t begin = query == create.npos ? query : create.rfind(begin_mark, query);
-  if (begin == create.npos) return {};
-  std::string out;
-  for (size_t i = begin + begin_mark.size(); i + end_mark.size() < query; ++i) {
-    if (create[i] == '\\') ++i;
-    out += create[i];
-  }
-  return out;
-}
 
 /// The tables and views that the SQL names, and with `columns` those of their columns, in lower case.
 std::set<std::string> objects_in(std::string_view sql, const sql::Schema& schema, bool columns) {
@@ -54,6 +29,30 @@ std::set<std::string> objects_in(std::string_view sql, const sql::Schema& schema
       if (std::string column = sql::to_lower(table->columns[i].name); names.contains(column)) out.insert(std::move(column));
   }
   return out;
+}
+
+/// Its tokens in lower case, without an AS that repeats the name of a column.
+std::vector<std::string> telling_words(std::string_view sql) {
+  const sql::ParsedStatement s = sql::parse_statement(sql);
+  std::vector<std::string> out;
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    if (s.is(i, "AS") && s.symbol(i - 2, ".") && s.at(i - 1) == s.at(i + 1)) ++i;
+    else out.push_back(s.is_identifier(i) ? sql::to_lower(s.name(i)) : std::string{s.at(i)});
+  }
+  return out;
+}
+
+/// Whether the source of a view without a binding, which now gives the SQL `again`, still means the view. Other releases wrote other SQL
+/// for it. But SQLite puts new names into the SQL alone: then that names an object which the source does not, or the same ones in other places.
+bool still_means(const sql::ViewText& view, const std::string& again, const sql::Schema& schema) {
+  const std::vector<std::string> was = telling_words(view.sql), is = telling_words(again);
+  if (was == is || view.query.source.empty()) return was == is;
+  const bool columns = !lists_all_columns(view.query.source);
+  const std::set<std::string> named = objects_in(again, schema, columns);
+  const auto is_alike = [&](const std::string& a, const std::string& b) {
+    return a == b || (named.contains(a) && named.contains(b));
+  };
+  return std::ranges::includes(named, objects_in(view.sql, schema, columns)) && !std::ranges::equal(was, is, is_alike);
 }
 
 /// One that stands in the body of a function is not in the query.
@@ -86,39 +85,69 @@ SqlResult<StoredQuery> stored_query(const std::string& query, Reading reading, b
   return StoredQuery{names ? names->apply() : source, std::move(written->sql), std::move(written->columns)};
 }
 
-std::string with_source(const StoredQuery& query) {
-  if (query.source == query.sql) return query.sql;
-  std::string said;
-  for (const char c : query.source) {
-    if (c == '\\' || (c == '/' && said.ends_with('*'))) said += '\\';
-    said += c;
-  }
-  return std::string{begin_mark} + said + std::string{end_mark} + query.sql;
+std::string view_body(const StoredQuery& query, const Reading& reading) {
+  const sql::ViewText plain{.query = {query.source}, .sql = query.sql};
+  const bool binds = !query.columns.empty() && !names_temporary(query.sql, reading.schema);
+  return (binds ? bound_view(plain, reading).value_or(plain) : plain).body();
 }
 
-std::string kept_query(const sql::View& view) { return kept_source(view.sql, query_offset(sql::parse_statement(view.sql))); }
-
-std::optional<std::string> translated_again(const sql::View& view, const sql::Schema& schema, const Zone& zone) {
-  const sql::ParsedStatement stored = sql::parse_statement(view.sql);
-  const size_t at = query_offset(stored);
-  const std::string source = kept_source(view.sql, at);
-  if (source.empty()) return std::nullopt;
-  // Other releases wrote other SQL for it. But SQLite puts new names into the SQL alone, so then that names an object which the source does not.
-  const auto again = stored_query(source, {.text = source, .schema = schema, .zone = zone}, true);
-  const bool columns = !source.contains('*');
-  const bool same =
-      again && std::ranges::includes(objects_in(again->sql, schema, columns), objects_in(query_of(stored), schema, columns));
-  return same ? std::optional{view.sql.substr(0, at) + again->sql} : std::nullopt;
+SqlResult<sql::ViewText> bound_view(sql::ViewText view, Reading reading, std::string_view earlier) {
+  reading.text = view.query.source;
+  reading.path.reset();
+  const auto write = [&](const Node& root, queries::Context context) {
+    context.view = true;
+    auto written = queries::write_statement(root, reading.text.size(), context);
+    if (!written) queries::stop(std::move(written.error().error));
+    view.results.clear();
+    for (const auto& [name, kind] : written->columns) view.results.push_back({name, kind.type, kind.modifier, kind.exact});
+    return view.sql = std::move(written->sql);
+  };
+  auto bound = bound_text(reading, write, earlier);
+  if (!bound) return std::unexpected(std::move(bound.error()));
+  view.query = *std::move(bound);
+  return view;
 }
 
-std::string view_definition(const sql::View& view, const sql::Schema& schema, const Zone& zone) {
-  if (!translated_again(view, schema, zone)) return view.sql;
-  const size_t at = query_offset(sql::parse_statement(view.sql));
-  return view.sql.substr(0, view.sql.rfind(begin_mark, at)) + kept_source(view.sql, at);
+std::optional<sql::ViewText> adopted_view(const sql::ViewText& view, Reading reading) {
+  const std::vector<std::string> callees = callees_in(view.sql);
+  reading.callees = &callees;
+  const auto again = stored_query(view.query.source.empty() ? view.sql : view.query.source, reading, true);
+  if (!again || !still_means(view, again->sql, reading.schema)) return std::nullopt;
+  auto bound = bound_view({view.name, view.columns, {again->source}}, reading, view.sql);
+  return bound ? std::optional{*std::move(bound)} : std::nullopt;
+}
+
+std::optional<std::string> present_source(const sql::ViewText& view, const sql::Schema& schema, const Zone& zone) {
+  if (view.is_bound()) return printed_text(view.query, schema);
+  if (view.query.source.empty()) return std::nullopt;
+  const auto again = stored_query(view.query.source, {.text = "", .schema = schema, .zone = zone}, true);
+  return again && still_means(view, again->sql, schema) ? std::optional{view.query.source} : std::nullopt;
 }
 
 std::string view_query(const sql::View& view, const sql::Schema& schema, const Zone& zone) {
-  return shown_query(view_definition(view, schema, zone));
+  const sql::ViewText text = sql::ViewText::decode(view.sql);
+  const auto source = present_source(text, schema, zone);
+  if (!source) return shown_query(view.sql);
+  const bool renames = !text.columns.empty() && !lists_all_columns(*source);  // so that it stays updatable
+  if (const auto named = renames ? with_result_names(*source, text.columns) : std::nullopt)
+    return " " + shown_definition(*named) + ";";
+  const sql::ParsedStatement s = sql::parse_statement(view.sql);
+  return shown_query(std::string{s.cut({0, sql::find_word(s, {0, s.tokens.size()}, "AS") + 1})} + " " + *source);
+}
+
+std::vector<std::string> column_names_of(const sql::View& view, const Reading& reading) {
+  std::vector<std::string> out;
+  (void)reading.with_context([&](const queries::Context& context) {
+    for (NamedKind& column : context.columns_of_view(view)) out.push_back(std::move(column.name));
+  });
+  return out;
+}
+
+bool lists_all_columns(std::string_view query) {
+  const Tokens tokens = scan(query);
+  for (size_t i = 1; i < tokens.last(); ++i)
+    if (tokens.is(i, "*") && tokens.is_any(i + 1, {"FROM", ","})) return true;
+  return false;
 }
 
 }  // namespace ddb::pg

@@ -1,6 +1,4 @@
-// A view's query in the words of who made it, which stand in a comment before those that SQLite reads: so dumps can be loaded by PostgreSQL.
-//
-//   CREATE VIEW v AS /* query: SELECT now() - at FROM t */ SELECT pg_minus(now(), at) FROM t
+// A view's query in PostgreSQL's words, which sql/schema_text/view_text.hpp stores beside the SQL. It gives the view's types, and its dump.
 #pragma once
 
 #include <string>
@@ -10,11 +8,9 @@
 #include "pg/type/zone.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/view_text.hpp"
 
 namespace ddb::pg {
-
-/// Where the query of a CREATE VIEW begins, in its text; npos: the statement is another.
-size_t query_offset(const sql::ParsedStatement& s);
 
 /// The query of a view, or of CREATE TABLE ... AS.
 struct StoredQuery {
@@ -23,17 +19,22 @@ struct StoredQuery {
   std::vector<NamedKind> columns;  // empty: they are not known
 };
 SqlResult<StoredQuery> stored_query(const std::string& query, Reading reading, bool of_view);
-/// Its SQL, behind the comment if the source has other words.
-std::string with_source(const StoredQuery& query);
+/// What follows the AS of its view, which is bound unless only SQLite can tell what the names mean.
+std::string view_body(const StoredQuery& query, const Reading& reading);
 
-/// What the comment has; empty: there is none.
-std::string kept_query(const sql::View& view);
+/// The view with the references, results and SQL that its source has in reading.schema. `earlier`: as for bound_text().
+SqlResult<sql::ViewText> bound_view(sql::ViewText view, Reading reading, std::string_view earlier = {});
+/// The same of a view that has no binding; nullopt: it has no source either, or that no longer means what its SQL does.
+std::optional<sql::ViewText> adopted_view(const sql::ViewText& view, Reading reading);
 
-/// " SELECT ...;" as PostgreSQL shows it. What was kept is shown as long as it still means the view: a table may have got another name.
+/// With the present names; nullopt: as of adopted_view().
+std::optional<std::string> present_source(const sql::ViewText& view, const sql::Schema& schema, const Zone& zone);
+/// " SELECT ...;" as PostgreSQL shows it, or SQLite's words if there is no source.
 std::string view_query(const sql::View& view, const sql::Schema& schema, const Zone& zone);
-/// Its CREATE VIEW, in the words of its maker if they were kept and nothing has been renamed since.
-std::string view_definition(const sql::View& view, const sql::Schema& schema, const Zone& zone);
-/// Its CREATE VIEW with the SQL that the kept words give now. nullopt: there are none, or they no longer mean the view.
-std::optional<std::string> translated_again(const sql::View& view, const sql::Schema& schema, const Zone& zone);
+
+/// Empty: they are not known.
+std::vector<std::string> column_names_of(const sql::View& view, const Reading& reading);
+/// Whether a query has a * among its results.
+bool lists_all_columns(std::string_view query);
 
 }  // namespace ddb::pg

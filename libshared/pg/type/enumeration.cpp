@@ -54,6 +54,16 @@ SqlResult<std::string> Enumeration::value(const std::string& label) const {
   return refuse("22P02", "invalid input value for enum " + name + ": \"" + label + "\"");
 }
 
+/// SQLite makes numbers of such texts in a column with this word in its type.
+SqlResult<void> Enumeration::check_storable() const {
+  const auto number = [](const std::string& label) {
+    return !label.empty() && label.find_first_not_of("0123456789+-.eE ") == std::string::npos;
+  };
+  if (!sql::to_lower(name).contains("int") || std::ranges::none_of(labels, number)) return {};
+  return refuse("0A000", "labels that are numbers are not supported in a type with \"int\" in its name",
+                "give the type another name");
+}
+
 std::string enumeration_collation(uint32_t type) { return "pg_enum_" + std::to_string(type); }
 
 }  // namespace ddb::pg

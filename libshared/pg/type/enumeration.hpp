@@ -24,6 +24,8 @@ struct Enumeration {
 
   std::string create_text() const;
   uint32_t type() const;
+  /// 0A000: its columns would not keep its labels.
+  SqlResult<void> check_storable() const;
   /// From zero; nullopt: no label.
   std::optional<size_t> place(std::string_view label) const;
   /// The label, if it is one. 22P02.

@@ -11,10 +11,10 @@
 #include "sql/catalog/exclusion.hpp"
 #include "sql/catalog/expiry_rule.hpp"
 #include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/not_valid.hpp"
 #include "sql/catalog/redefinition.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
 #include "sql/catalog/shadow_reader.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
@@ -33,7 +33,8 @@ size_t open_of(const ParsedStatement& create) {
 
 /// Behind the type of the column that `definition` begins with.
 size_t behind_type(const ParsedStatement& s, TokenSpan definition) {
-  static constexpr std::array<std::string_view, 11> constraints{"CONSTRAINT", "PRIMARY", "NOT", "NULL", "UNIQUE", "CHECK", "DEFAULT", "COLLATE", "REFERENCES", "GENERATED", "AS"};
+  static constexpr std::array<std::string_view, 11> constraints{
+      "CONSTRAINT", "PRIMARY", "NOT", "NULL", "UNIQUE", "CHECK", "DEFAULT", "COLLATE", "REFERENCES", "GENERATED", "AS"};
   size_t at = definition.first + 1;
   while (at < definition.last && std::ranges::none_of(constraints, [&](std::string_view word) { return s.is(at, word); })) ++at;
   return at;
@@ -42,7 +43,8 @@ size_t behind_type(const ParsedStatement& s, TokenSpan definition) {
 /// DEFAULT and its value; empty: it has none.
 TokenSpan default_clause(const ParsedStatement& s, TokenSpan definition) {
   size_t begin = find_word(s, definition, "DEFAULT");
-  while (begin < definition.last && s.is(begin - 1, "SET")) begin = find_word(s, {begin + 1, definition.last}, "DEFAULT");  // ON DELETE
+  while (begin < definition.last && s.is(begin - 1, "SET"))
+    begin = find_word(s, {begin + 1, definition.last}, "DEFAULT");  // ON DELETE
   if (begin == definition.last) return {};
   size_t end = begin + 1;
   if (s.symbol(end, "-") || s.symbol(end, "+")) ++end;
@@ -52,7 +54,9 @@ TokenSpan default_clause(const ParsedStatement& s, TokenSpan definition) {
 /// Behind the ON CONFLICT that may stand at a token.
 size_t behind_conflict(const ParsedStatement& s, size_t at) { return s.is(at, "ON") && s.is(at + 1, "CONFLICT") ? at + 3 : at; }
 /// The name that may stand before a constraint belongs to it.
-size_t with_name(const ParsedStatement& s, size_t begin) { return begin > 2 && s.is(begin - 2, "CONSTRAINT") ? begin - 2 : begin; }
+size_t with_name(const ParsedStatement& s, size_t begin) {
+  return begin > 2 && s.is(begin - 2, "CONSTRAINT") ? begin - 2 : begin;
+}
 
 /// NOT NULL, with its name and what it does with conflicts.
 TokenSpan not_null_clause(const ParsedStatement& s, TokenSpan definition) {
@@ -101,12 +105,14 @@ TokenSpan named_constraint(const ParsedStatement& s, const Table& table, const S
 /// CONSTRAINT name NOT NULL; empty: there is none.
 TokenSpan named_not_null(const ParsedStatement& s, std::string_view name) {
   for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is(i, "CONSTRAINT") && s.is(i + 2, "NOT") && s.is(i + 3, "NULL") && same_name(s.name(i + 1), name)) return {i, behind_conflict(s, i + 4)};
+    if (s.is(i, "CONSTRAINT") && s.is(i + 2, "NOT") && s.is(i + 3, "NULL") && same_name(s.name(i + 1), name))
+      return {i, behind_conflict(s, i + 4)};
   return {};
 }
 
 /// RENAME CONSTRAINT, of any kind.
-Result<std::string> with_constraint_renamed(const ParsedStatement& s, const AlterTable& wanted, const Table& table, const Schema& schema) {
+Result<std::string> with_constraint_renamed(const ParsedStatement& s, const AlterTable& wanted, const Table& table,
+                                            const Schema& schema) {
   const auto find = [&](std::string_view name) {
     const TokenSpan found = named_constraint(s, table, schema, name);
     return found.empty() ? key_constraint(s, table, name) : found;
@@ -146,7 +152,8 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
   }
   if (!there.empty()) return fail(Code::failed, "such a constraint already exists: " + wanted.name);
   const size_t close = skip_parentheses(s, open_of(s), s.tokens.size()) - 1;
-  edits.insert(s.tokens[close].offset, ", CONSTRAINT " + quote_name(wanted.name) + (wanted.change == Change::add_check ? " CHECK " : " FOREIGN KEY ") + wanted.text);
+  edits.insert(s.tokens[close].offset, ", CONSTRAINT " + quote_name(wanted.name) +
+                                           (wanted.change == Change::add_check ? " CHECK " : " FOREIGN KEY ") + wanted.text);
   return edits.apply();
 }
 
@@ -167,7 +174,9 @@ Result<void> fits_rows(const Table& before, const Table& after, const Column& co
                     after.clustering == before.clustering && after.rowid_alias == before.rowid_alias;
   const bool strict = before.strict && affinity_of_type(now.type) != affinity_of_type(column.type);
   if (same && !strict) return {};
-  return fail(Code::refused, "column " + column.name + " of table " + before.name + " holds values that " + (now.type.empty() ? "no type" : now.type) + " would keep otherwise",
+  return fail(Code::refused,
+              "column " + column.name + " of table " + before.name + " holds values that " +
+                  (now.type.empty() ? "no type" : now.type) + " would keep otherwise",
               "say what they become: ALTER TABLE ... TYPE ... USING value");
 }
 
@@ -177,7 +186,8 @@ std::string only_column(const ParsedStatement& s, TokenSpan expression, const Ta
   for (size_t i = expression.first; i < expression.last; ++i) {
     if (!s.is_identifier(i) || s.symbol(i + 1, "(")) continue;
     const bool is_column = table != nullptr ? table->find_column(s.name(i)) != nullptr
-                                            : s.tokens[i].kind == TokenKind::quoted || sqlite3_keyword_check(s.at(i).data(), static_cast<int>(s.at(i).size())) == 0;
+                                            : s.tokens[i].kind == TokenKind::quoted ||
+                                                  sqlite3_keyword_check(s.at(i).data(), static_cast<int>(s.at(i).size())) == 0;
     if (!is_column) continue;
     if (!only.empty() && !same_name(only, s.name(i))) return "";
     only = s.name(i);
@@ -200,7 +210,8 @@ TokenSpan column_definition(const ParsedStatement& create, std::string_view colu
   return {};
 }
 
-std::vector<NamedConstraint> named_constraints(const ParsedStatement& create, const Table& table, const std::vector<ForeignKey>& keys) {
+std::vector<NamedConstraint> named_constraints(const ParsedStatement& create, const Table& table,
+                                               const std::vector<ForeignKey>& keys) {
   std::vector<NamedConstraint> out;
   std::set<std::string> taken;
   const auto add = [&](std::string name, const std::string& otherwise, TokenSpan text) {
@@ -232,17 +243,21 @@ std::vector<NamedConstraint> named_constraints(const ParsedStatement& create, co
   return out;
 }
 
+TokenSpan default_span(const ParsedStatement& create, std::string_view column) {
+  const TokenSpan clause = default_clause(create, column_definition(create, column));
+  return clause.empty() ? clause : TokenSpan{clause.first + 1, clause.last};
+}
+
 void replace_type(const ParsedStatement& create, std::string_view column, const std::string& type, Edits& edits) {
   const TokenSpan definition = column_definition(create, column);
   const size_t first = definition.first + 1, last = behind_type(create, definition);
   if (last == first) edits.insert(create.tokens[last - 1].end(), " " + type);
-  else if (!create.cut({first - 1, first + 1}).contains("/* domain "))
+  else if (!create.cut({first - 1, first + 1}).contains(domain_begin))
     edits.replace(create.tokens[first].offset, create.tokens[last - 1].end(), type);
   else edits.replace(create.tokens[first - 1].end(), create.tokens[last - 1].end(), " " + type);  // pg/type/domain_mark.hpp
   const size_t order = find_word(create, definition, "COLLATE");
   const bool of_type = create.is(order + 1, "decimal") || (create.is(first, "citext") && create.is(order + 1, "NOCASE"));
-  if (order < definition.last && of_type)
-    edits.replace(create.tokens[order - 1].end(), create.tokens[order + 1].end(), "");
+  if (order < definition.last && of_type) edits.replace(create.tokens[order - 1].end(), create.tokens[order + 1].end(), "");
 }
 
 TokenSpan key_constraint(const ParsedStatement& create, const Table& table, std::string_view name) {
@@ -327,7 +342,8 @@ std::optional<AlterTable> parse_column(const ParsedStatement& s, size_t at, Alte
   }
   if ((!set && !drop) || at + 1 >= last) return std::nullopt;
   ++at;
-  if (s.is(at, "NOT") && s.is(at + 1, "NULL") && at + 2 == last) return wanted.change = set ? Change::set_not_null : Change::drop_not_null, wanted;
+  if (s.is(at, "NOT") && s.is(at + 1, "NULL") && at + 2 == last)
+    return wanted.change = set ? Change::set_not_null : Change::drop_not_null, wanted;
   if (set && s.is(at, "NOT") && s.is(at + 1, "NULL") && behind_conflict(s, at + 2) == last) {
     wanted.change = Change::set_not_null;
     wanted.text = s.cut({at + 2, last});
@@ -355,7 +371,8 @@ std::optional<AlterTable> parse_alter_table(std::string_view ddl) {
     return wanted;
   }
   // RENAME constraint TO x is of a column.
-  if (s.is(at, "RENAME") && s.is(at + 1, "CONSTRAINT") && s.is(at + 3, "TO") && s.is_name(at + 2) && s.is_name(at + 4) && at + 5 == s.tokens.size()) {
+  if (s.is(at, "RENAME") && s.is(at + 1, "CONSTRAINT") && s.is(at + 3, "TO") && s.is_name(at + 2) && s.is_name(at + 4) &&
+      at + 5 == s.tokens.size()) {
     wanted.name = s.name(at + 2);
     wanted.text = s.name(at + 4);
     wanted.change = Change::rename_constraint;
@@ -384,17 +401,21 @@ Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   if (table == nullptr) return fail(Code::failed, "no such table: " + wanted.table);
   if (table->text) return fail(Code::failed, "virtual tables may not be altered");
   if (wanted.change == Change::index_comment) return with_index_comment(*table, wanted);
-  const bool of_column = wanted.change < Change::add_check || wanted.change == Change::expire || (wanted.change == Change::comment && !wanted.name.empty());
+  const bool of_column = wanted.change < Change::add_check || wanted.change == Change::expire ||
+                         (wanted.change == Change::comment && !wanted.name.empty());
   const Column* column = of_column ? table->find_column(wanted.name) : nullptr;
   if (of_column && column == nullptr) return fail(Code::failed, "no such column: " + wanted.name);
   if (wanted.change == Change::definition) return redefined(*table, wanted.text, schema);
   if (!wanted.value.empty()) {
-    return fail(Code::refused, "ALTER TABLE ... TYPE ... USING writes all rows of " + table->name + " anew, which cannot be done here", "add a column of that type, and UPDATE it from this one");
+    return fail(Code::refused,
+                "ALTER TABLE ... TYPE ... USING writes all rows of " + table->name + " anew, which cannot be done here",
+                "add a column of that type, and UPDATE it from this one");
   }
   auto text = altered_text(wanted, *table, schema);
   if (!text) return std::unexpected(text.error());
   // Its text tells all about it: there may be thousands of others.
-  const Schema before{.version = schema.version, .next_id = schema.next_id, .tables = {{table->id, *table}}, .views = {}, .triggers = {}};
+  const Schema before{
+      .version = schema.version, .next_id = schema.next_id, .tables = {{table->id, *table}}, .views = {}, .triggers = {}};
   Schema changed = before;
   changed.tables.edit(table->id).sql = *std::move(text);
   if (auto can = can_declare(changed.tables.at(table->id)); !can) return std::unexpected(can.error());
@@ -403,7 +424,8 @@ Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   auto read = read_schema((*shadow)->connection(), before);
   if (!read) return std::unexpected(read.error());
   Table after = std::move(read->tables.edit(table->id));
-  const bool same_columns = std::ranges::equal(after.columns, table->columns, {}, &Column::name, &Column::name) && after.indexes.size() == table->indexes.size();
+  const bool same_columns = std::ranges::equal(after.columns, table->columns, {}, &Column::name, &Column::name) &&
+                            after.indexes.size() == table->indexes.size();
   if (!same_columns) return fail(Code::failed, "this is more than one change: " + wanted.text);
   if (column == nullptr) return after;
   if (auto fits = fits_rows(*table, after, *column); !fits) return std::unexpected(fits.error());
@@ -429,7 +451,8 @@ std::optional<AlterTable> AddedConstraint::present(const Schema& schema) const {
     return now;
   }
   if (added.is_index()) {
-    const auto index = std::ranges::find_if(on->second.indexes, [&](const Index& one) { return same_name(one.name, added.name); });
+    const auto index =
+        std::ranges::find_if(on->second.indexes, [&](const Index& one) { return same_name(one.name, added.name); });
     return index == on->second.indexes.end() ? std::nullopt : parse_deferred_unique(parse_statement(index->sql));
   }
   const ParsedStatement s = parse_statement(on->second.sql);
@@ -447,7 +470,8 @@ std::string unfit_rows(const AlterTable& added) {
   if (added.change == Change::add_unique) {
     std::string filled;
     const ParsedStatement columns = parse_statement(added.text);
-    for (size_t i = 0; i < columns.tokens.size(); i += 2) filled += (i == 0 ? "" : " AND ") + std::string{columns.at(i)} + " IS NOT NULL";
+    for (size_t i = 0; i < columns.tokens.size(); i += 2)
+      filled += (i == 0 ? "" : " AND ") + std::string{columns.at(i)} + " IS NOT NULL";
     return rows + filled + " GROUP BY " + added.text + " HAVING count(*) > 1 LIMIT 1";
   }
   if (added.change == Change::add_exclusion) return Exclusion::of(added.text)->conflicts_query(added.table);
@@ -457,7 +481,8 @@ std::string unfit_rows(const AlterTable& added) {
 std::string undo(const AlterTable& added) {
   if (added.is_index()) return "DROP INDEX main." + quote_name(added.name);
   const std::string table = "ALTER TABLE main." + quote_name(added.table);
-  return table + (added.change == Change::set_not_null ? " ALTER " + quote_name(added.name) + " DROP NOT NULL" : " DROP CONSTRAINT " + quote_name(added.name));
+  return table + (added.change == Change::set_not_null ? " ALTER " + quote_name(added.name) + " DROP NOT NULL"
+                                                       : " DROP CONSTRAINT " + quote_name(added.name));
 }
 
 }  // namespace ddb::sql

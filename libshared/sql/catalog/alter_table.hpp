@@ -17,21 +17,21 @@ namespace ddb::sql {
 /// ALTER TABLE [main.]table change
 struct AlterTable {
   enum class Change : uint8_t {
-    type,            // ALTER [COLUMN] name [SET DATA] TYPE text [USING value]
-    set_default,     // ALTER [COLUMN] name SET DEFAULT text
+    type,         // ALTER [COLUMN] name [SET DATA] TYPE text [USING value]
+    set_default,  // ALTER [COLUMN] name SET DEFAULT text
     drop_default,
     set_not_null,
     drop_not_null,
-    add_check,       // ADD [CONSTRAINT name] CHECK (text)
-    add_foreign_key,  // ADD [CONSTRAINT name] FOREIGN KEY text
-    drop_constraint,  // DROP CONSTRAINT name, of the last two kinds; of UNIQUE and PRIMARY KEY see rebuild_table.hpp
+    add_check,          // ADD [CONSTRAINT name] CHECK (text)
+    add_foreign_key,    // ADD [CONSTRAINT name] FOREIGN KEY text
+    drop_constraint,    // DROP CONSTRAINT name, of the last two kinds; of UNIQUE and PRIMARY KEY see rebuild_table.hpp
     add_unique,         // see deferred_unique.hpp; the text: its columns
     add_exclusion,      // see exclusion.hpp; the text: CREATE INDEX
     rename_constraint,  // RENAME CONSTRAINT name TO text
-    comment,         // [ALTER [COLUMN] name] COMMENT 'text', or NULL; of the table without a name
-    index_comment,   // ALTER INDEX name COMMENT 'text', or NULL
-    definition,      // SET DEFINITION 'text', a whole CREATE TABLE: see redefinition.hpp
-    expire,          // ALTER [COLUMN] name EXPIRE AFTER 'age' [IN UNIX unit], or EXPIRE NEVER: see expiry_rule.hpp
+    comment,            // [ALTER [COLUMN] name] COMMENT 'text', or NULL; of the table without a name
+    index_comment,      // ALTER INDEX name COMMENT 'text', or NULL
+    definition,         // SET DEFINITION 'text', a whole CREATE TABLE: see redefinition.hpp
+    expire,             // ALTER [COLUMN] name EXPIRE AFTER 'age' [IN UNIX unit], or EXPIRE NEVER: see expiry_rule.hpp
   };
   std::string table;
   std::string name;  // of the column or constraint; one that is added without gets PostgreSQL's name for it
@@ -71,10 +71,13 @@ struct NamedConstraint {
   TokenSpan text;
 };
 /// The CHECKs in the order of the text, then those of `keys` that are the table's; `keys`: all, see foreign_keys().
-std::vector<NamedConstraint> named_constraints(const ParsedStatement& create, const Table& table, const std::vector<ForeignKey>& keys);
+std::vector<NamedConstraint> named_constraints(const ParsedStatement& create, const Table& table,
+                                               const std::vector<ForeignKey>& keys);
 
 /// A column's definition in CREATE TABLE, from its name on; empty: there is none.
 TokenSpan column_definition(const ParsedStatement& create, std::string_view column);
+/// What stands behind DEFAULT in a column's definition; empty: it has none.
+TokenSpan default_span(const ParsedStatement& create, std::string_view column);
 /// The column is of this type, which may have a COLLATE behind it. COLLATE decimal goes: it was of the former type, and no text sorts by it.
 void replace_type(const ParsedStatement& create, std::string_view column, const std::string& type, Edits& edits);
 /// UNIQUE or PRIMARY KEY as CREATE TABLE says it, of a column or the table, by its name or that which PostgreSQL gives it, t_a_b_key or

@@ -1,13 +1,11 @@
 #include "sql/catalog/comments.hpp"
 
 #include "sql/catalog/alter_table.hpp"
+#include "sql/parse/marks.hpp"
 
 namespace ddb::sql {
 
 namespace {
-
-constexpr std::string_view begin_mark = "/* comment: ";
-constexpr std::string_view end_mark = " */";
 
 /// The text behind the token that a comment belongs to, up to the next one.
 struct Gap {
@@ -30,7 +28,7 @@ Gap gap_of(const ParsedStatement& create, std::string_view column) {
 /// The comment with its marks.
 Gap find_comment(const ParsedStatement& create, const Gap& gap) {
   const std::string_view text = create.text.substr(gap.begin, gap.end - gap.begin);
-  const size_t begin = text.find(begin_mark);
+  const size_t begin = text.find(comment_begin);
   const size_t end = begin == text.npos ? text.npos : text.find("*/", begin);
   if (end == text.npos) return {};
   return {gap.begin + begin, gap.begin + end + 2};
@@ -41,25 +39,17 @@ Gap find_comment(const ParsedStatement& create, const Gap& gap) {
 std::string comment_on(const ParsedStatement& create, std::string_view column) {
   const Gap there = find_comment(create, gap_of(create, column));
   if (there.end == 0) return {};
-  std::string text;
-  for (size_t i = there.begin + begin_mark.size(); i + end_mark.size() < there.end; ++i) {
-    if (create.text[i] == '\\') ++i;
-    text += create.text[i];
-  }
-  return text;
+  const size_t first = there.begin + comment_begin.size(), last = std::max(first, there.end - mark_end.size());
+  return unescaped_from_mark(create.text.substr(first, last - first));
 }
 
 std::string with_comment(const ParsedStatement& create, std::string_view column, std::string_view text) {
-  std::string said;
-  for (const char c : text) {
-    if (c == '\\' || (c == '/' && said.ends_with('*'))) said += '\\';
-    said += c;
-  }
+  const std::string said = escaped_for_mark(text);
   const Gap gap = gap_of(create, column);
   const Gap there = find_comment(create, gap);
   const size_t begin = there.end == 0 ? gap.begin : there.begin;
   const size_t end = there.end == 0 ? gap.begin : there.end;
-  const std::string comment = text.empty() ? "" : std::string{begin_mark} + said + std::string{end_mark};
+  const std::string comment = text.empty() ? "" : std::string{comment_begin} + said + std::string{mark_end};
   std::string out{create.text.substr(0, begin)};
   if (there.end == 0 && !comment.empty() && !column.empty()) out += ' ';
   out += comment;

@@ -15,6 +15,7 @@
 
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/exclusion.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/rows.hpp"
 
@@ -22,10 +23,6 @@ struct sqlite3;
 
 namespace ddb::sql {
 
-/// Behind the columns of CREATE INDEX.
-constexpr std::string_view deferred_mark = " /* unique when committed */";
-/// Behind that mark: each statement keeps it, unless the transaction asks otherwise.
-constexpr std::string_view immediate_mark = " /* or by each statement */";
 bool is_deferred_unique(const Index& index);
 bool is_immediate_at_first(const Index& index);
 /// What CREATE INDEX with that mark, or that of an exclusion constraint, asks of the rows that are there; nullopt: it is another statement.

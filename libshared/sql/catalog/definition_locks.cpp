@@ -60,7 +60,8 @@ uint64_t object_changed_by(const ParsedStatement& s, const Schema& schema) {
 
 bool is_redefined(uint64_t object, const Schema& before, const Schema& now) {
   const auto was = before.tables.find(object);
-  if (was == before.tables.end()) return before.views.contains(object) && !now.views.contains(object);
+  if (was == before.tables.end())
+    return before.views.contains(object) && (!now.views.contains(object) || now.views.at(object) != before.views.at(object));
   const auto is = now.tables.find(object);
   const auto same = [](const Trigger* a, const Trigger* b) { return *a == *b; };
   return is == now.tables.end() || is->second.version != was->second.version ||

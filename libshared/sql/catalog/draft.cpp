@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "sql/catalog/given_numbers.hpp"
+#include "sql/catalog/restated_schema.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/spans.hpp"
 
@@ -122,6 +123,15 @@ Result<void> Draft::alter(const AlterTable& wanted) {
   after.tables.insert_or_assign(id, *std::move(table));
   take(std::move(after));
   if (shadow_ != nullptr && !shadow_->replace(*schema_, id)) shadow_.reset();
+  return {};
+}
+
+Result<void> Draft::restate(std::span<const Restatement> restatements) {
+  if (auto reserved = ensure_ids(1); !reserved) return reserved;
+  auto after = restated_schema(*schema_, restatements);
+  if (!after) return std::unexpected(after.error());
+  take(*std::move(after));
+  shadow_.reset();
   return {};
 }
 

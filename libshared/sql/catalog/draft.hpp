@@ -14,6 +14,7 @@
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/drafts.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
+#include "sql/parse/restatement.hpp"
 
 namespace ddb::sql {
 
@@ -32,6 +33,8 @@ class Draft {
   Result<void> execute(std::string_view ddl, const Sample& sample);
   /// The same of a change that SQLite does not know.
   Result<void> alter(const AlterTable& wanted);
+  /// Gives objects other texts: see restated_schema().
+  Result<void> restate(std::span<const Restatement> restatements);
 
   /// SC13: its changes, and its marks, become changes of this newer schema. On an error nothing has changed. conflict: as merge().
   Result<void> rebase(std::shared_ptr<const Schema> base);

@@ -5,14 +5,13 @@
 
 #include "sql/catalog/stage_ddl.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
 
 namespace {
-
-constexpr std::string_view exclusion_begin = " /* excludes: ";
 
 /// What stands in the mark; empty: there is none before the keys' closing parenthesis.
 std::string_view exclusion_words(std::string_view create) {

@@ -9,12 +9,12 @@
 
 #include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/shadow_catalog.hpp"
+#include "sql/parse/marks.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
-constexpr std::string_view expiry_mark = "/* ddb expire after ";
 constexpr std::string_view unix_mark = " in unix ";
 constexpr std::string_view awaiting_mark = " awaiting ";
 constexpr int64_t micros_per_second = 1'000'000;
@@ -101,7 +101,7 @@ std::string_view expiry_comment(const ParsedStatement& create, std::string_view 
       gap.remove_prefix(begin);
       const std::string_view close = gap.front() == '/' ? "*/" : "\n";
       const size_t end = std::min(gap.find(close, 2), gap.size() - close.size()) + close.size();
-      if (gap.starts_with(expiry_mark)) return gap.substr(0, end);
+      if (gap.starts_with(expiry_begin)) return gap.substr(0, end);
       gap.remove_prefix(end);
     }
   }
@@ -177,12 +177,12 @@ Result<ExpiryRule> parse_expiry_rule(std::string_view text) {
 
 std::vector<ExpiryRule> expiry_rules(const Table& table) {
   std::vector<ExpiryRule> rules;
-  if (table.text || !table.sql.contains(expiry_mark)) return rules;
+  if (table.text || !table.sql.contains(expiry_begin)) return rules;
   const ParsedStatement create = parse_statement(table.sql);
   for (const Column& column : table.columns) {
     const std::string_view comment = expiry_comment(create, column.name);
-    if (!comment.ends_with(" */") || comment.size() < expiry_mark.size() + 3) continue;
-    auto rule = parse_expiry_rule(comment.substr(expiry_mark.size(), comment.size() - expiry_mark.size() - 3));
+    if (!comment.ends_with(" */") || comment.size() < expiry_begin.size() + 3) continue;
+    auto rule = parse_expiry_rule(comment.substr(expiry_begin.size(), comment.size() - expiry_begin.size() - 3));
     if (!rule) continue;
     rule->column = column.name;
     rules.push_back(*std::move(rule));
@@ -223,7 +223,7 @@ Result<std::string> with_expiry_rule(std::string_view create, const Column& colu
     const auto rule = parse_expiry_rule(text);
     if (!rule) return std::unexpected(rule.error());
     if (auto fits = check_expiry_type(column, *rule); !fits) return std::unexpected(fits.error());
-    comment = fmt::format(" {}{} */", expiry_mark, rule->stored_text());
+    comment = fmt::format(" {}{} */", expiry_begin, rule->stored_text());
   }
   const ParsedStatement s = parse_statement(create);
   std::string out{create};

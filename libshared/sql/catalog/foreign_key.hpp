@@ -8,14 +8,12 @@
 
 #include "base/result.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
 
 enum class KeyAction : uint8_t { no_action, restrict_, set_null, set_default, cascade };
-
-/// SQLite reads MATCH FULL and ignores it. With this comment it holds: the columns of a child's key are all NULL, or none is.
-constexpr std::string_view full_match = " MATCH /* enforced */ FULL";
 
 /// A key whose name ends so holds only for some rows of its child, such as those of a partition. They fulfil the condition in
 /// CHECK ((condition) IS NOT TRUE OR ...), which has its name without this ending. SQLite renames the columns there.

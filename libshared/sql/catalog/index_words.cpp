@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/query.hpp"
 
@@ -11,7 +12,6 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr std::string_view words_begin = " /* declared: ";
 constexpr std::string_view words_end = " */";
 
 /// No name may end the comment.
@@ -40,7 +40,7 @@ struct MarkPlace {
 };
 
 MarkPlace place_of_mark(std::string_view create) {
-  if (!create.contains(words_begin)) return {};
+  if (!create.contains(index_options_begin)) return {};
   const ParsedStatement s = parse_statement(create);
   const size_t last = s.tokens.size();
   const auto behind_word = [&](size_t i) { return s.is(1, "TABLE") ? s.is(i - 1, "KEY") && s.is(i - 2, "PRIMARY") : i > 3; };
@@ -50,7 +50,7 @@ MarkPlace place_of_mark(std::string_view create) {
   const size_t close = skip_parentheses(s, open, last) - 1;
   const size_t from = s.tokens[close - 1].end();
   const std::string_view gap = create.substr(from, s.tokens[close].offset - from);
-  const size_t begin = gap.find(words_begin);
+  const size_t begin = gap.find(index_options_begin);
   const size_t end = begin == gap.npos ? gap.npos : gap.find("*/", begin);
   return end == gap.npos ? MarkPlace{} : MarkPlace{from + begin, from + end + 2};
 }
@@ -108,7 +108,7 @@ std::string IndexWords::mark() const {
   if (!included.empty()) out += ")";
   for (size_t i = 0; i < options.size(); ++i) out += (i > 0 ? ", " : ", WITH (") + quote_text(options[i]);
   if (!options.empty()) out += ")";
-  return out.empty() ? out : std::string{words_begin} + escape_words(out) + std::string{words_end};
+  return out.empty() ? out : std::string{index_options_begin} + escape_words(out) + std::string{words_end};
 }
 
 std::string_view implied_gin_class(std::string_view type) {
@@ -119,7 +119,7 @@ std::string_view implied_gin_class(std::string_view type) {
 IndexWords index_words(std::string_view create) {
   const MarkPlace place = place_of_mark(create);
   if (place.end == 0) return {};
-  const size_t begin = place.begin + words_begin.size();
+  const size_t begin = place.begin + index_options_begin.size();
   return parse_words(unescape_words(create.substr(begin, place.end - words_end.size() - begin)));
 }
 
@@ -138,7 +138,7 @@ Result<void> rename_included_columns(sqlite3* db, std::string_view ddl) {
     if (!said) return std::unexpected(said.error());
     const std::string name = s.name(table);
     said->bind(1, std::string_view{name});
-    said->bind(2, words_begin);
+    said->bind(2, index_options_begin);
     auto more = said->next();
     for (; more && *more; more = said->next()) {
       const std::string before = said->text(1);

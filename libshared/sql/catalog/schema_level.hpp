@@ -9,6 +9,7 @@
 
 #include "base/result.hpp"
 #include "proto/schema_head.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
@@ -21,9 +22,6 @@ using proto::SchemaLevel;
 constexpr uint32_t known_level = 12;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
-
-/// Begins a comment within a stored expression, which has the expression in PostgreSQL's words (pg/define/expression_words.hpp).
-constexpr std::string_view postgres_words_mark = "/* pg: ";
 
 /// What this schema takes.
 ///   1  a migration is open: its two sides, and what one asks of those who write the other

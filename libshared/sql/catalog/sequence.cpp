@@ -8,6 +8,7 @@
 
 #include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql {
@@ -17,9 +18,8 @@ namespace {
 std::unexpected<Error> no_sequence(std::string_view name) { return fail(Code::failed, "no such sequence: " + std::string{name}); }
 
 /// The columns of a sequence's table whose DEFAULTs tell its attributes.
-constexpr std::array<std::string_view, 6> attribute_names{"start_value", "increment_by", "min_value", "max_value", "cycle", "owned"};
-/// What is only shown stands in comments there, which earlier releases read over.
-constexpr std::string_view cache_note = " /* cache ", bytes_note = " /* bytes ";
+constexpr std::array<std::string_view, 6> attribute_names{"start_value", "increment_by", "min_value",
+                                                          "max_value",   "cycle",        "owned"};
 
 int64_t number_in(std::string_view text) {
   int64_t number = 0;
@@ -37,8 +37,8 @@ std::array<std::string, attribute_names.size()> attribute_texts(const Sequence& 
     const std::string text = std::to_string(value);
     return said == usual ? text : "(" + text + std::string{note} + std::to_string(said) + " */)";
   };
-  return {std::to_string(one.start), noted(one.increment, cache_note, one.cache, Sequence{}.cache),
-          std::to_string(one.min),   noted(one.max, bytes_note, one.bytes, Sequence{}.bytes),
+  return {std::to_string(one.start), noted(one.increment, sequence_cache_begin, one.cache, Sequence{}.cache),
+          std::to_string(one.min),   noted(one.max, sequence_bytes_begin, one.bytes, Sequence{}.bytes),
           one.cycle ? "1" : "0",     one.owned ? "1" : "0"};
 }
 
@@ -59,12 +59,13 @@ std::optional<Sequence> Sequence::of(const Table& table) {
                   .max = number_in(max),
                   .cycle = number_in(cycle) != 0,
                   .owned = number_in(owned) != 0,
-                  .cache = noted_in(increment, cache_note, Sequence{}.cache),
-                  .bytes = noted_in(max, bytes_note, Sequence{}.bytes)};
+                  .cache = noted_in(increment, sequence_cache_begin, Sequence{}.cache),
+                  .bytes = noted_in(max, sequence_bytes_begin, Sequence{}.bytes)};
 }
 
 std::string Sequence::create_text(std::string_view name, bool if_not_exists) const {
-  std::string out = std::string{if_not_exists ? "CREATE TABLE IF NOT EXISTS " : "CREATE TABLE "} + quote_name(name) + " (last_value INTEGER PRIMARY KEY AUTOINCREMENT";
+  std::string out = std::string{if_not_exists ? "CREATE TABLE IF NOT EXISTS " : "CREATE TABLE "} + quote_name(name) +
+                    " (last_value INTEGER PRIMARY KEY AUTOINCREMENT";
   const auto texts = attribute_texts(*this);
   for (size_t i = 0; i < texts.size(); ++i) out += ", " + std::string{attribute_names[i]} + " INT DEFAULT " + texts[i];
   return out + ")";
@@ -75,7 +76,8 @@ std::vector<std::string> Sequence::alter_texts(std::string_view name, const Sequ
   std::vector<std::string> out;
   for (size_t i = 0; i < texts.size(); ++i)
     if (texts[i] != old[i])
-      out.push_back("ALTER TABLE " + quote_name(name) + " ALTER COLUMN " + std::string{attribute_names[i]} + " SET DEFAULT " + texts[i]);
+      out.push_back("ALTER TABLE " + quote_name(name) + " ALTER COLUMN " + std::string{attribute_names[i]} + " SET DEFAULT " +
+                    texts[i]);
   return out;
 }
 
@@ -93,7 +95,7 @@ Course Sequence::course() const {
 }
 
 std::string_view identity_mark(Identity identity) {
-  return identity == Identity::always ? " /* identity always */" : identity == Identity::by_default ? " /* identity */" : "";
+  return identity == Identity::always ? identity_always_mark : identity == Identity::by_default ? identity_by_default_mark : "";
 }
 
 Identity identity_of(const Column& column) {
@@ -165,7 +167,9 @@ std::vector<std::string> sequences_of(const Schema& schema, const Table& table) 
 }
 
 struct SequenceFunctions::Calls {
-  static SequenceFunctions& self(sqlite3_context* context) { return *static_cast<SequenceFunctions*>(sqlite3_user_data(context)); }
+  static SequenceFunctions& self(sqlite3_context* context) {
+    return *static_cast<SequenceFunctions*>(sqlite3_user_data(context));
+  }
   static void give(sqlite3_context* context, const Result<int64_t>& number) {
     if (number) return sqlite3_result_int64(context, *number);
     self(context).error_ = number.error();
@@ -191,7 +195,8 @@ struct SequenceFunctions::Calls {
   }
   static void set(sqlite3_context* context, int count, sqlite3_value** arguments) {
     if (any_null(count, arguments)) return;
-    give(context, self(context).set(name(arguments[0]), sqlite3_value_int64(arguments[1]), count < 3 || sqlite3_value_int(arguments[2]) != 0));
+    give(context, self(context).set(name(arguments[0]), sqlite3_value_int64(arguments[1]),
+                                    count < 3 || sqlite3_value_int(arguments[2]) != 0));
   }
 };
 
@@ -238,8 +243,9 @@ Result<int64_t> SequenceFunctions::next(std::string_view name) {
     if (!drawn) return std::unexpected(drawn.error());
     if (*drawn) return **drawn;
     const bool up = found->sequence.increment > 0;
-    return fail(Code::failed, std::string{"reached "} + (up ? "maximum" : "minimum") + " value of sequence \"" + found->table->name + "\" (" +
-                                  std::to_string(up ? found->sequence.max : found->sequence.min) + ")");
+    return fail(Code::failed, std::string{"reached "} + (up ? "maximum" : "minimum") + " value of sequence \"" +
+                                  found->table->name + "\" (" + std::to_string(up ? found->sequence.max : found->sequence.min) +
+                                  ")");
   };
   const auto number = repeated_.next(id, [&] { return drawn_.draw(id, fresh); });
   if (!number) return number;
@@ -277,11 +283,13 @@ Result<int64_t> SequenceFunctions::set(std::string_view name, int64_t value, boo
   const Sequence& sequence = found->sequence;
   if (const auto may = may_ ? may_(*found->table, Use::set) : Result<void>{}; !may) return std::unexpected(may.error());
   if (value < sequence.min || value > sequence.max) {
-    return fail(Code::failed, "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" + found->table->name + "\" (" +
-                                  std::to_string(sequence.min) + ".." + std::to_string(sequence.max) + ")");
+    return fail(Code::failed, "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" +
+                                  found->table->name + "\" (" + std::to_string(sequence.min) + ".." +
+                                  std::to_string(sequence.max) + ")");
   }
   const uint64_t number = sequence.number(value);
-  if (auto done = ids_.set(found->table->id, called ? number + sequence.course().step : number); !done) return std::unexpected(done.error());
+  if (auto done = ids_.set(found->table->id, called ? number + sequence.course().step : number); !done)
+    return std::unexpected(done.error());
   ++drawn_.sets;
   if (called) drawn_.note(found->table->id, static_cast<int64_t>(number));
   return value;

@@ -59,7 +59,8 @@ std::string table_made(std::string_view ddl) {
 /// The table that a statement makes, changes or drops, or that its index or trigger is on.
 std::string table_defined(const ParsedStatement& s) {
   if (s.head.tag.ends_with(" TABLE")) return s.head.object.empty() ? "" : s.head.object.back();
-  const size_t on = s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER" ? find_word(s, {0, s.tokens.size()}, "ON") : s.tokens.size();
+  const size_t on =
+      s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER" ? find_word(s, {0, s.tokens.size()}, "ON") : s.tokens.size();
   const size_t name = s.symbol(on + 2, ".") ? on + 3 : on + 1;
   return s.is_name(name) ? s.name(name) : "";
 }
@@ -67,7 +68,8 @@ std::string table_defined(const ParsedStatement& s) {
 /// SQLite 3.52 has such forms. Here they would check no row, so they must come by alter_table.hpp.
 bool adds_constraint(const ParsedStatement& s) {
   const size_t verb = s.symbol(3, ".") ? 5 : 3;
-  return s.head.kind == StatementKind::alter && (s.is(verb, "ALTER") || (s.is(verb, "ADD") && (s.is(verb + 1, "CONSTRAINT") || s.is(verb + 1, "CHECK"))));
+  return s.head.kind == StatementKind::alter &&
+         (s.is(verb, "ALTER") || (s.is(verb, "ADD") && (s.is(verb + 1, "CONSTRAINT") || s.is(verb + 1, "CHECK"))));
 }
 
 }  // namespace
@@ -86,7 +88,7 @@ struct ShadowCatalog::Impl {
   std::unique_ptr<PrivateDb> db;  // null: it is not loaded
   int statements_on_parts = 0;    // in a row that would not have needed it
   Schema schema;
-  Schema before;       // the last execute()
+  Schema before;          // the last execute()
   bool can_undo = false;  // the savepoint of the last execute() is open, if it is loaded
   bool stays_loaded = false;
 
@@ -97,8 +99,13 @@ struct ShadowCatalog::Impl {
   Result<void> roll_back() { return db->run("ROLLBACK TO ddl; RELEASE ddl"); }
 
   Result<Schema> run(std::string_view ddl, const std::map<std::string, Row>& samples) {
-    for (const auto& [name, row] : samples)
-      if (auto done = insert_row(db->get(), *schema.find_table(name), row); !done) return std::unexpected(done.error());
+    for (const auto& [name, row] :
+         samples) {  // a stored row has met its CHECKs, which may call functions that only a session has
+      auto done = db->run("PRAGMA ignore_check_constraints = ON");
+      if (done) done = insert_row(db->get(), *schema.find_table(name), row);
+      if (auto checks = db->run("PRAGMA ignore_check_constraints = OFF"); done) done = checks;
+      if (!done) return std::unexpected(done.error());
+    }
     const ParsedStatement s = parse_statement(ddl);
     std::optional<StandIns> stand_ins;
     Result<std::vector<std::string>> set_aside;
@@ -112,10 +119,12 @@ struct ShadowCatalog::Impl {
     auto statement = Query::prepare(db->get(), ddl);
     if (!statement) return std::unexpected(statement.error());
     if (statement->get() == nullptr) return fail(Code::failed, "there is no statement");
-    if (adds_constraint(s)) return fail(Code::refused, "this form of ALTER TABLE is not supported", "see ddb-sql(7) for those that add a constraint");
+    if (adds_constraint(s))
+      return fail(Code::refused, "this form of ALTER TABLE is not supported", "see ddb-sql(7) for those that add a constraint");
     if (const Table* const owner = owner_of_part(schema, table_defined(s))) {
       if (s.head.tag == "CREATE TABLE") return schema;  // IF NOT EXISTS, as .schema prints it after the full-text table
-      return fail(Code::failed, "table " + table_defined(s) + " may not be modified", "it is a part of the full-text table " + owner->name);
+      return fail(Code::failed, "table " + table_defined(s) + " may not be modified",
+                  "it is a part of the full-text table " + owner->name);
     }
     if (const auto stepped = statement->next(); !stepped) return std::unexpected(stepped.error());
     for (const std::string& create : *set_aside)
@@ -216,7 +225,9 @@ Result<void> ShadowCatalog::replace(Schema schema, uint64_t table) {
   if (!is_loaded()) return adopt(std::move(schema)), Result<void>{};
   const std::string name = schema.tables.at(table).name;
   // Without SQLite's look at views that read it.
-  if (auto done = impl_->db->run("PRAGMA legacy_alter_table = ON; DROP TABLE main." + quote_name(name) + "; PRAGMA legacy_alter_table = OFF"); !done)
+  if (auto done = impl_->db->run("PRAGMA legacy_alter_table = ON; DROP TABLE main." + quote_name(name) +
+                                 "; PRAGMA legacy_alter_table = OFF");
+      !done)
     return done;
   for (const auto& row : declarable_rows(schema))
     if (row.sql && row.type != "view" && same_name(row.tbl_name, name))

@@ -9,6 +9,7 @@
 
 #include "sql/catalog/index_expressions.hpp"
 #include "sql/catalog/indexed_text.hpp"
+#include "sql/parse/function_traits.hpp"
 #include "sql/parse/hidden_names.hpp"
 
 namespace ddb::sql {
@@ -136,7 +137,7 @@ std::string without_shared_capitals(std::string pattern) {
 /// It is computed twice.
 bool is_repeatable(const ParsedStatement& s, TokenSpan pattern) {
   for (size_t i = pattern.first; i < pattern.last; ++i)
-    if (is_one_of(s, i, {"SELECT", "random", "randomblob", "nextval"})) return false;
+    if (s.is(i, "SELECT") || s.is(i, "pg_call") || volatility_of(to_lower(s.at(i))) != Volatility::stable) return false;
   return !pattern.empty();
 }
 

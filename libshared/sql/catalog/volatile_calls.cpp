@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "sql/parse/function_traits.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -25,15 +26,14 @@ class VolatileNames {
     names_.insert(std::move(name));
   }
   bool has(const std::string& name) {
+    if (volatility_of(name) != Volatility::stable) return true;
     const std::scoped_lock lock{mutex_};
-    return names_.contains(name) || name.starts_with("pg_advisory_") || name.starts_with("pg_try_advisory_");
+    return names_.contains(name);
   }
 
  private:
   std::mutex mutex_;
-  std::set<std::string> names_{"random",          "randomblob",       "nextval",          "setval",
-                               "pg_call",         "pg_random",        "pg_notify",        "pg_sleep",
-                               "gen_random_uuid", "uuid_generate_v1", "uuid_generate_v4", "clock_timestamp"};
+  std::set<std::string> names_{"pg_call"};  // a user's function that is VOLATILE, and those of applications
 };
 
 bool fails_with(sqlite3* db, const std::string& sql, std::string_view words) {

@@ -8,6 +8,7 @@
 
 #include "base/bytes.hpp"
 #include "base/field_list.hpp"
+#include "sql/parse/marks.hpp"
 
 namespace ddb::sql {
 
@@ -38,9 +39,6 @@ constexpr uint32_t all_columns = 0;
 
 /// Ends the name of the view that holds the query of a materialized view. Both have the same owner.
 constexpr std::string_view materialized_query_suffix = "$query";
-/// In the view that holds a function: the function runs with its owner's rights. Releases that ignore SECURITY DEFINER and OWNER TO
-/// write no such mark, so their functions do not get these rights.
-constexpr std::string_view definer_mark = "/* as owner */ ";
 
 struct Membership {
   uint64_t role = 0;

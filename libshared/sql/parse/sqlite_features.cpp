@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/text_definition.hpp"
 
@@ -45,7 +46,7 @@ bool calls_postgres_namesake(const ParsedStatement& s, size_t name) {
   const size_t position = s.is(name, "jsonb_object") ? 0 : 1;
   const std::string_view path = position < arguments.size() ? s.at(arguments[position].first) : "";
   if (path.starts_with('\'')) return path.starts_with("'{");
-  return path.starts_with("pg_") || s.text.contains("/* pg: ") || s.text.contains("/* query: ");
+  return path.starts_with("pg_") || s.text.contains(postgres_words_mark) || s.text.contains(view_source_begin);
 }
 
 class FeatureFinder {

@@ -6,7 +6,7 @@
 using namespace ddb;
 using namespace ddb::pg;
 
-TEST_CASE("a view is shown in the words that made it, as long as they mean it") {
+TEST_CASE("a view is shown in the words that made it, with the present names") {
   Talk talk;
   const std::string query =
       "SELECT sum(n) AS s, now() - at AS age, '*/'::text || 7 / 2 AS t FROM t WHERE w ILIKE 'a%' GROUP BY at";
@@ -23,7 +23,7 @@ TEST_CASE("a view is shown in the words that made it, as long as they mean it") 
   CHECK(folded(rows(talk, "SELECT definition FROM pg_views WHERE viewname = 'v'")) == shown);
   CHECK(does(talk, "ALTER TABLE t RENAME TO u"));
   const std::string after = rows(talk, "SELECT pg_get_viewdef('v'::regclass)");
-  CHECK(after.contains("FROM \"u\" "));
+  CHECK(after.contains("FROM u AS t "));
   CHECK(rows(talk, "SELECT s FROM v") == "1.50");
 }
 

@@ -1,0 +1,217 @@
+#include "pg/definer/object_definer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/define/materialized.hpp"
+#include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
+#include "pg/define/readers.hpp"
+#include "pg/definer/planned_change.hpp"
+#include "pg/depend/dependencies.hpp"
+#include "pg/query/null_keys.hpp"
+#include "pg/translate/view_source.hpp"
+#include "pg/type/enumeration.hpp"
+#include "pg/type/identifier.hpp"
+#include "sql/catalog/foreign_key.hpp"
+#include "sql/parse/marks.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// The definition of a routine with other options.
+std::string with_routine_options(const std::string& definition, const AlterRoutine& change) {
+  const Tree tree = must(unplaced(Tree::of(definition)));
+  const auto before = routine_options(tree.root()["options"], definition);
+  sql::Edits edits{definition};
+  const size_t first = before.empty() ? options_end(definition, 0) : before.front().offset;
+  for (const RoutineOption& option : change.options) edits.insert(first, option.text.empty() ? "" : option.text + " ");
+  for (const RoutineOption& old : before) {
+    const auto replaces = [&](const RoutineOption& one) {
+      return one.name == old.name || (one.name == "set " && old.name.starts_with("set "));
+    };
+    if (std::ranges::any_of(change.options, replaces)) edits.replace(old.offset, old.offset + old.text.size(), "");
+  }
+  return edits.apply();
+}
+
+}  // namespace
+
+const sql::Table& ObjectDefiner::own_table(const sql::Schema& schema, const std::string& name) {
+  const sql::Table* const table = schema.find_table(name);
+  if (table == nullptr && has_relation(*with_temporaries(), name))
+    stop("0A000", "this change is supported only for a permanent table that is no partition");
+  if (table == nullptr) stop("42P01", is_missing("relation", name));
+  check_owner(*table, "table");
+  return *table;
+}
+
+void ObjectDefiner::step(const std::string& object, const RenameObject& change) {
+  const auto schema = this->schema();
+  const sql::View* const view = schema->find_view(object);
+  if (view == nullptr) stop("42P01", is_missing("relation", object));
+  must(session().may_define("CREATE VIEW " + sql::quote_name(change.name) + " AS SELECT 1"));
+  const std::string name{place_of(*schema, change.name).name};
+  std::string stored = change.name;
+  if (auto routine = Routine::of(*view)) {
+    routine->name = change.name, stored = routine->stored_name();
+    if (!DropFunctionCommand::Name{change.name, routine->signature()}.views_in(*schema).empty())
+      stop("42723", "function " + stored + " already exists");
+  }
+  const bool is_type = is_type_kind(kind_of_object(*view));
+  if (stored == view->name || (!sql::same_name(stored, object) && has_relation(*schema, stored)))
+    stop(is_type ? "42710" : "42P07", exists_already(is_type ? "type" : "relation", name));
+  if (const auto type = Enumeration::of(*view)) must(Enumeration{stored, type->labels}.check_storable());
+  PlannedChange{*this, {depend::Change::renaming(view->name, stored)}}.run();
+}
+
+void ObjectDefiner::step(const std::string& object, const RenameField& change) {
+  const auto schema = with_temporaries();
+  const sql::View* const view = schema->find_view(object);
+  const auto type = view == nullptr ? std::nullopt : Composite::of(*view);
+  if (view == nullptr || (!type && kind_of_object(*view) != ObjectKind::view)) stop("42P01", is_missing("relation", object));
+  std::vector<std::string> names;
+  if (type) std::ranges::transform(type->attributes, std::back_inserter(names), &Composite::Attribute::name);
+  else names = column_names_of(*view, {.text = "", .schema = *schema});
+  if (std::ranges::count(names, change.name) == 0) stop("42703", is_missing("column", change.name));
+  if (is_named(names, change.new_name)) stop("42701", exists_already("column \"" + change.new_name + "\" of relation", object));
+  PlannedChange{*this, {{depend::Change::Verb::rename, view->name, sql::Reference::Kind::column, change.name, change.new_name}}}
+      .run();
+}
+
+void ObjectDefiner::step(const std::string& table, const RenameTrigger& change) {
+  lock(table);
+  const auto schema = this->schema();
+  if (const sql::View* const view = schema->find_view(table)) check_owner(*view);
+  else own_table(*schema, table);
+  const std::string noun = change.of_rule ? "rule" : "trigger";
+  const auto stored = [&](const std::string& name) { return change.of_rule ? fmt::format("rule {} on {}", name, table) : name; };
+  depend::Dependencies dependencies{*schema, {.text = "", .schema = *schema}};
+  std::vector<sql::Restatement> texts;
+  for (const sql::Trigger* const trigger : schema->triggers_of(table)) {
+    const auto command = trigger_command(*trigger);
+    const std::string name = command ? command->name : trigger->name;
+    if (name == stored(change.new_name)) stop("42710", exists_already(noun + " \"" + change.new_name + "\" for relation", table));
+    if (name != stored(change.name)) continue;
+    std::string text = command ? dependencies.parts_of(trigger->id).front().text.source : trigger->sql;
+    const Tokens tokens = scan(text);
+    size_t at = 1;
+    while (at < tokens.last() && !tokens.is(at - 1, "TRIGGER")) ++at;
+    text.replace(tokens[at].offset, tokens[at].size, sql::quote_name(stored(change.new_name)));
+    texts.push_back({trigger->id, command ? must(TriggerCommand::read(text)).text_in_place_of(trigger->name) : text});
+  }
+  if (texts.empty()) stop("42704", is_missing(noun + " \"" + change.name + "\" for table", table));
+  restate(texts);
+}
+
+void ObjectDefiner::step(const std::string&, const MoveParts& change) {
+  const auto schema = this->schema();
+  const sql::Table& table = own_table(*schema, change.table);
+  const auto moved = [&](const std::string& name) { return define::beside(*schema, table.name, place_of(*schema, name).name); };
+  const sql::ParsedStatement s = sql::parse_statement(table.sql);
+  sql::Edits edits{table.sql};
+  for (size_t i = 1; i < s.tokens.size(); ++i)
+    if (s.is(i - 1, "CONSTRAINT") && place_of(*schema, s.name(i)).schema != "public")
+      edits.replace(s.tokens[i].offset, s.tokens[i].end(), sql::quote_name(moved(s.name(i))));
+  std::vector<sql::Restatement> texts{{table.id, edits.apply()}};
+  for (const sql::Index& index : table.indexes)
+    if (!index.sql.empty()) texts.push_back({index.id, with_index_name(index.sql, moved(index.name))});
+  restate(texts);
+  for (const std::string& sequence : sql::sequences_of(*schema, table))
+    perform_all({fmt::format("ALTER SEQUENCE {} SET SCHEMA {}", qualified_name(*schema, sequence),
+                             sql::quote_name(place_of(*schema, table.name).schema))});
+}
+
+/// Its objects move to a new schema, whose place the old one then takes with its owner and grants.
+void ObjectDefiner::step(const std::string& space, const RenameSchema& change) {
+  const auto before = schema();
+  const sql::View* const old = find_namespace(*before, space);
+  if (space == "public")
+    stop("0A000", "renaming the schema public is not supported", "ALTER ... SET SCHEMA moves objects to another one");
+  if (old == nullptr || namespace_of(*old) != space) stop("3F000", is_missing("schema", space));
+  if (change.name == "public") stop("42P06", exists_already("schema", change.name));
+  check_owner(*old);
+  perform_all({"CREATE SCHEMA " + sql::quote_name(change.name)});
+  const auto left_in = [&](const auto& objects, uint64_t id) {
+    return objects.contains(id) && id != old->id && place_of(*before, objects.at(id).name).schema == space ? objects.at(id).name
+                                                                                                           : "";
+  };
+  for (const auto& entry : before->tables)
+    if (const std::string name = left_in(schema()->tables, entry.first); !name.empty())
+      perform_all({fmt::format("ALTER TABLE {} SET SCHEMA {}", qualified_name(*before, name), sql::quote_name(change.name))});
+  for (const auto& [id, view] : before->views) {
+    const std::string name = left_in(schema()->views, id);
+    const auto routine = name.empty() ? std::nullopt : Routine::of(view);
+    if (!name.empty()) step(name, RenameObject{change.name + (routine ? routine->name : name).substr(space.size())});
+  }
+  execute_own("DROP VIEW " + sql::quote_name(find_namespace(*schema(), change.name)->name));
+  restate({{old->id, create_namespace(change.name)}});
+}
+
+void ObjectDefiner::step(const std::string& name, const AlterRoutine& change) {
+  const auto schema = this->schema();
+  const sql::View* const view = schema->find_view(name);
+  if (view == nullptr) stop("42883", "function " + name + " does not exist");
+  check_owner(*view);
+  const Routine was = Routine::of(*view).value();
+  if (was.aggregate) stop("42809", name + " is an aggregate function");
+  Routine routine = must(Routine::read(with_routine_options(was.definition, change)));
+  if (std::ranges::count(change.options, "security", &RoutineOption::name) == 0) routine.definer = was.definer;
+  PlannedChange{*this, {{depend::Change::Verb::redefine, name}}}.run([&] { restate({{view->id, routine.create_text()}}); });
+}
+
+void ObjectDefiner::step(const std::string& name, const DeferForeignKey& change) {
+  lock(name);
+  const auto schema = this->schema();
+  const sql::Table& table = own_table(*schema, name);
+  const sql::ParsedStatement s = sql::parse_statement(table.sql);
+  for (const auto& [constraint, span] : sql::named_constraints(s, table, sql::foreign_keys(*schema, table))) {
+    if (place_of(*schema, constraint).name != change.name) continue;
+    if (sql::find_word(s, span, "REFERENCES") == span.last)
+      stop("42809", fmt::format(R"(constraint "{}" of relation "{}" is not a foreign key constraint)", change.name, name));
+    const size_t word = sql::find_word(s, span, "DEFERRABLE");
+    sql::Edits edits{table.sql};
+    edits.replace(s.tokens[word - (s.is(word - 1, "NOT") ? 2 : 1)].end(), s.tokens[span.last - 1].end(),
+                  change.deferred     ? " DEFERRABLE INITIALLY DEFERRED"
+                  : change.deferrable ? " DEFERRABLE"
+                                      : "");
+    must(session().check_deferred());  // what waits for the commit would be forgotten
+    return restate({{table.id, edits.apply()}});
+  }
+  stop("42704", is_missing("constraint \"" + change.name + "\" of relation", name));
+}
+
+/// A UNIQUE takes the index as it is. Rows are stored in the order of a primary key, and a deferrable one has other entries.
+void ObjectDefiner::step(const std::string& name, const AdoptIndex& change) {
+  lock(name);
+  const auto schema = this->schema();
+  const sql::Table& table = own_table(*schema, name);
+  const std::string stored = define::beside(*schema, name, change.index),
+                    wanted = change.name.empty() ? change.index : change.name;
+  const auto index = std::ranges::find(table.indexes, stored, &sql::Index::name);
+  if (schema->find_table_of_index(stored) == nullptr) stop("42704", is_missing("index", change.index));
+  if (index == table.indexes.end()) stop("55000", fmt::format(R"(index "{}" does not belong to table "{}")", change.index, name));
+  if (index->sql.empty() || index->sql.contains(sql::constraint_mark))
+    stop("55000", "index \"" + change.index + "\" is already associated with a constraint");
+  std::string columns;
+  for (const sql::KeyColumn& key : queries::declared_keys(table, *index)) {
+    if (!index->unique || !index->where.empty() || key.descending || table.column(key.column) == nullptr)
+      stop("42809", "\"" + change.index + "\" is not a unique index of plain columns in ascending order, for all rows");
+    queries::append(columns, sql::quote_name(table.column(key.column)->name));
+  }
+  if (wanted != change.index)
+    notice(fmt::format(R"(ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index "{}" to "{}")", change.index, wanted));
+  if (change.primary || change.deferrable) {
+    execute_own("DROP INDEX " + sql::quote_name(stored));
+    return perform_all({fmt::format("ALTER TABLE {} ADD CONSTRAINT {} {} ({}){}{}", qualified_name(*schema, name),
+                                    sql::quote_name(wanted), change.primary ? "PRIMARY KEY" : "UNIQUE", columns,
+                                    change.deferrable ? " DEFERRABLE" : "", change.deferred ? " INITIALLY DEFERRED" : "")});
+  }
+  std::string text = with_index_name(index->sql, define::beside(*schema, name, wanted));
+  const size_t close = sql::parse_statement(text).tokens.back().offset;
+  restate({{index->id, text.insert(close, sql::constraint_mark)}});
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,345 @@
+#include "pg/depend/dependencies.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/define/expression_words.hpp"
+#include "pg/define/materialized.hpp"
+#include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/define/refusals.hpp"
+#include "pg/depend/unbound.hpp"
+#include "pg/translate/command_words.hpp"
+#include "pg/translate/domain.hpp"
+#include "pg/translate/routine.hpp"
+#include "pg/translate/view_source.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/domain_mark.hpp"
+#include "pg/type/enumeration.hpp"
+#include "pg/type/identifier.hpp"
+#include "sql/catalog/foreign_key.hpp"
+#include "sql/catalog/row_security.hpp"
+
+namespace ddb::pg::depend {
+
+namespace {
+
+using Use = sql::Reference::Kind;
+using Part = Dependent::Kind;
+
+constexpr size_t part_size_max = size_t{1} << 16;  // bounds the work on one expression
+
+sql::Reference object_at(const std::string& name, std::vector<size_t> offsets = {}) {
+  return {Use::object, name, "", name, std::move(offsets)};
+}
+
+bool is_of_word(char c) { return (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') || sql::is_digit(c) || c == '_'; }
+
+/// Anywhere, also in a comment or a literal. No quoting changes such a word.
+bool has_word(std::string_view text, std::string_view word) {
+  for (size_t at = text.find(word); at != text.npos && !word.empty(); at = text.find(word, at + 1))
+    if ((at == 0 || !is_of_word(text[at - 1])) && (at + word.size() == text.size() || !is_of_word(text[at + word.size()])))
+      return true;
+  return word.empty();
+}
+
+/// The expression behind `expression_head`, over a row of the table. `column`: that stores it, or nullptr.
+WriteParts over_row(const sql::Table& table, const sql::Column* column) {
+  return [&table, column](const Node& root, const queries::Context& context) {
+    queries::write_part(root["targetList"].at(0)["val"], part_size_max, context,
+                        {bound_row(table, place_of(context.schema, table.name).name, context)}, column);
+    return std::string{};
+  };
+}
+
+/// A table whose only column, VALUE, has the type of a TypeName in `text`.
+sql::Table value_of_type(const Node& type, std::string_view text, const queries::Context& context) {
+  const auto words = text.substr(type.offset(), behind_type(text, type) - type.offset());
+  const pg::Kind kind =
+      queries::is_polymorphic(words) ? pg::Kind{.type = oid::text} : queries::declared_type_of(words, context).kind;
+  const auto made = made_type(context.schema, kind.type);
+  sql::Table table;
+  sql::Column& value = table.columns.emplace_back();
+  value.id = 1, value.name = "value";
+  value.type = made ? made_declaration(context.schema, made->name, made->array) : as_declared(type_of(kind.type).name);
+  return table;
+}
+
+/// The DEFAULTs and CHECKs of a domain, or the DEFAULTs of a routine's arguments.
+WriteParts typed_parts(const std::string& text) {
+  return [&text](const Node& root, const queries::Context& context) {
+    const auto write = [&](const Node& value, const Node& type, bool is_default) {
+      if (!value) return;
+      const sql::Table row = value_of_type(type, text, context);
+      queries::write_part(value, text.size(), context, {queries::source_of(row, "")}, is_default ? row.columns.data() : nullptr);
+    };
+    for (const Node& one : root["constraints"])
+      write(one["raw_expr"], root["typeName"], one["contype"].text() == "CONSTR_DEFAULT");
+    for (const Node& one : root["parameters"])  // a DEFAULT that no call could use does not hide the types
+      (void)define::caught([&] { write(one["defexpr"], one["argType"], true); });
+    return std::string{};
+  };
+}
+
+/// The types and functions that the options of CREATE AGGREGATE name.
+void add_aggregate_parts(const Routine& routine, const sql::Schema& schema, sql::BoundText& text) {
+  const auto tree = Tree::of(text.source);
+  if (!tree) return;
+  const Routine::Aggregate& aggregate = *routine.aggregate;
+  for (const Node& option : tree->root()["definition"]) {
+    const Node& value = option["arg"];
+    const std::string_view what = option["defname"].text();
+    const std::string name = value["names"] ? spelled_name(value["names"]) : "";
+    if (what.contains("type") && has_relation(schema, name)) text.references.push_back(object_at(name, {value.offset()}));
+    if (!what.contains("func")) continue;
+    Routine model = routine.transition();
+    if (what == "finalfunc" && !aggregate.final_extra) model.arguments.resize(1);
+    auto found = DropFunctionCommand::Name{name, model.signature()}.views_in(schema);
+    if (found.empty()) found = DropFunctionCommand::Name{name, std::nullopt}.views_in(schema);
+    if (found.size() == 1) text.references.push_back(object_at(found.front(), {value.offset()}));
+  }
+}
+
+/// The first token with this word outside of parentheses.
+size_t word_in(const Tokens& tokens, std::string_view word, size_t from = 0) {
+  while (from < tokens.last() && !tokens.is(from, word)) from = tokens.next_outside(from);
+  return from;
+}
+
+/// SQLite has renamed the table and columns of a trigger only outside of its definition.
+std::string present_definition(const TriggerCommand& command, const std::string& table, const sql::Schema& schema) {
+  const Tokens tokens = scan(command.definition);
+  sql::Edits edits{command.definition};
+  const size_t on = word_in(tokens, "ON"), when = word_in(tokens, "WHEN");
+  edits.replace(tokens[on + 1].offset, tokens[on + (tokens.is(on + 2, ".") ? 3 : 1)].end(), shown_identifier(table));
+  if (!command.condition.empty())
+    edits.replace(tokens[when + 1].end(), tokens[tokens.next_outside(when + 1) - 1].offset, command.condition);
+  for (const sql::Trigger* const sibling : schema.triggers_of(table)) {
+    const auto other = trigger_command(*sibling);
+    if (!other || other->name != command.name || !sibling->name.ends_with("update")) continue;
+    const Tokens stored = scan(sibling->sql);
+    for (size_t i = word_in(tokens, "UPDATE") + 1, k = word_in(stored, "UPDATE") + 1;
+         tokens.is_any(i, {"OF", ","}) && stored.is_any(k, {"OF", ","}); i += 2, k += 2)
+      edits.replace(tokens[i + 1].offset, tokens[i + 1].end(), shown_identifier(stored.name(k + 1)));
+    break;
+  }
+  return edits.apply();
+}
+
+void add_column_types(const sql::Table& table, const sql::Schema& schema, std::vector<Dependent>& out) {
+  const PartitionKey key = PartitionKey::of(table).value_or(PartitionKey{});
+  for (const sql::Column& column : table.columns) {
+    Dependent part{Part::column, table.name, table.name, column.name};
+    auto made = made_type(schema, declared_type(column.type).oid);
+    if (!made && schema.find_table(sql::unquote(column.type)) != nullptr) made = made_type(schema, sql::unquote(column.type));
+    if (made) part.text.references.push_back(object_at(made->name));
+    if (const std::string domain = domain_of(table, column.name); !domain.empty())
+      part.text.references.push_back(object_at(domain));
+    if (table.id >= temporary_ids) part.form = Dependent::Form::unbound;
+    if (!part.text.references.empty()) out.push_back(part);
+    if (!is_named(key.columns, column.name)) continue;
+    part.kind = Part::partition_key, part.text.references.clear();
+    for (const Partition& partition : made ? partitions_of(schema, table.name) : std::vector<Partition>{})
+      for (const PartitionBound bound = partition.bound(); const auto* const values : {&bound.listed, &bound.from, &bound.to})
+        for (const auto& value : *values) part.text.references.push_back({Use::label, made->name, value.text, value.text});
+    out.push_back(std::move(part));
+  }
+}
+
+void add_foreign_keys(const sql::Table& table, const sql::Schema& schema, std::vector<Dependent>& out) {
+  const auto keys = sql::foreign_keys(schema, table);
+  if (keys.empty()) return;
+  const auto named = sql::named_constraints(sql::parse_statement(table.sql), table, keys);
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const sql::Table* const parent = keys[i].parent;
+    if (parent == nullptr) continue;
+    out.push_back({Part::foreign_key, table.name, table.name, named[named.size() - keys.size() + i].name});
+    std::vector<sql::Reference>& references = out.back().text.references;
+    references.push_back(object_at(parent->name));
+    for (const size_t place : keys[i].mismatch ? std::vector<size_t>{} : keys[i].parent_columns)
+      references.push_back({Use::column, parent->name, parent->columns[place].name, parent->columns[place].name});
+  }
+}
+
+}  // namespace
+
+const std::vector<Dependent>& Dependencies::parts_of(uint64_t id) {
+  if (const auto known = parts_.find(id); known != parts_.end()) return known->second;
+  if (stored_.views.contains(id)) return parts_[id] = read(stored_.views.at(id));
+  if (stored_.triggers.contains(id)) return parts_[id] = read(stored_.triggers.at(id));
+  return parts_[id] = read((id < temporary_ids ? stored_ : schema()).tables.at(id));
+}
+
+std::vector<const Dependent*> Dependencies::dependents(const std::string& object, bool in_tables) {
+  const std::string_view name = place_of(schema(), object).name;
+  const std::string word = sql::to_lower(std::string_view{name.begin(), std::ranges::find_if_not(name, is_of_word)});
+  const auto may_name = [&](const std::string& text) { return has_word(sql::to_lower(text), word); };
+  // A text that has no binding uses a type by any column or function that has it.
+  const bool is_type =
+      stored_.find_view(object) != nullptr && stored_.find_table(object) == nullptr && made_type(stored_, object);
+  std::vector<const Dependent*> out;
+  const auto look_at = [&](uint64_t id) {
+    const auto is_it = [&](const sql::Reference& one) { return sql::same_name(one.object, object); };
+    for (const Dependent& part : parts_of(id))
+      if (std::ranges::any_of(part.text.references, is_it)) out.push_back(&part);
+  };
+  for (const auto& [id, table] : stored_.tables)
+    if (in_tables && (may_name(table.sql) || std::ranges::any_of(table.indexes, may_name, &sql::Index::sql))) look_at(id);
+  for (const auto& [id, table] : schema().tables)
+    if (in_tables && is_type && id >= temporary_ids && !table.sql.empty()) look_at(id);
+  for (const auto& [id, view] : stored_.views)
+    if (is_type || may_name(view.sql)) look_at(id);
+  for (const auto& [id, trigger] : stored_.triggers)
+    if (is_type || may_name(trigger.sql)) look_at(id);
+  return out;
+}
+
+Dependent Dependencies::bound(Dependent part, const std::string& text, const WriteParts& write, std::string_view sql) const {
+  const std::vector<std::string> callees = callees_in(sql);
+  Reading reading = reading_;
+  reading.text = text;
+  if (part.kind == Part::check || part.kind == Part::default_value)
+    reading.callees = &callees;  // the others may have a copy of a body
+  const auto calls_the_same = [&](const SqlResult<sql::BoundText>& one) {
+    return one && std::ranges::all_of(callees, [&](const std::string& callee) {
+             return reading.callees == nullptr || is_named(callees_of(*one), callee);
+           });
+  };
+  auto found = bound_text(reading, write, sql);
+  if (!sql.empty() && !calls_the_same(found)) {  // earlier releases kept names as a search path had found them
+    reading.path.emplace();
+    for (const std::string& name : callees) reading.path->emplace_back(place_of(schema(), name).schema);
+    reading.path->emplace_back(place_of(schema(), part.owner).schema);
+    found = bound_text(reading, write, sql);
+  }
+  const bool lacks_label = !found && found.error().sqlstate == "22P02" && found.error().error.message.contains(" enum ");
+  if (lacks_label || (!found && part.kind == Part::policy)) part.damage = found.error().error.message;
+  if (calls_the_same(found)) part.text = *std::move(found);
+  else
+    part.form = Dependent::Form::unbound,
+    part.text.references = suggested_references(sql.empty() ? text : sql, part.owner, schema());
+  part.is_stored_so = part.text.source == text;
+  return part;
+}
+
+std::vector<Dependent> Dependencies::read(const sql::Table& table) const {
+  std::vector<Dependent> out;
+  add_column_types(table, schema(), out);
+  if (table.id >= temporary_ids) return out;
+  add_foreign_keys(table, stored_, out);
+  for (const TableExpression& expression : expressions_of(table)) out.push_back(read(expression, table));
+  return out;
+}
+
+Dependent Dependencies::read(const TableExpression& expression, const sql::Table& table) const {
+  const auto source = expression.source(table);
+  const bool of_column = expression.kind == Part::default_value || expression.kind == Part::generated;
+  return bound({expression.kind, table.name, table.name, expression.name, expression.number,
+                source ? Dependent::Form::source : Dependent::Form::sql},
+               fmt::format("{}{}", expression_head, source.value_or(std::string{expression.sql})),
+               over_row(table, of_column ? table.find_column(expression.name) : nullptr), expression.sql);
+}
+
+std::vector<Dependent> Dependencies::read(const sql::View& view) const {
+  std::vector<Dependent> out;
+  switch (kind_of_object(view)) {
+    case ObjectKind::view:
+    case ObjectKind::materialized_query: out.push_back(read_query(view)); break;
+    case ObjectKind::routine: out.push_back(read_routine(view)); break;
+    case ObjectKind::domain: {
+      const std::string text = fmt::format("{}{}", domain_head, Domain::of(view)->definition);
+      out.push_back(bound({Part::domain, view.name, view.name}, text, typed_parts(text)));
+      break;
+    }
+    case ObjectKind::composite:
+      for (const Composite type = Composite::of(view).value(); const Composite::Attribute& attribute : type.attributes) {
+        const std::string text = fmt::format("{}{}", type_head, attribute.type);
+        out.push_back(bound({Part::attribute, view.name, view.name, attribute.name}, text, typed_parts(text)));
+      }
+      break;
+    case ObjectKind::enumeration:
+    case ObjectKind::range:
+    case ObjectKind::schema:
+    case ObjectKind::extension:
+    case ObjectKind::partition: break;
+  }
+  return out;
+}
+
+Dependent Dependencies::read_query(const sql::View& view) const {
+  const std::string_view table = materialized_by(view.name);
+  Dependent out{Part::view, view.name, table.empty() ? view.name : std::string{table}};
+  sql::ViewText text = sql::ViewText::decode(view.sql);
+  if (text.is_bound()) {
+    out.text = std::move(text.query);
+  } else if (auto adopted = adopted_view(text, reading_)) {
+    out.text = std::move(adopted->query);
+    out.is_stored_so = out.text.source == text.query.source;
+    if (text.query.source.empty() || lists_all_columns(text.query.source)) out.form = Dependent::Form::open;
+  } else {
+    out.form = Dependent::Form::unbound;
+    if (!text.query.source.empty()) out.damage = "its source no longer means what it runs";
+    const auto read =
+        reading_.describe ? reading_.describe("SELECT * FROM " + sql::quote_name(view.name)) : std::vector<sql::ColumnInfo>{};
+    if (read || read.error().sqlstate == "42501")  // one that is broken needs nothing
+      out.text.references = suggested_references(view.sql, "", schema());
+  }
+  return out;
+}
+
+Dependent Dependencies::read_routine(const sql::View& view) const {
+  const Routine routine = Routine::of(view).value();
+  Dependent out = bound({Part::routine, view.name, view.name}, routine.definition, typed_parts(routine.definition));
+  const Tokens tokens = scan(out.text.source);
+  out.text.references.push_back(object_at(view.name, {tokens[tokens.is(1, "OR") ? 4 : 2].offset}));
+  if (routine.aggregate) add_aggregate_parts(routine, schema(), out.text);
+  return out;
+}
+
+std::vector<Dependent> Dependencies::read(const sql::Trigger& trigger) const {
+  if (trigger_command(trigger)) return {read_trigger(trigger)};
+  if (!sql::SecurityNote::of(trigger))
+    return {{Part::rule,
+             trigger.name,
+             trigger.table,
+             trigger.name,
+             0,
+             Dependent::Form::unbound,
+             {"", suggested_references(trigger.sql, trigger.table, schema())}}};
+  std::vector<Dependent> out;
+  const sql::Table* const table = schema().find_table(trigger.table);
+  for (const sql::Policy& policy : sql::policies_of(stored_, trigger.table)) {
+    for (size_t number = 0; number < 2 && policy.id == trigger.id && table != nullptr; ++number) {
+      const std::string& expression = number == 0 ? policy.visible : policy.check;
+      if (expression.empty()) continue;
+      out.push_back(bound({Part::policy, trigger.name, table->name, policy.name, number},
+                          fmt::format("{}{}", expression_head, expression), over_row(*table, nullptr)));
+    }
+  }
+  return out;
+}
+
+Dependent Dependencies::read_trigger(const sql::Trigger& trigger) const {
+  const TriggerCommand command = trigger_command(trigger).value();
+  const sql::Table* const table = schema().find_table(trigger.table);
+  const auto write = [&](const Node& root, const queries::Context& context) {
+    if (root["whenClause"] && table != nullptr)
+      queries::write_part(root["whenClause"], part_size_max, context,
+                          {bound_row(*table, "new", context), bound_row(*table, "old", context)});
+    return std::string{};
+  };
+  Dependent out = bound({Part::trigger, trigger.name, trigger.table, command.name},
+                        present_definition(command, trigger.table, stored_), write);
+  const Tokens tokens = scan(out.text.source);
+  const size_t on = word_in(tokens, "ON");
+  std::vector<sql::Reference>& references = out.text.references;
+  references.push_back(object_at(trigger.table, {tokens[on + 1].offset}));
+  references.push_back(object_at(command.function + "()", {tokens[word_in(tokens, "EXECUTE", on + 2) + 2].offset}));
+  for (size_t i = word_in(tokens, "UPDATE") + 1; tokens.is_any(i, {"OF", ","}); i += 2)
+    references.push_back({Use::column, trigger.table, tokens.name(i + 1), tokens.name(i + 1), {tokens[i + 1].offset}});
+  return out;
+}
+
+}  // namespace ddb::pg::depend

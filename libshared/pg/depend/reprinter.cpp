@@ -1,0 +1,295 @@
+#include "pg/depend/reprinter.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/define/names.hpp"
+#include "pg/define/object_kind.hpp"
+#include "pg/define/partition_table.hpp"
+#include "pg/define/readers.hpp"
+#include "pg/depend/unbound.hpp"
+#include "pg/translate/printing.hpp"
+#include "pg/translate/view_source.hpp"
+#include "pg/type/domain_mark.hpp"
+#include "pg/type/enumeration.hpp"
+
+namespace ddb::pg::depend {
+
+namespace {
+
+using Use = sql::Reference::Kind;
+using Part = Dependent::Kind;
+using define::must;
+
+void replace_part(std::string& text, std::string_view part, const std::string& by) {
+  text.replace(static_cast<size_t>(part.data() - text.data()), part.size(), by);
+}
+
+/// Changes a copy of the schema in two passes: first all names, and then the translations, which read these.
+class Reprinter {
+ public:
+  Reprinter(const ChangePlan& plan, const Reading& reading)
+      : plan_{plan}, reading_{reading}, before_{reading.schema}, after_{before_} {}
+
+  Reprint run() {
+    for (const Change& change : plan_.changes)
+      if (const sql::View* const view = before_.find_view(change.object); view != nullptr && change.verb == Change::Verb::rename)
+        rename(after_.views.at(view->id), change);
+    each_step(&Reprinter::print);
+    each_step(&Reprinter::translate);
+    collect(before_.views, after_.views);
+    collect(before_.tables, after_.tables);
+    collect(before_.triggers, after_.triggers);
+    for (const auto& [id, checks] : relaxed_) relax(after_.tables.at(id), checks);
+    return std::move(out_);
+  }
+
+ private:
+  void each_step(void (Reprinter::*pass)(const ChangePlan::Step&)) {
+    sql::Schema joined = after_;
+    if (has_partitioned_tables(joined)) add_partition_tables(joined);
+    seen_ = sql::sealed(std::move(joined));
+    for (const ChangePlan::Step& step : plan_.steps) {
+      if (step.fate == Fate::drop || step.fate == Fate::dangle) continue;
+      const auto done = define::caught([&] { (this->*pass)(step); });
+      if (done) continue;
+      if (step.fate != Fate::refresh)
+        define::stop(plan_.changes.front().verb == Change::Verb::drop ? "2BP01" : "0A000",
+                     fmt::format("this change would break {}: {}", described(step.dependent), done.error().error.message),
+                     "drop that first, and create it again afterwards");
+      if (step.dependent.kind == Part::view) view_of(step.dependent).sql = before_.find_view(step.dependent.holder)->sql;
+    }
+  }
+
+  template <class Objects>
+  void collect(const Objects& before, const Objects& after) {
+    for (const auto& [id, is] : after) {
+      const auto& was = before.at(id);
+      if (&was == &is) continue;
+      if (was.sql != is.sql) out_.restatements.push_back({id, is.sql});
+      if constexpr (requires { is.indexes; }) collect_indexes(was, is);
+    }
+  }
+
+  void relax(const sql::Table& table, const std::set<std::string>& checks) {
+    sql::Edits edits{table.sql};
+    for (const TableExpression& one : expressions_of(table)) {
+      if (one.kind != Part::check || !checks.contains(one.name)) continue;
+      const auto begin = static_cast<size_t>(one.sql.data() - table.sql.data());
+      edits.replace(begin, begin + one.sql.size(), "1");
+    }
+    out_.relaxed.push_back({table.id, edits.apply()});
+    out_.tightened.push_back({table.id, table.sql});
+  }
+
+  void collect_indexes(const sql::Table& was, const sql::Table& is) {
+    for (const sql::Index& index : is.indexes) {
+      if (rebuilt_.contains(index.id)) out_.rebuilds.push_back({is.name, "DROP INDEX " + sql::quote_name(index.name), index.sql});
+      else if (index.sql != was.index(index.id)->sql) out_.restatements.push_back({index.id, index.sql});
+    }
+  }
+
+  template <class Object>
+  static uint64_t id_of(const Object* object) {
+    if (object == nullptr) define::stop("40001", "it has been dropped meanwhile");
+    return object->id;
+  }
+  sql::View& view_of(const Dependent& one) { return after_.views.at(id_of(before_.find_view(one.holder))); }
+  sql::Table& table_of(const Dependent& one) { return after_.tables.edit(id_of(before_.find_table(plan_.new_name(one.holder)))); }
+  sql::Trigger& trigger_of(const Dependent& one) {
+    const auto found = std::ranges::find_if(before_.triggers, [&](const auto& entry) { return entry.second.name == one.holder; });
+    return after_.triggers.at(id_of(found == before_.triggers.end() ? nullptr : &found->second));
+  }
+
+  Reading reading_of(const std::vector<std::string>* callees) const {
+    return {.text = "", .schema = *seen_, .zone = reading_.zone, .describe = reading_.describe, .callees = callees};
+  }
+
+  void rename(sql::View& view, const Change& change) const {
+    if (change.kind == Use::object) {
+      replace_part(view.sql, sql::parse_statement(view.sql).at(2), sql::quote_name(view.name = change.new_name));
+    } else if (auto type = Enumeration::of(view)) {
+      std::ranges::replace(type->labels, change.part, change.new_name);
+      view.sql = type->create_text();
+    } else if (auto record = Composite::of(view)) {
+      record->attributes.at(record->place(change.part).value()).name = change.new_name;
+      view.sql = record->create_text();
+    } else if (kind_of_object(view) != ObjectKind::partition) {
+      sql::ViewText text = sql::ViewText::decode(view.sql);
+      text.columns = column_names_of(view, reading_);
+      std::ranges::replace(text.columns, change.part, change.new_name);
+      view.sql = text.encode();
+    }
+  }
+
+  std::string printed(const Dependent& one, Spelling spelling, std::string_view head = {}) const {
+    const bool is_whole =
+        one.kind == Part::view || one.kind == Part::routine || one.kind == Part::domain || one.kind == Part::trigger;
+    return (is_whole ? printed_text : printed_expression)(one.text, *seen_, spelling).substr(head.size());
+  }
+
+  void print(const ChangePlan::Step& step) {
+    const Dependent& one = step.dependent;
+    switch (one.kind) {
+      case Part::view: return one.form == Dependent::Form::unbound ? rename_tokens(view_of(one).sql) : print_query(one);
+      case Part::routine: return print_routine(one);
+      case Part::attribute: return print_attribute(one);
+      case Part::domain:
+        return void(view_of(one).sql = Domain{view_of(one).name, printed(one, Spelling::stored, domain_head)}.create_text());
+      case Part::trigger: return print_trigger(one);
+      case Part::rule: return print_rule(one);
+      case Part::policy: return print_policy(one);
+      case Part::column: return print_column(one);
+      case Part::default_value:
+      case Part::generated:
+      case Part::check:
+      case Part::index:
+      case Part::foreign_key:
+      case Part::partition_key: return;
+    }
+  }
+
+  void translate(const ChangePlan::Step& step) {
+    const Dependent& one = step.dependent;
+    if (one.kind == Part::view && one.form != Dependent::Form::unbound) translate_query(one);
+    if (one.kind >= Part::default_value && one.kind <= Part::index) translate_expression(step);
+  }
+
+  void rename_tokens(std::string& sql) const {
+    sql::Edits edits{sql};
+    for (const sql::Reference& use : suggested_references(sql, "", before_)) {
+      const std::string name = plan_.new_name(use.object);
+      for (const size_t offset : name == use.object ? std::vector<size_t>{} : use.offsets)
+        edits.replace(offset, sql::Lexer{sql, offset}.next().end(),
+                      sql[offset] == '\'' ? sql::quote_text(name) : sql::quote_name(name));
+    }
+    sql = edits.apply();
+  }
+
+  /// Until it is translated, its SQL only tells the views above it which functions it calls.
+  void print_query(const Dependent& one) {
+    sql::View& view = view_of(one);
+    sql::ViewText text = sql::ViewText::decode(view.sql);
+    text.query = {printed(one, Spelling::qualified)};
+    for (const std::string& callee : callees_of(one.text)) text.query.references.push_back({Use::object, callee, "", callee});
+    if (!text.is_bound()) rename_tokens(text.sql);
+    view.sql = text.encode();
+  }
+
+  void translate_query(const Dependent& one) {
+    sql::View& view = view_of(one);
+    const sql::ViewText was = sql::ViewText::decode(view.sql);
+    const std::vector<std::string> callees = callees_of(one.text);
+    const sql::ViewText is = must(bound_view(was, reading_of(&callees)));
+    constexpr auto name = &sql::ViewText::Result::name;
+    if (was.is_bound() && !std::ranges::equal(was.results, is.results, {}, name, name))
+      define::stop("0A000", "it would have other columns");
+    const std::string& stored = before_.views.at(view.id).sql;
+    view.sql = is.encode();
+    if (sql::ViewText::decode(stored) == sql::ViewText::decode(view.sql)) view.sql = stored;
+  }
+
+  void print_routine(const Dependent& one) {
+    if (before_.find_view(one.holder) == nullptr) return;  // CREATE OR REPLACE has spelled its types otherwise
+    sql::View& view = view_of(one);
+    Routine routine = must(Routine::read(printed(one, Spelling::stored)));
+    routine.definer = Routine::of(before_.views.at(view.id))->definer;  // the words alone do not give an owner's rights
+    view.sql = routine.create_text();
+  }
+
+  void print_attribute(const Dependent& one) {
+    Composite type = Composite::of(view_of(one)).value();
+    type.attributes.at(type.place(one.name).value()).type = printed(one, Spelling::stored, type_head);
+    view_of(one).sql = type.create_text();
+  }
+
+  void print_trigger(const Dependent& one) {
+    trigger_of(one).sql = must(TriggerCommand::read(printed(one, Spelling::stored))).text_in_place_of(one.holder);
+  }
+
+  /// Its stored name ends in that of its relation.
+  void print_rule(const Dependent& one) {
+    std::string& text = trigger_of(one).sql;
+    rename_tokens(text);
+    if (!one.is_named_after_owner()) return;
+    const std::string name = one.name.substr(0, one.name.size() - one.owner.size()) + plan_.new_name(one.owner);
+    replace_part(text, sql::parse_statement(text).at(2), sql::quote_name(name));
+  }
+
+  void print_policy(const Dependent& one) {
+    sql::Trigger& trigger = trigger_of(one);
+    for (sql::Policy& policy : sql::policies_of(after_, trigger.table)) {
+      if (policy.id != trigger.id) continue;
+      (one.number == 0 ? policy.visible : policy.check) = printed(one, Spelling::qualified, expression_head);
+      trigger.sql = policy.create_text(after_, trigger.table);
+      replace_part(trigger.sql, sql::parse_statement(trigger.sql).at(2), sql::quote_name(trigger.name));
+    }
+  }
+
+  void print_column(const Dependent& one) {
+    sql::Table& table = table_of(one);
+    sql::Column& column = table.columns.at(table.position(id_of(table.find_column(one.name))));
+    for (const sql::Reference& type : one.text.references) {
+      const sql::ParsedStatement s = sql::parse_statement(table.sql);
+      const size_t name = sql::column_definition(s, one.name).first;
+      if (const std::string mark = domain_mark(type.written); domain_of(table, one.name) == type.written) {
+        table.sql.replace(table.sql.find(mark, s.tokens[name].end()), mark.size(), domain_mark(type.object));
+        continue;
+      }
+      const size_t word = made_name(column.type).empty() ? 0 : 1;  // the row type of a table has only its name
+      replace_part(table.sql, s.at(name + 1 + word), sql::quote_name(type.object));
+      if (word == 0) column.type = type.object;
+      else replace_part(column.type, sql::parse_statement(column.type).at(word), sql::quote_name(type.object));
+    }
+  }
+
+  std::string translated(const Dependent& one, const TableExpression& place, const sql::Table& table) const {
+    if (one.form == Dependent::Form::sql) return printed(one, Spelling::stored, expression_head);
+    const std::vector<std::string> callees = callees_of(one.text);
+    const Reading reading = reading_of(&callees);
+    const define::Parsed parsed{printed(one, Spelling::qualified), define::Text{reading}};
+    const define::Expression value = sole_expression(parsed);
+    if (one.kind == Part::default_value) return default_value(value, table.find_column(one.name)->type);
+    if (one.kind == Part::check) return stored_condition(value, table);
+    if (one.kind == Part::generated) return stored_immutable(value, table, table.find_column(one.name));
+    if (place.number >= place.index->columns.size()) return stored_immutable(value, table);
+    return queries::operand(stored_key(value, table), queries::Level::collation);
+  }
+
+  void translate_expression(const ChangePlan::Step& step) {
+    const Dependent& one = step.dependent;
+    sql::Table& table = table_of(one);
+    for (const TableExpression& place : expressions_of(table)) {
+      if (place.kind != one.kind || place.name != one.name || place.number != one.number) continue;
+      const std::string sql = translated(one, place, table);
+      if (place.index != nullptr) {
+        if (step.fate == Fate::rebuild) rebuilt_.insert(place.index->id);
+        replace_part(std::ranges::find(table.indexes, place.index->id, &sql::Index::id)->sql, place.sql, sql);
+      } else if (step.fate == Fate::rebuild && one.kind == Part::generated) {
+        out_.rebuilds.push_back({table.name, "",
+                                 fmt::format("ALTER TABLE {} ALTER COLUMN {} SET EXPRESSION AS ({})", sql::quote_name(table.name),
+                                             sql::quote_name(one.name), sql)});
+      } else {
+        if (step.fate == Fate::rebuild) relaxed_[table.id].insert(one.name);
+        replace_part(table.sql, place.sql, sql);
+      }
+      return;
+    }
+  }
+
+  const ChangePlan& plan_;
+  const Reading& reading_;
+  const sql::Schema& before_;
+  sql::Schema after_;
+  std::shared_ptr<const sql::Schema> seen_;            // after_ when the pass began, with partitions as tables
+  std::set<uint64_t> rebuilt_;                         // indexes
+  std::map<uint64_t, std::set<std::string>> relaxed_;  // names of CHECKs, by table
+  Reprint out_;
+};
+
+}  // namespace
+
+Reprint reprint(const ChangePlan& plan, const Reading& reading) { return Reprinter{plan, reading}.run(); }
+
+}  // namespace ddb::pg::depend

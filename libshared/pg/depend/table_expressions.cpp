@@ -1,0 +1,51 @@
+#include "pg/depend/table_expressions.hpp"
+
+#include "pg/define/expression_words.hpp"
+#include "pg/define/names.hpp"
+#include "sql/catalog/alter_table.hpp"
+#include "sql/catalog/stage_ddl.hpp"
+
+namespace ddb::pg::depend {
+
+namespace {
+
+void add_index_expressions(const sql::Index& index, std::vector<TableExpression>& out) {
+  if (!index.has_expressions() || index.sql.empty()) return;
+  const sql::ParsedStatement s = sql::parse_statement(index.sql);
+  sql::IndexText parts = sql::parse_index(index.sql);
+  if (!parts.where.empty()) parts.columns.push_back(parts.where);
+  size_t at = s.tokens[sql::find_word(s, {0, s.tokens.size()}, "ON") + 2].offset;
+  for (size_t i = 0; i < parts.columns.size(); at += parts.columns[i++].size()) {
+    at = index.sql.find(parts.columns[i], at);
+    if (at == std::string::npos) return;
+    if (i >= index.columns.size() || !index.columns[i].expression.empty())
+      out.push_back({Dependent::Kind::index, index.name, s.text.substr(at, parts.columns[i].size()), &index, i});
+  }
+}
+
+}  // namespace
+
+std::optional<std::string> TableExpression::source(const sql::Table& table) const {
+  return kind == Dependent::Kind::default_value ? kept_default(sql) : kept_words(sql, table);
+}
+
+std::vector<TableExpression> expressions_of(const sql::Table& table) {
+  std::vector<TableExpression> out;
+  if (table.text || table.sql.empty()) return out;
+  const sql::ParsedStatement s = sql::parse_statement(table.sql);
+  for (const sql::Column& column : table.columns) {
+    if (column.generated != sql::Generated::no) {
+      const auto [open, behind] = generation_span(s, column.name);
+      out.push_back({Dependent::Kind::generated, column.name, s.cut({open + 1, behind - 1})});
+    } else if (const auto value = column.default_sql.empty() ? sql::TokenSpan{} : sql::default_span(s, column.name);
+               !value.empty()) {
+      out.push_back({Dependent::Kind::default_value, column.name, s.cut(value)});
+    }
+  }
+  for (const auto& [name, span] : sql::named_constraints(s, table, {}))
+    out.push_back({Dependent::Kind::check, name, s.cut({sql::find_word(s, span, "CHECK") + 2, span.last - 1})});
+  for (const sql::Index& index : table.indexes) add_index_expressions(index, out);
+  return out;
+}
+
+}  // namespace ddb::pg::depend

@@ -1,0 +1,230 @@
+#include "pg/translate/printing.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "pg/parse/scan.hpp"
+#include "pg/query/signatures.hpp"
+#include "pg/query/writer.hpp"
+#include "pg/translate/respelling.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/identifier.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/schema_text/view_text.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+bool ends_result(const Tokens& tokens, size_t token) {
+  if (token >= tokens.last()) return true;
+  if (tokens.is_any(token - 1, {".", "AS", "WITHIN"}) || (tokens.is(token - 1, "DISTINCT") && tokens.is(token, "FROM")))
+    return false;
+  return tokens.is_any(token, {",", ")", ";", "FROM", "WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH",
+                               "FOR", "UNION", "EXCEPT", "INTERSECT"});
+}
+
+/// Behind the result of a query that begins at this token.
+size_t behind_result(const Tokens& tokens, size_t token) {
+  while (!ends_result(tokens, token)) token = tokens.next_outside(token);
+  return token;
+}
+
+class BoundPrinter {
+ public:
+  using Use = sql::Reference::Kind;
+
+  BoundPrinter(const sql::BoundText& text, const sql::Schema& schema, Spelling spelling)
+      : text_{text}, schema_{schema}, spelling_{spelling}, tokens_{scan(text.source)}, draft_{text.source} {}
+
+  /// `names_results`: false if the outermost result only stands for an expression.
+  std::string print(bool names_results) {
+    const auto tree = draft_.parsed(schema_);
+    if (tree) survey(tree->root());
+    for (const sql::Reference& one : text_.references)
+      for (const size_t offset : one.offsets)
+        if (one.kind == Use::alias || one.written != one.name()) rename(one, tokens_.index_at(offset));
+    if (tree) keep_names(names_results ? tree->root() : tree->root()["targetList"].at(0)["val"]);
+    sql::Edits edits{text_.source};
+    for (const auto& [token, text] : replaced_)
+      if (token < tokens_.last()) edits.replace(tokens_[token].offset, tokens_[token].end(), text);
+    return edits.apply();
+  }
+
+ private:
+  size_t token_of(const Node& node) const { return tokens_.index_at(draft_.original_offset(node.offset())); }
+
+  /// Of a.b.c
+  size_t last_of_name(size_t token) const {
+    while (tokens_.is(token + 1, ".")) token += 2;
+    return token;
+  }
+
+  void append_to(size_t token, const std::string& text) {
+    replaced_.try_emplace(token, tokens_.text(token)).first->second += text;
+  }
+
+  void survey(const Node& node) {
+    if (node.is("ColumnRef")) columns_.insert(token_of(node));
+    if (node["ctename"]) common_tables_.insert(node["ctename"].text());
+    for (const Node& child : node) survey(child);
+  }
+
+  void rename(const sql::Reference& one, size_t token) {
+    const bool is_literal = tokens_[token].kind == sql::TokenKind::string;
+    switch (one.kind) {
+      case Use::alias: aliases_[token].push_back(&one); break;
+      case Use::column: replaced_[last_of_name(token)] = shown_identifier(one.part); break;
+      case Use::label:
+        if (is_literal) replaced_[token] = sql::quote_text(relabelled(literal(text_.source, tokens_[token]), one));
+        break;
+      case Use::object:
+        if (columns_.contains(token)) {
+          replaced_[token] = shown_identifier(place_of(schema_, one.object).name);
+          break;
+        }
+        for (size_t i = token; i < last_of_name(token); ++i) replaced_[i] = "";
+        replaced_[last_of_name(token)] = is_literal ? sql::quote_text(shown_identifier(one.object)) : spelled(one.object);
+    }
+  }
+
+  static std::string relabelled(const std::string& value, const sql::Reference& label) {
+    if (value == label.written) return label.part;
+    Array labels = array_of(value);
+    std::ranges::replace(labels, std::optional{label.written}, std::optional{label.part});
+    return array_text(labels);
+  }
+
+  std::string spelled(std::string_view object) const {
+    const bool is_routine = object.ends_with(')') && schema_.find_table(object) == nullptr;
+    if (is_routine) object = object.substr(0, object.find('('));
+    if (spelling_ == Spelling::stored) return shown_identifier(object);
+    const Place place = place_of(schema_, object);
+    const bool is_hidden = is_routine ? !queries::signatures_of(place.name).empty() : common_tables_.contains(place.name);
+    return shown_place(place, place.schema != "public" || is_hidden);
+  }
+
+  void keep_names(const Node& node) {
+    for (const Node& child : node) keep_names(child);
+    if (node.is("RangeVar")) keep_relation(node);
+    if (node.is("RangeFunction") && !node["alias"] && !node["is_rowsfrom"]) keep_function(node);
+    if (node.is("ResTarget") && !node["name"]) keep_result(node);
+  }
+
+  void keep_relation(const Node& node) {
+    size_t last = last_of_name(token_of(node));
+    const std::string list = alias_list(aliases_[token_of(node)]);
+    if (!node["alias"]) {
+      if (replaced_.contains(last) || !list.empty()) append_to(last, " AS " + shown_identifier(node["relname"].text()) + list);
+      return;
+    }
+    if (aliases_[token_of(node)].empty()) return;
+    last += tokens_.is(last + 1, "AS") ? 2 : 1;
+    for (size_t i = last + 1; node["alias"]["colnames"] && i < tokens_.next_outside(last + 1); ++i) replaced_[i] = "";
+    append_to(last, list);
+  }
+
+  void keep_function(const Node& node) {
+    const Node& call = node["functions"].at(0).at(0);
+    if (!call.is("FuncCall") || node["coldeflist"]) return;
+    const size_t name = last_of_name(token_of(call));
+    if (replaced_.contains(name))
+      append_to(tokens_.next_outside(name + 1) + (node["ordinality"] ? 1 : -1),
+                " AS " + shown_identifier(queries::result_name(call)));
+  }
+
+  void keep_result(const Node& node) {
+    if (node.offset() == std::string_view::npos) return;
+    const size_t first = token_of(node);
+    const size_t end = behind_result(tokens_, first);
+    const std::string name = queries::result_name(node["val"]);
+    const auto gave_name = [&](const auto& change) {
+      return sql::same_name(place_of(schema_, tokens_.name(change.first)).name, name) &&
+             change.second != tokens_.text(change.first);
+    };
+    if (!tokens_.is(end - 1, "*") && std::any_of(replaced_.lower_bound(first), replaced_.lower_bound(end), gave_name))
+      append_to(end - 1, " AS " + shown_identifier(name));
+  }
+
+  /// The names that a relation's columns have now. A view only gets further ones.
+  std::vector<std::string> present_columns(const std::vector<const sql::Reference*>& known) const {
+    std::vector<std::string> out;
+    if (const sql::Table* const table = schema_.find_table(known.front()->object)) {
+      for (const sql::Column& column : table->columns) out.push_back(column.name);
+      return out;
+    }
+    for (const sql::Reference* const one : known) out.push_back(one->part);
+    const sql::View* const view = schema_.find_view(known.front()->object);
+    const sql::ViewText text = view == nullptr ? sql::ViewText{} : sql::ViewText::decode(view->sql);
+    for (size_t i = out.size(); i < text.results.size(); ++i)
+      out.push_back(i < text.columns.size() ? text.columns[i] : text.results[i].name);
+    return out;
+  }
+
+  /// "(a, b)": the columns under the names that they had, and new ones under names that nothing has. Empty: those are their own.
+  std::string alias_list(const std::vector<const sql::Reference*>& known) {
+    if (known.empty()) return {};
+    std::string list;
+    bool differs = false;
+    for (const std::string& column : present_columns(known)) {
+      const auto was = std::ranges::find(known, column, &sql::Reference::part);
+      std::string name = was == known.end() ? column : (*was)->written;
+      for (int number = 1; was == known.end() && !claim(name); ++number) name = fmt::format("{}_{}", column, number);
+      differs = differs || name != column;
+      queries::append(list, shown_identifier(name));
+    }
+    return differs ? "(" + list + ")" : "";
+  }
+
+  bool claim(const std::string& name) {
+    for (size_t i = 0; i < tokens_.last(); ++i)
+      if (tokens_.is_name(i) && sql::same_name(tokens_.name(i), name)) return false;
+    return std::ranges::count(text_.references, name, &sql::Reference::written) == 0 && claimed_.insert(name).second;
+  }
+
+  const sql::BoundText& text_;
+  const sql::Schema& schema_;
+  const Spelling spelling_;
+  const Tokens tokens_;
+  Draft draft_;
+  std::map<size_t, std::string> replaced_;                        // by token
+  std::map<size_t, std::vector<const sql::Reference*>> aliases_;  // by the first token of their relation
+  std::set<size_t> columns_;                                      // tokens with which a ColumnRef begins
+  std::set<std::string_view> common_tables_;
+  std::set<std::string> claimed_;  // for new columns
+};
+
+}  // namespace
+
+std::string printed_text(const sql::BoundText& text, const sql::Schema& schema, Spelling spelling) {
+  const auto may_differ = [](const sql::Reference& one) {
+    return one.kind == sql::Reference::Kind::alias || one.written != one.name();
+  };
+  return std::ranges::any_of(text.references, may_differ) ? BoundPrinter{text, schema, spelling}.print(true) : text.source;
+}
+
+std::string printed_expression(const sql::BoundText& select, const sql::Schema& schema, Spelling spelling) {
+  return BoundPrinter{select, schema, spelling}.print(false);
+}
+
+std::optional<std::string> with_result_names(const std::string& query, const std::vector<std::string>& names) {
+  const auto tree = Tree::of(query);
+  if (!tree || !queries::has_only(tree->root(), {"targetList", "fromClause", "whereClause", "op", "limitOption"}))
+    return std::nullopt;
+  const Node& results = tree->root()["targetList"];
+  if (results.size() != names.size() || !tree->root()["fromClause"]) return std::nullopt;
+  const Tokens tokens = scan(query);
+  sql::Edits edits{query};
+  for (size_t i = 0; i < names.size(); ++i) {
+    const Node& result = results.at(i);
+    const Token& last = tokens[behind_result(tokens, tokens.index_at(result.offset())) - 1];
+    if (result["name"]) edits.replace(last.offset, last.end(), shown_identifier(names[i]));
+    else if (queries::result_name(result["val"]) != names[i]) edits.insert(last.end(), " AS " + shown_identifier(names[i]));
+  }
+  return edits.apply();
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,16 @@
+// Applies restatements to a schema.
+#pragma once
+
+#include <span>
+
+#include "base/result.hpp"
+#include "sql/parse/restatement.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::sql {
+
+/// The next version. No row or entry is looked at: the caller knows that the new texts hold for them.
+/// Errors: failed if a name is taken, or a table would have other columns or keys; SQLite's word on a text.
+Result<Schema> restated_schema(const Schema& schema, std::span<const Restatement> restatements);
+
+}  // namespace ddb::sql

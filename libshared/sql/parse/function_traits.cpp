@@ -1,0 +1,66 @@
+#include "sql/parse/function_traits.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "sql/parse/lexer.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+struct FunctionTraits {
+  std::string_view name;  // without pg_
+  Volatility volatility;
+};
+
+constexpr auto volatile_functions = std::to_array<FunctionTraits>({
+    {"advisory_lock", Volatility::effects},
+    {"advisory_lock_shared", Volatility::effects},
+    {"advisory_unlock", Volatility::effects},
+    {"advisory_unlock_all", Volatility::effects},
+    {"advisory_unlock_shared", Volatility::effects},
+    {"advisory_xact_lock", Volatility::effects},
+    {"advisory_xact_lock_shared", Volatility::effects},
+    {"clock_timestamp", Volatility::varies},
+    {"gen_random_bytes", Volatility::varies},
+    {"gen_random_uuid", Volatility::varies},
+    {"gen_salt", Volatility::varies},
+    {"nextval", Volatility::effects},
+    {"notify", Volatility::effects},
+    {"random", Volatility::varies},
+    {"randomblob", Volatility::varies},
+    {"set_config", Volatility::effects},
+    {"setval", Volatility::effects},
+    {"sleep", Volatility::varies},
+    {"timeofday", Volatility::varies},
+    {"try_advisory_lock", Volatility::effects},
+    {"try_advisory_lock_shared", Volatility::effects},
+    {"try_advisory_xact_lock", Volatility::effects},
+    {"try_advisory_xact_lock_shared", Volatility::effects},
+    {"uuid_generate_v1", Volatility::varies},
+    {"uuid_generate_v1mc", Volatility::varies},
+    {"uuid_generate_v4", Volatility::varies},
+});
+static_assert(std::ranges::is_sorted(volatile_functions, {}, &FunctionTraits::name));
+
+}  // namespace
+
+Volatility volatility_of(std::string_view function) {
+  if (function.starts_with("pg_")) function.remove_prefix(3);
+  const auto* const found = std::ranges::lower_bound(volatile_functions, function, {}, &FunctionTraits::name);
+  return found != volatile_functions.end() && found->name == function ? found->volatility : Volatility::stable;
+}
+
+Volatility volatility_of_calls(std::string_view sql) {
+  const auto is_of_name = [](char c) { return (c >= 'a' && c <= 'z') || c == '_' || is_digit(c); };
+  Volatility highest = Volatility::stable;
+  for (size_t open = sql.find('('); open != sql.npos; open = sql.find('(', open + 1)) {
+    size_t begin = open;
+    while (begin > 0 && is_of_name(sql[begin - 1])) --begin;
+    highest = std::max(highest, volatility_of(sql.substr(begin, open - begin)));
+  }
+  return highest;
+}
+
+}  // namespace ddb::sql

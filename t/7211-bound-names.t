@@ -1,0 +1,89 @@
+#!/bin/sh
+# Views keep their meaning whoever renames what they read, and whichever release has stored them.
+. t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+. "$top/t/lib/pg.sh"
+
+# These run their standard input, in SQLite's dialect at another gateway and in PostgreSQL's. The second compares the words of the answers.
+in_sqlite() {
+	ddb-route >/dev/null
+}
+gives() {
+	echo "$1" >wanted && sql --no-align --tuples-only --set=ON_ERROR_STOP=0 --set=VERBOSITY=sqlstate 2>&1 | xargs >got && test_cmp wanted got
+}
+
+renamed_by_sqlite() {
+	gives '' <<-'END' &&
+		CREATE TABLE sale (shop int, price numeric(10,2), cost numeric(10,2)); INSERT INTO sale VALUES (1, 30, 1), (2, 250, 2);
+		CREATE TABLE shop (shop int); INSERT INTO shop VALUES (1), (2);
+		CREATE VIEW turnover AS SELECT shop, sum(price) AS total FROM sale JOIN shop USING (shop) GROUP BY shop;
+		CREATE VIEW offer AS SELECT shop, price, cost FROM sale;
+	END
+		in_sqlite <<-'END' &&
+			CREATE VIEW plain AS SELECT price FROM sale;
+			ALTER TABLE sale RENAME TO sales; ALTER TABLE sales RENAME shop TO at; ALTER TABLE shop ADD price;
+			ALTER TABLE sales RENAME price TO x; ALTER TABLE sales RENAME cost TO price; ALTER TABLE sales RENAME x TO cost;
+			SELECT cost FROM plain;
+		END
+		gives '2 7.00|1.00 SELECT at AS shop, cost AS price, price AS cost FROM sales AS sale;' <<-'END'
+			SELECT shop FROM turnover WHERE total > 100;
+			UPDATE offer SET price = 7; SELECT cost, price FROM sales WHERE at = 1;
+			SELECT pg_get_viewdef('offer'::regclass);
+		END
+}
+
+# As 0.3.0 has stored them. The table of `lost` was renamed since, and so was the label in the CHECK.
+stored_earlier() {
+	in_sqlite <<-'END' &&
+		CREATE TABLE old (a int, b text); INSERT INTO old VALUES (1, 'X');
+		CREATE VIEW kept AS /* query: SELECT a, lower(b) FROM old */ SELECT old.a, pg_lower(old.b) AS lower FROM old;
+		CREATE VIEW lost AS /* query: SELECT lower(b) FROM older */ SELECT pg_lower("old".b) AS lower FROM "old";
+		CREATE VIEW today AS /* query: SELECT CURRENT_DATE AS d */ SELECT CURRENT_DATE AS d;
+		CREATE VIEW "mood" (enum_label) AS VALUES ('glad'); CREATE TABLE day (m enum_text "mood" CHECK (m <> 'happy'));
+	END
+		gives '1|x day|damaged lost|damaged today|view 2' <<-'END'
+			ALTER TABLE old RENAME a TO c; ALTER TABLE old RENAME TO young; SELECT a, lower FROM kept;
+			SELECT relation, kind FROM ddb_outdated_expressions ORDER BY 1;
+			SELECT DISTINCT remedy FROM ddb_outdated_expressions \gexec
+			SELECT count(*) FROM ddb_outdated_expressions;
+		END
+}
+
+lenient() {
+	gives '10.5|t WARNING: 01000 b' <<-'END'
+		CREATE TABLE n (a text); INSERT INTO n VALUES ('9'), ('10.5');
+		CREATE VIEW most AS SELECT max(a) AS a FROM n; CREATE VIEW above AS SELECT a, a > '9' AS more FROM most;
+		ALTER TABLE n ALTER a TYPE numeric USING a::numeric; SELECT * FROM above;
+		CREATE TYPE e AS ENUM ('a'); CREATE FUNCTION same(x e) RETURNS e LANGUAGE sql AS 'SELECT x';
+		DROP TYPE e; CREATE TYPE e AS ENUM ('b'); SELECT same('b');
+	END
+}
+
+unbound() {
+	gives 'ERROR: 0A000' <<-'END'
+		CREATE TABLE r (x e); CREATE RULE skips AS ON INSERT TO r WHERE NEW.x = 'b' DO INSTEAD NOTHING;
+		ALTER TYPE e RENAME VALUE 'b' TO 'c';
+	END
+}
+
+of_others() {
+	gives 'ERROR: 42501 1|new ERROR: 42501 keeper' <<-'END'
+		CREATE ROLE maker; CREATE ROLE keeper; GRANT CREATE ON SCHEMA public TO maker, keeper;
+		SET ROLE maker; CREATE TYPE tag AS ENUM ('old'); CREATE TABLE mine (a int); INSERT INTO mine VALUES (-1);
+		GRANT SELECT ON mine TO keeper;
+		SET ROLE keeper; CREATE TABLE theirs (t tag); INSERT INTO theirs VALUES ('old');
+		CREATE VIEW shown AS SELECT abs(a), t FROM mine, theirs WHERE t = 'old'; GRANT SELECT ON shown TO maker;
+		SET ROLE maker; ALTER VIEW shown RENAME TO taken;
+		ALTER TABLE mine RENAME a TO b; ALTER TYPE tag RENAME VALUE 'old' TO 'new'; SELECT * FROM shown;
+		BEGIN; CREATE VIEW sly AS SELECT * FROM theirs; ALTER VIEW sly RENAME TO slier; COMMIT; SELECT * FROM slier;
+		RESET ROLE; ALTER TYPE tag OWNER TO keeper; SELECT pg_get_userbyid(typowner) FROM pg_type WHERE typname = 'tag';
+	END
+}
+
+test_set_up 'a cluster' 'cluster_up && pg_up'
+test_expect_success 'a view follows the renames of a client in the dialect of SQLite' renamed_by_sqlite
+test_expect_success 'definitions of earlier releases are bound, or listed' stored_earlier
+test_expect_success 'without ddb.strict, views follow a new type, and a function outlives its own' lenient
+test_expect_success 'a change that a dependent cannot follow is refused' unbound
+test_expect_success 'the dependents of other roles follow, and keep their owners and grants' of_others
+test_done
