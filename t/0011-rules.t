@@ -75,7 +75,7 @@ test_expect_success 'the tests that notice dropped rules are there' '
 
 test_expect_success 'the map names every room, in the order of the Makefile' '
 	sed -nE "s/^(CORE|SHELL)_DIRS *:= *//p" "$top/Makefile" | tr " " "\n" >rooms &&
-	sed -n "/^## Rooms/,/^## Rules/s/^| \`\([a-z/]*\)\` .*/\1/p" "$top/libshared/README.md" >mapped &&
+	sed -n "/^## Rooms/,/^## Rules/s/^| \`\([a-z_/]*\)\` .*/\1/p" "$top/libshared/README.md" >mapped &&
 	test_cmp rooms mapped
 '
 
