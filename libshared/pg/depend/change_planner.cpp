@@ -67,7 +67,7 @@ class ChangePlanner {
       case Part::trigger:
       case Part::rule:
       case Part::policy:
-      case Part::column: return Fate::print;
+      case Part::column:
       case Part::default_value: return Fate::print;
       case Part::check:  // the sources of these have numbers for the columns of their table
       case Part::generated:
