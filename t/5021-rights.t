@@ -11,7 +11,7 @@ kinds() {
 		grep -rohE '"[A-Z][A-Za-z]+Stmt"' "$1/pg"
 		grep -ohE '(Known\{|^ *\{+|\.name = )"[A-Za-z_.]+",' "$1/pg/catalog/settings.cpp" "$1/pg/catalog/setting_table.cpp" | grep -v '"enum"'
 		grep -ohE 'name == "[a-z_]+"' "$1"/sql/*pragma*.cpp
-		cat "$1/sql/pragma.cpp" "$1/sql/parse/group_request.cpp" "$1/sql/catalog/database_numbers.hpp" | tr -d '\n' | grep -oE 'std::array<[^;]*'
+		cat "$1/sql/pragma.cpp" "$1/sql/parse/group_request.cpp" "$1/sql/numbering/database_numbers.hpp" | tr -d '\n' | grep -oE 'std::array<[^;]*'
 	} | grep -oE '"[A-Za-z_.]+"' | tr -d '"'
 	sed -n '/^enum class StatementKind/,/}/s/^  \([a-z_]*\),.*/\1/p' "$1/sql/parse/answer.hpp"
 }

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "backup/moment.hpp"
-#include "sql/catalog/database_numbers.hpp"
+#include "sql/numbering/database_numbers.hpp"
 
 namespace ddb::backup {
 

@@ -22,10 +22,10 @@
 #include "proto/held_ids.hpp"
 #include "shell/portable_table.hpp"
 #include "sql/catalog/schema_store.hpp"
-#include "sql/catalog/sides.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/sorter.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema/sides.hpp"
 
 namespace ddb::backup {
 

@@ -6,9 +6,9 @@
 #include "codec/archive.hpp"
 #include "proto/held_ids.hpp"
 #include "proto/meta_list.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::backup {
 

@@ -1,7 +1,7 @@
 #include "backup/loader.hpp"
 
 #include "client/load.hpp"
-#include "sql/catalog/work_notice.hpp"
+#include "sql/change/work_notice.hpp"
 
 namespace ddb::backup {
 

@@ -6,11 +6,11 @@
 #include <cctype>
 #include <memory>
 
-#include "sql/catalog/row_security.hpp"
-#include "sql/catalog/sequence.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/marks.hpp"
+#include "sql/schema/row_security.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/view_text.hpp"
 
 namespace ddb::backup {

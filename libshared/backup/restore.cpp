@@ -26,11 +26,11 @@
 #include "proto/meta_list.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/drafts.hpp"
-#include "sql/catalog/expiry_rule.hpp"
-#include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/regrouper.hpp"
-#include "sql/catalog/row_ids.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/row_ids.hpp"
+#include "sql/numbering/sequence.hpp"
+#include "sql/schema/expiry_rule.hpp"
+#include "sql/schema/group_layout.hpp"
 
 namespace ddb::backup {
 

@@ -30,7 +30,7 @@
 #include "proto/meta_list.hpp"
 #include "sql/catalog/drafts.hpp"
 #include "sql/catalog/named_txn.hpp"
-#include "sql/catalog/work_notice.hpp"
+#include "sql/change/work_notice.hpp"
 
 namespace ddb::backup {
 

@@ -5,7 +5,7 @@
 
 #include "backup/moment.hpp"
 #include "backup/row_counts.hpp"
-#include "sql/catalog/group_layout.hpp"
+#include "sql/schema/group_layout.hpp"
 
 namespace ddb::backup {
 

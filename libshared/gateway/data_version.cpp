@@ -6,8 +6,8 @@
 #include "codec/archive.hpp"
 #include "codec/database_keys.hpp"
 #include "proto/changes.hpp"
-#include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/schema_store.hpp"
+#include "sql/numbering/database_numbers.hpp"
 
 namespace ddb::gateway {
 

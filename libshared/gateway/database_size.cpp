@@ -3,9 +3,9 @@
 #include "codec/archive.hpp"
 #include "codec/selector.hpp"
 #include "proto/changes.hpp"
-#include "sql/catalog/group_layout.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema/group_layout.hpp"
 
 namespace ddb::gateway {
 

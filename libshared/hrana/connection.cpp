@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/database_numbers.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "gateway/gateway.hpp"
-#include "sql/catalog/work_notice.hpp"
+#include "sql/change/work_notice.hpp"
 
 namespace ddb::jobs {
 

@@ -8,10 +8,10 @@
 #include <set>
 #include <utility>
 
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/expiry_rule.hpp"
-#include "sql/catalog/foreign_key.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/expiry_rule.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::migrate {
 

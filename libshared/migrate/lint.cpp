@@ -6,7 +6,7 @@
 #include <set>
 #include <tuple>
 
-#include "sql/catalog/foreign_key.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::migrate {
 

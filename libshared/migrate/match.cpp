@@ -4,11 +4,11 @@
 #include <optional>
 #include <set>
 
-#include "sql/catalog/group_layout.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
-#include "sql/catalog/shadow_reader.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/schema/group_layout.hpp"
+#include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema/shadow_reader.hpp"
 
 namespace ddb::migrate {
 

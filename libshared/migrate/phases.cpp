@@ -5,12 +5,12 @@
 
 #include "codec/archive.hpp"
 #include "codec/database_keys.hpp"
-#include "sql/catalog/fit_rows.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/catalog/schema_change.hpp"
-#include "sql/catalog/sides.hpp"
+#include "sql/change/fit_rows.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/schema/sides.hpp"
 
 namespace ddb::migrate {
 

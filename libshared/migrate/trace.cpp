@@ -6,15 +6,15 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/catalog/add_primary_key.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/shadow_reader.hpp"
+#include "sql/change/add_primary_key.hpp"
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/shadow_reader.hpp"
 
 namespace ddb::migrate {
 

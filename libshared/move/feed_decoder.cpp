@@ -7,7 +7,7 @@
 #include "cli/text.hpp"
 #include "codec/json.hpp"
 #include "pg/type/values.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::move {
 

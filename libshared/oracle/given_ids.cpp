@@ -25,7 +25,7 @@ using proto::HeldIds;
 constexpr uint64_t range_ids_spare = 100'000;
 constexpr uint64_t databases_spare = 100;
 constexpr uint64_t versions_spare = 1'000'000'000;  // of ranges' replicas and keys, which go on in leaps of a million
-constexpr uint64_t numbers_spare_max = 1 << 16;     // steps of a sequence: the largest block of sql/catalog/row_ids.hpp
+constexpr uint64_t numbers_spare_max = 1 << 16;     // steps of a sequence: the largest block of sql/numbering/row_ids.hpp
 
 constexpr const char* next_database_key = "databases/next";
 constexpr const char* tables_prefix = "schema/table/";
@@ -132,7 +132,7 @@ void skip_columns(env::State& state, const Bytes& database, IdChanges& out) {
   });
 }
 
-/// What sql::Table begins with, as far as it says how a sequence counts (sql/catalog/sequence.hpp). For reading alone.
+/// What sql::Table begins with, as far as it says how a sequence counts (sql/numbering/sequence.hpp). For reading alone.
 struct SequenceColumn {
   uint32_t id = 0;
   std::string name, type;

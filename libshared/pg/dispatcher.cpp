@@ -6,7 +6,7 @@
 #include "pg/execute/statement_traits.hpp"
 #include "pg/protocol/copy_out.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/alter_table.hpp"
+#include "sql/schema/alter_table.hpp"
 
 namespace ddb::pg {
 

@@ -22,7 +22,7 @@ inline std::string told_key(StoreId store) { return told_prefix + meta_id(store.
 /// Tables and indexes of database n have ids from n * 2^32 on; the main one is database 0.
 constexpr unsigned object_ids_log2 = 32;
 
-/// Of codec::system_table: which numbers of sequences may have been given (sql/catalog/given_numbers.hpp). On disk: never change.
+/// Of codec::system_table: which numbers of sequences may have been given (sql/numbering/given_numbers.hpp). On disk: never change.
 constexpr uint64_t given_numbers = 2;
 
 struct AwaitedStores {

@@ -7,8 +7,8 @@
 
 #include "base/append.hpp"
 #include "base/assert.hpp"
-#include "sql/catalog/database_numbers.hpp"
 #include "sql/executor_frame.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/optimizer.hpp"
 #include "sql/parse/counter_changes.hpp"
 #include "sql/parse/sql_error.hpp"

@@ -4,11 +4,11 @@
 #include "base/assert.hpp"
 #include "sql/access/policies.hpp"
 #include "sql/access/statement.hpp"
-#include "sql/catalog/row_security.hpp"
 #include "sql/executor.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/generate_series.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::sql {
 

@@ -6,7 +6,7 @@
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/frozen_tables.hpp"
 #include "sql/catalog/named_txn.hpp"
-#include "sql/catalog/rebuild_table.hpp"
+#include "sql/change/rebuild_table.hpp"
 #include "sql/executor.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/index_entries.hpp"

@@ -5,11 +5,11 @@
 #include <charconv>
 
 #include "sql/access/statement.hpp"
-#include "sql/catalog/schema_part.hpp"
 #include "sql/executor.hpp"
 #include "sql/executor_frame.hpp"
 #include "sql/optimizer.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/schema/schema_part.hpp"
 #include "sql/session_impl.hpp"
 
 namespace ddb::sql {

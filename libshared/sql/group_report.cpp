@@ -1,7 +1,7 @@
 #include "sql/group_report.hpp"
 
-#include "sql/catalog/group_layout.hpp"
 #include "sql/row/index_entries.hpp"
+#include "sql/schema/group_layout.hpp"
 
 namespace ddb::sql {
 

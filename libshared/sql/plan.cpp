@@ -6,8 +6,8 @@
 #include <array>
 #include <ranges>
 
-#include "sql/catalog/token_conditions.hpp"
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/token_conditions.hpp"
+#include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/decimal_results.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"

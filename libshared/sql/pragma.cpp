@@ -6,9 +6,9 @@
 #include <array>
 #include <cstdlib>
 
-#include "sql/catalog/stand_ins.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/planner_commands.hpp"
+#include "sql/schema/stand_ins.hpp"
 
 namespace ddb::sql {
 namespace {

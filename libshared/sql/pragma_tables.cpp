@@ -9,13 +9,13 @@
 #include <utility>
 
 #include "sql/catalog/catalog.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/stand_ins.hpp"
 #include "sql/executor.hpp"
 #include "sql/integrity.hpp"
 #include "sql/pragma.hpp"
 #include "sql/read/list_table.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/schema/stand_ins.hpp"
 
 namespace ddb::sql {
 

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "sql/catalog/add_primary_key.hpp"
-#include "sql/catalog/deferred_unique.hpp"
+#include "sql/change/add_primary_key.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/schema/deferred_unique.hpp"
 #include "sql/session_impl.hpp"
 
 namespace ddb::sql {

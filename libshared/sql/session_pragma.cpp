@@ -2,14 +2,14 @@
 #include <algorithm>
 #include <charconv>
 
-#include "sql/catalog/database_numbers.hpp"
-#include "sql/catalog/foreign_key.hpp"
 #include "sql/catalog/regrouper.hpp"
 #include "sql/group_report.hpp"
 #include "sql/integrity.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/planner_commands.hpp"
 #include "sql/pragma.hpp"
 #include "sql/read/as_of.hpp"
+#include "sql/schema/foreign_key.hpp"
 #include "sql/session_impl.hpp"
 
 namespace ddb::sql {

@@ -1,5 +1,5 @@
 // Which statements of a session wait for its turn to write (write_turn.hpp).
-#include "sql/catalog/database_numbers.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/session_impl.hpp"
 
 namespace ddb::sql {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/catalog/expiry_rule.hpp"
+#include "sql/schema/expiry_rule.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::sql {

@@ -2,7 +2,7 @@
 //
 // They run in the thread that called SQLite, and without the loop lock: another thread may hold what they wait for, such as an interpreter's lock, and wait
 // for the loop lock itself.
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/volatile_calls.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/write/looking.hpp"
 #include "sqlite/call.hpp"

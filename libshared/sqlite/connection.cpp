@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/database_numbers.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/read/list_table.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/answer_table.hpp"

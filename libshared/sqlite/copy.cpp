@@ -3,7 +3,7 @@
 #include "shell/dump.hpp"
 #include "shell/sqlite_file.hpp"
 #include "shell/text_import.hpp"
-#include "sql/catalog/database_numbers.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/virtual_table.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "sql/access/statement.hpp"
-#include "sql/catalog/database_numbers.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/write/temporary_triggers.hpp"
 #include "sqlite/calls.hpp"

@@ -1,7 +1,7 @@
 #include "sqlite/module_statements.hpp"
 
 #include "shell/sqlite_file.hpp"
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"

@@ -5,7 +5,7 @@
 
 #include "shell/dump.hpp"
 #include "sql/access/statement.hpp"
-#include "sql/catalog/database_numbers.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"

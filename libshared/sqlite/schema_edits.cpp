@@ -4,8 +4,6 @@
 #include <map>
 #include <set>
 
-#include "sql/catalog/legacy_alter.hpp"
-#include "sql/catalog/redefinition.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
@@ -13,6 +11,8 @@
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/legacy_alter.hpp"
+#include "sql/schema/redefinition.hpp"
 
 namespace ddb::sqlite {
 

@@ -6,7 +6,7 @@
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/find_database.hpp"
 #include "sql/catalog/schema_store.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/row/spans.hpp"
 
 namespace ddb::status {

@@ -2,9 +2,9 @@
 #include <string_view>
 
 #include "fuzz/fuzz.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 
 using namespace ddb;
 using namespace ddb::sql;

@@ -3,13 +3,13 @@
 #include <optional>
 #include <string>
 
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 
 namespace sim {
 
 namespace {
 
-constexpr int many_max = 40'000;  // several blocks of sql/catalog/row_ids.hpp
+constexpr int many_max = 40'000;  // several blocks of sql/numbering/row_ids.hpp
 
 class OneNumber final : public ddb::sql::RowSink {
  public:

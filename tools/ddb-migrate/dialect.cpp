@@ -15,8 +15,8 @@
 #include "pg/parse/scan.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/deferred_unique.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/schema/deferred_unique.hpp"
 
 namespace ddb::migration {
 

@@ -16,9 +16,9 @@
 #include "net/loop.hpp"
 #include "read_files.hpp"
 #include "sizes.hpp"
-#include "sql/catalog/sides.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema/sides.hpp"
 
 namespace ddb::migration {
 

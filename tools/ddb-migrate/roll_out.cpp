@@ -17,7 +17,7 @@
 #include "migrate/phases.hpp"
 #include "read_files.hpp"
 #include "sql/catalog/schema_use.hpp"
-#include "sql/catalog/sides.hpp"
+#include "sql/schema/sides.hpp"
 #include "worker.hpp"
 
 namespace ddb::migration {

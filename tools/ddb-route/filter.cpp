@@ -13,8 +13,8 @@
 #include "shell/completion.hpp"
 #include "shell/file_input.hpp"
 #include "shell/meter.hpp"
-#include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/named_txn.hpp"
+#include "sql/numbering/database_numbers.hpp"
 
 namespace ddb::route {
 

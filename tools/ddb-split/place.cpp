@@ -12,9 +12,9 @@
 #include "local_indexes.hpp"
 #include "places.hpp"
 #include "proto/cached_ranges.hpp"
-#include "sql/catalog/foreign_key.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/key_literal.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::split {
 

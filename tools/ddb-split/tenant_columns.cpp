@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "sql/catalog/foreign_key.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::split {
 

@@ -22,12 +22,12 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/range.hpp"
 #include "pg/type/system_relations.hpp"
-#include "sql/catalog/comments.hpp"
-#include "sql/catalog/deferred_unique.hpp"
-#include "sql/catalog/exclusion.hpp"
-#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/marks.hpp"
+#include "sql/schema/comments.hpp"
+#include "sql/schema/deferred_unique.hpp"
+#include "sql/schema/exclusion.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
 

@@ -14,9 +14,9 @@
 #include "pg/translate/routine.hpp"
 #include "pg/type/types.hpp"
 #include "sql/access/rights.hpp"
-#include "sql/catalog/index_words.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema/index_words.hpp"
 
 namespace ddb::pg {
 

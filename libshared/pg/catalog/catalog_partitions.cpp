@@ -5,8 +5,8 @@
 #include "pg/catalog/values.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/type/letters.hpp"
-#include "sql/catalog/row_security.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::pg {
 

@@ -15,9 +15,9 @@
 #include "pg/type/datetime.hpp"
 #include "pg/type/extensions.hpp"
 #include "sql/access/grants.hpp"
-#include "sql/catalog/expiry_rule.hpp"
-#include "sql/catalog/row_security.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema/expiry_rule.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::pg {
 

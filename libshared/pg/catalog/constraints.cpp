@@ -6,11 +6,11 @@
 #include "pg/define/partition.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/schema_part.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/marks.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/schema/schema_part.hpp"
 
 namespace ddb::pg {
 

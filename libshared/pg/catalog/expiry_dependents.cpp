@@ -4,7 +4,7 @@
 #include <set>
 
 #include "pg/translate/routine.hpp"
-#include "sql/catalog/foreign_key.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::pg {
 

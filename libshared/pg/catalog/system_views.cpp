@@ -10,9 +10,9 @@
 #include "pg/depend/change_planner.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/extensions.hpp"
-#include "sql/catalog/row_security.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::pg {
 

@@ -1,5 +1,5 @@
 // ALTER TABLE, as one statement of ddb's for each change.
-#include "sql/catalog/alter_table.hpp"
+#include "sql/schema/alter_table.hpp"
 
 #include <fmt/format.h>
 

@@ -15,7 +15,7 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::define {
 

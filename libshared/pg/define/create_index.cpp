@@ -1,4 +1,4 @@
-// CREATE INDEX. What SQLite has no words for stands in a comment: see sql/catalog/index_words.hpp.
+// CREATE INDEX. What SQLite has no words for stands in a comment: see sql/schema/index_words.hpp.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,11 +10,11 @@
 #include "pg/query/null_keys.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/exclusion.hpp"
-#include "sql/catalog/index_words.hpp"
-#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/marks.hpp"
+#include "sql/schema/exclusion.hpp"
+#include "sql/schema/index_words.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::define {
 
@@ -89,7 +89,7 @@ queries::Value index_key(const Text& text, const Node& key, Part part, const sql
   key["opclassopts"].skip();
   words.columns.push_back({.operator_class = sql::to_lower(key["opclass"].back().text()),
                            .nulls_otherwise = nulls == (order == "SORTBY_DESC" ? "SORTBY_NULLS_LAST" : "SORTBY_NULLS_FIRST")});
-  // With this class it is a token index (sql/catalog/token_conditions.hpp).
+  // With this class it is a token index (sql/condition/token_conditions.hpp).
   if (words.columns.size() == 1 && (words.method == "gin" || words.method == "gist") && value.type() == oid::tsvector)
     words.columns.front().operator_class = "tsvector_ops";
   if (words.columns.size() == 1 && words.method == "gin" && words.columns.front().operator_class.empty())

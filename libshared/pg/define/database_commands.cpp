@@ -6,7 +6,7 @@
 #include "pg/type/extensions.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/statement.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::commands {
 

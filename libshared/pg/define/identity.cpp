@@ -1,4 +1,4 @@
-// ALTER COLUMN, of its identity and its DEFAULT. sql/catalog/sequence.hpp says how an identity is stored.
+// ALTER COLUMN, of its identity and its DEFAULT. sql/numbering/sequence.hpp says how an identity is stored.
 #include <fmt/format.h>
 
 #include "pg/define/names.hpp"

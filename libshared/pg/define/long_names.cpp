@@ -10,9 +10,9 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/utf8.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::pg {
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/alter_table.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema/alter_table.hpp"
 
 namespace ddb::pg {
 

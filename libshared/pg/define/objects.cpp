@@ -7,9 +7,9 @@
 #include "pg/define/readers.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::pg::define {
 

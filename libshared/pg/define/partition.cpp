@@ -9,10 +9,10 @@
 #include "codec/decimal_order.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/alter_table.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/marks.hpp"
+#include "sql/schema/alter_table.hpp"
 
 namespace ddb::pg {
 

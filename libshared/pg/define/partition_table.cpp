@@ -11,11 +11,11 @@
 #include "pg/translate/definition_source.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::pg {
 

@@ -8,8 +8,8 @@
 
 #include "pg/define/partition.hpp"
 #include "pg/type/error.hpp"
-#include "sql/catalog/alter_table.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema/alter_table.hpp"
 
 namespace ddb::pg {
 

@@ -13,7 +13,7 @@
 #include "pg/define/definition.hpp"
 #include "pg/define/retranslation.hpp"
 #include "pg/define/text.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 
 namespace ddb::pg::define {
 

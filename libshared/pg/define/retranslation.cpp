@@ -13,8 +13,8 @@
 #include "pg/define/shown_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/binding.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/stage_ddl.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/stage_ddl.hpp"
 
 namespace ddb::pg {
 

@@ -8,7 +8,7 @@
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::commands {
 

@@ -12,10 +12,10 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/domain_mark.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/deferred_unique.hpp"
-#include "sql/catalog/index_words.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/deferred_unique.hpp"
+#include "sql/schema/index_words.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::define {
 

@@ -12,9 +12,9 @@
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/letters.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/sequence.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/numbering/sequence.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::define {
 

@@ -4,7 +4,7 @@
 
 #include "pg/translate/folding.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::define {
 

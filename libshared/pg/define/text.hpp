@@ -45,7 +45,7 @@ class Text : public DefinitionSource {
   bool is_temporary(const Node& relation) const;
   /// The stored name of a new relation. 3F000.
   std::string new_name(std::string_view space, std::string_view name, bool temporary) const;
-  /// It may be a twin (sql/catalog/twin_names.hpp), unless it is `conditional` or has capitals without quotes: programs that say so may mean
+  /// It may be a twin (sql/schema/twin_names.hpp), unless it is `conditional` or has capitals without quotes: programs that say so may mean
   /// a table of SQLite's clients.
   std::string new_name(const Node& relation, bool conditional = false) const;
   /// Of a list of names whose last `behind` are not part of it.

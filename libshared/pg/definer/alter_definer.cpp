@@ -15,14 +15,14 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/add_primary_key.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/deferred_unique.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/rebuild_table.hpp"
-#include "sql/catalog/row_security.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/change/add_primary_key.hpp"
+#include "sql/change/rebuild_table.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/deferred_unique.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::pg {
 

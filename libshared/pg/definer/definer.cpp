@@ -7,7 +7,7 @@
 #include "pg/define/object_kind.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/access/rights.hpp"
-#include "sql/catalog/foreign_key.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::pg {
 

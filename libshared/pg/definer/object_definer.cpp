@@ -14,8 +14,8 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
-#include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/marks.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::pg {
 

@@ -13,11 +13,11 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
-#include "sql/catalog/add_primary_key.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/change/add_primary_key.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::pg {
 

@@ -12,8 +12,8 @@
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/row_security.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::pg {
 

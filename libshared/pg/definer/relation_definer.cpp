@@ -13,7 +13,7 @@
 #include "pg/definer/planned_change.hpp"
 #include "pg/definer/view_renewal.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/marks.hpp"
 #include "sql/schema_text/view_text.hpp"
 

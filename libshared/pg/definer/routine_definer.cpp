@@ -15,8 +15,8 @@
 #include "pg/parse/scan.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/schema_part.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema/schema_part.hpp"
 
 namespace ddb::pg {
 

@@ -10,7 +10,7 @@
 #include "pg/definer/planned_change.hpp"
 #include "pg/type/extensions.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {

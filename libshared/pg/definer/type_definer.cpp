@@ -15,7 +15,7 @@
 #include "pg/type/enumeration.hpp"
 #include "pg/type/range.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/schema_part.hpp"
+#include "sql/schema/schema_part.hpp"
 
 namespace ddb::pg {
 

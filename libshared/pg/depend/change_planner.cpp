@@ -11,7 +11,7 @@
 #include "pg/define/refusals.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/routine.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 
 namespace ddb::pg::depend {
 

@@ -19,8 +19,8 @@
 #include "pg/type/domain_mark.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/row_security.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::pg::depend {
 

@@ -2,8 +2,8 @@
 
 #include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/stage_ddl.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/stage_ddl.hpp"
 
 namespace ddb::pg::depend {
 

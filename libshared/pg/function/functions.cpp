@@ -26,7 +26,7 @@
 #include "pg/type/scan.hpp"
 #include "pg/type/system_relations.hpp"
 #include "pg/type/values.hpp"
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/volatile_calls.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg {

@@ -6,7 +6,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/schema_part.hpp"
+#include "sql/schema/schema_part.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::pg::queries {

@@ -4,9 +4,9 @@
 #include "pg/query/writer.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema/alter_table.hpp"
 
 namespace ddb::pg::queries {
 

@@ -5,8 +5,8 @@
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
-#include "sql/catalog/row_security.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::pg::queries {
 

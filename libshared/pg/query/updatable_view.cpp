@@ -1,6 +1,6 @@
 // INSERT, UPDATE and DELETE of a view that shows the rows of one table. They change that table.
 #include "pg/query/writer.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/sqlite_versions.hpp"
 

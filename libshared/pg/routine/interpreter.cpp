@@ -13,9 +13,9 @@
 #include "pg/type/array.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/schema_part.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/schema/schema_part.hpp"
 
 namespace ddb::pg::routines {
 

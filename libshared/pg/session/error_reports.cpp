@@ -5,9 +5,9 @@
 
 #include "pg/catalog/violation.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
 

@@ -10,7 +10,7 @@
 #include "pg/type/canonical_text.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/foreign_key.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::pg {
 

@@ -6,8 +6,8 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/shadow_reader.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/shadow_reader.hpp"
 
 namespace ddb::pg {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 
 namespace ddb::pg {
 

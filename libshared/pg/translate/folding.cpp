@@ -6,10 +6,10 @@
 
 #include "pg/parse/scan.hpp"
 #include "pg/query/table_functions.hpp"
-#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
 

@@ -11,8 +11,8 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/catalog/sequence.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/numbering/sequence.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
 

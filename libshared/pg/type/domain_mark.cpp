@@ -1,8 +1,8 @@
 #include "pg/type/domain_mark.hpp"
 
-#include "sql/catalog/alter_table.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/marks.hpp"
+#include "sql/schema/alter_table.hpp"
 
 namespace ddb::pg {
 

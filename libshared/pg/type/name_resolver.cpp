@@ -5,8 +5,8 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "pg/type/types.hpp"
-#include "sql/catalog/sequence.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/numbering/sequence.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
 

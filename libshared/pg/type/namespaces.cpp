@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "pg/type/identifier.hpp"
-#include "sql/catalog/twin_names.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
 

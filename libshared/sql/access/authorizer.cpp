@@ -12,9 +12,7 @@
 #include "sql/access/read_columns.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/statement.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/row_security.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
@@ -22,6 +20,8 @@
 #include "sql/parse/text_definition.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::sql {
 

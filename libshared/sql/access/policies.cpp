@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "sql/access/harmless_conditions.hpp"
-#include "sql/catalog/row_security.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema/row_security.hpp"
 
 namespace ddb::sql {
 

@@ -6,7 +6,7 @@
 
 #include "sql/access/statement.hpp"
 #include "sql/catalog/definition_locks.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/sources.hpp"
 
 namespace ddb::sql {

@@ -13,7 +13,7 @@
 #include "sql/access/password.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/scram.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/token_cursor.hpp"
 #include "sql/tsearch/missing_library.hpp"
 

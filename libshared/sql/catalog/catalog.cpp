@@ -6,7 +6,6 @@
 
 #include "base/assert.hpp"
 #include "proto/held_ids.hpp"
-#include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/dropped_tables.hpp"
 #include "sql/catalog/gateway_schema.hpp"
 #include "sql/catalog/journal.hpp"
@@ -16,6 +15,7 @@
 #include "sql/catalog/rowid_floors.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_use.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/statistics/statistics.hpp"
 
 namespace ddb::sql {

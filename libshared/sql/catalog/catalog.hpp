@@ -47,7 +47,7 @@
 #include "env/clock.hpp"
 #include "env/kv.hpp"
 #include "env/meta.hpp"
-#include "sql/catalog/row_ids.hpp"
+#include "sql/numbering/row_ids.hpp"
 #include "sql/parse/schema.hpp"
 
 struct sqlite3;

@@ -14,13 +14,13 @@
 #include "policy/place_rules.hpp"
 #include "proto/collect.hpp"
 #include "proto/meta_keys.hpp"
-#include "sql/catalog/database_numbers.hpp"
 #include "sql/catalog/find_database.hpp"
-#include "sql/catalog/given_numbers.hpp"
 #include "sql/catalog/job_record.hpp"
 #include "sql/catalog/rename_database.hpp"
 #include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_store.hpp"
+#include "sql/numbering/database_numbers.hpp"
+#include "sql/numbering/given_numbers.hpp"
 
 namespace ddb::sql {
 

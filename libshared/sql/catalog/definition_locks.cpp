@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "codec/key.hpp"
-#include "sql/catalog/add_primary_key.hpp"
+#include "sql/change/add_primary_key.hpp"
 
 namespace ddb::sql {
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "sql/catalog/given_numbers.hpp"
-#include "sql/catalog/restated_schema.hpp"
+#include "sql/change/restated_schema.hpp"
+#include "sql/numbering/given_numbers.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/spans.hpp"
 

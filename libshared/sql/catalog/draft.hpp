@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "sql/catalog/alter_table.hpp"
 #include "sql/catalog/drafts.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
 #include "sql/parse/restatement.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 
 namespace ddb::sql {
 

@@ -2,12 +2,12 @@
 #include <algorithm>
 
 #include "sql/catalog/frozen_tables.hpp"
-#include "sql/catalog/given_numbers.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_level.hpp"
-#include "sql/catalog/sides.hpp"
+#include "sql/numbering/given_numbers.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema/sides.hpp"
 
 namespace ddb::sql {
 

@@ -31,9 +31,9 @@
 #include "env/kv.hpp"
 #include "env/meta.hpp"
 #include "sql/catalog/gateway_schema.hpp"
-#include "sql/catalog/in_doubt_schema.hpp"
-#include "sql/catalog/schema_merge.hpp"
-#include "sql/catalog/shadows.hpp"
+#include "sql/schema/in_doubt_schema.hpp"
+#include "sql/schema/schema_merge.hpp"
+#include "sql/schema/shadows.hpp"
 
 namespace ddb::sql {
 

@@ -9,7 +9,7 @@
 #include "sql/catalog/journal.hpp"
 #include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_level.hpp"
-#include "sql/catalog/schema_merge.hpp"
+#include "sql/schema/schema_merge.hpp"
 
 namespace ddb::sql {
 

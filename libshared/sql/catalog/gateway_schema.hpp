@@ -16,8 +16,8 @@
 #include "sql/catalog/gateway_lease.hpp"
 #include "sql/catalog/job_claims.hpp"
 #include "sql/catalog/schema_store.hpp"
-#include "sql/catalog/sides.hpp"
 #include "sql/catalog/spin_lock.hpp"
+#include "sql/schema/sides.hpp"
 
 namespace ddb::sql {
 

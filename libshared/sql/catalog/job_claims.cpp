@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "codec/archive.hpp"
-#include "sql/catalog/group_layout.hpp"
+#include "sql/schema/group_layout.hpp"
 
 namespace ddb::sql {
 

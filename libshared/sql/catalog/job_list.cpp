@@ -8,10 +8,10 @@
 #include "codec/database_keys.hpp"
 #include "proto/version.hpp"
 #include "sql/catalog/databases.hpp"
-#include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/job_claims.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_store.hpp"
+#include "sql/schema/group_layout.hpp"
 
 namespace ddb::sql {
 

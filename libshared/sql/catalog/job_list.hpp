@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "sql/catalog/expiry_rule.hpp"
 #include "sql/catalog/job_record.hpp"
+#include "sql/schema/expiry_rule.hpp"
 
 namespace ddb::sql {
 

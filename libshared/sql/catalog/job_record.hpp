@@ -13,7 +13,7 @@
 
 #include "env/meta.hpp"
 #include "proto/meta_keys.hpp"
-#include "sql/catalog/backfill_checkpoint.hpp"
+#include "sql/change/backfill_checkpoint.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {

@@ -10,9 +10,9 @@
 #include <string>
 #include <utility>
 
-#include "sql/catalog/fit_rows.hpp"
 #include "sql/catalog/schema_change.hpp"
-#include "sql/catalog/sides.hpp"
+#include "sql/change/fit_rows.hpp"
+#include "sql/schema/sides.hpp"
 
 namespace ddb::sql {
 

@@ -1,12 +1,12 @@
 // Two schemas over the same rows, from the first step to the last: SchemaChanger's part in migrations.
 #include <algorithm>
 
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/given_numbers.hpp"
 #include "sql/catalog/schema_change.hpp"
-#include "sql/catalog/shadow_reader.hpp"
-#include "sql/catalog/sides.hpp"
+#include "sql/numbering/given_numbers.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/schema/shadow_reader.hpp"
+#include "sql/schema/sides.hpp"
 
 namespace ddb::sql {
 

@@ -6,11 +6,11 @@
 
 #include "codec/group_key.hpp"
 #include "policy/place_rules.hpp"
-#include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/rowid_floors.hpp"
 #include "sql/catalog/schema_change.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema/group_layout.hpp"
 
 namespace ddb::sql {
 

@@ -6,7 +6,7 @@
 #include "codec/archive.hpp"
 #include "sql/catalog/drafts.hpp"
 #include "sql/catalog/gateway_schema.hpp"
-#include "sql/catalog/row_ids.hpp"
+#include "sql/numbering/row_ids.hpp"
 
 namespace ddb::sql {
 

@@ -3,18 +3,18 @@
 #include <algorithm>
 #include <map>
 
-#include "sql/catalog/backfill.hpp"
 #include "sql/catalog/definition_locks.hpp"
-#include "sql/catalog/given_numbers.hpp"
-#include "sql/catalog/group_layout.hpp"
 #include "sql/catalog/journal.hpp"
 #include "sql/catalog/past.hpp"
-#include "sql/catalog/sides.hpp"
-#include "sql/catalog/work_notice.hpp"
+#include "sql/change/backfill.hpp"
+#include "sql/change/work_notice.hpp"
+#include "sql/numbering/given_numbers.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/group_layout.hpp"
+#include "sql/schema/sides.hpp"
 
 namespace ddb::sql {
 

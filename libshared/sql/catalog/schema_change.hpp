@@ -12,13 +12,13 @@
 
 #include "base/result.hpp"
 #include "env/kv.hpp"
-#include "sql/catalog/add_primary_key.hpp"
-#include "sql/catalog/alter_table.hpp"
-#include "sql/catalog/backfill.hpp"
 #include "sql/catalog/draft.hpp"
 #include "sql/catalog/gateway_schema.hpp"
-#include "sql/catalog/row_ids.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
+#include "sql/change/add_primary_key.hpp"
+#include "sql/change/backfill.hpp"
+#include "sql/numbering/row_ids.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 
 namespace ddb::sql {
 

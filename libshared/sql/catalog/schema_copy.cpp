@@ -9,9 +9,9 @@
 #include "codec/database_keys.hpp"
 #include "proto/meta_list.hpp"
 #include "proto/migration.hpp"
-#include "sql/catalog/given_numbers.hpp"
 #include "sql/catalog/job_record.hpp"
 #include "sql/catalog/schema_store.hpp"
+#include "sql/numbering/given_numbers.hpp"
 #include "sql/row/spans.hpp"
 
 namespace ddb::sql {

@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <ranges>
 
-#include "sql/catalog/deferred_unique.hpp"
-#include "sql/catalog/exclusion.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/group_layout.hpp"
-#include "sql/catalog/row_security.hpp"
-#include "sql/catalog/sequence.hpp"
-#include "sql/catalog/twin_names.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/hashes.hpp"
+#include "sql/schema/deferred_unique.hpp"
+#include "sql/schema/exclusion.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/schema/group_layout.hpp"
+#include "sql/schema/row_security.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::sql {
 

@@ -13,7 +13,7 @@
 #include "base/result.hpp"
 #include "env/clock.hpp"
 #include "env/meta.hpp"
-#include "sql/catalog/sides.hpp"
+#include "sql/schema/sides.hpp"
 
 namespace ddb::sql {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "sql/catalog/syntax.hpp"
+#include "sql/condition/syntax.hpp"
 
 struct sqlite3;
 

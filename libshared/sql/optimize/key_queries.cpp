@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/condition/index_expressions.hpp"
 #include "sql/optimize/resolver.hpp"
 #include "sql/parse/rewriter.hpp"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/catalog/syntax.hpp"
+#include "sql/condition/syntax.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql::optimize {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/condition/index_expressions.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql::optimize {

@@ -1,11 +1,11 @@
-// Repeats a condition on an indexed expression for its hidden column, where xBestIndex sees it (catalog/index_expressions.hpp).
+// Repeats a condition on an indexed expression for its hidden column, where xBestIndex sees it (condition/index_expressions.hpp).
 //
 // The hidden column has no affinity and no collation. So the copy is only made if the original converts nothing either.
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/condition/index_expressions.hpp"
 #include "sql/optimize/rewrite.hpp"
 #include "sql/parse/hidden_names.hpp"
 

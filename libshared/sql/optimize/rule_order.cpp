@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/condition/index_expressions.hpp"
 #include "sql/optimize/rewrite.hpp"
 #include "sql/read/read_plan.hpp"
 

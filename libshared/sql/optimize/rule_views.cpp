@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/volatile_calls.hpp"
 #include "sql/optimize/rewrite.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"

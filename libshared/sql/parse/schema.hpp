@@ -331,7 +331,7 @@ struct Passage {
   }
 };
 
-/// Two schemas over the same rows (catalog/sides.hpp).
+/// Two schemas over the same rows (schema/sides.hpp).
 struct OpenMigration {
   std::string name;                // of its last file
   std::vector<std::string> files;  // names of all

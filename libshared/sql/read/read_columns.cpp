@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/condition/index_expressions.hpp"
 #include "sql/read/read_cursor.hpp"
 #include "sql/read/row_selection.hpp"
 #include "sql/row/row_expressions.hpp"

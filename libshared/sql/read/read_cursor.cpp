@@ -7,7 +7,7 @@
 #include "base/assert.hpp"
 #include "codec/archive.hpp"
 #include "env/span.hpp"
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/condition/index_expressions.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/read/row_selection.hpp"
 #include "sql/row/second_keys.hpp"

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/token_conditions.hpp"
+#include "sql/condition/token_conditions.hpp"
 #include "sql/read/read_cursor.hpp"
 #include "sql/row/container_tokens.hpp"
 #include "sql/text/candidates.hpp"

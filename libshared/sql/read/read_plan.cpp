@@ -9,7 +9,7 @@
 #include <tuple>
 #include <utility>
 
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/condition/index_expressions.hpp"
 #include "sql/read/row_selection.hpp"
 #include "sql/read/selectivity.hpp"
 #include "sql/read/volatile_constraints.hpp"

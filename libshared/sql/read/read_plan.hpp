@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/catalog/partial_index.hpp"
+#include "sql/condition/partial_index.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/sort_keys.hpp"
 
@@ -55,7 +55,7 @@ std::vector<KeyPath> key_paths(const Table& table);
 /// Path of one column without an index: scanned at first, sorted in memory when a statement comes back.
 KeyPath column_path(const Column& column);
 
-/// A token index that tells which of the path's rows may be wanted (catalog/token_conditions.hpp).
+/// A token index that tells which of the path's rows may be wanted (condition/token_conditions.hpp).
 struct Narrowing {
   uint64_t index = 0;
   int argument = -1;

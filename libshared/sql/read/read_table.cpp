@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "sql/catalog/index_expressions.hpp"
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/index_expressions.hpp"
+#include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/row_lists.hpp"
@@ -168,7 +168,7 @@ int read_rowid(sqlite3_vtab_cursor* cursor, sqlite3_int64* id) {
   return SQLITE_OK;
 }
 
-/// "$narrow" is always true: it is there to be seen by xBestIndex (catalog/token_conditions.hpp).
+/// "$narrow" is always true: it is there to be seen by xBestIndex (condition/token_conditions.hpp).
 int read_find_function(sqlite3_vtab*, int, const char* name, void (**function)(sqlite3_context*, int, sqlite3_value**), void**) {
   if (name != internal::narrow_function) return find_volatile_mark(name, function);
   *function = is_always_true;

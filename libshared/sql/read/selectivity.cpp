@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/condition/index_expressions.hpp"
 
 namespace ddb::sql {
 

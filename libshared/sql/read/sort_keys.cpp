@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/index_expressions.hpp"
+#include "sql/condition/index_expressions.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/read/read_plan.hpp"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/volatile_calls.hpp"
 #include "sql/read/key_ranges.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_values.hpp"

@@ -1,4 +1,4 @@
-// Comparisons of a column with a volatile operand, which a mark points out (catalog/volatile_calls.hpp), in xBestIndex and xFilter: BI6.
+// Comparisons of a column with a volatile operand, which a mark points out (condition/volatile_calls.hpp), in xBestIndex and xFilter: BI6.
 #pragma once
 
 #include <functional>

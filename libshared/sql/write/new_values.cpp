@@ -5,7 +5,7 @@
 #include <map>
 #include <vector>
 
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_versions.hpp"

@@ -5,9 +5,9 @@
 #include <iterator>
 #include <utility>
 
-#include "sql/catalog/alter_table.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema/alter_table.hpp"
 
 namespace ddb::sql {
 

@@ -6,12 +6,12 @@
 
 #include <algorithm>
 
-#include "sql/catalog/shadow_catalog.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 
 namespace ddb::sql {
 

@@ -24,10 +24,9 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "sql/catalog/deferred_unique.hpp"
-#include "sql/catalog/foreign_key_checks.hpp"
-#include "sql/catalog/row_ids.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/constraint/foreign_key_checks.hpp"
+#include "sql/numbering/row_ids.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/memory_guard.hpp"
@@ -35,6 +34,7 @@
 #include "sql/row/reader.hpp"
 #include "sql/row/spill_queue.hpp"
 #include "sql/row/write_buffer.hpp"
+#include "sql/schema/deferred_unique.hpp"
 #include "sql/write/chosen_rows.hpp"
 #include "sql/write/program_triggers.hpp"
 #include "sql/write/row_watcher.hpp"

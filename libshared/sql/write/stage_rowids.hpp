@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "sql/catalog/row_ids.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/row_ids.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/write/row_watcher.hpp"
 #include "sql/write/used_rowids.hpp"

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/stand_in.hpp"
 #include "sql/row/function_library.hpp"

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "sql/catalog/foreign_key_checks.hpp"
-#include "sql/catalog/row_ids.hpp"
+#include "sql/constraint/foreign_key_checks.hpp"
+#include "sql/numbering/row_ids.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/row_decoder.hpp"

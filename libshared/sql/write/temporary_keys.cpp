@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/shadow_reader.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/shadow_reader.hpp"
 
 namespace ddb::sql {
 namespace {

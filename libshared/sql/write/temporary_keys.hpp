@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "sql/catalog/foreign_key_checks.hpp"
+#include "sql/constraint/foreign_key_checks.hpp"
 #include "sql/parse/answer.hpp"
 #include "sql/parse/schema.hpp"
 

@@ -4,10 +4,10 @@
 #include <array>
 
 #include "sql/catalog/definition_locks.hpp"
-#include "sql/catalog/foreign_key.hpp"
-#include "sql/catalog/in_doubt_schema.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/row/index_entries.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/schema/in_doubt_schema.hpp"
 #include "sql/write/commit_file.hpp"
 
 namespace ddb::sql {

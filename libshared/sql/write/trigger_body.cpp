@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <map>
 
-#include "sql/catalog/foreign_key.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema/foreign_key.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::sql {

@@ -6,8 +6,8 @@
 #include <map>
 #include <optional>
 
-#include "sql/catalog/row_ids.hpp"
 #include "sql/catalog/rowid_floors.hpp"
+#include "sql/numbering/row_ids.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/reader.hpp"
 

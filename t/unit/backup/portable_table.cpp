@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "sql/catalog/shadow_catalog.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 
 using namespace ddb;
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "codec/key.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 
 using namespace ddb;
 

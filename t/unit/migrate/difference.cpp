@@ -1,8 +1,8 @@
 #include "migrate/difference.hpp"
 
 #include "case.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 
 using namespace migrate_case;
 

@@ -6,9 +6,9 @@
 #include <random>
 
 #include "case.hpp"
-#include "sql/catalog/shadow_reader.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/schema/shadow_reader.hpp"
 
 using namespace migrate_case;
 using sql::PrivateDb;

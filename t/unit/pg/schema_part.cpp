@@ -1,12 +1,12 @@
 // A definition works on the objects that it concerns, and comes to the same as on the whole schema.
-#include "sql/catalog/schema_part.hpp"
+#include "sql/schema/schema_part.hpp"
 
 #include <doctest/doctest.h>
 
 #include "env/random.hpp"
 #include "sql/catalog/level_cache.hpp"
 #include "sql/catalog/schema_store.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;

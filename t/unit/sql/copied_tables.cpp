@@ -10,8 +10,8 @@
 
 #include "env/random.hpp"
 #include "sql/catalog/schema_change.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
-#include "sql/catalog/sides.hpp"
+#include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema/sides.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;

@@ -1,5 +1,5 @@
 // UNIQUE that is looked at when the transaction commits.
-#include "sql/catalog/deferred_unique.hpp"
+#include "sql/schema/deferred_unique.hpp"
 
 #include <doctest/doctest.h>
 

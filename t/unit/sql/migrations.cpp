@@ -7,7 +7,7 @@
 
 #include "env/random.hpp"
 #include "sql/catalog/schema_change.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;

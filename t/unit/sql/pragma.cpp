@@ -4,7 +4,7 @@
 
 #include "codec/archive.hpp"
 #include "database.hpp"
-#include "sql/catalog/database_numbers.hpp"
+#include "sql/numbering/database_numbers.hpp"
 #include "sql/row/index_entries.hpp"
 
 using namespace ddb;

@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "env/random.hpp"
-#include "sql/row/index_entries.hpp"
 #include "sql/optimize/rewrite.hpp"
 #include "sql/read/read_table.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
+#include "sql/row/index_entries.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 #include "unit/sql/memory_kv.hpp"
 
 namespace ddb::test {

@@ -1,4 +1,4 @@
-#include "sql/catalog/work_notice.hpp"
+#include "sql/change/work_notice.hpp"
 
 #include <doctest/doctest.h>
 

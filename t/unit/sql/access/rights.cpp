@@ -3,7 +3,7 @@
 
 #include "sql/access/grants.hpp"
 #include "sql/access/scram.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/pausing_rows.hpp"
 #include "unit/sql/database.hpp"
 

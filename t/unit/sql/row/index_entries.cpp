@@ -4,8 +4,8 @@
 
 #include "codec/row.hpp"
 #include "env/kv.hpp"
-#include "sql/catalog/shadow_catalog.hpp"
 #include "sql/row/row_decoder.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 
 using namespace ddb;
 using codec::Blob;

@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "sql/catalog/shadow_catalog.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/schema/shadow_catalog.hpp"
 
 using namespace ddb;
 using namespace ddb::sql;

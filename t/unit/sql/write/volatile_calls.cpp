@@ -1,7 +1,7 @@
 // Statements that call a volatile function, on a session and on stock SQLite: they have the same results, and make the same calls (BI6, ST4).
 // SQLite does not define the order of calls, nor which of several plans it takes. So a result depends only on how often the function had
 // the same arguments before, and each statement has one sensible plan. DDB_SEED=N begins there, DDB_CALL_SEEDS=N goes on for longer.
-#include "sql/catalog/volatile_calls.hpp"
+#include "sql/condition/volatile_calls.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -12,7 +12,7 @@
 #include <map>
 
 #include "env/random.hpp"
-#include "sql/catalog/sequence.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/write/looking.hpp"
 #include "unit/sql/database.hpp"
 #include "unit/support/setting.hpp"

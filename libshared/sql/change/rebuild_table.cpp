@@ -1,0 +1,255 @@
+#include "sql/change/rebuild_table.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/row/sqlite_versions.hpp"
+#include "sql/schema/expiry_rule.hpp"
+#include "sql/schema/in_doubt_schema.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+/// Names are compared as SQLite does.
+using Names = std::set<std::string>;
+
+bool speaks_of(std::string_view sql, const Names& names) {
+  const ParsedStatement s = parse_statement(sql);
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is_name(i) && names.contains(to_lower(s.name(i)))) return true;
+  return false;
+}
+
+/// Views and triggers would be in SQLite's way while the table is not there.
+Result<void> take_away_what_speaks_of(const Table& table, const Schema& schema, TableRebuild& out) {
+  Names names{to_lower(table.name)};
+  std::vector<std::string> back;
+  std::vector<std::string> drops;
+  for (bool found = true; std::exchange(found, false);) {
+    for (const auto& [id, view] : schema.views) {
+      if (names.contains(to_lower(view.name)) || !speaks_of(view.sql, names)) continue;
+      names.insert(to_lower(view.name));
+      found = true;
+    }
+  }
+  for (const auto& [id, view] : schema.views) {
+    if (!names.contains(to_lower(view.name))) continue;
+    drops.push_back("DROP VIEW main." + quote_name(view.name));
+    if (auto can = can_declare(view); !can) return can;
+    back.push_back(view.sql);
+  }
+  for (const auto& [id, trigger] : schema.triggers) {
+    if (!speaks_of(trigger.sql, names)) continue;
+    out.before.push_back("DROP TRIGGER main." + quote_name(trigger.name));
+    if (auto can = can_declare(trigger); !can) return can;
+    back.push_back(trigger.sql);
+  }
+  std::ranges::move(drops, std::back_inserter(out.before));
+  std::ranges::move(back, std::back_inserter(out.after));
+  return {};
+}
+
+std::string free_name(const Table& table, const Schema& schema) {
+  std::string name = table.name + "_new";
+  while (schema.find_table(name) != nullptr || schema.find_view(name) != nullptr) name += "_";
+  return name;
+}
+
+/// The table's definition under another name, with `edits` of it.
+std::string renamed(const ParsedStatement& create, Edits edits, const std::string& name) {
+  size_t open = 0;
+  while (!create.symbol(open, "(")) ++open;
+  edits.replace(create.tokens[open - 1].offset, create.tokens[open - 1].end(), quote_name(name));
+  return edits.apply();
+}
+
+/// Expressions over the old row, by the ids of the columns that get their values.
+using ConvertedColumns = std::map<uint32_t, std::string>;
+
+/// Other columns are as they were.
+std::string copying(const Table& table, const std::string& to, const ConvertedColumns& changed) {
+  std::string names;
+  std::string values;
+  const auto add = [&](const std::string& name, const std::string& from) {
+    names += (names.empty() ? "" : ", ") + name;
+    values += (values.empty() ? "" : ", ") + from;
+  };
+  const std::string rowid = table.primary_key.empty() ? rowid_name(table) : "";
+  if (!rowid.empty()) add(rowid, rowid);
+  for (const Column& one : table.columns) {
+    if (one.generated == Generated::no)
+      add(quote_name(one.name), changed.contains(one.id) ? changed.at(one.id) : quote_name(one.name));
+  }
+  return "INSERT INTO main." + quote_name(to) + " (" + names + ") SELECT " + values + " FROM main." + quote_name(table.name);
+}
+
+/// ADD [COLUMN] and what SQLite does not add to a table with rows; empty: another statement.
+TokenSpan added_column(const ParsedStatement& s) {
+  size_t at = s.is(2, "main") && s.symbol(3, ".") ? 5 : 3;
+  if (!s.is(0, "ALTER") || !s.is(1, "TABLE") || !s.is(at++, "ADD")) return {};
+  if (s.is(at, "COLUMN")) ++at;
+  const TokenSpan column{at, s.tokens.size()};
+  if (s.is(at, "CONSTRAINT") || s.is(at, "PRIMARY") || s.is(at, "FOREIGN") || s.is(at, "CHECK") || s.is(at, "UNIQUE")) return {};
+  const bool stored =
+      find_word(s, column, "STORED") < column.last && find_word(s, column, "AS") < column.last;  // worked out for each row
+  if (stored || find_word(s, column, "PRIMARY") < column.last) return column;
+  const size_t value = find_word(s, column, "DEFAULT") + 1;
+  const bool moment = s.is(value, "CURRENT_TIMESTAMP") || s.is(value, "CURRENT_DATE") || s.is(value, "CURRENT_TIME");
+  bool calls = false;
+  for (size_t i = value + 1; s.symbol(value, "(") && i < skip_parentheses(s, value, column.last); ++i)
+    calls = calls || (s.is_identifier(i - 1) && s.symbol(i, "(")) || s.is(i, "CURRENT_TIMESTAMP");
+  return moment || calls ? column : TokenSpan{};
+}
+
+/// What becomes of the table's definition.
+struct RebuildChange {
+  Edits edits;
+  ConvertedColumns values = {};
+  std::set<uint32_t> generated = {};  // columns that get another expression
+  bool new_values = false;
+};
+
+/// ALTER [COLUMN] name TYPE ... USING value, or SET EXPRESSION AS (value), which stands in `part`. False: it is neither.
+Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const ParsedStatement& create, const Table& table,
+                           RebuildChange& out) {
+  const size_t name = part.first + (s.is(part.first + 1, "COLUMN") ? 2 : 1);
+  const bool generates = s.is(name + 1, "SET") && s.is(name + 2, "EXPRESSION") && s.is(name + 3, "AS") &&
+                         s.symbol(name + 4, "(") && skip_parentheses(s, name + 4, part.last) == part.last;
+  const auto wanted = parse_alter_table("ALTER TABLE t " + std::string{s.cut(part)});
+  const bool converts = wanted && wanted->change == AlterTable::Change::type && !wanted->value.empty();
+  if (!s.is(part.first, "ALTER") || (!generates && !converts)) return false;
+  const Column* const column = table.find_column(s.name(name));
+  if (column == nullptr) return fail(Code::failed, "no such column: " + s.name(name));
+  if (generates && column->generated == Generated::no) return fail(Code::failed, "column " + column->name + " is not generated");
+  if (generates ? !out.generated.insert(column->id).second : !out.values.emplace(column->id, wanted->value).second)
+    return fail(Code::failed, "column " + column->name + " is changed twice");
+  if (auto fits = converts ? check_expiry_retype(table, *column, wanted->text) : Result<void>{}; !fits)
+    return std::unexpected(fits.error());
+  if (converts) return replace_type(create, column->name, wanted->text, out.edits), true;
+  const TokenSpan definition = column_definition(create, column->name);
+  const size_t open = find_word(create, definition, "AS") + 1, end = skip_parentheses(create, open, definition.last);
+  out.edits.replace(create.tokens[open].offset, create.tokens[end - 1].end(), std::string{s.cut({name + 4, part.last})});
+  return true;
+}
+
+Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const ParsedStatement& create, const Table& table) {
+  RebuildChange out{.edits = Edits{create.text}};
+  if (const TokenSpan added = added_column(s); !added.empty()) {
+    if (find_word(s, added, "PRIMARY") < added.last && !table.primary_key.empty())
+      return std::nullopt;  // SQLite says what is wrong
+    const TokenSpan last = column_definition(create, table.columns.back().name);
+    out.edits.insert(create.tokens[last.last - 1].end(), ", " + std::string{s.cut(added)});
+    out.new_values = true;
+    return out;
+  }
+  for (const TokenSpan part : split_row(s, {s.symbol(3, ".") ? size_t{5} : size_t{3}, s.tokens.size()})) {
+    const auto changed = part.empty() ? false : change_column(s, part, create, table, out);
+    if (!changed) return std::unexpected(changed.error());
+    if (!*changed && out.new_values)
+      return fail(Code::failed, "only TYPE ... USING and SET EXPRESSION can be in one ALTER TABLE");
+    if (!*changed) break;
+    out.new_values = true;
+  }
+  if (out.new_values) return out;
+  const auto wanted = parse_alter_table(s.text);
+  if (!wanted) return std::nullopt;
+  const TokenSpan clause =
+      wanted->change == AlterTable::Change::drop_constraint ? key_constraint(create, table, wanted->name) : TokenSpan{};
+  if (clause.empty()) return std::nullopt;
+  const size_t first = create.symbol(clause.first - 1, ",") ? clause.first - 1 : clause.first;
+  out.edits.replace(create.tokens[first - 1].end(), create.tokens[clause.last - 1].end(), "");
+  return out;
+}
+
+}  // namespace
+
+Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Schema& schema) {
+  const ParsedStatement s = parse_statement(ddl);
+  const size_t name = s.is(2, "main") && s.symbol(3, ".") ? 4 : 2;
+  if (!s.is(0, "ALTER") || !s.is(1, "TABLE") || !s.is_name(name)) return std::nullopt;
+  const Table* const table = schema.find_table(s.name(name));
+  if (table == nullptr) return std::nullopt;  // SQLite says so
+  const ParsedStatement create = parse_statement(table->sql);
+  auto change = change_of(s, create, *table);
+  if (!change) return std::unexpected(change.error());
+  if (!*change) return std::nullopt;
+  if (auto can = can_declare(*table); !can) return std::unexpected(can.error());
+  TableRebuild out{.table = table->id,
+                   .of = table->name,
+                   .new_values = (*change)->new_values,
+                   .name = free_name(*table, schema),
+                   .before = {},
+                   .copy = {},
+                   .after = {}};
+  out.copy = copying(*table, out.name, (*change)->values);
+  out.after = {"DROP TABLE main." + quote_name(table->name),
+               "ALTER TABLE main." + quote_name(out.name) + " RENAME TO " + quote_name(table->name)};
+  for (const Index& index : table->indexes)
+    if (!index.sql.empty()) out.after.push_back(index.sql);
+  if (auto taken = take_away_what_speaks_of(*table, schema, out); !taken) return std::unexpected(taken.error());
+  out.before.push_back(renamed(create, std::move((*change)->edits), out.name));
+  return out;
+}
+
+bool meets_new_type(std::string_view statement, const Schema& before, const Schema& now) {
+  if (&before == &now) return false;
+  SchemaChanges retyped;
+  for (const auto& [id, was] : before.tables) {
+    const auto same = now.tables.find(id);
+    if (same != now.tables.end() && same->second.version == was.version) continue;
+    const Table* const is = now.find_table(was.name);
+    const auto is_retyped = [&](const Column& column) {
+      const Column* const namesake = is->find_column(column.name);
+      return namesake != nullptr && namesake->type != column.type && (is->id != id || namesake->id != column.id);
+    };
+    if (is != nullptr && std::ranges::any_of(was.columns, is_retyped)) retyped.gone.push_back(id);
+  }
+  return !retyped.gone.empty() && InDoubtSchema{{}, retyped, before}.concerns(statement);
+}
+
+std::vector<Successor> successors(const Schema& before, const Schema& after) {
+  std::vector<Successor> all;
+  for (const auto& [id, was] : before.tables) {
+    const Table* const is = after.tables.contains(id) ? nullptr : after.find_table(was.name);
+    if (is == nullptr) continue;
+    all.push_back({.of = id, .id = is->id});
+    for (const Column& column : was.columns)
+      if (const Column* const same = is->find_column(column.name)) all.back().columns.emplace(column.id, same->id);
+  }
+  for (const auto& [id, was] : before.views)
+    if (const View* const is = after.views.contains(id) ? nullptr : after.find_view(was.name))
+      all.push_back({.of = id, .id = is->id});
+  return all;
+}
+
+void inherit_access(const std::vector<Successor>& all, const Schema& now, Access& access) {
+  for (const Successor& next : all) {
+    if (const uint64_t owner = access.owner_of(next.of); owner != everybody) access.owners.push_back({next.id, owner});
+    if (std::ranges::find(access.audited, next.of) != access.audited.end()) access.audited.push_back(next.id);
+    if (access.is_invoker_view(next.of)) access.invoker_views.push_back(next.id);
+    for (Revocation& one : access.revocations)
+      if (one.object == next.of) one.object = next.id;
+    for (DefaultGrant& one : access.defaults)
+      if (one.schema == next.of) one.schema = next.id;
+    for (Grant grant : std::vector{access.grants}) {
+      if (grant.object != next.of) continue;
+      grant.object = next.id;
+      if (const auto column = next.columns.find(grant.column); column != next.columns.end()) grant.column = column->second;
+      else if (grant.column != all_columns && !next.columns.empty()) continue;  // of a column that was dropped
+      access.grants.push_back(grant);
+    }
+  }
+  const auto is_gone = [&](uint64_t id) {
+    const auto is_about = [id](const Successor& one) { return one.of == id || one.id == id; };
+    return !now.tables.contains(id) && !now.views.contains(id) && std::ranges::any_of(all, is_about);
+  };
+  std::erase_if(access.owners, [&](const Owner& owner) { return is_gone(owner.object); });
+  std::erase_if(access.grants, [&](const Grant& grant) { return is_gone(grant.object); });
+  std::erase_if(access.audited, is_gone);
+  std::erase_if(access.invoker_views, is_gone);
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,46 @@
+// Changes of a table that its rows do not outlast: they are copied into a new table, which takes its name.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sql/parse/schema.hpp"
+#include "sql/schema/alter_table.hpp"
+
+namespace ddb::sql {
+
+/// Statements that make a table anew, in one transaction in which foreign keys are not looked at.
+struct TableRebuild {
+  uint64_t table = 0;               // the old one
+  std::string of;                   // its name
+  bool new_values = false;          // a column has others than before, which foreign keys have to fit
+  std::string name;                 // of the new one, until it takes the old one's
+  std::vector<std::string> before;  // what speaks of the old table goes, and the new one comes
+  std::string copy;                 // INSERT, of all rows
+  std::vector<std::string> after;   // the old table goes; its name, indexes, triggers and what spoke of it come back
+};
+
+/// For ALTER TABLE ... TYPE ... USING and SET EXPRESSION, of one column or several, DROP CONSTRAINT of a UNIQUE or PRIMARY KEY, and ADD COLUMN of a key, of a generated column
+/// that is STORED, or with a DEFAULT that is no constant. nullopt: another statement, or it leaves rows as they are. Errors: failed, there
+/// is no such table or column.
+Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Schema& schema);
+
+/// Whether the statement may concern a column that was made anew between these schemas, with another type.
+bool meets_new_type(std::string_view statement, const Schema& before, const Schema& now);
+
+/// A table or view that a rebuild has made in place of another.
+struct Successor {
+  uint64_t of = 0;  // the id before
+  uint64_t id = 0;
+  std::map<uint32_t, uint32_t> columns = {};  // of a table: the new ids, by the old ones
+};
+
+/// Of the tables and views that `before` a rebuild has, and `after` it has not.
+std::vector<Successor> successors(const Schema& before, const Schema& after);
+/// Gives them the owner and the grants of their predecessors, and has them audited if these were. `all`: in the order of the rebuilds,
+/// including those that were rolled back; `now`: the schema after them.
+void inherit_access(const std::vector<Successor>& all, const Schema& now, Access& access);
+
+}  // namespace ddb::sql

@@ -1,0 +1,101 @@
+#include "sql/change/restated_schema.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/statement.hpp"
+#include "sql/row/sqlite_versions.hpp"
+#include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema/shadow_reader.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+Result<void> check_name_is_free(const Schema& schema, const std::string& was, const std::string& name) {
+  if (same_name(was, name)) return {};
+  if (name.starts_with('$') || name.ends_with("$w") || to_lower(name).starts_with("sqlite_"))
+    return fail(Code::failed, "object name reserved for internal use: " + name);
+  if (schema.find_table(name) == nullptr && schema.find_view(name) == nullptr && schema.find_table_of_index(name) == nullptr)
+    return {};
+  return fail(Code::failed, "table " + name + " already exists");
+}
+
+/// Sets texts and names, and adds the ids of the tables that change to `tables`.
+Result<void> put_restatement(const Restatement& one, Schema& schema, std::set<uint64_t>& tables) {
+  const ParsedStatement s = parse_statement(one.sql);
+  if (s.head.object.empty() || !is_blank(s.text.substr(s.tail))) return fail(Code::failed, "this is no definition: " + one.sql);
+  const std::string& name = s.head.object.back();
+  if (const auto view = schema.views.find(one.id); view != schema.views.end()) {
+    if (auto free = check_name_is_free(schema, view->second.name, name); !free) return free;
+    view->second = {one.id, name, one.sql, oldest_sqlite_for(one.sql)};
+    return {};
+  }
+  if (const auto trigger = schema.triggers.find(one.id); trigger != schema.triggers.end()) {
+    const auto has_name = [&](const auto& other) { return other.first != one.id && same_name(other.second.name, name); };
+    if (std::ranges::any_of(schema.triggers, has_name)) return fail(Code::failed, "trigger " + name + " already exists");
+    const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
+    trigger->second = {one.id, name, s.name(on + (s.symbol(on + 2, ".") ? 3 : 1)), one.sql, oldest_sqlite_for(one.sql)};
+    return {};
+  }
+  const auto has_it = [&](const auto& table) { return table.first == one.id || table.second.index(one.id) != nullptr; };
+  const auto owner = std::ranges::find_if(schema.tables, has_it);
+  if (owner == schema.tables.end()) return fail(Code::failed, "no such table: " + name);
+  Table& table = schema.tables.edit(owner->first);
+  tables.insert(table.id);
+  if (table.id == one.id) return table.sql = one.sql, Result<void>{};
+  Index& index = *std::ranges::find(table.indexes, one.id, &Index::id);
+  if (auto free = check_name_is_free(schema, index.name, name); !free) return free;
+  index.name = name, index.sql = one.sql;
+  return {};
+}
+
+/// The descriptor that SQLite makes of the texts of `table`.
+Result<Table> described_again(const Table& table, const Schema& schema) {
+  if (auto can = can_declare(table); !can) return std::unexpected(can.error());
+  Schema alone{.version = schema.version, .next_id = schema.next_id, .tables = {{table.id, table}}, .views = {}, .triggers = {}};
+  const auto shadow = ShadowCatalog::open(alone);
+  if (!shadow) return std::unexpected(shadow.error());
+  alone.tables.edit(table.id).sql += ' ';  // a table with the same texts would not be read
+  const auto read = read_schema((*shadow)->connection(), alone);
+  if (!read) return std::unexpected(read.error());
+  const Table& after = read->tables.at(table.id);
+  if (read->next_id != alone.next_id || after.primary_key != table.primary_key || after.rowid_alias != table.rowid_alias ||
+      !std::ranges::equal(after.columns, table.columns, {}, &Column::id, &Column::id))
+    return fail(Code::failed, "table " + table.name + " would have other columns or keys");
+  return after;
+}
+
+/// Nobody could load a schema with a trigger that SQLite refuses.
+Result<void> check_restated_trigger(const Trigger& trigger, const Schema& schema) {
+  Schema part;
+  if (const Table* const table = schema.find_table(trigger.table)) part.tables.share(schema.tables, table->id);
+  if (const View* const view = schema.find_view(trigger.table)) part.views.emplace(view->id, *view);
+  part.triggers.emplace(trigger.id, trigger);
+  const auto shadow = ShadowCatalog::open(part);
+  return shadow ? Result<void>{} : std::unexpected(shadow.error());
+}
+
+}  // namespace
+
+Result<Schema> restated_schema(const Schema& schema, std::span<const Restatement> restatements) {
+  Schema after = schema;
+  ++after.version;
+  std::set<uint64_t> tables;
+  for (const Restatement& one : restatements)
+    if (auto put = put_restatement(one, after, tables); !put) return std::unexpected(put.error());
+  for (const uint64_t id : tables) {
+    auto table = described_again(after.tables.at(id), schema);
+    if (!table) return std::unexpected(table.error());
+    table->version = after.version;
+    after.tables.insert_or_assign(id, *std::move(table));
+  }
+  for (const Restatement& one : restatements) {
+    if (!after.triggers.contains(one.id)) continue;
+    if (auto fits = check_restated_trigger(after.triggers.at(one.id), after); !fits) return std::unexpected(fits.error());
+  }
+  return after;
+}
+
+}  // namespace ddb::sql

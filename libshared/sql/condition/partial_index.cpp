@@ -1,0 +1,128 @@
+#include "sql/condition/partial_index.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <string>
+#include <utility>
+
+#include "sql/parse/rewriter.hpp"
+#include "sql/row/sqlite_values.hpp"
+#include "sql/row/sqlite_versions.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+std::optional<ConstraintOp> comparison(std::string_view symbol) {
+  using enum ConstraintOp;
+  static constexpr std::pair<std::string_view, ConstraintOp> all[] = {{"=", eq}, {"==", eq}, {"<>", ne}, {"!=", ne}, {"<", lt}, {"<=", le}, {">", gt}, {">=", ge}};
+  const auto* const found = std::ranges::find(all, symbol, &std::pair<std::string_view, ConstraintOp>::first);
+  return found == std::end(all) ? std::nullopt : std::optional{found->second};
+}
+
+std::optional<codec::Value> value_of(const ParsedStatement& s, TokenSpan span) {
+  if (span.last == span.first + 1 && s.is(span.first, "TRUE")) return codec::Value{int64_t{1}};
+  if (span.last == span.first + 1 && s.is(span.first, "FALSE")) return codec::Value{int64_t{0}};
+  return literal(s, span, [](std::string_view text) { return std::strtod(std::string{text}.c_str(), nullptr); });
+}
+
+/// "c IS NULL", "c NOT NULL", "c > 5" and their like.
+std::optional<PartialTerm> term_of(const ParsedStatement& s, TokenSpan span, const Table& table) {
+  while (s.symbol(span.first, "(") && skip_parentheses(s, span.first, span.last) == span.last) span = {span.first + 1, span.last - 1};
+  const Column* column = span.last > span.first + 1 && s.is_identifier(span.first) ? table.find_column(s.name(span.first)) : nullptr;
+  if (column == nullptr) return std::nullopt;
+  size_t at = span.first + 1;
+  PartialTerm term{.op = ConstraintOp::eq, .column = column->id, .value = {}};
+  const auto takes = [&](const char* word) {
+    const bool there = at < span.last && s.is(at, word);
+    at += there ? 1 : 0;
+    return there;
+  };
+  if (takes("ISNULL")) {
+    term.op = ConstraintOp::is_null;
+  } else if (takes("NOTNULL")) {
+    term.op = ConstraintOp::not_null;
+  } else if (takes("IS")) {
+    term.op = takes("NOT") ? ConstraintOp::is_not : ConstraintOp::is;
+  } else if (takes("NOT")) {
+    term.op = ConstraintOp::is_not;
+  } else if (const auto op = comparison(s.at(at))) {
+    term.op = *op;
+    ++at;
+  } else {
+    return std::nullopt;
+  }
+  if (term.op == ConstraintOp::is_null || term.op == ConstraintOp::not_null) return at == span.last ? std::optional{term} : std::nullopt;
+  auto value = value_of(s, {at, span.last});
+  if (!value) return std::nullopt;
+  term.value = *std::move(value);
+  if (codec::is_null(term.value) && term.op == ConstraintOp::is) term.op = ConstraintOp::is_null;
+  if (codec::is_null(term.value) && term.op == ConstraintOp::is_not) term.op = ConstraintOp::not_null;
+  return term;
+}
+
+/// A comparison that a NULL would fail.
+bool wants_value(ConstraintOp op) { return op <= ConstraintOp::ge || op == ConstraintOp::not_null; }
+
+bool says(sqlite3_index_info* info, int constraint, ConstraintOp op, const PartialTerm& term, const Table& table) {
+  if (term.op == ConstraintOp::not_null && wants_value(op)) return true;
+  if (op != term.op) return false;
+  if (op == ConstraintOp::is_null) return true;
+  const Column* column = table.column(term.column);
+  if (!same_name(sqlite3_vtab_collation(info, constraint), collation_name(column->collation))) return false;
+  sqlite3_value* value = nullptr;  // of a literal; nobody knows those of parameters yet
+  return sqlite3_vtab_rhs_value(info, constraint, &value) == SQLITE_OK && value != nullptr && to_owned(view_of(value)) == term.value;
+}
+
+/// Its entries hang on a generated column that ALTER TABLE may have added: STORED ones it cannot.
+bool hangs_on_generated(const Table& table, const Index& index) {
+  const auto names_one = [&](const std::string& expression) {
+    const ParsedStatement s = parse_statement(expression);
+    for (size_t i = 0; i < s.tokens.size(); ++i) {
+      const Column* column = s.is_name(i) ? table.find_column(s.name(i)) : nullptr;
+      if (column != nullptr && column->generated == Generated::virtual_) return true;
+    }
+    return false;
+  };
+  return names_one(index.where) || std::ranges::any_of(index.columns, [&](const KeyColumn& part) {
+           const Column* column = table.column(part.column);
+           return column != nullptr ? column->generated == Generated::virtual_ : names_one(part.expression);
+         });
+}
+
+}  // namespace
+
+std::optional<std::vector<PartialTerm>> readable_where(const Table& table, const Index& index) {
+  if (index.tokens != Tokens::none) return std::nullopt;  // its keys are not the values
+  if (!can_evaluate(index)) return std::nullopt;
+  if (!index.knows_generated && hangs_on_generated(table, index)) return std::nullopt;
+  const ParsedStatement s = parse_statement(index.where);
+  std::vector<PartialTerm> terms;
+  for (size_t first = 0; first < s.tokens.size();) {
+    const size_t last = find_word(s, {first, s.tokens.size()}, "AND");
+    const auto term = term_of(s, {first, last}, table);
+    if (!term) return std::nullopt;
+    terms.push_back(*term);
+    first = last + 1;
+  }
+  return terms;
+}
+
+std::optional<std::vector<int>> proof(const Table& table, const std::vector<PartialTerm>& terms, sqlite3_index_info* info, bool outer_joins) {
+  std::vector<int> constraints;
+  for (const PartialTerm& term : terms) {
+    const auto proves = [&](int i) {
+      const auto op = constraint_op(info->aConstraint[i].op);
+      return op && tells(info, i, outer_joins) && column_id(table, info->aConstraint[i].iColumn) == term.column && says(info, i, *op, term, table);
+    };
+    int i = 0;
+    while (i < info->nConstraint && !proves(i)) ++i;
+    if (i == info->nConstraint) return std::nullopt;
+    constraints.push_back(i);
+  }
+  return constraints;
+}
+
+}  // namespace ddb::sql

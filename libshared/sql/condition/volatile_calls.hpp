@@ -1,0 +1,90 @@
+// Calls of volatile functions, which may have effects or another result each time. SQLite calls them once for a row. Read tables and stages
+// would evaluate some expressions twice, so they have to know of these calls (BI6, ST4).
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/condition/syntax.hpp"
+#include "sql/parse/rewriter.hpp"
+
+struct sqlite3;
+
+namespace ddb::sql {
+
+/// An application has a function of this name that is not deterministic. For all connections of the process, from now on: to take a
+/// function for volatile costs only time. Any thread.
+void declare_volatile(std::string_view function);
+
+/// The second argument of "$volatile"(column, flags), which is always true. It precedes a comparison of the column with a volatile operand.
+struct VolatileMark {
+  static constexpr int no_affinity = 1;  // only the column's affinity applies
+  static constexpr int joins = 2;        // the operand names columns
+  static constexpr int each_row = 4;     // no key can serve the comparison
+};
+
+/// Of one statement or definition. Borrows its arguments.
+class VolatileCalls {
+ public:
+  /// `db`: where it will be prepared. An error of that connection is lost.
+  VolatileCalls(sqlite3* db, const Schema& schema, const ParsedStatement& s);
+  ~VolatileCalls();
+
+  /// The span makes some, itself or by way of views and common tables.
+  bool in(TokenSpan span);
+  /// What an UPDATE or DELETE of this text must not evaluate twice.
+  LoadedOnce loaded_once(const DmlHead& change);
+  /// Adds a mark for each column that WHERE or ON compares with a volatile operand.
+  void mark_comparisons(Edits& edits);
+
+ private:
+  /// A result column or a common table.
+  struct Named {
+    std::string name;
+    TokenSpan span;
+  };
+  /// In the order in which they outweigh each other.
+  enum class Operand : uint8_t { stable, no_affinity, any_affinity };
+
+  const Syntax& syntax();
+  bool is_call(size_t token);
+  bool is_source(size_t token) const;
+  bool names(TokenSpan span, std::string_view source) const;
+  VolatileCalls* view_at(size_t token);
+  bool in_common_table(TokenSpan span);
+  void find_names();
+  std::vector<TokenSpan> results_of(size_t select);
+  Operand result_named(std::string_view name);
+  Operand operand(TokenSpan span);
+  bool varies(TokenSpan span);
+  bool is_correlated(TokenSpan query);
+  bool has_affinity(TokenSpan span);
+  std::vector<TokenSpan> columns_in(TokenSpan side);
+  std::string marks_for(TokenSpan side, const std::vector<TokenSpan>& others, bool seeks);
+  std::string marks_for(TokenSpan term);
+  void mark_terms(TokenSpan condition, Edits& edits);
+
+  sqlite3* db_;
+  const Schema& schema_;
+  const ParsedStatement& s_;
+  std::unique_ptr<Syntax> syntax_;  // once it is needed
+  std::vector<Named> results_, common_tables_;
+  bool has_names_ = false;
+  struct ReadView;
+  using Views = std::map<const View*, std::unique_ptr<ReadView>>;
+  Views own_views_;
+  Views* views_ = &own_views_;                        // shared with the views that are read
+  std::map<std::string, bool> calls_;                 // by the function's name
+  std::map<std::pair<size_t, size_t>, bool> bodies_;  // what in() has found
+  std::map<std::string, Operand> named_;              // what result_named() has found
+};
+
+/// A view or trigger with mark_comparisons().
+std::string with_volatile_marks(sqlite3* db, const Schema& schema, std::string sql);
+/// For the name of a result column, which is its text.
+std::string without_volatile_marks(std::string text);
+
+}  // namespace ddb::sql

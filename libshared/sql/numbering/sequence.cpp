@@ -1,0 +1,298 @@
+#include "sql/numbering/sequence.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/marks.hpp"
+#include "sql/row/sqlite_values.hpp"
+#include "sql/schema/twin_names.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+std::unexpected<Error> no_sequence(std::string_view name) { return fail(Code::failed, "no such sequence: " + std::string{name}); }
+
+/// The columns of a sequence's table whose DEFAULTs tell its attributes.
+constexpr std::array<std::string_view, 6> attribute_names{"start_value", "increment_by", "min_value",
+                                                          "max_value",   "cycle",        "owned"};
+
+int64_t number_in(std::string_view text) {
+  int64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+int64_t noted_in(std::string_view text, std::string_view note, int64_t otherwise) {
+  const size_t at = text.find(note);
+  return at == text.npos ? otherwise : number_in(text.substr(at + note.size()));
+}
+
+std::array<std::string, attribute_names.size()> attribute_texts(const Sequence& one) {
+  const auto noted = [](int64_t value, std::string_view note, int64_t said, int64_t usual) {
+    const std::string text = std::to_string(value);
+    return said == usual ? text : "(" + text + std::string{note} + std::to_string(said) + " */)";
+  };
+  return {std::to_string(one.start), noted(one.increment, sequence_cache_begin, one.cache, Sequence{}.cache),
+          std::to_string(one.min),   noted(one.max, sequence_bytes_begin, one.bytes, Sequence{}.bytes),
+          one.cycle ? "1" : "0",     one.owned ? "1" : "0"};
+}
+
+}  // namespace
+
+std::optional<Sequence> Sequence::of(const Table& table) {
+  if (!table.autoincrement || table.columns.size() != attribute_names.size() + 1) return std::nullopt;
+  std::array<std::string_view, attribute_names.size()> texts{};
+  for (size_t i = 0; i < texts.size(); ++i) {
+    const Column& column = table.columns[i + 1];
+    if (column.name != attribute_names[i]) return std::nullopt;
+    texts[i] = column.default_sql;
+  }
+  const auto [start, increment, min, max, cycle, owned] = texts;
+  return Sequence{.start = number_in(start),
+                  .increment = number_in(increment) == 0 ? 1 : number_in(increment),
+                  .min = number_in(min),
+                  .max = number_in(max),
+                  .cycle = number_in(cycle) != 0,
+                  .owned = number_in(owned) != 0,
+                  .cache = noted_in(increment, sequence_cache_begin, Sequence{}.cache),
+                  .bytes = noted_in(max, sequence_bytes_begin, Sequence{}.bytes)};
+}
+
+std::string Sequence::create_text(std::string_view name, bool if_not_exists) const {
+  std::string out = std::string{if_not_exists ? "CREATE TABLE IF NOT EXISTS " : "CREATE TABLE "} + quote_name(name) +
+                    " (last_value INTEGER PRIMARY KEY AUTOINCREMENT";
+  const auto texts = attribute_texts(*this);
+  for (size_t i = 0; i < texts.size(); ++i) out += ", " + std::string{attribute_names[i]} + " INT DEFAULT " + texts[i];
+  return out + ")";
+}
+
+std::vector<std::string> Sequence::alter_texts(std::string_view name, const Sequence& before) const {
+  const auto texts = attribute_texts(*this), old = attribute_texts(before);
+  std::vector<std::string> out;
+  for (size_t i = 0; i < texts.size(); ++i)
+    if (texts[i] != old[i])
+      out.push_back("ALTER TABLE " + quote_name(name) + " ALTER COLUMN " + std::string{attribute_names[i]} + " SET DEFAULT " +
+                    texts[i]);
+  return out;
+}
+
+uint64_t Sequence::number(int64_t value) const {
+  const auto from = static_cast<uint64_t>(origin()), to = static_cast<uint64_t>(value);
+  return std::min(increment > 0 ? to - from : from - to, Course{}.last) + 1;
+}
+
+Course Sequence::course() const {
+  const auto step = static_cast<uint64_t>(increment);
+  return {.first = number(start),
+          .step = increment > 0 ? step : -step,
+          .last = std::min(number(increment > 0 ? max : min), Course{}.last),
+          .cycle = cycle};
+}
+
+std::string_view identity_mark(Identity identity) {
+  return identity == Identity::always ? identity_always_mark : identity == Identity::by_default ? identity_by_default_mark : "";
+}
+
+Identity identity_of(const Column& column) {
+  for (const Identity identity : {Identity::by_default, Identity::always})
+    if (column.default_sql.ends_with(identity_mark(identity))) return identity;
+  return Identity::none;
+}
+
+namespace {
+
+std::optional<FoundSequence> sequence_called(const Schema& schema, const std::string& name) {
+  const std::string bare = twin_or_same(schema, name);
+  if (const Table* table = schema.find_table(bare)) {
+    if (const auto sequence = Sequence::of(*table)) return FoundSequence{table, *sequence};
+  }
+  for (const auto& [id, table] : schema.tables) {
+    const Column* column = table.column(table.rowid_alias);
+    if (column != nullptr && same_name(bare, table.name + "_" + column->name + "_seq")) return FoundSequence{&table, {}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name) {
+  const ParsedStatement s = parse_statement(name);
+  const bool dotted = s.tokens.size() == 3 && s.symbol(1, ".");  // shop.s, which is "shop.s" for PostgreSQL's clients
+  if (s.tokens.empty()) return std::nullopt;
+  const size_t last = s.tokens.size() - 1;
+  const std::string bare = s.tokens[last].kind == TokenKind::word ? to_lower(s.name(last)) : s.name(last);
+  const auto found = dotted ? sequence_called(schema, s.name(0) + "." + bare) : std::nullopt;
+  return found ? found : sequence_called(schema, bare);
+}
+
+std::string drawn_by(const Column& column) {
+  const ParsedStatement s = parse_statement(column.default_sql);
+  for (size_t i = 0; i + 2 < s.tokens.size(); ++i)
+    if (s.is(i, "NEXTVAL") && s.tokens[i + 2].kind == TokenKind::string) return s.name(i + 2);
+  return {};
+}
+
+std::string drawn_from(const Schema& schema, const Table& sequence) {
+  for (const auto& [id, table] : schema.tables) {
+    for (const Column& column : table.columns) {
+      const std::string name = drawn_by(column);
+      const auto found = name.empty() ? std::nullopt : find_sequence(schema, name);
+      if (found && found->table->id == sequence.id && id != sequence.id) return table.name + "." + column.name;
+    }
+  }
+  return {};
+}
+
+std::vector<std::string> sequences_of(const Schema& schema, const Table& table) {
+  std::map<const Table*, bool> alone;
+  for (const bool own : {true, false}) {
+    for (const auto& [id, other] : schema.tables) {
+      if ((other.id == table.id) != own) continue;
+      for (const Column& column : other.columns) {
+        const std::string name = drawn_by(column);
+        const auto found = name.empty() ? std::nullopt : find_sequence(schema, name);
+        if (found && found->sequence.owned && (own || alone.contains(found->table))) alone[found->table] = own;
+      }
+    }
+  }
+  std::vector<std::string> out;
+  for (const auto& [sequence, goes] : alone)
+    if (goes) out.push_back(sequence->name);
+  return out;
+}
+
+struct SequenceFunctions::Calls {
+  static SequenceFunctions& self(sqlite3_context* context) {
+    return *static_cast<SequenceFunctions*>(sqlite3_user_data(context));
+  }
+  static void give(sqlite3_context* context, const Result<int64_t>& number) {
+    if (number) return sqlite3_result_int64(context, *number);
+    self(context).error_ = number.error();
+    sqlite3_result_error(context, number.error().message.c_str(), -1);
+  }
+  static bool any_null(int count, sqlite3_value** arguments) {
+    return std::any_of(arguments, arguments + count, [](sqlite3_value* one) { return sqlite3_value_type(one) == SQLITE_NULL; });
+  }
+  static std::string name(sqlite3_value* argument) { return reinterpret_cast<const char*>(sqlite3_value_text(argument)); }
+
+  static void next(sqlite3_context* context, int count, sqlite3_value** arguments) {
+    if (!any_null(count, arguments)) give(context, self(context).next(name(arguments[0])));
+  }
+  static void current(sqlite3_context* context, int count, sqlite3_value** arguments) {
+    if (!any_null(count, arguments)) give(context, self(context).current(name(arguments[0])));
+  }
+  static void last(sqlite3_context* context, int, sqlite3_value**) { give(context, self(context).last()); }
+  /// NULL: none was ever drawn.
+  static void given(sqlite3_context* context, int count, sqlite3_value** arguments) {
+    if (any_null(count, arguments)) return;
+    const auto found = self(context).given(name(arguments[0]));
+    if (!found || *found) give(context, found ? Result<int64_t>{**found} : std::unexpected(found.error()));
+  }
+  static void set(sqlite3_context* context, int count, sqlite3_value** arguments) {
+    if (any_null(count, arguments)) return;
+    give(context, self(context).set(name(arguments[0]), sqlite3_value_int64(arguments[1]),
+                                    count < 3 || sqlite3_value_int(arguments[2]) != 0));
+  }
+};
+
+SequenceFunctions::SequenceFunctions(sqlite3* db, RowIds& ids, RandomNumbers& repeated) : ids_{ids}, repeated_{repeated} {
+  const auto add = [&](const char* name, int arguments, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
+    sqlite3_create_function_v2(db, name, arguments, SQLITE_UTF8, this, function, nullptr, nullptr, nullptr);
+  };
+  add("nextval", 1, Calls::next);
+  add("currval", 1, Calls::current);
+  add("lastval", 0, Calls::last);
+  add("sequence_last_value", 1, Calls::given);
+  add("setval", 2, Calls::set);
+  add("setval", 3, Calls::set);
+}
+
+Result<int64_t> DrawnNumbers::draw(uint64_t table, const std::function<Result<int64_t>()>& fresh) {
+  constexpr size_t recorded_max = 10'000;  // of one table
+  if (!records_) return fresh();
+  Tape& tape = tapes_[table];
+  if (tape.given < tape.numbers.size()) return tape.numbers[tape.given++];
+  auto number = fresh();
+  if (number && tape.numbers.size() < recorded_max) tape.numbers.push_back(*number), ++tape.given;
+  return number;
+}
+
+void DrawnNumbers::record(bool on) {
+  records_ = on;
+  tapes_.clear();
+}
+
+void DrawnNumbers::rewind(bool same) {
+  if (!same) tapes_.clear();
+  for (auto& [table, tape] : tapes_) tape.given = 0;
+}
+
+Result<int64_t> SequenceFunctions::next(std::string_view name) {
+  const auto found = find_sequence(*schema_, name);
+  if (!found) return no_sequence(name);
+  const Use use = found->sequence.owned ? Use::draw_owned : Use::draw;
+  if (const auto may = may_ ? may_(*found->table, use) : Result<void>{}; !may) return std::unexpected(may.error());
+  const uint64_t id = found->table->id;
+  const auto fresh = [&]() -> Result<int64_t> {
+    const auto drawn = ids_.next(id, found->sequence.course());
+    if (!drawn) return std::unexpected(drawn.error());
+    if (*drawn) return **drawn;
+    const bool up = found->sequence.increment > 0;
+    return fail(Code::failed, std::string{"reached "} + (up ? "maximum" : "minimum") + " value of sequence \"" +
+                                  found->table->name + "\" (" + std::to_string(up ? found->sequence.max : found->sequence.min) +
+                                  ")");
+  };
+  const auto number = repeated_.next(id, [&] { return drawn_.draw(id, fresh); });
+  if (!number) return number;
+  drawn_.note(id, *number);
+  return found->sequence.value(*number);
+}
+
+Result<int64_t> SequenceFunctions::current(std::string_view name) const {
+  const auto found = find_sequence(*schema_, name);
+  if (!found) return no_sequence(name);
+  const auto drawn = drawn_.by_table.find(found->table->id);
+  if (drawn != drawn_.by_table.end()) return found->sequence.value(drawn->second);
+  return fail(Code::failed, "currval of sequence \"" + found->table->name + "\" is not yet defined in this session");
+}
+
+Result<int64_t> SequenceFunctions::last() const {
+  const auto table = schema_->tables.find(drawn_.last);
+  if (table == schema_->tables.end()) return fail(Code::failed, "lastval is not yet defined in this session");
+  return Sequence::of(table->second).value_or(Sequence{}).value(drawn_.by_table.at(drawn_.last));
+}
+
+Result<std::optional<int64_t>> SequenceFunctions::given(std::string_view name) {
+  const auto found = find_sequence(*schema_, name);
+  if (!found) return no_sequence(name);
+  const auto last = ids_.last(found->table->id);
+  if (!last) return std::unexpected(last.error());
+  if (!*last) return std::nullopt;
+  const auto step = static_cast<int64_t>(found->sequence.course().step);
+  return found->sequence.value(std::max(**last + 1 - step, int64_t{1}));
+}
+
+Result<int64_t> SequenceFunctions::set(std::string_view name, int64_t value, bool called) {
+  const auto found = find_sequence(*schema_, name);
+  if (!found) return no_sequence(name);
+  const Sequence& sequence = found->sequence;
+  if (const auto may = may_ ? may_(*found->table, Use::set) : Result<void>{}; !may) return std::unexpected(may.error());
+  if (value < sequence.min || value > sequence.max) {
+    return fail(Code::failed, "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" +
+                                  found->table->name + "\" (" + std::to_string(sequence.min) + ".." +
+                                  std::to_string(sequence.max) + ")");
+  }
+  const uint64_t number = sequence.number(value);
+  if (auto done = ids_.set(found->table->id, called ? number + sequence.course().step : number); !done)
+    return std::unexpected(done.error());
+  ++drawn_.sets;
+  if (called) drawn_.note(found->table->id, static_cast<int64_t>(number));
+  return value;
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,124 @@
+// Sequences as PostgreSQL has them: tables without rows, whose AUTOINCREMENT numbers nextval() draws.
+//
+// So they are made, renamed, dropped, dumped and shown by sqlite_sequence like any other table.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/numbering/random_numbers.hpp"
+#include "sql/numbering/row_ids.hpp"
+#include "sql/parse/schema.hpp"
+
+struct sqlite3;
+
+namespace ddb::sql {
+
+struct Sequence {
+  int64_t start = 1;      // in [min, max]
+  int64_t increment = 1;  // not zero
+  int64_t min = 1;
+  int64_t max = INT64_MAX;
+  bool cycle = false;     // from one end on again after the other
+  bool owned = false;     // goes with the table whose DEFAULT draws from it
+  int64_t cache = 1;      // only shown: every gateway draws from blocks
+  int64_t bytes = 8;      // of its type; only shown
+
+  /// What a table says that create_text() has made; nullopt: it is another.
+  static std::optional<Sequence> of(const Table& table);
+  std::string create_text(std::string_view name, bool if_not_exists = false) const;
+  /// Statements that make this of `before`, which has the same origin() and direction.
+  std::vector<std::string> alter_texts(std::string_view name, const Sequence& before) const;
+
+  /// Drawn numbers count from 1 at this end.
+  int64_t origin() const { return increment > 0 ? min : max; }
+  int64_t value(int64_t number) const { return increment > 0 ? min + (number - 1) : max - (number - 1); }
+  uint64_t number(int64_t value) const;
+  Course course() const;
+};
+
+/// The table that a sequence's name means: public."s" and s are the same. A column that numbers itself, c of t, has t_c_seq.
+struct FoundSequence {
+  const Table* table = nullptr;
+  Sequence sequence;
+};
+std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name);
+/// The name that a column's DEFAULT draws from, as it is written there; empty: it does not.
+std::string drawn_by(const Column& column);
+/// "table.column" of a DEFAULT that draws from this sequence; empty: there is none.
+std::string drawn_from(const Schema& schema, const Table& sequence);
+/// The sequences that go with a table: they are owned, and no other table draws from them.
+std::vector<std::string> sequences_of(const Schema& schema, const Table& table);
+
+/// GENERATED ... AS IDENTITY. It is a comment at the end of the column's DEFAULT, which is NULL for an INTEGER PRIMARY KEY.
+/// ALWAYS binds only statements in PostgreSQL's dialect, and of these not COPY.
+enum class Identity : uint8_t { none, by_default, always };
+Identity identity_of(const Column& column);
+/// With a space before it; empty for none.
+std::string_view identity_mark(Identity identity);
+
+/// What a session has drawn, rowids included.
+struct DrawnNumbers {
+  std::map<uint64_t, int64_t> by_table;
+  uint64_t last = 0;  // table
+
+  void note(uint64_t table, int64_t number) {
+    by_table.insert_or_assign(table, number);
+    last = table;
+  }
+
+  /// K13: a transaction that is repeated gets the numbers that it got before, because its client may have seen them. `fresh` gives others.
+  Result<int64_t> draw(uint64_t table, const std::function<Result<int64_t>()>& fresh);
+  /// A transaction begins that may be repeated, or it ends.
+  void record(bool on);
+  /// It is repeated: with the same numbers, or else with fresh ones.
+  void rewind(bool same);
+
+  uint64_t sets = 0;  // calls of setval()
+
+ private:
+  struct Tape {
+    std::vector<int64_t> numbers;
+    size_t given = 0;
+  };
+  std::map<uint64_t, Tape> tapes_;  // by table
+  bool records_ = false;
+};
+
+/// nextval(), currval(), lastval() and setval() of one connection.
+class SequenceFunctions {
+ public:
+  /// `repeated`: for statements that are run twice.
+  SequenceFunctions(sqlite3* db, RowIds& ids, RandomNumbers& repeated);
+
+  void use_schema(const Schema* schema) { schema_ = schema; }
+  /// Whether whoever runs the statement may do that with a sequence: to draw from it, from one that is a table's own, or to set it.
+  enum class Use : uint8_t { draw, draw_owned, set };
+  void ask_before(std::function<Result<void>(const Table& sequence, Use use)> may) { may_ = std::move(may); }
+  DrawnNumbers& drawn() { return drawn_; }
+  /// What made a call fail, where that tells more than its message.
+  std::optional<Error> take_error() { return std::exchange(error_, std::nullopt); }
+
+ private:
+  struct Calls;
+  Result<int64_t> next(std::string_view name);
+  Result<int64_t> current(std::string_view name) const;
+  Result<int64_t> last() const;
+  /// The highest that may have been given, by any session; nullopt: none ever was.
+  Result<std::optional<int64_t>> given(std::string_view name);
+  Result<int64_t> set(std::string_view name, int64_t value, bool called);
+
+  RowIds& ids_;
+  RandomNumbers& repeated_;
+  const Schema* schema_ = nullptr;
+  DrawnNumbers drawn_;
+  std::optional<Error> error_;
+  std::function<Result<void>(const Table& sequence, Use use)> may_;
+};
+
+}  // namespace ddb::sql

@@ -1,0 +1,87 @@
+// ALTER TABLE where SQLite has no such form: a column's type, DEFAULT and NOT NULL, and constraints, as far as no row has to change.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/schema.hpp"
+#include "sql/schema/foreign_key.hpp"
+
+namespace ddb::sql {
+
+/// ALTER TABLE [main.]table change
+struct AlterTable {
+  enum class Change : uint8_t {
+    type,         // ALTER [COLUMN] name [SET DATA] TYPE text [USING value]
+    set_default,  // ALTER [COLUMN] name SET DEFAULT text
+    drop_default,
+    set_not_null,
+    drop_not_null,
+    add_check,          // ADD [CONSTRAINT name] CHECK (text)
+    add_foreign_key,    // ADD [CONSTRAINT name] FOREIGN KEY text
+    drop_constraint,    // DROP CONSTRAINT name, of the last two kinds; of UNIQUE and PRIMARY KEY see rebuild_table.hpp
+    add_unique,         // see deferred_unique.hpp; the text: its columns
+    add_exclusion,      // see exclusion.hpp; the text: CREATE INDEX
+    rename_constraint,  // RENAME CONSTRAINT name TO text
+    comment,            // [ALTER [COLUMN] name] COMMENT 'text', or NULL; of the table without a name
+    index_comment,      // ALTER INDEX name COMMENT 'text', or NULL
+    definition,         // SET DEFINITION 'text', a whole CREATE TABLE: see redefinition.hpp
+    expire,             // ALTER [COLUMN] name EXPIRE AFTER 'age' [IN UNIX unit], or EXPIRE NEVER: see expiry_rule.hpp
+  };
+  std::string table;
+  std::string name;  // of the column or constraint; one that is added without gets PostgreSQL's name for it
+  Change change = Change::type;
+  std::string text;
+  std::string value = {};  // what the column's values become, an expression; empty: they stay
+
+  bool is_index() const { return change == Change::add_unique || change == Change::add_exclusion; }
+};
+
+/// nullopt: it is another statement.
+std::optional<AlterTable> parse_alter_table(std::string_view ddl);
+
+/// The table's descriptor after the change. Its rows stay as they are: whether they fit is for unfit_rows() to tell.
+/// Errors: failed, refused, and SQLite's word on the new text.
+Result<Table> altered(const AlterTable& wanted, const Schema& schema);
+
+/// What is to be looked at again once the transaction has committed, which may have renamed or dropped it meanwhile.
+struct AddedConstraint {
+  AddedConstraint(const AlterTable& added, const Schema& schema);
+  /// In the names it has now; nullopt: it is not there any more.
+  std::optional<AlterTable> present(const Schema& schema) const;
+
+  AlterTable added;
+  uint64_t table = 0;
+  uint64_t column = 0;  // of NOT NULL
+};
+
+/// A statement that returns rows where the table has some that what was added forbids; empty: it forbids nothing.
+std::string unfit_rows(const AlterTable& added);
+/// What takes it back.
+std::string undo(const AlterTable& added);
+
+/// A CHECK or foreign key of a table, its name included in the text. One without has the name that PostgreSQL would have given it.
+struct NamedConstraint {
+  std::string name;
+  TokenSpan text;
+};
+/// The CHECKs in the order of the text, then those of `keys` that are the table's; `keys`: all, see foreign_keys().
+std::vector<NamedConstraint> named_constraints(const ParsedStatement& create, const Table& table,
+                                               const std::vector<ForeignKey>& keys);
+
+/// A column's definition in CREATE TABLE, from its name on; empty: there is none.
+TokenSpan column_definition(const ParsedStatement& create, std::string_view column);
+/// What stands behind DEFAULT in a column's definition; empty: it has none.
+TokenSpan default_span(const ParsedStatement& create, std::string_view column);
+/// The column is of this type, which may have a COLLATE behind it. COLLATE decimal goes: it was of the former type, and no text sorts by it.
+void replace_type(const ParsedStatement& create, std::string_view column, const std::string& type, Edits& edits);
+/// UNIQUE or PRIMARY KEY as CREATE TABLE says it, of a column or the table, by its name or that which PostgreSQL gives it, t_a_b_key or
+/// t_pkey; empty: there is none.
+TokenSpan key_constraint(const ParsedStatement& create, const Table& table, std::string_view name);
+
+}  // namespace ddb::sql

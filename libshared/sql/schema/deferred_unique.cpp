@@ -1,0 +1,156 @@
+#include "sql/schema/deferred_unique.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <string>
+
+#include "codec/row.hpp"
+#include "sql/row/index_entries.hpp"
+#include "sql/row/query.hpp"
+
+namespace ddb::sql {
+
+bool is_deferred_unique(const Index& index) { return !index.unique && index.sql.contains(deferred_mark); }
+
+bool is_immediate_at_first(const Index& index) { return is_deferred_unique(index) && index.sql.contains(immediate_mark); }
+
+std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement) {
+  const ParsedStatement& s = statement;
+  if (!s.is(0, "CREATE") || !s.is(1, "INDEX")) return std::nullopt;
+  const bool excludes = Exclusion::of(s.text).has_value();
+  if (!excludes && !s.text.contains(deferred_mark)) return std::nullopt;
+  const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
+  size_t open = on;
+  while (open < s.tokens.size() && !s.symbol(open, "(")) ++open;
+  if (open >= s.tokens.size()) return std::nullopt;
+  AlterTable wanted{.table = s.name(open - 1), .name = s.name(on - 1), .change = AlterTable::Change::add_unique, .text = {}};
+  if (excludes) return wanted.change = AlterTable::Change::add_exclusion, wanted.text = s.cut({0, s.tokens.size()}), wanted;
+  for (size_t i = open + 1; s.is_name(i); i += 2) wanted.text += (wanted.text.empty() ? "" : ", ") + quote_name(s.name(i));
+  return wanted;
+}
+
+void DeferredUnique::use_schema(const Schema& schema) {
+  by_index_.clear();
+  by_table_.clear();
+  for (const auto& [id, table] : schema.tables) {
+    for (const Index& index : table.indexes) {
+      auto exclusion = Exclusion::of(index.sql);
+      if (!exclusion && !is_deferred_unique(index)) continue;
+      Known& known =
+          by_index_[index.id] = {.table = &table, .index = &index, .columns = {}, .immediate = is_immediate_at_first(index)};
+      if (exclusion) known.immediate = !exclusion->deferred, known.reads = exclusion->columns(table);
+      else
+        for (const KeyColumn& part : index.columns) known.columns.push_back(table.position(part.column));
+      known.exclusion = std::move(exclusion);
+      by_table_.emplace(id, index.id);
+    }
+  }
+}
+
+/// DU1.
+void DeferredUnique::on_change(uint64_t table, const RowView* before, const RowView* after) {
+  if (after == nullptr) return;
+  const auto [first, last] = by_table_.equal_range(table);
+  for (auto at = first; at != last; ++at) {
+    const Known& known = by_index_.at(at->second);
+    std::vector<ValueView> values;
+    bool same = before != nullptr;
+    for (const uint32_t column : known.reads)
+      same = same && codec::identical(column_value(*known.table, *before, column), column_value(*known.table, *after, column));
+    for (const size_t column : known.columns) {
+      values.push_back(after->values[column]);
+      same = same && before->values[column] == values.back();
+    }
+    if (same || std::ranges::any_of(values, [](const ValueView& value) { return codec::is_null(value); })) continue;
+    if (known.exclusion) values = Exclusion::identity(*known.table, *after);
+    const auto key = keys_.try_emplace({at->second, codec::encode_row(0, values)}).first;
+    if (key->second.empty()) std::ranges::transform(values, std::back_inserter(key->second), codec::to_owned);
+    if (unseen_.empty() || unseen_.back() != &*key) unseen_.push_back(&*key);
+  }
+}
+
+/// DU2.
+Result<void> DeferredUnique::check() {
+  for (const auto& key : keys_)
+    if (auto checked = check_key(key); !checked) return checked;
+  return {};
+}
+
+bool DeferredUnique::defer(std::string_view index, bool deferred) {
+  const auto found =
+      std::ranges::find_if(by_index_, [&](const auto& entry) { return same_name(entry.second.index->name, index); });
+  if (found != by_index_.end()) said_.of_one[found->first] = deferred;
+  return found != by_index_.end();
+}
+
+bool DeferredUnique::is_immediate(uint64_t index) const {
+  const auto known = by_index_.find(index);
+  if (known != by_index_.end() && known->second.exclusion && !known->second.exclusion->deferrable) return true;
+  if (const auto said = said_.of_one.find(index); said != said_.of_one.end()) return !said->second;
+  if (said_.of_all) return !*said_.of_all;
+  return known != by_index_.end() && known->second.immediate;
+}
+
+bool DeferredUnique::has_immediate() const {
+  return std::ranges::any_of(unseen_, [&](const auto* key) { return is_immediate(key->first.first); });
+}
+
+Result<void> DeferredUnique::check_immediate() {
+  std::vector<const Keys::value_type*> waiting;
+  for (const auto* const key : unseen_) {
+    if (!is_immediate(key->first.first)) waiting.push_back(key);
+    else if (auto checked = check_key(*key); !checked) return checked;
+  }
+  unseen_ = std::move(waiting);
+  return {};
+}
+
+Result<void> DeferredUnique::check_key(const Keys::value_type& key) {
+  const auto known = by_index_.find(key.first.first);
+  if (known == by_index_.end()) return {};  // it has been dropped
+  return known->second.exclusion ? check_excluded(known->second, key.second) : check_one(known->second, key.second);
+}
+
+Result<void> DeferredUnique::check_excluded(const Known& known, const std::vector<Value>& identity) {
+  const auto found = known.exclusion->conflict(db_, *known.table, identity);
+  if (!found) return std::unexpected(found.error());
+  if (found->empty()) return {};
+  const auto& keys = known.exclusion->keys;
+  const auto shown_keys = [&](size_t first) {
+    std::string out;
+    for (size_t place = 0; place < keys.size(); ++place) {
+      const auto at = std::ranges::find(keys, place, &Exclusion::Key::place) - keys.begin();
+      out += (place == 0 ? "" : ", ") + shown((*found)[first + static_cast<size_t>(at)]);
+    }
+    return out;
+  };
+  const bool told = !may_tell_ || std::ranges::all_of(known.reads, [&](uint32_t id) { return may_tell_(*known.table, id); });
+  return fail(Code::failed, "EXCLUDE constraint failed: " + known.index->name,
+              told ? "a row with (" + shown_keys(0) + ") conflicts with one with (" + shown_keys(keys.size()) + ")"
+                   : "another row conflicts with it");
+}
+
+Result<void> DeferredUnique::check_one(const Known& known, const std::vector<Value>& values) {
+  std::string where;
+  for (size_t i = 0; i < values.size(); ++i)
+    where += (i == 0 ? "" : " AND ") + quote_name(known.table->columns[known.columns[i]].name) + " = ?" + std::to_string(i + 1);
+  auto query = Query::prepare(db_, "SELECT 1 FROM main." + quote_name(known.table->name) + " WHERE " + where + " LIMIT 2");
+  if (!query) return std::unexpected(query.error());
+  std::string shown_values;
+  for (size_t i = 0; i < values.size(); ++i) {
+    query->bind(static_cast<int>(i) + 1, codec::to_view(values[i]));
+    shown_values += (i == 0 ? "" : ", ") + shown(values[i]);
+  }
+  int rc = query->step();
+  if (rc == SQLITE_ROW) rc = query->step();
+  if (rc == SQLITE_DONE) return {};
+  if (rc != SQLITE_ROW) return std::unexpected(sqlite_error(db_));
+  const bool told = !may_tell_ || std::ranges::all_of(known.columns, [&](size_t at) {
+    return may_tell_(*known.table, known.table->columns[at].id);
+  });
+  return fail(Code::exists, "UNIQUE constraint failed: " + shown_columns(*known.table, *known.index),
+              told ? "a row with (" + shown_values + ") is already there" : "another row has these values");
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,140 @@
+#include "sql/schema/schema_merge.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "sql/schema/foreign_key.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+template <class Map, class Object>
+void compare(const Map& before, const Map& after, std::vector<Object>& changed, std::vector<uint64_t>& gone) {
+  for (const auto& [id, object] : after) {
+    const auto old = before.find(id);
+    if (old == before.end() || !shared_or_equal(old->second, object)) changed.push_back(object);
+  }
+  for (const auto& [id, object] : before) {
+    if (!after.contains(id)) gone.push_back(id);
+  }
+}
+
+/// How far an index has come is nobody's change of the table.
+bool same_object(Table a, const Table& b) {
+  if (a.indexes.size() != b.indexes.size()) return false;
+  a.version = b.version;
+  a.since = b.since;
+  a.readable = b.readable;
+  a.hidden = b.hidden;
+  a.unwritten = b.unwritten;
+  if (a.columns.size() != b.columns.size()) return false;
+  for (size_t i = 0; i < b.columns.size(); ++i) a.columns[i].unsure = b.columns[i].unsure;
+  for (size_t i = 0; i < b.indexes.size(); ++i) {
+    a.indexes[i].state = b.indexes[i].state;
+    a.indexes[i].moved = b.indexes[i].moved;
+  }
+  return a == b;
+}
+template <class Object>
+bool same_object(const Object& a, const Object& b) {
+  return a == b;
+}
+
+void take_progress(Table& changed, const Table& now) {
+  for (Index& index : changed.indexes) {
+    const Index* const is = now.index(index.id);
+    if (is == nullptr) continue;
+    index.state = is->state;
+    index.moved = is->moved;
+  }
+}
+template <class Object>
+void take_progress(Object&, const Object&) {}
+
+template <class Map, class Object>
+Result<void> take(const Map& base, const SchemaChanges& changes, const std::vector<Object>& changed, Map& now) {
+  const auto untouched = [&](uint64_t id, const std::string& name) -> Result<void> {
+    const auto was = base.find(id);
+    const auto is = now.find(id);
+    const bool same = was == base.end() ? is == now.end() : is != now.end() && same_object(is->second, was->second);
+    if (same) return {};
+    return fail(Code::conflict, "the schema of " + name + " has changed", "restart the transaction");
+  };
+  for (const uint64_t id : changes.gone) {
+    const auto was = base.find(id);
+    if (was == base.end()) continue;  // of another kind
+    if (auto may = untouched(id, was->second.name); !may) return may;
+    now.erase(id);
+  }
+  for (const Object& object : changed) {
+    if (auto may = untouched(object.id, object.name); !may) return may;
+    Object taken = object;
+    if (const auto is = now.find(object.id); is != now.end()) take_progress(taken, is->second);
+    now.insert_or_assign(object.id, std::move(taken));
+  }
+  return {};
+}
+
+}  // namespace
+
+SchemaChanges difference(const Schema& before, const Schema& after) {
+  SchemaChanges changes;
+  compare(before.tables, after.tables, changes.tables, changes.gone);
+  compare(before.views, after.views, changes.views, changes.gone);
+  compare(before.triggers, after.triggers, changes.triggers, changes.gone);
+  return changes;
+}
+
+Schema changed(Schema schema, const SchemaChanges& changes) {
+  for (const uint64_t id : changes.gone) schema.tables.erase(id), schema.views.erase(id), schema.triggers.erase(id);
+  for (const Table& table : changes.tables) schema.tables.insert_or_assign(table.id, table);
+  for (const View& view : changes.views) schema.views.insert_or_assign(view.id, view);
+  for (const Trigger& trigger : changes.triggers) schema.triggers.insert_or_assign(trigger.id, trigger);
+  return schema;
+}
+
+std::set<uint64_t> changed_for_users(const Schema& before, const Schema& after) {
+  std::set<uint64_t> changed;
+  const auto same = [](const Schema& a, const Table& table) {
+    const auto at = a.tables.find(table.id);
+    return at != a.tables.end() && at->second.version == table.version;
+  };
+  for (const auto& [id, table] : before.tables)
+    if (!same(after, table)) changed.insert(id);
+  const auto compare_triggers = [&](const Schema& a, const Schema& b) {
+    for (const auto& [id, trigger] : a.triggers) {
+      const auto at = b.triggers.find(id);
+      const Table* const table = a.find_table(trigger.table);
+      if (table != nullptr && (at == b.triggers.end() || at->second != trigger)) changed.insert(table->id);
+    }
+  };
+  compare_triggers(before, after);
+  compare_triggers(after, before);
+  for (const auto& [id, child] : after.tables) {
+    if (same(before, child)) continue;
+    for (const ForeignKey& key : foreign_keys(after, child))
+      if (key.parent != nullptr) changed.insert(key.parent->id);
+  }
+  if (after.beyond == nullptr) return changed;
+  const Schema none;
+  const Schema& known = before.beyond == nullptr ? none : *before.beyond;
+  const bool same_beyond =
+      std::ranges::all_of(after.beyond->tables, [&](const auto& entry) { return same(known, entry.second); });
+  for (const auto& [id, table] : after.beyond->tables)
+    if (!same_beyond) changed.insert(id);
+  return changed;
+}
+
+Result<Schema> merge(const Schema& base, const SchemaChanges& changes, const Schema& now) {
+  Schema merged = now;
+  ++merged.version;
+  if (auto done = take(base.tables, changes, changes.tables, merged.tables); !done) return std::unexpected(done.error());
+  if (auto done = take(base.views, changes, changes.views, merged.views); !done) return std::unexpected(done.error());
+  if (auto done = take(base.triggers, changes, changes.triggers, merged.triggers); !done) return std::unexpected(done.error());
+  for (const Table& table : changes.tables) merged.tables.edit(table.id).version = merged.version;
+  return merged;
+}
+
+}  // namespace ddb::sql
