@@ -111,7 +111,6 @@ Result<std::unique_ptr<NodeStores>> NodeStores::open(net::Loop& loop, const Node
   if (!first) return std::unexpected(each.size() > 1 ? in_directory(first.error(), each.front().directory) : first.error());
   stores->first_ = *std::move(first);
 
-  stores->running_ = each.size() - 1;
   std::vector<std::future<Result<void>>> opened;
   for (size_t place = 1; place < each.size(); ++place) {
     each[place].first_store = stores->first_->store();
@@ -164,9 +163,6 @@ void NodeStores::live(Other& other, const NodeServerOptions& options, Events eve
   loop_.post([this, failure, directory = options.directory] {
     failure ? failed_(in_directory(*failure, directory)) : one_has_stopped();
   });
-  const std::lock_guard lock{mutex_};
-  --running_;
-  changed_.notify_all();
 }
 
 void NodeStores::stop(std::function<void()> done) {
@@ -177,24 +173,6 @@ void NodeStores::stop(std::function<void()> done) {
 
 void NodeStores::one_has_stopped() {
   if (++stopped_ == others_.size() + 1) all_stopped_();
-}
-
-void NodeStores::alone(const std::function<void()>& work) {
-  std::unique_lock lock{mutex_};
-  is_alone_ = true;
-  for (const auto& other : others_) other->loop.post([this] { stand_still(); });
-  changed_.wait(lock, [this] { return running_ == 0; });
-  work();
-  is_alone_ = false;
-  changed_.notify_all();
-}
-
-void NodeStores::stand_still() {
-  std::unique_lock lock{mutex_};
-  --running_;
-  changed_.notify_all();
-  changed_.wait(lock, [this] { return !is_alone_; });
-  ++running_;
 }
 
 }  // namespace ddb::server

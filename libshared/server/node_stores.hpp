@@ -1,10 +1,8 @@
 // The stores of one process, each with a thread, a directory and a port of its own. To the rest of the cluster each is a node (Y5).
 #pragma once
 
-#include <condition_variable>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
@@ -35,15 +33,12 @@ class NodeStores {
 
   /// As NodeServer::stop(), for all at once.
   void stop(std::function<void()> done);
-  /// Runs `work` here while the loops of the other stores stand still.
-  void alone(const std::function<void()>& work);
 
  private:
   struct Other;
 
   NodeStores(net::Loop& loop, std::function<void(const Error&)> failed);
   void live(Other& other, const NodeServerOptions& options, Events events);
-  void stand_still();
   void one_has_stopped();
 
   net::Loop& loop_;
@@ -52,11 +47,6 @@ class NodeStores {
   std::vector<std::unique_ptr<Other>> others_;
   size_t stopped_ = 0;  // stores
   std::function<void()> all_stopped_;
-
-  std::mutex mutex_;  // for what follows
-  std::condition_variable changed_;
-  size_t running_ = 0;  // other threads that have neither ended nor stand still
-  bool is_alone_ = false;
 };
 
 }  // namespace ddb::server
