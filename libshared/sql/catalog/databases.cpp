@@ -33,8 +33,10 @@ constexpr unsigned ids_log2 = codec::database_id_bits;
 Bytes name_key(std::string_view name) { return Bytes{name_prefix} + Bytes{name}; }
 Bytes prefix_of(uint64_t number) { return "database/" + proto::meta_id(number) + "/"; }
 
-env::MetaOp put(Bytes key, Bytes value) { return {.key = std::move(key), .value = std::move(value), .end = {}, .lease = {}}; }
-env::MetaOp erase(Bytes key, Bytes end = {}) {
+env::MetaOp meta_put(Bytes key, Bytes value) {
+  return {.key = std::move(key), .value = std::move(value), .end = {}, .lease = {}};
+}
+env::MetaOp meta_erase(Bytes key, Bytes end = {}) {
   return {.key = std::move(key), .value = std::nullopt, .end = std::move(end), .lease = {}};
 }
 
@@ -58,7 +60,7 @@ env::KeySpan rows_of(uint64_t number) { return {codec::database_start(number), c
 bool is_cluster_wide(BytesView key) { return key.starts_with(policy::place_prefix) || key.starts_with(job_prefix); }
 
 env::MetaOp erase_place_rules(const env::KeySpan& rows) {
-  return erase(policy::place_key(rows.start), policy::place_key(rows.end));
+  return meta_erase(policy::place_key(rows.start), policy::place_key(rows.end));
 }
 
 Result<env::MetaEntry> read_name(env::Meta& meta, std::string_view name) {
@@ -118,7 +120,7 @@ Result<NamedDatabase> Databases::find(std::string_view name, UnknownName unknown
     if (!all) return std::unexpected(all.error());
     if (std::ranges::count(*all, is_main, &NamedDatabase::record) > 0) return is_gone(name);
   }
-  const auto noted = meta_.txn({{name_key(name), {}}}, {put(name_key(name), codec::encode(is_main))});
+  const auto noted = meta_.txn({{name_key(name), {}}}, {meta_put(name_key(name), codec::encode(is_main))});
   if (!noted) return std::unexpected(noted.error());
   if (!noted->succeeded) return find(name);  // somebody else was first
   const auto next = meta_.range(next_key, {});
@@ -133,7 +135,7 @@ Result<uint64_t> Databases::take_number() {
     const auto number = next->entries.empty() ? Result<uint64_t>{1} : codec::decode<uint64_t>(next->entries.front().value);
     if (!number) return fail(Code::bad_data, fmt::format("metadata key {} does not hold what it should", next_key));
     const Revision seen = next->entries.empty() ? Revision{} : next->entries.front().mod_revision;
-    const auto taken = meta_.txn({{Bytes{next_key}, seen}}, {put(Bytes{next_key}, codec::encode(*number + 1))});
+    const auto taken = meta_.txn({{Bytes{next_key}, seen}}, {meta_put(Bytes{next_key}, codec::encode(*number + 1))});
     if (!taken) return std::unexpected(taken.error());
     if (taken->succeeded) return *number;
   }
@@ -155,7 +157,7 @@ Result<void> Databases::create(std::string_view name) {
   const auto made = SchemaStore{own}.save({}, schema, {});
   if (!made) return std::unexpected(made.error());
   const auto named = meta_.txn({{name_key(name), entry->mod_revision}},
-                               {put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::own, *number}))});
+                               {meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::own, *number}))});
   if (!named) return std::unexpected(named.error());
   return named->succeeded ? Result<void>{} : changed_meanwhile();
 }
@@ -178,22 +180,22 @@ Result<void> Databases::drop(std::string_view name) {
   if (!schema) return std::unexpected(schema.error());
   if (!schema->entries.empty()) {
     // Without its head no gateway opens it any more; one that was faster is seen now.
-    const auto closed = meta_.txn({{head, schema->entries.front().mod_revision}}, {erase(head)});
+    const auto closed = meta_.txn({{head, schema->entries.front().mod_revision}}, {meta_erase(head)});
     if (!closed) return std::unexpected(closed.error());
     if (!closed->succeeded) return changed_meanwhile();
     if (auto free = in_use(); !free) {
-      (void)meta_.txn({{head, {}}}, {put(head, schema->entries.front().value)});
+      (void)meta_.txn({{head, {}}}, {meta_put(head, schema->entries.front().value)});
       return free;
     }
   }
   const Bytes all = own.outside({});
   const env::KeySpan numbers = GivenNumbers::span(record->number << ids_log2, (record->number + 1) << ids_log2);
-  const auto dropped = meta_.txn(
-      {{name_key(name), entry->mod_revision}},
-      {put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})), erase(all, prefix_end(all)),
-       erase_place_rules(rows_of(record->number)), SchemaStore::drop_span(rows_of(record->number), 0),
-       SchemaStore::drop_span(numbers, 0), SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0),
-       SchemaStore::drop_span(SchemaCopy::span(record->number), 0)});
+  const auto dropped = meta_.txn({{name_key(name), entry->mod_revision}},
+                                 {meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
+                                  meta_erase(all, prefix_end(all)), erase_place_rules(rows_of(record->number)),
+                                  SchemaStore::drop_span(rows_of(record->number), 0), SchemaStore::drop_span(numbers, 0),
+                                  SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0),
+                                  SchemaStore::drop_span(SchemaCopy::span(record->number), 0)});
   if (!dropped) return std::unexpected(dropped.error());
   return dropped->succeeded ? Result<void>{} : changed_meanwhile();
 }
@@ -223,8 +225,8 @@ Result<void> rename_database(env::Meta& meta, std::string_view name, std::string
   if (taken->kind != DatabaseKind::dropped) return fail(Code::exists, fmt::format("database \"{}\" already exists", new_name));
   if (auto unused = check_unused(meta, record->number, name); !unused) return unused;
   const auto renamed = meta.txn({{name_key(name), from->mod_revision}, {name_key(new_name), to->mod_revision}},
-                                {put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
-                                 put(name_key(new_name), codec::encode(*record))});
+                                {meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
+                                 meta_put(name_key(new_name), codec::encode(*record))});
   if (!renamed) return std::unexpected(renamed.error());
   return renamed->succeeded ? Result<void>{} : changed_meanwhile();
 }
@@ -268,7 +270,7 @@ Result<void> DatabaseMeta::hand_over_dropped() {
     if (!what || what->schema_version > lowest) continue;
     what->schema_version = 0;  // of the main database's: all are beyond
     const auto moved = meta_.txn({{entry.key, entry.mod_revision}},
-                                 {erase(entry.key), put(entry.key.substr(prefix_.size()), codec::encode(*what))});
+                                 {meta_erase(entry.key), meta_put(entry.key.substr(prefix_.size()), codec::encode(*what))});
     if (!moved) return std::unexpected(moved.error());
   }
   return {};
