@@ -98,6 +98,11 @@ class Rewriter {
             [&](const pg::BeginCommand&) { return nothing(); }, [&](const pg::SetCommand&) { return nothing(); },
             [&](const pg::ConstraintsCommand&) { return nothing(); }, [&](const pg::LockCommand&) { return nothing(); },
             [&](const pg::NoCommand&) { return nothing(); },
+            [&](const pg::AccessCommand& command) -> Result<void> {  // dumps name the owners of types and schemas
+              const bool is_ignored =
+                  command.tag == "ALTER TYPE" || command.tag == "ALTER DOMAIN" || command.tag == "ALTER SCHEMA";
+              return is_ignored ? nothing() : not_in_migrations("this statement");
+            },
             [&](const pg::SchemaCommand& command) -> Result<void> {
               const bool is_there = command.creates && command.conditional && command.names == std::vector<std::string>{"public"};
               return is_there ? nothing() : not_in_migrations("a schema beside public");
@@ -214,7 +219,6 @@ class Rewriter {
   /// Enumerations are stored as views.
   Result<void> define(const pg::TypeCommand& command) {
     using Kind = pg::TypeCommand::Kind;
-    if (command.kind == Kind::nothing) return {};
     if (command.kind == Kind::drop) {
       for (const std::string& name : command.names)
         if (auto done = drop_type(name, command.conditional); !done) return done;
