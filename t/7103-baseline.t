@@ -110,6 +110,10 @@ else
 	test_skip 'files in the dialect of PostgreSQL' 'psql is missing'
 fi
 
+test_expect_success 'the owners of types and schemas are ignored' '
+	echo "CREATE TYPE e AS ENUM (); ALTER TYPE e OWNER TO x; ALTER SCHEMA public OWNER TO x;" >1.sql && ddb-migrate lint --dialect postgresql 1.sql
+'
+
 test_expect_success 'what has no translation is refused with its line' '
 	printf "%s\n" "CREATE TABLE a (x int);" "" "/* why */" "DO \$\$ BEGIN NULL; END \$\$;" >1.sql &&
 	test_expect_code 65 ddb-migrate lint --dialect postgresql 1.sql 2>err && grep "1.sql:4: this statement cannot be part of a migration" err &&
