@@ -106,7 +106,7 @@ sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::str
   const sql::PragmaHead& pragma = statement.head.pragma;
   if (pragma.name == "query_only" && pragma.assigns) return set_query_only(connection, sql);
   if (is_for_mirror(connection, pragma)) return ask_mirror(connection, statement, answer);
-  const sql::StatementResult result{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
+  sql::StatementResult result{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
   if (gateway::FilePragmas::has(pragma)) return on_file(connection, result, [&](auto& file) { return file.run(pragma, answer); });
   if (pragma.name == "data_version") return data_version(connection, statement, answer);
   if (pragma.name == "busy_timeout") busy_timeout(connection, pragma, answer);

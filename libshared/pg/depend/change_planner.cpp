@@ -12,6 +12,7 @@
 #include "pg/translate/printing.hpp"
 #include "pg/translate/routine.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::depend {
 

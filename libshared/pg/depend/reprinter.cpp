@@ -124,9 +124,9 @@ class Reprinter {
   }
 
   std::string printed(const Dependent& one, Spelling spelling, std::string_view head = {}) const {
-    const bool is_whole =
+    const bool is_whole_statement =
         one.kind == Part::view || one.kind == Part::routine || one.kind == Part::domain || one.kind == Part::trigger;
-    return (is_whole ? printed_text : printed_expression)(one.text, *seen_, spelling).substr(head.size());
+    return (is_whole_statement ? printed_text : printed_expression)(one.text, *seen_, spelling).substr(head.size());
   }
 
   void print(const ChangePlan::Step& step) {

@@ -625,8 +625,8 @@ constexpr std::string_view rows_lines[]{
     "generate_series(numeric, numeric, numeric?) numeric",
     "generate_series(M, M, interval) M",
     "generate_subscripts(anyarray, int4, bool?) int4 = pg_subscripts",
-    "aclexplode(aclitem[]) grantor oid, grantee oid, privilege_type text, is_grantable bool = "
-    "pg_acl_parts($1, 0); pg_acl_parts($1, 1); pg_acl_parts($1, 2); pg_acl_parts($1, 3)",
+    ("aclexplode(aclitem[]) grantor oid, grantee oid, privilege_type text, is_grantable bool = "
+    "pg_acl_parts($1, 0); pg_acl_parts($1, 1); pg_acl_parts($1, 2); pg_acl_parts($1, 3)"),
     "_pg_expandarray(anyarray) x anyelement, n int4 = $1; pg_places_in",
     "string_to_table(text, text, text?) text = string_to_array",
     "regexp_split_to_table(text, text, text?) text = regexp_split_to_array",
