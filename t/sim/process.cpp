@@ -156,7 +156,8 @@ void Process::introduce() {
 }
 
 void Process::open() {
-  disk_.state.extent_rows = disk_.store.value % 2 * 3;  // replicas differ in their layouts
+  // Replicas differ in their layouts. Clocks do not depend on these, and the seeds that find their mutants are rare.
+  if (!options_.core.wall_clock) disk_.state.extent_rows = disk_.store.value % 2 * 3;
   state_ = std::make_unique<State>(disk_.state);
   if (options_.oracle) require(ddb::oracle::check(*state_).has_value(), options_.name + " has lost its record");
   ddb::replica::StoreOptions options = options_.core;
