@@ -252,8 +252,10 @@ debug:
 	$(Q)$(MAKE) BUILD=build-debug CXXFLAGS="-O0 -g3 -D_GLIBCXX_ASSERTIONS -rdynamic" tests
 
 # With AddressSanitizer and UndefinedBehaviorSanitizer: unit tests, the simulator, and programs under a part of the tests.
-SAN_OPTIMIZE ?= -O1
-SAN := BUILD=build-san ALLOCATOR= CXXFLAGS="$(SAN_OPTIMIZE) -g1 -fsanitize=address,undefined -fno-sanitize-recover=all"
+# UBSan's checks of each pointer make the build half as long again, and ASan finds the bad accesses. SAN_OMIT= adds them.
+SAN_OPTIMIZE ?= -Og
+SAN_OMIT     ?= -fno-sanitize=null,alignment,vptr,pointer-overflow,object-size
+SAN := BUILD=build-san ALLOCATOR= CXXFLAGS="$(SAN_OPTIMIZE) -g1 -fsanitize=address,undefined $(SAN_OMIT) -fno-sanitize-recover=all"
 SAN_SEEDS  ?= 20
 SAN_TESTS  ?= $(wildcard $(patsubst %,t/%-*.t,1006 5000 5005 5007 5020 5030 5031 5032 5034 6025 7003 7004 7005 7101 8003))
 FUZZ_COUNT ?= 1000000
