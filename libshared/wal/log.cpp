@@ -26,7 +26,7 @@ class Log::Impl {
   Position flushing(BatchNumber synced, const std::vector<proto::FlushedReplica>& flushed);
   Result<void> release(const Position& position);
   std::vector<proto::ReplicaKey> pins(uint32_t segments_max) const;
-  Result<void> prepare_spares() { return spares_.prepare(); }
+  Result<void> prepare_spares();
   Result<void> drop_extra_spares() { return spares_.drop_extra(); }
   uint32_t segments() const;
   Position position() const;
@@ -53,6 +53,8 @@ class Log::Impl {
   BatchNumber last_;
   std::optional<Error> failed_;  // W4
   Bytes buffer_;
+
+  BatchNumber prepared_at_;  // flusher's: the last synced batch at prepare_spares()
 
   mutable std::mutex mutex_;
   Ledger ledger_;                    // under mutex_
@@ -203,6 +205,13 @@ Result<void> Log::Impl::release(const Position& position) {
   std::vector<std::pair<std::string, uint64_t>> files;
   for (const auto& segment : gone) files.emplace_back(path(segment.number), segment.size);
   return spares_.give(files);
+}
+
+/// An idle log does not keep what a busy hour needed.
+Result<void> Log::Impl::prepare_spares() {
+  const BatchNumber synced = position().last_batch;
+  const auto trimmed = std::exchange(prepared_at_, synced) == synced ? spares_.trim() : Result<void>{};
+  return trimmed ? spares_.prepare() : trimmed;
 }
 
 std::vector<proto::ReplicaKey> Log::Impl::pins(uint32_t segments_max) const {

@@ -93,11 +93,12 @@ Result<Spares::Spare> Spares::take(uint64_t bytes_min) {
 }
 
 Result<void> Spares::give(const std::vector<std::pair<std::string, uint64_t>>& segments) {
+  if (segments.empty()) return {};
   uint32_t limit = 0;
   {
     const std::lock_guard lock{mutex_};
     const uint32_t taken = std::min(std::exchange(taken_, 0), limit_max);
-    limit = limit_ = std::max({wanted_, taken, limit_ - std::min(limit_, 1U)});  // falls slowly
+    limit = limit_ = std::max(wanted_ + taken, limit_ - std::min(limit_, 1U));  // falls slowly
   }
   for (const auto& [path, size] : segments)
     if (auto given = give_one(path, size, limit); !given) return given;
@@ -116,8 +117,6 @@ Result<void> Spares::give_one(const std::string& path, uint64_t size, uint32_t l
 }
 
 Result<void> Spares::prepare() {
-  auto trimmed = trim();
-  if (!trimmed) return trimmed;
   while (count() < wanted_) {
     auto made = make(file_bytes_, true);
     if (!made) return std::unexpected(made.error());
@@ -127,12 +126,10 @@ Result<void> Spares::prepare() {
   return {};
 }
 
-/// One file at a time, while nothing is taken: an idle log does not keep what a busy hour needed.
 Result<void> Spares::trim() {
   std::string path;
   {
     const std::lock_guard lock{mutex_};
-    if (taken_ != 0) return {};
     limit_ = std::max(wanted_, limit_ - std::min(limit_, 1U));
     if (paths_.size() <= limit_) return {};
     path = std::move(paths_.back());

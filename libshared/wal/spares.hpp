@@ -27,10 +27,11 @@ class Spares {
 
   Result<void> find();                       // those left by an earlier process
   Result<Spare> take(uint64_t bytes_min);    // makes one if none fits
-  /// Segments that are needless, by path and size: keeps as many as lately went between two calls, but at least
-  /// `wanted`, and removes the rest. So a busy log zero-fills nothing, and an idle one holds little.
+  /// Segments that are needless, by path and size: keeps `wanted`, and as many more as lately went between two
+  /// calls, and removes the rest. So a busy log zero-fills nothing, and an idle one holds little.
   Result<void> give(const std::vector<std::pair<std::string, uint64_t>>& segments);
-  Result<void> prepare();                    // makes what is missing of `wanted`; lets go of what is too much
+  Result<void> prepare();                    // makes what is missing of `wanted`
+  Result<void> trim();                       // lets go of one that is too much; for a log that is idle
   Result<void> drop_extra();                 // all beyond `wanted`, at once
   uint32_t count() const;
 
@@ -40,7 +41,6 @@ class Spares {
   Result<Spare> make(uint64_t bytes, bool gently);
   /// For one batch that fills it: written once, it needs no zeroes.
   Result<Spare> make_large(uint64_t bytes);
-  Result<void> trim();
   Result<void> give_one(const std::string& path, uint64_t size, uint32_t limit);
 
   env::FileSystem& files_;

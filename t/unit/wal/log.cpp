@@ -343,6 +343,19 @@ TEST_CASE("a busy log recycles what it uses between two flushes, an idle one let
   CHECK(disk.contents().size() <= 3);
 }
 
+TEST_CASE("a log that is flushed several times in each segment zero-fills no files either") {
+  SimFs disk;
+  Process p{disk};
+  uint64_t created = 0;
+  for (uint64_t index = 1; index <= 200; ++index) {
+    if (index == 50) created = disk.created();
+    p.must({entries(one, index, index, 1)});
+    REQUIRE(p.log->prepare_spares());
+    REQUIRE(p.log->release(p.log->flushing(BatchNumber{index}, {{one, LogIndex{index}}})));
+  }
+  CHECK(disk.created() == created);
+}
+
 TEST_CASE("W7: a tombstone frees a replica's records; voided entries need no flush") {
   SimFs disk;
   Process p{disk};
