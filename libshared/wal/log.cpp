@@ -210,7 +210,7 @@ Result<void> Log::Impl::release(const Position& position) {
 /// An idle log does not keep what a busy hour needed.
 Result<void> Log::Impl::prepare_spares() {
   const BatchNumber synced = position().last_batch;
-  const auto trimmed = std::exchange(prepared_at_, synced) == synced ? spares_.trim() : Result<void>{};
+  const auto trimmed = spares_.trim(std::exchange(prepared_at_, synced) == synced);
   return trimmed ? spares_.prepare() : trimmed;
 }
 

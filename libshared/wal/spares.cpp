@@ -93,11 +93,10 @@ Result<Spares::Spare> Spares::take(uint64_t bytes_min) {
 }
 
 Result<void> Spares::give(const std::vector<std::pair<std::string, uint64_t>>& segments) {
-  if (segments.empty()) return {};
   uint32_t limit = 0;
   {
     const std::lock_guard lock{mutex_};
-    const uint32_t taken = std::min(std::exchange(taken_, 0), limit_max);
+    const uint32_t taken = std::clamp(std::exchange(taken_, 0), 1U, limit_max);
     limit = limit_ = std::max(wanted_ + taken, limit_ - std::min(limit_, 1U));  // falls slowly
   }
   for (const auto& [path, size] : segments)
@@ -126,11 +125,13 @@ Result<void> Spares::prepare() {
   return {};
 }
 
-Result<void> Spares::trim() {
+/// A log in use keeps one more than `wanted`, or prepare() would zero-fill a file after each take().
+Result<void> Spares::trim(bool is_idle) {
   std::string path;
   {
     const std::lock_guard lock{mutex_};
-    limit_ = std::max(wanted_, limit_ - std::min(limit_, 1U));
+    if (taken_ != 0) return {};
+    limit_ = std::max(wanted_ + (is_idle ? 0 : 1), limit_ - std::min(limit_, 1U));
     if (paths_.size() <= limit_) return {};
     path = std::move(paths_.back());
     paths_.pop_back();

@@ -31,7 +31,7 @@ class Spares {
   /// calls, and removes the rest. So a busy log zero-fills nothing, and an idle one holds little.
   Result<void> give(const std::vector<std::pair<std::string, uint64_t>>& segments);
   Result<void> prepare();                    // makes what is missing of `wanted`
-  Result<void> trim();                       // lets go of one that is too much; for a log that is idle
+  Result<void> trim(bool is_idle);           // removes one surplus file, if none was taken since give()
   Result<void> drop_extra();                 // all beyond `wanted`, at once
   uint32_t count() const;
 

@@ -356,6 +356,23 @@ TEST_CASE("a log that is flushed several times in each segment zero-fills no fil
   CHECK(disk.created() == created);
 }
 
+TEST_CASE("a trickle of writes does not keep the spares of a burst") {
+  SimFs disk;
+  Process p{disk};
+  const auto flush = [&](uint64_t index) {
+    REQUIRE(p.log->release(p.log->flushing(BatchNumber{index}, {{one, LogIndex{index}}})));
+  };
+  for (uint64_t index = 1; index <= 40; ++index) p.must({entries(one, index, index, 9000)});
+  flush(40);
+  REQUIRE(disk.contents().size() > 15);
+  for (uint64_t index = 41; index <= 70; ++index) {
+    p.must({entries(one, index, index, 1)});
+    flush(index);
+    REQUIRE(p.log->prepare_spares());
+  }
+  CHECK(disk.contents().size() <= 4);
+}
+
 TEST_CASE("W7: a tombstone frees a replica's records; voided entries need no flush") {
   SimFs disk;
   Process p{disk};
