@@ -19,19 +19,22 @@ struct Aggregate {
 /// The aggregates of one State, which each group makes when it first needs it.
 template <class State>
 class AggregateOf {
+  static void keeps_all_rows(State&, const Call& call) {
+    call.fail("this aggregate is not supported in a frame whose start moves: begin it with UNBOUNDED PRECEDING");
+  }
+
  public:
   using Part = void (*)(State&, const Call&);
 
   /// `step` adds a row, `value` gives the result so far, and `inverse` removes the oldest row of a window's frame.
-  template <Part step, Part value, Part inverse = nullptr>
+  template <Part step, Part value, Part inverse = keeps_all_rows>
   static constexpr Aggregate make(const char* name, int arguments = 1) {
     const auto so_far = [](sqlite3_context* context) { entry<with_state<value>>(context, 0, nullptr); };
     const auto final = [](sqlite3_context* context) {
       entry<with_state<value>>(context, 0, nullptr);
       if (State** const held = place(context)) delete std::exchange(*held, nullptr);
     };
-    if constexpr (inverse == nullptr) return {name, arguments, entry<with_state<step>>, entry<keeps_all_rows>, so_far, final};
-    else return {name, arguments, entry<with_state<step>>, entry<with_state<inverse>>, so_far, final};
+    return {name, arguments, entry<with_state<step>>, entry<with_state<inverse>>, so_far, final};
   }
 
  private:
@@ -44,9 +47,6 @@ class AggregateOf {
     if (held == nullptr) return sqlite3_result_error_nomem(call.context());
     if (*held == nullptr) *held = new State{};
     part(**held, call);
-  }
-  static void keeps_all_rows(const Call& call) {
-    call.fail("this aggregate is not supported in a frame whose start moves: begin it with UNBOUNDED PRECEDING");
   }
 };
 
