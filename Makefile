@@ -252,7 +252,7 @@ debug:
 	$(Q)$(MAKE) BUILD=build-debug CXXFLAGS="-O0 -g3 -D_GLIBCXX_ASSERTIONS -rdynamic" tests
 
 # With AddressSanitizer and UndefinedBehaviorSanitizer: unit tests, the simulator, and programs under a part of the tests.
-# UBSan's checks of each pointer make the build half as long again, and ASan finds the bad accesses. SAN_OMIT= adds them.
+# UBSan's pointer checks add half to the build time. Without them, misaligned accesses and bad casts go unseen: SAN_OMIT= adds them.
 SAN_OPTIMIZE ?= -Og
 SAN_OMIT     ?= -fno-sanitize=null,alignment,vptr,pointer-overflow,object-size
 SAN := BUILD=build-san ALLOCATOR= CXXFLAGS="$(SAN_OPTIMIZE) -g1 -fsanitize=address,undefined $(SAN_OMIT) -fno-sanitize-recover=all"
