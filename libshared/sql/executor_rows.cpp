@@ -216,7 +216,7 @@ class Executor::RowByRow {
     if (!has_bodies()) return true;
     const bool upserts = change.event != change_.event;
     change.assigned = plan_.assigned;
-    Bodies bodies{e_, change, change_.columns, upserts ? " OR ABORT" : change_.policy};
+    Bodies bodies{e_, change, change_.columns, upserts ? std::string_view{" OR ABORT"} : change_.policy};
     auto goes_on = bodies.fire(timing);
     if (!upserts) changed_ += bodies.changed_instead();
     return goes_on;
