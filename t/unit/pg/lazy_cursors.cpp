@@ -123,6 +123,7 @@ TEST_CASE("a transaction that ends as its cursor goes on does nothing more") {
     };
     CHECK_MESSAGE(talk.sql(next).contains("E 40001"), next);
     CHECK(!refuses);
+    talk.memory.kv.on_request = {};
     CHECK(talk.sql("INSERT INTO u VALUES (3)").contains("E 25P02"));
     CHECK(talk.sql("COMMIT").contains("C ROLLBACK"));
     CHECK(rows(talk, "SELECT count(*) FROM u") == "0");

@@ -23,7 +23,10 @@ TEST_CASE("functions compute: loops, conditions, DEFAULTs, arguments by name, an
   CHECK(rows(talk, "SELECT * FROM times(3) AS q WHERE q > 1") == "15");
   define(talk, "factorial_of(n int) RETURNS numeric",
          "BEGIN IF n <= 1 THEN RETURN 1; END IF; RETURN n * factorial_of(n - 1); END");
+  CHECK(rows(talk, "SELECT factorial_of(14)") == "87178291200");
+#ifndef __SANITIZE_ADDRESS__  // its frames are so large that they reach the limit of the stack
   CHECK(rows(talk, "SELECT factorial_of(25)") == "15511210043330985984000000");
+#endif
   define(talk, "endless(n int) RETURNS int", "BEGIN RETURN endless(n + 1); END");
   CHECK(talk.sql("SELECT endless(1)").contains("E 54001"));
   define(talk, "nothing() RETURNS int", "BEGIN PERFORM 1; END");

@@ -50,7 +50,8 @@ TEST_CASE("an index that an earlier version filled with NULLs is not read until 
   const Bytes prefix = sql::index_prefix(table, index);
   std::vector<env::Write> writes;
   auto txn = database.kv.begin({});
-  for (const auto& entry : (*txn)->scan({.span = {prefix, prefix_end(prefix)}, .reverse = false, .rows_max = 9})->rows) {
+  const auto page = (*txn)->scan({.span = {prefix, prefix_end(prefix)}, .reverse = false, .rows_max = 9});
+  for (const auto& entry : page->rows) {
     const auto read = sql::EntryReader::open(table, index, entry.key, entry.value);
     if (std::get<int64_t>(read->key_values.front()) > 2) continue;
     Bytes wrong = prefix;

@@ -33,7 +33,9 @@ struct Opened {
 
 std::vector<env::KeySpan> spans_to_clear(test::Database& database) {
   std::vector<env::KeySpan> spans;
-  for (const auto& entry : database.meta.range(env::dropped_prefix, prefix_end(env::dropped_prefix))->entries) {
+  const auto listed = database.meta.range(env::dropped_prefix, prefix_end(env::dropped_prefix));
+  REQUIRE(listed);
+  for (const auto& entry : listed->entries) {
     const auto dropped = codec::decode<env::Dropped>(entry.value);
     REQUIRE(dropped);
     CHECK(dropped->schema_version == 0);
