@@ -9,6 +9,7 @@
 #include "sql/condition/token_conditions.hpp"
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/decimal_results.hpp"
+#include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -349,8 +350,9 @@ void Planner::fit_read_tables(const ParsedStatement& s, Edits& edits, size_t tar
   temporary_.triggers().replace_names(s, edits);
   replace_not_indexed(s, *schema_, edits, target);
   keep_row_lists_whole(s, *schema_, edits, temporary_.used());
+  keep_explicit_collations(s, edits);
   VolatileCalls{db_, *schema_, s}.mark_comparisons(edits);
-  if (has_decimals_ && !tells_decimals_) compare_as_numbers(s, [&](std::string_view column) { return is_decimal(s, column); }, edits);
+  if (has_decimals_ && !options_.tells_decimals) compare_as_numbers(s, [&](std::string_view column) { return is_decimal(s, column); }, edits);
 }
 
 SqlResult<std::shared_ptr<Plan>> Planner::make_select(const ParsedStatement& s) {

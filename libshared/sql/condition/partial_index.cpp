@@ -55,6 +55,8 @@ std::optional<PartialTerm> term_of(const ParsedStatement& s, TokenSpan span, con
     return std::nullopt;
   }
   if (term.op == ConstraintOp::is_null || term.op == ConstraintOp::not_null) return at == span.last ? std::optional{term} : std::nullopt;
+  const bool is_truth = s.is(at, "TRUE") || s.is(at, "FALSE");
+  if (is_truth && (term.op == ConstraintOp::is_not || table.find_column(s.name(at)) != nullptr)) return std::nullopt;  // 2 IS TRUE, too
   auto value = value_of(s, {at, span.last});
   if (!value) return std::nullopt;
   term.value = *std::move(value);

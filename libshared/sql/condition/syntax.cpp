@@ -45,6 +45,18 @@ size_t Syntax::find(TokenSpan span, std::initializer_list<std::string_view> word
   return std::min(i, span.last);
 }
 
+size_t Syntax::condition_end(size_t first) const {
+  for (size_t i = first; i < tokens.size(); i = skip(i)) {
+    if (is_any(i, {")", ";", ",", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "UNION", "EXCEPT", "INTERSECT", "RETURNING", "ON",
+                   "THEN", "SELECT", "JOIN", "AS"}))
+      return i;
+    if (is(i, "FROM") && !is(i - 1, "DISTINCT")) return i;
+    const bool follows_operand = i > first && ends_operand(i - 1);  // otherwise these words are names
+    if (follows_operand && is_any(i, {"WINDOW", "DO", "BEGIN", "NATURAL", "LEFT", "RIGHT", "FULL", "INNER", "CROSS"})) return i;
+  }
+  return tokens.size();
+}
+
 bool Syntax::is_operator_word(size_t token) const {
   if (is_any(token, {"LIKE", "GLOB", "REGEXP", "MATCH", "OVER", "FILTER", "OFFSET"}))  // these may also be names
     return ends_operand(is(token - 1, "NOT") ? token - 2 : token - 1);

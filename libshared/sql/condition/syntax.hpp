@@ -35,6 +35,8 @@ class Syntax : public ParsedStatement {
   size_t skip(size_t token) const { return token < ends_.size() ? ends_[token] : token + 1; }
   /// The first of these outside parentheses and CASE; span.last: none.
   size_t find(TokenSpan span, std::initializer_list<std::string_view> words) const;
+  /// Behind the condition that begins at this token.
+  size_t condition_end(size_t first) const;
   /// An operator, an alias or the next clause may follow it.
   bool ends_operand(size_t token) const;
   bool begins_query(size_t token) const { return is_any(token, {"SELECT", "WITH", "VALUES"}); }

@@ -141,6 +141,24 @@ bool is_repeatable(const ParsedStatement& s, TokenSpan pattern) {
   return !pattern.empty();
 }
 
+/// SQLite 3.40 lets a "$narrow" in the ON of an outer join filter the side that the join preserves, too.
+bool may_filter_preserved_side(const ParsedStatement& s, const FoundCondition& found) {
+  const auto previous = [&](size_t token, std::initializer_list<std::string_view> words) {
+    for (size_t depth = 0; token-- > 0;) {
+      if (depth == 0 && is_one_of(s, token, words)) return token;
+      if (s.symbol(token, ")")) ++depth;
+      if (s.symbol(token, "(") && depth > 0) --depth;
+    }
+    return s.tokens.size();
+  };
+  const size_t on = previous(found.whole.first, {"ON", "WHERE", "HAVING", "SELECT"});
+  if (!s.is(on, "ON")) return false;
+  const size_t join = previous(on, {"JOIN", ","}), kind = s.is(join - 1, "OUTER") ? join - 2 : join - 1;
+  if (!s.is(kind, "LEFT")) return is_one_of(s, kind, {"RIGHT", "FULL"});
+  const ParsedStatement qualifier = parse_statement(found.qualifier);
+  return qualifier.tokens.empty() || !same_name(qualifier.name(0), s.name(on - 1));
+}
+
 }  // namespace
 
 bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits& edits) {
@@ -163,7 +181,7 @@ bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits
                                  indexed_text(expression, {0, expression.tokens.size()}, *table)};
       for (size_t i = first; i < s.tokens.size(); ++i) {
         const auto found = condition_at(s, i, indexed);
-        if (!found || !is_repeatable(s, found->pattern)) continue;
+        if (!found || !is_repeatable(s, found->pattern) || may_filter_preserved_side(s, *found)) continue;
         if (!std::exchange(any, true)) number_parameters(s, edits);
         const std::string pattern =
             numbered.apply(s.tokens[found->pattern.first].offset, s.tokens[found->pattern.last - 1].end());

@@ -41,12 +41,6 @@ bool fails_with(sqlite3* db, const std::string& sql, std::string_view words) {
   return !query && query.error().message.contains(words);
 }
 
-size_t condition_end(const Syntax& s, size_t first) {
-  return s.find({first, s.tokens.size()},
-                {")",         ";",  ",",  "WHERE", "GROUP", "HAVING",  "WINDOW", "ORDER", "LIMIT", "UNION", "EXCEPT", "INTERSECT",
-                 "RETURNING", "ON", "DO", "BEGIN", "JOIN",  "NATURAL", "LEFT",   "RIGHT", "FULL",  "INNER", "CROSS"});
-}
-
 /// Its parentheses hold names of columns, a query, or the arguments of a table.
 bool is_table_name(const Syntax& s, size_t token) {
   const size_t behind = s.skip(token + 1);
@@ -325,7 +319,7 @@ void VolatileCalls::mark_comparisons(Edits& edits) {
   for (size_t i = 0; i < s_.tokens.size(); ++i)
     if (s_.is(i, "WHERE") || (s_.is(i, "ON") && !s_.is(i + 1, "CONFLICT"))) conditions.push_back(i + 1);
   if (conditions.empty() || !in({0, s_.tokens.size()})) return;
-  for (const size_t first : conditions) mark_terms({first, condition_end(syntax(), first)}, edits);
+  for (const size_t first : conditions) mark_terms({first, syntax().condition_end(first)}, edits);
 }
 
 std::string with_volatile_marks(sqlite3* db, const Schema& schema, std::string sql) {

@@ -36,10 +36,19 @@ class RulePipeline {
 };
 
 /// SELECT "max(a)" FROM (SELECT max(a) ...): a column without an alias is named by its text, which must then stay.
-bool names_column_by_text(const Syntax& s) {
-  return std::ranges::any_of(s.references(s.all()), [&](TokenSpan reference) {
-    return s.at(reference.last - 1).find_first_of("(?:@") != std::string_view::npos;
-  });
+bool names_column_by_text(const Syntax& s, const QueryBlocks& blocks) {
+  const auto is_text = [&](TokenSpan name) { return s.at(name.last - 1).find_first_of("(?:@") != std::string_view::npos; };
+  const auto is_unnamed = [](const ResultColumn& result) { return result.name.empty() && !result.is_star; };
+  const auto is_joined_by_text = [&](const Block& block) {
+    return block.whole.last < s.tokens.size() && std::ranges::any_of(block.results, is_unnamed);
+  };
+  return std::ranges::any_of(s.references(s.all()), is_text) ||
+         (s.contains(s.all(), "NATURAL") && std::ranges::any_of(blocks.all(), is_joined_by_text));
+}
+
+/// The rules take TRUE and FALSE for constants, but a column may have such a name.
+bool hides_truth_values(const Table* table) {
+  return table->find_column("true") != nullptr || table->find_column("false") != nullptr;
 }
 
 }  // namespace
@@ -70,8 +79,9 @@ void PlanVariants::add_slot(const Connection& connection, Query& query) {
   }
   // A subquery runs in both queries of a change, and must pick the same rows in both. So it gets the same hints.
   const bool joins_stage = text->blocks.all().empty() && s.head.kind == StatementKind::update && !s.head.dml.from.empty();
-  if (sources > 0 || joins_stage)
-    slots_.push_back({&query, std::string{written}, text->sql, !names_column_by_text(text->s), joins_stage});
+  if (sources == 0 && !joins_stage) return;
+  const bool is_editable = !names_column_by_text(text->s, text->blocks) && std::ranges::none_of(tables_, hides_truth_values);
+  slots_.push_back({&query, std::string{written}, text->sql, is_editable, joins_stage});
 }
 
 void PlanVariants::use_statistics(StatisticsByTable statistics) {

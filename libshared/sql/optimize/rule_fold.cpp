@@ -40,7 +40,8 @@ class ConditionFolder {
     bool changed = false;
     std::string kept;
     for (const TokenSpan operand : operands) {
-      auto folded = fold(operand);
+      const bool is_guard = s_.cut(operand) == "1" && *neutral == '1';  // of parse/explicit_collations.hpp
+      auto folded = is_guard ? std::nullopt : fold(operand);
       changed |= folded.has_value();
       if (folded == decisive) return folded;
       if (folded != neutral) kept += fmt::format("{}({})", kept.empty() ? "" : word, folded ? *folded : rewrite_.text(operand));

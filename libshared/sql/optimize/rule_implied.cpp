@@ -107,7 +107,8 @@ std::string terms_of_table(Rewrite& rewrite, const Source& table, const Arms& ar
       if (rewrite.resolver.only_table(*table.block, term) == &table)
         all.append(all.empty() ? "" : " AND ").append(rewrite.s.cut(term));
     if (all.empty()) return {};
-    any.append(any.empty() ? "" : " OR ").append(all);
+    const bool collates = std::ranges::any_of(arm, [&](TokenSpan term) { return rewrite.s.contains(term, "COLLATE"); });
+    any.append(any.empty() ? "" : " OR ").append(all).append(collates ? " AND 1" : "");  // parse/explicit_collations.hpp
   }
   return " AND (" + any + ")";
 }

@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "sql/parse/chosen_change.hpp"
 #include "sql/parse/counter_changes.hpp"
+#include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
@@ -312,7 +313,7 @@ std::string load_text(const ParsedStatement& s, const DmlHead& head, const Table
 /// For a table whose rows no text can name. At the top its stage has just the rows that were loaded, unless a foreign key adds children.
 void take_all_loaded(const ParsedStatement& s, const DmlHead& head, bool searches, Edits& edits) {
   if (!head.order_limit.empty()) edits.overwrite(begin_of(s, head.order_limit), end_of(s, head.order_limit), "");
-  if (!head.where.empty() && head.from.empty() && !searches) edits.overwrite(begin_of(s, head.where), end_of(s, head.where), "true");
+  if (!head.where.empty() && head.from.empty() && !searches) edits.overwrite(begin_of(s, head.where), end_of(s, head.where), "1");
 }
 
 /// FT8: the stage cannot search. At the top it has just the rows that were found; in a trigger it may have others, too.
@@ -540,6 +541,7 @@ RewrittenTrigger rewrite_trigger(const ParsedStatement& s, const Schema& schema,
   Edits edits{s.text};
   replace_names(s, schema, edits);
   keep_row_lists_whole(s, schema, edits);
+  keep_explicit_collations(s, edits);
   if (const Table* on = schema.find_table(s.name(trigger.table.last - 1))) {
     edits.replace(begin_of(s, trigger.table), end_of(s, trigger.table), quote_name(stage_name(on->name)));
     guard(s, trigger, edits);

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "sql/condition/syntax.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -13,43 +15,21 @@ constexpr size_t terms_max = 32;  // in a row: fewer are left as they are
 
 class Balancer {
  public:
-  Balancer(const ParsedStatement& s, Edits& edits) : s_{s}, edits_{edits} {}
+  Balancer(const ParsedStatement& s, Edits& edits) : s_{s.text}, edits_{edits} {}
 
   void run() {
     for (size_t i = 0; i < s_.tokens.size(); ++i) {
       const bool begins = s_.is(i, "WHERE") || s_.is(i, "ON") || s_.is(i, "HAVING") || s_.is(i, "WHEN") || s_.symbol(i, "(");
-      if (begins) balance({i + 1, end_of_condition(i + 1)}, "OR");
+      if (begins) balance({i + 1, s_.condition_end(i + 1)}, "OR");
     }
   }
 
  private:
-  bool is_any(size_t i, std::initializer_list<std::string_view> words) const {
-    return std::ranges::any_of(words, [&](std::string_view word) { return s_.is(i, word); });
-  }
-  /// Behind what begins at `i`: a parenthesis and all in it, CASE to END, or one token.
-  size_t skip(size_t i) const {
-    if (s_.symbol(i, "(")) return skip_parentheses(s_, i, s_.tokens.size());
-    if (!s_.is(i, "CASE")) return i + 1;
-    for (++i; i < s_.tokens.size() && !s_.is(i, "END");) i = skip(i);
-    return i + 1;
-  }
-  size_t end_of_condition(size_t i) const {
-    while (i < s_.tokens.size()) {
-      const bool ends = s_.symbol(i, ")") || s_.symbol(i, ",") || s_.tokens[i].kind == TokenKind::semicolon ||
-                        is_any(i, {"WHERE",     "GROUP",  "HAVING", "WINDOW", "ORDER", "LIMIT",   "RETURNING", "UNION",
-                                   "INTERSECT", "EXCEPT", "THEN",   "BEGIN",  "DO",    "SELECT",  "FROM",      "JOIN",
-                                   "LEFT",      "RIGHT",  "FULL",   "INNER",  "CROSS", "NATURAL", "AS"});
-      if (ends) break;
-      i = skip(i);
-    }
-    return std::min(i, s_.tokens.size());
-  }
-
   void balance(TokenSpan span, std::string_view word) {
     std::vector<TokenSpan> terms;
     size_t first = span.first;
     bool between = false;
-    for (size_t i = span.first; i < span.last; i = skip(i)) {
+    for (size_t i = span.first; i < span.last; i = s_.skip(i)) {
       between |= s_.is(i, "BETWEEN");
       if (!s_.is(i, word) || (word == "AND" && std::exchange(between, false))) continue;
       terms.push_back({first, i});
@@ -73,7 +53,7 @@ class Balancer {
     }
   }
 
-  const ParsedStatement& s_;
+  const Syntax s_;
   Edits& edits_;
 };
 

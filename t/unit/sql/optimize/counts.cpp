@@ -169,3 +169,35 @@ TEST_CASE("optimizer: EXPLAIN shows the plan that runs, with estimates, loops an
   CHECK(join.figure("loops", "member") == 9);
   CHECK(run(client, "EXPLAIN ROUTE ANALYZE SELECT m.id FROM loan LEFT JOIN member m ON town = fee").contains("table loaded"));
 }
+
+TEST_CASE("optimizer: rewrites and pushed conditions keep SQLite's answers (BI4)") {
+  std::string long_condition;
+  for (int id = 100; id < 140; ++id) long_condition += fmt::format("id = {} OR ", id);
+  const std::string tables = R"(
+    CREATE TABLE member (id INTEGER PRIMARY KEY, mail TEXT, left, done INT, k INT);
+    CREATE INDEX open ON member (k) WHERE done IS NOT TRUE;
+    CREATE TABLE banned (mail TEXT);
+    CREATE TABLE odd (id INTEGER PRIMARY KEY, "true" INT);
+    CREATE VIEW barred AS SELECT id FROM member WHERE mail IN (SELECT mail COLLATE NOCASE FROM banned);
+    INSERT INTO member VALUES (1, 'Ann', 1, 0, 1), (2, 'Bob', 0, 1, 1), (3, 'Cy', 0, 2, 1);
+    INSERT INTO banned VALUES ('ann');
+    INSERT INTO odd VALUES (1, 0), (2, 0), (3, 1);)";
+  Database database;
+  const auto ours = database.session();
+  Stock stock;
+  REQUIRE(script(*ours, tables) == stock.script(tables));
+  for (const std::string& query : std::vector<std::string>{
+           "SELECT id FROM member WHERE mail IN (SELECT mail COLLATE NOCASE FROM banned)",
+           "SELECT id FROM member m WHERE k = 1 AND m.mail IN (SELECT 'x' UNION SELECT mail COLLATE NOCASE FROM banned)",
+           "SELECT id FROM barred", "SELECT id FROM member WHERE mail = 'ann' COLLATE NOCASE OR mail = 'bob' COLLATE NOCASE",
+           "SELECT id FROM member WHERE (mail = 'Cy' OR ('ann' COLLATE NOCASE = mail)) AND k",
+           "DELETE FROM member WHERE mail = 'x' OR mail = 'CY' COLLATE NOCASE RETURNING id; INSERT INTO member VALUES (3, 'Cy', "
+           "0, 2, 1)",
+           "SELECT m.id FROM member m, odd o WHERE (mail = 'ann' COLLATE NOCASE AND o.id = 1) OR (mail = 'Bob' AND o.id = 2)",
+           "SELECT count(*) FROM odd WHERE id = 1 OR true", "SELECT id FROM member WHERE k = 1 AND done IS NOT 1 ORDER BY +id",
+           "SELECT count(*) FROM (SELECT max(id) FROM odd) NATURAL JOIN (SELECT max(id) FROM odd WHERE id < 2)",
+           "SELECT count(*) FROM (SELECT max(id) FROM member) NATURAL JOIN (SELECT max(id) FROM member WHERE id < 2)",
+           "SELECT id FROM member WHERE " + long_condition + "mail IS DISTINCT FROM 'Ann'",
+           "SELECT id FROM member WHERE " + long_condition + "k = left"})
+    CHECK_MESSAGE(script(*ours, query) == stock.script(query), query);
+}
