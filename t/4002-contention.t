@@ -37,6 +37,16 @@ test_expect_consistent 'a hot row that lies in a transaction over two ranges' '
 	test "$(answer "SELECT sum(n) FROM t WHERE id IN (1, 3)")" = 1000 && test "$(answer "SELECT n FROM t WHERE id = 3")" = -200
 '
 
+test_expect_consistent 'statements that scan a table to change one row each all come through (K13)' '
+	ddb-route -c "CREATE TABLE owned (owner, n); INSERT INTO owned SELECT value, 0 FROM generate_series(0, 2999)" &&
+	for client in 0 1 2 3 4 5 6 7 8 9; do
+		for i in $(seq 20); do echo "UPDATE owned SET n = n + 1 WHERE owner = $client * 300;"; done >"own-$client.sql" &&
+		test_start "own-$client" sh -c "exec ddb-route <own-$client.sql" || return
+	done &&
+	for client in 0 1 2 3 4 5 6 7 8 9; do wait "$(cat "own-$client.pid")" || return; rm "own-$client.pid"; done &&
+	test "$(answer "SELECT count(*) FROM owned WHERE n = 20")" = 10
+'
+
 test_expect_consistent 'SELECT ... FOR UPDATE waits for its turn at a row, as an UPDATE does' '
 	if ! command -v psql; then return 0; fi
 	test_start pg ddb-route --pg "unix:$PWD/.s.PGSQL.5432" --log pg.log && test_within 30 grep -q "serves PostgreSQL" pg.log &&

@@ -161,13 +161,17 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
   const auto at = time_of(when);
   if (!at) return std::unexpected(at.error());
   // A statement by itself does not lock the rows that it scans, so it may lose against other gateways every time. After some
-  // attempts it locks them, and keeps its place in the queue, as a transaction does (K13).
+  // attempts it locks those that it changes, and keeps its place in the queue, as a transaction does. Then it locks all of them (K13).
   constexpr int tries_without_locks = 2;
+  constexpr int tries_without_scan_locks = 4;
+  constexpr size_t keys_of_progress = 1000;  // fewer new ones may be those of a steady writer, and the attempts would not end
   std::optional<env::HeldLocks> locks;
+  size_t most_locked = 0;
   const AttemptScope scope{attempt_watcher};
   for (int tries = 1;; ++tries) {
     delivery.restart();
-    auto outcome = attempt(request, delivery, *at, std::move(locks));
+    const bool locks_scans = tries > tries_without_scan_locks && executor.isolation == env::Isolation::serializable && !executor.knows_query(request.sql);
+    auto outcome = attempt(request, delivery, *at, std::move(locks), locks_scans);
     if (std::exchange(opened_within, false)) {
       if (executor.transaction_lost()) close();
       return deliver(std::move(outcome), delivery);
@@ -179,8 +183,13 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
     const bool again = ((worth_restarting(why) && !*at) || executor.drew_taken_rowid(why)) && !delivery.started() &&
                        tries < options.attempts_max && scope.undo();
     locks.reset();
-    if (again && tries >= tries_without_locks)
-      locks = why.code != Code::deadlock && executor.in_transaction() ? executor.transaction().pass_locks() : env::HeldLocks{};
+    // Scans lock in the order of the keys. With a lock from the middle, two of them would deadlock.
+    const bool keeps_locks = why.code != Code::deadlock && executor.in_transaction() && tries != tries_without_scan_locks;
+    if (again && tries >= tries_without_locks) locks = keeps_locks ? executor.transaction().pass_locks() : env::HeldLocks{};
+    if (locks && locks_scans && locks->keys.size() >= most_locked + keys_of_progress) {
+      most_locked = locks->keys.size();
+      --tries;
+    }
     executor.rollback();
     // After a change of a column's type, which is rare, the locks are left to expire.
     if (!again || !may_repeat(request.sql, executor.shared_schema())) return std::unexpected(outcome.error());
@@ -188,11 +197,13 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
 }
 
 /// The caller rolls back what is left. `locks`: that it has from the start; nullopt: it does not lock what it scans.
+/// `locks_scans`: as Reader::lock_scans().
 SqlResult<Outcome> Session::Impl::attempt(const Request& request, Delivery& delivery, const env::Past& at,
-                                          std::optional<env::HeldLocks> locks) {
+                                          std::optional<env::HeldLocks> locks, bool locks_scans) {
   auto begun = executor.begin(at, !locks);
   if (begun && locks && locks->id) begun = executor.transaction().take_locks(*std::move(locks));
   if (!begun) return std::unexpected(to_sql_error(begun.error()));
+  if (locks_scans) executor.transaction().reader().lock_scans();
   const Executor::Counters before = executor.counters;
   auto outcome = executor.run(request, delivery, false);
   if (executor.waits()) return outcome;

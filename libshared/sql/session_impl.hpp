@@ -98,7 +98,7 @@ struct Session::Impl {
   // Queries and changes.
   StatementSqlResult run(const Request& request, Delivery& delivery);
   StatementSqlResult autocommit(const Request& request, Delivery& delivery, const std::string& when);
-  SqlResult<Outcome> attempt(const Request& request, Delivery& delivery, const env::Past& at, std::optional<env::HeldLocks> locks);
+  SqlResult<Outcome> attempt(const Request& request, Delivery& delivery, const env::Past& at, std::optional<env::HeldLocks> locks, bool locks_scans);
 
   // Within a running statement (executor_within.cpp).
   StatementSqlResult run_within(const Request& request, Delivery& delivery);

@@ -193,10 +193,9 @@ Result<std::optional<Bytes>> Reader::get_now(const Bytes& key) {
 }
 
 Result<env::ScanPage> Reader::scan(env::ScanRequest request) {
-  ++requests_;
-  if (!has_own(request.span)) return txn_.scan(request);
+  if (!has_own(request.span)) return scan_stored(request);
   request.ahead = 0;  // own writes may end a page early
-  auto page = txn_.scan(request);
+  auto page = scan_stored(request);
   if (page) add_own_writes(request, *page);
   if (auto read = own_.status(); !read) return std::unexpected(read.error());
   return page;
@@ -217,6 +216,7 @@ Result<env::BatchPage> Reader::read_batch(const env::BatchRequest& request) {
 }
 
 Result<env::ScanPage> Reader::scan_speculatively(const env::ScanRequest& request) {
+  if (locks_scans_) return scan(request);
   auto batch = read_batch({{request.span}, request.reverse, request.rows_max, request.bytes_max, request.select});
   if (!batch) return std::unexpected(batch.error());
   if (!batch->spans.front().is_read) return scan(request);
@@ -236,7 +236,24 @@ Result<std::vector<std::optional<Bytes>>> Reader::fetch(std::span<const Bytes> k
 
 Result<env::ScanPage> Reader::scan_stored(const env::ScanRequest& request) {
   ++requests_;
-  return txn_.scan(request);
+  auto page = txn_.scan(request);
+  if (!page || !locks_scans_) return page;
+  if (auto locked = lock_span(env::covered(request.span, request.reverse, page->rest)); !locked)
+    return std::unexpected(locked.error());
+  return page;
+}
+
+/// All keys in one request: an attempt that ends because one of them has changed leaves the locks of all to the next.
+Result<void> Reader::lock_span(env::KeySpan span) {
+  std::vector<Bytes> keys;
+  for (std::optional rest{std::move(span)}; rest && locked_.size() + keys.size() < locked_max;) {
+    ++requests_;
+    auto page = txn_.scan({.span = *std::move(rest)});
+    if (!page) return std::unexpected(page.error());
+    for (env::KeyValue& row : page->rows) keys.push_back(std::move(row.key));
+    rest = std::move(page->rest);
+  }
+  return lock(keys, env::LockMode::no_key_update);
 }
 
 Result<uint64_t> Reader::count_stored(const env::KeySpan& span) {

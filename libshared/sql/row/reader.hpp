@@ -58,6 +58,8 @@ class Reader {
   void refer(bool on) {
     if (std::exchange(refers_, on) != on) drop_prefetched();
   }
+  /// From now on, a scan locks each key that it passes, also those that its selection leaves out, up to locked_max (K13).
+  void lock_scans() { locks_scans_ = true; }
   /// What it has read since forget_own() is partly, or fails to be, as the transaction has left it.
   bool saw_own() const { return saw_own_; }
   void forget_own() { saw_own_ = false; }
@@ -100,6 +102,7 @@ class Reader {
 
  private:
   Result<std::vector<std::optional<Bytes>>> fetch(std::span<const Bytes> keys, const Bytes& select = {});
+  Result<void> lock_span(env::KeySpan span);
 
   env::KvTxn& txn_;
   const WriteBuffer& own_;
@@ -112,6 +115,7 @@ class Reader {
   size_t claimed_ = 0;                                  // keys
   bool refers_ = false;
   bool keeps_rows_ = false;
+  bool locks_scans_ = false;
   bool saw_own_ = false;
 };
 
