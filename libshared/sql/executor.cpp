@@ -20,6 +20,7 @@
 #include "sql/text/totals.hpp"
 #include "sql/write/looking.hpp"
 #include "sql/write/pieces.hpp"
+#include "sql/write/statement_snapshot.hpp"
 
 namespace ddb::sql {
 namespace {
@@ -142,7 +143,7 @@ Executor::Executor(env::Kv& kv, Catalog& catalog, const SessionOptions& options)
       stages_{db_.get(), catalog.row_ids(), catalog.rowid_floors(), sequences_.drawn(), checks_, deferred_unique_, triggers_, spill_, memory_guard_},
       temporary_{db_.get()},
       temporary_keys_{db_.get()},
-      planner_{db_.get(), stages_, temporary_, triggers_, options.tells_decimals} {
+      planner_{db_.get(), stages_, temporary_, triggers_, options} {
   const auto may_tell = [this](const Table& table, uint32_t column) { return this->may_tell(table, column); };
   checks_.tell_by(may_tell);
   deferred_unique_.tell_by(may_tell);
@@ -347,7 +348,7 @@ void Executor::end(bool keep) {
   at_savepoints_.clear();
   triggers_.forget_deferred();
   triggers_.parts(false).reset();
-  triggers_.parts(true).reset();
+  if (triggers_.statement().parts != nullptr || triggers_.parts(true) != nullptr) triggers_.statement() = {};  // they refer to the buffer
   locks_all_ = repeats_ = hangs_on_rows_ = false;
   judged_ = {};
   if (!txn_) return;
@@ -730,12 +731,33 @@ SqlResult<Outcome> Executor::run_planned(const Request& request, RowSink& sink, 
   const env::LockMode locks = std::exchange(next_locks_, env::LockMode::none);
   read_tables_->lock_rows(bound->plan->changes() ? env::LockMode::none : locks);
   const bool kept = plan.calls && plan.reads_temporary && !stages_.keep_temporary(true);  // a ROLLBACK TO would end its scan
-  auto outcome = bound->plan->temporary ? change_temporary(*bound) : bound->plan->changes() ? change_with_temporary_triggers(*bound, check_unique)
-                 : plan.calls || triggers_.is_part(is_nested()) ? query_with_calls(*bound, locks, sink) : query(*bound, locks, sink);
+  const ProgramTriggers::Parts* const parts = (is_nested() ? triggers_.statement().parts : triggers_.parts(false)).get();
+  auto outcome = parts != nullptr && parts->with != nullptr ? run_part(*bound, locks, sink, check_unique, *parts) : run_bound(*bound, locks, sink, check_unique);
   if (kept) stages_.keep_temporary(false);
   read_tables_->lock_rows(env::LockMode::none);
   if (!waits() && !is_nested()) read_tables_->end_statement();
   if (!one_statement_) judged_ = {};
+  return outcome;
+}
+
+SqlResult<Outcome> Executor::run_bound(const Bound& bound, env::LockMode locks, RowSink& sink, bool check_unique) {
+  const Plan& plan = *bound.plan;
+  if (plan.temporary) return change_temporary(bound);
+  if (plan.changes()) return change_with_temporary_triggers(bound, check_unique);
+  return plan.calls || triggers_.is_part(is_nested()) ? query_with_calls(bound, locks, sink) : query(bound, locks, sink);
+}
+
+/// SN3. A part that fails may be repeated by itself, so it leaves the held changes as it found them.
+SqlResult<Outcome> Executor::run_part(const Bound& bound, env::LockMode locks, RowSink& sink, bool check_unique, const ProgramTriggers::Parts& parts) {
+  const std::shared_ptr<WithParts> with = parts.with;  // the last part clears `parts`
+  if (!with->snapshot) with->snapshot.emplace(txn_->buffer());
+  with->has_later_change = parts.next == NextPart::change;
+  const uint64_t held = with->held.size();
+  if (held > 0 && !with->has_later_change && (bound.plan->temporary || !bound.plan->changes()))
+    return std::unexpected(to_sql_error({Code::internal, "the foreign keys of an earlier part of WITH wait for a change that does not come", {}, {}}));
+  const Restore part{now_.with, with.get()};
+  auto outcome = run_bound(bound, locks, sink, check_unique);
+  if (!outcome || !with->has_later_change) with->held.truncate(outcome ? 0 : held);
   return outcome;
 }
 
@@ -769,6 +791,7 @@ SqlResult<Outcome> Executor::query_with_calls(const Bound& whole, env::LockMode 
   held.on_flow = [this] { now_.marked->may_stop = false; };
   SqlResult<Outcome> outcome;
   auto stepped = step_with_calls({whole.plan, whole.values, 1, {}}, [&](const Bound& bound) -> SqlResult<void> {
+    const WriteBuffer::Past::View view{now_.with != nullptr ? &*now_.with->snapshot : nullptr};
     held.rows.clear();
     outcome = query(bound, locks, held);
     return outcome ? SqlResult<void>{} : std::unexpected(outcome.error());
@@ -904,9 +927,10 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   const PassTold told{options_.triggers_run};
   if (!now_.is_nested) wanted_counters.clear();
   const auto begun = begin_triggers(*bound.plan);
-  const auto changed = begun ? change_rows(bound, outcome.rows) : std::unexpected(begun.error());
+  const auto changed = begun ? change_in_snapshot(bound, outcome.rows) : std::unexpected(begun.error());
   const bool keeps = changed || kept_changes_;
-  auto finished = keeps ? finish_change(mark, check_unique) : SqlResult<void>{};
+  auto finished = keeps && now_.with != nullptr ? release_held_keys() : SqlResult<void>{};
+  if (keeps && finished) finished = finish_change(mark, check_unique);
   if (keeps && finished) finished = end_triggers();
   if (triggers_.any()) triggers_.statement() = {};
   if (!changed && !kept_changes_) checks_.abandon_statement();
@@ -922,7 +946,7 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
     optimizer_->note_changes(table, rows_changed);
   }
   rows_since_ |= draft_ != nullptr;
-  if (draft_ && changed && finished && !is_nested()) {
+  if (draft_ && changed && finished && !is_nested() && now_.with == nullptr) {  // a snapshot cannot hide rows that are in the store
     if (auto placed = place_own(); !placed) return std::unexpected(placed.error());
   }
 
@@ -934,6 +958,30 @@ SqlResult<Outcome> Executor::change(const Bound& bound, bool check_unique) {
   outcome.result = {plan.kind, plan.tag, outcome.result.rows + outcome.rows.size(), counters.changes, counters.last_insert_rowid};
   for (std::vector<Value>& row : outcome.rows) row.resize(plan.columns.size());
   return outcome;
+}
+
+/// SN1 to SN3.
+SqlResult<int64_t> Executor::change_in_snapshot(const Bound& bound, std::vector<std::vector<Value>>& rows) {
+  const Plan& plan = *bound.plan;
+  WithParts* const with = now_.with;
+  const Restore defers{now_.defers_actions, now_.defers_actions || plan.has_snapshot};
+  if (with == nullptr && !plan.reads_own_table) return change_rows(bound, rows);
+  std::optional<WriteBuffer::Past> own;
+  const Restore snapshot{now_.snapshot, !plan.has_snapshot ? nullptr : with != nullptr ? &*with->snapshot : &own.emplace(txn_->buffer())};
+  const SnapshotReads reads{*read_tables_, now_.snapshot};
+  if (with != nullptr && (with->has_later_change || with->held.size() > 0)) checks_.hold_in(&with->held);
+  auto changed = change_rows(bound, rows);
+  checks_.hold_in(nullptr);
+  return changed;
+}
+
+/// SN3: the last change of a WITH takes on the foreign keys of all its parts.
+SqlResult<void> Executor::release_held_keys() {
+  if (now_.with->has_later_change || now_.with->held.size() == 0) return {};
+  const auto caught_up = checks_.catch_up(now_.with->held);
+  if (caught_up) return {};
+  checks_.abandon_statement();
+  return std::unexpected(in_words(caught_up.error()));
 }
 
 /// Foreign keys, rowids and unique keys of a change that has run.
@@ -1200,7 +1248,9 @@ SqlResult<void> Executor::load(const Bound& bound) {
   bind_run(plan.load, bound, 0);
   read_tables_->reads_for_update(plan.table, mode);
   stages_.lock_found(locks_found_ ? mode : env::LockMode::none);
+  stages_.load_as_of(now_.with != nullptr ? now_.snapshot : nullptr);
   const auto loaded = step_to_end(plan.load, nullptr);
+  stages_.load_as_of(nullptr);
   read_tables_->reads_for_update(0);
   if (!loaded || !locks_found_) return loaded;
   const auto locked = stages_.lock_now();

@@ -210,9 +210,9 @@ class Executor {
   SqlResult<void> run_deferred_triggers(bool all = true);
   ProgramTriggers& program_triggers() { return triggers_; }
   /// As Session's.
-  void continue_change();
-  /// Between two statements: that was said of the next one.
-  bool continues_change() { return triggers_.parts(false) != nullptr && triggers_.parts(false)->continues; }
+  void continue_change(NextPart next);
+  /// Between two statements: what continue_change() has said of the next one.
+  NextPart next_part() { return triggers_.parts(false) != nullptr ? triggers_.parts(false)->next : NextPart::none; }
 
   /// The last statement has ended the whole transaction: ON CONFLICT ROLLBACK, or a schema that moved on.
   bool transaction_lost() const { return transaction_lost_; }
@@ -335,6 +335,8 @@ class Executor {
     std::vector<uint64_t> bodies = {};    // ids of the triggers in SQLite's dialect that run
     Outcome* returning = nullptr;         // whose rows may spill
     size_t returned_bytes = 0;            // of those in memory
+    WithParts* with = nullptr;            // that it is one of
+    const WriteBuffer::Past* snapshot = nullptr;  // of its queries (SN1); nullptr: they read the present
   };
   /// What a savepoint restores besides rows.
   struct AtSavepoint {
@@ -366,6 +368,10 @@ class Executor {
 
   SqlResult<Outcome> run_outermost(const Request& request, RowSink& sink, bool check_unique);
   SqlResult<Outcome> run_planned(const Request& request, RowSink& sink, bool check_unique);
+  SqlResult<Outcome> run_bound(const Bound& bound, env::LockMode locks, RowSink& sink, bool check_unique);
+  SqlResult<Outcome> run_part(const Bound& bound, env::LockMode locks, RowSink& sink, bool check_unique, const ProgramTriggers::Parts& parts);
+  SqlResult<int64_t> change_in_snapshot(const Bound& bound, std::vector<std::vector<Value>>& rows);
+  SqlResult<void> release_held_keys();
   SqlResult<Outcome> query_with_calls(const Bound& bound, env::LockMode locks, RowSink& sink);
   void forget_plans();
   Result<void> roll_back_temporary(std::string_view name);

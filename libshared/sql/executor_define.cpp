@@ -13,6 +13,7 @@
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/write/own_index.hpp"
+#include "sql/write/statement_snapshot.hpp"
 
 namespace ddb::sql {
 
@@ -211,6 +212,7 @@ SqlResult<void> Executor::load_all(uint64_t id) {
   const auto all = plan("DELETE FROM " + quote_name(table.name));
   if (!all) return std::unexpected(all.error());
   stages_.set_pass(Stages::Pass::paging);
+  const SnapshotReads present{*read_tables_, nullptr};
   return step_to_end((*all)->load, nullptr);
 }
 

@@ -10,6 +10,7 @@
 #include "sql/optimizer.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/write/pieces.hpp"
+#include "sql/write/statement_snapshot.hpp"
 
 namespace ddb::sql {
 
@@ -316,6 +317,7 @@ class Executor::RowByRow {
                 .runs = 1,
                 .owned = {}};
     for (const Value& value : values) bound.values.push_back(codec::to_view(value));
+    const SnapshotReads reads{*e_.read_tables_, e_.now_.snapshot};
     return e_.step_with_calls(std::move(bound), [&](const Bound& rest) {
       e_.bind_run(rest.plan->main, rest, 0);
       return e_.step_to_end(rest.plan->main, rows);
@@ -392,10 +394,12 @@ class Executor::RowByRow {
     const auto identity = found.first(found.empty() ? 0 : change_.identity.size());
     SqlResult<void> done = pages ? page_in({found.begin(), found.end()}) : SqlResult<void>{};
     if (event == Event::update && is_stored() && !pages && !was_in_stage) {
+      const SnapshotReads present{*e_.read_tables_, nullptr};
       bind((*plan)->load, row, places, identity);
       done = e_.step_to_end((*plan)->load, nullptr);
     }
     if (!done) return done;
+    const SnapshotReads reads{*e_.read_tables_, e_.now_.snapshot};
     if (is_stored()) e_.stages_.set_pass(Stages::Pass::real), e_.stages_.begin_row(true);
     bind((*plan)->main, row, places, identity);
     e_.now_.fired = e_.triggers_.of(change_.relation, !is_stored()).get();  // a function may have replaced those of the plan
@@ -456,10 +460,11 @@ SqlResult<void> Executor::begin_triggers(const Plan& plan) {
 
 bool Executor::defers(const Routines::Traits& traits) const { return !no_deferring && (traits.deferred || checks_.defers()); }
 
-void Executor::continue_change() {
+void Executor::continue_change(NextPart next) {
   auto& parts = triggers_.parts(is_running());
   if (parts == nullptr) parts = std::make_shared<ProgramTriggers::Parts>();
-  parts->continues = true;
+  parts->next = next;
+  if (next != NextPart::batch && parts->with == nullptr) parts->with = std::make_shared<WithParts>();
 }
 
 SqlResult<void> Executor::end_triggers() {

@@ -6,6 +6,7 @@
 #include "sql/executor_frame.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/write/statement_snapshot.hpp"
 
 namespace ddb::sql {
 
@@ -44,6 +45,8 @@ SqlResult<Outcome> Executor::change_temporary(const Bound& bound) {
   const PassTold told{options_.triggers_run};
   const auto ran = [&]() -> SqlResult<int64_t> {
     if (auto begun = begin_triggers(plan); !begun) return std::unexpected(begun.error());
+    const Restore snapshot{now_.snapshot, now_.with != nullptr ? &*now_.with->snapshot : nullptr};
+    const SnapshotReads reads{*read_tables_, now_.snapshot};
     if (plan.rows) return change_each_row(bound, *plan.rows, outcome.rows);
     const Restore writing{is_writing_, true}, rests{now_.rests, false};
     bind_run(plan.main, bound, 0);

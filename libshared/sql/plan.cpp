@@ -65,6 +65,15 @@ bool has_word(const ParsedStatement& s, std::string_view word) {
 
 bool has_outer_join(const ParsedStatement& s) { return has_word(s, "LEFT") || has_word(s, "RIGHT") || has_word(s, "FULL"); }
 
+/// SQLite runs a subquery of SET or RETURNING once if it does not depend on the row, but again for each piece.
+bool has_volatile_query(const ParsedStatement& s, const DmlHead& change, VolatileCalls&& calls) {
+  for (const TokenSpan part : {change.set, change.returning})
+    for (size_t i = part.first; i < part.last; ++i)
+      if (s.symbol(i, "(") && (s.is(i + 1, "SELECT") || s.is(i + 1, "WITH") || s.is(i + 1, "VALUES")) && calls.in({i, skip_parentheses(s, i, part.last)}))
+        return true;
+  return false;
+}
+
 /// RT5. These are called once, so they need not see the rows that the statement writes.
 bool has_only_marked_calls(std::string_view sql) {
   const auto count = [&](std::string_view part) { return std::ranges::distance(std::views::split(sql, part)); };
@@ -415,6 +424,9 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
         plan.maybe_proposed.push_back(i);
   plan.empties = head.kind == StatementKind::erase && head.dml.where.empty() && head.dml.order_limit.empty();
   plan.one_row = head.dml.rows.size() == 1;
+  const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
+  plan.has_snapshot = options_.statement_snapshots && !table.text && std::ranges::all_of(schema_->triggers_of(table.name), is_program);
+  plan.reads_own_table = plan.has_snapshot && may_see_own_rows(s, head, table, *schema_);
   plan.can_lift = schema_->triggers_of(table.name).empty() && !has_word(s, "FAIL") && !has_word(parse_statement(table.sql), "FAIL");
   if (auto ready = stages_.prepare(table.name, plan.claims); !ready) {
     Error error = ready.error();
@@ -446,7 +458,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
     auto load = Query::prepare(db_, rewritten.load, true);
     if (!load) return std::unexpected(to_sql_error(load.error(), sqlite3_extended_errcode(db_)));
     plan.load = *std::move(load);
-    plan.in_pieces = goes_in_pieces(s, head, table, *schema_);
+    plan.in_pieces = goes_in_pieces(s, head, table, *schema_) && !has_volatile_query(s, head.dml, VolatileCalls{db_, *schema_, s});
     plan.plain_erase = plan.in_pieces && plan.kind == StatementKind::erase && plan.columns.empty() && has_plain_stage(table, *schema_);
   }
   if (auto noted = note_programs(s, RowChange::Target::table, &table, plan); !noted) return std::unexpected(noted.error());

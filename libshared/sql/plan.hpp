@@ -48,6 +48,8 @@ struct Plan {
   Query source;                         // INSERT from a query: gives its rows, which `row_text` takes one by one
   std::string row_text;
   std::string large_text{};             // its text, if it may become a RowChange when it outgrows the stage
+  bool has_snapshot = false;            // it follows SN1 and SN2
+  bool reads_own_table = false;         // and has queries that would see its rows otherwise
   bool claims = false;                  // conflicting rows are looked up first
   bool only_ignores = false;  // it leaves the rows that are in its way as they are
   std::vector<size_t> proposed;         // of an upsert: columns_set_as_proposed()
@@ -88,9 +90,8 @@ struct Plan {
 /// Makes plans, and remembers the latest. Not thread-safe.
 class Planner {
  public:
-  /// `tells_decimals`: as SessionOptions has it.
-  Planner(sqlite3* db, Stages& stages, const Temporary& temporary, const ProgramTriggers& programs, bool tells_decimals)
-      : db_{db}, stages_{stages}, temporary_{temporary}, programs_{programs}, tells_decimals_{tells_decimals} {}
+  Planner(sqlite3* db, Stages& stages, const Temporary& temporary, const ProgramTriggers& programs, const SessionOptions& options)
+      : db_{db}, stages_{stages}, temporary_{temporary}, programs_{programs}, options_{options} {}
 
   /// Forgets all plans. The schema must outlive its use.
   void use_schema(const Schema& stored);
@@ -142,7 +143,7 @@ class Planner {
   Stages& stages_;
   const Temporary& temporary_;
   const ProgramTriggers& programs_;
-  const bool tells_decimals_;
+  const SessionOptions& options_;
   uint64_t role_ = everybody;
   bool is_own_ = false;      // make_own() is at work
   bool is_one_row_ = false;  // for one row

@@ -361,7 +361,7 @@ void Session::check_unique(UniqueCheck when) {
 void Session::check_unique_at_commit() {
   if (impl_->open) impl_->options.unique_check = UniqueCheck::at_commit;
 }
-void Session::continue_change() { impl_->executor.continue_change(); }
+void Session::continue_change(NextPart next) { impl_->executor.continue_change(next); }
 void Session::fill_new_table(bool on) { impl_->executor.fills_new_table = on; }
 bool Session::isolation(env::Isolation level) {
   const bool begun = (impl_->open || is_running()) && impl_->executor.in_transaction() && impl_->executor.transaction().begun();

@@ -31,6 +31,7 @@ class WriteTurn;
 struct Restatement;
 struct Schema;
 struct Table;
+enum class NextPart : uint8_t;
 enum class TruncatePhase : uint8_t;
 
 /// When a key that an INSERT believes absent turns out to exist.
@@ -74,6 +75,8 @@ struct SessionOptions {
   bool tells_decimals = false;
   /// A deadlock in an explicit transaction is an error of the statement, as in PostgreSQL; otherwise it is treated as a conflict.
   bool tells_deadlocks = false;
+  /// A statement does not see its own changes, as in PostgreSQL (write/statement_snapshot.hpp).
+  bool statement_snapshots = false;
   /// TRUNCATE waits for open writers. False: the caller does, with Session::open_writers().
   bool awaits_writers = true;
   /// Told before each pass.
@@ -154,8 +157,8 @@ class Session {
   virtual void check_unique(UniqueCheck when);
   /// UniqueCheck::at_commit for the rest of the open transaction. Foreign keys wait for the commit, too.
   void check_unique_at_commit();
-  /// The change after the next one goes on with it, as the batches of COPY do: triggers take both for one statement.
-  void continue_change();
+  /// The next statement is only a part of the client's, and `next` follows it. Triggers take all parts for one statement.
+  void continue_change(NextPart next);
   /// While on: the transaction has made the table that an INSERT writes to, and does not keep it if that fails. So its rows need not wait for its end.
   void fill_new_table(bool on);
   /// Of the open transaction, if it has not read yet, and of those to come. False: it has read, at another level, and keeps that.

@@ -290,7 +290,7 @@ struct Session::Impl {
     StatementResult result;
     Bytes rows{};  // as ShownRows has them
     env::LockMode locks = env::LockMode::none;  // of a query
-    bool continues = false;                     // as Session::continue_change() has it
+    NextPart next = NextPart::none;             // as Session::continue_change() has it
   };
   std::vector<Done> log;
   Executor::Counters counters_at_begin;

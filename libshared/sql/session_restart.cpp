@@ -41,7 +41,7 @@ bool Session::Impl::may_repeat(std::string_view sql, const std::shared_ptr<const
 SqlResult<StatementResult> Session::Impl::run_remembered(const Request& request, Delivery& delivery, env::LockMode locks) {
   ShownRows shown{log_bytes_max};
   const uint64_t sets = executor.drawn().sets;
-  const bool continues = executor.continues_change();
+  const NextPart next = executor.next_part();
   if (std::exchange(has_effect, false)) replayable = false;  // since the last statement
   delivery.restart();
   delivery.copy_to(replayable ? &shown : nullptr);
@@ -59,7 +59,7 @@ SqlResult<StatementResult> Session::Impl::run_remembered(const Request& request,
               *result,
               std::move(shown.bytes()),
               locks,
-              continues});
+              next});
   return result;
 }
 
@@ -73,7 +73,7 @@ void Session::Impl::remember(Done done) {
 /// would find the row changed once more, and so on.
 SqlResult<void> Session::Impl::restart(const SqlError& conflict, bool same_numbers) {
   const Executor::Deferring deferring = executor.deferring();
-  const bool continues = executor.continues_change();
+  const NextPart next = executor.next_part();
   if (has_effect) replayable = false;
   for (Code why = conflict.error.code; replayable && ++attempts < options.attempts_max;) {
     auto locks = why != Code::deadlock && executor.in_transaction() ? executor.transaction().pass_locks() : env::HeldLocks{};
@@ -83,7 +83,7 @@ SqlResult<void> Session::Impl::restart(const SqlError& conflict, bool same_numbe
     executor.defer_as(deferring);
     executor.drawn().rewind(same_numbers);
     const auto replayed = replay(std::move(locks));
-    if (replayed && continues) executor.continue_change();
+    if (replayed && next != NextPart::none) executor.continue_change(next);
     if (replayed) return {};
     why = replayed.error().error.code;
     if (why == Code::busy || replayed.error().error.message == "interrupted") return close(), replayed;
@@ -118,7 +118,7 @@ SqlResult<void> Session::Impl::replay(const Done& done) {
   Delivery delivery{shown};
   has_effect = false;
   if (done.locks != env::LockMode::none) executor.lock_reads(done.locks);
-  if (done.continues) executor.continue_change();
+  if (done.next != NextPart::none) executor.continue_change(done.next);
   const bool now = options.unique_check == UniqueCheck::at_statement;
   const auto parsed = done.result.kind == StatementKind::pragma ? std::optional{parse_statement(done.sql)} : std::nullopt;
   const auto result = deliver(executor.run({done.sql, done.parameters, parsed ? &*parsed : nullptr}, delivery, now), delivery);

@@ -126,12 +126,14 @@ Tag Executor::run_changing(const Statement& statement, std::span<const sql::Para
     return done;
   };
   const auto once = [&]() -> Tag {
-    const auto rest = after_changes(statement.written, [&](const std::string& sql) -> SqlResult<ChangedRows> {
+    const auto run_part = [&](const std::string& sql, sql::NextPart next) -> SqlResult<ChangedRows> {
       ReturnedRows returned;
-      connection_->continue_change();  // AFTER triggers wait for the last part
+      connection_->continue_change(next);
       if (auto done = execute(sql, returned); !done) return std::unexpected(done.error());
       return std::move(returned.kept);
-    });
+    };
+    const auto schema = connection_->is_running() ? schemas_.present() : schemas_.with_temporaries();
+    const auto rest = after_changes(statement.written, *schema, run_part);
     const auto result = rest ? execute(*rest, rows) : std::unexpected(rest.error());
     return result ? Tag{tag_of(*result)} : std::unexpected(result.error());
   };

@@ -155,13 +155,14 @@ SqlResult<void> Planner::describe(Statement& statement) {
   if (auto added = add_functions_for(statement); !added) return added;
   std::string sql = statement.sql();
   if (statement.has_changing_with()) {
-    auto rest = after_changes(statement.written, [&](const std::string& part) -> SqlResult<ChangedRows> {
+    const auto describe_part = [&](const std::string& part, sql::NextPart) -> SqlResult<ChangedRows> {
       auto described = describe_sql(part);
       if (!described) return std::unexpected(described.error());
       ChangedRows none;
       for (const auto& column : described->columns) none.columns.push_back(column.name);
       return none;
-    });
+    };
+    auto rest = after_changes(statement.written, *schemas_.schema(), describe_part);
     if (!rest) return std::unexpected(rest.error());
     sql = *std::move(rest);
   }

@@ -8,6 +8,7 @@
 
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
+#include "sql/write/with_parts.hpp"
 
 namespace ddb::pg {
 
@@ -137,7 +138,7 @@ SqlResult<void> CopyIn::copy_rows() {
 SqlResult<void> CopyIn::insert_copied(bool is_last) {
   Progress& copy = *copy_;
   if (copy.waiting == 0 && !copy.has_triggers) return {};
-  if (copy.has_triggers && !is_last && !copy.command.freeze) connection_->continue_change();
+  if (copy.has_triggers && !is_last && !copy.command.freeze) connection_->continue_change(sql::NextPart::batch);
   if (auto minded = switches_.any() ? switches_.mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;
   NoRows none;
   if (copy.insert.empty() || copy.waiting != copy.batch_rows) copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);

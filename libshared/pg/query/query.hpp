@@ -51,7 +51,7 @@ struct WithPart {
   std::string changed = {};    // its table; empty: it is a query
   bool returns = true;         // it has columns
   bool runs_first = false;     // its rows are computed before later parts run
-  bool is_read_later = false;  // its table is, and would show the change
+  bool is_read_later = false;  // a later part reads its table
 };
 
 struct Written {

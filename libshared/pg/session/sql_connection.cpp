@@ -48,6 +48,7 @@ SqlResult<void> SqlConnection::open() {
   options.tells_decimals = true;
   options.temporary_keys = true;
   options.tells_deadlocks = true;
+  options.statement_snapshots = true;
   options.awaits_writers = false;
   options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
     if (!std::exchange(*begun, true)) table_functions_.emplace(db);  // the session's own connection is the first

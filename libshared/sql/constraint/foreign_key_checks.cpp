@@ -213,6 +213,7 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
   read_keys();
   const auto roles = by_table_[beyond].find(table);
   if (roles == by_table_[beyond].end()) return;
+  if (held_ != nullptr) return note(held_->add({table, before, after, beyond}, spill_));
   for (const KeyId& id : roles->second.as_child) {
     const ForeignKey& key = keys_.at(id);
     if (before != nullptr && !restricted_.empty() && key.condition.empty()) {
@@ -260,6 +261,22 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
     if (gone_.latest.size() >= constraint_batch_size(spill_)) note(spill_gone());
     gone_.latest.push_back({id, owned(old), owned(now)});
   }
+}
+
+Result<void> ForeignKeyChecks::catch_up(const HeldChanges& held) {
+  read_keys();
+  std::map<std::pair<uint64_t, bool>, const Table*> tables;
+  for (const auto& [id, key] : keys_)
+    for (const Table* const table : {key.child, key.parent})
+      if (table != nullptr) tables.emplace(std::pair{table->id, key.beyond}, table);
+  return held.for_each([&](const HeldChanges::Change& change) -> Result<void> {
+    const auto known = tables.find({change.table, change.beyond});
+    const RowView& row = *(change.before != nullptr ? change.before : change.after);
+    if (known != tables.end() && known->second->columns.size() != row.values.size())
+      return fail(Code::failed, "table " + known->second->name + " was altered while a statement changed its rows");
+    on_change(change.table, change.before, change.after, change.beyond);
+    return {};
+  });
 }
 
 void ForeignKeyChecks::note(const Result<void>& result) {

@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "sql/constraint/constraint_keys.hpp"
+#include "sql/constraint/held_changes.hpp"
 #include "sql/constraint/key_order.hpp"
 #include "sql/constraint/parent_set.hpp"
 #include "sql/row/query.hpp"
@@ -67,6 +68,10 @@ class ForeignKeyChecks {
   /// One row of `table` changed; no `before`: inserted; no `after`: deleted. Once more, and `beyond`, with what it is on the other side
   /// of a migration, where Schema::beyond has the table.
   void on_change(uint64_t table, const RowView* before, const RowView* after, bool beyond = false);
+  /// SN3: on_change() only adds to `held` from now on; nullptr: it works as usual again.
+  void hold_in(HeldChanges* held) { held_ = held; }
+  /// Calls on_change() with each of them. Errors: of their file; failed: a table has other columns by now.
+  Result<void> catch_up(const HeldChanges& held);
 
   /// False: on_change() ignores the table.
   bool involves(uint64_t table);
@@ -186,6 +191,7 @@ class ForeignKeyChecks {
   std::optional<KeyId> lacking_;  // it touched one whose parent table is not there
   ConstraintKeys restricted_;     // FK5: parents' keys that have gone in the run so far
   Result<void> restrained_;
+  HeldChanges* held_ = nullptr;
   int suspended_ = 0;
 };
 
@@ -204,6 +210,7 @@ class ForeignKeyChecks::Suspended {
     std::swap(gone_, checks_.gone_), std::swap(demands_, checks_.demands_);
     std::swap(broken_, checks_.broken_), std::swap(lacking_, checks_.lacking_);
     std::swap(restricted_, checks_.restricted_), std::swap(restrained_, checks_.restrained_);
+    std::swap(held_, checks_.held_);
   }
 
   ForeignKeyChecks& checks_;
@@ -214,6 +221,7 @@ class ForeignKeyChecks::Suspended {
   Result<void> broken_, restrained_;
   std::optional<KeyId> lacking_;
   ConstraintKeys restricted_;
+  HeldChanges* held_ = nullptr;
 };
 
 }  // namespace ddb::sql

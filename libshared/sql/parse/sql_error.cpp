@@ -66,6 +66,7 @@ std::string_view state_of_message(std::string_view message) {
       {"no such sequence", "42P01"},          {"reached maximum value of sequence", "2200H"},
       {"not yet defined in this", "55000"},   {"is out of bounds for sequence", "22003"},
       {"draws from it", "2BP01"},             {"unknown database", "3F000"},
+      {"already modified by another part", "27000"},
   };
   if (message.starts_with("out of memory")) return "53200";
   for (const auto& [part, state] : known) {

@@ -67,6 +67,7 @@ struct ReadContext {
   std::function<std::shared_ptr<const std::set<std::string>>()> hidden;  // as ReadTables
   Reader* reader = nullptr;
   Timestamp as_of{};  // what it reads at, when that is in the past
+  const WriteBuffer::Past* snapshot = nullptr;  // of the transaction's own writes, as cursors see them; nullptr: the present
   std::optional<Error> error;
   Mechanisms mechanisms;
   std::shared_ptr<const PlanHints> hints;  // of the statement in hand; nullptr: none

@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "sql/condition/index_expressions.hpp"
 #include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/row_lists.hpp"
@@ -64,6 +65,8 @@ struct TableCursor : ReadCursor {
 
 TableCursor* self(sqlite3_vtab_cursor* cursor) { return static_cast<TableCursor*>(cursor); }
 VirtualTable* table_of(sqlite3_vtab* vtab) { return static_cast<VirtualTable*>(vtab); }
+
+const WriteBuffer::Past* snapshot_of(sqlite3_vtab_cursor* cursor) { return table_of(cursor->pVtab)->context->snapshot; }
 
 /// SQLite gets the sentence, the context keeps the code.
 int report(sqlite3_vtab* vtab, Error error) {
@@ -125,6 +128,7 @@ int read_close(sqlite3_vtab_cursor* cursor) {
   return SQLITE_OK;
 }
 int read_filter(sqlite3_vtab_cursor* cursor, int number, const char* label, int count, sqlite3_value** values) {
+  const WriteBuffer::Past::View view{snapshot_of(cursor)};
   ReadTable& table = *table_of(cursor->pVtab)->table;
   const ReadPlan& plan = *table.plans[static_cast<size_t>(number)];
   const std::span arguments{values, static_cast<size_t>(count)};
@@ -141,6 +145,7 @@ int read_filter(sqlite3_vtab_cursor* cursor, int number, const char* label, int 
   return done ? SQLITE_OK : report(cursor->pVtab, std::move(done.error()));
 }
 int read_next(sqlite3_vtab_cursor* cursor) {
+  const WriteBuffer::Past::View view{snapshot_of(cursor)};
   auto done = self(cursor)->advance();
   if (done && !self(cursor)->checks.empty()) done = self(cursor)->skip_failing(*table_of(cursor->pVtab)->table->table);
   return done ? SQLITE_OK : report(cursor->pVtab, std::move(done.error()));
@@ -151,6 +156,7 @@ int read_column(sqlite3_vtab_cursor* cursor, sqlite3_context* context, int numbe
     set_result(context, cell);
     return SQLITE_OK;
   }
+  const WriteBuffer::Past::View view{snapshot_of(cursor)};
   const SortKey* const key = table_of(cursor->pVtab)->sort_keys.at(number);
   auto value = self(cursor)->column(key != nullptr ? key->position : static_cast<size_t>(number));
   if (!value) {
@@ -162,6 +168,7 @@ int read_column(sqlite3_vtab_cursor* cursor, sqlite3_context* context, int numbe
   return SQLITE_OK;
 }
 int read_rowid(sqlite3_vtab_cursor* cursor, sqlite3_int64* id) {
+  const WriteBuffer::Past::View view{snapshot_of(cursor)};
   auto value = self(cursor)->rowid();
   if (!value) return report(cursor->pVtab, std::move(value.error()));
   *id = *value;
@@ -231,6 +238,7 @@ struct ReadTables::Impl {
     replace_names(s, schema, edits);
     replace_not_indexed(s, schema, edits);
     keep_row_lists_whole(s, schema, edits);
+    keep_explicit_collations(s, edits);
     VolatileCalls{context.db, schema, s}.mark_comparisons(edits);
     return edits.apply();
   }
@@ -350,6 +358,13 @@ void ReadTables::use_reader(Reader* reader, Timestamp as_of) {
   if (has_read) impl_->context.forget();
 }
 
+/// Caches do not know which writes they have seen.
+const WriteBuffer::Past* ReadTables::read_as_of(const WriteBuffer::Past* snapshot) {
+  ReadContext& context = impl_->context;
+  if (snapshot != context.snapshot && context.reopens) context.forget();
+  return std::exchange(context.snapshot, snapshot);
+}
+
 void ReadTables::reads_for_update(uint64_t table, env::LockMode mode) {
   impl_->context.changes = table;
   impl_->context.change_mode = mode;
@@ -383,7 +398,7 @@ struct ReadTables::Suspended::State {
     const auto swap = [&](auto... members) { (std::swap(kept.*members, context.*members), ...); };
     using C = ReadContext;
     swap(&C::error, &C::hints, &C::one_query, &C::outer_joins, &C::other_values, &C::changes, &C::change_mode, &C::locks, &C::locks_several);
-    swap(&C::totals, &C::first, &C::cursors, &C::reopens, &C::caches, &C::subsets, &C::loops, &C::lookups);
+    swap(&C::snapshot, &C::totals, &C::first, &C::cursors, &C::reopens, &C::caches, &C::subsets, &C::loops, &C::lookups);
     std::swap(kept.cache_resources.bytes, context.cache_resources.bytes);
     std::swap(kept.cache_resources.work, context.cache_resources.work);
   }

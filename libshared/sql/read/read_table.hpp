@@ -54,6 +54,9 @@ class ReadTables {
   /// `as_of`: the past time that it reads at, if it does.
   void use_reader(Reader* reader, Timestamp as_of = {});
 
+  /// SN1: cursors see the transaction's writes as of `snapshot`; nullptr: as of now. Returns the previous one. No cursor may be open.
+  const WriteBuffer::Past* read_as_of(const WriteBuffer::Past* snapshot);
+
   /// Rows of this table that are read by their key are about to be changed, and locked (K5); zero: of none. Between statements only.
   void reads_for_update(uint64_t table, env::LockMode mode = env::LockMode::no_key_update);
   /// So are those of any table; none: they are not. Between statements only.

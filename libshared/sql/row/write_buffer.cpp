@@ -19,6 +19,13 @@ constexpr size_t spilled_batch_bytes = 1 << 20;
 
 }  // namespace
 
+bool WriteBuffer::Past::is_outdated(BytesView key) const {
+  const Past* const seen = std::exchange(buffer_.seen_, nullptr);
+  const Entry* const entry = buffer_.find(key);
+  buffer_.seen_ = seen;
+  return entry != nullptr && entry->sequence >= sequence_;
+}
+
 bool WriteBuffer::holds(Map::iterator at, BytesView key) const { return at != entries_.end() && at->first == key; }
 
 /// Many rows mostly come in the order of their keys.

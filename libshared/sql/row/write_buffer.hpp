@@ -27,13 +27,32 @@ class WriteBuffer {
   using KeyTest = WriteRuns::KeyTest;
   using Map = std::map<Bytes, Entry, std::less<>>;
 
-  /// The buffer as it was when this was made. It ends before the buffer does, and before older ones.
+  /// The buffer as it was when this was made. It ends before the buffer does.
   class Past {
    public:
     explicit Past(WriteBuffer& buffer) : buffer_{buffer}, sequence_{buffer.next_sequence_} { buffer.pasts_.push_back(this); }
-    ~Past() { buffer_.pasts_.pop_back(); }
+    ~Past() { std::erase(buffer_.pasts_, this); }
     Past(const Past&) = delete;
     Past& operator=(const Past&) = delete;
+
+    /// Whether the key has been written since.
+    bool is_outdated(BytesView key) const;
+
+    /// While it lives, the buffer answers as of `past`; nullptr: as it did before.
+    class View {
+     public:
+      explicit View(const Past* past)
+          : past_{past}, before_{past != nullptr ? std::exchange(past->buffer_.seen_, past) : nullptr} {}
+      ~View() {
+        if (past_ != nullptr) past_->buffer_.seen_ = before_;
+      }
+      View(const View&) = delete;
+      View& operator=(const View&) = delete;
+
+     private:
+      const Past* const past_;
+      const Past* const before_;
+    };
 
    private:
     friend class WriteBuffer;

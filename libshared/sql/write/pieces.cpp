@@ -32,6 +32,12 @@ bool reads_own_table(const ParsedStatement& s, const DmlHead& head, TokenSpan pa
   return false;
 }
 
+bool has_query(const ParsedStatement& s, TokenSpan part) {
+  for (size_t i = part.first; i < part.last; ++i)
+    if (s.is(i, "SELECT") || (s.is(i, "IN") && !s.symbol(i + 1, "("))) return true;
+  return false;
+}
+
 bool is_in(const std::vector<KeyColumn>& key, const Column& column) {
   return std::ranges::find(key, column.id, &KeyColumn::column) != key.end();
 }
@@ -89,14 +95,21 @@ bool may_go_row_by_row(const ParsedStatement& s, const Head& head, const Table& 
   if (table.text || d.on_conflict == OnConflict::fail || d.on_conflict == OnConflict::rollback) return false;
   // SQLite computes these parts between the rows, so their queries may see what was changed so far, or only run once.
   const auto sees_changes = [&](TokenSpan part) {
-    bool has_query = false;
-    for (size_t i = part.first; i < part.last; ++i) has_query |= s.is(i, "SELECT") || (s.is(i, "IN") && !s.symbol(i + 1, "("));
-    return has_query && (!schema.triggers_of(table.name).empty() || reads_own_table(s, d, part, table, schema) ||
-                         reads_own_table(s, d, d.with, table, schema));
+    return has_query(s, part) && (!schema.triggers_of(table.name).empty() || reads_own_table(s, d, part, table, schema) ||
+                                  reads_own_table(s, d, d.with, table, schema));
   };
   if (sees_changes(d.returning) || sees_changes(d.upsert)) return false;
   if (head.kind == StatementKind::insert) return !d.source.empty() && d.rows.empty() && needs_claims(d, table);
   return head.kind == StatementKind::erase || (!needs_claims(d, table) && (!d.from.empty() || !sees_changes(d.set)));
+}
+
+bool may_see_own_rows(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema) {
+  const DmlHead& d = head.dml;
+  const auto sees_them = [&](TokenSpan part) {
+    return has_query(s, part) && (reads_own_table(s, d, part, table, schema) || reads_own_table(s, d, d.with, table, schema));
+  };
+  // SQLite computes the rows of INSERT ... SELECT, and the new values of UPDATE ... FROM, before it writes one.
+  return sees_them(d.upsert) || sees_them(d.returning) || (d.from.empty() && (sees_them(d.where) || sees_them(d.set)));
 }
 
 std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,

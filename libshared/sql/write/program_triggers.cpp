@@ -298,7 +298,7 @@ SqlResult<void> ProgramTriggers::end_statement(const Defers& defers) {
   if (auto tested = test_conditions(); !tested) return tested;
   Statement ended = std::exchange(statement_, {});
   if (!runs_phase(TruncatePhase::after)) return {};
-  if (Parts* const parts = ended.parts.get(); parts != nullptr && std::exchange(parts->continues, false)) {
+  if (Parts* const parts = ended.parts.get(); parts != nullptr && std::exchange(parts->next, NextPart::none) != NextPart::none) {
     std::ranges::move(ended.rows, std::back_inserter(parts->rows));
     parts->begun = std::move(ended.begun);
     parts->bytes = ended.bytes;

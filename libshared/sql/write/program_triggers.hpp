@@ -15,6 +15,7 @@
 #include "sql/row/rows.hpp"
 #include "sql/write/routines.hpp"
 #include "sql/write/trigger_body.hpp"
+#include "sql/write/with_parts.hpp"
 
 namespace ddb::sql {
 
@@ -66,7 +67,8 @@ class ProgramTriggers {
   struct Parts {
     std::vector<Change> rows = {}, begun = {};
     size_t bytes = 0;
-    bool continues = false;  // the next one is not the last
+    NextPart next = NextPart::none;        // what follows the part that runs next
+    std::shared_ptr<WithParts> with = {};  // nullptr: they are batches
   };
   /// What one statement has done so far.
   struct Statement {
@@ -121,7 +123,7 @@ class ProgramTriggers {
   /// Whether the statement that begins is a part.
   bool is_part(bool nested) const {
     const auto& parts = nested ? statement_.parts : parts_;
-    return parts != nullptr && (parts->continues || !parts->begun.empty());
+    return parts != nullptr && (parts->next != NextPart::none || parts->with != nullptr || !parts->begun.empty());
   }
   /// A change begins, perhaps as a part.
   void begin_part(bool nested);

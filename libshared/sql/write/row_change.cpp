@@ -216,10 +216,10 @@ SqlResult<void> plan_conflicts(RowChange& change, const ParsedStatement& s, cons
     change.shared_by.push_back(one.shared_by);
     assigned.push_back(one.value);
   }
-  std::string condition = set.last < next ? cut({set.last + 1, next}) : "true";
+  std::string condition = set.last < next ? cut({set.last + 1, next}) : "1";
   if (may_write(cut({set.first, next}))) {
     change.late_update = kept_values(std::exchange(assigned, {}));
-    change.late_condition = std::exchange(condition, "true");
+    change.late_condition = std::exchange(condition, "1");
     for (const std::string& column : column_names(change)) assigned.push_back("excluded." + column);
   }
   values.insert(values.end(), assigned.begin(), assigned.end());

@@ -130,6 +130,12 @@ struct Stages::Hooks {
     const auto* key_bytes = std::get_if<codec::BlobView>(&key);
     const auto* row_bytes = std::get_if<codec::BlobView>(&row);
     if (key_bytes == nullptr || row_bytes == nullptr) return;  // an outer join's empty row
+    if (const auto* const snapshot = self(context).loaded_as_of_;
+        snapshot != nullptr && snapshot->is_outdated(key_bytes->bytes)) {
+      failed(context,
+             fail(Code::failed, "a row was already modified by another part of this WITH", "change each row in one part"));
+      return;
+    }
     if (self(context).rows_left_ != SIZE_MAX && self(context).paged_bytes_ > piece_bytes) self(context).rows_left_ = 0;
     if (self(context).rows_left_ == 0) {
       self(context).noted_stage_ = at;

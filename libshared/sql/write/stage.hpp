@@ -101,6 +101,8 @@ class Stages {
   void begin_row(bool alone) { rowids_.begin_row(alone); }
   /// A load begins. The rows that it finds are to be changed, and locked so (K5); none: they are not.
   void lock_found(env::LockMode mode) { found_lock_ = mode, chosen_.clear(); }
+  /// SN3: a load fails at a row that has been written since `snapshot`, as of which it reads. Nullptr: it reads the present.
+  void load_as_of(const WriteBuffer::Past* snapshot) { loaded_as_of_ = snapshot; }
   /// How rows are locked that are in the way of an INSERT with a conflict clause. `several`: even if there is more than one key to look up.
   void lock_claims(env::LockMode mode, bool several) { claim_lock_ = mode, locks_claims_ = several; }
   /// K18: the rows of this run's dry pass end up with these columns as they are, so their parents can be locked with the rows in their way.
@@ -225,6 +227,7 @@ class Stages {
   size_t held_bytes_max_ = SIZE_MAX;
   bool is_outgrown_ = false;
   size_t buffered_bytes_ = 0;  // at the last check_size()
+  const WriteBuffer::Past* loaded_as_of_ = nullptr;
   env::LockMode found_lock_ = env::LockMode::none;
   env::LockMode claim_lock_ = env::LockMode::no_key_update;
   bool locks_claims_ = false;

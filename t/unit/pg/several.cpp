@@ -14,6 +14,31 @@ bool tells(const std::string& text, std::string_view part) { return text.contain
 
 }  // namespace
 
+TEST_CASE("SN3: foreign keys of a WITH act once, whichever request meets a conflict, and also when the rows spill") {
+  for (const char* const setting :
+       {"SET default_transaction_isolation = 'read committed'", "SET default_transaction_isolation = serializable",
+        "PRAGMA disabled_mechanisms = 'write_in_memory'"}) {
+    for (int failing = 1, requests = 1; failing <= requests; ++failing) {
+      CAPTURE(setting);
+      CAPTURE(failing);
+      Talk talk;
+      REQUIRE(does(talk,
+                   "CREATE TABLE cart (id int PRIMARY KEY); CREATE TABLE line (cart int REFERENCES cart ON DELETE CASCADE); "
+                   "CREATE TABLE archive (cart int); INSERT INTO cart SELECT generate_series(1, 30); "
+                   "INSERT INTO line SELECT id FROM cart, generate_series(1, 2)"));
+      REQUIRE(does(talk, setting));
+      requests = 0;
+      talk.memory.kv.on_request = [&](const char*) {
+        return ++requests == failing ? fail(Code::conflict, "another was first") : Result<void>{};
+      };
+      CHECK(talk.sql("WITH gone AS (DELETE FROM cart WHERE id > 10 RETURNING id) "
+                     "INSERT INTO archive SELECT cart FROM line JOIN gone ON gone.id = cart") == "C INSERT 0 40\nZ I\n");
+      talk.memory.kv.on_request = nullptr;
+      CHECK(rows(talk, "SELECT (SELECT count(*) FROM cart), (SELECT count(*) FROM line), count(*) FROM archive") == "10|20|40");
+    }
+  }
+}
+
 TEST_CASE("WITH changes rows, and goes on with them") {
   Talk talk;
   talk.sql(
@@ -32,8 +57,12 @@ TEST_CASE("WITH changes rows, and goes on with them") {
   CHECK(tells(talk.sql(upsert), "C INSERT 0 1\n"));
   CHECK(tells(talk.sql(upsert), "C INSERT 0 0\n"));
   CHECK(tells(talk.sql("SELECT name FROM job WHERE id = 7"), "D new\n"));
-  // PostgreSQL would show the rows as they were before.
-  CHECK(tells(talk.sql("WITH gone AS (DELETE FROM job RETURNING id) SELECT count(*) FROM job"), "E 0A000 "));
+  CHECK(tells(talk.sql("BEGIN; WITH gone AS (DELETE FROM job RETURNING id) SELECT count(*) FROM job; ROLLBACK"), "D 2\n"));
+  // PostgreSQL makes one of the two changes, and does not say which.
+  CHECK(tells(talk.sql("WITH renamed AS (UPDATE job SET name = 'x') DELETE FROM job"), "E 27000 "));
+  // A temporary table has no snapshot.
+  REQUIRE(does(talk, "CREATE TEMP TABLE own AS SELECT 1 AS id"));
+  CHECK(tells(talk.sql("WITH gone AS (DELETE FROM own RETURNING id) SELECT count(*) FROM own"), "E 0A000 "));
   CHECK(tells(talk.sql("SELECT count(*) FROM job"), "D 2\n"));
   // A later part that fails takes the first one back.
   CHECK(tells(talk.sql("WITH gone AS (DELETE FROM job RETURNING id) SELECT 1 / 0 FROM gone"), "E 22012 "));

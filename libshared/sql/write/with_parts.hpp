@@ -1,0 +1,27 @@
+// What the parts of one WITH share, which run as statements of their own (SN3).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "sql/constraint/held_changes.hpp"
+#include "sql/row/write_buffer.hpp"
+
+namespace ddb::sql {
+
+/// What follows a statement that is only a part of the client's.
+enum class NextPart : uint8_t {
+  none,
+  batch,   // of COPY: only triggers take both for one statement
+  change,  // of a WITH in which a later part changes stored rows
+  query,   // of a WITH in which none does
+};
+
+/// It must end before the transaction does.
+struct WithParts {
+  std::optional<WriteBuffer::Past> snapshot;  // nullopt: the first part has not begun
+  HeldChanges held;
+  bool has_later_change = false;  // than the running part
+};
+
+}  // namespace ddb::sql
