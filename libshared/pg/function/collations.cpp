@@ -2,11 +2,13 @@
 #include <algorithm>
 #include <array>
 #include <memory>
+#include <tuple>
 
 #include "pg/function/call.hpp"
 #include "pg/type/address.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/datetime.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/letters.hpp"
 #include "pg/type/money.hpp"
@@ -35,9 +37,16 @@ std::partial_ordering by_moment(std::string_view a, std::string_view b) { return
 std::partial_ordering by_amount(std::string_view a, std::string_view b) {
   return cents_of(a).value_or(0) <=> cents_of(b).value_or(0);
 }
-/// A long double holds every integer that there is.
-std::partial_ordering by_number(std::string_view a, std::string_view b) {
-  return std::strtold(std::string{a}.c_str(), nullptr) - std::strtold(std::string{b}.c_str(), nullptr) <=> 0;
+/// By the instant. Of equal ones, that further east comes first.
+std::partial_ordering by_zoned_time(std::string_view a, std::string_view b) {
+  const auto key = [](std::string_view text) {
+    const size_t sign = std::min(text.find_last_of("+-"), text.size());
+    const std::string offset{text.substr(std::min(sign + 1, text.size()))};
+    const int64_t size = time_number(offset.contains(':') ? offset : offset + ":00").value_or(0);
+    const int64_t west = text.substr(sign).starts_with('-') ? size : -size;
+    return std::pair{time_number(text.substr(0, sign)).value_or(0) + west, west};
+  };
+  return key(a) <=> key(b);
 }
 /// A collation cannot fail, so where nothing is installed that knows other letters, only those of ASCII have a case.
 std::partial_ordering by_lower_case(std::string_view a, std::string_view b) try {
@@ -72,58 +81,42 @@ std::partial_ordering by_network(std::string_view a, std::string_view b) {
   return x && y ? *x <=> *y : x || y ? y.has_value() <=> x.has_value() : a <=> b;
 }
 
-/// Element by element, NULL behind all others; a shorter one comes before those that it begins.
+/// Element by element, NULL behind all others; a shorter one comes before those that it begins. Then by dimensions, and by bounds.
+std::partial_ordering compare_arrays(std::string_view a, std::string_view b, const auto& compare) {
+  const Array left = leaves_of(a), right = leaves_of(b);
+  const auto order = std::lexicographical_compare_three_way(
+      left.begin(), left.end(), right.begin(), right.end(),
+      [&](const auto& x, const auto& y) { return x && y ? compare(*x, *y) : std::partial_ordering{!x <=> !y}; });
+  if (order != 0 || a == b) return order;
+  const auto shape = [](std::string_view array) {
+    const std::vector<size_t> sizes = sizes_of(array);
+    std::vector<int64_t> places;
+    for (size_t dimension = 1; dimension <= sizes.size(); ++dimension) places.push_back(first_place(array, dimension));
+    return std::tuple{sizes.size(), sizes, places};
+  };
+  return shape(a) <=> shape(b);
+}
+
 template <TextOrder compare>
 std::partial_ordering by_elements(std::string_view a, std::string_view b) {
-  const Array left = array_of(a), right = array_of(b);
-  return std::lexicographical_compare_three_way(
-      left.begin(), left.end(), right.begin(), right.end(),
-      [](const auto& x, const auto& y) { return x && y ? compare(*x, *y) : std::partial_ordering{!x <=> !y}; });
+  return compare_arrays(a, b, compare);
 }
 
 constexpr std::array orders{std::pair{"pg_interval", &collate<by_length>},
+                            std::pair{"pg_timetz", &collate<by_zoned_time>},
+                            std::pair{"pg_moment", &collate<by_moment>},
+                            std::pair{"pg_amount", &collate<by_amount>},
                             std::pair{"pg_citext", &collate<by_lower_case>},
                             std::pair{"pg_json", &collate<compare_json>},
                             std::pair{"pg_numeric", &collate<by_decimal>},
                             std::pair{"pg_networks", &collate<by_network>},
                             std::pair{"pg_range", &collate<by_range<false>>},
                             std::pair{"pg_text_range", &collate<by_range<true>>},
-                            std::pair{"pg_numbers", &collate<by_elements<by_number>>},
+                            std::pair{"pg_numbers", &collate<by_elements<by_decimal>>},
                             std::pair{"pg_moments", &collate<by_elements<by_moment>>},
                             std::pair{"pg_amounts", &collate<by_elements<by_amount>>},
                             std::pair{"pg_citexts", &collate<by_elements<by_lower_case>>},
                             std::pair{"pg_texts", &collate<by_elements<by_bytes>>}};
-
-/// The collation pg_record("",pg_numeric) has the order of each field in its name, and pg_record[](...) is for arrays of such records.
-class FieldOrder {
- public:
-  explicit FieldOrder(std::string_view name) : is_array_{take_prefix(name, "[]")} {
-    for (const auto& field : is_array_ ? RecordFields{std::string{name}} : fields_of(name).value_or(RecordFields{}))
-      parts_.emplace_back(field.value_or(""));
-    if (name.starts_with('(') && !is_array_) parts_.emplace_back("");  // for fields that are added later
-    for (const auto& [known, order] : orders)
-      if (name == known) order_ = order;
-  }
-
-  std::strong_ordering compare(std::string_view a, std::string_view b) const {
-    const auto split = [&](std::string_view text) {
-      return is_array_ ? array_of(text) : fields_of(text).value_or(RecordFields{});
-    };
-    if (parts_.empty()) return order_(nullptr, static_cast<int>(a.size()), a.data(), static_cast<int>(b.size()), b.data()) <=> 0;
-    const auto left = split(a), right = split(b);
-    for (size_t i = 0; i < left.size() && i < right.size(); ++i) {
-      const FieldOrder& part = parts_[std::min(i, parts_.size() - 1)];
-      const auto order = left[i] && right[i] ? part.compare(*left[i], *right[i]) : !left[i] <=> !right[i];
-      if (order != 0) return order;
-    }
-    return left.size() <=> right.size();
-  }
-
- private:
-  bool is_array_;
-  std::vector<FieldOrder> parts_;  // empty: it is for a field that has none
-  decltype(&collate<by_bytes>) order_ = collate<by_bytes>;
-};
 
 /// The order of an enumeration, as the schema that was seen last has it.
 class LabelOrder {
@@ -145,6 +138,47 @@ class LabelOrder {
   Enumeration labels_;
 };
 
+/// nullptr: the name is not that of an enumeration's collation.
+std::unique_ptr<LabelOrder> label_order_named(std::string_view name, Environment* environment) {
+  if (environment == nullptr || !take_prefix(name, "pg_enum_")) return nullptr;
+  return std::make_unique<LabelOrder>(*environment, number_in<uint32_t>(name).value_or(0));
+}
+
+/// The collation pg_record("",pg_numeric) has the order of each field in its name. pg_record[]ORDER is for arrays of elements with that order.
+class FieldOrder {
+ public:
+  /// `environment`: nullptr if labels of enumerations are to sort as texts.
+  explicit FieldOrder(std::string_view name, Environment* environment = nullptr) {
+    take_prefix(name, "pg_record");
+    is_array_ = take_prefix(name, "[]");
+    for (const auto& field : is_array_ ? RecordFields{std::string{name}} : fields_of(name).value_or(RecordFields{}))
+      parts_.emplace_back(field.value_or(""), environment);
+    if (name.starts_with('(') && !is_array_) parts_.emplace_back("");  // for fields that are added later
+    for (const auto& [known, order] : orders)
+      if (name == known) order_ = order;
+    if (!is_array_) labels_ = label_order_named(name, environment);
+  }
+
+  std::partial_ordering compare(std::string_view a, std::string_view b) const {
+    if (is_array_) return compare_arrays(a, b, [&](const auto& x, const auto& y) { return parts_.front().compare(x, y); });
+    if (labels_) return labels_->compare(a, b);
+    if (parts_.empty()) return order_(nullptr, static_cast<int>(a.size()), a.data(), static_cast<int>(b.size()), b.data()) <=> 0;
+    const auto left = fields_of(a).value_or(RecordFields{}), right = fields_of(b).value_or(RecordFields{});
+    for (size_t i = 0; i < left.size() && i < right.size(); ++i) {
+      const FieldOrder& part = parts_[std::min(i, parts_.size() - 1)];
+      const auto order = left[i] && right[i] ? part.compare(*left[i], *right[i]) : std::partial_ordering{!left[i] <=> !right[i]};
+      if (order != 0) return order;
+    }
+    return left.size() <=> right.size();
+  }
+
+ private:
+  bool is_array_ = false;
+  std::vector<FieldOrder> parts_;  // empty: it is for a field that has none
+  std::shared_ptr<LabelOrder> labels_;
+  decltype(&collate<by_bytes>) order_ = collate<by_bytes>;
+};
+
 template <class Order>
 void add_owned_order(sqlite3* db, const char* name, std::unique_ptr<Order> order) {
   const auto forget = [](void* one) { delete static_cast<Order*>(one); };
@@ -155,11 +189,10 @@ void add_owned_order(sqlite3* db, const char* name, std::unique_ptr<Order> order
 
 /// What SQLite has come upon and does not know yet.
 void add_needed_order(void* environment, sqlite3* db, int, const char* name) {
-  std::string_view wanted{name};
-  if (!language_collation(wanted).empty() || wanted.starts_with("pg_record")) return add_named_order(db, name);
-  if (!take_prefix(wanted, "pg_enum_")) return;
-  const uint32_t type = number_in<uint32_t>(wanted).value_or(0);
-  add_owned_order(db, name, std::make_unique<LabelOrder>(*static_cast<Environment*>(environment), type));
+  auto* const session = static_cast<Environment*>(environment);
+  if (std::string_view{name}.starts_with("pg_record")) add_owned_order(db, name, std::make_unique<FieldOrder>(name, session));
+  else if (!language_collation(name).empty()) add_named_order(db, name);
+  else add_owned_order(db, name, label_order_named(name, session));
 }
 
 }  // namespace
@@ -179,8 +212,7 @@ Equality equality_of(std::string_view order) {
 }
 
 void add_named_order(sqlite3* db, const char* name) try {
-  if (std::string_view fields{name}; take_prefix(fields, "pg_record"))
-    return add_owned_order(db, name, std::make_unique<FieldOrder>(fields));
+  if (std::string_view{name}.starts_with("pg_record")) return add_owned_order(db, name, std::make_unique<FieldOrder>(name));
   add_owned_order(db, name, LanguageOrder::open(language_collation(name)));
 } catch (const sql::MissingLibrary&) {
   return;  // SQLite says that there is no such collation

@@ -204,6 +204,17 @@ void to_number(const Call& call) {
   call.type(0) == SQLITE_TEXT ? call.give(nearest_number(call.bytes(0))) : call.give_value(call.view(0));
 }
 
+/// A number that compares with those of this scale as the numeric does. The nearest one would not: 0.99999999999999999999 is below 1.
+void to_number_beside(const Call& call) {
+  const auto exact = call.type(0) == SQLITE_TEXT ? Decimal::of(call.bytes(0)) : std::nullopt;
+  const int scale = static_cast<int>(call.integer(1));
+  if (!exact) return to_number(call);
+  const Decimal cut = exact->cut(scale);
+  if (cut == *exact) return call.give(nearest_number(cut.text()));
+  const Decimal half_unit = *Decimal::of("5e-" + std::to_string(scale + 1));
+  call.give(nearest_number((exact->is_negative() ? cut.minus(half_unit) : cut.plus(half_unit)).text()));
+}
+
 /// As a column of this type keeps it: see stored_number().
 void to_stored(const Call& call) {
   if (const auto infinite = infinite_numeric(call, 0))
@@ -498,6 +509,7 @@ constinit const FunctionList numeric_functions{
     Function{"pg_cents", 1, strict<cents_of_argument>},
     Function{"pg_of_cents", 1, strict<rounded_money>},
     Function{"pg_number", 1, entry<to_number>},
+    Function{"pg_number_beside", 2, entry<to_number_beside>},
     Function{"pg_numeric_order", 1, entry<numeric_order>},
     Function{"pg_stored", 3, entry<to_stored>},
     Function{"pg_numeric_packed", -1, entry<packed_numeric>},

@@ -1,5 +1,6 @@
 // Doubles as PostgreSQL counts them: NaN, which SQLite knows as NULL alone and which is a text here, and what has no end.
 #include <cmath>
+#include <deque>
 #include <functional>
 #include <limits>
 #include <numbers>
@@ -62,24 +63,26 @@ SqlResult<double> power(double base, double exponent) {
   return out;
 }
 
-/// Windows take values away, which works on what has an end alone: the others are counted.
+/// Values that are not finite are counted apart, so that an infinite sum means an overflow.
 struct RealTotal {
   double sum = 0;
   int64_t count = 0;
   int64_t not_numbers = 0;
   int64_t above = 0;
   int64_t below = 0;
+
+  void add(double value, int64_t times = 1) {
+    count += times;
+    if (std::isnan(value)) not_numbers += times;
+    else if (std::isinf(value)) (value > 0 ? above : below) += times;
+    else sum += static_cast<double>(times) * value;
+  }
 };
 
+/// Views of earlier releases have windows that take values away from this total.
 template <bool away>
 void real_total_step(RealTotal& total, const Call& call) {
-  if (call.null(0)) return;
-  const int64_t step = away ? -1 : 1;
-  const double value = call.real_or_nan(0);
-  total.count += step;
-  if (std::isnan(value)) total.not_numbers += step;
-  else if (std::isinf(value)) (value > 0 ? total.above : total.below) += step;
-  else total.sum += away ? -value : value;
+  if (!call.null(0)) total.add(call.real_or_nan(0), away ? -1 : 1);
 }
 
 template <bool average>
@@ -90,6 +93,32 @@ void real_total_value(RealTotal& total, const Call& call) {
   if (total.above > 0 || total.below > 0) return call.give_value(total.above > 0 ? endless : -endless);
   if (std::isinf(total.sum)) return call.fail("value out of range: overflow");
   call.give_value(average ? total.sum / static_cast<double>(total.count) : total.sum);
+}
+
+/// The values of a window's frame. Subtraction cannot undo a rounded sum, so they are added anew when one has left.
+struct RealFrame {
+  std::deque<double> values;
+  RealTotal total;
+  bool is_stale = false;
+};
+
+void enter_real_frame(RealFrame& frame, const Call& call) {
+  if (!call.null(0)) frame.total.add(frame.values.emplace_back(call.real_or_nan(0)));
+}
+
+void leave_real_frame(RealFrame& frame, const Call& call) {
+  if (call.null(0) || frame.values.empty()) return;
+  frame.values.pop_front();
+  frame.is_stale = true;
+}
+
+template <bool average>
+void real_frame_value(RealFrame& frame, const Call& call) {
+  if (std::exchange(frame.is_stale, false)) {
+    frame.total = {};
+    for (const double value : frame.values) frame.total.add(value);
+  }
+  real_total_value<average>(frame.total, call);
 }
 
 }  // namespace
@@ -134,6 +163,8 @@ constinit const FunctionList real_functions{
 constinit const AggregateList real_aggregates{
     AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<false>, real_total_step<true>>("pg_real_sum"),
     AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<true>, real_total_step<true>>("pg_real_avg"),
+    AggregateOf<RealFrame>::make<enter_real_frame, real_frame_value<false>, leave_real_frame>("pg_real_sum_over"),
+    AggregateOf<RealFrame>::make<enter_real_frame, real_frame_value<true>, leave_real_frame>("pg_real_avg_over"),
 };
 
 }  // namespace ddb::pg

@@ -145,8 +145,12 @@ SqlResult<std::string> date_trunc(const Call& call, const std::string& word, con
   }
   if (!moment) return invalid_input("timestamp", text);
   const bool zoned = has_zone(text);
-  const auto found = truncated(field, zoned ? zone->to_wall(*moment) : *moment);
-  return found ? moment_text(zoned ? zone->to_moment(*found) : *found, zoned) : no_unit("timestamp");
+  const int64_t wall = zoned ? zone->to_wall(*moment) : *moment;
+  const auto found = truncated(field, wall);
+  if (!found) return no_unit("timestamp");
+  // Within a day the offset stays, so the hour that repeats in autumn is two hours.
+  const bool keeps_offset = !zoned || unit_length(field).microseconds != 0;
+  return moment_text(keeps_offset ? *moment - (wall - *found) : zone->to_moment(*found), zoned);
 }
 
 /// The beginning of the stretch that a moment is in.

@@ -82,6 +82,15 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
     const Kind kind = conversions_.unify(both);
     arguments[0] = both[0], arguments[0].kind = kind, arguments[2] = both[1];
   }
+  // SQLite's lag() finds no row behind the present one. Its lead() looks both ways.
+  if (name == "lag" && arguments.size() > 1 && (arguments[1].form != Form::constant || arguments[1].said.starts_with('-')))
+    function = "lead", arguments[1].sql = "-" + operand(arguments[1]);
+  if (node["over"] && (function == "pg_real_sum" || function == "pg_real_avg")) function += "_over";
+  // SQLite 3.40 ignores the FILTER of a moving min() or max().
+  const bool filters_argument = node["over"] && node["agg_filter"] && (function == "min" || function == "max");
+  if (filters_argument)
+    arguments.front() = {.sql = fmt::format("iif({}, {}, NULL)", condition(node["agg_filter"], scope).sql, arguments.front().sql),
+                         .kind = arguments.front().kind};
   if (function == "pg_string_agg" && keys.empty() && context_.view) function = "group_concat";    // which other clients have
   if (function == "pg_integer_sum" && (context_.view || context_.is_stored())) function = "sum";  // they expect a number
   if (function.ends_with("_agg")) {
@@ -98,7 +107,9 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
                             : fmt::format("{}{}{}", distinct ? "DISTINCT " : "", listed(arguments),
                                           within && keys.front().descending ? ", 1" : "");
   }
-  Value out = resolved.result(fmt::format("{}({}){}", function, list, filter_and_window(node, scope)));
+  const std::string clauses =
+      filters_argument ? fmt::format(" OVER ({})", window(node["over"], scope)) : filter_and_window(node, scope);
+  Value out = resolved.result(fmt::format("{}({}){}", function, list, clauses));
   out.kind.nullable = name != "count" && name != "row_number" && !name.ends_with("rank");
   if (function == "sum") out.kind.exact = false;
   if (out.type() == oid::varchar)

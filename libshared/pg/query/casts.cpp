@@ -266,6 +266,7 @@ Value Conversions::to_string(Value value, uint32_t type) const {
   if (from == oid::citext)
     value = {
         .sql = operand(value) + " || ''", .kind = {.type = from, .nullable = value.kind.nullable}, .level = Level::concatenation};
+  if (type == oid::bpchar) value.kind.table = 0;  // only a column of that type is known to have no spaces at its end
   if (is_string(from)) return retyped(as_text(std::move(value)), type);
   if (is_number(from) && !is_real(from) && value.form == Form::constant) return text_constant(std::move(value.said), type);
   const bool has_own_order = !order_of(value.kind).empty();

@@ -301,7 +301,7 @@ std::string Writer::inserted_values(const Node& insert, const sql::Table& table,
     if (needs_one || !std::ranges::all_of(lists, [&](const Node& list) { return list.at(i).is("SetToDefault"); }))
       kept.emplace_back(i, stored_kind(table, *columns[i]));
   }
-  Scope scope{.outer = outer};
+  Scope scope{.outer = outer, .takes_rows = lists.size() == 1};
   std::string out;
   for (const Node& list : lists) {
     out += out.empty() ? "VALUES (" : ", (";
@@ -322,7 +322,9 @@ std::string Writer::inserted_values(const Node& insert, const sql::Table& table,
   }
   for (size_t i = 0; i < kept.size(); ++i) columns[i] = columns[kept[i].first];
   columns.resize(kept.size());
-  return out;
+  if (scope.row_calls == 0) return out;
+  const std::string_view row = std::string_view{out}.substr(std::string_view{"VALUES ("}.size());
+  return fmt::format("SELECT {}{} LIMIT -1", row.substr(0, row.size() - 1), join_row_functions(scope, false));
 }
 
 std::string Writer::on_conflict(const Node& insert, const sql::Table& table, Scope& scope) {

@@ -88,6 +88,14 @@ void Conversions::compare_numbers(Value& left, Value& right, bool equality) cons
     left = ordered(as_exact(std::move(left))), right = as_exact(std::move(right));
     return;
   }
+  for (const auto& [column, other] : {std::pair{&left, &right}, std::pair{&right, &left}}) {
+    const bool is_computed = other->kind.exact && (other->form == Form::computed || other->form == Form::column);
+    if (!is_computed || is_real(column->type()) || !wants_number(*column, *other)) continue;
+    const int scale = column->type() == oid::numeric ? std::max(column->kind.modifier - 4, 0) & 0x7ff : 0;
+    if (column->type() == oid::numeric && column->kind.modifier < 4) continue;
+    *other = called("pg_number_beside", *other, oid::numeric, fmt::format(", {}", scale));
+    other->kind.exact = false;
+  }
   // The affinity of a table's column makes a number of a parameter.
   const auto converts = [&](const Value& value) {
     return column_of(value) != nullptr && !value.kind.exact && !value.kind.is_copy;
@@ -154,7 +162,7 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
   if (is_number(left.type()) && is_number(right.type())) return compare_numbers(left, right, equality);
   const bool two_jsons = left.type() != right.type() && is_json(left.type()) && is_json(right.type());
   const auto type = two_jsons ? oid::jsonb : shared_type(left.type(), right.type());
-  const bool has_order = type && !is_record(*type) && *type != oid::tsvector && *type != oid::tsquery;
+  const bool has_order = type && (!is_record(*type) || fields(left.kind)) && *type != oid::tsvector && *type != oid::tsquery;
   if (!type || (!equality && !has_order))
     stop("42883",
          fmt::format("operator does not exist: {} {} {}", words_of(left.type()), equality ? "=" : "<", words_of(right.type())),

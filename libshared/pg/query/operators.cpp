@@ -221,6 +221,13 @@ Value Writer::among(Value left, std::vector<Value> items, bool negate) {
   for (Value& item : items)
     if (mixed && (item.form == Form::untyped || (item.form == Form::constant && shared_number == oid::float4)))
       item = conversions_.convert(std::move(item), shared_number);
+  // So do citexts: beside a text, case counts for the whole list. Columns are no part of that list.
+  const auto is_listed_text = [](const Value& item) {
+    return item.form != Form::column && (item.type() == oid::text || item.type() == oid::varchar);
+  };
+  if (left.type() == oid::citext && std::ranges::any_of(items, is_listed_text))
+    for (Value& item : items)
+      if (item.form != Form::column) item = conversions_.convert(std::move(item), oid::text);
   constexpr size_t lookups_max = 100;  // SQLite's expressions are not much deeper
   const bool each = conversions_.has_index_without_case(left) && items.size() <= lookups_max;
   if (const auto shared = each ? std::nullopt : compare_each(left, items, true))

@@ -158,13 +158,14 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
       return value;
     });
     Select step;
+    bool recurs = false;
     // Where PostgreSQL refuses a step of a wider type, SQLite's dialect takes it. Then the step is read again.
     for (bool widens = true; std::exchange(widens, false);) {
       const Descent descent{*this};
       describe(start);
       commons_.push_back(common);
       step = query(node["rarg"], outer);
-      const bool recurs = commons_.back().reads > 0 && step.targets.size() == start.targets.size();
+      recurs = commons_.back().reads > 0 && step.targets.size() == start.targets.size();
       commons_.pop_back();
       if (recurs && (step.shape != Select::Shape::plain || !step.with.empty()))
         unsupported("a recursive term with a WITH or a set operation of its own", part.offset());
@@ -177,6 +178,8 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
         });
       }
     }
+    if (recurs && step.distinct && node["all"])
+      return with_distinct_steps(node, common, std::move(start), std::move(step), outer);
     Select both = combine(node, std::move(start), std::move(step));
     limit(node, both, outer);
     return describe(both), both;
@@ -184,6 +187,28 @@ Select Writer::common_query(const Node& part, Common& common, Scope* outer, bool
   Select select = query(node, outer);
   edit(select, settle);
   return describe(select), select;
+}
+
+/// SQLite runs the recursive term for one row at a time, so its DISTINCT would hold only among the successors of that row. UNION does it for
+/// a whole step, if each row has the number of its step. Those of the start are numbered apart, because they keep their duplicates.
+Select Writer::with_distinct_steps(const Node& node, const Common& common, Select start, Select step, Scope* outer) {
+  Select out = {.shape = Select::Shape::compound, .targets = start.targets};
+  start = wrapped(std::move(start));
+  std::string names;
+  for (size_t i = 0; i < common.columns.size(); ++i) {
+    append(names, common.columns[i].sql);
+    start.targets[i].value = ordered(std::move(start.targets[i].value));
+    step.targets[i].value = conversions_.conform(std::move(step.targets[i].value), out.targets[i].value.kind);
+    step.targets[i].star.clear();
+  }
+  start.targets.insert(start.targets.end(),
+                       {{"pg_step", number_constant("0", oid::int8)}, {"pg_copy", formatted(oid::int8, "row_number() OVER ()")}});
+  step.targets.insert(step.targets.end(),
+                      {{"pg_step", formatted(oid::int8, "pg_step + 1")}, {"pg_copy", number_constant("0", oid::int8)}});
+  out.body = fmt::format("WITH RECURSIVE {0}({1}, pg_step, pg_copy) AS (SELECT * FROM ({2}) UNION {3}) SELECT {1} FROM {0}",
+                         common.sql_name, names, start.text(), step.text());
+  limit(node, out, outer);
+  return out;
 }
 
 Select Writer::values(const Node& node, Scope* outer) {

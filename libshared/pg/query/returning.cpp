@@ -20,6 +20,22 @@ bool is_set_by_trigger(const sql::Schema& schema, const sql::Table& table, const
   });
 }
 
+/// In RETURNING, SQLite 3.40 gives every column the affinity, collation and NOT NULL of the table's first one. A call has none of these.
+/// Returns the columns' own SQL, by that of their calls.
+std::map<std::string, std::string> shield_columns(Source& rows, const sql::Table& table) {
+  std::map<std::string, std::string> bare;
+  for (Column& column : rows.columns) {
+    if (column.kind.place == 0) continue;
+    const bool needs_own_collation =
+        column_behind(column, table).collation != sql::Collation::binary && order_of(column.kind).empty();
+    if (needs_own_collation) continue;
+    std::string call = fmt::format("ifnull({}, NULL)", column.sql);
+    bare.emplace(call, column.sql);
+    column.sql = std::move(call);
+  }
+  return bare;
+}
+
 }  // namespace
 
 /// `changes`: of an UPDATE. Returns numbers and values for pg_keep().
@@ -47,10 +63,14 @@ std::string Writer::returning(const Node& node, const sql::Table& table, const A
       source.columns[place].kind.is_copy = true;
     }
   }
+  const bool shields = node["returningList"] && !context_.is_stored() && context_.resolutions == nullptr;
+  const auto bare = shields ? shield_columns(scope.sources.front(), table) : std::map<std::string, std::string>{};
   Returning* const outer = std::exchange(returning_, &state);
   out.targets = targets(node["returningList"], scope);
   returning_ = outer;
   for (Target& target : out.targets) {
+    if (const auto column = bare.find(target.value.sql); column != bare.end())
+      target.column = target.value.sql = column->second, target.value.form = Form::column;
     target.value = conversions_.resolved(std::move(target.value));
     if (depth_ == 1 && is_object_number(target.value.type())) target.value = as_shown(std::move(target.value));
   }

@@ -117,6 +117,7 @@ std::string collation_of(const Kind& kind) {
   if (!kind.collation.empty()) return sql::quote_name(kind.collation);
   const uint32_t type = kind.type;
   if (type == oid::interval) return "pg_interval";
+  if (type == oid::timetz) return "pg_timetz";
   if (type == oid::citext) return "pg_citext";
   if (is_range(type)) return is_text(element_of_range(type)) ? "pg_text_range" : "pg_range";
   if (type == oid::inet || type == oid::cidr) return "pg_networks";
@@ -126,7 +127,9 @@ std::string collation_of(const Kind& kind) {
   if (element == oid::citext) return "pg_citexts";
   if (is_moment(element)) return "pg_moments";
   if (element == oid::money) return "pg_amounts";
-  return is_number(element) ? "pg_numbers" : "pg_texts";
+  if (is_number(element)) return "pg_numbers";
+  const std::string of_element = element == oid::jsonb ? "pg_json" : collation_of({.type = element});
+  return of_element.empty() ? "pg_texts" : sql::quote_name("pg_record[]" + of_element);
 }
 
 std::string like_start(std::string_view pattern) {

@@ -32,6 +32,18 @@ Value as_record(Value row) {
   return row;
 }
 
+/// As order_of_field(), but also where only the order of values differs from that of their texts.
+std::string full_order_of(const Kind& kind) {
+  if (kind.fields) {
+    RecordFields orders;
+    for (const NamedKind& field : *kind.fields) orders.emplace_back(full_order_of(field.kind));
+    return (is_array(kind.type) ? "[]" : "") + record_text(orders);
+  }
+  if (is_number(kind.type)) return "pg_numeric";
+  if (is_moment(kind.type)) return "pg_moment";
+  return kind.type == oid::money ? "pg_amount" : sql::unquote(order_of(kind));
+}
+
 }  // namespace
 
 bool is_array(uint32_t type) { return type != oid::unknown && type_of(type).category == 'A'; }
@@ -225,7 +237,7 @@ Value as_text(Value value) {
 
 std::string order_of_field(const Kind& kind) {
   if (!has_several_texts(kind) || (kind.type == oid::numeric && kind.modifier >= 0)) return {};
-  if (!kind.fields) return kind.type == oid::numeric ? "pg_numeric" : order_of(kind);
+  if (!kind.fields) return kind.type == oid::numeric ? "pg_numeric" : sql::unquote(order_of(kind));
   RecordFields orders;
   for (const NamedKind& field : *kind.fields) orders.emplace_back(order_of_field(field.kind));
   return (is_array(kind.type) ? "[]" : "") + record_text(orders);
@@ -238,11 +250,11 @@ bool has_several_texts(const Kind& kind) {
                         : is_range(kind.type) ? element_of_range(kind.type)
                                               : kind.type;
   const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
-  return type == oid::numeric || kind.type == oid::interval || kind.type == oid::jsonb || type == oid::citext || by_collation;
+  return type == oid::numeric || type == oid::interval || type == oid::jsonb || type == oid::citext || by_collation;
 }
 
 std::string order_of(const Kind& kind) {
-  if (kind.fields && has_several_texts(kind)) return sql::quote_name("pg_record" + order_of_field(kind));
+  if (kind.fields) return sql::quote_name("pg_record" + full_order_of(kind));
   if (kind.exact) return "decimal";
   if (kind.type == oid::jsonb) return "pg_json";
   if (kind.type == oid::bpchar && kind.modifier < 4 && kind.table == 0 && kind.collation.empty()) return "RTRIM";

@@ -351,6 +351,7 @@ class Writer {
   std::string with(const Node& clause, Scope* outer);
   std::vector<WithPart> changing_with() const;
   Select common_query(const Node& node, Common& common, Scope* outer, bool recursive);
+  Select with_distinct_steps(const Node& node, const Common& common, Select start, Select step, Scope* outer);
   Select values(const Node& node, Scope* outer);
   Select set_operation(const Node& node, Scope* outer);
   Select combine(const Node& operation, Select left, Select right);

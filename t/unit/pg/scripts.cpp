@@ -93,6 +93,8 @@ TEST_CASE("script: prepared statements follow definitions") { run_script("prepar
 TEST_CASE("script: volatile functions") { run_script("volatility"); }
 TEST_CASE("script: AFTER triggers of the parts of a WITH") { run_script("parts"); }
 TEST_CASE("script: a statement reads one snapshot (SN1, SN2, SN3)") { run_script("snapshot"); }
+TEST_CASE("script: arrays, records and times with zones sort by their values") { run_script("orders"); }
+TEST_CASE("script: answers that SQLite's own rules, or its version, would change") { run_script("dialect"); }
 TEST_CASE("script: triggers behind a query, and conditions of SKIP LOCKED") { run_script("late"); }
 TEST_CASE("script: numerics in records") { run_script("digits"); }
 TEST_CASE("script: citext") { run_script("citext"); }
