@@ -164,7 +164,6 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
   // attempts it locks those that it changes, and keeps its place in the queue, as a transaction does. Then it locks all of them (K13).
   constexpr int tries_without_locks = 2;
   constexpr int tries_without_scan_locks = 4;
-  constexpr size_t keys_of_progress = 1000;  // fewer new ones may be those of a steady writer, and the attempts would not end
   std::optional<env::HeldLocks> locks;
   size_t most_locked = 0;
   const AttemptScope scope{attempt_watcher};
@@ -186,7 +185,8 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
     // Scans lock in the order of the keys. With a lock from the middle, two of them would deadlock.
     const bool keeps_locks = why.code != Code::deadlock && executor.in_transaction() && tries != tries_without_scan_locks;
     if (again && tries >= tries_without_locks) locks = keeps_locks ? executor.transaction().pass_locks() : env::HeldLocks{};
-    if (locks && locks_scans && locks->keys.size() >= most_locked + keys_of_progress) {
+    // Each row that it has waited for ends an attempt. That is progress, and the number of locks is limited.
+    if (locks && locks_scans && locks->keys.size() > most_locked) {
       most_locked = locks->keys.size();
       --tries;
     }

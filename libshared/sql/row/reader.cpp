@@ -243,7 +243,7 @@ Result<env::ScanPage> Reader::scan_stored(const env::ScanRequest& request) {
   return page;
 }
 
-/// All keys in one request: an attempt that ends because one of them has changed leaves the locks of all to the next.
+/// All keys in one call, which locks them in their order.
 Result<void> Reader::lock_span(env::KeySpan span) {
   std::vector<Bytes> keys;
   for (std::optional rest{std::move(span)}; rest && locked_.size() + keys.size() < locked_max;) {
