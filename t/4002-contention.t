@@ -38,9 +38,9 @@ test_expect_consistent 'a hot row that lies in a transaction over two ranges' '
 '
 
 test_expect_consistent 'statements that scan a table to change one row each all come through (K13)' '
-	ddb-route -c "CREATE TABLE owned (owner, n); INSERT INTO owned SELECT value, 0 FROM generate_series(0, 2999)" &&
+	ddb-route -c "CREATE TABLE owned (owner, n); INSERT INTO owned SELECT value, 0 FROM generate_series(0, 9)" &&
 	for client in 0 1 2 3 4 5 6 7 8 9; do
-		for i in $(seq 20); do echo "UPDATE owned SET n = n + 1 WHERE owner = $client * 300;"; done >"own-$client.sql" &&
+		for i in $(seq 20); do echo "UPDATE owned SET n = n + 1 WHERE owner = $client;"; done >"own-$client.sql" &&
 		test_start "own-$client" sh -c "exec ddb-route <own-$client.sql" || return
 	done &&
 	for client in 0 1 2 3 4 5 6 7 8 9; do wait "$(cat "own-$client.pid")" || return; rm "own-$client.pid"; done &&

@@ -43,6 +43,15 @@ void overlay(const env::ScanRequest& request, const env::KeySpan& span, const Wr
   page.rows = std::move(merged);
 }
 
+/// A page that stays out of the read set, unless the range refuses a batch (R7).
+Result<env::ScanPage> peek(env::KvTxn& txn, const env::ScanRequest& request) {
+  auto batch = txn.read_batch({{request.span}, request.reverse, request.rows_max, request.bytes_max, request.select});
+  if (!batch && batch.error().code != Code::usage) return std::unexpected(batch.error());
+  if (!batch || !batch->spans.front().is_read)
+    return txn.scan({request.span, request.reverse, request.rows_max, request.bytes_max, 0, request.select});
+  return env::ScanPage{std::move(batch->rows), std::move(batch->spans.front().rest)};
+}
+
 }  // namespace
 
 Result<std::vector<std::optional<Bytes>>> Reader::get(std::span<const Bytes> keys, const Bytes& select) {
@@ -235,20 +244,20 @@ Result<std::vector<std::optional<Bytes>>> Reader::fetch(std::span<const Bytes> k
 }
 
 Result<env::ScanPage> Reader::scan_stored(const env::ScanRequest& request) {
+  if (locks_scans_) {
+    const auto page = peek(txn_, request);
+    const auto locked = page ? lock_span(env::covered(request.span, request.reverse, page->rest)) : std::unexpected(page.error());
+    if (!locked) return std::unexpected(locked.error());
+  }
   ++requests_;
-  auto page = txn_.scan(request);
-  if (!page || !locks_scans_) return page;
-  if (auto locked = lock_span(env::covered(request.span, request.reverse, page->rest)); !locked)
-    return std::unexpected(locked.error());
-  return page;
+  return txn_.scan(request);
 }
 
-/// All keys in one call, which locks them in their order.
+/// Before the span is in the read set: then a wait for one of its rows does not end the attempt (K6).
 Result<void> Reader::lock_span(env::KeySpan span) {
   std::vector<Bytes> keys;
   for (std::optional rest{std::move(span)}; rest && locked_.size() + keys.size() < locked_max;) {
-    ++requests_;
-    auto page = txn_.scan({.span = *std::move(rest)});
+    auto page = peek(txn_, {.span = *std::move(rest)});
     if (!page) return std::unexpected(page.error());
     for (env::KeyValue& row : page->rows) keys.push_back(std::move(row.key));
     rest = std::move(page->rest);
