@@ -15,12 +15,12 @@
 #include "sql/pragma.hpp"
 #include "sql/pragma_tables.hpp"
 #include "sql/read/generate_series.hpp"
+#include "sql/read/statement_snapshot.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/text/totals.hpp"
 #include "sql/write/looking.hpp"
 #include "sql/write/pieces.hpp"
-#include "sql/write/statement_snapshot.hpp"
 
 namespace ddb::sql {
 namespace {

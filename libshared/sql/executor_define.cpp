@@ -9,11 +9,11 @@
 #include "sql/change/rebuild_table.hpp"
 #include "sql/executor.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/read/statement_snapshot.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/write/own_index.hpp"
-#include "sql/write/statement_snapshot.hpp"
 
 namespace ddb::sql {
 

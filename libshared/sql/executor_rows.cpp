@@ -9,8 +9,8 @@
 #include "sql/executor_frame.hpp"
 #include "sql/optimizer.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/read/statement_snapshot.hpp"
 #include "sql/write/pieces.hpp"
-#include "sql/write/statement_snapshot.hpp"
 
 namespace ddb::sql {
 

@@ -6,7 +6,7 @@
 #include "sql/executor_frame.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
-#include "sql/write/statement_snapshot.hpp"
+#include "sql/read/statement_snapshot.hpp"
 
 namespace ddb::sql {
 

@@ -75,7 +75,7 @@ struct SessionOptions {
   bool tells_decimals = false;
   /// A deadlock in an explicit transaction is an error of the statement, as in PostgreSQL; otherwise it is treated as a conflict.
   bool tells_deadlocks = false;
-  /// A statement does not see its own changes, as in PostgreSQL (write/statement_snapshot.hpp).
+  /// A statement does not see its own changes, as in PostgreSQL (read/statement_snapshot.hpp).
   bool statement_snapshots = false;
   /// TRUNCATE waits for open writers. False: the caller does, with Session::open_writers().
   bool awaits_writers = true;

@@ -12,7 +12,7 @@ namespace ddb::pg {
 using RunPart = std::function<SqlResult<ChangedRows>(const std::string& sql, sql::NextPart next)>;
 
 /// Passes these parts to `run`, in order, and returns the remaining statement with their rows as literals. `schema` has the temporary objects.
-/// 0A000: a later part reads changed rows that the statement's snapshot cannot hide (sql/write/statement_snapshot.hpp).
+/// 0A000: a later part reads changed rows that the statement's snapshot cannot hide (sql/read/statement_snapshot.hpp).
 SqlResult<std::string> after_changes(const queries::Written& statement, const sql::Schema& schema, const RunPart& run);
 
 }  // namespace ddb::pg
