@@ -191,8 +191,8 @@ TEST_CASE("optimizer: rewrites and pushed conditions keep SQLite's answers (BI4)
            "SELECT id FROM member m WHERE k = 1 AND m.mail IN (SELECT 'x' UNION SELECT mail COLLATE NOCASE FROM banned)",
            "SELECT id FROM barred", "SELECT id FROM member WHERE mail = 'ann' COLLATE NOCASE OR mail = 'bob' COLLATE NOCASE",
            "SELECT id FROM member WHERE (mail = 'Cy' OR ('ann' COLLATE NOCASE = mail)) AND k",
-           "DELETE FROM member WHERE mail = 'x' OR mail = 'CY' COLLATE NOCASE RETURNING id; INSERT INTO member VALUES (3, 'Cy', "
-           "0, 2, 1)",
+           "DELETE FROM member WHERE mail = 'x' OR mail = 'CY' COLLATE NOCASE RETURNING id",
+           "INSERT INTO member VALUES (3, 'Cy', 0, 2, 1)",
            "SELECT m.id FROM member m, odd o WHERE (mail = 'ann' COLLATE NOCASE AND o.id = 1) OR (mail = 'Bob' AND o.id = 2)",
            "SELECT count(*) FROM odd WHERE id = 1 OR true", "SELECT id FROM member WHERE k = 1 AND done IS NOT 1 ORDER BY +id",
            "SELECT count(*) FROM (SELECT max(id) FROM odd) NATURAL JOIN (SELECT max(id) FROM odd WHERE id < 2)",
