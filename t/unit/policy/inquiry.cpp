@@ -185,5 +185,7 @@ TEST_CASE("U2: a round with 100 000 ranges, all of them cut by upkeep, takes les
     least = std::min(least, static_cast<double>(std::clock() - start - cluster.nodes_took) / CLOCKS_PER_SEC);
   }
   MESSAGE("it took ", least * 1e3, " ms");
+#ifndef __SANITIZE_ADDRESS__
   CHECK(least < 0.1);
+#endif
 }

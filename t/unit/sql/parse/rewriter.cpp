@@ -89,7 +89,7 @@ TEST_CASE("UPDATE and DELETE page their rows in with the same condition") {
         R"(UPDATE "t$w" AS "t" SET b = ?1 WHERE a = ?2 AND b > ?1)"
         R"(  LOAD SELECT "$load"(1, "t"."$key", "t"."$row") FROM main."t" AS "t" WHERE a = ?2 AND b > ?1)");
   CHECK(rewrite("WITH q AS (SELECT :v) DELETE FROM t AS x WHERE x.b IN q ORDER BY a LIMIT :v") ==
-        R"(WITH q AS (SELECT ?1) DELETE FROM "t$w" AS x WHERE true )"
+        R"(WITH q AS (SELECT ?1) DELETE FROM "t$w" AS x WHERE 1 )"
         R"(  LOADWITH q AS (SELECT ?1) SELECT "$load"(1, "$1", "$2") FROM (WITH "$src"("$1", "$2") AS MATERIALIZED (SELECT "x"."$key", "x"."$row" FROM main."t" AS "x" WHERE x.b IN q ORDER BY a LIMIT ?1) SELECT * FROM "$src"))");
   CHECK(rewrite("UPDATE t SET b = u.y FROM u WHERE u.x = t.a") ==
         R"(UPDATE "t$w" AS "t" SET b = u.y FROM u WHERE u.x = t.a)"
