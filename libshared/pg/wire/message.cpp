@@ -174,7 +174,8 @@ Result<bool> MessageReader::decode_startup() {
   const uint32_t size = in.u32();
   if (!in.ok()) return false;
   constexpr std::string_view goodbye{"X\0\0\0\4", 5};  // of a client that has thought better of it
-  if (BytesView{buffer_}.substr(begin_) == goodbye) {
+  if (const BytesView head = BytesView{buffer_}.substr(begin_, goodbye.size()); goodbye.starts_with(head)) {
+    if (head != goodbye) return false;
     begin_ += goodbye.size();
     front() = Terminate{};
     return true;
