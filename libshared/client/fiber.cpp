@@ -8,6 +8,10 @@
 #include "client/stacks.hpp"
 #include "client/blocking_scope.hpp"
 
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/common_interface_defs.h>
+#endif
+
 namespace ddb::client {
 
 namespace context = boost::context;
@@ -16,10 +20,37 @@ namespace {
 
 constexpr Duration stacks_patience = std::chrono::seconds{1};  // what nobody has needed for so long is given back
 
+struct StackBounds {
+  const void* bottom = nullptr;
+  size_t size = 0;
+};
+
+/// AddressSanitizer must know which stack runs. Otherwise an exception leaves the frames that it unwinds poisoned, and false reports follow.
+/// `frames`: what it keeps for the stack that is left; nullptr: that one has ended.
+void begin_switch([[maybe_unused]] void** frames, [[maybe_unused]] StackBounds to) {
+#ifdef __SANITIZE_ADDRESS__
+  __sanitizer_start_switch_fiber(frames, to.bottom, to.size);
+#endif
+}
+
+/// Returns the stack that was left.
+StackBounds end_switch([[maybe_unused]] void* frames) {
+  StackBounds from;
+#ifdef __SANITIZE_ADDRESS__
+  __sanitizer_finish_switch_fiber(frames, &from.bottom, &from.size);
+#endif
+  return from;
+}
+
 /// As Boost.Context wants to see them.
 struct StackAllocator {
   Stacks* stacks;
-  context::stack_context allocate() { return stacks->take(); }
+  StackBounds* bounds;
+  context::stack_context allocate() {
+    const context::stack_context stack = stacks->take();
+    *bounds = {static_cast<const char*>(stack.sp) - stack.size, stack.size};
+    return stack;
+  }
   void deallocate(context::stack_context& stack) noexcept { stacks->give_back(stack); }
 };
 
@@ -29,6 +60,8 @@ struct Fibers::Fiber {
   context::fiber self;    // where it goes on; empty while it runs and once it has ended
   context::fiber caller;  // while it runs: who resumed it
   std::shared_ptr<Parking> parking;  // what it waits for
+  StackBounds stack;
+  StackBounds caller_stack;
 };
 
 struct Fibers::Impl : std::enable_shared_from_this<Impl> {
@@ -45,7 +78,10 @@ struct Fibers::Impl : std::enable_shared_from_this<Impl> {
     DDB_ASSERT(running == 0);
     running = id;
     Fiber& fiber = found->second;
+    void* frames = nullptr;
+    begin_switch(&frames, fiber.stack);
     fiber.self = std::move(fiber.self).resume();
+    end_switch(frames);
     running = 0;
     if (fiber.self) return;
     fibers.erase(found);
@@ -74,11 +110,13 @@ Fibers::~Fibers() { DDB_ASSERT(impl_->fibers.empty()); }
 void Fibers::spawn(std::function<void()> body) {
   const uint64_t id = ++impl_->last_id;
   Fiber& fiber = impl_->fibers[id];
-  fiber.self = context::fiber{std::allocator_arg, StackAllocator{&impl_->stacks},
+  fiber.self = context::fiber{std::allocator_arg, StackAllocator{&impl_->stacks, &fiber.stack},
                               [this, &fiber, run = std::move(body)](context::fiber&& caller) {
+                                fiber.caller_stack = end_switch(nullptr);
                                 fiber.caller = std::move(caller);
                                 run();
                                 statement = nullptr;
+                                begin_switch(nullptr, fiber.caller_stack);
                                 return std::move(fiber.caller);
                               }};
   impl_->resume_soon(id);
@@ -93,7 +131,10 @@ bool Fibers::park(const std::shared_ptr<Parking>& parking) {
   auto own_statement = std::move(statement);
   if (impl_->stopping) impl_->resume_soon(id);  // who waits for another fiber's end in steps has to let it come to that
   else parking->resume = [impl = impl_.get(), id] { impl->resume_soon(id); };
+  void* frames = nullptr;
+  begin_switch(&frames, fiber.caller_stack);
   fiber.caller = std::move(fiber.caller).resume();
+  fiber.caller_stack = end_switch(frames);
   statement = std::move(own_statement);
   parking->resume = nullptr;
   fiber.parking.reset();
