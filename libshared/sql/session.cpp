@@ -185,7 +185,7 @@ SqlResult<StatementResult> Session::Impl::autocommit(const Request& request, Del
     // Scans lock in the order of the keys. With a lock from the middle, two of them would deadlock.
     const bool keeps_locks = why.code != Code::deadlock && executor.in_transaction() && tries != tries_without_scan_locks;
     if (again && tries >= tries_without_locks) locks = keeps_locks ? executor.transaction().pass_locks() : env::HeldLocks{};
-    // Each row that it has waited for ends an attempt. That is progress, and the number of locks is limited.
+    // An attempt that has locked more rows than any before is progress. Their number is limited, so this ends.
     if (locks && locks_scans && locks->keys.size() > most_locked) {
       most_locked = locks->keys.size();
       --tries;
