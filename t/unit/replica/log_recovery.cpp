@@ -110,6 +110,11 @@ TEST_CASE("W5, W8: BEGIN voids what is before it, and the copy after it stands")
   refused(recover({begin(base(12, 6))}, flushed(base(10, 5), 10)), "a start above its base at index 10");
 }
 
+TEST_CASE("W5: BEGIN also voids entries of its own batch") {
+  const LogBatch batch{BatchNumber{1}, {append(6, 31, 40), begin(base(30, 8))}};
+  CHECK(only(replica::recover_log({batch}, {{range_id, flushed(base(30, 8), 30)}})).entries.empty());
+}
+
 TEST_CASE("W7, W8: what is left of a log before BEGIN may have holes; its hard states count all the same") {
   const auto r = only(recover({append(6, 42, 42), state(hard(7, 1, 41)), begin(base(10, 5), entries(6, 11, 42)), append(7, 43, 44)},
                               flushed(base(10, 5), 42)));

@@ -12,7 +12,7 @@ namespace ddb::replica::test {
 /// Its rows have the keys of its range. A command is the descriptor of a right half, which splits off.
 class SplittingMachine final : public Machine {
  public:
-  explicit SplittingMachine(MachineHost& host) : host_{host} {}
+  SplittingMachine(MachineHost& host, Timestamp& delivered) : host_{host}, delivered_{delivered} {}
 
   void apply(LogIndex, Term, BytesView command, std::optional<uint64_t>, env::WriteBatch&) override {
     const auto right = codec::decode<proto::RangeDescriptor>(command);
@@ -23,6 +23,7 @@ class SplittingMachine final : public Machine {
     host_.split(left, *right);
   }
   void request(RequestToken, BytesView) override {}
+  void timestamp(uint64_t, Timestamp ts) override { delivered_ = ts; }
   void became_leader() override {}
   void lost_leadership() override {}
   void dropped(uint64_t) override {}
@@ -32,6 +33,7 @@ class SplittingMachine final : public Machine {
 
  private:
   MachineHost& host_;
+  Timestamp& delivered_;
 };
 
 class Parts : public ReplicaContext {
@@ -88,7 +90,7 @@ class Parts : public ReplicaContext {
   const Allowance& allowance() const override { return none_; }
   void cleared(const env::KeySpan&) override {}
   void reply(RequestToken, Bytes) override {}
-  void want_timestamp(Replica&, uint64_t, uint64_t) override {}
+  void want_timestamp(Replica&, uint64_t leadership, uint64_t) override { asking_leadership = leadership; }
   const regional::Clock& regional_clock() const override { return timestamps.clock(); }
   void want_timestamp_above(Replica&, uint64_t, uint64_t, Timestamp) override {}
   void reply_when_past(RequestToken, Bytes, Timestamp) override {}
@@ -106,14 +108,17 @@ class Parts : public ReplicaContext {
   std::unique_ptr<Replica> make(RangeId range, ReplicaRecord record, raft::Initial initial) {
     raft::Options options;
     options.id = record.replica;
-    return std::make_unique<Replica>(*this, range, options, std::move(record), std::move(initial),
-                                     [](MachineHost& host) { return std::make_unique<SplittingMachine>(host); });
+    return std::make_unique<Replica>(*this, range, options, std::move(record), std::move(initial), [this](MachineHost& host) {
+      return std::make_unique<SplittingMachine>(host, delivered_timestamp);
+    });
   }
 
   const Allowance none_;
 
  public:
   ddb::test::MemoryState rows;
+  uint64_t asking_leadership = 0;  // of the last want_timestamp()
+  Timestamp delivered_timestamp;   // the last one that a machine has got
   proto::LoadLimits limits;
   StoreTurn turn;
   Replicas replicas;
