@@ -74,10 +74,11 @@ struct DecideCommand {
   std::optional<Timestamp> commit_ts;  // nullopt: aborted
   std::vector<Bytes> keys;
   std::vector<env::KeySpan> spans{};
+  bool inlines_record = false;  // P15: the anchor's version, if this command writes it, names the attempt
 
   static constexpr auto fields() {
     return FieldList<&DecideCommand::attempt, &DecideCommand::anchor, &DecideCommand::commit_ts, &DecideCommand::keys,
-                     &DecideCommand::spans>{};
+                     &DecideCommand::spans, &DecideCommand::inlines_record>{};
   }
 };
 
@@ -92,7 +93,7 @@ struct ResolveCommand {
   }
 };
 
-/// No lock of these committed attempts is left: their records go with the threshold (P9).
+/// No lock of these committed attempts is left: their records go with the threshold (P9), or at once if they are inline too (P15).
 struct ForgetCommand {
   struct Name {
     proto::Attempt attempt;

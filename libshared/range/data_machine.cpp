@@ -572,7 +572,7 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
                    return evaluate_prepare(context, r, r.large && host_.level() >= replica::level_of_tentatives ? &options_.tentative : nullptr);
                  },
                  [&](const proto::ValidateRequest& r) -> Verdict { return evaluate_validate(context, r); },
-                 [&](const proto::DecideRequest& r) { return evaluate_decide(context, r); },
+                 [&](const proto::DecideRequest& r) { return evaluate_decide(context, r, host_.level()); },
                  [&](const proto::RecoverRequest& r) { return evaluate_recover(context, r, is_abandoned(r), postponed_.of(r.attempt)); },
                  [&](const proto::QueryLocksRequest& r) -> Verdict { return evaluate_query(context, r); },
                  [&](const proto::FindLocksRequest& r) -> Verdict { return evaluate_find_locks(context, r); },

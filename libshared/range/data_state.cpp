@@ -59,6 +59,15 @@ std::optional<uint64_t> conf_of(const CommandBody& command) {
                     command);
 }
 
+/// P15: whether the anchor's version names the attempt.
+bool has_inline_record(env::State& state, const ForgetCommand::Name& name, Timestamp commit_ts) {
+  const Bytes key = mvcc::version_key(mvcc::encode_key(name.anchor), commit_ts);
+  const auto value = state.get(env::Table::data, key);
+  if (!value) return false;
+  const auto version = mvcc::decode_version(key, *value);
+  return version && version->record == mvcc::Writer{name.attempt.id, name.attempt.c0};
+}
+
 }  // namespace
 
 void DataState::load(env::State& state, RangeId range) {
@@ -172,11 +181,12 @@ void DataState::write(const DecideCommand& command, env::State& state, env::Writ
   std::erase_if(decided.keys, [&](const Bytes& k) { return std::ranges::find(command.keys, k) != command.keys.end(); });
   decided.resolved = record->state == TransactionRecord::State::staging && decided.keys.empty();
   put_record(key, stored, decided, out);
-  resolve(command.attempt, command.commit_ts, command.keys, state, out);
+  resolve(command.attempt, command.commit_ts, command.keys, state, out, command.inlines_record ? &command.anchor : nullptr);
 }
 
+/// `inline_anchor`: the key whose version gets the attempt's record (P15); may be null.
 void DataState::resolve(const proto::Attempt& attempt, std::optional<Timestamp> commit_ts, const std::vector<Bytes>& keys,
-                        env::State& state, env::WriteBatch& out) {
+                        env::State& state, env::WriteBatch& out, const Bytes* inline_anchor) {
   decide_tentative(attempt, commit_ts, state, out);
   if (keys.empty()) return;
   // `state` does not show what this command has written: a key that is named twice would count twice (H1).
@@ -199,7 +209,9 @@ void DataState::resolve(const proto::Attempt& attempt, std::optional<Timestamp> 
     // A prepare that was sent again and came late locks what was resolved before: the version is there, and counts once (H1).
     if (versions.get(stored)) continue;
     count_rows(lock->rows);
-    put(stored, mvcc::encode_version(stored, mvcc::version_of(*lock, *commit_ts)), out);
+    mvcc::Version version = mvcc::version_of(*lock, *commit_ts);
+    if (inline_anchor != nullptr && user_key == *inline_anchor) version.record = lock->attempt;
+    put(stored, mvcc::encode_version(stored, version), out);
   }
 }
 
@@ -211,7 +223,8 @@ void DataState::write(const ForgetCommand& command, env::State& state, env::Writ
     const auto stored = state.get(env::Table::txn, key);
     const auto record = stored ? decode_record(key, *stored) : Result<TransactionRecord>{};
     if (!record || record->c0 != name.attempt.c0 || record->state != TransactionRecord::State::committed) continue;
-    put_record(key, stored, {TransactionRecord::State::committed, record->c0, record->commit_ts, {}, true}, out);
+    if (has_inline_record(state, name, record->commit_ts) || !DDB_KEEPS("P15")) erase(env::Table::txn, record_.records, key, *stored, out);
+    else put_record(key, stored, {TransactionRecord::State::committed, record->c0, record->commit_ts, {}, true}, out);
   }
 }
 

@@ -16,6 +16,7 @@ using State = TransactionRecord::State;
 using proto::RecoverReply;
 
 constexpr size_t locks_looked_at_max = 8'192;  // for one answer
+constexpr uint32_t level_of_inline_records = 8;  // proto::program_level
 
 /// V2: from here on no record of this attempt, or of an older one, is created. A span: exact, where a key shares a floor.
 void close_record(const CommitContext& context, const Bytes& anchor, const proto::Attempt& attempt) {
@@ -47,10 +48,16 @@ Error unknown_outcome() {
 
 Result<std::optional<TransactionRecord>> record_of(const CommitContext& context, BytesView anchor,
                                                    const proto::Attempt& attempt) {
-  if (context.record.records == 0) return std::nullopt;
-  auto record = read_record(context.state, transaction_key(anchor, attempt.id));
-  if (!record || !*record || (*record)->c0 == attempt.c0) return record;
-  return std::nullopt;
+  if (context.record.records > 0) {
+    auto record = read_record(context.state, transaction_key(anchor, attempt.id));
+    if (!record || (*record && (*record)->c0 == attempt.c0)) return record;
+  }
+  if (context.state.misses() > 0) return std::nullopt;  // the record in the table may still list locks
+  mvcc::Reader reader = context.reader(attempt.c0);
+  const auto version = reader.record(anchor, {attempt.id, attempt.c0});
+  if (!version) return std::unexpected(version.error());
+  if (!*version || !DDB_KEEPS("P8.record")) return std::nullopt;
+  return TransactionRecord{.state = State::committed, .c0 = attempt.c0, .commit_ts = (*version)->ts, .keys = {}, .resolved = true};
 }
 
 Verdict evaluate_settle(const CommitContext& context, const proto::SettleRequest& request) {
@@ -58,20 +65,17 @@ Verdict evaluate_settle(const CommitContext& context, const proto::SettleRequest
   if (!record) return record.error();
   if (*record && (*record)->state == State::committed) return proto::SettleReply{(*record)->commit_ts};
   if (*record) return abort(context, request.anchor, request.attempt);
-  mvcc::Reader reader = context.reader(request.attempt.c0);
-  const auto version = reader.record(request.anchor, {request.attempt.id, request.attempt.c0});  // P8
-  if (!version) return version.error();
-  if (DDB_KEEPS("P8.record") && *version) return proto::SettleReply{(*version)->ts};
   if (DDB_KEEPS("P9") && request.attempt.c0 <= context.record.threshold) return unknown_outcome();
   close_record(context, request.anchor, request.attempt);
   return proto::SettleReply{};
 }
 
-Verdict evaluate_decide(const CommitContext& context, const proto::DecideRequest& request) {
+Verdict evaluate_decide(const CommitContext& context, const proto::DecideRequest& request, uint32_t level) {
   const auto record = record_of(context, request.anchor, request.attempt);
   if (!record) return record.error();
   if (*record && (*record)->state == State::committed) return proto::SettleReply{(*record)->commit_ts};
-  if (*record) return CommandBody{DecideCommand{request.attempt, request.anchor, request.commit_ts, request.keys, request.spans}};
+  const bool inlines = level >= level_of_inline_records;
+  if (*record) return CommandBody{DecideCommand{request.attempt, request.anchor, request.commit_ts, request.keys, request.spans, inlines}};
   if (DDB_KEEPS("P9") && request.attempt.c0 <= context.record.threshold) return unknown_outcome();
   close_record(context, request.anchor, request.attempt);
   return proto::SettleReply{};

@@ -10,8 +10,8 @@ namespace ddb::range {
 /// Committed, or aborted from now on (P11).
 Verdict evaluate_settle(const CommitContext& context, const proto::SettleRequest& request);
 
-/// COMMITTED, from STAGING or PENDING (P7, V3).
-Verdict evaluate_decide(const CommitContext& context, const proto::DecideRequest& request);
+/// COMMITTED, from STAGING or PENDING (P7, V3). `level`: what all replicas know (UP2).
+Verdict evaluate_decide(const CommitContext& context, const proto::DecideRequest& request, uint32_t level);
 
 /// V1, V2. `abandoned`: nobody has been heard of who works on it; then a PENDING attempt is aborted. `min_commit_ts`: what its
 /// coordinator has promised (J3); zero: nothing.
@@ -29,7 +29,7 @@ Verdict evaluate_resolve(const CommitContext& context, const proto::ResolveReque
 /// For a record that is gone while somebody asks for it as its own coordinator (P9).
 Error unknown_outcome();
 
-/// What the record says of this attempt; nullopt: no record speaks of it. bad_data: it is damaged.
+/// What the record says of this attempt, in table `txn` or inline (P8, P15); nullopt: no record speaks of it. bad_data: it is damaged.
 Result<std::optional<TransactionRecord>> record_of(const CommitContext& context, BytesView anchor,
                                                    const proto::Attempt& attempt);
 

@@ -4,7 +4,8 @@
 //                            |
 //                            '--abort--> none: the floor of the record key keeps it aborted (V2)
 //
-// A transaction of one range leaves its record in its anchor's version instead: mvcc::Version::record.
+// A transaction of one range leaves its record in its anchor's version instead: mvcc::Version::record. Others have it there too
+// once they are committed, and then leave the table as soon as they are forgotten (P15).
 #pragma once
 
 #include <array>

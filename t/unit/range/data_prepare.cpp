@@ -351,6 +351,35 @@ TEST_CASE("P9: a record goes once its locks are resolved and the threshold has p
   group.check_replicas_agree();
 }
 
+TEST_CASE("P15: a forgotten record leaves the table if its anchor's version answers for it") {
+  DataGroup group;
+  auto txn = put_k(group);
+  std::vector<Bytes> resolved_with_record{"k"};
+  uint64_t records_left = 0;
+  SUBCASE("a row") {}
+  SUBCASE("a tombstone") { txn.writes.front() = {env::WriteKind::erase, "k", {}}; }
+  SUBCASE("the anchor is resolved later") { resolved_with_record.clear(), records_left = 1; }
+  SUBCASE("a replica is of an earlier release") { group.host().known_level = 7, records_left = 1; }
+  const Timestamp commit_ts = group.next_timestamp();
+  const proto::DecideRequest decide{txn.attempt, "k", commit_ts, resolved_with_record};
+  group.ask<proto::PrepareReply>(staging(txn));
+  group.ask<proto::SettleReply>(decide);
+  group.ask<proto::Done>(proto::ResolveRequest{txn.attempt, commit_ts, {"k"}});
+  CHECK(group.ask<RecoverReply>(proto::RecoverRequest{txn.attempt, "k"}).keys.back() == "z");
+  group.ask<proto::Done>(proto::ForgetRequest{txn.attempt, "k"});
+  lose_patience(group);
+  CHECK(group.machine().record().records == records_left);
+
+  group.commit_now({DataGroup::put("k", "later")});
+  CHECK(group.ask<proto::SettleReply>(proto::SettleRequest{txn.attempt, "k"}).commit_ts == commit_ts);
+  CHECK(group.ask<proto::SettleReply>(decide).commit_ts == commit_ts);
+  CHECK(group.ask<proto::SettleReply>(staging(txn)).commit_ts == commit_ts);
+  CHECK(group.ask<RecoverReply>(proto::RecoverRequest{txn.attempt, "k"}).commit_ts == commit_ts);
+  CHECK_FALSE(group.ask<proto::SettleReply>(proto::SettleRequest{{txn.attempt.id, commit_ts}, "k"}).commit_ts);
+  CHECK(group.value("k") == "later");
+  group.check_replicas_agree();
+}
+
 TEST_CASE("B5: the resolve of a committed lock is deferred only while nobody wants its key") {
   DataGroup group;
   const auto txn = put_k(group);
