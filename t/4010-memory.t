@@ -47,10 +47,22 @@ test_expect_success 'a duplicate in the last batch takes back all before it' '
 	test "$(answer "SELECT min(id) FROM item")" = 1
 '
 
+test_expect_success 'AFTER triggers get each row of COPY, INSERT and UPDATE, in order' '
+	sql -c "CREATE TABLE watched (id int PRIMARY KEY, pad text)" -c "CREATE TABLE audit (n serial PRIMARY KEY, id int, was int, is_now int)" \
+		-c "CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS \$\$ BEGIN
+			INSERT INTO audit (id, was, is_now) VALUES (NEW.id, length(OLD.pad), length(NEW.pad)); RETURN NULL; END \$\$" \
+		-c "CREATE TRIGGER added AFTER INSERT ON watched FOR EACH ROW EXECUTE FUNCTION audit()" \
+		-c "CREATE TRIGGER changed AFTER UPDATE OF pad ON watched FOR EACH ROW WHEN (NEW.id % 2 = 0) EXECUTE FUNCTION audit()" &&
+	seq $((rows / 2)) | awk "{ printf \"%d\t%3000d\n\", \$1, \$1 }" | sql -c "COPY watched FROM STDIN" &&
+	sql -c "INSERT INTO watched SELECT id + $((rows / 2)), pad FROM watched ORDER BY id" -c "UPDATE watched SET pad = pad || 1" &&
+	{ seq -f "%.0f||3000" "$rows" && seq -f "%.0f|3000|3001" 2 2 "$rows"; } >expect &&
+	answer "SELECT id, was, is_now FROM audit ORDER BY n" >actual && test_cmp expect actual && stayed_small
+'
+
 test_expect_success 'what cannot spill fails with 53200, and the gateway goes on' '
 	fails_with 53200 "SELECT length(string_agg(pad || pad || pad, chr(44))) FROM item" &&
 	sql -c "CREATE FUNCTION nothing() RETURNS trigger LANGUAGE plpgsql AS \$\$ BEGIN RETURN NULL; END \$\$" \
-		-c "CREATE TRIGGER late AFTER UPDATE ON item FOR EACH ROW EXECUTE FUNCTION nothing()" &&
+		-c "CREATE TRIGGER late AFTER UPDATE ON item REFERENCING NEW TABLE AS changed EXECUTE FUNCTION nothing()" &&
 	fails_with 53200 "UPDATE item SET n = 2, pad = pad || pad" && sql -c "DROP TRIGGER late ON item" &&
 	test "$(answer "SELECT max(n) FROM item")" = 1
 '

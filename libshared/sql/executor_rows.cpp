@@ -469,9 +469,6 @@ void Executor::continue_change(NextPart next) {
 
 SqlResult<void> Executor::end_triggers() {
   if (triggers_.statement().begun.empty() && triggers_.statement().parts == nullptr) return {};
-  if (triggers_.statement().bytes > options_.transaction_bytes_max)
-    return std::unexpected(to_sql_error(
-        {Code::too_long, "the rows for AFTER triggers do not fit into one transaction", "change fewer at a time", {}}));
   return triggers_.end_statement([this](const Routines::Traits& traits) { return defers(traits); });
 }
 

@@ -471,6 +471,8 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
 }
 
 void Planner::take_rows_apart(const ParsedStatement& s, const Head& head, const Table& table, Plan& plan) const {
+  const size_t programs = plan.triggers ? plan.triggers->all.size() : 0;  // they run after all rows (RT3)
+  if (schema_->triggers_of(table.name).size() > programs) return;
   Edits edits{s.text};
   number_parameters(s, edits);
   fit_read_tables(s, edits);

@@ -116,7 +116,7 @@ std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& he
                                         Edits& edits) {
   const DmlHead& d = head.dml;
   const bool from_query = head.kind == StatementKind::insert && !d.source.empty() && d.rows.empty() && !d.default_values;
-  if (!from_query || !d.upsert.empty() || needs_claims(d, table) || !schema.triggers_of(table.name).empty()) return std::nullopt;
+  if (!from_query || !d.upsert.empty() || needs_claims(d, table)) return std::nullopt;
   if (!d.with.empty() && s.is(d.source.first, "WITH")) return std::nullopt;
   for (size_t i = d.source.last; i < s.tokens.size(); ++i) {
     if (s.tokens[i].kind == TokenKind::parameter) return std::nullopt;  // beside those of a row

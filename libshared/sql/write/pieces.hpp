@@ -30,7 +30,7 @@ struct SplitInsert {
   std::string before;  // the row's VALUES
   std::string behind;
 };
-/// `edits`: what the source needs, as any query does. nullopt: it cannot be taken apart.
+/// No trigger of the table may run between its rows. `edits`: what the source needs, as any query does. nullopt: it cannot be taken apart.
 std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,
                                         Edits& edits);
 

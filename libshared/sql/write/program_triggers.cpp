@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <deque>
-#include <iterator>
 #include <utility>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema/alter_table.hpp"
 
@@ -55,15 +55,39 @@ void follow_generated_columns(TriggerSet& set, const Table& table) {
   }
 }
 
-Transitions transitions_of(const Change& change, std::span<const Change> rows) {
-  Transitions out;
-  for (const Change& row : rows) {
-    if (row.event != change.event || row.triggers->relation != change.triggers->relation) continue;
-    if (!row.old_row.empty()) out.old_rows.emplace_back(row.old_row);
-    if (!row.new_row.empty()) out.new_rows.emplace_back(row.new_row);
-  }
-  return out;
+/// Visits the rows of the statement's earlier parts, and then its own.
+SqlResult<void> for_each_row(ProgramTriggers::Statement& statement, const TriggerQueue::Visitor& visit) {
+  auto done = statement.parts != nullptr ? statement.parts->rows.for_each(visit) : SqlResult<void>{};
+  return done ? statement.rows.for_each(visit) : done;
 }
+
+/// The transition tables of one statement. Each is loaded into memory when a trigger first needs it.
+class TransitionTables {
+ public:
+  explicit TransitionTables(ProgramTriggers::Statement& statement) : statement_{statement} {}
+
+  SqlResult<const Transitions*> of(const Change& change) {
+    const auto [at, is_new] = tables_.try_emplace({change.triggers->relation, change.event});
+    Transitions& tables = at->second;
+    if (!is_new) return &tables;
+    const auto loaded = for_each_row(statement_, [&](const Change& row) -> SqlResult<void> {
+      if (row.event != change.event || row.triggers->relation != change.triggers->relation) return {};
+      if (!row.old_row.empty()) tables.old_rows.emplace_back(rows_.emplace_back(row.old_row));
+      if (!row.new_row.empty()) tables.new_rows.emplace_back(rows_.emplace_back(row.new_row));
+      // The interpreter packs the rows once more, and SQLite copies that.
+      if (memory_.try_resize(memory_.bytes() + 2 * row.bytes())) return {};
+      return std::unexpected(to_sql_error(out_of_memory("a transition table").error()));
+    });
+    if (!loaded) return std::unexpected(loaded.error());
+    return &tables;
+  }
+
+ private:
+  ProgramTriggers::Statement& statement_;
+  std::vector<std::vector<Value>> rows_;
+  std::map<std::pair<std::string, Event>, Transitions> tables_;  // they refer to the values of rows_
+  MemoryReservation memory_{MemoryUse::transaction};
+};
 
 TriggerSet& set_of(std::map<std::string, std::shared_ptr<TriggerSet>>& sets, const std::string& relation) {
   auto& set = sets[to_lower(relation)];
@@ -71,16 +95,11 @@ TriggerSet& set_of(std::map<std::string, std::shared_ptr<TriggerSet>>& sets, con
   return *set;
 }
 
-std::vector<Value> owned_values(const RowView* row, size_t& bytes) {
+std::vector<Value> owned_values(const RowView* row) {
   std::vector<Value> out;
   if (row == nullptr) return out;
   out.reserve(row->values.size());
-  for (const ValueView& value : row->values) {
-    out.push_back(codec::to_owned(value));
-    const auto* const text = std::get_if<std::string_view>(&value);
-    const auto* const blob = std::get_if<codec::BlobView>(&value);
-    bytes += sizeof(Value) + (text != nullptr ? text->size() : blob != nullptr ? blob->bytes.size() : 0);
-  }
+  for (const ValueView& value : row->values) out.push_back(codec::to_owned(value));
   return out;
 }
 
@@ -228,23 +247,23 @@ SqlResult<bool> ProgramTriggers::before_row(Change& change) {
   return change.triggers == nullptr || truncation_ ? true : fire_before(change);
 }
 
-SqlResult<void> ProgramTriggers::test_conditions(std::span<Change> changes) {
-  for (Change& change : changes) {
-    for (size_t place = 0; place < change.triggers->all.size(); ++place) {
-      const TriggerSet::One& one = change.triggers->all[place];
-      const auto holds = is_fired_by(one, Timing::after, change) ? applies(one, change) : true;
-      if (!holds) return std::unexpected(holds.error());
-      if (!*holds) change.skipped.push_back(place);
-    }
+SqlResult<void> ProgramTriggers::test_conditions(Change& change) {
+  for (size_t place = 0; place < change.triggers->all.size(); ++place) {
+    const TriggerSet::One& one = change.triggers->all[place];
+    const auto holds = is_fired_by(one, Timing::after, change) ? applies(one, change) : true;
+    if (!holds) return std::unexpected(holds.error());
+    if (!*holds) change.skipped.push_back(place);
   }
   return {};
 }
 
 SqlResult<void> ProgramTriggers::test_conditions() {
-  std::vector<Change> rows = std::exchange(statement_.rows, {});  // a nested statement replaces statement_
-  auto tested = test_conditions(std::span{rows}.subspan(std::exchange(statement_.tested, rows.size())));
-  statement_.rows = std::move(rows);
-  return tested;
+  TriggerQueue untested = std::exchange(statement_.untested, {});  // a nested statement replaces statement_
+  return untested.for_each([this](Change& change) {
+    auto tested = test_conditions(change);
+    statement_.rows.push(std::move(change));
+    return tested;
+  });
 }
 
 Assigned ProgramTriggers::assigned_in(const Change& change, std::span<const Column> columns) const {
@@ -264,11 +283,11 @@ void ProgramTriggers::note_row(std::string_view relation, bool temporary, std::s
                          : after == nullptr ? Event::erase
                                             : Event::update};
   if (change.triggers == nullptr) return;
-  if (size_t bytes = 0; !change.triggers->bodies.empty())
+  if (!change.triggers->bodies.empty())
     statement_.written = {.triggers = change.triggers,
                           .event = change.event,
-                          .old_row = owned_values(before, bytes),
-                          .new_row = owned_values(after, bytes),
+                          .old_row = owned_values(before),
+                          .new_row = owned_values(after),
                           .old_rowid = before == nullptr ? -1 : before->rowid,
                           .new_rowid = after == nullptr ? -1 : after->rowid};
   if (truncation_) return;
@@ -281,17 +300,18 @@ void ProgramTriggers::note_row(std::string_view relation, bool temporary, std::s
     return one.timing == Timing::after && one.event == change.event && (one.traits.each_row || one.traits.has_transitions);
   };
   if (std::ranges::none_of(change.triggers->all, needs_row)) return;
-  change.old_row = owned_values(before, statement_.bytes);
-  change.new_row = owned_values(after, statement_.bytes);
+  change.old_row = owned_values(before);
+  change.new_row = owned_values(after);
   change.assigned = assigned_in(change, columns);
-  statement_.rows.push_back(std::move(change));
+  const auto has_condition = [](const TriggerSet::One& one) { return one.traits.has_condition; };
+  const bool is_tested = statement_.untested.empty() && std::ranges::none_of(change.triggers->all, has_condition);
+  (is_tested ? statement_.rows : statement_.untested).push(std::move(change));
 }
 
 void ProgramTriggers::begin_part(bool nested) {
   if (!nested) statement_.parts = parts_;
   if (statement_.parts == nullptr || !statement_.begun.empty()) return;
   statement_.begun = statement_.parts->begun;
-  statement_.bytes = statement_.parts->bytes;
 }
 
 SqlResult<void> ProgramTriggers::end_statement(const Defers& defers) {
@@ -299,27 +319,33 @@ SqlResult<void> ProgramTriggers::end_statement(const Defers& defers) {
   Statement ended = std::exchange(statement_, {});
   if (!runs_phase(TruncatePhase::after)) return {};
   if (Parts* const parts = ended.parts.get(); parts != nullptr && std::exchange(parts->next, NextPart::none) != NextPart::none) {
-    std::ranges::move(ended.rows, std::back_inserter(parts->rows));
     parts->begun = std::move(ended.begun);
-    parts->bytes = ended.bytes;
-    return {};
+    return parts->rows.append(std::move(ended.rows));
   }
-  // A copy, because the last part may be repeated if a trigger fails.
-  if (ended.parts != nullptr) ended.rows.insert(ended.rows.begin(), ended.parts->rows.begin(), ended.parts->rows.end());
-  if (auto tested = test_conditions(ended.begun); !tested) return tested;
-  for (std::vector<Change>* const changes : {&ended.rows, &ended.begun}) {
-    for (Change& change : *changes) {
-      for (size_t place = 0; place < change.triggers->all.size(); ++place) {
-        const TriggerSet::One& one = change.triggers->all[place];
-        if (!is_fired_by(one, Timing::after, change) || std::ranges::count(change.skipped, place) > 0) continue;
-        const Transitions transitions = one.traits.has_transitions ? transitions_of(change, ended.rows) : Transitions{};
-        if (one.traits.deferrable && defers(one.traits)) deferred_.push_back({.change = change, .place = place});
-        else if (const auto fired = fire(one, change, &transitions); !fired) return std::unexpected(fired.error());
-      }
+  for (Change& change : ended.begun)
+    if (auto tested = test_conditions(change); !tested) return tested;
+  auto fired = fire_after(ended, defers);
+  // The earlier parts keep their rows if a trigger fails, because the last one may be repeated.
+  if (fired && ended.parts != nullptr) *ended.parts = {};
+  return fired;
+}
+
+SqlResult<void> ProgramTriggers::fire_after(Statement& ended, const Defers& defers) {
+  TransitionTables tables{ended};
+  const auto fire_all = [&](Change& change) -> SqlResult<void> {
+    for (size_t place = 0; place < change.triggers->all.size(); ++place) {
+      const TriggerSet::One& one = change.triggers->all[place];
+      if (!is_fired_by(one, Timing::after, change) || std::ranges::count(change.skipped, place) > 0) continue;
+      const auto transitions = one.traits.has_transitions ? tables.of(change) : nullptr;
+      if (!transitions) return std::unexpected(transitions.error());
+      if (one.traits.deferrable && defers(one.traits)) deferred_.push_back({.change = change, .place = place});
+      else if (const auto fired = fire(one, change, *transitions); !fired) return std::unexpected(fired.error());
     }
-  }
-  if (ended.parts != nullptr) *ended.parts = {};
-  return {};
+    return {};
+  };
+  auto done = for_each_row(ended, fire_all);
+  for (auto change = ended.begun.begin(); done && change != ended.begun.end(); ++change) done = fire_all(*change);
+  return done;
 }
 
 /// What ran after the savepoint has to run again, because its effects are undone.

@@ -15,14 +15,12 @@
 #include "sql/row/rows.hpp"
 #include "sql/write/routines.hpp"
 #include "sql/write/trigger_body.hpp"
+#include "sql/write/trigger_queue.hpp"
 #include "sql/write/with_parts.hpp"
 
 namespace ddb::sql {
 
 enum class Timing : uint8_t { before, after };  // INSTEAD OF counts as before
-
-/// The columns that an UPDATE assigns.
-using Assigned = std::shared_ptr<const std::vector<std::string>>;
 
 /// Those of one table or view, sorted by name.
 struct TriggerSet {
@@ -51,36 +49,24 @@ struct TriggerSet {
 /// Of one session. Not thread-safe.
 class ProgramTriggers {
  public:
-  /// A row, or a whole statement if both rows are empty.
-  struct Change {
-    std::shared_ptr<const TriggerSet> triggers;
-    Event event = Event::insert;
-    Assigned assigned = {};
-    std::vector<Value> old_row = {};
-    std::vector<Value> new_row = {};
-    int64_t old_rowid = -1, new_rowid = -1;
-    std::vector<size_t> skipped = {};  // the places of the AFTER triggers whose WHEN is false
-
-    bool is_statement() const { return old_row.empty() && new_row.empty(); }
-  };
+  using Change = TriggerEvent;
   /// What the earlier parts of a statement have done: batches of COPY, or changes in a WITH.
   struct Parts {
-    std::vector<Change> rows = {}, begun = {};
-    size_t bytes = 0;
+    TriggerQueue rows = {};
+    std::vector<Change> begun = {};
     NextPart next = NextPart::none;        // what follows the part that runs next
     std::shared_ptr<WithParts> with = {};  // nullptr: they are batches
   };
   /// What one statement has done so far.
   struct Statement {
-    std::vector<Change> rows = {};
+    TriggerQueue rows = {};
+    TriggerQueue untested = {};      // later rows, whose `skipped` is not known yet
     std::vector<Change> begun = {};  // it and its foreign keys, once for each relation and event
-    size_t bytes = 0;                // of the rows
     std::string target = {};         // the relation that is being updated, and how
     Assigned assigned = {};
     std::optional<Change> written = {};  // the last row of a relation with bodies
     std::shared_ptr<Parts> parts = {};   // that it is one of; nullptr: it is whole
     std::shared_ptr<Parts> nested = {};  // of a statement that its programs run
-    size_t tested = 0;                   // the rows whose `skipped` is known
   };
   struct Truncation {
     std::string table;
@@ -150,7 +136,8 @@ class ProgramTriggers {
   SqlResult<bool> applies(const TriggerSet::One& one, Change& change);
   SqlResult<bool> fire(const TriggerSet::One& one, Change& change, const Transitions* transitions = nullptr);
   SqlResult<bool> fire_before(Change& change);
-  SqlResult<void> test_conditions(std::span<Change> changes);
+  SqlResult<void> test_conditions(Change& change);
+  SqlResult<void> fire_after(Statement& ended, const Defers& defers);
   bool runs_phase(TruncatePhase phase) const;
 
   sqlite3* db_;
