@@ -499,12 +499,38 @@ bool is_within(const Address& inner, const Address& outer, bool or_same) { retur
 bool has_within(const Address& outer, const Address& inner, bool or_same) { return outer.contains(inner, or_same); }
 bool networks_meet(const Address& a, const Address& b) { return a.contains(b, true) || b.contains(a, true); }
 
+__uint128_t host_number(const Address& address) {
+  __uint128_t number = 0;
+  for (const char byte : address.host) number = number << 8 | static_cast<uint8_t>(byte);
+  return number;
+}
+
+template <int sign>
+SqlResult<std::string> moved_address(const Address& address, int64_t offset) {
+  __uint128_t number = 0;
+  const bool overflows = __builtin_add_overflow(host_number(address), __int128_t{sign} * offset, &number);
+  Address moved = address;
+  for (size_t i = moved.host.size(); i > 0; --i, number >>= 8) moved.host[i - 1] = static_cast<char>(number);
+  if (overflows || number != 0) return refuse("result is out of range");
+  return moved.text();
+}
+
+SqlResult<int64_t> address_distance(const Address& to, const Address& from) {
+  if (to.host.size() != from.host.size()) return refuse("22023", "cannot subtract inet values of different sizes");
+  int64_t distance = 0;
+  if (__builtin_sub_overflow(host_number(to), host_number(from), &distance)) return refuse("result is out of range");
+  return distance;
+}
+
 }  // namespace
 
 constinit const FunctionList numeric_functions{
     Function{"pg_network_within", 3, strict<is_within>},
     Function{"pg_network_has", 3, strict<has_within>},
     Function{"pg_networks_meet", strict<networks_meet>},
+    Function{"pg_address_plus", strict<moved_address<1>>},
+    Function{"pg_address_minus", strict<moved_address<-1>>},
+    Function{"pg_address_distance", strict<address_distance>},
     Function{"pg_numeric", -1, entry<to_numeric>}.steadily(),
     Function{"pg_cents", 1, strict<cents_of_argument>},
     Function{"pg_of_cents", 1, strict<rounded_money>},

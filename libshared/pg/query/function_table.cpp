@@ -158,6 +158,10 @@ constexpr std::string_view operator_lines[]{
     ">>(inet, inet) bool = pg_network_has($*, 0)",
     ">>=(inet, inet) bool = pg_network_has($*, 1)",
     "&&(inet, inet) bool = pg_networks_meet",
+    "+(inet, int8) inet = pg_address_plus",
+    "+(int8, inet) inet = pg_address_plus($2, $1)",
+    "-(inet, int8) inet = pg_address_minus",
+    "-(inet, inet) int8 = pg_address_distance",
     // Text search.
     "@@(tsvector, tsquery) bool = ts_match_vq",
     "@@(tsquery, tsvector) bool = ts_match_qv",

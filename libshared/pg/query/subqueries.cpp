@@ -3,6 +3,22 @@
 
 namespace ddb::pg::queries {
 
+namespace {
+
+/// The type of an untyped operand to the right of `left`: the same one, unless the operator takes only others, as jsonb ? text.
+Kind right_operand_kind(std::string_view symbol, const Kind& left) {
+  if (is_string(left.type)) return left.type == oid::bpchar ? left : Kind{.type = oid::text};
+  std::optional<Kind> other;
+  for (const Signature& one : signatures_of(symbol.starts_with("!~") ? symbol.substr(1) : symbol)) {
+    if (one.takes.size() != 2 || one.takes[0] != left.type) continue;
+    if (one.takes[1] == left.type) return left;
+    if (!other) other = Kind{.type = one.takes[1]};
+  }
+  return other.value_or(left);
+}
+
+}  // namespace
+
 Value Writer::subquery(const Node& node, Scope& scope) {
   const std::string_view kind = node["subLinkType"].text();
   const bool compares = kind == "ANY_SUBLINK" || kind == "ALL_SUBLINK";
@@ -85,9 +101,7 @@ Value Writer::any_of_array(const Node& node, Scope& scope) {
   const bool without_case = left.type() == oid::citext && array.type() == oid::unknown;  // it has no arrays of its own
   if (array.type() == oid::unknown) {
     if (left.type() == oid::unknown) left = conversions_.convert(std::move(left), oid::text);
-    array = conversions_.convert(
-        std::move(array),
-        array_kind(is_string(left.type()) && left.type() != oid::bpchar ? Kind{.type = oid::text} : left.kind).type);
+    array = conversions_.convert(std::move(array), array_kind(right_operand_kind(symbol, left.kind)).type);
   }
   if (is_string(array.type()) || array.type() == dynamic)
     array = conversions_.convert(std::move(array), array_kind(left.kind).type);
