@@ -28,8 +28,8 @@ std::vector<FollowerLag> follower_lags(const raft::Raft& raft, size_t bytes_max)
 class FlowControl {
  public:
   using Lags = std::function<std::vector<FollowerLag>(RangeId range, size_t bytes_max)>;
-  /// A follower that has taken no entry for so long is not waited for.
-  static constexpr Duration patience = std::chrono::seconds{3};
+  /// A follower that has taken no entry for so long is not waited for. It takes none during a slow flush (OV10).
+  static constexpr Duration patience = std::chrono::seconds{10};
 
   /// `window_bytes`: by how much the slowest followers of all ranges may lag together.
   FlowControl(size_t window_bytes, Lags lags) : window_bytes_{window_bytes}, lags_{std::move(lags)} {}

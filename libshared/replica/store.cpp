@@ -294,7 +294,8 @@ bool Store::has_room(const proto::AppendEntries& append) {
 
 /// OV10: the leader sees a follower that answers heartbeats alone, and repeats the entries.
 bool Store::has_memory(const Replica& replica, const proto::AppendEntries& append) const {
-  const size_t bytes_max = replica.has_postponed_entry() && log_bytes_ > options_.log_bytes_max ? 0 : append_bytes_max_;
+  const bool cannot_apply = replica.has_postponed_entry() || (replica.is_being_installed() && DDB_KEEPS("OV10.install"));
+  const size_t bytes_max = cannot_apply && log_bytes_ > options_.log_bytes_max ? 0 : append_bytes_max_;
   return bytes_max == SIZE_MAX || raft::size_of(append.entries) <= bytes_max;
 }
 

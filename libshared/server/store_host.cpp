@@ -86,7 +86,8 @@ Result<void> append(wal::Log& log, const proto::LogBatch& batch, Patience patien
 replica::StoreOptions within(const MemoryPlan& plan, replica::StoreOptions core) {
   core.truncation.keep_bytes = std::min(core.truncation.keep_bytes, plan.flush_bytes);
   core.truncation.keep_bytes_max = std::min(core.truncation.keep_bytes_max, 2 * plan.flush_bytes);
-  core.truncation.keep_bytes_active = plan.large_writes().stops_at + 2 * plan.follower_lag_bytes();
+  // The total includes the unflushed logs of the ranges that this store follows.
+  core.truncation.keep_bytes_active = 2 * plan.large_writes().stops_at + 2 * plan.follower_lag_bytes();
   core.bulk_bytes = std::min(core.bulk_bytes, plan.flush_bytes);
   core.log_bytes_max = plan.overlay_bytes_max;
   return core;
@@ -434,6 +435,8 @@ void StoreHost::flushed(const Result<void>& done) {
   // The generation is freed by the flusher: that takes milliseconds.
   flusher_.start([this, flush = std::exchange(flush_, nullptr)]() mutable {
     flush.reset();
+    // The allocator would keep it for ten seconds, beside the next ones.
+    if (const MemoryBudget& budget = MemoryBudget::of_process(); budget.available() < budget.capacity() / 4) give_memory_back();
     loop_.post(guarded([this] {
       flushing_ = false;
       turn_soon();

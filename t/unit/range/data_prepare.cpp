@@ -329,7 +329,8 @@ TEST_CASE("P9: a record goes once its locks are resolved and the threshold has p
   DataGroup group;
   const auto txn = put_k(group);
   group.ask<proto::PrepareReply>(staging(txn));
-  group.ask<proto::SettleReply>(proto::DecideRequest{txn.attempt, "k", txn.attempt.c0, {"k"}});
+  group.ask<proto::SettleReply>(proto::DecideRequest{txn.attempt, "k", txn.attempt.c0, {}});  // so it is not inline (P15)
+  group.ask<proto::Done>(proto::ResolveRequest{txn.attempt, txn.attempt.c0, {"k"}});
   const auto collect = [&] {
     for (int i = 0; i < 4; ++i) {
       group.next_timestamp();

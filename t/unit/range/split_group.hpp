@@ -38,7 +38,6 @@ class Node final : private env::SnapshotFiles {
     self.incarnation = self.incarnation.next();
     state = durable;
     std::vector<proto::LogBatch> batches{log.begin(), log.end()};
-    replica::StoreOptions options;
     options.truncation = truncation;
     options.seed = self.store.value * 1000 + self.incarnation.value;
     auto recovered = replica::Store::recover(options, self, state, *this, std::move(batches), last_batch.next(),
@@ -83,6 +82,7 @@ class Node final : private env::SnapshotFiles {
   }
 
   replica::StoreIdentity self;
+  replica::StoreOptions options;  // of the next start, but for the truncation and the seed
   replica::TruncationOptions truncation{.keep_bytes = 8 << 10, .keep_bytes_max = 24 << 10};
   ddb::test::MemoryState durable;
   ddb::test::MemoryState state;

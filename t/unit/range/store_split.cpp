@@ -429,6 +429,34 @@ TEST_CASE("F4: a snapshot asked for before a split, and made after it, is not se
   CHECK(group[slow].rows_in({"k", ""}) == 0);
 }
 
+TEST_CASE("OV10: a follower that installs a snapshot keeps a bounded log, and catches up afterwards") {
+  SplitGroup group;
+  fill(group);
+  const size_t lead = group.index_of(group.leader_of(left)), slow = others(lead)[1];
+  const auto follower = [&] { return group[slow].replica(left); };
+  const auto write_kilobytes = [&](int count) {
+    for (int i = 0; i < count; ++i) group.put(left, "c", Bytes(1 << 10, 'x'));
+  };
+  group[slow].crash();
+  write_kilobytes(40);
+  group.flush(lead);
+  group.run(std::chrono::seconds{1});
+  group[slow].options.log_bytes_max = 8 << 10;
+  group[slow].options.bulk_bytes = 1;
+  group[slow].start(group.now);
+  group[slow].flush_held = true;
+  group.run_until([&] { return follower()->switching(); });
+  group.flush(slow);
+  for (int round = 0; round < 20; ++round) {
+    group.run(std::chrono::milliseconds{100});
+    write_kilobytes(2);
+  }
+  REQUIRE(follower()->installing());
+  CHECK(group[slow].core->log_bytes() < 20 << 10);
+  group[slow].flush_held = false;
+  group.run_until([&] { return group[slow].rows_in({"a", "z"}) == group[lead].rows_in({"a", "z"}); });
+}
+
 TEST_CASE("D3: what is not meant for this store, or comes from another cluster, changes nothing") {
   SplitGroup group;
   fill(group);

@@ -20,6 +20,7 @@ TEST_CASE("L2: a leader ignores a timestamp that it asked for in an earlier term
   Parts parts;
   Replica& leader = parts.live(Parts::range(1, "a", "c"));
   const auto lead_and_ask = [&] {
+    parts.turn.now += std::chrono::minutes{1};  // the lease of another leader is over
     leader.raft().campaign(parts.turn.now);
     parts.run(leader);
     REQUIRE(leader.leads());
