@@ -244,7 +244,8 @@ class ShownExpression {
     if (!is_function && !node.is("CoalesceExpr") && !node.is("MinMaxExpr")) return unknown();
     std::vector<Shown> given;
     for (const Node& argument : node["args"]) given.push_back(shown(argument));
-    return called(word_of(node), std::move(given));
+    const bool is_quoted = query_[node.offset()] == '"';
+    return called(is_quoted ? shown_identifier(node["funcname"].back().text()) : word_of(node), std::move(given));
   }
   Shown called(const std::string& function, std::vector<Shown> given) const {
     for (Shown& one : given)

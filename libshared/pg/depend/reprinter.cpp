@@ -106,8 +106,17 @@ class Reprinter {
     return {.text = "", .schema = *seen_, .zone = reading_.zone, .describe = reading_.describe, .callees = callees};
   }
 
+  /// An unnamed CHECK is called after its domain, and has to keep that name.
+  static Domain with_named_checks(const Domain& domain) {
+    sql::Edits edits{domain.definition};
+    for (const Domain::Clause& one : domain.clauses())
+      if (!one.name.empty()) edits.replace(one.begin, one.body, "CONSTRAINT " + sql::quote_name(one.name) + " ");
+    return {domain.name, edits.apply()};
+  }
+
   void rename(sql::View& view, const Change& change) const {
     if (change.kind == Use::object) {
+      if (const auto domain = Domain::of(view)) view.sql = with_named_checks(*domain).create_text();
       replace_part(view.sql, sql::parse_statement(view.sql).at(2), sql::quote_name(view.name = change.new_name));
     } else if (auto type = Enumeration::of(view)) {
       std::ranges::replace(type->labels, change.part, change.new_name);

@@ -64,7 +64,7 @@ TEST_CASE("addresses are compared by their bits") {
   CHECK(rows(talk, "SELECT id FROM t WHERE a < '10.0.0.0/8'") == "2");
   CHECK(rows(talk, "SELECT id FROM t WHERE a << '10.0.0.0/8'") == "1");
   CHECK(rows(talk, "SELECT '10.0.0.0/8'::inet >>= '10.0.0.0/8', '10.0.0.0/8'::inet >> '10.1.0.0/16'") == "t|t");
-  CHECK(rows(talk, "SELECT '10.0.0.1'::inet + 5").contains("42883 operator does not exist: inet + integer"));
+  CHECK(rows(talk, "SELECT '10.0.0.1'::inet * 5").contains("42883 operator does not exist: inet * integer"));
 }
 
 TEST_CASE("JSON by names, without them, and of texts") {
