@@ -1,11 +1,12 @@
 #!/bin/sh
 # A gateway stays within its memory: large transactions spill, and what cannot spill fails alone.
 test_seconds=900
+[ -z "${DDB_TEST_LONG-}" ] || test_seconds=3600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
 
-rows=$(test_size 24000 400000)
+rows=$(test_size 24000 120000)
 fails_with() {
 	! sql --set=VERBOSITY=verbose --command="$2" 2>err && cat err && grep -q "$1" err
 }

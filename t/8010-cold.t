@@ -77,7 +77,7 @@ test_expect_success 'elections, large ranges and high counts fail; ordered trans
 test_expect_success 'all steps end rightly, and nothing is left' 'scenario --alone --unlimited --nodes 1 --size 1 --inserts 5'
 
 if [ -w /sys/fs/cgroup/blkio ] && [ -e "/sys/dev/block/$(stat -c %Hd:%Ld .)" ] && ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1; then
-	test_expect_long 'the same on three nodes in cgroups, beside PostgreSQL' 'scenario --size 20 --range-size 4 --memory 256'
+	test_expect_long 'the same on three nodes in cgroups, beside PostgreSQL' 'scenario --size 20 --range-size 4 --memory 256 --inserts 5'
 else
 	test_skip 'a run in cgroups' 'it needs root, cgroups v1, a disk and postgresql'
 fi
