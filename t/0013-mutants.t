@@ -14,6 +14,9 @@ quick=12 # seeds that a rule may have taken when the table was made
 limit=300 # seeds after which it is taken for not found
 [ "${DDB_MUTANTS-}" = all ] && quick=100000 limit=20000
 
+rewrite=${DDB_REWRITE-}
+unset DDB_REWRITE # or unit-raft would record what its mutants do in t/raft
+
 test -x "$mutants/sim" || test_skip_all 'no mutants: make mutants'
 
 test_expect_success 'the table names every rule in the code, and no other' '
@@ -32,7 +35,7 @@ test_expect_success 'with every rule kept nobody notices anything' '
 noticed() { # RULE SEED
 	"$mutants/sim" --mutate "$1" --first "$2" --seeds 1 && return
 	"$mutants/sim" --mutate "$1" --seeds "$limit" --jobs 2 >found || return
-	[ -n "${DDB_REWRITE-}" ] || return 0
+	[ -n "$rewrite" ] || return 0
 	awk -v rule="$1" -v seed="$(sed -n 's/.*found by seed //p' found)" -v quick="$quick" '
 		$1 == rule && $2 == "sim" { $3 = seed; if (seed > quick) $4 = "always" }
 		{ print }' "$table" >rewritten && cp rewritten "$table"
