@@ -1,7 +1,6 @@
 #!/bin/sh
 # A gateway stays within its memory: large transactions spill, and what cannot spill fails alone.
 test_seconds=900
-[ -z "${DDB_TEST_LONG-}" ] || test_seconds=3600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
