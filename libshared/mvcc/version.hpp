@@ -23,7 +23,7 @@ struct Writer {
 struct Version {
   Timestamp ts;
   bool tombstone = false;
-  /// At the anchor of a commit in one range: the COMMITTED record of this attempt, at C = ts (P8). Kept in
+  /// At the anchor of a commit: the COMMITTED record of this attempt, at C = ts (P8, P15). Kept in
   /// the version, a commit writes one row less and finding its record costs no read of its own.
   std::optional<Writer> record;
   BytesView row;  // empty for a tombstone

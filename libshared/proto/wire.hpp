@@ -236,7 +236,7 @@ struct RestRound {
 /// 5: tentative versions (T1)
 /// 6: spans that select one member of a table group
 /// 7: regional clocks
-/// 8: stores keep their rows in runs (LS10)
+/// 8: stores keep their rows in runs (LS10), and transaction records inline (P15)
 constexpr uint32_t program_level = 8;
 
 /// How much room a store's disk has (A7). Numbers are on the wire.

@@ -54,7 +54,7 @@ struct StoreOptions {
   Duration quiet_patience = std::chrono::hours{1};   // C4: a quiesced replica asks so often whether it is still one
   regional::Source wall_clock{};                     // RC5
   size_t bulk_bytes = BulkRows::bytes_per_flush;     // of rows that are installed or cleared between two flushes
-  size_t log_bytes_max = SIZE_MAX;                   // OV10: in memory; beyond, followers whose entries wait for the disk take no more
+  size_t log_bytes_max = SIZE_MAX;                   // OV10: in memory; beyond, followers that wait for the disk or a snapshot take no more
 };
 
 using proto::Space;
