@@ -64,7 +64,7 @@ void FrameReader::compact() {
 std::span<char> FrameReader::prepare() {
   compact();
   const size_t wanted = end_ + room_wanted();
-  if (end_ == 0 && buffer_.size() > kept_max) buffer_ = Bytes{};
+  if (end_ == 0 && buffer_.size() > kept_max) Bytes{}.swap(buffer_);  // an assignment would keep the capacity
   if (buffer_.size() < end_ + room_min || (dense_ && buffer_.size() < wanted)) 
     buffer_.resize_and_overwrite(wanted, [](char*, size_t size) { return size; });  // what nobody fills takes no memory
   return {buffer_.data() + end_, buffer_.size() - end_};

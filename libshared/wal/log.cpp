@@ -156,6 +156,7 @@ Result<void> Log::Impl::append(const proto::LogBatch& batch) {
     done = spare ? open_segment(next, {}, std::move(*spare)) : std::unexpected(spare.error());
   }
   if (done) done = write(batch.number);
+  if (constexpr size_t kept_bytes_max = 4 << 20; buffer_.capacity() > kept_bytes_max) Bytes{}.swap(buffer_);
   if (!done) {
     // W4: after a failed sync the page cache may hold what the disk does not. Nothing here is to be believed
     // until recovery has written it again.

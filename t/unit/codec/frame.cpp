@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <doctest/doctest.h>
+#include <malloc.h>
 #include <vector>
 
 #include "env/random.hpp"
@@ -108,6 +109,13 @@ TEST_CASE("memory follows what arrives, not what a header promises") {
   feed(reader, Bytes{"\xff\xff\xff\x03\x00\x00\x00\x00", 8});  // 64 MiB less one byte to come
   REQUIRE(reader.next());
   CHECK(reader.prepare().size() <= 128 << 10);
+}
+
+TEST_CASE("a reader frees the memory of a large frame") {
+  FrameReader reader{64 << 20};
+  feed(reader, frame_of(Bytes(4 << 20, 'x')));
+  REQUIRE(reader.next().value());
+  CHECK(malloc_usable_size(reader.prepare().data()) <= 128 << 10);
 }
 
 TEST_CASE("random bytes never cut a frame nor break the reader") {
