@@ -90,8 +90,8 @@ def measure(scenario: Scenario, step: Step) -> Measured:
             side.look()
         side.look()
 
+    counted, usual_gateway = 0, side.gateway  # before the step starts its own
     threads = [background(work), background(watch), background(lambda: client.run(step.client, ended))]
-    counted, usual_gateway = 0, side.gateway
     while True:
         is_last = ended.wait(0.1) or time.monotonic() - began > side.options.timeout
         news = scenario.progress[counted:]
