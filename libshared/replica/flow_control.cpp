@@ -5,6 +5,7 @@
 
 #include "raft/log.hpp"
 #include "raft/raft.hpp"
+#include "replica/store.hpp"
 
 namespace ddb::replica {
 
@@ -19,6 +20,15 @@ std::vector<FollowerLag> follower_lags(const raft::Raft& raft, size_t bytes_max)
       lag.bytes += raft::size_of(raft.entry(index));
     lags.push_back(lag);
   }
+  return lags;
+}
+
+std::vector<FollowerLag> awaited_lags(const Store& store, RangeId range, size_t bytes_max) {
+  const Replica* const replica = store.replica(range);
+  if (replica == nullptr) return {};
+  std::vector<FollowerLag> lags = follower_lags(replica->raft(), bytes_max);
+  std::erase_if(lags, [&](const FollowerLag& lag) { return store.peers().space_of(replica->store_of(lag.id)) == Space::none; });
+  for (FollowerLag& lag : lags) lag.is_ailing = !store.peers().is_well(replica->store_of(lag.id));
   return lags;
 }
 
@@ -38,7 +48,7 @@ size_t FlowControl::awaited_bytes(RangeId range, Followers& followers, Instant n
     const auto seen = before.find(lag.id);
     const Instant since = seen != before.end() && seen->second.match == lag.match ? seen->second.since : now;
     followers[lag.id] = {lag.match, since};
-    if (now - since < patience) bytes = std::max(bytes, lag.bytes);
+    if (now - since < (lag.is_ailing ? patience_if_ailing : patience)) bytes = std::max(bytes, lag.bytes);
   }
   return bytes;
 }

@@ -12,6 +12,7 @@
 #include "env/span.hpp"
 #include "raft/log.hpp"
 #include "replica/check_request.hpp"
+#include "replica/flow_control.hpp"
 #include "replica/sealed.hpp"
 
 namespace ddb::replica {
@@ -62,6 +63,16 @@ Error never_split_off(RangeId range) {
 
 bool mentions_regional_clocks(const env::MetaRange& orders) {
   return std::ranges::find(orders.entries, proto::regional_clocks_key, &env::MetaEntry::key) != orders.entries.end();
+}
+
+/// OV11: whether the slowest answering voters of all ranges that are led here lack less than `bytes_max` together.
+bool voters_keep_up(const Replicas& replicas, size_t bytes_max) {
+  size_t bytes = 0;
+  for (auto at = replicas.begin(); at != replicas.end() && bytes < bytes_max; ++at) {
+    const auto lags = follower_lags(at->second->raft(), bytes_max - bytes);
+    if (!lags.empty()) bytes += std::ranges::max(lags, {}, &FollowerLag::bytes).bytes;
+  }
+  return bytes < bytes_max;
 }
 
 /// Only a leader says these.
@@ -229,14 +240,15 @@ void Store::truncate_logs() {
   const size_t total = truncated_to_ = log_bytes_;
   const auto& [keep, keep_max, keep_active] = options_.truncation;
   if (total <= keep && space_ == Space::ample) return;
+  // The total includes unflushed entries, which no snapshot would free.
+  const bool keeps_for_voters = space_ == Space::ample && (total <= keep_active || voters_keep_up(replicas_, keep_active));
   for (const auto& [range, replica] : replicas_) {
     // A11: nobody needs the log of an only replica, and the next flush frees its segments.
     const bool keeps_none = space_ != Space::ample && replica->descriptor().replicas.size() == 1;
     if (total <= keep && !keeps_none) continue;
     const size_t share = keeps_none ? 0 : replica->raft().log_bytes() * (keep / 2) / total;
     const bool patient = total <= 4 * keep_max;  // with snapshots on their way
-    replica->truncate({share, total <= keep_max, patient ? sender_.pinned(range) : std::nullopt,
-                       total <= keep_active && space_ == Space::ample});
+    replica->truncate({share, total <= keep_max, patient ? sender_.pinned(range) : std::nullopt, keeps_for_voters});
     if (!replica->is_base_flushed()) replicas_.note_change(range);
     turn_.unflushed |= space_ != Space::ample && !replica->is_base_flushed();
     count_log(*replica);

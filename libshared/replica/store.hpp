@@ -35,7 +35,7 @@ namespace ddb::replica {
 struct TruncationOptions {
   size_t keep_bytes = 8 << 20;       // in any case: who lags a little needs no snapshot
   size_t keep_bytes_max = 32 << 20;  // for followers that lag much; beyond, they get snapshots
-  size_t keep_bytes_active = 0;      // the same for voters that answer, if it is more (OV11)
+  size_t keep_bytes_active = 0;      // OV11: of entries that voters which answer still lack
 };
 
 struct StoreOptions {

@@ -404,10 +404,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
   small_writes_ = make_throttle(options.memory.small_writes());
-  const auto lags = [this](RangeId range, size_t bytes_max) {
-    const replica::Replica* const replica = host_->core().replica(range);
-    return replica != nullptr ? replica::follower_lags(replica->raft(), bytes_max) : std::vector<replica::FollowerLag>{};
-  };
+  const auto lags = [this](RangeId range, size_t bytes_max) { return replica::awaited_lags(host_->core(), range, bytes_max); };
   replica::FlowControl flow{options.memory.follower_lag_bytes(), lags};
   large_writes_ = make_throttle(options.memory.large_writes(), [flow](RangeId range) mutable { return flow.admits(range, net::Loop::now()); });
   cut_sampler_ = std::make_unique<CutSampler>(

@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "codec/checked.hpp"
+#include "net/process_usage.hpp"
 #include "oracle/record.hpp"
 
 namespace ddb::server {
@@ -33,6 +34,11 @@ void give_memory_back() {
   if (::mallctl == nullptr) return;
   const std::string all = "arena." + std::to_string(MALLCTL_ARENAS_ALL) + ".purge";
   ::mallctl(all.c_str(), nullptr, nullptr, nullptr, 0);
+}
+
+/// The allocator keeps freed memory for ten seconds, in which the kernel would have little left for its cache of files.
+void give_memory_back_if_short() {
+  if (net::process_usage().anonymous_bytes > MemoryBudget::of_process().capacity()) give_memory_back();
 }
 
 /// Lowers the priority of the calling thread, because clients seldom wait for a flush. It still gets a quarter of a contended processor.
@@ -68,6 +74,7 @@ Result<void> run_flush(lmdb::Flush& flush, const std::atomic<bool>& hurry, const
     if (done && *done) return {};
     if (done) {
       stepped();
+      give_memory_back_if_short();
       if (!hurry) std::this_thread::sleep_for(std::min(2 * (net::Loop::now() - begun), rest_max));
       continue;
     }
@@ -86,8 +93,8 @@ Result<void> append(wal::Log& log, const proto::LogBatch& batch, Patience patien
 replica::StoreOptions within(const MemoryPlan& plan, replica::StoreOptions core) {
   core.truncation.keep_bytes = std::min(core.truncation.keep_bytes, plan.flush_bytes);
   core.truncation.keep_bytes_max = std::min(core.truncation.keep_bytes_max, 2 * plan.flush_bytes);
-  // The total includes the unflushed logs of the ranges that this store follows.
-  core.truncation.keep_bytes_active = 2 * plan.large_writes().stops_at + 2 * plan.follower_lag_bytes();
+  // Writes that were admitted before the lag reached its bound still add to it.
+  core.truncation.keep_bytes_active = plan.follower_lag_bytes() + plan.large_writes().stops_at;
   core.bulk_bytes = std::min(core.bulk_bytes, plan.flush_bytes);
   core.log_bytes_max = plan.overlay_bytes_max;
   return core;
@@ -435,8 +442,7 @@ void StoreHost::flushed(const Result<void>& done) {
   // The generation is freed by the flusher: that takes milliseconds.
   flusher_.start([this, flush = std::exchange(flush_, nullptr)]() mutable {
     flush.reset();
-    // The allocator would keep it for ten seconds, beside the next ones.
-    if (const MemoryBudget& budget = MemoryBudget::of_process(); budget.available() < budget.capacity() / 4) give_memory_back();
+    give_memory_back_if_short();
     loop_.post(guarded([this] {
       flushing_ = false;
       turn_soon();

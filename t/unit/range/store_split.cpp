@@ -1,6 +1,7 @@
 // What a split means for the stores it happens on: births, crashes, stragglers (A5, C1, C2, C3, S2, S3, S4, L2).
 #include <doctest/doctest.h>
 
+#include "replica/flow_control.hpp"
 #include "replica/sealed.hpp"
 #include "unit/range/split_group.hpp"
 
@@ -455,6 +456,41 @@ TEST_CASE("OV10: a follower that installs a snapshot keeps a bounded log, and ca
   CHECK(group[slow].core->log_bytes() < 20 << 10);
   group[slow].flush_held = false;
   group.run_until([&] { return group[slow].rows_in({"a", "z"}) == group[lead].rows_in({"a", "z"}); });
+}
+
+TEST_CASE("OV11: the log is kept for a voter by its own lag, however long the unflushed logs are") {
+  SplitGroup group;
+  for (Node& node : group.nodes) {
+    node.truncation.keep_bytes_active = 32 << 10;
+    node.start(group.now);
+  }
+  fill(group);
+  const size_t lead = group.index_of(group.leader_of(left)), slow = others(lead)[1];
+  const auto write_kilobytes = [&](int count) {
+    for (int i = 0; i < count; ++i) group.put(left, "c", Bytes(1 << 10, 'x'));
+  };
+  const auto needs_snapshot_after_flush = [&] {
+    group.flush(lead);
+    return group[lead].replica(left)->raft().base().index > group[slow].replica(left)->raft().last().index;
+  };
+  write_kilobytes(60);
+  group.run(std::chrono::seconds{1});
+  group[slow].core->limit_appends(0);
+  write_kilobytes(16);
+  CHECK_FALSE(needs_snapshot_after_flush());
+  SUBCASE("up to a bound") {
+    write_kilobytes(20);
+    CHECK(needs_snapshot_after_flush());
+  }
+  SUBCASE("writes wait for it, unless its disk is full") {
+    group.run(std::chrono::seconds{1});
+    const auto lags = replica::awaited_lags(*group[lead].core, left, SIZE_MAX);
+    REQUIRE(lags.size() == 1);
+    CHECK_FALSE(lags[0].is_ailing);
+    group[slow].core->space(replica::Space::none, group.now);
+    group.run(std::chrono::seconds{1});
+    CHECK(replica::awaited_lags(*group[lead].core, left, SIZE_MAX).empty());
+  }
 }
 
 TEST_CASE("D3: what is not meant for this store, or comes from another cluster, changes nothing") {

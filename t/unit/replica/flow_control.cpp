@@ -18,5 +18,10 @@ TEST_CASE("OV11: large writes wait for slow followers, but not for one that is s
   CHECK_FALSE(control.admits(right, now));
   SUBCASE("they catch up") { lags[left].clear(); }
   SUBCASE("they take nothing") { now += replica::FlowControl::patience; }
+  SUBCASE("a disk stalls") {
+    now += replica::FlowControl::patience_if_ailing;
+    CHECK_FALSE(control.admits(right, now));
+    lags[left][0].is_ailing = true;
+  }
   CHECK(control.admits(right, now));
 }
