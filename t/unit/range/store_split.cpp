@@ -464,8 +464,8 @@ TEST_CASE("OV11: the log is kept for a voter by its own lag, however long the un
     node.truncation.keep_bytes_active = 32 << 10;
     node.start(group.now);
   }
-  fill(group);
   const size_t lead = group.index_of(group.leader_of(left)), slow = others(lead)[1];
+  group.run(std::chrono::seconds{1});
   const auto write_kilobytes = [&](int count) {
     for (int i = 0; i < count; ++i) group.put(left, "c", Bytes(1 << 10, 'x'));
   };
