@@ -88,10 +88,12 @@ mvcc::LockReader locks_among(const CommitContext& context, const std::vector<env
 /// OV7: notes the newest versions of further written keys, up to the first lock or miss. Returns false after a miss.
 bool look_up_written(const CommitContext& context, Timestamp since, const std::vector<env::Write>& writes) {
   constexpr uint32_t misses_max = 256;
+  constexpr size_t keys_ahead_max = 512;  // beyond the first miss: the next attempt looks them up again
   if (context.progress == nullptr) return true;
   mvcc::Reader reader = context.reader(since);
   mvcc::LockReader locks = context.locks();
   for (size_t i = context.progress->unlocked.size(); i < writes.size() && context.state.misses() < misses_max; ++i) {
+    if (i > context.progress->unlocked.size() + keys_ahead_max) break;
     const auto lock = locks.at(writes[i].key);
     const auto newest = newest_of(reader, writes[i].key);
     if (!lock || *lock || !newest) break;
