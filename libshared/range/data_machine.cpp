@@ -176,6 +176,7 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   if (apply_disk_.is_pending() && host_.may_postpone_entry()) return host_.postpone_entry();
   const auto command = codec::decode<DataCommand>(bytes);
   DDB_ASSERT(command);  // of a kind that this version does not know: to go on would be to diverge
+  if (postpones_upkeep(command->body)) return host_.postpone_entry();
   const auto* absorb = std::get_if<AbsorbCommand>(&command->body);
   if (absorb != nullptr && state_.takes(*command, host_.descriptor()) && !host_.has_reached(absorb->right)) return;
   const auto pending = [&] { return std::ranges::count(record().tentatives.all(), mvcc::Tentative::State::pending, &mvcc::Tentative::state); };

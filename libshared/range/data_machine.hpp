@@ -51,6 +51,7 @@
 #include "range/sweeper.hpp"
 #include "range/tally.hpp"
 #include "range/txn_status_cache.hpp"
+#include "range/upkeep_admission.hpp"
 #include "replica/machine.hpp"
 
 namespace ddb::range {
@@ -75,6 +76,7 @@ struct DataOptions {
   SweepOptions sweep;
   CollectOptions collect;
   TentativeOptions tentative;
+  std::shared_ptr<UpkeepAdmission> upkeep;  // null: no limit
   // Hears, before it is in the log, that a program has to know this level to read the store (UP1). May be empty.
   std::function<void(uint32_t level)> needs;
   // R1 refuses timestamps above any that the oracle is known to have given. At zero a request with a newer one
@@ -281,6 +283,8 @@ class DataMachine : public replica::Machine {
   std::optional<Error> hold_back(uint32_t level, Code code, const std::string& what) const;
 
   void discard_aborted();
+  bool may_propose_upkeep() const { return options_.upkeep == nullptr || options_.upkeep->may_propose(); }
+  bool postpones_upkeep(const CommandBody& command) const;
   bool wants_upkeep() const;
   void hurry_collection();
   void follow_collector();

@@ -32,14 +32,22 @@ void DataMachine::tick() {
 void DataMachine::discard_aborted() {
   const auto entries = record().tentatives.all();
   const auto aborted = std::ranges::find(entries, mvcc::Tentative::State::aborted, &mvcc::Tentative::state);
-  if (aborted == entries.end() || upkeep_ != 0 || !floor_known_ || !host_.leads() || barred()) return;
+  if (aborted == entries.end() || upkeep_ != 0 || !floor_known_ || !host_.leads() || barred() || !may_propose_upkeep()) return;
   const TaskId id = ++last_id_;
   if (host_.propose(encode_command(ResolveCommand{{aborted->attempt.id, aborted->attempt.c0}, std::nullopt, {}}), id)) upkeep_ = id;
 }
 
+/// OV12. A leader has asked before its proposal, and clients' entries may follow that.
+bool DataMachine::postpones_upkeep(const CommandBody& command) const {
+  const auto* resolve = std::get_if<ResolveCommand>(&command);
+  const bool discards = resolve != nullptr && !resolve->commit_ts && resolve->keys.empty();
+  if (!discards && !std::holds_alternative<CollectCommand>(command) && !std::holds_alternative<EraseSpanCommand>(command)) return false;
+  return options_.upkeep != nullptr && !host_.leads() && host_.may_postpone_entry() && !options_.upkeep->may_apply() && DDB_KEEPS("OV12");
+}
+
 bool DataMachine::wants_upkeep() const {
   if (upkeep_ != 0 || !floor_known_) return false;
-  if (collector_.sweeping()) return !collector_disk_.is_pending() && collector_.has_its_turn(host_.now());
+  if (collector_.sweeping()) return !collector_disk_.is_pending() && collector_.has_its_turn(host_.now()) && may_propose_upkeep();
   const replica::Allowance& allowance = host_.allowance();
   return allowance.threshold > record().threshold && collector_.is_worth_a_sweep(record(), host_.descriptor().span, allowance);
 }

@@ -35,6 +35,7 @@
 #include "server/space_meter.hpp"
 #include "server/store_host.hpp"
 #include "server/store_metrics.hpp"
+#include "server/upkeep_throttle.hpp"
 #include "server/write_throttle.hpp"
 
 namespace ddb::server {
@@ -53,6 +54,9 @@ bool is_meant_for_oracle(RangeId range, BytesView body) {
   constexpr unsigned char number_max = 0x7f;  // of MessagePack's numbers of one byte
   return range == proto::oracle_range && body.size() > 1 && static_cast<unsigned char>(body[1]) <= number_max;
 }
+
+/// The overlay as throttles see it. On a full disk a flush may wait for deletions (A9), so nothing is held there.
+size_t throttled_bytes(const StoreHost& host) { return host.is_short_of_space() ? 0 : host.unflushed_bytes(); }
 
 }  // namespace
 
@@ -177,11 +181,10 @@ void NodeServer::request(replica::RequestToken from, proto::ClientRequest reques
   enqueue(from, std::move(request));
 }
 
-/// On a full disk a flush may wait for deletions (A9), so nothing is held there.
 std::unique_ptr<WriteThrottle> NodeServer::make_throttle(const Brake& brake, std::function<bool(RangeId)> followers_admit) {
   return std::make_unique<WriteThrottle>(
       loop_, brake,
-      WriteThrottle::Events{.overlay_bytes = [this] { return host_->is_short_of_space() ? 0 : host_->unflushed_bytes(); },
+      WriteThrottle::Events{.overlay_bytes = [this] { return throttled_bytes(*host_); },
                             .resume = std::bind_front(&NodeServer::enqueue, this),
                             .waiting = [this](const auto& held) { incoming_->tell_waiting(held, host_->flush_lag() > flush_lag_max); },
                             .followers_admit = std::move(followers_admit)});
@@ -387,6 +390,8 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   data.needs = [needs](uint32_t level) { *needs = std::max(*needs, level); };
   data.timestamp_slack = regional::timestamp_slack;
   data.collect.pace = std::make_shared<range::SweepPace>(sweep_bytes_per_second);
+  const auto upkeep = std::make_shared<UpkeepThrottle>(loop_, options.memory);
+  data.upkeep = upkeep;
   lmdb::Engine& engine = *store_;
   if (events_.story) history_ = std::make_unique<EventHistory>(options_.directory, wall_clock_millis);
   const Events told = history_ ? history_->recording(events_) : events_;
@@ -403,6 +408,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
        .waiting = std::bind_front(&Incoming::tell_waiting, incoming_.get())});
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
+  upkeep->start([this] { return throttled_bytes(*host_); }, [this] { host_->feed([](replica::Store& core, Instant now) { core.fetched(now); }); });
   small_writes_ = make_throttle(options.memory.small_writes());
   const auto lags = [this](RangeId range, size_t bytes_max) { return replica::awaited_lags(host_->core(), range, bytes_max); };
   replica::FlowControl flow{options.memory.follower_lag_bytes(), lags};

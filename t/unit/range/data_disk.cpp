@@ -137,3 +137,49 @@ TEST_CASE("disk: a follower applies cold entries as its leader did (OV6, A4)") {
   CHECK(disk.rounds > 0);
   CHECK(disk.rounds < 5);
 }
+
+TEST_CASE("OV12: versions are removed only when the store admits that") {
+  struct Switch final : range::UpkeepAdmission {
+    bool may_propose() override { return is_open; }
+    bool may_apply() override { return is_open; }
+    bool is_open = false;
+  };
+  const auto admission = std::make_shared<Switch>();
+  range::DataOptions options;
+  options.upkeep = admission;
+  DataGroup group{options};
+  group.commit_now(numbered_puts(10));
+  SUBCASE("old ones") {
+    group.commit_now(numbered_puts(10));
+    group.host().allowed.threshold = group.next_timestamp();
+  }
+  SUBCASE("aborted ones") {
+    const proto::CommitRequest txn = group.txn(numbered_puts(9'000));
+    auto prepare = range::test::prepare(txn, "y");
+    prepare.large = true;
+    REQUIRE(group.ask<proto::PrepareReply>(prepare).tentative);
+    group.ask<proto::Done>(proto::ResolveRequest{txn.attempt, std::nullopt, {"a"}});
+  }
+  const auto versions_later = [&] {
+    for (int tick = 0; tick < 5; ++tick) {
+      group.machine().tick();
+      group.settle();
+    }
+    return group.machine().record().versions;
+  };
+  const uint64_t with_garbage = versions_later();
+  CHECK(with_garbage > 10);
+  admission->is_open = true;
+  CHECK(versions_later() == 10);
+
+  admission->is_open = false;
+  DataGroup::Member& follower = group.members[1];
+  uint64_t when_postponed = 0;
+  follower.host.cold = &follower.host.rows;
+  follower.host.on_postponed = [&] {
+    when_postponed = follower.machine->record().versions;
+    admission->is_open = true;
+  };
+  group.check_replicas_agree();
+  CHECK(when_postponed >= with_garbage);
+}

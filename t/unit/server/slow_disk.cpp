@@ -1,10 +1,13 @@
-// Fetches, back-pressure and the size of the map (OV6, OV9, OV10).
+// Fetches, back-pressure and the size of the map (OV6, OV9, OV10, OV12).
 #include <doctest/doctest.h>
+
+#include <thread>
 
 #include "client/channel.hpp"
 #include "lmdb/map_size.hpp"
 #include "server/disk_fetcher.hpp"
 #include "server/incoming.hpp"
+#include "server/upkeep_throttle.hpp"
 #include "server/write_throttle.hpp"
 
 using namespace ddb;
@@ -85,4 +88,26 @@ TEST_CASE("map: its size follows the disk beyond 1 TiB, where there is address s
   CHECK(lmdb::fitting_map_bytes("", tebibyte, 3 * tebibyte) == lmdb::fitting_map_bytes("", 8 * tebibyte, 0));
   CHECK(lmdb::fitting_map_bytes("", tebibyte, tebibyte / 4) <= tebibyte);
   CHECK(lmdb::fitting_map_bytes("", 1 << 28, 3 * tebibyte) == 1 << 28);
+}
+
+TEST_CASE("OV12: upkeep waits for flushes, leaders first, and gives the loop a turn") {
+  net::Loop loop;
+  const server::MemoryPlan plan{256 << 20};
+  server::UpkeepThrottle throttle{loop, plan};
+  CHECK(throttle.may_apply());  // during recovery
+  size_t overlay_bytes = 0;
+  bool is_resumed = false;
+  throttle.start([&] { return overlay_bytes; }, [&] { is_resumed = true; });
+  CHECK(throttle.may_propose());
+  overlay_bytes = plan.small_writes().slows_at;
+  CHECK_FALSE(throttle.may_apply());
+  overlay_bytes = plan.large_writes().slows_at;
+  CHECK_FALSE(throttle.may_propose());
+  for (int slice = 0; slice < 2; ++slice) {
+    loop.run_until([&] { return is_resumed; });
+    is_resumed = false;
+    CHECK(throttle.may_apply());
+    std::this_thread::sleep_for(30ms);
+    CHECK_FALSE(throttle.may_apply());
+  }
 }
