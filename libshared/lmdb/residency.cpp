@@ -16,6 +16,8 @@ namespace ddb::lmdb {
 
 namespace {
 
+// A page that the kernel evicts within this time may cost the loop one fault.
+constexpr auto residency_lasts = std::chrono::milliseconds{10};
 constexpr uint32_t looks_after_miss = 100'000;
 constexpr uint32_t unchecked_between_samples = 60;  // the period is prime, so it does not resonate with the depth of a tree
 // The kernel silently cuts each call to the disk's largest request, by default no less than the minimum. So the calls overlap.
@@ -35,6 +37,25 @@ std::span<char> from_page_start(BytesView mapped) {
 
 }  // namespace
 
+bool ResidencyCache::has(BytesView mapped) {
+  const size_t page_bytes = memory_page_bytes();
+  if (mapped.empty() || mapped.size() > chunk_pages * page_bytes) return is_resident(mapped);
+  const int64_t period = std::chrono::steady_clock::now().time_since_epoch() / residency_lasts;
+  const auto start = reinterpret_cast<uintptr_t>(mapped.data());
+  for (uintptr_t page = start / page_bytes; page * page_bytes < start + mapped.size(); ++page) {
+    const uintptr_t number = page / chunk_pages;
+    Chunk& chunk = chunks_[number % chunks_.size()];
+    const auto is_there = [&] { return (chunk.states[page % chunk_pages] & 1) != 0; };
+    if (chunk.number == number && chunk.period == period && is_there()) continue;
+    chunk = {number, period};
+    char* const first = const_cast<char*>(mapped.data()) + static_cast<ptrdiff_t>(number * chunk_pages * page_bytes - start);
+    // The chunk may reach beyond the map.
+    if (::mincore(first, chunk_pages * page_bytes, chunk.states.data()) != 0) return chunk = {}, is_resident(mapped);
+    if (!is_there()) return false;
+  }
+  return true;
+}
+
 void ResidencyCheck::open(uint32_t misses_max) {
   DDB_ASSERT(current_ == nullptr);
   current_ = this;
@@ -47,14 +68,11 @@ std::vector<BytesView> ResidencyCheck::close() {
   return std::exchange(wanted_, {});
 }
 
-void ResidencyCheck::look_at(BytesView mapped) {
-  if (is_resident(mapped)) {
-    if (looks_left_ > 0) --looks_left_;
-    else unchecked_ = unchecked_between_samples;
-    return;
-  }
-  want(mapped);
-  throw NotResident{};
+bool ResidencyCheck::look_at(BytesView mapped) {
+  if (!cache_.has(mapped)) return want(mapped), false;
+  if (looks_left_ > 0) --looks_left_;
+  else unchecked_ = unchecked_between_samples;
+  return true;
 }
 
 void ResidencyCheck::want(BytesView mapped) {

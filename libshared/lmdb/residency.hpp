@@ -4,6 +4,7 @@
 // in memory end the read with NotResident. unless_missed() and MissableCursor catch that, so it never reaches a core.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <utility>
 #include <vector>
@@ -14,7 +15,24 @@ namespace ddb::lmdb {
 
 struct NotResident {};
 
-/// Collects the bytes that a thread's reads have missed. Each look is a system call, so after many hits in a row it only samples.
+/// Remembers for some milliseconds which pages the kernel has reported in memory, because each question is a system call.
+class ResidencyCache {
+ public:
+  /// As is_resident(). A page that was missing is asked about again.
+  bool has(BytesView mapped);
+
+ private:
+  static constexpr size_t chunk_pages = 16;
+  struct Chunk {
+    uintptr_t number = 0;
+    int64_t period = 0;  // in which the kernel was asked
+    std::array<unsigned char, chunk_pages> states{};
+  };
+
+  std::array<Chunk, 256> chunks_{};
+};
+
+/// Collects the bytes that a thread's reads have missed. After many hits in a row it only samples.
 class ResidencyCheck {
  public:
   /// The check that is open on this thread; null: reads wait for the disk.
@@ -30,9 +48,11 @@ class ResidencyCheck {
   bool is_sampling() const { return looks_left_ == 0; }
   bool is_saturated() const { return misses_ >= misses_max_; }
 
-  void require(BytesView mapped) {
+  /// False: some of these bytes are not in memory, and it has collected them.
+  bool admits(BytesView mapped) {
     if (unchecked_ == 0 || mapped.size() > sampled_bytes_max) return look_at(mapped);
     --unchecked_;
+    return true;
   }
   /// Collects bytes that are not in memory.
   void want(BytesView mapped);
@@ -42,8 +62,9 @@ class ResidencyCheck {
   static constexpr uint32_t looks_at_first = 2'000;
   static inline thread_local ResidencyCheck* current_ = nullptr;
 
-  void look_at(BytesView mapped);
+  bool look_at(BytesView mapped);
 
+  ResidencyCache cache_;
   std::vector<BytesView> wanted_;
   uint32_t misses_ = 0;
   uint32_t misses_max_ = 0;
@@ -60,7 +81,7 @@ void await_resident(BytesView mapped);
 
 /// Throws NotResident if a check is open and finds some of these bytes missing.
 inline void require_resident(BytesView mapped) {
-  if (ResidencyCheck* const check = ResidencyCheck::current()) check->require(mapped);
+  if (ResidencyCheck* const check = ResidencyCheck::current(); check != nullptr && !check->admits(mapped)) throw NotResident{};
 }
 
 /// Returns what `read` does, or an empty value after a miss.

@@ -8,8 +8,9 @@
 
 namespace ddb::lmdb {
 
+/// Returns only after a miss.
 void RunState::give_up(const Error& error) const {
-  if (error.code == Code::try_again) throw NotResident{};
+  if (error.code == Code::try_again) return ResidencyCheck::current()->count_miss();
   fatal_(error);
   std::abort();
 }
@@ -18,7 +19,7 @@ std::optional<BytesView> RunState::get(std::span<const Memtable* const> memtable
   return unless_missed([&]() -> std::optional<BytesView> {
     auto value = view_.get(memtables, key);
     if (!value) give_up(value.error());
-    if (!*value) return std::nullopt;
+    if (!value || !*value) return std::nullopt;
     return values_.emplace_front(**std::move(value));
   });
 }
@@ -35,7 +36,7 @@ std::optional<env::Extent> RunState::first_extent(std::span<const Memtable* cons
   auto extent = unless_missed([&] {
     auto found = runs::first_extent(view_.reader(), view_.manifest(), span, bytes_max);
     if (!found) give_up(found.error());
-    return *std::move(found);
+    return std::move(found).value_or(std::nullopt);
   });
   for (const Memtable* memtable : memtables) {
     if (!extent || memtable == nullptr) continue;

@@ -26,7 +26,7 @@ class RunState {
   RunView& view() { return view_; }
 
  private:
-  [[noreturn]] void give_up(const Error& error) const;
+  void give_up(const Error& error) const;
 
   RunView view_;
   const std::function<void(const Error&)> fatal_;

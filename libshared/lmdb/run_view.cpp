@@ -59,6 +59,7 @@ std::unique_ptr<runs::Source> source_of(const Memtable& memtable) { return std::
 void RunView::follow(const ReadTxn& txn, std::shared_ptr<const runs::Manifest> manifest) {
   txn_ = &txn;
   manifest_ = std::move(manifest);
+  located_ = {};
 }
 
 void RunView::open(runs::MergeCursor& cursor, std::span<const Memtable* const> memtables) {
@@ -81,12 +82,16 @@ Result<std::optional<Bytes>> RunView::get(std::span<const Memtable* const> memta
 std::unique_ptr<runs::Source> RunView::tree() { return std::make_unique<TreeSource>(*txn_); }
 
 /// The mapped bytes, none of which it touches.
-Result<BytesView> RunView::locate(runs::PieceId piece) const {
+Result<BytesView> RunView::locate(runs::PieceId piece) {
+  auto& [known, bytes] = located_[(piece.run * 17 + piece.number) % located_.size()];
+  if (known == piece) return bytes;
   const Bytes key = runs::piece_key(piece);
   PageCursor at = txn_->cursor(Environment::piece_table());
   at.verify(LongValues::nothing);
-  if (at.seek(key) && at.key() == key) return at.value();
-  return at.damaged() != 0 ? damaged_page(at.damaged()) : runs::damaged_run(piece.run);
+  if (!at.seek(key) || at.key() != key) return at.damaged() != 0 ? damaged_page(at.damaged()) : runs::damaged_run(piece.run);
+  bytes = at.value();
+  known = piece;
+  return bytes;
 }
 
 Result<void> RunView::read(runs::PieceId piece, size_t offset, size_t size, Bytes& out) {
@@ -94,13 +99,9 @@ Result<void> RunView::read(runs::PieceId piece, size_t offset, size_t size, Byte
   if (!whole) return std::unexpected(whole.error());
   if (offset + size > whole->size()) return runs::damaged_run(piece.run);
   const BytesView part = whole->substr(offset, size);
-  // Otherwise each of its pages would be a read of its own.
-  if (ResidencyCheck::current() == nullptr) prefetch(part);
-  try {
-    require_resident(part);
-  } catch (const NotResident&) {
-    return not_in_memory();
-  }
+  ResidencyCheck* const check = ResidencyCheck::current();
+  if (check == nullptr) prefetch(part);  // otherwise each of its pages would be a read of its own
+  else if (!check->admits(part)) return not_in_memory();
   out.append(part);
   return {};
 }

@@ -1,6 +1,7 @@
 // Table `data` of a store that has runs, as one snapshot of LMDB shows it (../runs/README.md).
 #pragma once
 
+#include <array>
 #include <memory>
 #include <span>
 
@@ -35,11 +36,12 @@ class RunView final : private runs::Storage {
   Result<void> read(runs::PieceId piece, size_t offset, size_t size, Bytes& out) override;
   void read_ahead(runs::PieceId piece) override;
   std::unique_ptr<runs::Source> tree() override;
-  Result<BytesView> locate(runs::PieceId piece) const;
+  Result<BytesView> locate(runs::PieceId piece);
 
   const ReadTxn* txn_;
   std::shared_ptr<const runs::Manifest> manifest_;
   runs::Reader reader_;
+  std::array<std::pair<runs::PieceId, BytesView>, 256> located_{};  // in `txn_`, lately; run zero has no pieces
 };
 
 /// Over table `data` of a memtable, which must outlive it unchanged.

@@ -1,7 +1,7 @@
-// Keeps the decoded blocks, indexes and filters that were used last.
+// Keeps the decoded blocks, indexes and filters that were used lately.
 #pragma once
 
-#include <list>
+#include <deque>
 #include <memory>
 #include <unordered_map>
 
@@ -11,6 +11,9 @@
 namespace ddb::runs {
 
 /// Nothing is ever invalidated, because an address never gets other contents (LS6). One thread at a time.
+///
+/// The main queue evicts by CLOCK. What scans have read waits in a probation queue, which keeps a quarter of the cache: so a scan
+/// displaces little, and an attempt that is repeated (OV6) need not decompress its blocks again.
 class BlockCache {
  public:
   using Value = std::shared_ptr<const void>;
@@ -20,24 +23,28 @@ class BlockCache {
 
   /// Null: it is not here.
   Value find(Address address);
-  /// `address` must not be here. What a scan has read is evicted first, so that scans do not displace what lookups need.
+  /// `address` must not be here.
   void insert(Address address, Value value, size_t bytes, bool is_scanned);
   size_t bytes() const { return memory_.bytes(); }
 
  private:
   struct Item {
-    Address address;
     Value value;
     size_t bytes;
+    uint32_t hits = 0;  // since it joined its queue
   };
   struct Hash {
     size_t operator()(Address address) const noexcept { return address.run * 0x9e3779b97f4a7c15 + address.offset; }
   };
 
+  size_t evict_or_requeue(size_t limit);
+
   const size_t bytes_max_;
   MemoryReservation memory_{MemoryUse::cache};
-  std::list<Item> items_;  // the last one is evicted next
-  std::unordered_map<Address, std::list<Item>::iterator, Hash> by_address_;
+  std::unordered_map<Address, Item, Hash> items_;
+  std::deque<Address> main_;  // oldest first, as the next
+  std::deque<Address> probation_;
+  size_t probation_bytes_ = 0;
 };
 
 }  // namespace ddb::runs

@@ -9,19 +9,30 @@ namespace ddb::runs {
 
 /// The versions of one row may be in several slices.
 bool LayerSource::may_hold(const Probe& probe) {
-  for (const SlicePtr& one : layer_.within(probe.key, {})) {
+  for (const SlicePtr& one : std::span{layer_.slices}.subspan(slices_before(probe.key))) {
     if (one->keys.start > probe.key && !one->keys.start.starts_with(stem_of(probe.key))) break;
     const Run& run = one->run;
     if (run.is_tree()) return true;
     if (!run.may_have_times(probe.oldest, probe.newest)) continue;
-    const auto filter = reader_.filter(run, Filter::part_of(probe.hash, run.filter_parts));
-    if (!filter) {
-      fail_with(filter.error());
+    const auto passes = passes_filter(run, probe.hash);
+    if (!passes) {
+      fail_with(passes.error());
       break;
     }
-    if ((*filter)->may_hold(probe.hash)) return true;
+    if (*passes) return true;
   }
   return false;
+}
+
+Result<bool> LayerSource::passes_filter(const Run& run, uint64_t hash) {
+  if (std::exchange(probed_run_, run.id) != run.id) probes_ = 0, filter_parts_.clear();
+  if (++probes_ == batch_probes_min) filter_parts_.resize(run.filter_parts);
+  const uint32_t part = Filter::part_of(hash, run.filter_parts);
+  if (!filter_parts_.empty() && filter_parts_[part]) return filter_parts_[part]->may_hold(hash);
+  const auto filter = reader_.filter(run, part);
+  if (!filter) return std::unexpected(filter.error());
+  if (!filter_parts_.empty()) filter_parts_[part] = *filter;
+  return (*filter)->may_hold(hash);
 }
 
 void LayerSource::seek_newer(BytesView key, uint64_t timestamp) {
@@ -121,6 +132,7 @@ bool LayerSource::open(size_t number) {
   slice_ = number;
   index_.reset();
   block_.reset();
+  has_block_number_ = false;
   if (slice().run.is_tree()) {
     if (!tree_) tree_ = reader_.storage().tree();
     return true;
@@ -133,9 +145,10 @@ bool LayerSource::open(size_t number) {
 
 bool LayerSource::load(uint32_t block, bool is_forward) {
   if (block_ && block == block_number_) return true;
-  const uint32_t first = is_forward ? slice().first_block : slice().end_block - 1;
-  const uint32_t following = is_forward ? block_number_ + 1 : block_number_ - 1;
-  streak_ = block == (block_ ? following : first) ? streak_ + 1 : 0;
+  const uint32_t edge = is_forward ? slice().first_block - 1 : slice().end_block;
+  const uint32_t last = std::exchange(has_block_number_, true) ? block_number_ : edge;
+  const uint32_t stride = is_forward ? block - last : last - block;  // huge if it goes the other way
+  if (stride != 0) streak_ = stride <= scan_stride_max ? streak_ + 1 : 0;
   const bool is_scanned = streak_ > scan_blocks_min;
   if (is_scanned) read_ahead(block, is_forward);
   block_.reset();

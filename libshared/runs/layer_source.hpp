@@ -11,7 +11,7 @@ class LayerSource final : public Source {
   /// All arguments outlive it. On its way up it may stop at `end` (empty: no bound), to save a read.
   LayerSource(Reader& reader, const Layer& layer, BytesView end) : reader_{reader}, layer_{layer}, end_{end} {}
 
-  void seek(BytesView key) override { first_from(layer_.slices_before(key), key); }
+  void seek(BytesView key) override { first_from(slices_before(key), key); }
   void seek_before(BytesView key) override { last_before(layer_.within({}, key).size(), key); }
   void seek_newer(BytesView key, uint64_t timestamp) override;
   void next() override;
@@ -21,12 +21,17 @@ class LayerSource final : public Source {
 
  private:
   static constexpr size_t scan_blocks_min = 6;
+  /// Lookups in key order count as a scan if they skip fewer blocks than this: a piece then costs the disk less than its needed blocks.
+  static constexpr uint32_t scan_stride_max = 8;
+  static constexpr size_t batch_probes_min = 32;
 
   /// The outcome of a move within one slice.
   enum class Move : uint8_t { arrived, left_slice, failed };
 
   const Slice& slice() const { return *layer_.slices[slice_]; }
   bool is_beyond_end(BytesView key) const { return !end_.empty() && key >= end_; }
+  size_t slices_before(BytesView key) { return sought_slice_ = layer_.slices_before(key, sought_slice_); }
+  Result<bool> passes_filter(const Run& run, uint64_t hash);
   void first_from(size_t number, BytesView key);
   void last_before(size_t slices, BytesView key);
   Move seek_in_slice(BytesView key);
@@ -44,13 +49,20 @@ class LayerSource final : public Source {
   const Layer& layer_;
   const BytesView end_;
   size_t streak_ = 0;  // of blocks that were loaded one after the other
+  size_t sought_slice_ = 0;
   size_t slice_ = 0;
   std::unique_ptr<Source> tree_;             // once a slice of the tree was met
   std::shared_ptr<const BlockIndex> index_;  // of the slice; null: not loaded, or it is of the tree
   std::shared_ptr<const Block> block_;       // of the slice; may be null
   uint32_t block_number_ = 0;
+  bool has_block_number_ = false;  // in this slice; its block may have been missed
   size_t entry_number_ = 0;
   PieceId asked_;  // the last piece from which it has read ahead
+
+  // A batch of sorted keys asks one run many times in a row.
+  uint64_t probed_run_ = 0;
+  size_t probes_ = 0;
+  std::vector<std::shared_ptr<const Filter>> filter_parts_;  // of that run, once it is a batch; any may be null
 };
 
 }  // namespace ddb::runs

@@ -102,6 +102,12 @@ size_t Layer::slices_before(BytesView key) const {
   return static_cast<size_t>(found - slices.begin());
 }
 
+size_t Layer::slices_before(BytesView key, size_t guess) const {
+  const bool is_right =
+      (guess == slices.size() || !ends_by(*slices[guess], key)) && (guess == 0 || ends_by(*slices[guess - 1], key));
+  return is_right ? guess : slices_before(key);
+}
+
 std::span<const SlicePtr> Layer::within(BytesView start, BytesView end) const {
   const auto rest = std::span{slices}.subspan(slices_before(start));
   if (end.empty()) return rest;

@@ -42,6 +42,8 @@ struct Layer {
 
   /// The number of slices that end at or below `key`.
   size_t slices_before(BytesView key) const;
+  /// The same, but quicker if `guess` is right.
+  size_t slices_before(BytesView key, size_t guess) const;
   /// The slices that overlap [start, end); an empty `end` means no bound.
   std::span<const SlicePtr> within(BytesView start, BytesView end) const;
 };

@@ -149,6 +149,40 @@ TEST_CASE("the block cache stays within its size and the budget's count, and a s
   CHECK((cache.find({1, 150}) && !cache.find({1, 0}) && !cache.find({1, 900})));
 }
 
+TEST_CASE("a full block cache keeps what a repeated scan needs, and what scans use again and again") {
+  BlockCache cache{100'000};
+  const auto read = [&, value = std::make_shared<int>()](Address address, bool is_scanned) {
+    const bool is_hit = cache.find(address) != nullptr;
+    if (!is_hit) cache.insert(address, value, 1000, is_scanned);
+    return is_hit;
+  };
+  for (uint64_t offset = 0; offset < 200; ++offset) read({1, offset}, false);
+  for (int pass = 0; pass < 5; ++pass) {
+    for (uint64_t offset = 0; offset < 15; ++offset) CHECK(read({2, offset}, true) == (pass > 0));
+  }
+  for (uint64_t offset = 0; offset < 1000; ++offset) read({3, offset}, true);
+  CHECK(read({2, 0}, true));
+  CHECK_FALSE(read({3, 0}, true));
+}
+
+TEST_CASE("lookups in key order read ahead if they need many of the blocks, also while they miss") {
+  constexpr uint64_t rows = 400'000;
+  for (const uint64_t stride : {3, 20}) {
+    Table table;
+    const uint64_t step = stride * rows / table.add_layer(rows, 1).run.blocks / 2 * 2;
+    const auto cursor = table.cursor();
+    for (uint64_t row = 0; row < rows; row += step) REQUIRE(cursor->seek_version(key_of(row, 9)));
+    CHECK((table.pieces_ahead > 0) == (stride == 3));
+  }
+  Table table;
+  table.add_layer(rows, 1);
+  const auto cursor = table.cursor();
+  REQUIRE(cursor->seek(key_of(0, 9)));
+  table.is_cold = true;
+  for (uint64_t row = 2'000; row < 12'000; row += 100) CHECK_FALSE(cursor->seek(key_of(row, 9)));
+  CHECK(table.pieces_ahead > 0);
+}
+
 TEST_CASE("the merge policy keeps layers few, and rewrites a row a logarithmic number of times") {
   for (const bool are_equal : {true, false}) {
     Random random{1};
