@@ -27,6 +27,7 @@ class Finder {
   bool look_at(const Bytes& encoded, Timestamp newest) {
     // Most keys have a version or two, and a step costs a fraction of a seek.
     for (int step = 0; newest > threshold_; ++step) {
+      ++found_.kept;
       const bool on = step < 4 ? cursor_->next() : cursor_->seek(version_key(encoded, threshold_));
       if (!on || !at(encoded)) return true;
       newest = split_version_key(cursor_->key())->ts;
@@ -35,6 +36,7 @@ class Finder {
     if (!visible) return cursor_->seek(version_key(encoded, Timestamp{})), true;
     std::optional<env::KeyValue> last;  // to go after all that it hides
     if (visible->tombstone || whole_) last = {Bytes{cursor_->key()}, Bytes{cursor_->value()}};
+    else ++found_.kept;
     while (cursor_->next() && at(encoded)) {
       if (full()) return false;
       found_.versions.push_back({Bytes{cursor_->key()}, Bytes{cursor_->value()}});

@@ -14,6 +14,7 @@ struct Garbage {
   std::vector<env::KeyValue> versions;  // as stored
   uint64_t rows = 0;                    // live ones among them
   std::optional<Bytes> next;            // the user key to go on from; nullopt: the span is done
+  uint64_t kept = 0;                    // versions that the search has read, and that are no garbage
 };
 
 struct GarbageBounds {

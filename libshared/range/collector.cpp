@@ -59,12 +59,19 @@ bool Collector::is_worth_a_sweep(const replica::DataRecord& record, const env::K
                                  const replica::Allowance& allowance) const {
   const bool is_overdue = record.threshold < allowance.overdue;
   if (has_dropped(range, allowance) || (may_hide_garbage(record) && (is_overdue || allowance.is_urgent))) return true;
-  return garbage_of(record) > 0 && (has_much_garbage(record) || is_overdue);
+  const uint64_t garbage = garbage_of(record);
+  const uint64_t ripe = allowance.is_urgent || !DDB_KEEPS("H5.ripe") ? garbage : std::min(garbage, history_.ripe());
+  return garbage > 0 && (is_much(ripe, record) || is_overdue);
 }
 
-bool Collector::has_much_garbage(const replica::DataRecord& record) const {
+/// The versions that a large transaction replaces only begin to age with its commit.
+void Collector::observe(const replica::DataRecord& record, const replica::Allowance& allowance, Instant now) {
+  if (!record.tentatives.any(mvcc::Tentative::State::pending)) history_.observe(garbage_of(record), allowance.lag, now);
+}
+
+bool Collector::is_much(uint64_t garbage, const replica::DataRecord& record) const {
   constexpr uint64_t rows_per_garbage_max = 10;
-  return record.bytes <= options_.small_bytes || garbage_of(record) >= record.rows / rows_per_garbage_max;
+  return record.bytes <= options_.small_bytes || garbage >= record.rows / rows_per_garbage_max;
 }
 
 void Collector::begin_sweep(const env::KeySpan& range, const replica::DataRecord& record, const replica::Allowance& allowance) {
@@ -72,10 +79,11 @@ void Collector::begin_sweep(const env::KeySpan& range, const replica::DataRecord
   const Timestamp threshold = record.threshold;
   sweep_ = {.span = range, .through = record.tentatives.collectable(threshold)};
   const bool was_swept = swept_.through && (env::contains(swept_.span, range) || !DDB_KEEPS("H7"));
-  if (was_swept && swept_.skipping < skipping_sweeps_max && !allowance.is_urgent && !has_much_garbage(record)) {
+  if (was_swept && swept_.skipping < skipping_sweeps_max && !allowance.is_urgent && !is_much(garbage_of(record), record)) {
     sweep_.since = swept_.through;
     sweep_.skipping = swept_.skipping + 1;
   }
+  history_.take_ripe();
   left_.clear();
   for (const auto& dropped : allowance.dropped) {
     if (dropped.at > threshold || !env::overlap(dropped.span, range)) continue;
@@ -135,7 +143,7 @@ std::optional<CollectCommand> Collector::next_piece(env::State& state, const env
                                  {.keys_max = keys, .versions_max = options_.piece_max, .whole = part.dropped.has_value()});
   }
   if (options_.pace != nullptr && garbage.next && state.misses() == 0)
-    options_.pace->charge((keys - std::min<uint64_t>(keys, garbage.versions.size())) * row_bytes, now);
+    options_.pace->charge(garbage.kept * row_bytes, now);
   const env::KeySpan piece{left.start, garbage.next ? *garbage.next + '\0' : whole.end, whole.member};
   const bool found = !garbage.versions.empty() || (!none && !find_old_records(state, piece, threshold, 1).empty());
   const auto dropped = part.dropped;

@@ -13,6 +13,7 @@
 #include "env/state.hpp"
 #include "range/data_command.hpp"
 #include "range/data_state.hpp"
+#include "range/garbage_history.hpp"
 #include "replica/machine.hpp"
 
 namespace ddb::range {
@@ -50,11 +51,14 @@ class Collector {
   void reset() {
     left_.clear();
     swept_ = {};
+    history_ = {};
   }
+  /// To be called at each tick of the leader.
+  void observe(const replica::DataRecord& record, const replica::Allowance& allowance, Instant now);
 
   /// There is something that a threshold could let go.
   static bool has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance);
-  /// H5: enough of it, or for long enough.
+  /// H5: enough of it is old enough, or it has waited for long.
   bool is_worth_a_sweep(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance) const;
   /// While it is sweeping. What is dropped has no live rows.
   bool has_its_turn(Instant now) const { return options_.pace == nullptr || left_.front().dropped || options_.pace->admits(now); }
@@ -84,13 +88,14 @@ class Collector {
   };
 
   static std::optional<EraseSpanCommand> next_extent(env::State& state, const env::KeySpan& left, Part& part, const replica::DataRecord& record);
-  bool has_much_garbage(const replica::DataRecord& record) const;
+  bool is_much(uint64_t garbage, const replica::DataRecord& record) const;
   std::optional<CollectCommand> next_piece(env::State& state, const env::KeySpan& range, const replica::DataRecord& record, Instant now);
   void end_part();
 
   CollectOptions options_;
   Sweep sweep_;  // under way
   Sweep swept_;  // the last one that has ended
+  GarbageHistory history_;
   std::deque<Part> left_;  // of the sweep
   std::vector<env::KeySpan> cleared_;
 };

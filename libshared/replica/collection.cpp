@@ -71,6 +71,7 @@ void Collection::learn(const proto::CollectState& state) {
   const uint64_t wait = short_of_room_ ? 0 : to_timestamp_units(ages_until_overdue * age_);
   allowance_.overdue = Timestamp{allowance_.threshold.value - std::min(wait, allowance_.threshold.value)};
   allowance_.is_urgent = std::exchange(hurries_, false) || short_of_room_;
+  allowance_.lag = age_ + 2 * age_ / steps_per_age;
   allowance_.dropped.clear();
   for (const auto& entry : state.dropped) {
     if (!entry.what.at) continue;

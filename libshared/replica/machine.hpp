@@ -42,6 +42,7 @@ struct Allowance {
   std::vector<Dropped> dropped;  // nobody reads there at or above `at`, nor writes (H3)
   Timestamp overdue = {};        // a range whose threshold is below collects however little garbage it has (H5)
   bool is_urgent = false;        // the store is short of space (A11)
+  Duration lag{};                // of `threshold` behind the present, at most, unless a reader holds it back
 };
 
 /// What a replica does for its machine. To be called only from within a Machine callback.

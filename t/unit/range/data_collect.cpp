@@ -410,6 +410,31 @@ TEST_CASE("H5: a large range is swept when a tenth of it is garbage, or when it 
   CHECK_FALSE(is_swept(200 << 20, 0, Timestamp{101}));
 }
 
+TEST_CASE("H5: a large range is swept when its garbage has aged, and not at each step of the threshold") {
+  range::Collector collector{{}};
+  replica::DataRecord record;
+  record.versions = record.rows = 100'000;
+  record.bytes = 200 << 20;
+  replica::Allowance allowance{.threshold = Timestamp{900}, .dropped = {}, .lag = std::chrono::minutes{10}};
+  std::vector<int> sweeps;
+  for (int minute = 0; minute < 40; ++minute) {
+    if (minute == 2) record.versions += 20'000;
+    if (minute == 7) record.versions += 50'000;
+    collector.observe(record, allowance, Instant{std::chrono::minutes{minute}});
+    if (minute == 3) {
+      replica::Allowance urgent = allowance;
+      urgent.is_urgent = true;
+      CHECK(collector.is_worth_a_sweep(record, {}, urgent));
+    }
+    if (!collector.is_worth_a_sweep(record, {}, allowance)) continue;
+    sweeps.push_back(minute);
+    collector.begin_sweep({}, record, allowance);
+    if (minute == 12) record.versions -= 20'000;
+    if (minute > 17) record.versions -= 50'000;  // a reader has held the threshold back at 17
+  }
+  CHECK(sweeps == std::vector{12, 17, 28});
+}
+
 TEST_CASE("H5: counts that an uneven split has spoilt hide garbage only until the range is overdue, or space is waited for") {
   replica::DataRecord record;
   record.threshold = Timestamp{100};
