@@ -13,6 +13,10 @@ namespace ddb::range {
 namespace {
 
 constexpr size_t waits_told_max = 256;  // in one answer
+constexpr size_t few_locks = 256;       // of one transaction in one range
+
+/// The key is in two trees, whose nodes take most of it.
+size_t lock_bytes(const Bytes& key) { return 2 * key.size() + 256; }
 
 void append(std::vector<RowLocks::TaskId>& to, std::vector<RowLocks::TaskId>&& more) {
   to.insert(to.end(), more.begin(), more.end());
@@ -61,7 +65,8 @@ void RowLocks::add(const Bytes& key, Row& row, Place place) {
   const bool first = place.granted || (held_by(row, place.id) != nullptr && DDB_KEEPS("K9"));
   const auto at = first ? std::ranges::find(row, false, &Place::granted) : row.end();
   if (!place.granted) awaited_.insert(key), ++waiters_;
-  owners_.at(place.id).keys.insert(key);
+  Owner& owner = owners_.at(place.id);
+  if (owner.keys.insert(key).second) owner.memory.resize(owner.memory.bytes() + lock_bytes(key));
   row.insert(at, std::move(place));
   ++places_;
 }
@@ -95,9 +100,15 @@ RowLocks::Answer RowLocks::lock(const Bytes& key, const Wish& wish, TaskId task,
   if (!free && task == 0) return Answer::busy;
   const bool crowded = !free && known->second.size() >= options_.waiters_max;
   if (places_ >= options_.places_max || crowded) return free ? Answer::locked : Answer::full;
+  if (free && owner != owners_.end() && owner->second.keys.size() >= few_locks && options_.memory->available() == 0)
+    return Answer::locked;
   if (owner == owners_.end()) {
     const Instant until = now + (lives ? options_.silence : options_.courtesy);
-    owners_.emplace(wish.id, Owner{.from = wish.from, .session = wish.session, .lives = lives, .until = until});
+    owners_.emplace(wish.id, Owner{.from = wish.from,
+                                   .session = wish.session,
+                                   .lives = lives,
+                                   .until = until,
+                                   .memory = MemoryReservation{MemoryUse::transaction, *options_.memory}});
   }
   Place place{.id = wish.id, .mode = mode, .granted = free, .in_doubt = wish.in_doubt, .number = wish.number, .since = now};
   if (!free) {
@@ -182,7 +193,7 @@ RowLocks::Changes RowLocks::drop_if(const Bytes& key, const auto& unwanted, Inst
   for (const Timestamp id : dropped) {
     const auto owner = owners_.find(id);
     if (owner == owners_.end() || std::ranges::find(row, id, &Place::id) != row.end()) continue;
-    owner->second.keys.erase(key);
+    if (owner->second.keys.erase(key) > 0) owner->second.memory.resize(owner->second.memory.bytes() - lock_bytes(key));
     if (owner->second.keys.empty()) owners_.erase(owner);
   }
   if (row.empty()) {

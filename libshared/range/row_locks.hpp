@@ -11,11 +11,13 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/memory_budget.hpp"
 #include "env/clock.hpp"
 #include "proto/range.hpp"
 #include "replica/machine.hpp"
@@ -25,6 +27,8 @@ namespace ddb::range {
 struct RowLockOptions {
   size_t waiters_max = 10'000;    // for one row; beyond: full
   size_t places_max = 1'000'000;  // of all rows together: beyond, a row that is free is not locked, and P3 decides
+  // K20: all ranges of a store share it. While it is used up, transactions with many locks here get no more.
+  std::shared_ptr<MemoryBudget> memory = std::make_shared<MemoryBudget>();
   // K10: how long a transaction keeps its locks that does not say that it lives; the second, one whose program never does.
   Duration silence = std::chrono::seconds{10};
   Duration courtesy = std::chrono::milliseconds{500};
@@ -114,6 +118,7 @@ class RowLocks {
     Instant until{};
     std::set<Bytes> keys{};  // where it has places
     std::vector<proto::Waiting> waits{};
+    MemoryReservation memory;  // for its places
   };
 
   static bool fits(const Row& row, Timestamp id, env::LockMode mode);

@@ -389,10 +389,12 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   range::DataOptions data;
   data.needs = [needs](uint32_t level) { *needs = std::max(*needs, level); };
   data.timestamp_slack = regional::timestamp_slack;
+  data.row_locks.memory->set_limit(2 * options.memory.row_lock_bytes);  // half of a limit can be reserved
   data.collect.pace = std::make_shared<range::SweepPace>(sweep_bytes_per_second);
-  const auto upkeep = std::make_shared<UpkeepThrottle>(loop_, options.memory);
-  data.upkeep = upkeep;
   lmdb::Engine& engine = *store_;
+  data.upkeep = std::make_shared<UpkeepThrottle>(
+      loop_, options.memory, [this, &engine] { return host_ ? throttled_bytes(*host_) : engine.overlay_bytes(); },
+      [this] { host_->feed([](replica::Store& core, Instant now) { core.fetched(now); }); });
   if (events_.story) history_ = std::make_unique<EventHistory>(options_.directory, wall_clock_millis);
   const Events told = history_ ? history_->recording(events_) : events_;
   auto host = StoreHost::start(

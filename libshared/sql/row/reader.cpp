@@ -176,6 +176,7 @@ Result<void> Reader::lock_together(std::span<const Bytes> keys, env::Lock how, c
 }
 
 Result<void> Reader::lock(std::span<const Bytes> keys, env::LockMode mode, bool written) {
+  constexpr size_t exactly_locked_max = 256;
   std::vector<Bytes> free;
   for (const Bytes& key : keys) {
     const auto known = locked_.find(key);
@@ -185,7 +186,9 @@ Result<void> Reader::lock(std::span<const Bytes> keys, env::LockMode mode, bool 
   if (free.empty()) return {};
   ++requests_;
   std::ranges::sort(free);  // so that those who want several of them seldom wait in a circle
-  if (auto locked = txn_.lock(free, mode); !locked) return std::unexpected(locked.error());
+  // These rows were just found. To spare the locks of those that have gone since, a node would read all of them twice more.
+  const env::Lock how{mode, free.size() > exactly_locked_max && !written ? mode : env::LockMode::none};
+  if (auto locked = txn_.lock(free, how); !locked) return std::unexpected(locked.error());
   for (const Bytes& key : free) note_locked(key, mode);
   return {};
 }

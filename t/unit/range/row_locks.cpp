@@ -287,3 +287,20 @@ TEST_CASE("bounded: ten thousand wait for one row and get it in order, beside a 
   CHECK(in_order == crowd - 1);
   CHECK(locks.waiters() == 0);
 }
+
+TEST_CASE("K20: the ranges of a store share the memory for locks, and small transactions get theirs all the same") {
+  RowLockOptions options;
+  options.memory->set_limit(1 << 20);
+  Rows one{options}, other{options};
+  for (Rows* rows : {&one, &other}) {
+    for (int key = 0; key < 10'000; ++key) REQUIRE(rows->lock(std::to_string(key), 1) == Answer::locked);
+  }
+  CHECK(options.memory->used() < options.memory->capacity() * 5 / 4);
+  CHECK(one.lock("1000", 2) == Answer::waits);
+  CHECK(other.lock("1000", 2) == Answer::locked);
+  CHECK(other.lock("1000", 3) == Answer::waits);
+  CHECK(other.lock("1000", 1) == Answer::waits);
+  for (const uint64_t id : {1, 2, 3}) other.leave(id);
+  one.locks.clear();
+  CHECK(options.memory->used() == 0);
+}
