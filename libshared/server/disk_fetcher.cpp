@@ -15,7 +15,7 @@ constexpr size_t fetch_bytes_max = 256 << 10;
 constexpr size_t read_aheads_max = 64;  // with so many jobs in the queue, one that nobody waits for is dropped
 constexpr Duration contention_lasts = std::chrono::seconds{1};
 constexpr Duration background_rest_max = std::chrono::milliseconds{500};
-constexpr size_t deliveries_per_turn = 4;
+constexpr Duration delivery_slice = std::chrono::milliseconds{2};
 constexpr uint32_t stall_watches = 50;
 
 }  // namespace
@@ -129,17 +129,20 @@ void DiskFetcher::rest_after(Duration took) {
   std::this_thread::sleep_for(due - net::Loop::now());
 }
 
-/// Each fetch makes its attempt run again, which may take milliseconds. So the loop gets a turn after a few of them (OV5).
+/// Each fetch makes its attempt run again, which may take milliseconds. So the loop gets a turn after each slice (OV5).
 void DiskFetcher::deliver() {
+  const Instant end = net::Loop::now() + delivery_slice;
   std::unique_lock lock{mutex_};
-  for (size_t count = 0; count < deliveries_per_turn && !done_.empty(); ++count, done_.pop_front()) {
+  do {
     done_.front()->fetch->is_done = true;
     wait_times_.add(net::Loop::now() - done_.front()->since);
     --waiting_;
-  }
+    lock.unlock();
+    events_.fetched();
+    lock.lock();
+    done_.pop_front();  // only now, so that no thread posts a second delivery meanwhile
+  } while (!done_.empty() && net::Loop::now() < end);
   if (!done_.empty()) deliver_soon();
-  lock.unlock();
-  events_.fetched();
 }
 
 /// Counts its calls instead of time, so that a process that was suspended does not blame its disk.

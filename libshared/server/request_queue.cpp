@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "server/memory_plan.hpp"
+
 namespace ddb::server {
 
 namespace {
@@ -36,7 +38,7 @@ bool RequestQueue::push(replica::RequestToken from, proto::ClientRequest request
   }
   if (bytes_ + request.body.size() > bytes_max) return false;
   bytes_ += request.body.size();
-  const auto [flow, is_new] = flows_.try_emplace(request.queueing.flow);
+  const auto [flow, is_new] = flows_.try_emplace({request.queueing.flow, request.body.size() >= large_write_bytes});
   if (is_new) turns_.emplace(served_, flow->first);
   flow->second.push_back({from, std::move(request), now});
   return true;

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "net/loop.hpp"
 #include "proto/wire.hpp"
@@ -45,6 +46,8 @@ class RequestQueue {
   void closed(replica::ConnectionId connection);
 
  private:
+  /// The sender's flow, and whether its requests are large. One of those can take as long as a thousand small ones.
+  using Flow = std::pair<uint32_t, bool>;
   struct Waiting {
     replica::RequestToken from;
     proto::ClientRequest request;
@@ -56,9 +59,9 @@ class RequestQueue {
 
   net::Loop& loop_;
   const Take take_;
-  std::map<uint32_t, std::deque<Waiting>> flows_;  // an empty one stays until its turn
-  std::multimap<Duration, uint32_t> turns_;        // each flow once, by the time that it was served
-  Duration served_{};                              // of the flow that had the last turn; new ones begin there
+  std::map<Flow, std::deque<Waiting>> flows_;  // an empty one stays until its turn
+  std::multimap<Duration, Flow> turns_;        // each flow once, by the time that it was served
+  Duration served_{};                          // of the flow that had the last turn; new ones begin there
   size_t bytes_ = 0;
   std::optional<Instant> begun_;  // the slice that runs
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

@@ -36,3 +36,16 @@ TEST_CASE("OV5: a request passes the queue of another flow, and each flow keeps 
   loop.run_until([&] { return served.size() == 7; });
   CHECK(served == std::vector<uint64_t>{1, 2, 8, 3, 4, 5, 6});
 }
+
+TEST_CASE("OV5: a small request passes the large ones of its own flow") {
+  net::Loop loop;
+  std::vector<uint64_t> served;
+  server::RequestQueue queue{loop, [&](replica::RequestToken, const proto::ClientRequest& request, server::RequestQueue::Waited) {
+                               served.push_back(request.id);
+                               std::this_thread::sleep_for(server::RequestQueue::slice);
+                             }};
+  for (uint64_t id = 1; id <= 5; ++id)
+    queue.push({replica::ConnectionId{1}, id}, {.id = id, .range = {}, .body = Bytes(id < 5 ? 1 << 20 : 100, 'x')});
+  loop.run_until([&] { return served.size() == 5; });
+  CHECK(served == std::vector<uint64_t>{1, 2, 5, 3, 4});
+}
