@@ -15,7 +15,7 @@ with_modules() {
 # A crowded machine may cause elections and long waits, so only the verdicts on results and on kills count here.
 scenario() {
 	"$top/scripts/speed" --cold --programs "$(dirname "$(command -v ddb-node)")" --rows text --settle 0 --rate 4 "$@" >table
-	grep "failed steps	0	[-0]	<=0	ok" table && grep "killed processes	0" table && test "$(grep -c "^text	[a-z0-9-]*	ddb	" table)" = 18 &&
+	grep "failed steps	0	[-0]	<=0	ok" table && grep "killed processes	0" table && test "$(grep -c "^text	[a-z0-9-]*	ddb	" table)" = 19 &&
 		test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
 }
 

@@ -55,7 +55,7 @@ def at_least(least: int) -> Callable[[str], int]:
 def choose_steps(pattern: str) -> list[Step]:
     """Adds those that they need. Empty if none matches."""
     names = {step.name for step in STEPS if re.search(pattern, step.name)}
-    needed = names | {"load"} | ({"backup"} if "restore" in names else set())
+    needed = names | {"load"} | ({"backup"} if "restore" in names else set()) | ({"drop"} if "reclaim" in names else set())
     steps: list[Step] = []
     for step in STEPS:
         if names and step.name in needed:

@@ -140,6 +140,11 @@ class Scenario:
         self.connection.run("DROP TABLE event")
         self.progress.append(self.count)
 
+    def reclaim(self) -> None:
+        assert isinstance(self.side, Ddb)
+        self.side.reclaim()
+        self.progress.append(self.count)
+
 
 class Step(NamedTuple):
     name: str
@@ -165,4 +170,5 @@ STEPS = [
     Step("join", Scenario.join, only_ddb=True),
     Step("verify", Scenario.verify),
     Step("drop", Scenario.drop, client=("tally",)),
+    Step("reclaim", Scenario.reclaim, client=("tally",), only_ddb=True),
 ]

@@ -185,6 +185,13 @@ class Ddb(Side):
                 if (failures := failures + 1) > 3:
                     raise
 
+    def reclaim(self) -> None:
+        """Has the nodes erase dropped tables now, which they would begin after ten minutes."""
+        self.cluster.run("ddb-oracle", "put", "config/collect_age", "5")
+        while self.cluster.run("ddb-oracle", "get", "--prefix", "collect/dropped/"):
+            self.cluster.check()
+            time.sleep(1)
+
 
 class Postgresql(Side):
     name, data_files = "postgresql", "data/base/*/*"
