@@ -257,11 +257,12 @@ struct PeerBatch {
   std::optional<RestRound> rest{};
   uint32_t level = 0;  // what the sender's program knows, of `program_level`
   Space space = Space::ample;  // on the sender's disk
+  bool is_congested = false;   // the sender's flushes lag, so leaders hold back large writes to its ranges (OV11)
 
   bool operator==(const PeerBatch&) const = default;
   static constexpr auto fields() {
     return FieldList<&PeerBatch::cluster, &PeerBatch::from, &PeerBatch::to, &PeerBatch::incarnation, &PeerBatch::messages,
-                     &PeerBatch::ailing, &PeerBatch::rest, &PeerBatch::level, &PeerBatch::space>{};
+                     &PeerBatch::ailing, &PeerBatch::rest, &PeerBatch::level, &PeerBatch::space, &PeerBatch::is_congested>{};
   }
 };
 

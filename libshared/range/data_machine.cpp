@@ -201,6 +201,12 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   answer(task->first, task->second, reply_to(task->second.request.body, command->body, host_.descriptor()));
 }
 
+bool DataMachine::is_split_or_merge(BytesView bytes) const {
+  const auto command = codec::decode<DataCommand>(bytes);
+  return command && (std::holds_alternative<SplitCommand>(command->body) || std::holds_alternative<FreezeCommand>(command->body) ||
+                     std::holds_alternative<AbsorbCommand>(command->body));
+}
+
 void DataMachine::note_growth(const DataCommand& command) {
   replica::Load* load = host_.load();
   if (load == nullptr) return;

@@ -137,6 +137,7 @@ class DataMachine : public replica::Machine {
   void begin_check(Timestamp now) override;
   void conclude_check(LogIndex check, std::vector<ReplicaId> damaged, std::vector<ReplicaId> silent, bool stopped) override;
   replica::UnappliedIds coming(BytesView command) const override;
+  bool is_split_or_merge(BytesView command) const override;
   void loaded() override;
 
  private:
@@ -283,7 +284,7 @@ class DataMachine : public replica::Machine {
   std::optional<Error> hold_back(uint32_t level, Code code, const std::string& what) const;
 
   void discard_aborted();
-  bool may_propose_upkeep() const { return options_.upkeep == nullptr || options_.upkeep->may_propose(); }
+  bool may_propose_upkeep() const;
   bool postpones_upkeep(const CommandBody& command) const;
   bool wants_upkeep() const;
   void hurry_collection();

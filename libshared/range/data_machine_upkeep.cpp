@@ -38,6 +38,11 @@ void DataMachine::discard_aborted() {
   if (host_.propose(encode_command(ResolveCommand{{aborted->attempt.id, aborted->attempt.c0}, std::nullopt, {}}), id)) upkeep_ = id;
 }
 
+bool DataMachine::may_propose_upkeep() const {
+  if (host_.has_congested_voter() && DDB_KEEPS("OV12.voters")) return false;
+  return options_.upkeep == nullptr || options_.upkeep->may_propose();
+}
+
 /// OV12. A leader has asked before its proposal, and clients' entries may follow that.
 bool DataMachine::postpones_upkeep(const CommandBody& command) const {
   const auto* resolve = std::get_if<ResolveCommand>(&command);

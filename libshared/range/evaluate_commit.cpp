@@ -18,6 +18,7 @@ namespace {
 template <class T = void>
 using Checked = std::expected<T, proto::RangeReply>;
 
+constexpr size_t keys_ahead_max = 512;  // written ones beyond the first miss: the next attempt looks them up again (OV7)
 
 Error conflict(std::string what, Bytes key) {
   return {Code::conflict, std::move(what), "restart the transaction", std::move(key)};
@@ -88,12 +89,11 @@ mvcc::LockReader locks_among(const CommitContext& context, const std::vector<env
 /// OV7: notes the newest versions of further written keys, up to the first lock or miss. Returns false after a miss.
 bool look_up_written(const CommitContext& context, Timestamp since, const std::vector<env::Write>& writes) {
   constexpr uint32_t misses_max = 256;
-  constexpr size_t keys_ahead_max = 512;  // beyond the first miss: the next attempt looks them up again
   if (context.progress == nullptr) return true;
   mvcc::Reader reader = context.reader(since);
   mvcc::LockReader locks = context.locks();
   for (size_t i = context.progress->unlocked.size(); i < writes.size() && context.state.misses() < misses_max; ++i) {
-    if (i > context.progress->unlocked.size() + keys_ahead_max) break;
+    if (i > context.progress->unlocked.size() + keys_ahead_max && DDB_KEEPS("OV7.ahead")) break;
     const auto lock = locks.at(writes[i].key);
     const auto newest = newest_of(reader, writes[i].key);
     if (!lock || *lock || !newest) break;
@@ -137,8 +137,9 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
   const bool are_new = known.empty() && are_on_new_ground(context.state, env::Table::data, writes);
   auto locks = locks_among(context, writes);
   mvcc::TimestampCache::Lookups floors{context.floor, context.fresh};
-  for (size_t i = 0; i < writes.size(); ++i) {
+  for (size_t i = 0, ahead = 0; i < writes.size() && ahead < keys_ahead_max; ++i) {
     const env::Write& write = writes[i];
+    ahead += context.state.misses() > 0 ? 1 : 0;
     const auto written = check_key(reader, locks, floors, write, read_ts, are_new, i < known.size() ? &known[i] : nullptr);
     if (!written) return std::unexpected(written.error());
     if (written->exists && exists == nullptr) exists = &write.key;

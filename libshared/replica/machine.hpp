@@ -104,6 +104,8 @@ class MachineHost {
     bool active = false;  // heard from within an election timeout
   };
   virtual std::vector<Follower> followers() const { return {}; }
+  /// OV11: whether the store of another voter has reported that its flushes lag.
+  virtual bool has_congested_voter() const { return false; }
   /// Proposes `next` for a descriptor, and the configuration that it speaks of: at most one voter more or less (N1).
   /// Machine::config_applied follows. Errors: as raft::Raft::propose_config.
   virtual Result<LogIndex> propose_members(const proto::RangeDescriptor& /*next*/) { return fail(Code::internal, "not here"); }
@@ -263,6 +265,8 @@ class Machine {
   virtual void conclude_check(LogIndex /*check*/, std::vector<ReplicaId> /*damaged*/, std::vector<ReplicaId> /*silent*/,
                               bool /*stopped*/) {}
   virtual UnappliedIds coming(BytesView /*command*/) const { return {}; }
+  /// A5: whether the command is a step of a split or merge, on which other replicas of the store may rely.
+  virtual bool is_split_or_merge(BytesView /*command*/) const { return false; }
   virtual void loaded() {}             // the state was replaced by a snapshot, or recovered: reload what is cached
 };
 

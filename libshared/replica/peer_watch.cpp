@@ -17,7 +17,7 @@ PeerWatch::News PeerWatch::heard(const proto::PeerBatch& batch, Instant now) {
   const bool was_silent = peer.silent;
   full_ -= peer.space != proto::Space::ample;
   full_ += batch.space != proto::Space::ample;
-  peer = {batch.incarnation, now, batch.ailing, false, batch.level, batch.space};
+  peer = {batch.incarnation, now, batch.ailing, false, batch.level, batch.space, batch.is_congested};
   return changed ? News::changed : was_silent ? News::back : News::none;
 }
 

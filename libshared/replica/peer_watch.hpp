@@ -30,6 +30,8 @@ class PeerWatch {
   bool is_well(StoreId peer) const;
   /// Nothing is heard of it, or never was.
   bool is_silent(StoreId peer) const;
+  /// OV11: it is well, and has reported that its flushes lag.
+  bool is_congested(StoreId peer) const { return is_well(peer) && peers_.at(peer).is_congested; }
   /// What its program knows (proto::program_level); nullopt: it was never heard.
   std::optional<uint32_t> level_of(StoreId peer) const;
   /// As last heard; zero: it never was.
@@ -53,6 +55,7 @@ class PeerWatch {
     bool silent = true;
     uint32_t level = 0;
     proto::Space space = proto::Space::ample;
+    bool is_congested = false;
   };
 
   const Duration silence_;

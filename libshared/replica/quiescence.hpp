@@ -50,6 +50,8 @@ class Quiescence {
   /// False: the batch is from before its sender's restart, and void (A6).
   bool hears(const proto::PeerBatch& batch);
   void lost(StoreId peer);
+  /// Sends one to each store that shares a range with this one.
+  void send_heartbeats();
 
   /// Lets time go by for those that are awake, and sends heartbeats. `calm_until`: until then the disk does not answer (A8), and
   /// nobody here sends a heartbeat of Raft's or campaigns, so that the others elect one whose disk does.
@@ -70,7 +72,6 @@ class Quiescence {
   void wake_relying_on(StoreId peer);
   bool retire(Replica& replica);
   void tick_quiet_leaders();
-  void send_heartbeats();
 
   const StoreTurn& turn_;
   Replicas& replicas_;

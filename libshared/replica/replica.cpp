@@ -63,6 +63,7 @@ Replica::Replica(ReplicaContext& context, RangeId range, const raft::Options& op
       heard_leader_{context.now()},
       load_{range.value, context.load_limits(), context.now(), context.load_step()} {
   machine_ = factory(*this);
+  recovery_end_ = last_split_or_merge();
   if (record.install && record.install->awaited()) {
     lost_rows_ = record.install;
     apply_max_ = record.install->knows_applied() ? raft_.commit_index() : raft_.applied_index();
@@ -320,6 +321,19 @@ void Replica::change_descriptor(proto::RangeDescriptor next) {
 
 LogIndex Replica::applicable() const { return lost_rows_ ? std::min(raft_.applicable(), apply_max_) : raft_.applicable(); }
 
+/// Among the committed entries that are not applied; zero: there is none.
+LogIndex Replica::last_split_or_merge() const {
+  for (LogIndex index = raft_.commit_index(); index > raft_.applied_index(); index = index.prev()) {
+    const proto::Entry& entry = raft_.entry(index);
+    if (entry.kind == proto::EntryKind::command && machine_->is_split_or_merge(entry.data)) return index;
+  }
+  return {};
+}
+
+bool Replica::may_postpone_entry() const {
+  return (raft_.applied_index() >= recovery_end_ || !DDB_KEEPS("A5.postpone")) && context_.may_postpone_entries();
+}
+
 /// False: there is none, or it has to wait.
 bool Replica::apply_next() {
   if (raft_.applied_index() >= applicable()) return false;
@@ -528,6 +542,12 @@ std::vector<MachineHost::Follower> Replica::followers() const {
   const uint64_t last = raft_.last().index.value;
   for (const auto& peer : raft_.progress()) out.push_back({peer.id, peer.match, last - peer.match.value, peer.active});
   return out;
+}
+
+bool Replica::has_congested_voter() const {
+  return std::ranges::any_of(descriptor_.replicas, [&](const proto::ReplicaInfo& member) {
+    return member.role == proto::ReplicaRole::voter && context_.is_congested(member.store);
+  });
 }
 
 Result<LogIndex> Replica::propose_members(const proto::RangeDescriptor& next) {

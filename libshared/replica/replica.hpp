@@ -35,6 +35,7 @@ class ReplicaContext {
   virtual bool any_full() const { return false; }  // false: all have ample space
   virtual proto::Space space_of(StoreId) const { return proto::Space::ample; }
   virtual bool is_silent(StoreId) const { return false; }
+  virtual bool is_congested(StoreId) const { return false; }  // OV11; false for this store
   virtual std::optional<uint32_t> level_of(StoreId store) const = 0;  // as PeerWatch
   /// As StoreLease has it.
   virtual std::optional<uint32_t> cluster_level() const { return std::nullopt; }
@@ -260,6 +261,7 @@ class Replica final : public MachineHost {
   void cleared(const env::KeySpan& span) override { context_.cleared(span); }
   bool config_settled() const override;
   std::vector<Follower> followers() const override;
+  bool has_congested_voter() const override;
   Result<LogIndex> propose_members(const proto::RangeDescriptor& next) override;
   void transfer_away() override;
   bool has_trace(RangeId range) const override { return context_.has_trace(range); }
@@ -283,7 +285,7 @@ class Replica final : public MachineHost {
   }
   void reply_when_past(RequestToken to, Bytes body, Timestamp ts) override;
   void await_fetch() override { context_.await_fetch(*this); }
-  bool may_postpone_entry() const override { return context_.may_postpone_entries(); }
+  bool may_postpone_entry() const override;
   void postpone_entry() override;
   std::vector<BytesView> next_commands() const override;
   Load* load() override { return &load_; }
@@ -313,6 +315,7 @@ class Replica final : public MachineHost {
   void resign();
   void change_descriptor(proto::RangeDescriptor next);
   LogIndex applicable() const;
+  LogIndex last_split_or_merge() const;
   bool apply_next();
   bool apply_command(const proto::Entry& entry, env::WriteBatch& out);
   bool holds_freeze() const;
@@ -348,6 +351,7 @@ class Replica final : public MachineHost {
   std::optional<RangeId> absorbed_;
   std::optional<proto::Absorb> awaited_;
   bool has_postponed_entry_ = false;
+  LogIndex recovery_end_;  // A5: no entry up to this one is postponed
   std::vector<proto::ReplicaInfo> dismissed_;
   ClosedTimestamps closed_;
   proto::Closed promise_;         // the newest that was made here, to be told the others

@@ -311,6 +311,10 @@ bool Store::has_memory(const Replica& replica, const proto::AppendEntries& appen
   return bytes_max == SIZE_MAX || raft::size_of(append.entries) <= bytes_max;
 }
 
+void Store::set_congested(bool is_congested) {
+  if (std::exchange(is_congested_, is_congested) != is_congested) quiescence_.send_heartbeats();
+}
+
 /// Stores that stop together would otherwise pass their leaderships around, with a term for each pass.
 size_t Store::leave(Instant now) {
   is_leaving_ = true;
@@ -635,6 +639,7 @@ StoreOutputs Store::take() {
   for (auto& batch : messages) {
     batch.ailing = is_leaving_ || disk_.is_calm(turn_.now);
     batch.space = space_;
+    batch.is_congested = is_congested_;
   }
   return {std::move(messages),         std::exchange(replies_, {}),       calls_.take(),
           std::exchange(orphans_, {}), std::exchange(turn_.warnings, {}), turn_.failed};

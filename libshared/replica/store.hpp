@@ -70,8 +70,8 @@ struct StoreOutputs {
 
 class Store final : private ReplicaContext, private SnapshotHost {
  public:
-  /// Recovers every replica from the state's records and the log, and applies what is known to be
-  /// committed before anything is answered (A5). bad_data: log and state disagree (W5), naming the range.
+  /// Recovers every replica from the state's records and the log, and applies at least the committed splits
+  /// and merges before anything is answered (A5). bad_data: log and state disagree (W5), naming the range.
   /// `next` is the number of the first batch to come. `state` gets its fetcher only afterwards.
   static Result<std::unique_ptr<Store>> recover(const StoreOptions& options, const StoreIdentity& identity,
                                                 env::State& state, env::SnapshotFiles& files,
@@ -104,6 +104,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void reads_stall(Instant now);
   /// OV10: from now on, followers drop appends whose entries have more bytes than this.
   void limit_appends(size_t bytes) { append_bytes_max_ = bytes; }
+  /// OV11: tells the other stores whether flushes lag here.
+  void set_congested(bool is_congested);
   /// Hands over every leadership. Returns how many are still led.
   size_t drain(Instant now);
   /// UP5, before a clean stop: as drain(), and from now on the store takes over no leadership. Ranges without a successor do not count.
@@ -184,6 +186,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   bool any_full() const override { return space_ != Space::ample || quiescence_.peers().any_full(); }
   Space space_of(StoreId store) const override { return is_here(store) ? space_ : quiescence_.peers().space_of(store); }
   bool is_silent(StoreId store) const override { return !is_here(store) && quiescence_.peers().is_silent(store); }
+  bool is_congested(StoreId store) const override { return quiescence_.peers().is_congested(store); }
   std::optional<uint32_t> level_of(StoreId store) const override {
     return is_here(store) ? std::optional{identity_.knows} : quiescence_.peers().level_of(store);
   }
@@ -207,7 +210,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
     quiescence_.members_changed(before, now);
   }
   void await_fetch(const Replica& replica) override { fetching_.insert(replica.range()); }
-  bool may_postpone_entries() const override { return !splits_.any_expected() && !merges_.has_survivor(); }  // A5, N4
+  bool may_postpone_entries() const override { return !merges_.has_survivor(); }  // N4
   bool may_take_over(StoreId store) const override { return !is_leaving_ || quiescence_.peers().is_well(store); }
   Timestamp closed_at_rest(const Replica& replica) const override { return rest_rounds_.closed(replica); }
 
@@ -251,6 +254,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   size_t appended_without_room_ = 0;  // bytes, since a flush gave log back
   Instant make_way_due_{};
   size_t append_bytes_max_ = SIZE_MAX;
+  bool is_congested_ = false;
   bool is_leaving_ = false;
 
   // What all of them work on.

@@ -410,11 +410,13 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
        .waiting = std::bind_front(&Incoming::tell_waiting, incoming_.get())});
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
-  upkeep->start([this] { return throttled_bytes(*host_); }, [this] { host_->feed([](replica::Store& core, Instant now) { core.fetched(now); }); });
   small_writes_ = make_throttle(options.memory.small_writes());
   const auto lags = [this](RangeId range, size_t bytes_max) { return replica::awaited_lags(host_->core(), range, bytes_max); };
   replica::FlowControl flow{options.memory.follower_lag_bytes(), lags};
-  large_writes_ = make_throttle(options.memory.large_writes(), [flow](RangeId range) mutable { return flow.admits(range, net::Loop::now()); });
+  large_writes_ = make_throttle(options.memory.large_writes(), [this, flow](RangeId range) mutable {
+    const replica::Replica* replica = host_->core().replica(range);
+    return (replica == nullptr || !replica->has_congested_voter()) && flow.admits(range, net::Loop::now());
+  });
   cut_sampler_ = std::make_unique<CutSampler>(
       loop_, engine, host_->core(), [this](replica::RequestToken to, const proto::AdminReply& reply) { incoming_->reply({to, codec::encode(reply)}); });
   space_meter_ = std::make_unique<SpaceMeter>(loop_, engine, options_.directory);

@@ -9,6 +9,7 @@
 #include "codec/checked.hpp"
 #include "net/process_usage.hpp"
 #include "oracle/record.hpp"
+#include "replica/flow_control.hpp"
 
 namespace ddb::server {
 
@@ -215,10 +216,12 @@ void StoreHost::tell_waiting(bool is_stalled) {
   if (is_stalled) feed([](replica::Store& core, Instant now) { core.reads_stall(now); });
 }
 
-/// OV10. On a full disk no flush may come before deletions have been replicated (A9).
+/// OV10, OV11. On a full disk no flush may come before deletions have been replicated (A9).
 void StoreHost::count_memory() {
   reserved_.resize(unflushed_bytes() + core_->log_bytes());
   core_->limit_appends(ample_ ? memory().append_bytes_max(unflushed_bytes()) : SIZE_MAX);
+  core_->set_congested(ample_ && unflushed_bytes() >= memory().large_writes().stops_at &&
+                       flush_lag() < replica::FlowControl::patience);
 }
 
 void StoreHost::tick() {

@@ -13,19 +13,13 @@ namespace ddb::server {
 /// Loop's thread only.
 class UpkeepThrottle final : public range::UpkeepAdmission {
  public:
-  /// Until start(), it admits everything, because recovery must apply what is committed (A5).
-  UpkeepThrottle(net::Loop& loop, const MemoryPlan& plan) : plan_{plan}, timer_{loop} {}
-
   /// `resume` has the followers ask again.
-  void start(std::function<size_t()> overlay_bytes, std::function<void()> resume) {
-    overlay_bytes_ = std::move(overlay_bytes);
-    resume_ = std::move(resume);
-  }
+  UpkeepThrottle(net::Loop& loop, const MemoryPlan& plan, std::function<size_t()> overlay_bytes, std::function<void()> resume)
+      : plan_{plan}, overlay_bytes_{std::move(overlay_bytes)}, resume_{std::move(resume)}, timer_{loop} {}
 
-  bool may_propose() override { return !resume_ || overlay_bytes_() < plan_.large_writes().slows_at; }
+  bool may_propose() override { return overlay_bytes_() < plan_.large_writes().slows_at; }
 
   bool may_apply() override {
-    if (!resume_) return true;
     const Instant now = net::Loop::now();
     if (!timer_.pending()) {
       slice_end_ = now + slice;
@@ -39,8 +33,8 @@ class UpkeepThrottle final : public range::UpkeepAdmission {
   static constexpr Duration slice = std::chrono::milliseconds{20};
 
   const MemoryPlan plan_;
-  std::function<size_t()> overlay_bytes_;
-  std::function<void()> resume_;
+  const std::function<size_t()> overlay_bytes_;
+  const std::function<void()> resume_;
   net::Timer timer_;
   Instant slice_end_{};
 };

@@ -32,6 +32,7 @@ Process::Process(World& world, Network& network, const Directory& directory, Obs
       // Two clocks may differ by 5 % of each other: 50 ms over an election timeout, half of what is allowed for.
       clock_rate_{0.975 + static_cast<double>(world.random().below(50'000)) / 1e6} {
   disk_.store = ddb::StoreId{world.random().next() | 1};
+  if (options_.upkeep) options_.upkeep->resume_later = [this] { fetch([] {}); };
 }
 
 Process::~Process() {

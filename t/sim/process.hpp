@@ -10,6 +10,7 @@
 #include "observer.hpp"
 #include "oracle/succession.hpp"
 #include "oracle_stub.hpp"
+#include "random_admission.hpp"
 #include "unit/support/cold_state.hpp"
 
 namespace sim {
@@ -23,6 +24,7 @@ struct ProcessOptions {
   ddb::replica::MachineFactory machine;
   Duration flush_interval = 400ms;
   double cold_share = 0;  // of the rows, which are not in memory (OV6)
+  std::shared_ptr<RandomAdmission> upkeep{};  // that of `machine`; may be null
   Duration turn_time{};  // that one turn computes, as it is counted (U1)
   /// Of an oracle: all founders' names, and the rows it starts from beside its own (Z2). Empty: it waits to be added (N1).
   std::vector<std::string> peers;

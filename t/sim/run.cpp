@@ -202,6 +202,7 @@ class Run {
     if (options_.ruled) options.locality = "region=" + regions[directory_.nodes.size() % regions.size()];
     if (options_.slow_reads) options.cold_share = world_.chance(0.5) ? 0.02 : 0.2;
     ddb::range::DataOptions data;
+    if (options_.slow_reads) data.upkeep = options.upkeep = std::make_shared<RandomAdmission>(world_);
     if (clocks_) data.timestamp_slack = regional_slack;
     // Collection cuts into what clients still read; few remembered writes make validation walk.
     if (collects_) {

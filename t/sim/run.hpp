@@ -19,7 +19,7 @@ struct RunOptions {
   bool busy = false;  // several rows are read so often that upkeep splits for load, and moves the parts (GR3)
   bool clocks = false;  // regional clocks are on, most of the time, and wall clocks are anywhere within their bounds
   bool false_clocks = false;  // the same, but outside of them
-  bool slow_reads = false;  // some rows of nodes are not in memory, and take their time (OV6)
+  bool slow_reads = false;  // some rows of nodes are not in memory, and take their time (OV6); upkeep is held back (OV12)
   bool trace = false; // tells faults on stderr
 };
 

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "data_group.hpp"
+#include "split_group.hpp"
 #include "unit/support/cold_state.hpp"
 
 using namespace ddb;
@@ -36,12 +37,14 @@ class SlowDisk {
   void evict() { state_.evict(); }
 
   int rounds = 0;
+  std::function<bool()> is_cold = [] { return true; };  // asked for each row that is not known to be in memory
 
  private:
   DataGroup& group_;
   DataGroup::Member& member_;
   std::vector<std::function<void()>> fetches_;
-  ddb::test::ColdState state_{member_.host.rows, [] { return true; }, [this](auto done) { fetches_.push_back(std::move(done)); }};
+  ddb::test::ColdState state_{member_.host.rows, [this] { return is_cold(); },
+                              [this](auto done) { fetches_.push_back(std::move(done)); }};
 };
 
 std::vector<env::Write> numbered_puts(int count) {
@@ -111,6 +114,26 @@ TEST_CASE("disk: a write of many cold keys reads them together and finds the one
   CHECK(disk.rounds < 10);
 }
 
+TEST_CASE("disk: a write that misses again and again repeats few of its lookups (OV7)") {
+  constexpr int keys = 6'000;
+  DataGroup group;
+  const auto writes = numbered_puts(keys);
+  group.commit_now(writes);
+  SlowDisk disk{group, 0};
+  int lookups = 0, round = -1, in_round = 0;
+  disk.is_cold = [&] {
+    ++lookups;
+    if (std::exchange(round, disk.rounds) != disk.rounds) in_round = 0;
+    return ++in_round == 300;
+  };
+  const uint64_t request = group.send(group.txn(writes));
+  disk.serve(1);
+  group.settle();
+  group.answer<proto::CommitReply>(request);
+  CHECK(disk.rounds >= keys / 400);
+  CHECK(lookups < 4 * keys);
+}
+
 TEST_CASE("disk: validation goes on where it has missed and finds a change at the end (OV7)") {
   DataGroup group;
   group.commit_now(numbered_puts(30));
@@ -139,12 +162,7 @@ TEST_CASE("disk: a follower applies cold entries as its leader did (OV6, A4)") {
 }
 
 TEST_CASE("OV12: versions are removed only when the store admits that") {
-  struct Switch final : range::UpkeepAdmission {
-    bool may_propose() override { return is_open; }
-    bool may_apply() override { return is_open; }
-    bool is_open = false;
-  };
-  const auto admission = std::make_shared<Switch>();
+  const auto admission = std::make_shared<range::test::UpkeepSwitch>();
   range::DataOptions options;
   options.upkeep = admission;
   DataGroup group{options};

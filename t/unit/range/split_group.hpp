@@ -29,6 +29,12 @@ constexpr RangeId right{2};
 /// The others of a store.
 inline std::array<size_t, 2> others(size_t i) { return {(i + 1) % 3, (i + 2) % 3}; }
 
+struct UpkeepSwitch final : UpkeepAdmission {
+  bool may_propose() override { return is_open; }
+  bool may_apply() override { return is_open; }
+  bool is_open = false;
+};
+
 /// One store: its disk, and the core that runs on it.
 class Node final : private env::SnapshotFiles {
  public:
@@ -41,7 +47,7 @@ class Node final : private env::SnapshotFiles {
     options.truncation = truncation;
     options.seed = self.store.value * 1000 + self.incarnation.value;
     auto recovered = replica::Store::recover(options, self, state, *this, std::move(batches), last_batch.next(),
-                                    [](replica::MachineHost& host) { return std::make_unique<DataMachine>(host, DataOptions{}); }, now);
+                                    [this](replica::MachineHost& host) { return std::make_unique<DataMachine>(host, data); }, now);
     failure = recovered ? std::nullopt : std::optional{recovered.error()};
     core = recovered ? std::move(*recovered) : nullptr;
   }
@@ -83,6 +89,7 @@ class Node final : private env::SnapshotFiles {
 
   replica::StoreIdentity self;
   replica::StoreOptions options;  // of the next start, but for the truncation and the seed
+  DataOptions data;
   replica::TruncationOptions truncation{.keep_bytes = 8 << 10, .keep_bytes_max = 24 << 10};
   ddb::test::MemoryState durable;
   ddb::test::MemoryState state;

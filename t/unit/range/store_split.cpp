@@ -14,6 +14,13 @@ void fill(SplitGroup& group) {
   for (const char* key : {"a", "b", "k", "m", "p"}) group.put(left, key, key);
 }
 
+/// Gives key "a" an old version, and lets the time pass after which that may be removed.
+void leave_garbage(SplitGroup& group) {
+  group.put(left, "a", "again");
+  group.timestamp += Timestamp::of(3'600'000, 0).value;
+  group.run(std::chrono::seconds{30});
+}
+
 bool born(const Node& node) { return node.replica(right) != nullptr && node.replica(right)->initialised(); }
 
 }  // namespace
@@ -491,6 +498,50 @@ TEST_CASE("OV11: the log is kept for a voter by its own lag, however long the un
     group.run(std::chrono::seconds{1});
     CHECK(replica::awaited_lags(*group[lead].core, left, SIZE_MAX).empty());
   }
+}
+
+TEST_CASE("OV11, OV12: a leader removes no versions while the flushes of a voter lag") {
+  SplitGroup group;
+  group.heartbeats = true;
+  fill(group);
+  const size_t lead = group.index_of(group.leader_of(left)), slow = others(lead)[1];
+  const auto is_held_back = [&] { return group[lead].replica(left)->has_congested_voter(); };
+  group[slow].core->set_congested(true);
+  group.settle();
+  CHECK(is_held_back());
+  leave_garbage(group);
+  CHECK(group[lead].rows_in({"a", "b"}) == 2);
+  SUBCASE("it has flushed") {
+    group[slow].core->set_congested(false);
+    group.settle();
+    CHECK_FALSE(is_held_back());
+  }
+  SUBCASE("it has fallen silent") { group.crash(slow); }
+  group.run_until([&] { return group[lead].rows_in({"a", "b"}) == 1; });
+}
+
+TEST_CASE("A5, OV12: a restart postpones the removal of versions, unless a split follows it") {
+  SplitGroup group;
+  fill(group);
+  for (size_t i = 0; i < 3; ++i) group.flush(i);
+  leave_garbage(group);
+  group.split(left, "k", right);
+  group.put(right, "m", "new");
+  leave_garbage(group);
+  for (const char* value : {"this entry's record", "has the commit index"}) group.put(left, "c", value);
+  Node& follower = group[others(group.index_of(group.leader_of(left)))[0]];
+  REQUIRE(follower.rows_in({"a", "b"}) == 1);
+
+  const auto admission = std::make_shared<UpkeepSwitch>();
+  follower.data.upkeep = admission;
+  follower.start(group.now);
+  REQUIRE_FALSE(follower.failure);
+  CHECK(born(follower));
+  CHECK(follower.rows_in({"a", "b"}) == 2);
+  admission->is_open = true;
+  follower.core->fetched(group.now);
+  group.settle();
+  CHECK(follower.rows_in({"a", "b"}) == 1);
 }
 
 TEST_CASE("D3: what is not meant for this store, or comes from another cluster, changes nothing") {

@@ -93,11 +93,9 @@ TEST_CASE("map: its size follows the disk beyond 1 TiB, where there is address s
 TEST_CASE("OV12: upkeep waits for flushes, leaders first, and gives the loop a turn") {
   net::Loop loop;
   const server::MemoryPlan plan{256 << 20};
-  server::UpkeepThrottle throttle{loop, plan};
-  CHECK(throttle.may_apply());  // during recovery
   size_t overlay_bytes = 0;
   bool is_resumed = false;
-  throttle.start([&] { return overlay_bytes; }, [&] { is_resumed = true; });
+  server::UpkeepThrottle throttle{loop, plan, [&] { return overlay_bytes; }, [&] { is_resumed = true; }};
   CHECK(throttle.may_propose());
   overlay_bytes = plan.small_writes().slows_at;
   CHECK_FALSE(throttle.may_apply());
