@@ -64,9 +64,15 @@ bool Collector::is_worth_a_sweep(const replica::DataRecord& record, const env::K
   return garbage > 0 && (is_much(ripe, record) || is_overdue);
 }
 
-/// The versions that a large transaction replaces only begin to age with its commit.
-void Collector::observe(const replica::DataRecord& record, const replica::Allowance& allowance, Instant now) {
+void Collector::observe(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance, Instant now) {
+  // The versions that a large transaction replaces only begin to age with its commit.
   if (!record.tentatives.any(mvcc::Tentative::State::pending)) history_.observe(garbage_of(record), allowance.lag, now);
+  if (!sweeping() || left_.front().dropped || record.bytes <= options_.small_bytes) return;
+  const env::KeySpan rest = env::intersect({left_.front().position, left_.front().span.end}, range);
+  const auto awaits_next_sweep = [&](const replica::Allowance::Dropped& dropped) {
+    return record.threshold < dropped.at && dropped.at <= allowance.threshold && env::overlap(dropped.span, rest);
+  };
+  if (std::ranges::any_of(allowance.dropped, awaits_next_sweep)) left_.clear();
 }
 
 bool Collector::is_much(uint64_t garbage, const replica::DataRecord& record) const {

@@ -53,8 +53,8 @@ class Collector {
     swept_ = {};
     history_ = {};
   }
-  /// To be called at each tick of the leader.
-  void observe(const replica::DataRecord& record, const replica::Allowance& allowance, Instant now);
+  /// To be called at each tick of the leader. May end the sweep under way (H6).
+  void observe(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance, Instant now);
 
   /// There is something that a threshold could let go.
   static bool has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance);

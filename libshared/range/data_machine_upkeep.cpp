@@ -15,7 +15,7 @@ void DataMachine::tick() {
   // R3: so that the next writer of a key that was read as of now need not ask the oracle.
   const bool stale = std::exchange(heard_lately_, false) && floor_.any_open() && options_.timestamp_slack.count() > 0;
   if (stale && timestamps_.cookie == 0) ask_timestamp();
-  collector_.observe(record(), host_.allowance(), host_.now());
+  collector_.observe(record(), host_.descriptor().span, host_.allowance(), host_.now());
   if (wants_upkeep()) host_.lease_valid() ? follow_collector() : wake_for_upkeep();
   discard_aborted();
   hurry_collection();

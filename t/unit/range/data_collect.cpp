@@ -420,7 +420,7 @@ TEST_CASE("H5: a large range is swept when its garbage has aged, and not at each
   for (int minute = 0; minute < 40; ++minute) {
     if (minute == 2) record.versions += 20'000;
     if (minute == 7) record.versions += 50'000;
-    collector.observe(record, allowance, Instant{std::chrono::minutes{minute}});
+    collector.observe(record, {}, allowance, Instant{std::chrono::minutes{minute}});
     if (minute == 3) {
       replica::Allowance urgent = allowance;
       urgent.is_urgent = true;
@@ -433,6 +433,25 @@ TEST_CASE("H5: a large range is swept when its garbage has aged, and not at each
     if (minute > 17) record.versions -= 50'000;  // a reader has held the threshold back at 17
   }
   CHECK(sweeps == std::vector{12, 17, 28});
+}
+
+TEST_CASE("H6: the sweep of a large range gives way once a table ahead of it may be erased") {
+  range::Collector collector{{}};
+  replica::DataRecord record;
+  record.threshold = Timestamp{100};
+  record.bytes = 200 << 20;
+  const env::KeySpan range{"a", "m"};
+  const auto goes_on = [&](const env::KeySpan& dropped, uint64_t threshold) {
+    const replica::Allowance allowance{.threshold = Timestamp{threshold}, .dropped = {{dropped, Timestamp{200}}}};
+    collector.begin_sweep(range, record, allowance);
+    collector.observe(record, range, allowance, {});
+    return collector.sweeping();
+  };
+  CHECK(goes_on({"c", "d"}, 199));
+  CHECK(goes_on({"x", "y"}, 200));
+  CHECK_FALSE(goes_on({"c", "d"}, 200));
+  record.threshold = Timestamp{200};
+  CHECK(goes_on({"c", "d"}, 300));
 }
 
 TEST_CASE("H5: counts that an uneven split has spoilt hide garbage only until the range is overdue, or space is waited for") {
