@@ -19,6 +19,7 @@ class Finder {
 
   env::Cursor& cursor() { return *cursor_; }
   bool full() const { return found_.versions.size() >= versions_max_; }
+  uint64_t read_bytes() const { return found_.kept_bytes + garbage_bytes_; }
   Garbage take() { return std::move(found_); }
   void stop_at(Bytes user_key) { found_.next = std::move(user_key); }
 
@@ -27,7 +28,7 @@ class Finder {
   bool look_at(const Bytes& encoded, Timestamp newest) {
     // Most keys have a version or two, and a step costs a fraction of a seek.
     for (int step = 0; newest > threshold_; ++step) {
-      ++found_.kept;
+      keep();
       const bool on = step < 4 ? cursor_->next() : cursor_->seek(version_key(encoded, threshold_));
       if (!on || !at(encoded)) return true;
       newest = split_version_key(cursor_->key())->ts;
@@ -36,20 +37,26 @@ class Finder {
     if (!visible) return cursor_->seek(version_key(encoded, Timestamp{})), true;
     std::optional<env::KeyValue> last;  // to go after all that it hides
     if (visible->tombstone || whole_) last = {Bytes{cursor_->key()}, Bytes{cursor_->value()}};
-    else ++found_.kept;
+    else keep();
     while (cursor_->next() && at(encoded)) {
       if (full()) return false;
-      found_.versions.push_back({Bytes{cursor_->key()}, Bytes{cursor_->value()}});
+      add({Bytes{cursor_->key()}, Bytes{cursor_->value()}});
     }
     if (last) {
       if (full()) return false;
-      found_.versions.push_back(std::move(*last));
+      add(std::move(*last));
       found_.rows += !visible->tombstone;
     }
     return true;
   }
 
  private:
+  void keep() { found_.kept_bytes += cursor_->key().size() + cursor_->value().size(); }
+  void add(env::KeyValue version) {
+    garbage_bytes_ += version.key.size() + version.value.size();
+    found_.versions.push_back(std::move(version));
+  }
+
   /// The cursor is valid.
   bool at(const Bytes& encoded) const {
     const BytesView key = cursor_->key();
@@ -61,6 +68,7 @@ class Finder {
   uint32_t versions_max_;
   bool whole_;
   Garbage found_;
+  uint64_t garbage_bytes_ = 0;
 };
 
 }  // namespace
@@ -78,7 +86,8 @@ Garbage find_garbage(env::State& state, const env::KeySpan& span, Timestamp thre
     }
     encoded = parts->encoded;
     const bool is_foreign = span.member != 0 && !codec::is_of_member(user_key, span.member);  // GR7
-    if (finder.full() || keys == bounds.keys_max || (!is_foreign && !finder.look_at(encoded, parts->ts))) {
+    const bool is_done = finder.full() || keys == bounds.keys_max || finder.read_bytes() >= bounds.bytes_max;
+    if (is_done || (!is_foreign && !finder.look_at(encoded, parts->ts))) {
       finder.stop_at(std::move(user_key));
       break;
     }

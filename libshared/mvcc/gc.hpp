@@ -14,13 +14,14 @@ struct Garbage {
   std::vector<env::KeyValue> versions;  // as stored
   uint64_t rows = 0;                    // live ones among them
   std::optional<Bytes> next;            // the user key to go on from; nullopt: the span is done
-  uint64_t kept = 0;                    // versions that the search has read, and that are no garbage
+  uint64_t kept_bytes = 0;              // of the versions that the search has read, and that are no garbage
 };
 
 struct GarbageBounds {
   uint32_t keys_max = UINT32_MAX;  // user keys looked at
   uint32_t versions_max = 0;       // found
   bool whole = false;              // nobody reads there any more: what is visible at the threshold is garbage as well
+  uint64_t bytes_max = UINT64_MAX;  // of the versions read; the search ends before the next key
 };
 
 /// Versions that a newer one at or below `threshold` hides, and tombstones at or below it that hide no more.

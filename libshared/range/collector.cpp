@@ -137,8 +137,6 @@ void Collector::end_part() {
 std::optional<CollectCommand> Collector::next_piece(env::State& state, const env::KeySpan& range, const replica::DataRecord& record,
                                                     Instant now) {
   const Timestamp threshold = record.threshold;
-  const uint64_t row_bytes = record.bytes / std::max<uint64_t>(record.versions, 1) + 1;
-  const auto keys = static_cast<uint32_t>(std::clamp<uint64_t>(options_.piece_bytes / row_bytes, 1, options_.piece_max));
   Part& part = left_.front();
   const env::KeySpan whole = env::intersect(part.span, range);  // the range may have split
   const env::KeySpan left{std::max(part.position, whole.start), whole.end, whole.member};
@@ -146,10 +144,13 @@ std::optional<CollectCommand> Collector::next_piece(env::State& state, const env
   mvcc::Garbage garbage;
   if (!none) {
     garbage = mvcc::find_garbage(state, left, record.tentatives.collectable(threshold),
-                                 {.keys_max = keys, .versions_max = options_.piece_max, .whole = part.dropped.has_value()});
+                                 {.keys_max = options_.piece_max,
+                                  .versions_max = options_.piece_max,
+                                  .whole = part.dropped.has_value(),
+                                  .bytes_max = options_.piece_bytes});
   }
   if (options_.pace != nullptr && garbage.next && state.misses() == 0)
-    options_.pace->charge(garbage.kept * row_bytes, now);
+    options_.pace->charge(garbage.kept_bytes, now);
   const env::KeySpan piece{left.start, garbage.next ? *garbage.next + '\0' : whole.end, whole.member};
   const bool found = !garbage.versions.empty() || (!none && !find_old_records(state, piece, threshold, 1).empty());
   const auto dropped = part.dropped;

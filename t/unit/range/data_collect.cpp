@@ -468,6 +468,21 @@ TEST_CASE("H5: counts that an uneven split has spoilt hide garbage only until th
   CHECK(is_swept(Timestamp{100}, true));
 }
 
+TEST_CASE("H5: the pieces and the pace of a sweep go by the bytes that it reads, whatever the counts say") {
+  DataGroup group;
+  for (int row = 0; row < 40; ++row) group.commit_now({DataGroup::put("k" + std::to_string(row), Bytes(1'000, 'v'))});
+  replica::DataRecord record;
+  record.threshold = group.next_timestamp();
+  record.bytes = 80 << 20;  // and no versions, as after an uneven split
+  const auto pace = std::make_shared<range::SweepPace>(1 << 20);
+  range::Collector collector{{.piece_bytes = 10'000, .pace = pace}};
+  collector.begin_sweep({}, record, {});
+  int pieces = 0;
+  for (; collector.sweeping(); ++pieces) CHECK_FALSE(collector.next(group.host().state(), {}, record, {}));
+  CHECK(pieces == 4);
+  CHECK(pace->admits({}));
+}
+
 TEST_CASE("H5: a sweep over live rows waits for its store's pace, and goes on afterwards") {
   range::DataOptions options = Collecting::with(2);
   options.collect.pace = std::make_shared<range::SweepPace>(100);
