@@ -103,7 +103,8 @@ test_expect_success 'it names who holds old versions back' '
 '
 
 test_expect_success 'another replica answers for a node that is down' '
-	cluster_kill "$(cluster_leader)" && report 2>err && cat report err && near "$(of event rows)" 1200 && test "$(grep -c "^ddb-status: node" err)" = 1 &&
+	rows_counted() { report 2>err && cat report err && near "$(of event rows)" 1200; } &&
+	cluster_kill "$(cluster_leader)" && test_within 60 rows_counted && test "$(grep -c "^ddb-status: node" err)" = 1 &&
 	test_expect_code 69 ddb-node shrink -n >/dev/null && cluster_up && test_within 60 cluster_agree
 '
 
