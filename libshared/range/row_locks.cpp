@@ -101,7 +101,7 @@ RowLocks::Answer RowLocks::lock(const Bytes& key, const Wish& wish, TaskId task,
   const bool crowded = !free && known->second.size() >= options_.waiters_max;
   if (places_ >= options_.places_max || crowded) return free ? Answer::locked : Answer::full;
   if (free && owner != owners_.end() && owner->second.keys.size() >= few_locks && options_.memory->available() == 0)
-    return Answer::locked;
+    return Answer::locked;  // K20
   if (owner == owners_.end()) {
     const Instant until = now + (lives ? options_.silence : options_.courtesy);
     owners_.emplace(wish.id, Owner{.from = wish.from,

@@ -186,7 +186,7 @@ Result<void> Reader::lock(std::span<const Bytes> keys, env::LockMode mode, bool 
   if (free.empty()) return {};
   ++requests_;
   std::ranges::sort(free);  // so that those who want several of them seldom wait in a circle
-  // These rows were just found. To spare the locks of those that have gone since, a node would read all of them twice more.
+  // K20: these rows were just found. To skip those that were deleted since, a node would read all of them twice more.
   const env::Lock how{mode, free.size() > exactly_locked_max && !written ? mode : env::LockMode::none};
   if (auto locked = txn_.lock(free, how); !locked) return std::unexpected(locked.error());
   for (const Bytes& key : free) note_locked(key, mode);
