@@ -63,6 +63,14 @@ void add_busiest(net::Exposition& out, std::vector<ReplicaStatus> replicas) {
   for (const ReplicaStatus& one : replicas) out.sample({{"range", std::to_string(one.descriptor.id.value)}}, one.bytes);
 }
 
+void add_runs(net::Exposition& out, const std::vector<runs::LayerFigures>& layers) {
+  uint64_t bytes = 0;
+  for (const runs::LayerFigures& layer : layers) bytes += layer.bytes;
+  out.gauge("ddb_run_layers", "Layers of runs that reads look at; 0 while the rows are in a tree.", layers.size());
+  out.gauge("ddb_run_bytes", "Compressed rows in all layers.", bytes);
+  out.gauge("ddb_run_base_bytes", "Compressed rows in the oldest layer.", layers.empty() ? 0 : layers.back().bytes);
+}
+
 }  // namespace
 
 void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory) {
@@ -75,7 +83,7 @@ void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::st
   const auto unapplied = [](const ReplicaStatus& one) { return one.commit.value - std::min(one.commit, one.applied).value; };
   add_disk(out, *host, directory, status.full);
   add_disk_waits(out, host->fetcher());
-  out.gauge("ddb_run_layers", "Layers of runs that reads look at; 0 while the rows are in a tree.", host->layers().size());
+  add_runs(out, host->layers());
   out.gauge("ddb_node_id", "The number of this node.", status.node.value);
   out.gauge("ddb_replicas", "Replicas on this node.", all.size());
   out.gauge("ddb_replicas_leading", "Replicas that lead their range.", total(all, is_leader));

@@ -125,6 +125,7 @@ def run_steps(side: Side, rows: Rows, steps: list[Step], outcome: Outcome) -> No
         if outcome.killed or not result.has_ended or (result.error and step.name == "load"):
             return
         if step.name in ("settle", "flush"):
+            outcome.base_bytes[step.name] = side.base_bytes()
             outcome.disk_per_csv = side.disk_bytes() / (scenario.least()[0] * len(rows.csv(range(1000))) / 1000)
 
 

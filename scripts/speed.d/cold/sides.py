@@ -52,6 +52,10 @@ class Side(abc.ABC):
     def look(self) -> None:
         """Updates `ranges`."""
 
+    def base_bytes(self) -> float:
+        """Of the nodes' oldest layers of runs, which only a merge into them makes larger."""
+        return sum(counters["base_bytes"] for counters in self.cluster.counters().values())
+
     def close(self) -> None:
         self.cluster.close()
 

@@ -20,6 +20,7 @@ class Outcome:
     oversized_seconds: float = 0
     largest_range: float | None = None  # in target sizes
     disk_per_csv: float | None = None
+    base_bytes: dict[str, float] = field(default_factory=dict)  # after the steps settle and flush
 
     def __getitem__(self, step: str) -> Measured:
         """Empty if the step has not succeeded."""
@@ -64,6 +65,9 @@ def verdicts(ddb: Outcome, other: Outcome, options: argparse.Namespace, compress
     def read_size(it: Outcome) -> float | None:
         return ratio(it["count"].used["read_bytes"] / 1024, it["count"].used["reads"])
 
+    # Without a merge of the largest runs, the counts of an INSERT would be too low.
+    name = "growth of the oldest layer"
+    yield judge(name, lambda it: ratio(it.base_bytes.get("flush"), it.base_bytes.get("settle")), ">=1.25", if_cold)
     yield judge("KB written for an INSERT", lambda it: ratio(of_insert(it, "written_bytes"), 1024), "<=4", if_cold)
     yield judge("KB dirtied for an INSERT", lambda it: ratio(of_insert(it, "dirtied_bytes"), 1024))
     yield judge("I/Os for an INSERT", lambda it: of_insert(it, "reads", "writes"), "<=0.5", if_cold)

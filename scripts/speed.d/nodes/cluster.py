@@ -20,6 +20,7 @@ METRICS = {
     "requests": r'ddb_request_duration_seconds_count\{(?!.*"other")',
     "prepares": r'ddb_request_duration_seconds_count\{.*"prepare"',
     "syncs": r"ddb_log_sync_duration_seconds_count",
+    "base_bytes": r"ddb_run_base_bytes",
     "one_range": r'ddb_commits_total\{.*"one_range"',
     "commits": r'ddb_commits_total\{.*"(?:one_range|several_ranges)"',
 }
@@ -106,6 +107,7 @@ class Cluster:
         self.processes[name].terminate()
         self.processes[name].wait()
         del self.processes[name]
+        self.metrics.pop(name, None)
         return parse_table((self.directory / f"{name}.out").read_text())
 
     def close(self) -> None:
