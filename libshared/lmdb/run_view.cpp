@@ -1,5 +1,7 @@
 #include "lmdb/run_view.hpp"
 
+#include <algorithm>
+
 #include "lmdb/residency.hpp"
 
 namespace ddb::lmdb {
@@ -72,6 +74,9 @@ void RunView::open(runs::MergeCursor& cursor, std::span<const Memtable* const> m
 }
 
 Result<std::optional<Bytes>> RunView::get(std::span<const Memtable* const> memtables, BytesView key) {
+  // Most calls ask for a version that is about to be written, and is newer than all runs.
+  const auto has_key = [&](const Memtable* memtable) { return memtable != nullptr && memtable->holds(env::Table::data, key); };
+  if (std::ranges::none_of(memtables, has_key) && !manifest_->may_hold(key)) return std::nullopt;
   runs::MergeCursor cursor{{}};
   open(cursor, memtables);
   if (cursor.find(key)) return Bytes{cursor.value()};

@@ -3,7 +3,7 @@
 
 #include <deque>
 #include <memory>
-#include <unordered_map>
+#include <vector>
 
 #include "base/memory_budget.hpp"
 #include "runs/frame.hpp"
@@ -21,27 +21,31 @@ class BlockCache {
   /// Holds at most `bytes_max`, and grows only while the process's budget has room.
   explicit BlockCache(size_t bytes_max) : bytes_max_{bytes_max} {}
 
-  /// Null: it is not here.
-  Value find(Address address);
-  /// `address` must not be here.
+  /// Null: it is not here. The reference is valid until the next insert().
+  const Value& find(Address address);
+  /// `address` must not be here, and `value` not null.
   void insert(Address address, Value value, size_t bytes, bool is_scanned);
   size_t bytes() const { return memory_.bytes(); }
 
  private:
-  struct Item {
-    Value value;
-    size_t bytes;
+  struct Slot {
+    Address address{};
+    Value value{};  // null: the slot is free
+    uint32_t bytes = 0;
     uint32_t hits = 0;  // since it joined its queue
   };
-  struct Hash {
-    size_t operator()(Address address) const noexcept { return address.run * 0x9e3779b97f4a7c15 + address.offset; }
-  };
 
+  size_t home_of(Address address) const;
+  size_t slot_of(Address address) const;
+  void vacate(size_t slot);
+  void grow();
   size_t evict_or_requeue(size_t limit);
 
   const size_t bytes_max_;
   MemoryReservation memory_{MemoryUse::cache};
-  std::unordered_map<Address, Item, Hash> items_;
+  /// A hash table with linear probing, at most half full; its size is a power of two. Each written key is looked up once for
+  /// each layer, and a table with nodes would take three misses of the processor's cache for that.
+  std::vector<Slot> slots_ = std::vector<Slot>(16);
   std::deque<Address> main_;  // oldest first, as the next
   std::deque<Address> probation_;
   size_t probation_bytes_ = 0;

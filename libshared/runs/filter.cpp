@@ -1,6 +1,5 @@
 #include "runs/filter.hpp"
 
-#include <algorithm>
 #include <array>
 
 #include "codec/crc.hpp"
@@ -51,8 +50,11 @@ std::optional<Filter> Filter::decode(Bytes payload) {
   return Filter{std::move(payload)};
 }
 
+/// Tests all bits, because a branch on each would be mispredicted, and keep the next layer's probe from starting meanwhile.
 bool Filter::may_hold(uint64_t hash) const {
-  return std::ranges::all_of(bits_of(hash, bits_.size()), [&](size_t bit) { return (bits_[bit / 8] >> bit % 8 & 1) != 0; });
+  int all = 1;
+  for (const size_t bit : bits_of(hash, bits_.size())) all &= bits_[bit / 8] >> bit % 8;
+  return all != 0;
 }
 
 }  // namespace ddb::runs

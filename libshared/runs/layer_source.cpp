@@ -14,7 +14,7 @@ bool LayerSource::may_hold(const Probe& probe) {
     const Run& run = one->run;
     if (run.is_tree()) return true;
     if (!run.may_have_times(probe.oldest, probe.newest)) continue;
-    const auto passes = passes_filter(run, probe.hash);
+    const auto passes = reader_.may_hold(run, probe.hash);
     if (!passes) {
       fail_with(passes.error());
       break;
@@ -22,17 +22,6 @@ bool LayerSource::may_hold(const Probe& probe) {
     if (*passes) return true;
   }
   return false;
-}
-
-Result<bool> LayerSource::passes_filter(const Run& run, uint64_t hash) {
-  if (std::exchange(probed_run_, run.id) != run.id) probes_ = 0, filter_parts_.clear();
-  if (++probes_ == batch_probes_min) filter_parts_.resize(run.filter_parts);
-  const uint32_t part = Filter::part_of(hash, run.filter_parts);
-  if (!filter_parts_.empty() && filter_parts_[part]) return filter_parts_[part]->may_hold(hash);
-  const auto filter = reader_.filter(run, part);
-  if (!filter) return std::unexpected(filter.error());
-  if (!filter_parts_.empty()) filter_parts_[part] = *filter;
-  return (*filter)->may_hold(hash);
 }
 
 void LayerSource::seek_newer(BytesView key, uint64_t timestamp) {

@@ -23,7 +23,6 @@ class LayerSource final : public Source {
   static constexpr size_t scan_blocks_min = 6;
   /// Lookups in key order count as a scan if they skip fewer blocks than this: a piece then costs the disk less than its needed blocks.
   static constexpr uint32_t scan_stride_max = 8;
-  static constexpr size_t batch_probes_min = 32;
 
   /// The outcome of a move within one slice.
   enum class Move : uint8_t { arrived, left_slice, failed };
@@ -31,7 +30,6 @@ class LayerSource final : public Source {
   const Slice& slice() const { return *layer_.slices[slice_]; }
   bool is_beyond_end(BytesView key) const { return !end_.empty() && key >= end_; }
   size_t slices_before(BytesView key) { return sought_slice_ = layer_.slices_before(key, sought_slice_); }
-  Result<bool> passes_filter(const Run& run, uint64_t hash);
   void first_from(size_t number, BytesView key);
   void last_before(size_t slices, BytesView key);
   Move seek_in_slice(BytesView key);
@@ -58,11 +56,6 @@ class LayerSource final : public Source {
   bool has_block_number_ = false;  // in this slice; its block may have been missed
   size_t entry_number_ = 0;
   PieceId asked_;  // the last piece from which it has read ahead
-
-  // A batch of sorted keys asks one run many times in a row.
-  uint64_t probed_run_ = 0;
-  size_t probes_ = 0;
-  std::vector<std::shared_ptr<const Filter>> filter_parts_;  // of that run, once it is a batch; any may be null
 };
 
 }  // namespace ddb::runs

@@ -53,4 +53,14 @@ Reader::Loaded<Filter> Reader::filter(const Run& run, uint32_t part) {
   return load<Filter>(run, run.filter_offset(part), run.filter_bytes, false);
 }
 
+Result<bool> Reader::may_hold(const Run& run, uint64_t hash) {
+  const uint32_t part = Filter::part_of(hash, run.filter_parts);
+  // A copy of the shared pointer would cost more than the probe.
+  if (const auto& cached = cache_.find({run.id, run.filter_offset(part)}))
+    return static_cast<const Filter*>(cached.get())->may_hold(hash);
+  const auto loaded = filter(run, part);
+  if (!loaded) return std::unexpected(loaded.error());
+  return (*loaded)->may_hold(hash);
+}
+
 }  // namespace ddb::runs

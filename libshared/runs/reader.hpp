@@ -36,6 +36,8 @@ class Reader {
   Loaded<BlockIndex> index(const Run& run);
   Loaded<Block> block(const Run& run, const BlockIndex& index, uint32_t number, bool is_scanned);
   Loaded<Filter> filter(const Run& run, uint32_t part);
+  /// Whether the run's filter passes the hash of a stem.
+  Result<bool> may_hold(const Run& run, uint64_t hash);
   Storage& storage() const { return storage_; }
 
  private:

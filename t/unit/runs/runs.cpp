@@ -149,6 +149,20 @@ TEST_CASE("the block cache stays within its size and the budget's count, and a s
   CHECK((cache.find({1, 150}) && !cache.find({1, 0}) && !cache.find({1, 900})));
 }
 
+TEST_CASE("the block cache finds exactly the values that it keeps alive, through growth and evictions") {
+  BlockCache cache{200'000};
+  Random random{1};
+  std::map<Address, std::weak_ptr<const void>> inserted;
+  for (int i = 0; i < 50'000; ++i) {
+    const Address address{random.below(30), 4037 * random.below(30)};
+    REQUIRE((cache.find(address) == inserted[address].lock()));
+    if (!inserted[address].expired()) continue;
+    const auto value = std::make_shared<int>();
+    inserted[address] = value;
+    cache.insert(address, value, random.below(400), random.one_in(3));
+  }
+}
+
 TEST_CASE("a full block cache keeps what a repeated scan needs, and what scans use again and again") {
   BlockCache cache{100'000};
   const auto read = [&, value = std::make_shared<int>()](Address address, bool is_scanned) {
