@@ -113,6 +113,7 @@ class DiskEngine final : public Engine, private env::State {
 
   env::State& state() override { return *this; }
   size_t overlay_bytes() const override;
+  size_t flushable_bytes() const override;
   std::shared_ptr<Flush> cut(FlushPoint point) override;
   void finish(Flush& flush) override;
   void take_back(Flush& flush) override;
@@ -302,6 +303,10 @@ void DiskEngine::apply(const env::WriteBatch& batch) {
 
 size_t DiskEngine::overlay_bytes() const {
   return current_->bytes() + (flushing_ ? flushing_->bytes() : 0);
+}
+
+size_t DiskEngine::flushable_bytes() const {
+  return run_state_ && DDB_KEEPS("LS13") ? std::max(current_->live_bytes(), current_->bytes() / 2) : current_->bytes();
 }
 
 std::shared_ptr<Flush> DiskEngine::cut(FlushPoint point) {

@@ -9,7 +9,7 @@
 //
 // Threads of the host, and what each calls:
 //   any one thread   open(), adopt(); then, before the others start: recovered()
-//   core             state(), sample(), overlay_bytes(), cut(), finish(), take_back(), follow(), snapshot()
+//   core             state(), sample(), overlay_bytes(), flushable_bytes(), cut(), finish(), take_back(), follow(), snapshot()
 //   log writer       log().append(), log().next_batch()
 //   flusher          Flush::step() until done, and its destruction; maintain()
 //   any              Snapshot (one thread at a time), log().pins(), shrink(), shrink_status()
@@ -183,6 +183,8 @@ class Engine {
   /// Visits a random sample of the span's rows, as state() has them. bad_data: a page is damaged.
   virtual Result<Sampled> sample(const SampleRequest& request, const std::function<void(const SampledRow&)>& visit) = 0;
   virtual size_t overlay_bytes() const = 0;  // both memtables; to be bounded (A8)
+  /// How full the current memtable is, for the choice of when to flush; at least half of its memory (LS13).
+  virtual size_t flushable_bytes() const = 0;
   /// Ends the current memtable and starts a new one. At most one flush at a time: finish() comes first.
   virtual std::shared_ptr<Flush> cut(FlushPoint point) = 0;
   /// The flush is complete: reads go to its result, then its memtable leaves the overlay (A3).

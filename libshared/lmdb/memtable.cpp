@@ -64,7 +64,9 @@ Memtable::Entries::iterator Memtable::place_of(env::Table table, const Probe& pr
 void Memtable::forget(env::Table table, BytesView key) {
   Entries& entries = tables_[static_cast<size_t>(table)];
   const auto at = place_of(table, Probe{key});
-  if (at != entries.end() && at->key() == key) after_last_[static_cast<size_t>(table)] = entries.erase(at);
+  if (at == entries.end() || at->key() != key) return;
+  forgotten_bytes_ += entry_bytes + sizeof(Entry::Body) + key.size() + at->body_->value_capacity;
+  after_last_[static_cast<size_t>(table)] = entries.erase(at);
 }
 
 void Memtable::erase_span(env::KeySpan span) {

@@ -80,6 +80,7 @@ class Memtable {
   /// It has an entry for exactly this key.
   bool holds(env::Table table, BytesView key) const { return may_hold(table, key) && this->table(table).contains(Probe{key}); }
   size_t bytes() const { return bytes_; }  // about what it takes in memory
+  size_t live_bytes() const { return bytes_ - forgotten_bytes_; }  // without the entries that forget() has removed
   size_t size() const;                     // keys
   bool has_long_keys() const { return has_long_keys_; }  // lmdb/long_rows.hpp; or had some
 
@@ -98,6 +99,7 @@ class Memtable {
   runs::ErasedSpans erased_spans_;
   std::vector<uint64_t> filter_;  // Bloom's, of all tables together
   size_t bytes_ = 0;
+  size_t forgotten_bytes_ = 0;  // of these: the arena does not use them again
   bool has_long_keys_ = false;
 };
 

@@ -347,7 +347,9 @@ bool StoreHost::flush_due(Instant now) const {
   // Close to the first mark flushes become smaller, so that the log and the image are, too.
   const size_t bytes_max =
       ample_ ? std::clamp<size_t>(above_mark_ / 2, memory().flush_bytes / 64, memory().flush_bytes) : memory().flush_bytes;
-  return stopped_ != nullptr || now >= flush_time() || store_->overlay_bytes() >= bytes_max;
+  const bool has_room = ample_ && above_mark_ / 4 >= bytes_max;  // for twice the log (LS13)
+  const size_t bytes = has_room ? store_->flushable_bytes() : store_->overlay_bytes();
+  return stopped_ != nullptr || now >= flush_time() || bytes >= bytes_max;
 }
 
 void StoreHost::maybe_flush(Instant now) {

@@ -538,6 +538,27 @@ TEST_CASE("flushes that leave merges no time take their steps, so layers stay fe
   }
 }
 
+TEST_CASE("resolved locks bring a flush of runs nearer only beyond half of the memtable (LS13)") {
+  Store store;
+  const auto lock_and_resolve = [&](size_t bytes) {
+    env::WriteBatch batch;
+    batch.put(env::Table::lock, "key", Bytes(bytes, 'v'));
+    batch.erase(env::Table::lock, "key");
+    store.engine->state().apply(batch);
+  };
+  store.load(0, 100);
+  lock_and_resolve(1000);
+  CHECK(store.engine->flushable_bytes() == store.engine->overlay_bytes());  // of a tree
+  store.engine->allow_runs();
+  store.flush();
+  store.load(0, 100);
+  const size_t of_rows = store.engine->overlay_bytes();
+  lock_and_resolve(of_rows / 2);
+  CHECK(store.engine->flushable_bytes() == of_rows);
+  lock_and_resolve(of_rows);
+  CHECK(store.engine->flushable_bytes() == store.engine->overlay_bytes() / 2);
+}
+
 TEST_CASE("runs take the longest keys and rows of 32 MB") {
   lmdb::StoreOptions options = tiny_runs();
   options.runs.sizes = {};
