@@ -257,7 +257,7 @@ SAN_OPTIMIZE ?= -Og
 SAN_OMIT     ?= -fno-sanitize=null,alignment,vptr,pointer-overflow,object-size
 SAN := BUILD=build-san ALLOCATOR= CXXFLAGS="$(SAN_OPTIMIZE) -g1 -fsanitize=address,undefined $(SAN_OMIT) -fno-sanitize-recover=all"
 SAN_SEEDS  ?= 20
-SAN_TESTS  ?= $(wildcard $(patsubst %,t/%-*.t,1006 5000 5005 5007 5020 5030 5031 5032 5034 6025 7003 7004 7005 7101 8003))
+SAN_TESTS  ?= $(wildcard $(patsubst %,t/%-*.t,1006 1015 5000 5005 5007 5020 5030 5031 5032 5034 6025 7003 7004 7005 7101 8003))
 FUZZ_COUNT ?= 1000000
 
 san:

@@ -5,6 +5,8 @@ test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
+unset DDB_TEST_RUNS # it edits rows in place, which runs compress
+
 # damage NODE TEXT [with its checksum]: the last bit of the text's last character, wherever it stands; it ends the row. As if it had
 # been written so: without the pages' checksums, which the next start makes anew.
 damage() {

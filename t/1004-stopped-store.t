@@ -4,6 +4,8 @@ test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
+unset DDB_TEST_RUNS # it edits rows in place; 1015-runs.t checks and dumps stores with runs
+
 # at FILE OFFSET: flips a bit there.
 flip() {
 	perl -e 'open my $f, "+<:raw", $ARGV[0] or die; seek $f, $ARGV[1], 0; read $f, my $b, 1; seek $f, $ARGV[1], 0;

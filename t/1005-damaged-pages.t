@@ -6,7 +6,7 @@ test_retry=no
 . "$top/t/lib/cluster.sh"
 
 # damage KIND FILE ROUND OTHER: the pages of the state that hold rows of table t as they are since that round: zeroed; swapped with
-# each other; or as they are in another file, if there they hold other rows of the table.
+# each other; or as they are in another file, if there they hold other rows of the table. In runs, these are the first pages of all pieces.
 damage() {
 	perl -e '
 		my ($kind, $file, $round, $other) = @ARGV;
@@ -14,7 +14,8 @@ damage() {
 		my @now = pages $file;
 		my @then = $kind eq "old" ? pages $other : ();
 		# A leaf, whose rows begin where it says; before them there may be anything.
-		sub has_rows { substr($_[0], 10, 2) eq "\x02\0" && substr($_[0], unpack "v", substr($_[0], 14, 2)) =~ /a row of t, $_[1]/ }
+		sub is_leaf_with { substr($_[0], 10, 2) eq "\x02\0" && substr($_[0], unpack "v", substr($_[0], 14, 2)) =~ /a row of t, $_[1]/ }
+		sub has_rows { $ENV{DDB_TEST_RUNS} ? substr($_[0], 10, 6) eq pack("vV", 4, $ENV{DDB_TEST_RUNS}) : is_leaf_with @_ }
 		my @hit = grep { has_rows $now[$_], $round } 2 .. $#now;
 		@hit = grep { $_ <= $#then && has_rows($then[$_], "") && $then[$_] ne $now[$_] } @hit if $kind eq "old";
 		die "nothing to damage" if @hit < 2;

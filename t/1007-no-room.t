@@ -61,14 +61,26 @@ test_expect_success 'the same by DROP TABLE, when another file has taken the las
 	! cat /dev/zero >"$small/filler" 2>/dev/null && sql "DROP TABLE log" && test_within 65 writes 500
 '
 
-# Their tombstones would split all pages, and do not fit. Each start of the program needs a segment of the log.
-test_expect_success 'most of many small rows are deleted, and the program is started again and again' '
+test_expect_success 'it is full of small rows' '
 	rm "$small/filler" && sql "CREATE TABLE tiny (id INTEGER PRIMARY KEY, n); CREATE INDEX tiny_n ON tiny (n)" && collect_after 600 &&
-	while sql "INSERT INTO tiny (n) SELECT value FROM generate_series(1, 20000)"; do :; done &&
-	sql "DELETE FROM tiny WHERE id % 10 <> 0" && left=$(sql "SELECT count(*) FROM tiny") &&
-	for _ in $(seq 20); do sql "SELECT 1" >/dev/null || return; done && test "$(du -sm "$small/db/node-1/data/log" | cut -f 1)" -lt 15 &&
-	collect_after 5 && test_within 65 writes 500 && test "$(sql "SELECT count(*) FROM tiny")" = "$left" && test "$(sql "PRAGMA integrity_check")" = ok
+	while sql "INSERT INTO tiny (n) SELECT value FROM generate_series(1, 20000)"; do :; done
 '
+
+if [ -z "${DDB_TEST_RUNS-}" ]; then
+	# Their tombstones would split all pages, and do not fit. Each start of the program needs a segment of the log.
+	test_expect_success 'most of them are deleted, and the program is started again and again' '
+		sql "DELETE FROM tiny WHERE id % 10 <> 0" && left=$(sql "SELECT count(*) FROM tiny") &&
+		for _ in $(seq 20); do sql "SELECT 1" >/dev/null || return; done && test "$(du -sm "$small/db/node-1/data/log" | cut -f 1)" -lt 15 &&
+		collect_after 5 && test_within 65 writes 500 && test "$(sql "SELECT count(*) FROM tiny")" = "$left" && test "$(sql "PRAGMA integrity_check")" = ok
+	'
+else
+	# Runs hold so many that one DELETE would exceed the reserve.
+	test_expect_success 'most of them are deleted, a tenth at a time' '
+		left=$(sql "SELECT count(*) FROM tiny WHERE id % 10 = 0") && collect_after 5 &&
+		for digit in 1 2 3 4 5 6 7 8 9; do test_within 65 sql "DELETE FROM tiny WHERE id % 10 = $digit" || return; done &&
+		test_within 65 writes 500 && test "$(sql "SELECT count(*) FROM tiny")" = "$left" && test "$(sql "PRAGMA integrity_check")" = ok
+	'
+fi
 
 test_expect_success 'three nodes are full' '
 	where= && for node in 1 2 3; do

@@ -3,6 +3,10 @@
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
+# Runs need pieces of the usual size for large reads. Their filters spare inserts most reads.
+fetched_min=500000
+[ -z "${DDB_TEST_RUNS-}" ] || DDB_TEST_RUNS=64 fetched_min=50000
+
 rows=30000
 series() {
 	echo "WITH RECURSIVE s(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < $1)"
@@ -29,7 +33,7 @@ loop_faults() {
 # The state has 5000 pages. A few faults are those of the program's own code.
 loop_has_not_waited() {
 	echo "$(($(loop_faults) - faults_at_start)) faults, $(metric ddb_reads_deferred_total) waits"
-	test "$resident" -gt 0 || { test $(($(loop_faults) - faults_at_start)) -lt 50 && test "$(metric ddb_disk_fetched_bytes_total)" -gt 500000; }
+	test "$resident" -gt 0 || { test $(($(loop_faults) - faults_at_start)) -lt 50 && test "$(metric ddb_disk_fetched_bytes_total)" -gt $fetched_min; }
 }
 has_flushed() {
 	test "$(metric ddb_unflushed_bytes)" -lt 7000000

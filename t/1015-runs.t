@@ -74,7 +74,9 @@ test_expect_consistent 'kills amid flushes and merges lose no write and bring no
 '
 
 test_expect_success 'LS7: a damaged block is named, and its replica is rebuilt from the others' '
-	cluster_kill node-2 TERM && ddb-node check "$cluster/node-2/data" && damage node-2 &&
+	cluster_kill node-2 TERM && ddb-node check "$cluster/node-2/data" &&
+	test "$(ddb-node dump "$cluster/node-2/data" rows | grep -c "$text")" -ge 1000 && damage node-2 &&
+	test_expect_code 65 ddb-node dump "$cluster/node-2/data" rows >/dev/null &&
 	! ddb-node check "$cluster/node-2/data" >findings && grep -m 1 "block [0-9]* of run [0-9]* is not what was written" findings &&
 	cluster_up && is_rebuilt() { replicas_are_sound && grep "rebuilt" "$cluster/node-2/log"; } && test_within 120 is_rebuilt &&
 	test_within 60 ddb-split lead --timeout 5s 1 2 && rows_are 1000 2502500

@@ -52,7 +52,7 @@ test_expect_success 'replicas agree, and a stopped store shows neither locks nor
 '
 
 test_expect_success 'UP1: after one, a database of one process is refused by an earlier release' '
-	ddb-route --data one -c "CREATE TABLE t (a); INSERT INTO t VALUES (0)" &&
+	unset DDB_TEST_RUNS && ddb-route --data one -c "CREATE TABLE t (a); INSERT INTO t VALUES (0)" &&
 	DDB_TEST_LEVEL=4 ddb-route --data one -c "INSERT INTO t SELECT value FROM generate_series(1, 40000)" &&
 	DDB_TEST_LEVEL=4 ddb-route --data one -c "SELECT 1" && ddb-route --data one -c "UPDATE t SET a = a + 1" &&
 	! DDB_TEST_LEVEL=4 ddb-route --data one -c "SELECT 1" 2>err && grep "what this program does not know" err &&

@@ -3,6 +3,8 @@
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
+unset DDB_TEST_RUNS # older programs refuse any store with runs, which 1015-runs.t shows
+
 long=$(printf '%0600d' 7)
 refuses() { # WORDS COMMAND...
 	words=$1
