@@ -50,10 +50,8 @@ void Lexer::skip_space() {
 
 /// The quote at at_ runs to `close`; a doubled `close` stands for itself, but for brackets.
 Token Lexer::quoted(char close, TokenKind kind) {
-  for (size_t i = at_ + 1; i < text_.size(); ++i) {
-    if (text_[i] != close) continue;
+  for (size_t i = text_.find(close, at_ + 1); i != text_.npos; i = text_.find(close, i + 2)) {
     if (close == ']' || i + 1 == text_.size() || text_[i + 1] != close) return take(kind, i + 1 - at_);
-    ++i;
   }
   unfinished_ = true;
   return take(TokenKind::illegal, text_.size() - at_);
@@ -166,6 +164,7 @@ std::string unquote(std::string_view token) {
   const char open = token.front();
   if (open == '[') return std::string{token.substr(1, token.size() - 2)};
   if (open != '"' && open != '`' && open != '\'') return std::string{token};
+  if (const auto inner = token.substr(1, token.size() - 2); !inner.contains(open)) return std::string{inner};
   std::string out;
   for (size_t i = 1; i + 1 < token.size(); ++i) {
     out += token[i];
@@ -176,11 +175,13 @@ std::string unquote(std::string_view token) {
 
 std::string quote_text(std::string_view text) {
   std::string out(1, '\'');
-  for (const char c : text) {
-    if (c == '\'') out += c;
-    out += c;
+  out.reserve(text.size() + 2);
+  for (size_t quote = text.find('\''); quote != text.npos; quote = text.find('\'')) {
+    out.append(text, 0, quote + 1) += '\'';
+    text.remove_prefix(quote + 1);
   }
-  return out += '\'';
+  out.append(text) += '\'';
+  return out;
 }
 
 }  // namespace ddb::sql
