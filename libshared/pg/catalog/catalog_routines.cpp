@@ -65,7 +65,9 @@ void add_function(Rows& out, const Schema& schema, int64_t oid, std::string_view
   for (const auto& [setting, value] : routine.settings) settings.emplace_back(fmt::format("{}={}", setting, value));
   const std::string& result = routine.table && routine.columns.size() == 1 ? routine.columns.front().type : routine.returns;
   out.add({oid, name, catalog_namespace, owner, internal_language});
-  out.set("procost, prorows, prosupport, proparallel, prosrc", {100.0, routine.rows ? 1000.0 : 0.0, "-", "u", routine.body});
+  const Routine::Hints& hints = routine.hints;
+  out.set("procost, prorows, proparallel", {hints.cost, routine.rows ? hints.rows : 0.0, hints.parallel});
+  out.set("proleakproof, prosupport, prosrc", {hints.leakproof, "-", routine.body});
   out.set("prokind, prosecdef", {routine.aggregate ? "a" : routine.procedure ? "p" : "f", routine.definer});
   out.set("proisstrict, proretset, provolatile", {routine.strict, routine.rows, routine.volatility});
   out.set("pronargs, proargtypes, prorettype", {types.size(), vector_text(types), type_number(schema, result)});

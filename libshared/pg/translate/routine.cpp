@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "pg/parse/scan.hpp"
@@ -105,7 +106,13 @@ void read_parameters(const StoredText& stored, const Node& parameters, Routine& 
   }
 }
 
-/// Those that only tell PostgreSQL's planner something, such as COST and PARALLEL, mean nothing here.
+void read_hint(std::string_view name, std::string_view value, Routine::Hints& hints) {
+  if (name == "cost") std::from_chars(value.begin(), value.end(), hints.cost);
+  else if (name == "rows") std::from_chars(value.begin(), value.end(), hints.rows);
+  else if (name == "parallel") hints.parallel = value == "safe" ? 's' : value == "restricted" ? 'r' : 'u';
+  else if (name == "leakproof") hints.leakproof = value == "true";
+}
+
 void read_options(const Node& options, Routine& out) {
   for (const Node& option : options) {
     const std::string_view name = option["defname"].text();
@@ -117,6 +124,7 @@ void read_options(const Node& options, Routine& out) {
     else if (name == "security") out.definer = value.text() == "true";
     else if (name == "set" && value["kind"].text() == "VAR_SET_VALUE")
       out.settings.emplace_back(value["name"].text() == "timezone" ? "TimeZone" : value["name"].text(), setting_value(value));
+    else read_hint(name, value.text(), out.hints);
   }
 }
 

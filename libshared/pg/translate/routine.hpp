@@ -19,6 +19,15 @@ struct Routine : queries::Callee {
   bool table = false;            // RETURNS TABLE
   std::vector<Column> declared;  // all arguments and result columns, as `modes` has them
 
+  /// For PostgreSQL's planner. They mean nothing here, but catalogs and dumps show them.
+  struct Hints {
+    double cost = 100;
+    double rows = 1000;   // if it returns a set
+    char parallel = 'u';  // as pg_proc has it: s, r or u
+    bool leakproof = false;
+  };
+  Hints hints = {};
+
   /// Of CREATE FUNCTION, PROCEDURE or AGGREGATE, whose names are the stored ones. 42601, 42P13, 0A000.
   static SqlResult<Routine> read(std::string definition);
 
