@@ -181,7 +181,7 @@ CHANGES = [
     ("ALTER DOMAIN {d} SET DEFAULT 5", {}),
 ]
 
-# A dump has calls without their implicit casts, so there they would find this function.
+# It fits some calls better than the function that they are bound to.
 OVERLOAD = ("CREATE FUNCTION {f}(n int) RETURNS text LANGUAGE sql AS 'SELECT ''other'''", {})
 
 DROPS = [

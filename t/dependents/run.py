@@ -127,12 +127,10 @@ def history(servers, *seeds):
             if both.change(*step) and number % 8 == 0:
                 both.probe(DEPENDENTS.values())
         both.probe(DEPENDENTS.values())
-        dump = subprocess.run(["pg_dump", "--no-owner", both.both[0].address], stdout=subprocess.PIPE, check=True).stdout
-        table = both.names["t"]
         if both.change(*OVERLOAD):
             both.change(*CHANGES[0])
             both.probe(DEPENDENTS.values())
-            both.change("ALTER TABLE {t} RENAME TO " + table.partition(".")[2], {"t": table})
+        dump = subprocess.run(["pg_dump", "--no-owner", both.both[0].address], stdout=subprocess.PIPE, check=True).stdout
         both.both = (Database(servers[1], f"dump{seed}"), both.both[1])
         loaded = subprocess.run(["psql", "-Xq", both.both[0].address], input=dump, capture_output=True, check=True)
         print(loaded.stderr.decode(), end="")

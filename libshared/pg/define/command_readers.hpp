@@ -55,8 +55,8 @@ std::string changed_name(const Node& node, const std::string& stored, const Read
 Command set(const Node& node, const Reading& reading);
 /// ALTER TABLE with OWNER TO or SET (audit) as its only change.
 bool alters_access(const Node& node);
-/// For a text that is stored, and read with any search path: types below `node` that lie outside public get their stored names, and
-/// t.a%TYPE gives way to the column's type. 42P01.
-void name_types(const Node& node, const Reading& reading, sql::Edits& edits);
+/// For a text that is stored, and read with any search path: types below `node` that lie outside public get their stored names,
+/// such functions their schema, and t.a%TYPE gives way to the column's type. 42P01.
+void fix_names(const Node& node, const Reading& reading, sql::Edits& edits);
 
 }  // namespace ddb::pg::commands

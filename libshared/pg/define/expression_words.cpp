@@ -72,11 +72,14 @@ std::string with_words(std::string_view sql, std::string_view words, const sql::
   const std::string query = std::string{select}.append(words);
   sql::Edits edits{query};
   if (const auto tree = Tree::of(query)) number_columns(tree->root(), query, named_columns(sql, table), edits);
+  const std::string escaped = sql::escaped_for_mark(edits.apply(select.size(), query.size()));
+  if (const std::optional<std::string_view> old = comment_in(sql, sql::postgres_words_mark))
+    return std::string{sql}.replace(static_cast<size_t>(old->data() - sql.data()), old->size(), escaped);
   const size_t last = tokens[tokens.size() - 2].offset;
   std::string out{sql.substr(0, last)};
   const bool spaced = out.ends_with(' ');
   (out += spaced ? "" : " ") += sql::postgres_words_mark;
-  out += sql::escaped_for_mark(edits.apply(select.size(), query.size()));
+  out += escaped;
   return out.append(sql::mark_end).append(spaced ? " " : "").append(sql.substr(last));
 }
 

@@ -16,7 +16,7 @@ namespace ddb::pg {
 /// Those that an expression in SQLite's words names, each once, in the order in which it does.
 std::vector<const sql::Column*> named_columns(std::string_view sql, const sql::Table& table);
 
-/// The SQL with the comment. `words`: one expression in PostgreSQL's grammar.
+/// The SQL with the comment, in place of any that it has. `words`: one expression in PostgreSQL's grammar.
 std::string with_words(std::string_view sql, std::string_view words, const sql::Table& table);
 
 /// What the comment has, with the present names of the columns; nullopt: there is none.

@@ -20,7 +20,7 @@ DropFunctionCommand::Name named_routine(const Node& function, std::string_view k
     if (argument["mode"].text() == "FUNC_PARAM_OUT" && kind != "PROCEDURE") continue;
     const Node& type = argument["argType"];
     sql::Edits edits{reading.text};
-    name_types(type, reading, edits);
+    fix_names(type, reading, edits);
     named.arguments.push_back({{}, sql::to_lower(edits.apply(type.offset(), behind_type(reading.text, type)))});
   }
   return DropFunctionCommand::Name{routine_name(function["objname"], reading.schema, reading.path),
@@ -49,12 +49,12 @@ Command create_routine(const Node& node, const Reading& reading) {
   sql::Edits edits{text};
   const std::string name = created_name(node[node.is("DefineStmt") ? "defnames" : "funcname"], reading);
   store_name(token_behind(text, 0, node["replace"] ? 4 : 2), name, reading, edits);
-  name_types(node[node.is("DefineStmt") ? "args" : "parameters"], reading, edits);
+  fix_names(node[node.is("DefineStmt") ? "args" : "parameters"], reading, edits);
   const bool table = node["parameters"].back()["mode"].text() == "FUNC_PARAM_TABLE";  // whose type stands there only
-  if (!table) name_types(node["returnType"], reading, edits);
+  if (!table) fix_names(node["returnType"], reading, edits);
   for (const Node& option : node["definition"]) {  // of an aggregate
     const Node& value = option["arg"];
-    if (option["defname"].text().contains("type")) name_types(value, reading, edits);
+    if (option["defname"].text().contains("type")) fix_names(value, reading, edits);
     else if (value["names"])
       store_name(value.offset(), routine_name(value["names"], reading.schema, reading.path), reading, edits);
   }
@@ -140,7 +140,7 @@ Command create_trigger(const Node& node, const Reading& reading) {
   store_name(table, existing_name(node["relation"], reading), reading, edits);
   store_name(token_behind(text, source_of(reading).find(token_behind(text, table), "EXECUTE"), 2),
              routine_name(node["funcname"], reading.schema, reading.path), reading, edits);
-  name_types(node["whenClause"], reading, edits);
+  fix_names(node["whenClause"], reading, edits);
   return RoutineCommand{must(TriggerCommand::read(edits.apply()))};
 }
 

@@ -8,9 +8,13 @@
 #include "pg/define/names.hpp"
 #include "pg/define/object_kind.hpp"
 #include "pg/define/targets.hpp"
+#include "pg/query/signatures.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/folding.hpp"
+#include "pg/translate/routine.hpp"
+#include "pg/type/identifier.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg::commands {
 
@@ -106,7 +110,7 @@ Command create_domain(const Node& node, const Reading& reading) {
   const std::string name = created_name(node["domainname"], reading);
   const std::string text = folded(reading.text);
   sql::Edits edits{text};
-  name_types(node, reading, edits);
+  fix_names(node, reading, edits);
   return DomainCommand{.domains = {{name, edits.apply(node["typeName"].offset(), text.size())}}, .creates = true};
 }
 
@@ -182,18 +186,29 @@ Command alter_domain(const Node& node, const Reading& reading) {
         (change.kind == add_check ? source.list_at(given.offset()) : source.items(token_behind(text, source.find(0, "DEFAULT"))))
             .at(0);
     sql::Edits edits{text};
-    name_types(given, reading, edits);
+    fix_names(given, reading, edits);
     change.text = edits.apply(part.begin, part.end);
   }
   return as_command({"ALTER DOMAIN", altered_type(node["typeName"], true, reading), {std::move(change)}});
 }
 
+/// A name that PostgreSQL's own functions have too stays, because only the types of the arguments tell which is meant.
+void qualify_call(const Node& call, const Reading& reading, sql::Edits& edits) {
+  const Node& names = call["funcname"];
+  if (names.size() > 1 || !queries::signatures_of(names.back().text()).empty()) return;
+  const auto found = routines_named(names, reading.schema, reading.path);
+  if (found.empty()) return;
+  const Place place = place_of(reading.schema, found.front().name);
+  if (place.schema != "public") edits.insert(call.offset(), shown_identifier(place.schema) + ".");
+}
+
 }  // namespace
 
-void name_types(const Node& node, const Reading& reading, sql::Edits& edits) {
+void fix_names(const Node& node, const Reading& reading, sql::Edits& edits) {
+  if (node.is("FuncCall")) qualify_call(node, reading, edits);
   const Node& names = node["names"];
   if (!names) {
-    for (const Node& child : node) name_types(child, reading, edits);
+    for (const Node& child : node) fix_names(child, reading, edits);
   } else if (node["pct_type"]) {
     edits.replace(node.offset(), behind_type(reading.text, node), type_of_column(names, reading));
   } else if (const std::string stored = stored_type(names, reading); stored != names.back().text()) {

@@ -13,6 +13,7 @@ namespace ddb::pg {
 
 PlannedChange::PlannedChange(const Definer& base, const std::vector<depend::Change>& changes) : Definer{base} {
   if (changes.empty()) return;
+  adds_overload_ = changes.front().verb == depend::Change::Verb::overload;
   const auto stored = schema(), all = with_temporaries();
   depend::Dependencies dependencies{*stored, reading_of(*all)};
   const auto planned =
@@ -20,7 +21,7 @@ PlannedChange::PlannedChange(const Definer& base, const std::vector<depend::Chan
   renames_view_ = std::ranges::any_of(plan_.changes, [&](const depend::Change& change) {
     return change.verb == depend::Change::Verb::rename && stored->find_view(change.object) != nullptr;
   });
-  if (planned && is_idle()) return;  // the statement itself is judged
+  if (planned && (is_idle() || adds_overload_)) return;  // the statement itself is judged
   for (const depend::Change& change : changes) {
     if (const sql::View* const view = stored->find_view(change.object)) check_owner(*view);
     if (const sql::Table* const table = stored->find_table(change.object)) check_owner(*table, "table");
@@ -35,7 +36,7 @@ Reading PlannedChange::reading_of(const sql::Schema& schema) {
     if (!described) return std::unexpected(described.error());
     return std::move(described->columns);
   };
-  return {.text = "", .schema = schema, .zone = state().settings.zone(), .describe = describe};
+  return {.text = "", .schema = schema, .zone = state().settings.zone(), .describe = describe, .spells_casts = adds_overload_};
 }
 
 void PlannedChange::run(const std::function<void()>& change, const std::function<void()>& convert) {

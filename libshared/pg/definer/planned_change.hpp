@@ -31,6 +31,7 @@ class PlannedChange : Definer {
 
   depend::ChangePlan plan_;
   bool renames_view_ = false;
+  bool adds_overload_ = false;  // then the routines that the changes name stay as they are, and may have other owners
 };
 
 }  // namespace ddb::pg

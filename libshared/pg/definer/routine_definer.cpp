@@ -202,6 +202,10 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
   const bool renews = before && before->volatility == 'i' && (before->body != routine.body || before->strict != routine.strict);
   const bool own = is_own(alone);
   std::vector<depend::Change> changes;
+  if (!exists) {
+    for (std::string& other : DropFunctionCommand::Name{routine.name, std::nullopt}.views_in(*schema))
+      changes.push_back({depend::Change::Verb::overload, std::move(other)});
+  }
   if (before && stored->name != routine.stored_name())
     changes.push_back(depend::Change::renaming(stored->name, routine.stored_name()));
   const auto result = [](const Routine& one) {

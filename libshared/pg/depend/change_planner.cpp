@@ -39,6 +39,7 @@ class ChangePlanner {
   Fate fate_of(const Dependent& one, const Change& change) const {
     const bool is_hit = std::ranges::any_of(one.text.references, [&](const sql::Reference& use) { return change.hits(use); });
     if (!is_hit || change.verb == Verb::extend) return beside_change(one, change);
+    if (change.verb == Verb::overload) return on_overload(one);
     if (change.verb == Verb::rename)
       return one.form == Dependent::Form::unbound ? on_rename_unbound(one, change) : on_rename(one, change);
     return change.verb == Verb::drop ? on_drop(one, change) : on_redefinition(one, change);
@@ -131,6 +132,28 @@ class ChangePlanner {
       case Part::partition_key: return Fate::keep;
     }
     return Fate::refuse;
+  }
+
+  /// Dumps and policies resolve a source anew, so it gets the casts that keep each call to its routine.
+  static Fate on_overload(const Dependent& one) {
+    if (one.form != Dependent::Form::source) return Fate::keep;
+    switch (one.kind) {
+      case Part::view: return Fate::refresh;
+      case Part::domain:
+      case Part::trigger:
+      case Part::policy:
+      case Part::default_value:
+      case Part::generated:
+      case Part::check:
+      case Part::index: return one.is_stored_so ? Fate::keep : Fate::refresh;
+      case Part::routine:
+      case Part::attribute:
+      case Part::rule:
+      case Part::column:
+      case Part::foreign_key:
+      case Part::partition_key: return Fate::keep;
+    }
+    return Fate::keep;
   }
 
   bool is_identity(const Dependent& value) const {

@@ -15,6 +15,7 @@ struct Change {
     drop,
     redefine,  // a column gets another type, a view another query, a routine other properties
     extend,    // a table gets another column
+    overload,  // another routine of this one's name is created, which may fit its calls better
   };
   Verb verb = Verb::rename;
   std::string object;  // its stored name

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/object_kind.hpp"
 #include "pg/define/partition_table.hpp"
@@ -103,7 +104,12 @@ class Reprinter {
   }
 
   Reading reading_of(const std::vector<std::string>* callees) const {
-    return {.text = "", .schema = *seen_, .zone = reading_.zone, .describe = reading_.describe, .callees = callees};
+    return {.text = "",
+            .schema = *seen_,
+            .zone = reading_.zone,
+            .describe = reading_.describe,
+            .callees = callees,
+            .spells_casts = reading_.spells_casts};
   }
 
   /// An unnamed CHECK is called after its domain, and has to keep that name.
@@ -271,7 +277,10 @@ class Reprinter {
     sql::Table& table = table_of(one);
     for (const TableExpression& place : expressions_of(table)) {
       if (place.kind != one.kind || place.name != one.name || place.number != one.number) continue;
-      const std::string sql = translated(one, place, table);
+      // Entries and stored values were computed by the old SQL.
+      const bool keeps_sql = step.fate == Fate::refresh && (place.index != nullptr || one.kind == Part::generated);
+      const std::string sql = keeps_sql ? with_words(place.sql, printed(one, Spelling::qualified, expression_head), table)
+                                        : translated(one, place, table);
       if (place.index != nullptr) {
         if (step.fate == Fate::rebuild) rebuilt_.insert(place.index->id);
         replace_part(std::ranges::find(table.indexes, place.index->id, &sql::Index::id)->sql, place.sql, sql);

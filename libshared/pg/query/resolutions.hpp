@@ -41,6 +41,7 @@ struct Resolutions {
   std::map<const Node*, uint32_t> fields;      // the type of the record, by the String node of (record).field
   std::set<std::string> merged;                // the SQL of the columns that USING compares
   std::map<const Node*, std::string> calls;    // stored names of users' functions, by FuncCall
+  std::map<const Node*, uint32_t> casts;       // the types to which their arguments are converted, by the argument
   std::set<std::string> objects;               // functions and domains that it runs
   std::set<uint32_t> types;                    // of all its values
   std::vector<Literal> literals;               // that have got another type than text

@@ -536,9 +536,24 @@ std::optional<Writer::Choice> Writer::choose(const Node& node, Scope& scope, boo
   if (best->procedure != procedure)
     stop("42809", called + (procedure ? " is not a procedure" : " is a procedure"), node.offset());
   if (best->returns == "trigger") stop("0A000", "trigger functions can only be called as triggers", node.offset());
-  if (context_.resolutions != nullptr && inlining_.empty())
-    context_.resolutions->objects.insert(context_.resolutions->calls[&node] = best->stored_name());
+  if (context_.resolutions != nullptr && inlining_.empty()) note_call(node, *best, given);
   return Choice{std::move(*best), std::move(given), std::move(polymorphs)};
+}
+
+void Writer::note_call(const Node& call, const Callee& callee, std::span<const Value> given) {
+  Resolutions& found = *context_.resolutions;
+  found.objects.insert(found.calls[&call] = callee.stored_name());
+  const auto places = places_for(callee, call).value();
+  for (size_t i = 0; i < places.size(); ++i) {
+    if (is_polymorphic(callee.arguments[i].type)) continue;
+    const Kind kind = declared(callee.arguments[i].type).kind;
+    const bool spreads = callee.variadic && i + 1 == places.size() && !call["func_variadic"];
+    const uint32_t wanted = spreads ? element_kind(kind).type : kind.type;
+    for (const size_t place : places[i]) {
+      const uint32_t has = given[place].type();
+      if (has != wanted && (has == oid::unknown || is_implicit(has, wanted))) found.casts[&call["args"].at(place)] = wanted;
+    }
+  }
 }
 
 /// True also where one of PostgreSQL's aggregates may fit better.

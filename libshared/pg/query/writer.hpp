@@ -270,6 +270,7 @@ class Writer {
     Polymorphs polymorphs;
   };
   std::optional<Choice> choose(const Node& call, Scope& scope, bool procedure);
+  void note_call(const Node& call, const Callee& callee, std::span<const Value> given);
   std::vector<Callee> with_callees(Callee callee) const;
   /// Of an expression that a definition holds, with these for $1 and so on.
   Value of_words(const std::string& words, std::vector<Value> values, size_t offset);

@@ -23,6 +23,16 @@ namespace ddb::pg {
 
 namespace {
 
+/// Empty: a cast cannot name the type, or would cut values to one bit.
+std::string cast_target(uint32_t type, const sql::Schema& schema) {
+  if (const auto made = made_type(schema, type))
+    return shown_place(place_of(schema, made->name), true) + (made->array ? "[]" : "");
+  const uint32_t element = queries::is_array(type) ? type_of(type).element : type;
+  if (type_of(type).oid != type || element == oid::record || element == oid::bit) return {};
+  if (element == oid::bpchar) return element == type ? "bpchar" : "bpchar[]";  // "character" has a length of one
+  return queries::words_of(type);
+}
+
 /// Makes references of what has been resolved in one tree.
 class Binder {
  public:
@@ -163,8 +173,26 @@ class Binder {
     if (seen_.insert(offset).second) edits_.replace(offset, tokens_[tokens_.index_at(offset)].end(), std::move(text));
   }
 
+  /// The tree does not say where an argument ends, or where its parentheses begin.
+  void spell_casts(const Node& call) {
+    if (offset_of(call) == nowhere || !seen_.insert(offset_of(call)).second) return;
+    size_t end = tokens_.index_at(offset_of(call)) + 2 * call["funcname"].size() - 1;  // of what is before an argument
+    if (!tokens_.is(end, "(")) return;
+    for (const Node& argument : call["args"]) {
+      size_t first = end + (tokens_.is_any(end + 1, {"ALL", "DISTINCT", "VARIADIC"}) ? 2 : 1);
+      if (argument.is("NamedArgExpr")) first += tokens_.is_any(first + 1, {"=>", ":="}) ? 2 : 3;
+      for (end = first; end < tokens_.last() && !tokens_.is_any(end, {",", ")", "ORDER"});) end = tokens_.next_outside(end);
+      const auto cast = found_.casts.find(&argument);
+      const std::string type = cast == found_.casts.end() ? "" : cast_target(cast->second, context_.schema);
+      if (type.empty()) continue;
+      edits_.insert(tokens_[first].offset, "(");
+      edits_.insert(tokens_[end - 1].end(), ")::" + type);
+    }
+  }
+
   void call(const Node& node) {
     const Node& names = node["funcname"];
+    if (found_.calls.contains(&node)) spell_casts(node);
     if (const auto found = found_.calls.find(&node); found != found_.calls.end())
       return add_object(found->second, offset_of(node), spelled_name(names));
     if (queries::names_relation_first(names.back().text())) name_in_literal(node["args"].at(0));
@@ -251,6 +279,7 @@ SqlResult<sql::BoundText> bound_draft(Draft& draft, const Reading& reading, cons
     queries::Resolutions found;
     context.resolutions = &found;
     const std::string sql = write(tree->root(), context);
+    if (!reading.spells_casts) found.casts.clear();
     out = Binder{reading.text, draft, context, earlier}.bind(tree->root(), sql);
   });
   if (!done) return std::unexpected(done.error());

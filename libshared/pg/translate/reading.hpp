@@ -39,6 +39,7 @@ struct Reading {
   bool exact_names = false;                   // they do so for the names of objects, even without `strict`
   sql::Rights rights = {};                    // of the role, if `strict`
   std::string_view database = {};             // its name; empty: unknown
+  bool spells_casts = false;                  // binding writes the implicit casts of arguments into calls of users' functions
 
   /// Of an expression or a statement within a definition: see queries::write_part(), whose Refusal this throws.
   queries::Value part(const Node& node, std::vector<queries::Source> rows, queries::Stored stored,
