@@ -67,7 +67,7 @@ void add_function(Rows& out, const Schema& schema, int64_t oid, std::string_view
   out.add({oid, name, catalog_namespace, owner, internal_language});
   const Routine::Hints& hints = routine.hints;
   out.set("procost, prorows, proparallel", {hints.cost, routine.rows ? hints.rows : 0.0, hints.parallel});
-  out.set("proleakproof, prosupport, prosrc", {hints.leakproof, "-", routine.body});
+  out.set("prosupport, prosrc", {"-", routine.body});
   out.set("prokind, prosecdef", {routine.aggregate ? "a" : routine.procedure ? "p" : "f", routine.definer});
   out.set("proisstrict, proretset, provolatile", {routine.strict, routine.rows, routine.volatility});
   out.set("pronargs, proargtypes, prorettype", {types.size(), vector_text(types), type_number(schema, result)});

@@ -110,7 +110,6 @@ void read_hint(std::string_view name, std::string_view value, Routine::Hints& hi
   if (name == "cost") std::from_chars(value.begin(), value.end(), hints.cost);
   else if (name == "rows") std::from_chars(value.begin(), value.end(), hints.rows);
   else if (name == "parallel") hints.parallel = value == "safe" ? 's' : value == "restricted" ? 'r' : 'u';
-  else if (name == "leakproof") hints.leakproof = value == "true";
 }
 
 void read_options(const Node& options, Routine& out) {

@@ -20,11 +20,11 @@ struct Routine : queries::Callee {
   std::vector<Column> declared;  // all arguments and result columns, as `modes` has them
 
   /// For PostgreSQL's planner. They mean nothing here, but catalogs and dumps show them.
+  /// LEAKPROOF is left out: any role may write it here, and in PostgreSQL it lets a function see rows that policies hide.
   struct Hints {
     double cost = 100;
     double rows = 1000;   // if it returns a set
     char parallel = 'u';  // as pg_proc has it: s, r or u
-    bool leakproof = false;
   };
   Hints hints = {};
 
