@@ -55,9 +55,15 @@ test_expect_success 'of the PostgreSQL layer, only the protocol sees wire messag
 # The exceptions write comments into statements that are run or shown, and never stored.
 test_expect_success 'only one file spells the marks of stored definitions' '
 	(cd "$top/libshared" && grep -rlE --include="*pp" "^[^\"/]*(\"[^\"]*\"[^\"/]*)*\"[^\"]*/[*] " .) | LC_ALL=C sort >found &&
-	printf "./%s\n" pg/query/locking.cpp shell/commands_database.cpp sql/schema/legacy_alter.hpp sql/schema/row_security.hpp \
-		sql/parse/marks.hpp sql/row/sqlite_versions.cpp | LC_ALL=C sort >wanted &&
+	printf "./%s\n" pg/query/locking.cpp shell/commands_database.cpp sql/schema/legacy_alter.hpp sql/schema_text/row_security.hpp \
+		sql/schema_text/marks.hpp sql/row/sqlite_versions.cpp | LC_ALL=C sort >wanted &&
 	test_cmp wanted found
+'
+
+test_expect_success 'only sql/schema_text sees those marks' '
+	(cd "$top" && grep -rl "^#include \"sql/schema_text/marks.hpp" libshared tools) >all && test -s all &&
+	sed "\\|^libshared/sql/schema_text/.*cpp$|d" all >found &&
+	test_cmp /dev/null found
 '
 
 # A module is a header with its source file.

@@ -8,10 +8,11 @@
 
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
-#include "sql/schema/row_security.hpp"
 #include "sql/schema/shadow_catalog.hpp"
-#include "sql/schema_text/view_text.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::backup {
 
@@ -48,8 +49,7 @@ Result<sql::Table> renamed_table(const sql::Schema& saved, sql::Table table, con
   return renamed->tables.begin()->second;
 }
 
-/// Whether the name stands in the text as a whole word, be it in a string or a comment: PostgreSQL's definitions are stored in those.
-/// Both in lower case.
+/// Whether the name stands in the text as a whole word, also in a string. Both in lower case.
 bool mentions(std::string_view text, std::string_view name) {
   const auto is_word = [&](size_t at) {
     return at < text.size() && (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_');
@@ -60,49 +60,42 @@ bool mentions(std::string_view text, std::string_view name) {
   return false;
 }
 
-/// Collects objects, and then what their definitions name.
+/// Collects objects, and then what their descriptors name. Only a source without references is searched for names, such as the body of a
+/// function, which PostgreSQL does not bind either.
 class Closure {
  public:
   explicit Closure(const sql::Schema& saved) : saved_{saved} { chosen_.schema.next_id = saved.next_id; }
 
   void add(const sql::Table& table) {
     if (!chosen_.schema.tables.emplace(table.id, table)) return;
-    std::string types;
+    need_namespace_of(table.name);
     for (const sql::Column& column : table.columns) {
-      types += column.type + " ";
+      const sql::ParsedStatement type = sql::parse_statement(column.type);  // a user's type follows a word for its kind
+      need(type.is_identifier(1) ? type.name(1) : column.type);
       const std::string drawn = sql::drawn_by(column);
       if (const auto found = drawn.empty() ? std::nullopt : sql::find_sequence(saved_, drawn)) need(*found->table);
     }
-    std::string code = table.sql;
-    for (const sql::Index& index : table.indexes) code += " " + index.sql;
-    // Elsewhere in a table's text, the name of a view is that of a column.
-    need_views(types + " " + comments_of(table.sql), [](std::string_view) { return true; });
-    need_views(code, [](std::string_view name) { return name.contains('(') || name.ends_with('.'); });
+    for (const auto& column : descriptor_of(table).columns) need(column.domain);
+    add_uses(descriptor_of(table).uses);
+    for (const sql::Index& index : table.indexes) add_uses(descriptor_of(index).uses);
   }
 
   void add(const sql::View& view) {
     if (!chosen_.schema.views.emplace(view.id, view).second) return;
-    const sql::ViewText text = sql::ViewText::decode(view.sql);
-    if (!text.is_bound()) return add_code(view.sql, view.name);
-    if (const sql::View* const space = saved_.find_view(view.name.substr(0, view.name.find('.') + 1))) need(*space);
-    for (const sql::Reference& use : text.query.references) {
-      if (const sql::View* const other = saved_.find_view(use.object)) need(*other);
-      if (const sql::Table* const table = saved_.find_table(use.object)) need(*table);
-    }
+    need_namespace_of(view.name);
+    std::visit([&](const auto& object) { this->add_uses(object); }, descriptor_of(view).object);
   }
 
   void add(const sql::Trigger& trigger) {
-    if (chosen_.schema.triggers.emplace(trigger.id, trigger).second) add_code(trigger.sql, {});
+    if (chosen_.schema.triggers.emplace(trigger.id, trigger).second) add_source(trigger.sql);
   }
 
   /// Its triggers, the query of a materialized view, and partitions.
   void add_parts_of(const std::string& name) {
     for (const sql::Trigger* trigger : saved_.triggers_of(name)) add(*trigger);
-    for (const auto& [id, view] : saved_.views) {
-      const bool is_partition =
-          view.sql.contains(sql::partition_condition_mark) && mentions(sql::to_lower(view.sql), sql::to_lower(name));
-      if (is_partition || sql::same_name(view.name, name + "$query")) need(view);
-    }
+    for (const auto& [view, partition] : sql::objects_of<sql::PartitionDescriptor>(saved_))
+      if (sql::same_name(partition.parent, name)) need(view);
+    need(name + std::string{sql::materialized_query_suffix});
   }
 
   const sql::Schema& schema() const { return chosen_.schema; }
@@ -123,31 +116,42 @@ class Closure {
   }
 
  private:
-  static std::string comments_of(std::string_view text) {
-    std::string comments;
-    size_t end = 0;
-    for (const sql::Token& token : sql::tokenize(text)) {
-      comments.append(text.substr(end, token.offset - end)) += ' ';
-      end = token.end();
-    }
-    return comments;
+  // One for each kind of object, so that a new kind does not compile without its own.
+  void add_uses(const sql::ViewText& view) {
+    if (!view.is_bound()) add_source(view.query.source + " " + view.sql);
+    for (const sql::Reference& use : view.query.references) need(use.object);
+  }
+  void add_uses(const sql::MaterializedQuery& query) { add_uses(query.text); }
+  void add_uses(const sql::CompositeDescriptor& type) {
+    for (const auto& attribute : type.attributes) add_source(attribute.type);
+  }
+  void add_uses(const sql::DomainDescriptor& domain) { add_source(domain.source); }
+  void add_uses(const sql::RoutineDescriptor& routine) { add_source(routine.source); }
+  void add_uses(const sql::ModuleTable& table) { add_source(table.arguments); }
+  void add_uses(const sql::PartitionDescriptor&) {}
+  void add_uses(const sql::EnumDescriptor&) {}
+  void add_uses(const sql::RangeTypeDescriptor&) {}
+  void add_uses(const sql::NamespaceDescriptor&) {}
+  void add_uses(const sql::ExtensionDescriptor&) {}
+
+  void add_uses(const sql::ExpressionUses& uses) {
+    for (const std::string& routine : uses.routines) need(routine);
+    for (const std::string& source : uses.sources) add_source(source);  // for casts, and functions that were inlined
   }
 
-  void add_code(const std::string& code, std::string_view own_name) {
-    need_views(code, [&](std::string_view name) { return name != own_name; });
-    const std::string text = sql::to_lower(code);
-    for (const auto& [id, table] : saved_.tables) {
+  void add_source(const std::string& source) {
+    const std::string text = sql::to_lower(source);
+    for (const auto& [id, view] : saved_.views)
+      if (mentions(text, sql::to_lower(view.name.substr(0, view.name.find('('))))) need(view);  // a function's name has its types
+    for (const auto& [id, table] : saved_.tables)
       if (sql::Sequence::of(table) && mentions(text, sql::to_lower(table.name))) need(table);
-    }
   }
 
-  template <class Filter>
-  void need_views(const std::string& code, const Filter& may_be_meant) {
-    const std::string text = sql::to_lower(code);
-    for (const auto& [id, view] : saved_.views) {
-      const std::string_view name = std::string_view{view.name}.substr(0, view.name.find('('));  // a function's has its types
-      if (may_be_meant(view.name) && mentions(text, sql::to_lower(name))) need(view);
-    }
+  void need_namespace_of(const std::string& stored) { need(stored.substr(0, stored.find('.') + 1)); }
+
+  void need(const std::string& stored) {
+    if (const sql::View* const view = saved_.find_view(stored)) need(*view);
+    if (const sql::Table* const table = saved_.find_table(stored)) need(*table);
   }
 
   void need(const sql::Table& table) {

@@ -29,8 +29,8 @@
 #include "sql/catalog/regrouper.hpp"
 #include "sql/numbering/row_ids.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/schema/expiry_rule.hpp"
 #include "sql/schema/group_layout.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::backup {
 

@@ -14,6 +14,7 @@
 #include "pg/type/types.hpp"
 #include "pg/type/zone.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::jobs {
 

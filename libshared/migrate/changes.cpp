@@ -10,8 +10,8 @@
 
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
-#include "sql/schema/expiry_rule.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::migrate {
 

@@ -8,7 +8,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
-#include "sql/parse/sqlite_features.hpp"
+#include "sql/row/sqlite_features.hpp"
 
 namespace ddb::shell {
 

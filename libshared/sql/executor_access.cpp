@@ -8,7 +8,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/generate_series.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::sql {
 

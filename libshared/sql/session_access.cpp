@@ -30,12 +30,11 @@ std::set<std::string> roles_named(const ParsedStatement& s, const Access& roles)
   return names;
 }
 
-/// With only their ids and names.
 std::vector<View> views_named(const ParsedStatement& s, const Schema& schema) {
   std::vector<View> views;
   for (size_t i = 2; i < s.tokens.size(); ++i)
     for (const std::string& name : {s.name(i), s.name(i) + ".", s.name(i - 2) + "." + s.name(i)})
-      if (const View* const view = schema.find_view(name)) views.push_back({.id = view->id, .name = view->name, .sql = {}});
+      if (const View* const view = schema.find_view(name)) views.push_back(*view);
   return views;
 }
 

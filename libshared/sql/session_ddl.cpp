@@ -5,7 +5,6 @@
 
 #include "sql/change/add_primary_key.hpp"
 #include "sql/read/virtual_table.hpp"
-#include "sql/schema/deferred_unique.hpp"
 #include "sql/session_impl.hpp"
 
 namespace ddb::sql {

@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "sql/parse/sql_error.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 

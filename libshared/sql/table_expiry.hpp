@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/schema/expiry_rule.hpp"
+#include "sql/schema_text/expiry_rule.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::sql {

@@ -5,6 +5,10 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 using namespace ddb;
 using namespace ddb::sql;
@@ -65,11 +69,23 @@ void check_trigger(const std::string& text, ShadowCatalog& catalog) {
   DDB_ASSERT(catalog.undo().has_value());
 }
 
+void check_descriptors(std::string_view text) {
+  const TableDescriptor table = TableDescriptor::decode(text);
+  const size_t tokens = parse_statement(text).tokens.size();
+  for (const auto& check : table.checks) DDB_ASSERT(check.tokens.last <= tokens);
+  for (const auto& key : table.foreign_keys) DDB_ASSERT(key.tokens.last <= tokens);
+  const IndexDescriptor index = IndexDescriptor::decode(text);
+  DDB_ASSERT(!index.exclusion || index.exclusion->keys.size() == index.columns.size());
+  (void)ObjectDescriptor::decode("f()", text);
+  (void)TriggerDescriptor::decode(text);
+}
+
 void check_statement(std::string_view text) {
   static const auto catalog = make_catalog();
   const Schema& schema = catalog->schema();
   const ParsedStatement s = parse_statement(text);
   DDB_ASSERT(s.tail <= text.size());
+  check_descriptors(text);
   (void)parameter_names(s);
   (void)internal_name(s, schema);
   const StatementKind kind = s.head.kind;
@@ -105,6 +121,10 @@ std::vector<Bytes> fuzz::seeds() {
           "CREATE TRIGGER g AFTER UPDATE OF b ON t WHEN NEW.b IS NOT OLD.b BEGIN INSERT INTO u VALUES (NEW.a, CASE WHEN 1 THEN 2 END); "
           "UPDATE u SET y = 1 WHERE x = OLD.a; DELETE FROM w; SELECT RAISE(ABORT, 'no'); END;",
           "BEGIN IMMEDIATE; SAVEPOINT s; ROLLBACK TO s; RELEASE s; COMMIT; PRAGMA foreign_keys = OFF; PRAGMA table_info(t);",
+          "CREATE TABLE d(a /* domain \"y\" */ INT CONSTRAINT k PRIMARY KEY DESC, CHECK ((a /* partition */) IS NOT TRUE OR (a)), "
+          "FOREIGN KEY (/* not valid */ a) REFERENCES t(a) MATCH /* enforced */ FULL ON DELETE SET NULL DEFERRABLE);",
+          "CREATE INDEX e ON u(x, y /* excludes: 1 '=', 0 '&&' tsrange */ /* declared: USING gist INCLUDE (z) */) WHERE x;",
+          "CREATE VIEW m (enum_label) AS VALUES ('a'), ('b'); CREATE VIEW f (function_text) AS SELECT /* as owner */ 'x';",
           "EXPLAIN QUERY PLAN SELECT 1; ANALYZE; ALTER TABLE t RENAME COLUMN b TO bb; DROP VIEW IF EXISTS p; /* c */",
           "SELECT * FROM sqlite_schema, sqlite_master WHERE name = \"t$w\";"};
 }

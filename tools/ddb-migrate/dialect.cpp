@@ -16,7 +16,6 @@
 #include "pg/type/enumeration.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/statement.hpp"
-#include "sql/schema/deferred_unique.hpp"
 
 namespace ddb::migration {
 
@@ -176,8 +175,7 @@ class Rewriter {
     if (!action.index.empty()) {
       std::string name = action.index;
       for (int number = 1; schema().find_table_of_index(name) != nullptr; ++number) name = action.index + std::to_string(number);
-      texts.push_back((action.sql.contains(sql::deferred_mark) ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + quote_name(name) +
-                      action.sql);
+      texts.push_back((action.deferrable ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + quote_name(name) + action.sql);
     } else if (!action.sql.empty()) {
       texts.push_back(action.sql);
     }

@@ -23,11 +23,9 @@
 #include "pg/type/range.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
-#include "sql/schema/comments.hpp"
-#include "sql/schema/deferred_unique.hpp"
-#include "sql/schema/exclusion.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -115,33 +113,24 @@ std::string constraint_name(const sql::Table& table, const sql::Index& index) {
 
 /// Of a UNIQUE in CREATE TABLE, which may have given it one.
 std::string declared_name(const sql::Table& table, const sql::Index& index) {
-  std::string usual = constraint_name(table, index);
-  const sql::ParsedStatement s =
-      sql::parse_statement(sql::to_lower(table.sql).contains("constraint") ? std::string_view{table.sql} : std::string_view{});
-  for (size_t i = 2, part = 0; i < s.tokens.size(); ++i) {
-    if (part == 0 ? s.symbol(i, "(") : s.symbol(i, ",")) part = i + 1;
-    else if (s.symbol(i, "(")) i = sql::skip_parentheses(s, i, s.tokens.size()) - 1;
-    if (!s.is(i, "UNIQUE") || !s.is(i - 2, "CONSTRAINT")) continue;
-    std::string its = table.name + (part == i - 2 ? "" : "_" + s.name(part));
-    for (size_t at = i + 2; part == i - 2 && at < s.tokens.size() && !s.symbol(at - 1, ")"); at += 2) its += "_" + s.name(at);
-    if (sql::same_name(its + "_key", usual)) return s.name(i - 1);
-  }
-  return usual;
+  const auto is_column = [&](const std::string& name, const sql::KeyColumn& key) {
+    return table.find_column(name) == table.column(key.column);
+  };
+  for (const sql::TableDescriptor::Key& key : descriptor_of(table).keys)
+    if (!key.primary && !key.name.empty() && std::ranges::equal(key.columns, index.columns, is_column)) return key.name;
+  return constraint_name(table, index);
 }
 
 /// As CREATE TABLE has it, or PostgreSQL would call it.
 std::string primary_key_name(const sql::Table& table) {
-  const bool has_names = sql::to_lower(table.sql).contains("constraint");
-  const sql::ParsedStatement s = sql::parse_statement(has_names ? std::string_view{table.sql} : std::string_view{});
-  for (size_t i = 2; i + 1 < s.tokens.size(); ++i)
-    if (s.is(i, "PRIMARY") && s.is(i + 1, "KEY") && s.is(i - 2, "CONSTRAINT")) return s.name(i - 1);
-  return table.name + "_pkey";
+  const std::string& declared = descriptor_of(table).primary_key().name;
+  return declared.empty() ? table.name + "_pkey" : declared;
 }
 
 /// Earlier ADD UNIQUEs made an index like another, but for its name.
 bool is_constraint(const sql::Table& table, const sql::Index& index) {
-  return index.origin == sql::IndexOrigin::unique || index.sql.contains(constraint_mark) ||
-         (index.unique && index.where.empty() && !index.sql.contains(sql::no_constraint_mark) &&
+  return index.origin == sql::IndexOrigin::unique || descriptor_of(index).is_constraint() ||
+         (index.unique && index.where.empty() && descriptor_of(index).uniqueness.role == sql::Uniqueness::Role::unstated &&
           sql::same_name(index.name, constraint_name(table, index)));
 }
 
@@ -189,9 +178,8 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
 }
 
 std::string description(const sql::Table& table, size_t position) {
-  return table.sql.contains("/*")
-             ? sql::comment_on(sql::parse_statement(table.sql), position == 0 ? "" : table.columns[position - 1].name)
-             : "";
+  const sql::TableDescriptor& declared = descriptor_of(table);
+  return position == 0 ? declared.comment : declared.column(table.columns[position - 1].name).comment;
 }
 
 std::string default_text(const sql::Table& table, const sql::Column& column) {
@@ -205,7 +193,7 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
         (text == "Infinity" || text == "9e999" || text == "-9e999"))  // see typed_default()
       return (text.starts_with('-') ? "'-Infinity'::" : "'Infinity'::") + type_words(declared_type(column.type).oid, -1);
     if (text == now_default) return "now()";
-    if (auto source = kept_default(column.default_sql)) return shown_definition(*source);
+    if (auto source = sql::source_of_default(column.default_sql)) return shown_definition(*source);
     for (const std::string_view word : {"CURRENT_TIMESTAMP", "CURRENT_DATE"})
       if (sql::equal_nocase(text, word)) return std::string{word};
     if (sql::equal_nocase(text, "true") || sql::equal_nocase(text, "false")) return sql::to_lower(text);
@@ -234,16 +222,15 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
 
 std::string generation_text(const sql::Table& table, const sql::Column& column) {
   if (column.generated == sql::Generated::no) return {};
-  const sql::ParsedStatement create = sql::parse_statement(table.sql);
-  return shown_expression(create.cut(generation_span(create, column.name)), table);
+  return shown_expression(descriptor_of(table).column(column.name).generation, table);
 }
 
 std::vector<IndexView> indexes_of(const sql::Table& table) {
   std::vector<IndexView> out;
   if (sql::Sequence::of(table)) return out;
-  const auto take_words = [&](std::string_view sql) {
+  const auto take_words = [&](const sql::IndexWords& words) {
     IndexView& index = out.back();
-    index.words = sql::index_words(sql);
+    index.words = words;
     index.keys = index.columns.size();
     for (const std::string& name : index.words.included)
       if (const sql::Column* const column = table.find_column(name))
@@ -258,13 +245,14 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
                    .constraint = true,
                    .columns = table.primary_key,
                    .where = {}});
-    take_words(table.sql);
+    take_words(descriptor_of(table).primary_key().words);
   }
   for (const sql::Index& index : table.indexes) {
     if (index.origin == sql::IndexOrigin::text) continue;
     if (index.state != sql::IndexState::public_ || index.origin == sql::IndexOrigin::primary_key) continue;
     std::string name = index.origin == sql::IndexOrigin::create ? index.name : declared_name(table, index);
-    const bool deferrable = sql::is_deferred_unique(index);
+    const sql::IndexDescriptor& declared = descriptor_of(index);
+    const bool deferrable = declared.is_deferrable();
     out.push_back({.table = &table,
                    .oid = oid_of(index.id),
                    .name = std::move(name),
@@ -272,13 +260,13 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
                    .primary = false,
                    .constraint = deferrable || is_constraint(table, index),
                    .deferrable = deferrable,
-                   .deferred = deferrable && !sql::is_immediate_at_first(index),
+                   .deferred = declared.is_deferred(),
                    .columns = queries::declared_keys(table, index),
                    .where = index.where});
-    take_words(index.sql);
-    out.back().equal_nulls = queries::has_equal_nulls(index);
-    if (index.sql.contains(sql::comment_begin)) out.back().comment = sql::comment_on(sql::parse_statement(index.sql), "");
-    if (const auto exclusion = sql::Exclusion::of(index.sql)) take_exclusion(out.back(), *exclusion);
+    take_words(declared.words);
+    out.back().equal_nulls = declared.uniqueness.equal_nulls;
+    out.back().comment = declared.comment;
+    if (declared.exclusion) take_exclusion(out.back(), *declared.exclusion);
     for (sql::KeyColumn& key : out.back().columns) show_constructor(key.expression);
   }
   return out;

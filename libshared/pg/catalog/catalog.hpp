@@ -16,7 +16,7 @@
 #include "sql/access/rights.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/schema.hpp"
-#include "sql/schema/index_words.hpp"
+#include "sql/schema_text/index_words.hpp"
 
 namespace ddb::pg {
 

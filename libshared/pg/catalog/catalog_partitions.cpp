@@ -6,7 +6,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/type/letters.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
 

@@ -16,8 +16,9 @@
 #include "pg/type/extensions.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/schema/expiry_rule.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -104,9 +105,9 @@ void pg_namespace(Rows& out, const Schema& schema) {
   out.add({public_namespace, "public", given == owner ? public_owner(out.environment) : given,
            shown_scope_access(out.environment, schema, sql::public_schema)});
   out.add({information_namespace, "information_schema", owner});
-  for (const auto& [id, view] : schema.views)
-    if (const auto name = namespace_of(view); !name.empty())
-      out.add({oid_of(id), name, owner_oid(schema, id), shown_scope_access(out.environment, schema, id)});
+  for (const auto& [stored, space] : sql::objects_of<sql::NamespaceDescriptor>(schema))
+    out.add(
+        {oid_of(stored.id), space.name, owner_oid(schema, stored.id), shown_scope_access(out.environment, schema, stored.id)});
   if (!schema.tables.empty() && schema.tables.rbegin()->first >= temporary_ids)
     out.add({temporary_namespace, temporary_schema, owner});
 }

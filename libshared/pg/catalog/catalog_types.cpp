@@ -7,6 +7,7 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/range.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/tsearch/config.hpp"
 
 namespace ddb::pg {
@@ -118,11 +119,9 @@ void pg_range(Rows& out, const Schema& schema) {
 }
 
 void pg_enum(Rows& out, const Schema& schema) {
-  for (const auto& [id, view] : schema.views) {
-    const auto type = Enumeration::of(view);
-    for (size_t i = 0; type && i < type->labels.size(); ++i)
-      out.add({oid_of(id) * 1000 + static_cast<int64_t>(i), type->type(), i + 1, type->labels[i]});
-  }
+  for (const auto& [stored, type] : sql::objects_of<sql::EnumDescriptor>(schema))
+    for (size_t i = 0; i < type.labels.size(); ++i)
+      out.add({oid_of(stored.id) * 1000 + static_cast<int64_t>(i), type_of_enumeration(stored.name), i + 1, type.labels[i]});
 }
 
 void pg_ts_config(Rows& out, const Schema&) {

@@ -3,11 +3,8 @@
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"
-#include "pg/define/partition.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/schema_part.hpp"
@@ -49,16 +46,13 @@ std::vector<size_t> from_one(std::vector<size_t> positions) {
   return positions;
 }
 
-ConstraintView view_of(const sql::ForeignKey& key, const sql::Schema& schema) {
+ConstraintView view_of(const sql::ForeignKey& key, bool says_full, const sql::Schema& schema) {
   const Place parent = place_of(schema, key.parent_name);
   std::string text = "FOREIGN KEY (" + column_names(*key.child, key.child_columns) + ") REFERENCES " +
                      shown_place(parent, parent.schema != "public");
   if (key.parent != nullptr && !key.mismatch) text += "(" + column_names(*key.parent, key.parent_columns) + ")";
   // Of one column it means the same as without.
-  const sql::ParsedStatement s =
-      sql::parse_statement(key.child->sql.contains(" MATCH FULL") ? std::string_view{key.child->sql} : "");
-  const bool full =
-      key.full || (key.child_columns.size() == 1 && !s.tokens.empty() && s.is(sql::find_word(s, key.text, "MATCH") + 1, "FULL"));
+  const bool full = key.full || (key.child_columns.size() == 1 && says_full);
   if (full) text += " MATCH FULL";
   if (key.on_update != KeyAction::no_action) text += " ON UPDATE " + std::string{words_of(key.on_update)};
   if (key.on_delete != KeyAction::no_action) text += " ON DELETE " + std::string{words_of(key.on_delete)};
@@ -77,15 +71,14 @@ ConstraintView view_of(const sql::ForeignKey& key, const sql::Schema& schema) {
           .full = full};
 }
 
-/// Those that an expression names, in the order in which it does.
-std::vector<size_t> columns_in(const sql::ParsedStatement& s, sql::TokenSpan expression, const sql::Table& table) {
-  std::vector<size_t> out;
-  for (size_t i = expression.first; i < expression.last; ++i) {
-    const sql::Column* const column = s.is_identifier(i) && !s.symbol(i + 1, "(") ? table.find_column(s.name(i)) : nullptr;
-    const size_t position = column == nullptr ? 0 : table.position(column->id) + 1;
-    if (position > 0 && std::ranges::find(out, position) == out.end()) out.push_back(position);
-  }
-  return out;
+ConstraintView view_of(const sql::TableDescriptor::Check& check, const sql::Table& table, Parentheses parentheses) {
+  std::vector<size_t> columns;
+  for (const sql::Column* const column : sql::checked_columns(check, table)) columns.push_back(table.position(column->id) + 1);
+  return {.table = &table,
+          .name = {},
+          .text = "CHECK (" + shown_expression(check.expression, table, parentheses) + ")",
+          .columns = std::move(columns),
+          .parent_columns = {}};
 }
 
 std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parentheses parentheses, const auto& is_wanted) {
@@ -93,30 +86,22 @@ std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parenth
   for (const auto& [id, table] : schema.tables) {
     if (!is_wanted(table)) continue;
     const auto keys = sql::foreign_keys(schema, table);
-    const sql::ParsedStatement s = sql::parse_statement(table.sql);
-    const auto named = sql::named_constraints(s, table, keys);
+    const sql::TableDescriptor& declared = descriptor_of(table);
+    const auto named = sql::named_constraints(table, keys);
     std::vector<ConstraintView> own;
-    for (const auto& key : keys)
-      if (key.child == &table) own.push_back(view_of(key, schema));
-    const size_t checks = named.size() - own.size();  // which SQLite keeps as text only
-    for (size_t i = 0; i < checks; ++i) {
-      size_t open = named[i].text.first + (s.is(named[i].text.first, "CONSTRAINT") ? 3 : 1);
-      size_t end = named[i].text.last;
-      for (; s.symbol(open + 1, "(") && sql::skip_parentheses(s, open + 1, end) == end - 1; ++open) --end;  // said twice
-      own.insert(own.begin() + static_cast<ptrdiff_t>(i),
-                 {.table = &table,
-                  .name = {},
-                  .text = "CHECK (" + shown_expression(s.cut({open, end}), table, parentheses) + ")",
-                  .columns = columns_in(s, {open, end}, table),
-                  .parent_columns = {}});
+    const auto add = [&](ConstraintView one, size_t place, bool valid) {
+      one.name = named[place].name;
+      one.valid = valid;
+      if (!valid) one.text += " NOT VALID";
+      own.push_back(std::move(one));
+    };
+    for (size_t i = 0; i < declared.checks.size(); ++i)
+      if (const auto& check = declared.checks[i]; !check.serves_partitions)
+        add(view_of(check, table, parentheses), i, check.valid);
+    for (size_t i = 0; i < keys.size(); ++i) {
+      const auto& key = declared.foreign_keys[i];
+      add(view_of(keys[i], key.says_full, schema), declared.checks.size() + i, key.valid);
     }
-    for (size_t i = 0; i < own.size(); ++i) {
-      own[i].name = named[i].name;
-      own[i].valid = !s.cut(named[i].text).contains(sql::not_valid_mark);
-      if (!own[i].valid) own[i].text += " NOT VALID";
-    }
-    for (size_t i = checks; i-- > 0;)
-      if (serves_partitions(s.cut(named[i].text))) own.erase(own.begin() + static_cast<ptrdiff_t>(i));
     if (own.size() > constraints_max) own.resize(constraints_max);
     for (size_t i = 0; i < own.size(); ++i)
       own[i].oid = constraint_oids + static_cast<int64_t>(id) * constraints_max + static_cast<int64_t>(i);

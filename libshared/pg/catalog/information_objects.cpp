@@ -9,6 +9,9 @@
 #include "pg/translate/domain.hpp"
 #include "pg/translate/view_source.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -18,18 +21,14 @@ using namespace catalog;
 
 /// Views take changes by INSTEAD OF triggers alone.
 bool is_changed_by_trigger(const Schema& schema, const sql::View& view, std::string_view event) {
-  return std::ranges::any_of(schema.triggers_of(view.name), [&](const sql::Trigger* trigger) {
-    const sql::ParsedStatement s = sql::parse_statement(trigger->sql);
-    const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
-    return sql::find_word(s, {0, on}, event) < on;
-  });
+  return std::ranges::any_of(schema.triggers_of(view.name),
+                             [&](const sql::Trigger* trigger) { return descriptor_of(*trigger).event == event; });
 }
 
 void information_schemata(Rows& out, const Schema& schema) {
   const auto add = [&](std::string_view name) { out.add({out.environment.database, name, out.environment.user}); };
   for (const char* name : {"pg_catalog", "public", "information_schema"}) add(name);
-  for (const auto& [id, view] : schema.views)
-    if (const auto name = namespace_of(view); !name.empty()) add(name);
+  for (const auto& [stored, space] : sql::objects_of<sql::NamespaceDescriptor>(schema)) add(space.name);
 }
 
 void information_tables(Rows& out, const Schema& schema) {
@@ -64,13 +63,16 @@ Place place_of_relation(const Schema& schema, const Attribute& a) {
   return system == nullptr ? place_of(schema, a.relation_name) : Place{system->schema, system->name};
 }
 
-/// By the table's oid and the column's position. A column's domain is known by the constraint that the column has from it.
-std::multimap<std::pair<int64_t, int64_t>, std::string> domains_of_columns(const Schema& schema) {
-  std::multimap<std::pair<int64_t, int64_t>, std::string> out;
+/// By the table's oid and the column's position. A column of an earlier release is known by the constraint that it has from its domain.
+std::map<std::pair<int64_t, int64_t>, std::string> domains_of_columns(const Schema& schema) {
+  std::map<std::pair<int64_t, int64_t>, std::string> out;
   std::vector<Domain> domains;
   for (const auto& [id, view] : schema.views)
     if (auto domain = Domain::of(view)) domains.push_back(*std::move(domain));
   if (domains.empty()) return out;
+  for (const auto& [id, table] : schema.tables)
+    for (int64_t position = 0; const sql::TableDescriptor::Column& column : descriptor_of(table).columns)
+      if (++position; !column.domain.empty()) out.emplace(std::pair{oid_of(id), position}, column.domain);
   for (const ConstraintView& one : constraints_of(schema))
     for (const Domain& domain : domains)
       if (one.is_check() && one.columns.size() == 1 && one.name == domain.constraint())

@@ -12,7 +12,8 @@
 #include "pg/type/extensions.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/query.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
 
@@ -143,7 +144,7 @@ void add_damaged(Rows& out, const Schema& schema) {
 void add_outdated_views(Rows& out, const Schema& schema) {
   const Zone zone = out.environment.settings->zone();
   for (const auto& [id, view] : schema.views) {
-    const sql::ViewText text = sql::ViewText::decode(view.sql);
+    const sql::ViewText& text = sql::query_of(view);
     const bool has_clock = !text.is_bound() && (speaks_of(text.sql, "CURRENT_DATE") || speaks_of(text.sql, "CURRENT_TIMESTAMP"));
     if (!has_clock || !is_relation(view) || !present_source(text, schema, zone)) continue;
     const Place place = place_of(schema, view.name);

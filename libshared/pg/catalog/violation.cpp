@@ -82,7 +82,7 @@ std::optional<Violation> unique(std::string_view what, std::string_view hint, co
 }
 
 std::optional<Violation> check(std::string_view what, const sql::Schema& schema, std::string_view changed) {
-  if (what == PartitionKey{}.constraint() || what == PartitionKey{.list = true, .columns = {}}.constraint()) {
+  if (what == PartitionKey{}.constraint() || what == PartitionKey{{.list = true}}.constraint()) {
     const auto partition = Partition::find(schema, changed);
     const sql::Table* const table = schema.find_table(changed);
     const std::string name{changed},

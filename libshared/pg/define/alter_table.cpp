@@ -14,7 +14,6 @@
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/parse/marks.hpp"
 
 namespace ddb::pg::define {
 
@@ -98,8 +97,7 @@ TableChanges::TableChanges(const sql::Schema& schema, const std::string& name, b
       command_{.table = name, .if_exists = if_exists, .actions = {}},
       alter_{"ALTER TABLE " + sql::quote_name(name) + " "} {
   if (table.sql.empty()) return;
-  for (sql::NamedConstraint& check : sql::named_constraints(sql::parse_statement(table.sql), table, {}))
-    checks_.insert(std::move(check.name));
+  for (sql::NamedConstraint& check : sql::named_constraints(table, {})) checks_.insert(std::move(check.name));
 }
 
 /// As PostgreSQL calls it: t_a_check, then t_a_check1.
@@ -177,11 +175,8 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
     command_.actions.push_back({.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false});
   if (had_none) pass("DROP COLUMN " + sql::quote_name(no_columns));
   for (std::string& added : parts.constraints) {
-    if ((*element.node)["skip_validation"] && schema_.find_view(table.name) == nullptr) {  // no partition
-      const sql::ParsedStatement s = sql::parse_statement(added);
-      const size_t open = (s.is(0, "CONSTRAINT") ? 2 : 0) + ((*element.node)["fk_attrs"] ? 2 : 1);
-      added.replace(s.tokens[open].offset, 1, sql::not_valid_mark);
-    }
+    if ((*element.node)["skip_validation"] && schema_.find_view(table.name) == nullptr)  // no partition
+      added = sql::with_validity(added, false);
     pass((added.starts_with("CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " " : "ADD ") +
          added);
   }
@@ -193,7 +188,10 @@ void TableChanges::add(const Unique& unique) {
     indexes_.push_back(free_index_name(schema_, unique.usual_name(table.name), indexes_));
     run({unique.create_text(indexes_.back(), table.name)});
   } else if (unique.name.empty())
-    command_.actions.push_back({.sql = unique.on(table.name), .column = {}, .index = unique.usual_name(table.name)});
+    command_.actions.push_back({.sql = unique.on(table.name),
+                                .column = {},
+                                .index = unique.usual_name(table.name),
+                                .deferrable = unique.deferrable || unique.deferred});
   else run({unique.create_text(unused_spelling(schema_, unique.name), table.name)});
 }
 
@@ -251,14 +249,13 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
 
 /// By adding it anew, which looks at the rows.
 void TableChanges::validate(const std::string& name) {
-  if (!table.sql.contains(sql::not_valid_mark)) return;
-  const sql::ParsedStatement s = sql::parse_statement(table.sql);
-  for (const sql::NamedConstraint& one : sql::named_constraints(s, table, sql::foreign_keys(schema_, table))) {
-    std::string said{s.cut(one.text)};
-    const size_t mark = said.find(sql::not_valid_mark);
-    if (mark == std::string::npos || !sql::same_name(place_of(schema_, one.name).name, name)) continue;
+  const sql::TableDescriptor& declared = descriptor_of(table);
+  std::vector<sql::TableDescriptor::Constraint> all{declared.checks.begin(), declared.checks.end()};
+  all.insert(all.end(), declared.foreign_keys.begin(), declared.foreign_keys.end());
+  for (const sql::TableDescriptor::Constraint& one : all) {
+    if (one.valid || !sql::same_name(place_of(schema_, one.name).name, name)) continue;
     pass("DROP CONSTRAINT " + sql::quote_name(one.name));
-    pass("ADD " + said.replace(mark, sql::not_valid_mark.size(), "("));
+    pass("ADD CONSTRAINT " + sql::quote_name(one.name) + " " + sql::with_validity(one.sql, true));
   }
 }
 

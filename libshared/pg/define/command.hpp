@@ -151,6 +151,7 @@ struct AlterCommand {
     std::string renamed = {};                    // a column
     std::string renamed_to = {};                 // the new name of that column, or else of the table
     bool cascades = false;                       // to what needs the dropped column
+    bool deferrable = false;                     // `index` is, and so it is not unique to SQLite
   };
   std::string table;
   bool if_exists = false;

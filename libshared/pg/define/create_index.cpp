@@ -1,4 +1,4 @@
-// CREATE INDEX. What SQLite has no words for stands in a comment: see sql/schema/index_words.hpp.
+// CREATE INDEX. What SQLite has no words for stands in a comment: see sql/schema_text/index_words.hpp.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,10 +11,9 @@
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
-#include "sql/schema/exclusion.hpp"
-#include "sql/schema/index_words.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/index_words.hpp"
 
 namespace ddb::pg::define {
 
@@ -145,7 +144,7 @@ Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table)
   std::ranges::stable_partition(all.keys, [](const sql::Exclusion::Key& key) { return key.symbol == "=" && key.range.empty(); });
   std::string keys;
   for (const sql::Exclusion::Key& key : all.keys) append(keys, key.expression);
-  out.exclusion = fmt::format("({}{}{})", keys, all.mark(), words.mark());
+  out.exclusion = fmt::format("({}{}{})", keys, all.encode(), words.encode());
   if (const Node& where = node["where_clause"])
     out.exclusion += " WHERE " + stored_immutable({text, where, text.list_at(text.find(node.offset(), "WHERE")).at(0)}, table);
   return out;
@@ -156,7 +155,7 @@ Unique copied_exclusion(const sql::Table& table, const sql::Index& index, const 
   const sql::ParsedStatement s = sql::parse_statement(index.sql);
   Unique out{.columns = std::vector<std::string>(index.columns.size()),
              .exclusion = std::string{s.cut({sql::find_word(s, {0, s.tokens.size()}, "ON") + 2, s.tokens.size()})}};
-  const sql::Exclusion all = sql::Exclusion::of(index.sql).value();
+  const sql::Exclusion all = descriptor_of(index).exclusion.value();
   for (size_t i = 0; i < all.keys.size(); ++i) {
     const sql::Column* const column = table.column(index.columns[i].column);
     out.columns[all.keys[i].place] = column == nullptr ? "expr" : column->name;
@@ -174,8 +173,9 @@ Command create_index(const Text& text, const Node& root) {
   std::string keys;
   for (size_t i = 0; i < parts.size(); ++i)
     append(keys, index_key(text, root["indexParams"].at(i), parts[i], table, words, equal_nulls).sql);
-  if (equal_nulls) keys += queries::equal_nulls_mark;
-  if (root["unique"] && root["idxname"].text().ends_with("_key")) keys += sql::no_constraint_mark;
+  const bool looks_like_constraint = root["unique"] && root["idxname"].text().ends_with("_key");
+  keys += sql::Uniqueness{looks_like_constraint ? sql::Uniqueness::Role::index : sql::Uniqueness::Role::unstated, equal_nulls}
+              .encode();
   for (const Node& included : root["indexIncludingParams"]) {
     const std::string& name = words.included.emplace_back(included["name"].text());
     if (!table.columns.empty() && table.find_column(name) == nullptr) stop("42703", "column \"" + name + "\" does not exist");
@@ -186,7 +186,7 @@ Command create_index(const Text& text, const Node& root) {
   name = root["if_not_exists"] ? sql::twin_or_same(text.schema(), name) : unused_spelling(text.schema(), name);
   std::string sql =
       fmt::format("CREATE {}INDEX {}{} ON {} ({}{})", root["unique"] ? "UNIQUE " : "",
-                  root["if_not_exists"] ? "IF NOT EXISTS " : "", plain_name(name), plain_name(table.name), keys, words.mark());
+                  root["if_not_exists"] ? "IF NOT EXISTS " : "", plain_name(name), plain_name(table.name), keys, words.encode());
   if (const Node& where = root["whereClause"])
     sql += " WHERE " + stored_immutable({text, where, {text.behind(relation.offset(), "WHERE"), text.end()}}, table);
   return CreateCommand{.sql = std::move(sql)};

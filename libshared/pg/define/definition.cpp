@@ -96,7 +96,7 @@ Definition partitioned_table(const Text& text, const Node& root, CreateCommand p
   const std::string strategy = sql::to_lower(partitioning["strategy"].text());
   if (strategy == "hash") no_such_partitions("PARTITION BY HASH");
   if (strategy != "list" && strategy != "range") stop("22023", "unrecognized partitioning strategy \"" + strategy + "\"");
-  PartitionKey key{.list = strategy == "list", .columns = {}};
+  PartitionKey key{{.list = strategy == "list"}};
   for (const Node& part : partitioning["partParams"]) {
     if (part["expr"] || part["collation"] || part["opclass"])
       no_such_partitions("an expression, collation or operator class in a partition key");

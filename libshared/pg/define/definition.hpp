@@ -10,7 +10,7 @@
 #include "pg/define/command.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/routine_options.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
 

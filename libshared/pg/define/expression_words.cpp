@@ -8,10 +8,9 @@
 #include "pg/parse/tree.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/identifier.hpp"
-#include "sql/catalog/schema_level.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::pg {
 
@@ -36,20 +35,6 @@ void number_columns(const Node& node, std::string_view text, const std::vector<c
                 "$" + std::to_string(found - columns.begin() + 1));
 }
 
-/// Between the tokens of the SQL, because a literal may look like it. It is not unescaped.
-std::optional<std::string_view> comment_in(std::string_view sql, std::string_view begin) {
-  if (!sql.contains(begin)) return std::nullopt;
-  size_t behind = 0;
-  for (const sql::Token& token : sql::tokenize(sql)) {
-    std::string_view gap = sql.substr(behind, token.offset - behind);
-    behind = token.end();
-    if (!gap.contains(begin)) continue;
-    gap.remove_prefix(gap.find(begin) + begin.size());
-    return gap.substr(0, gap.find(sql::mark_end));
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 std::vector<const sql::Column*> named_columns(std::string_view sql, const sql::Table& table) {
@@ -66,27 +51,18 @@ std::vector<const sql::Column*> named_columns(std::string_view sql, const sql::T
 }
 
 std::string with_words(std::string_view sql, std::string_view words, const sql::Table& table) {
-  const std::vector<sql::Token> tokens = sql::tokenize(sql);
-  if (tokens.size() <= 2) return std::string{sql};  // a column or a constant speaks for itself
+  if (sql::tokenize(sql).size() <= 2) return std::string{sql};  // a column or a constant speaks for itself
   constexpr std::string_view select = "SELECT ";
   const std::string query = std::string{select}.append(words);
   sql::Edits edits{query};
   if (const auto tree = Tree::of(query)) number_columns(tree->root(), query, named_columns(sql, table), edits);
-  const std::string escaped = sql::escaped_for_mark(edits.apply(select.size(), query.size()));
-  if (const std::optional<std::string_view> old = comment_in(sql, sql::postgres_words_mark))
-    return std::string{sql}.replace(static_cast<size_t>(old->data() - sql.data()), old->size(), escaped);
-  const size_t last = tokens[tokens.size() - 2].offset;
-  std::string out{sql.substr(0, last)};
-  const bool spaced = out.ends_with(' ');
-  (out += spaced ? "" : " ") += sql::postgres_words_mark;
-  out += escaped;
-  return out.append(sql::mark_end).append(spaced ? " " : "").append(sql.substr(last));
+  return sql::with_source(sql, edits.apply(select.size(), query.size()));
 }
 
 std::optional<std::string> kept_words(std::string_view sql, const sql::Table& table) {
-  const auto escaped = comment_in(sql, sql::postgres_words_mark);
-  if (!escaped) return std::nullopt;
-  const std::string words = sql::unescaped_from_mark(*escaped);
+  const auto source = sql::source_of_expression(sql);
+  if (!source) return std::nullopt;
+  const std::string& words = *source;
   const std::vector<const sql::Column*> columns = named_columns(sql, table);
   sql::Edits edits{words};
   for (const Token& token : scan(words)) {
@@ -99,14 +75,7 @@ std::optional<std::string> kept_words(std::string_view sql, const sql::Table& ta
 }
 
 std::string with_default_source(std::string_view sql, std::string_view words) {
-  std::string said = fit_for_comment(words);
-  for (size_t at = said.find("*/"); at != std::string::npos; at = said.find("*/")) said.insert(at + 1, " ");  // in a name
-  return "(" + std::string{sql}.append(sql::default_source_begin).append(said).append(sql::mark_end) + ")";
-}
-
-std::optional<std::string> kept_default(std::string_view sql) {
-  const auto words = comment_in(sql, sql::default_source_begin);
-  return words ? std::optional<std::string>{*words} : std::nullopt;
+  return sql::default_with_source(sql, fit_for_comment(words));
 }
 
 }  // namespace ddb::pg

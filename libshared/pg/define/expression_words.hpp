@@ -24,7 +24,5 @@ std::optional<std::string> kept_words(std::string_view sql, const sql::Table& ta
 
 /// What stands behind DEFAULT: the SQL in parentheses, with a comment that has the words.
 std::string with_default_source(std::string_view sql, std::string_view words);
-/// Those words; nullopt: there are none.
-std::optional<std::string> kept_default(std::string_view sql);
 
 }  // namespace ddb::pg

@@ -75,7 +75,7 @@ class LongNames {
   void add_constraints(const sql::Table& table) {
     const sql::ParsedStatement s = sql::parse_statement(table.sql);
     add(table.name + "_pkey", table.name);
-    for (const sql::NamedConstraint& one : sql::named_constraints(s, table, sql::foreign_keys(schema_, table)))
+    for (const sql::NamedConstraint& one : sql::named_constraints(table, sql::foreign_keys(schema_, table)))
       add(one.name, table.name);
     for (size_t i = 0; i < s.tokens.size(); ++i)
       if (s.is(i, "CONSTRAINT")) add(s.name(i + 1));

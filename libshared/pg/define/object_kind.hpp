@@ -1,4 +1,4 @@
-// What a stored view stands for. SQLite has no other objects without rows, so types, routines and schemas are views to it.
+// The kinds of objects without rows, as PostgreSQL's clients see them.
 #pragma once
 
 #include <cstdint>

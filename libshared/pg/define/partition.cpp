@@ -11,19 +11,14 @@
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
 using BoundValue = PartitionBound::Value;
-
-constexpr std::string_view key_mark_begin = "CONSTRAINT \"partition by ";
-constexpr std::string_view bound_mark = " AS WITH partition_bound AS (SELECT ";
-
-std::string marked(const std::string& condition) { return "(" + condition + std::string{sql::partition_condition_mark}; }
 
 /// A balanced tree, because SQLite limits the depth of expressions.
 std::string any_of_conditions(std::span<const std::string> conditions) {
@@ -56,15 +51,9 @@ bool can_be_key(const DeclaredType& type, bool list) {
 }  // namespace
 
 std::optional<PartitionKey> PartitionKey::of(const sql::Table& table) {
-  const size_t mark = table.sql.find(key_mark_begin);
-  if (mark == std::string::npos) return std::nullopt;
-  const sql::ParsedStatement s = sql::parse_statement(std::string_view{table.sql}.substr(mark));
-  PartitionKey key{.list = s.name(1).ends_with("list"), .columns = {}};
-  constexpr size_t first = 11;  // CONSTRAINT name CHECK (CASE WHEN 0 THEN 0 IN (
-  for (size_t i = first; s.is_name(i) && !s.symbol(i - 1, ")"); i += 2) key.columns.push_back(s.name(i));
+  const auto& key = descriptor_of(table).partition_key;
   const auto exists = [&](const std::string& name) { return table.find_column(name) != nullptr; };
-  if (key.columns.empty() || !std::ranges::all_of(key.columns, exists)) return std::nullopt;
-  return key;
+  return key && std::ranges::all_of(key->columns, exists) ? std::optional{PartitionKey{*key}} : std::nullopt;
 }
 
 std::string PartitionKey::words() const {
@@ -74,12 +63,9 @@ std::string PartitionKey::words() const {
 }
 
 std::optional<Partition> Partition::of(const sql::View& view) {
-  const size_t mark = view.sql.find(bound_mark);
-  if (mark == std::string::npos) return std::nullopt;
-  const sql::ParsedStatement s = sql::parse_statement(std::string_view{view.sql}.substr(mark + bound_mark.size()));
-  // 'words') SELECT * FROM parent WHERE (condition)
-  if (!s.is(4, "FROM") || !s.is(6, "WHERE") || !s.symbol(7, "(")) return std::nullopt;
-  return Partition{view.id, view.name, s.name(5), s.name(0), std::string{s.cut({7, s.tokens.size()})}};
+  const auto* const stored = sql::object_as<sql::PartitionDescriptor>(view);
+  return stored == nullptr ? std::nullopt
+                           : std::optional{Partition{view.id, view.name, stored->parent, stored->bound, stored->condition}};
 }
 
 std::optional<Partition> Partition::find(const sql::Schema& schema, std::string_view name) {
@@ -98,12 +84,11 @@ PartitionBound Partition::bound() const {
   return out;
 }
 
-std::string Partition::create_text() const {
-  return fmt::format("CREATE VIEW {}{}{}) SELECT * FROM {} WHERE {}", sql::quote_name(name), bound_mark, sql::quote_text(words),
-                     sql::quote_name(parent), condition);
-}
+std::string Partition::create_text() const { return sql::PartitionDescriptor{parent, words, condition}.encode(name); }
 
-std::string Partition::mark(bool unique) const { return words == "DEFAULT" && !unique ? marked("1") : condition; }
+std::string Partition::mark(bool unique) const {
+  return words == "DEFAULT" && !unique ? sql::partition_condition("1") : condition;
+}
 
 std::vector<Partition> partitions_of(const sql::Schema& schema, std::string_view parent) {
   std::vector<Partition> out;
@@ -113,11 +98,13 @@ std::vector<Partition> partitions_of(const sql::Schema& schema, std::string_view
 }
 
 bool has_partitioned_tables(const sql::Schema& schema) {
-  return std::ranges::any_of(schema.tables, [](const auto& entry) { return entry.second.sql.contains(key_mark_begin); });
+  return std::ranges::any_of(schema.tables,
+                             [](const auto& entry) { return descriptor_of(entry.second).partition_key.has_value(); });
 }
 
-bool serves_partitions(std::string_view sql) {
-  return sql.starts_with(key_mark_begin) || sql.contains(sql::partition_condition_mark);
+bool serves_partitions(const sql::Table& table, sql::TokenSpan check) {
+  return std::ranges::any_of(descriptor_of(table).checks,
+                             [&](const auto& one) { return one.tokens.first == check.first && one.serves_partitions; });
 }
 
 Partitioning::Partitioning(const sql::Table& table, PartitionKey key) : table_{&table}, key_{std::move(key)} {
@@ -247,7 +234,7 @@ std::string Partitioning::any_bound() const {
   return "coalesce(" + any_of_conditions(conditions) + ", 0)";
 }
 
-std::string Partitioning::default_condition() const { return marked("NOT " + any_bound()); }
+std::string Partitioning::default_condition() const { return sql::partition_condition("NOT " + any_bound()); }
 
 SqlResult<Partition> Partitioning::add(const std::string& name, const PartitionBound& bound) {
   if (const Partition* const other = default_partition(); other != nullptr && bound.is_default())
@@ -261,7 +248,7 @@ SqlResult<Partition> Partitioning::add(const std::string& name, const PartitionB
                             : key_.list        ? "FOR VALUES IN " + shown(bound.listed)
                                                : "FOR VALUES FROM " + shown(bound.from) + " TO " + shown(bound.to);
   return partitions_.emplace_back(0, name, table_->name, words,
-                                  bound.is_default() ? default_condition() : marked(condition(bound)));
+                                  bound.is_default() ? default_condition() : sql::partition_condition(condition(bound)));
 }
 
 void Partitioning::remove(std::string_view name) {
@@ -274,13 +261,11 @@ std::vector<std::string> Partitioning::statements() const {
   const sql::Column& first = *table_->find_column(key_.columns.front());
   const bool sized = declaration_of(*table_, first) != first.type;
   const std::string order = sql::is_decimal_column(first) ? " COLLATE decimal" : "";
-  std::vector<std::string> columns, out;
-  for (const std::string& column : key_.columns) columns.push_back(sql::quote_name(column));
+  std::vector<std::string> out;
   if (PartitionKey::of(*table_)) out.push_back(alter + " DROP CONSTRAINT " + name);
   const Partition* const rest = default_partition();
-  out.push_back(fmt::format("{} ALTER COLUMN {} TYPE {}{} CONSTRAINT {} CHECK (CASE WHEN 0 THEN 0 IN ({}) ELSE {} END)", alter,
-                            columns.front(), first.type, sized ? key_mark(types_.front()) : order, name, fmt::join(columns, ", "),
-                            rest == nullptr ? any_bound() : "1"));
+  out.push_back(fmt::format("{} ALTER COLUMN {} TYPE {}{} {}", alter, sql::quote_name(first.name), first.type,
+                            sized ? key_mark(types_.front()) : order, key_.encode(rest == nullptr ? any_bound() : "1")));
   if (rest == nullptr || rest->condition == default_condition()) return out;
   Partition changed = *rest;
   changed.condition = default_condition();
@@ -292,7 +277,7 @@ std::vector<std::string> Partitioning::statements() const {
   };
   for (const sql::Index& index : table_->indexes) renew("DROP INDEX " + sql::quote_name(index.name), index.sql);
   const sql::ParsedStatement s = sql::parse_statement(table_->sql);
-  for (const auto& [check, text] : sql::named_constraints(s, *table_, {}))
+  for (const auto& [check, text] : sql::named_constraints(*table_, {}))
     renew(alter + " DROP CONSTRAINT " + sql::quote_name(check), fmt::format("{} ADD {}", alter, s.cut(text)));
   return out;
 }

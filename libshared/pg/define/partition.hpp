@@ -1,9 +1,4 @@
 // Partitioned tables. All rows are stored in the parent table, which ddb's ranges divide anyway; a partition is a view of some of them.
-//
-//   CREATE TABLE log (day date CONSTRAINT "partition by range" CHECK (<its key, and the bounds of all partitions>), what text)
-//   CREATE VIEW log_24 AS WITH partition_bound AS (SELECT 'FOR VALUES FROM ...') SELECT * FROM log WHERE (<bound> /* partition */)
-//   CREATE INDEX i ON log (what) WHERE (<bound> /* partition */)
-//
 // So clients of any protocol, and earlier releases, read partitions and are refused rows that fit none.
 #pragma once
 
@@ -15,17 +10,13 @@
 
 #include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/partition_text.hpp"
 
 namespace ddb::pg {
 
-struct PartitionKey {
-  bool list = false;  // else by range
-  std::vector<std::string> columns;
-
+struct PartitionKey : sql::PartitionColumns {
   /// nullopt: the table is not partitioned.
   static std::optional<PartitionKey> of(const sql::Table& table);
-  /// The name of the CHECK that stores it.
-  std::string constraint() const { return list ? "partition by list" : "partition by range"; }
   /// "RANGE (day)"
   std::string words() const;
 };
@@ -68,8 +59,8 @@ struct Partition {
 /// In order of creation.
 std::vector<Partition> partitions_of(const sql::Schema& schema, std::string_view parent);
 bool has_partitioned_tables(const sql::Schema& schema);
-/// Whether the text of a CHECK or an index belongs to the key or to a partition, and not to the parent table itself.
-bool serves_partitions(std::string_view sql);
+/// Whether the CHECK with these tokens belongs to the key or to a partition, and not to the table itself.
+bool serves_partitions(const sql::Table& table, sql::TokenSpan check);
 
 /// A partitioned table with its partitions, while some are added or removed. It refers to the schema.
 class Partitioning {

@@ -13,7 +13,6 @@
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema/foreign_key.hpp"
 
@@ -25,15 +24,13 @@ constexpr uint64_t first_copied_index = uint64_t{1} << 26;  // above the ids of 
 
 struct OwnCheck {
   std::string stored;      // its name in the parent
-  std::string expression;  // in parentheses
+  std::string expression;  // as in sql::PartitionCheck
 };
 
 /// What follows the name of the foreign key that belongs to this CHECK; empty: the parent has none.
 std::string key_of_check(const sql::Table& parent, const std::string& check) {
-  const sql::Schema none;
-  for (const sql::ForeignKey& key : sql::foreign_keys(none, parent))
-    if (key.name == check + std::string{sql::partial_key_suffix})
-      return std::string{sql::parse_statement(parent.sql).cut({key.text.first + 2, key.text.last})};
+  for (const auto& key : descriptor_of(parent).foreign_keys)
+    if (key.name == check + std::string{sql::partial_key_suffix}) return key.sql;
   return {};
 }
 
@@ -56,26 +53,16 @@ SqlResult<std::string> new_check_name(const sql::Table& parent, const Partition&
   if (!stored_check(parent, partition, name).empty())
     return refuse("42710", fmt::format("constraint \"{}\" for relation \"{}\" already exists", name, partition.name));
   for (int number = 1;; ++number)
-    if (std::string stored = fmt::format("{}${}", number, name); !parent.sql.contains(sql::quote_name(stored))) return stored;
+    if (std::string stored = fmt::format("{}${}", number, name);
+        std::ranges::count(descriptor_of(parent).checks, stored, &sql::TableDescriptor::Check::name) == 0)
+      return stored;
 }
-
-std::string check_begin(const Partition& partition) { return "CHECK (" + partition.condition + " IS NOT TRUE OR "; }
 
 std::vector<OwnCheck> own_checks(const sql::Table& parent, const Partition& partition) {
   std::vector<OwnCheck> out;
-  const std::string begin = check_begin(partition);
-  for (size_t at = parent.sql.find(begin); at != std::string::npos; at = parent.sql.find(begin, at + 1)) {
-    const std::string_view text = parent.sql;
-    const sql::Token name = sql::Lexer{text, text.rfind("CONSTRAINT \"", at) + std::string_view{"CONSTRAINT"}.size()}.next();
-    sql::Lexer lexer{text, at + begin.size()};
-    int depth = 0;
-    for (sql::Token token = lexer.next(); token.kind != sql::TokenKind::end; token = lexer.next()) {
-      if (token.kind == sql::TokenKind::symbol) depth += text[token.offset] == '(' ? 1 : text[token.offset] == ')' ? -1 : 0;
-      if (depth == 0) break;
-    }
-    out.push_back({sql::unquote(text.substr(name.offset, name.size)),
-                   std::string{text.substr(at + begin.size(), lexer.offset() - at - begin.size())}});
-  }
+  for (const auto& check : descriptor_of(parent).checks)
+    if (check.partition && check.partition->condition == partition.condition)
+      out.push_back({check.name, check.partition->expression});
   return out;
 }
 
@@ -87,8 +74,8 @@ std::string shared_columns(const sql::Schema& schema, const sql::Table& parent, 
     const size_t first = s.symbol(span.first - 1, ",") ? span.first - 1 : span.first;
     edits.replace(s.tokens[first - 1].end(), s.tokens[span.last - 1].end(), "");
   };
-  for (const auto& [name, text] : sql::named_constraints(s, parent, {})) {
-    if (serves_partitions(s.cut(text))) remove(text);
+  for (const auto& [name, text] : sql::named_constraints(parent, {})) {
+    if (serves_partitions(parent, text)) remove(text);
     else if (s.is(text.first, "CHECK")) edits.insert(s.tokens[text.first].offset, "CONSTRAINT " + sql::quote_name(name) + " ");
   }
   for (const sql::ForeignKey& key : sql::foreign_keys(schema, parent))
@@ -102,8 +89,7 @@ std::string shared_columns(const sql::Schema& schema, const sql::Table& parent, 
 
 std::string partition_text(const sql::Table& parent, const Partition& partition, std::string columns) {
   for (const auto& [stored, expression] : own_checks(parent, partition))
-    if (const std::string text = expression == sql::partition_key_check ? key_of_check(parent, stored) : "CHECK " + expression;
-        !text.empty())
+    if (const std::string text = expression.empty() ? key_of_check(parent, stored) : "CHECK " + expression; !text.empty())
       columns += fmt::format(", CONSTRAINT {} {}", sql::quote_name(partition_check_name(stored)), text);
   return "CREATE TABLE " + sql::quote_name(partition.name) + " (" + columns + ")";
 }
@@ -134,7 +120,7 @@ std::string copy_name(const sql::Table& parent, const sql::Index& index, const P
   std::string name = partition.name;
   for (const sql::KeyColumn& key : queries::declared_keys(parent, index))
     name += "_" + (parent.column(key.column) == nullptr ? "expr" : parent.column(key.column)->name);
-  return name + (index.sql.contains(constraint_mark) ? "_key" : "_idx");
+  return name + (descriptor_of(index).is_constraint() ? "_key" : "_idx");
 }
 
 /// The first partitioned table below a node that has ONLY before it; empty: none.
@@ -178,7 +164,8 @@ void add_partition_tables(sql::Schema& schema) {
       column.not_null = true;
       column.default_sql = nextval_text(sequence_name(parent.name, column.name));
     }
-    std::erase_if(shared.indexes, [](const sql::Index& one) { return !one.sql.contains(constraint_mark) || !one.where.empty(); });
+    std::erase_if(shared.indexes,
+                  [](const sql::Index& one) { return !descriptor_of(one).is_constraint() || !one.where.empty(); });
     for (const Partition& partition : partitions_of(schema, parent.name)) {
       sql::Table& table = made.emplace_back(shared);
       table.id = partition.id;
@@ -190,8 +177,8 @@ void add_partition_tables(sql::Schema& schema) {
       }
       for (sql::Index& index : own_indexes(parent, partition)) table.indexes.push_back(std::move(index));
     }
-    if (parent.sql.contains(sql::partial_key_suffix)) trimmed.emplace_back(id, without_partial_keys(schema, parent));
-    std::erase_if(schema.tables.edit(id).indexes, [](const sql::Index& one) { return serves_partitions(one.where); });
+    if (!descriptor_of(parent).foreign_keys.empty()) trimmed.emplace_back(id, without_partial_keys(schema, parent));
+    std::erase_if(schema.tables.edit(id).indexes, [](const sql::Index& one) { return sql::has_partition_condition(one.where); });
   }
   for (auto& [id, sql] : trimmed) schema.tables.edit(id).sql = std::move(sql);
   for (sql::Table& table : made) {
@@ -205,7 +192,7 @@ std::vector<std::string> partition_as_table(const sql::Schema& schema, const Par
   std::vector<std::string> out{partition_text(parent, partition, shared_columns(schema, parent, true))}, names;
   for (const sql::Index& index : own_indexes(parent, partition)) out.push_back(index.sql);
   for (const sql::Index& index : parent.indexes) {
-    if (index.sql.empty() || serves_partitions(index.where)) continue;
+    if (index.sql.empty() || sql::has_partition_condition(index.where)) continue;
     const auto is_taken = [&](const std::string& one) {
       return schema.find_table_of_index(one) != nullptr || is_named(names, one);
     };
@@ -242,10 +229,10 @@ SqlResult<std::vector<std::string>> constraint_on_parent(const sql::Table& paren
   const auto name = new_check_name(parent, partition, added.name);
   if (!name) return std::unexpected(name.error());
   const bool is_key = added.change == sql::AlterTable::Change::add_foreign_key;
-  if (is_key && added.text.contains(sql::full_match)) return refuse("0A000", "MATCH FULL is not supported for a partition");
+  if (is_key && sql::decode_foreign_key(added.text).full) return refuse("0A000", "MATCH FULL is not supported for a partition");
   const std::string add = "ALTER TABLE " + sql::quote_name(parent.name) + " ADD CONSTRAINT ";
-  std::vector out{fmt::format("{}{} {}{})", add, sql::quote_name(*name), check_begin(partition),
-                              is_key ? sql::partition_key_check : added.text)};
+  std::vector out{fmt::format("{}{} {}", add, sql::quote_name(*name),
+                              sql::PartitionCheck{partition.condition, is_key ? "" : added.text}.encode())};
   if (is_key)
     out.push_back(
         fmt::format("{}{} FOREIGN KEY {}", add, sql::quote_name(*name + std::string{sql::partial_key_suffix}), added.text));

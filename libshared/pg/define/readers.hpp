@@ -58,7 +58,7 @@ struct Element {
   bool is_virtual = false;     // a generated column that is not stored, though `node` says so
 };
 
-/// PostgreSQL lets constraints be dropped by name, SQLite only indexes: so a UNIQUE becomes one, see constraint_mark. So does an EXCLUDE.
+/// PostgreSQL lets constraints be dropped by name, SQLite only indexes: so a UNIQUE becomes one, see sql::Uniqueness. So does an EXCLUDE.
 struct Unique {
   std::string name = {};  // empty: it was given none
   std::vector<std::string> columns = {};

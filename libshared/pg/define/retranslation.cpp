@@ -14,7 +14,7 @@
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/binding.hpp"
 #include "sql/schema/alter_table.hpp"
-#include "sql/schema/stage_ddl.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -46,7 +46,7 @@ class Retranslator {
       if (column.generated != sql::Generated::no) generated(column);
       else if (retyped_ == nullptr) default_of(column);
     }
-    for (const sql::NamedConstraint& one : sql::named_constraints(create_, table_, {}))
+    for (const sql::NamedConstraint& one : sql::named_constraints(table_, {}))
       if (is_own_check(one.name)) check(one);
     for (const sql::Index& one : table_.indexes)
       if (!one.sql.empty() && is_own_index(one.name)) index(one);
@@ -80,7 +80,7 @@ class Retranslator {
   /// nullopt: it stays. `own`: the column that it generates.
   std::optional<std::string> again(std::string_view sql, const Write& write, const sql::Column* own = nullptr) const {
     const auto kept = kept_words(sql, table_);
-    if (serves_partitions(sql) || (kept.has_value() != renews_ && retyped_ == nullptr)) return std::nullopt;
+    if (sql::has_partition_condition(sql) || (kept.has_value() != renews_ && retyped_ == nullptr)) return std::nullopt;
     if (retyped_ != nullptr) {
       auto columns = named_columns(sql, table_);
       if (own != nullptr) columns.push_back(own);
@@ -119,12 +119,12 @@ class Retranslator {
   /// Only one that always has the same value: others have been PostgreSQL's from the start, or are those of sequences and clocks.
   void default_of(const sql::Column& column) {
     const std::string& sql = column.default_sql;
-    if (sql::tokenize(sql).size() <= 3 || sql.contains("/*") || !define::constant_value(sql)) return;
+    if (sql::tokenize(sql).size() <= 3 || sql::source_of_default(sql) || !define::constant_value(sql)) return;
     const std::string words = shown_expression(sql, table_);
     try {
       const std::string now =
           written(words, table_, [&](const Expression& value, const sql::Table&) { return default_value(value, column.type); });
-      if (now.contains("/*"))
+      if (sql::source_of_default(now))
         out_.push_back({.kind = "default",
                         .name = column.name,
                         .words = words,
@@ -151,7 +151,7 @@ class Retranslator {
   }
 
   void index(const sql::Index& one) {
-    const sql::IndexText parts = sql::parse_index(one.sql);
+    const sql::IndexDescriptor& parts = descriptor_of(one);
     const sql::ParsedStatement s = sql::parse_statement(one.sql);
     sql::Edits edits{one.sql};
     std::string words;

@@ -30,7 +30,7 @@ void check_sequence(const sql::Sequence& one) {
   if (one.start < one.min) stop("22023", fmt::format("START value ({}) cannot be less than MINVALUE ({})", one.start, one.min));
   if (one.start > one.max)
     stop("22023", fmt::format("START value ({}) cannot be greater than MAXVALUE ({})", one.start, one.max));
-  if (one.number(one.start) > sql::Course{}.last)
+  if (number_of(one, one.start) > sql::Course{}.last)
     unsupported("a sequence that starts 2^63 values or more from its end", "bring its limits closer");
 }
 
@@ -132,7 +132,7 @@ bool counts_as_key(const sql::Sequence& sequence) {
 }
 
 std::string drawing_default(const std::string& sequence, sql::Identity identity) {
-  return fmt::format("({}{})", sequence.empty() ? "NULL" : nextval_text(sequence), sql::identity_mark(identity));
+  return sql::default_with_identity(sequence.empty() ? "NULL" : nextval_text(sequence), identity);
 }
 
 std::optional<sql::FoundSequence> sequence_of(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {

@@ -11,8 +11,8 @@
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/sqlite_features.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_features.hpp"
 
 namespace ddb::pg::define {
 

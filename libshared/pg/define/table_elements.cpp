@@ -10,12 +10,12 @@
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
-#include "pg/type/domain_mark.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/alter_table.hpp"
-#include "sql/schema/deferred_unique.hpp"
-#include "sql/schema/index_words.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/index_words.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg::define {
 
@@ -154,7 +154,7 @@ class ElementWriter {
     const std::string sequence = !options.name.empty() ? options.name
                                  : serial              ? serial_sequence_name(column.name)
                                                        : identity_sequence_name(column.name);
-    std::string out = plain_name(column.name) + " " + (column.domain.empty() ? "" : domain_mark(column.domain));
+    std::string out = plain_name(column.name) + " " + (column.domain.empty() ? "" : sql::domain_clause(column.domain));
     if (counts) out += "INTEGER" + (type == oid::int8 ? "" : key_mark(type == oid::int2 ? oid::int2 : oid::int4));
     else
       out += serial ? (type == oid::int8   ? "BIGINT"
@@ -208,7 +208,7 @@ class ElementWriter {
     const std::vector<std::string> columns = column != nullptr ? std::vector{column->name} : names_of(node["keys"]);
     const sql::IndexWords words{.included = names_of(node["including"]),
                                 .options = storage_options(clause.text, node["options"])};
-    const std::string list = column != nullptr ? "" : " (" + name_list(columns) + words.mark() + ")";
+    const std::string list = column != nullptr ? "" : " (" + name_list(columns) + words.encode() + ")";
     if (is_kind(node, "PRIMARY") && column != nullptr && alters())  // SQLite adds no column that is a key
       return out_.constraints.push_back(name + "PRIMARY KEY (" + name_list(columns) + ")"), "";
     if (is_kind(node, "PRIMARY")) {
@@ -235,7 +235,7 @@ class ElementWriter {
       column.not_null = column.not_null || is_named(not_null_, name);
       append(out, queries::with_equal_nulls(column).sql);
     }
-    return out + std::string{queries::equal_nulls_mark};
+    return out + sql::Uniqueness{.equal_nulls = true}.encode();
   }
 
   std::string foreign_key(const Clause& clause) const {
@@ -253,7 +253,7 @@ class ElementWriter {
     std::string out = node["fk_attrs"] ? "FOREIGN KEY (" + name_list(names_of(node["fk_attrs"])) + ") " : "";
     out += "REFERENCES " + plain_name(itself ? table_.name : other);
     if (node["pk_attrs"]) out += " (" + name_list(names_of(node["pk_attrs"])) + ")";
-    if (node["fk_matchtype"].text() == "f") out += node["fk_attrs"].size() > 1 ? sql::full_match : " MATCH FULL";
+    if (node["fk_matchtype"].text() == "f") out += node["fk_attrs"].size() > 1 ? sql::full_match_clause() : " MATCH FULL";
     if (node["fk_del_set_cols"]) unsupported("ON DELETE SET NULL or SET DEFAULT of some columns", node.offset());
     out += key_action("DELETE", node["fk_del_action"].text()) + key_action("UPDATE", node["fk_upd_action"].text());
     return out + (clause.deferred ? " DEFERRABLE INITIALLY DEFERRED" : clause.deferrable ? " DEFERRABLE" : "");
@@ -269,8 +269,8 @@ class ElementWriter {
     for (const sql::Column& column : table->columns)
       if (!has_no_columns(table->columns)) out_.columns.push_back(copied_column(*table, create, column, options));
     if ((options & like_constraints) != 0)
-      for (const auto& [name, span] : sql::named_constraints(create, *table, {}))
-        if (!serves_partitions(create.cut(span)))
+      for (const auto& [name, span] : sql::named_constraints(*table, {}))
+        if (!serves_partitions(*table, span))
           out_.constraints.push_back(constraint_name(name) +
                                      std::string{create.cut({sql::find_word(create, span, "CHECK"), span.last})});
     if ((options & like_indexes) != 0) copy_keys(*table);
@@ -311,19 +311,18 @@ class ElementWriter {
       return out;
     };
     if (!table.primary_key.empty())
-      out_.constraints.push_back("PRIMARY KEY (" + name_list(names(table.primary_key)) + sql::index_words(table.sql).mark() +
-                                 ")");
+      out_.constraints.push_back("PRIMARY KEY (" + name_list(names(table.primary_key)) +
+                                 descriptor_of(table).primary_key().words.encode() + ")");
     for (const sql::Index& index : table.indexes) {
-      if (sql::Exclusion::of(index.sql)) out_.uniques.push_back(copied_exclusion(table, index, table_));
-      const bool deferrable = sql::is_deferred_unique(index);
-      if (!index.where.empty() ||
-          (index.origin != sql::IndexOrigin::unique && !index.sql.contains(constraint_mark) && !deferrable))
+      const sql::IndexDescriptor& declared = descriptor_of(index);
+      if (declared.exclusion) out_.uniques.push_back(copied_exclusion(table, index, table_));
+      const bool deferrable = declared.is_deferrable();
+      if (!index.where.empty() || (index.origin != sql::IndexOrigin::unique && !declared.is_constraint() && !deferrable))
         continue;
-      const bool is_deferred = deferrable && !index.sql.contains(sql::immediate_mark);
       const std::vector<std::string> columns = names(queries::declared_keys(table, index));
       const std::string keys = queries::has_equal_nulls(index) ? keys_with_equal_nulls(table, columns) : "";
       if (keys.empty() && table_.id >= temporary_ids) out_.constraints.push_back("UNIQUE (" + name_list(columns) + ")");
-      else out_.uniques.push_back({{}, columns, sql::index_words(index.sql).included, deferrable, is_deferred, keys});
+      else out_.uniques.push_back({{}, columns, declared.words.included, deferrable, declared.is_deferred(), keys});
     }
   }
 
@@ -350,10 +349,10 @@ std::string Unique::on(const std::string& table) const {
   if (!exclusion.empty()) return fmt::format(" ON {} {}", sql::quote_name(table), exclusion);
   std::string list;
   for (const std::string& column : columns) append(list, queries::sql_name(column));
-  return fmt::format(" ON {} ({}{}{}{})", sql::quote_name(table), written.empty() ? list : written,
-                     deferrable || deferred ? sql::deferred_mark : constraint_mark,
-                     deferrable && !deferred ? sql::immediate_mark : "",
-                     sql::IndexWords{.included = included, .options = options}.mark());
+  using Role = sql::Uniqueness::Role;
+  const sql::Uniqueness uniqueness{deferred ? Role::deferred : deferrable ? Role::deferrable : Role::constraint};
+  return fmt::format(" ON {} ({}{}{})", sql::quote_name(table), written.empty() ? list : written, uniqueness.encode(),
+                     sql::IndexWords{.included = included, .options = options}.encode());
 }
 
 std::string Unique::create_text(const std::string& index, const std::string& table) const {

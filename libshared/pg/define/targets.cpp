@@ -111,7 +111,7 @@ bool skips_change(const Node& change, const std::string& relation, const sql::Sc
     const sql::ParsedStatement s = sql::parse_statement(table->sql);
     compare(place_of(schema, table->name + "_pkey").name, "");
     for (const sql::Index& index : table->indexes) compare(place_of(schema, index.name).name, index.sql);
-    for (const sql::NamedConstraint& one : sql::named_constraints(s, *table, sql::foreign_keys(schema, *table)))
+    for (const sql::NamedConstraint& one : sql::named_constraints(*table, sql::foreign_keys(schema, *table)))
       compare(place_of(schema, one.name).name, table->sql);
     for (size_t i = 0; i < s.tokens.size(); ++i) {
       if (!s.is(i, "CONSTRAINT")) continue;

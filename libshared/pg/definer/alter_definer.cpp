@@ -20,9 +20,8 @@
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/schema/alter_table.hpp"
-#include "sql/schema/deferred_unique.hpp"
 #include "sql/schema/foreign_key.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
 
@@ -129,9 +128,8 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
           : stored_name(place.schema, called);
   const auto has_constraint = [&](const std::string& name) {
     if (table == nullptr || table->sql.empty() || name.empty()) return false;
-    const sql::ParsedStatement s = sql::parse_statement(table->sql);
-    return schema->find_table_of_index(name) == table || !sql::key_constraint(s, *table, name).empty() ||
-           std::ranges::count(sql::named_constraints(s, *table, sql::foreign_keys(*schema, *table)), name,
+    return schema->find_table_of_index(name) == table || !sql::key_constraint(*table, name).empty() ||
+           std::ranges::count(sql::named_constraints(*table, sql::foreign_keys(*schema, *table)), name,
                               &sql::NamedConstraint::name) > 0;
   };
   const bool is_given = called == whole || has_constraint(called);
@@ -163,8 +161,7 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
   if (!makes.empty()) {
     const std::string name =
         free_name(makes, [&](const std::string& one) { return schema->find_table_of_index(one) != nullptr; });
-    statements.push_back((sql.contains(sql::deferred_mark) ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(name) +
-                         sql);
+    statements.push_back((action.deferrable ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") + sql::quote_name(name) + sql);
   } else if (index) {
     statements.push_back("DROP INDEX " + sql::quote_name(constraint));
   }

@@ -127,7 +127,7 @@ void Definer::store_constraint_names(const std::string& name, std::string_view c
   const sql::ParsedStatement s = sql::parse_statement(table->sql);
   sql::Edits edits{table->sql};
   bool changes = false;
-  for (const auto& [constraint, span] : sql::named_constraints(s, *table, sql::foreign_keys(*stored, *table))) {
+  for (const auto& [constraint, span] : sql::named_constraints(*table, sql::foreign_keys(*stored, *table))) {
     if (s.is(span.first, "CONSTRAINT")) continue;
     edits.insert(s.tokens[span.first].offset, "CONSTRAINT " + sql::quote_name(constraint) + " ");
     changes = changes || sql::is_digit(constraint.back()) ||

@@ -7,7 +7,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/definer/planned_change.hpp"
-#include "pg/type/domain_mark.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -98,7 +98,7 @@ void DomainDefiner::change_column(const sql::Table& table, const sql::Column& co
   };
   const sql::ParsedStatement s = sql::parse_statement(table.sql);
   const sql::TokenSpan definition = sql::column_definition(s, column.name);
-  const auto checks = sql::named_constraints(s, table, {});
+  const auto checks = sql::named_constraints(table, {});
   const auto replace = [&](size_t first, size_t last, const std::string& text) {
     const size_t begin = s.tokens[first - 1].end();
     restate({{table.id, std::string{table.sql}.replace(begin, s.tokens[last - 1].end() - begin, text)}});

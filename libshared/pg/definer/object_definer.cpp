@@ -14,8 +14,9 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -147,7 +148,7 @@ void ObjectDefiner::step(const std::string& space, const RenameSchema& change) {
     if (!name.empty()) step(name, RenameObject{change.name + (routine ? routine->name : name).substr(space.size())});
   }
   execute_own("DROP VIEW " + sql::quote_name(find_namespace(*schema(), change.name)->name));
-  restate({{old->id, create_namespace(change.name)}});
+  restate({{old->id, sql::NamespaceDescriptor{change.name}.encode()}});
 }
 
 void ObjectDefiner::step(const std::string& name, const AlterRoutine& change) {
@@ -159,6 +160,10 @@ void ObjectDefiner::step(const std::string& name, const AlterRoutine& change) {
   if (was.aggregate) stop("42809", name + " is an aggregate function");
   Routine routine = must(Routine::read(with_routine_options(was.definition, change)));
   if (std::ranges::count(change.options, "security", &RoutineOption::name) == 0) routine.definer = was.definer;
+  if (was.volatility == 'i' && was.strict != routine.strict) {  // indexes and generated columns need a new copy
+    perform(*Statement::of_command({}, RoutineCommand{FunctionCommand{std::move(routine), true}}));
+    return;
+  }
   PlannedChange{*this, {{depend::Change::Verb::redefine, name}}}.run([&] { restate({{view->id, routine.create_text()}}); });
 }
 
@@ -167,7 +172,7 @@ void ObjectDefiner::step(const std::string& name, const DeferForeignKey& change)
   const auto schema = this->schema();
   const sql::Table& table = own_table(*schema, name);
   const sql::ParsedStatement s = sql::parse_statement(table.sql);
-  for (const auto& [constraint, span] : sql::named_constraints(s, table, sql::foreign_keys(*schema, table))) {
+  for (const auto& [constraint, span] : sql::named_constraints(table, sql::foreign_keys(*schema, table))) {
     if (place_of(*schema, constraint).name != change.name) continue;
     if (sql::find_word(s, span, "REFERENCES") == span.last)
       stop("42809", fmt::format(R"(constraint "{}" of relation "{}" is not a foreign key constraint)", change.name, name));
@@ -193,7 +198,7 @@ void ObjectDefiner::step(const std::string& name, const AdoptIndex& change) {
   const auto index = std::ranges::find(table.indexes, stored, &sql::Index::name);
   if (schema->find_table_of_index(stored) == nullptr) stop("42704", is_missing("index", change.index));
   if (index == table.indexes.end()) stop("55000", fmt::format(R"(index "{}" does not belong to table "{}")", change.index, name));
-  if (index->sql.empty() || index->sql.contains(sql::constraint_mark))
+  if (index->sql.empty() || descriptor_of(*index).is_constraint())
     stop("55000", "index \"" + change.index + "\" is already associated with a constraint");
   std::string columns;
   for (const sql::KeyColumn& key : queries::declared_keys(table, *index)) {
@@ -209,9 +214,8 @@ void ObjectDefiner::step(const std::string& name, const AdoptIndex& change) {
                                     sql::quote_name(wanted), change.primary ? "PRIMARY KEY" : "UNIQUE", columns,
                                     change.deferrable ? " DEFERRABLE" : "", change.deferred ? " INITIALLY DEFERRED" : "")});
   }
-  std::string text = with_index_name(index->sql, define::beside(*schema, name, wanted));
-  const size_t close = sql::parse_statement(text).tokens.back().offset;
-  restate({{index->id, text.insert(close, sql::constraint_mark)}});
+  const std::string text = with_index_name(index->sql, define::beside(*schema, name, wanted));
+  restate({{index->id, sql::with_role(text, sql::Uniqueness::Role::constraint)}});
 }
 
 }  // namespace ddb::pg

@@ -18,6 +18,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -82,7 +83,7 @@ std::string key_as_index(const std::string& name, const std::string& table, cons
   std::vector<std::string> quoted;
   std::ranges::transform(columns, std::back_inserter(quoted), sql::quote_name);
   return fmt::format("CREATE UNIQUE INDEX {} ON {} ({}{})", sql::quote_name(name), sql::quote_name(table),
-                     fmt::join(quoted, ", "), constraint_mark);
+                     fmt::join(quoted, ", "), sql::Uniqueness{sql::Uniqueness::Role::constraint}.encode());
 }
 
 /// Statements that give a partition what a table has beyond the parent's indexes and CHECKs.
@@ -102,8 +103,8 @@ std::vector<std::string> own_definitions(const sql::Table& table, const sql::Tab
       out.push_back(add + sql::quote_name(column.name + "_not_null") + " CHECK (" + sql::quote_name(column.name) +
                     " IS NOT NULL)");
   const sql::ParsedStatement create = sql::parse_statement(table.sql);
-  const auto inherited = sql::named_constraints(sql::parse_statement(parent.sql), parent, {});
-  for (const auto& [name, text] : sql::named_constraints(create, table, {}))
+  const auto inherited = sql::named_constraints(parent, {});
+  for (const auto& [name, text] : sql::named_constraints(table, {}))
     if (std::ranges::count(inherited, name, &sql::NamedConstraint::name) == 0)
       out.push_back(add + sql::quote_name(name) + " " +
                     std::string{create.cut({sql::find_word(create, text, "CHECK"), text.last})});

@@ -13,7 +13,7 @@
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
 

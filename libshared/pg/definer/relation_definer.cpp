@@ -14,7 +14,7 @@
 #include "pg/definer/view_renewal.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/marks.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/view_text.hpp"
 
 namespace ddb::pg {
@@ -127,7 +127,7 @@ bool RelationDefiner::index_partition(const std::string& create) {
   std::vector<std::string> columns;
   for (const sql::TokenSpan part : sql::split_row(s, {on + 3, s.tokens.size() - 1})) columns.push_back(sql::unquote(s.cut(part)));
   const bool implied = s.is(1, "UNIQUE") && is_unique_in(*schema->find_table(partition->parent), columns);
-  if (!implied || !create.contains(constraint_mark)) execute_own(index_on_parent(create, *partition));
+  if (!implied || !sql::IndexDescriptor::decode(create).is_constraint()) execute_own(index_on_parent(create, *partition));
   return true;
 }
 
@@ -295,7 +295,7 @@ std::string RelationDefiner::rename_index(const RenameIndexCommand& command, boo
   if (index == table->indexes.end() || index->sql.empty()) stop("0A000", "an index that belongs to a constraint keeps its name");
   std::string text = with_index_name(index->sql, command.name);
   if (index->unique && index->where.empty() && command.name.ends_with("_key") && !index->name.ends_with("_key"))
-    text.insert(sql::parse_statement(text).tokens.back().offset, sql::no_constraint_mark);
+    text = sql::with_role(text, sql::Uniqueness::Role::index);
   check_owner(*table, "table");
   if (table->id < temporary_ids) {
     restate({{index->id, text}});

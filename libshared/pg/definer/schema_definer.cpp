@@ -12,6 +12,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -47,7 +48,7 @@ std::string SchemaDefiner::create_schema(const SchemaCommand& command, bool alon
   const bool own = is_own(alone);
   const auto roles = state().roles();
   const bool gives = roles && roles->find(command.owner) != nullptr;  // scripts name owners that there are elsewhere
-  run_together({create_namespace(name)}, alone && command.elements.empty() && !gives);
+  run_together({sql::NamespaceDescriptor{name}.encode()}, alone && command.elements.empty() && !gives);
   create_elements(command);
   if (gives) execute(giving_statements(*this->schema(), name, command.owner));
   if (own) commit();
@@ -113,8 +114,7 @@ std::string SchemaDefiner::create_extension(const std::string& name, bool alone)
   const Extension& extension = *find_extension(name);
   if (extension.is_language() || schema()->find_view(extension.note()) != nullptr)
     return skip(true, "42710", exists_already("extension", name)), "CREATE EXTENSION";
-  const std::string note = fmt::format("CREATE VIEW IF NOT EXISTS {} (version) AS SELECT {}", sql::quote_name(extension.note()),
-                                       sql::quote_text(extension.version));
+  const std::string note = sql::ExtensionDescriptor{name, std::string{extension.version}}.encode();
   if (const auto made = define::caught([&] { run_together({note}, alone); }); !made && made.error().sqlstate != "42501")
     must(made);
   return "CREATE EXTENSION";

@@ -11,11 +11,12 @@
 #include "pg/definer/planned_change.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/type/composite.hpp"
-#include "pg/type/domain_mark.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/range.hpp"
 #include "pg/type/types.hpp"
 #include "sql/schema/schema_part.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -31,17 +32,17 @@ std::vector<std::pair<std::string, std::string>> columns_of_type(const sql::Sche
   return out;
 }
 
-bool lists_labels(const sql::Table& table) {
-  return table.sql.contains(queries::label_order_mark) || std::ranges::any_of(table.indexes, [](const sql::Index& index) {
-           return index.sql.contains(queries::label_order_mark);
-         });
+bool orders_labels(const sql::Table& table) {
+  return descriptor_of(table).uses.orders_labels ||
+         std::ranges::any_of(table.indexes, [](const sql::Index& index) { return descriptor_of(index).uses.orders_labels; });
 }
 
 /// False: an earlier release has declared the columns.
 bool has_marked_column(const ConstraintView& constraint) {
   const sql::Table& table = *constraint.table;
-  return std::ranges::any_of(constraint.columns,
-                             [&](size_t place) { return !domain_of(table, table.columns[place - 1].name).empty(); });
+  return std::ranges::any_of(constraint.columns, [&](size_t place) {
+    return !descriptor_of(table).column(table.columns[place - 1].name).domain.empty();
+  });
 }
 
 void check_columns_are_marked(const Domain& domain, const sql::Schema& schema) {
@@ -128,7 +129,7 @@ void TypeDefiner::change_labels(const TypeCommand& command) {
         {}, [&] { relabel_rows(type->type(), known, made); });
   const size_t place = known.empty() ? type->labels.size() : *type->place(known) + (command.before ? 0 : 1);
   for (const auto& [table, column] : columns_of_type(*schema, type->type()))
-    if (place < type->labels.size() && lists_labels(*schema->find_table(table)))
+    if (place < type->labels.size() && orders_labels(*schema->find_table(table)))
       stop("0A000",
            fmt::format(
                "this change of type {} is not supported: a CHECK or an index of table {} depends on the order of its labels",

@@ -16,11 +16,11 @@
 #include "pg/translate/routine.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/composite.hpp"
-#include "pg/type/domain_mark.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
 #include "sql/schema/foreign_key.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg::depend {
 
@@ -135,7 +135,7 @@ void add_column_types(const sql::Table& table, const sql::Schema& schema, std::v
     auto made = made_type(schema, declared_type(column.type).oid);
     if (!made && schema.find_table(sql::unquote(column.type)) != nullptr) made = made_type(schema, sql::unquote(column.type));
     if (made) part.text.references.push_back(object_at(made->name));
-    if (const std::string domain = domain_of(table, column.name); !domain.empty())
+    if (const std::string& domain = descriptor_of(table).column(column.name).domain; !domain.empty())
       part.text.references.push_back(object_at(domain));
     if (table.id >= temporary_ids) part.form = Dependent::Form::unbound;
     if (!part.text.references.empty()) out.push_back(part);
@@ -151,7 +151,7 @@ void add_column_types(const sql::Table& table, const sql::Schema& schema, std::v
 void add_foreign_keys(const sql::Table& table, const sql::Schema& schema, std::vector<Dependent>& out) {
   const auto keys = sql::foreign_keys(schema, table);
   if (keys.empty()) return;
-  const auto named = sql::named_constraints(sql::parse_statement(table.sql), table, keys);
+  const auto named = sql::named_constraints(table, keys);
   for (size_t i = 0; i < keys.size(); ++i) {
     const sql::Table* const parent = keys[i].parent;
     if (parent == nullptr) continue;

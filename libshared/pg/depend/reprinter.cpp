@@ -12,8 +12,8 @@
 #include "pg/depend/unbound.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/view_source.hpp"
-#include "pg/type/domain_mark.hpp"
 #include "pg/type/enumeration.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg::depend {
 
@@ -248,8 +248,8 @@ class Reprinter {
     for (const sql::Reference& type : one.text.references) {
       const sql::ParsedStatement s = sql::parse_statement(table.sql);
       const size_t name = sql::column_definition(s, one.name).first;
-      if (const std::string mark = domain_mark(type.written); domain_of(table, one.name) == type.written) {
-        table.sql.replace(table.sql.find(mark, s.tokens[name].end()), mark.size(), domain_mark(type.object));
+      if (descriptor_of(table).column(one.name).domain == type.written) {
+        replace_part(table.sql, sql::find_domain_clause(s, one.name), sql::domain_clause(type.object));
         continue;
       }
       const size_t word = made_name(column.type).empty() ? 0 : 1;  // the row type of a table has only its name

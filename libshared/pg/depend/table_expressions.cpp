@@ -3,7 +3,7 @@
 #include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "sql/schema/alter_table.hpp"
-#include "sql/schema/stage_ddl.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 
 namespace ddb::pg::depend {
 
@@ -12,7 +12,7 @@ namespace {
 void add_index_expressions(const sql::Index& index, std::vector<TableExpression>& out) {
   if (!index.has_expressions() || index.sql.empty()) return;
   const sql::ParsedStatement s = sql::parse_statement(index.sql);
-  sql::IndexText parts = sql::parse_index(index.sql);
+  sql::IndexDescriptor parts = descriptor_of(index);
   if (!parts.where.empty()) parts.columns.push_back(parts.where);
   size_t at = s.tokens[sql::find_word(s, {0, s.tokens.size()}, "ON") + 2].offset;
   for (size_t i = 0; i < parts.columns.size(); at += parts.columns[i++].size()) {
@@ -26,7 +26,7 @@ void add_index_expressions(const sql::Index& index, std::vector<TableExpression>
 }  // namespace
 
 std::optional<std::string> TableExpression::source(const sql::Table& table) const {
-  return kind == Dependent::Kind::default_value ? kept_default(sql) : kept_words(sql, table);
+  return kind == Dependent::Kind::default_value ? sql::source_of_default(sql) : kept_words(sql, table);
 }
 
 std::vector<TableExpression> expressions_of(const sql::Table& table) {
@@ -42,7 +42,7 @@ std::vector<TableExpression> expressions_of(const sql::Table& table) {
       out.push_back({Dependent::Kind::default_value, column.name, s.cut(value)});
     }
   }
-  for (const auto& [name, span] : sql::named_constraints(s, table, {}))
+  for (const auto& [name, span] : sql::named_constraints(table, {}))
     out.push_back({Dependent::Kind::check, name, s.cut({sql::find_word(s, span, "CHECK") + 2, span.last - 1})});
   for (const sql::Index& index : table.indexes) add_index_expressions(index, out);
   return out;

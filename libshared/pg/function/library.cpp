@@ -4,7 +4,7 @@
 
 #include "pg/function/call.hpp"
 #include "pg/query/signatures.hpp"
-#include "sql/parse/sqlite_features.hpp"
+#include "sql/row/sqlite_features.hpp"
 
 namespace ddb::pg {
 

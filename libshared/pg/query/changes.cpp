@@ -6,7 +6,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/sqlite_versions.hpp"
-#include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg::queries {
 
@@ -118,11 +118,7 @@ std::string conflict_target(const Node& target, const sql::Table& table) {
     const std::string name = table.name.substr(0, table.name.rfind('.') + 1) + std::string{constraint.text()};
     const auto index = std::ranges::find_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(one.name, name); });
     if (index != table.indexes.end()) return of_index(*index);
-    const sql::ParsedStatement create = sql::parse_statement(table.sql);
-    const auto is_key = [&](std::string_view called) {
-      const sql::TokenSpan text = sql::key_constraint(create, table, called);
-      return sql::find_word(create, text, "PRIMARY") < text.last;
-    };
+    const auto is_key = [&](std::string_view called) { return sql::same_name(descriptor_of(table).primary_key().name, called); };
     if (sql::same_name(table.name + "_pkey", name) || sql::same_name(table.primary_key_index_name, name) || is_key(name) ||
         is_key(constraint.text()))
       return fmt::format("({})", key_columns(table, table.declared_key()));

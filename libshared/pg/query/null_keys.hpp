@@ -9,14 +9,12 @@
 #include <vector>
 
 #include "pg/query/value.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 
 namespace ddb::pg::queries {
 
-using sql::equal_nulls_mark;
-
-inline bool has_equal_nulls(const sql::Index& index) { return index.sql.contains(equal_nulls_mark); }
+inline bool has_equal_nulls(const sql::Index& index) { return descriptor_of(index).uniqueness.equal_nulls; }
 
 /// The key of such an index for an expression, or for a column.
 Value with_equal_nulls(Value key);

@@ -4,6 +4,7 @@
 #include "pg/type/bits.hpp"
 #include "pg/type/enumeration.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::pg::queries {
 
@@ -69,8 +70,8 @@ Value by_labels(const Enumeration& type, const Value& column, std::string_view s
   std::string labels;
   for (size_t i = 0; i < *place + (symbol == "<=" || symbol == ">" ? 1 : 0); ++i) append(labels, sql::quote_text(type.labels[i]));
   const bool below = symbol.starts_with('<');
-  return truth(labels.empty() ? fmt::format("{} {} {} ''", column.sql, below ? "=" : "<>", label_order_mark)
-                              : fmt::format("{} {}IN ({} {})", column.sql, below ? "" : "NOT ", label_order_mark, labels),
+  return truth(labels.empty() ? fmt::format("{} {} {}", column.sql, below ? "=" : "<>", sql::ordered_labels("''"))
+                              : fmt::format("{} {}IN ({})", column.sql, below ? "" : "NOT ", sql::ordered_labels(labels)),
                Level::equality);
 }
 

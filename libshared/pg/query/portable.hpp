@@ -9,8 +9,6 @@
 #include <string>
 #include <string_view>
 
-#include "sql/parse/marks.hpp"
-
 namespace ddb::pg::queries {
 
 /// The first function or collation in the SQL that SQLite lacks; empty: there is none.
@@ -23,7 +21,5 @@ std::optional<std::string> glob_pattern(std::string_view like, char escape = '\\
 constexpr std::string_view json_kind_open = "replace(replace(replace(replace(replace(";
 constexpr std::string_view json_kind_close =
     ", 'text', 'string'), 'integer', 'number'), 'real', 'number'), 'true', 'boolean'), 'false', 'boolean')";
-
-using sql::label_order_mark;
 
 }  // namespace ddb::pg::queries

@@ -6,7 +6,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg::queries {
 

@@ -5,7 +5,8 @@
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/definitions.hpp"
-#include "pg/type/domain_mark.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::pg::queries {
@@ -233,7 +234,7 @@ std::string Writer::domain_in(const Node& node, Scope& scope) {
   const Kind kind = node.is("ColumnRef") ? expression(node, scope).kind : Kind{};
   const auto table = context_.schema.tables.find(kind.table);
   if (table == context_.schema.tables.end() || kind.place < 1) return {};
-  return domain_of(table->second, table->second.columns.at(static_cast<size_t>(kind.place) - 1).name);
+  return descriptor_of(table->second).column(table->second.columns.at(static_cast<size_t>(kind.place) - 1).name).domain;
 }
 
 Declared Writer::declared(const Node& type) {
@@ -466,7 +467,9 @@ std::optional<Value> Writer::inlined(const Callee& callee, const std::vector<Val
 std::string Writer::immutable_call(const Callee& callee, size_t offset) {
   std::string head = fmt::format("{}({}, ", immutable_call_function, sql::quote_text(callee.stored_name()));
   const auto is_indexed = [&](const auto& entry) {
-    return std::ranges::any_of(entry.second.indexes, [&](const sql::Index& index) { return index.sql.contains(head); });
+    return std::ranges::any_of(entry.second.indexes, [&](const sql::Index& index) {
+      return descriptor_of(index).uses.routines.contains(callee.stored_name());
+    });
   };
   if (callee.volatility != 'i') conversions_.note_mutable(offset);
   const bool finds_index = callee.volatility == 'i' && !callee.restricted && !context_.view && !in_definition_ &&

@@ -17,6 +17,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg::routines {
 
@@ -161,7 +162,9 @@ class PrivateHost final : public PlainHost {
       const auto routine = Routine::read(definition.value_or(""));
       if (routine) add(routine->stored_name(), routine->create_text());
       const std::string space = routine && routine->name.contains('.') ? routine->name.substr(0, routine->name.find('.')) : "";
-      if (!space.empty()) add(sql::parse_statement(create_namespace(space)).head.object.back(), create_namespace(space));
+      if (!space.empty())
+        add(sql::parse_statement(sql::NamespaceDescriptor{space}.encode()).head.object.back(),
+            sql::NamespaceDescriptor{space}.encode());
     }
     schema_ = sql::sealed(std::move(all));
     for (const std::string_view name : {sql::call_function, sql::stable_call_function})

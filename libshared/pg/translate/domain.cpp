@@ -2,26 +2,15 @@
 
 #include "pg/parse/scan.hpp"
 #include "pg/translate/command_words.hpp"
-#include "pg/type/definitions.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
-namespace {
-
-constexpr std::string_view definition_column = "domain_definition";
-
-}  // namespace
-
 std::optional<Domain> Domain::of(const sql::View& view) {
-  if (!view.sql.contains(definition_column)) return std::nullopt;
-  return decoded(view.sql, [&]() -> std::optional<Domain> {
-    const sql::ParsedStatement s = sql::parse_statement(view.sql);
-    if (s.tokens.size() < 8 || s.name(4) != definition_column || s.tokens.back().kind != sql::TokenKind::string)
-      return std::nullopt;
-    return Domain{view.name, s.name(s.tokens.size() - 1)};
-  });
+  const auto* const stored = sql::object_as<sql::DomainDescriptor>(view);
+  return stored == nullptr ? std::nullopt : std::optional{Domain{view.name, stored->source}};
 }
 
 std::optional<Domain> Domain::find(const sql::Schema& schema, std::string_view name) {
@@ -29,10 +18,7 @@ std::optional<Domain> Domain::find(const sql::Schema& schema, std::string_view n
   return view == nullptr ? std::nullopt : of(*view);
 }
 
-std::string Domain::create_text() const {
-  return "CREATE VIEW " + sql::quote_name(name) + " (" + std::string{definition_column} + ") AS SELECT " +
-         sql::quote_text(definition);
-}
+std::string Domain::create_text() const { return sql::DomainDescriptor{definition}.encode(name); }
 
 std::string Domain::of_column(std::string_view column) const {
   const Tokens tokens = scan(definition);

@@ -1,5 +1,4 @@
-// CREATE DOMAIN. Like a type (enumeration.hpp) a domain is a view to SQL, that holds its definition. A column that is declared with it is of
-// the type below, and has the domain's constraints itself.
+// CREATE DOMAIN. A column that is declared with a domain is of the type below, and has the domain's constraints itself.
 #pragma once
 
 #include <optional>

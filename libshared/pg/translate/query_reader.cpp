@@ -17,6 +17,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/read/as_of.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -54,7 +55,7 @@ bool is_no_type_to_sqlite(const Tokens& tokens, const SqlError& error) {
 
 /// Of a view's query, which PostgreSQL has to read as SQLite does.
 SqlResult<Tree> tree_of(const sql::View& view, const Reading& reading) {
-  const sql::ViewText text = sql::ViewText::decode(view.sql);
+  const sql::ViewText& text = sql::query_of(view);
   if (const auto source = present_source(text, reading.schema, reading.zone)) return Draft{*source}.parsed(reading.schema);
   const sql::ParsedStatement s = sql::parse_statement(text.sql);
   for (size_t i = 0; i < s.tokens.size(); ++i)
@@ -259,8 +260,8 @@ class QueryReader {
   std::vector<NamedKind> columns_of(const sql::View& view, const Reading& reading) {
     constexpr size_t depth_max = 16;
     if (const auto known = views_.find(view.id); known != views_.end()) return known->second;
-    views_[view.id] = {};  // it may read itself
-    const sql::ViewText text = sql::ViewText::decode(view.sql);
+    views_[view.id] = {};                                        // it may read itself
+    const sql::ViewText text = sql::ViewText::decode(view.sql);  // also of a type, whose stored view can be read
     const std::vector<std::string> callees = text.is_bound() ? callees_of(text.query) : callees_in(text.sql);
     const auto typed = [&](std::string_view query) {
       if (query.empty() || depth_ == depth_max) return std::vector<NamedKind>{};

@@ -20,16 +20,15 @@
 #include "sql/access/rights.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
-using sql::definer_mark, sql::TokenKind;
-
-constexpr std::string_view text_column = "function_text";
+using sql::TokenKind;
 
 /// A stored text with its tree. It holds names as they are stored, so it needs no schema.
 struct StoredText {
@@ -184,8 +183,6 @@ bool calls_users_function(const Node& node) {
          std::ranges::any_of(node, calls_users_function);
 }
 
-constexpr std::string_view not_run_words = "raise_error('this trigger calls a stored function, which cannot run here')";
-
 /// The places of the names behind NEW. and OLD.
 std::vector<size_t> row_columns(const sql::ParsedStatement& s, size_t first = 0) {
   std::vector<size_t> out;
@@ -286,20 +283,15 @@ Routine Routine::transition() const {
   return out;
 }
 
-std::string Routine::create_text() const {
-  return "CREATE VIEW " + sql::quote_name(stored_name()) + " (" + std::string{text_column} + ") AS SELECT " +
-         (definer ? std::string{definer_mark} : "") + sql::quote_text(definition);
-}
+std::string Routine::create_text() const { return sql::RoutineDescriptor{definition, definer}.encode(stored_name()); }
 
 std::optional<Routine> Routine::of(const sql::View& view) {
-  if (!view.name.ends_with(')') || !view.sql.contains(text_column)) return std::nullopt;
-  return decoded(view.sql, [&]() -> std::optional<Routine> {
-    const sql::ParsedStatement s = sql::parse_statement(view.sql);
-    if (s.tokens.empty() || s.tokens.back().kind != TokenKind::string) return std::nullopt;
-    auto routine = read(s.name(s.tokens.size() - 1));
-    if (routine && !view.sql.substr(0, s.tokens.back().offset).ends_with(definer_mark)) routine->definer = false;
-    return routine ? std::optional{*std::move(routine)} : std::nullopt;
-  });
+  const auto* const stored = sql::object_as<sql::RoutineDescriptor>(view);
+  if (stored == nullptr) return std::nullopt;
+  auto routine = decoded(stored->source, [&] { return read(stored->source); });
+  if (!routine) return std::nullopt;
+  routine->definer = routine->definer && stored->definer;
+  return *std::move(routine);
 }
 
 std::optional<Routine> Routine::find(const sql::Schema& schema, std::string_view name) {
@@ -335,20 +327,18 @@ std::vector<std::string> DropFunctionCommand::Name::views_in(const sql::Schema& 
 std::string TriggerCommand::create_text(const std::string& named, bool temporary) const {
   const std::string event = named == "TRUNCATE" ? "DELETE" : named;
   const std::string stored = fmt::format("{} on {}, {}", name, table, sql::to_lower(named.substr(0, named.find(' '))));
-  const std::string said = fit_for_comment(definition);
-  std::string columns;
-  // SQLite follows the renaming of the columns that the condition names, and keeps them from being dropped.
+  sql::FunctionTrigger body{fit_for_comment(definition)};
   const sql::ParsedStatement s = sql::parse_statement(condition);
-  for (const size_t column : row_columns(s)) columns += fmt::format(", {}.{}", s.at(column - 2), sql::quote_name(s.name(column)));
+  for (const size_t column : row_columns(s))
+    body.columns.push_back({std::string{s.at(column - 2)}, sql::quote_name(s.name(column))});
   // Release 0.3 cannot read these kinds, and would skip them because of pg_fires() (RT4).
   const bool is_new_kind = has_transitions() || events.back() == "TRUNCATE";
   const std::string when = timing == "INSTEAD OF" || (is_new_kind && !temporary)
                                ? ""
                                : fmt::format(" WHEN pg_fires({}{})", sql::quote_text(stored),
                                              temporary && each_row && timing == "BEFORE" ? ", " + sql::quote_text(table) : "");
-  return fmt::format("CREATE {}TRIGGER {} {} {} ON {}{} {}{} */ SELECT {}{}; END", temporary ? "TEMP " : "",
-                     sql::quote_name(stored), timing, event, sql::quote_name(table), when, sql::trigger_source_begin, said,
-                     not_run_words, columns);
+  return fmt::format("CREATE {}TRIGGER {} {} {} ON {}{} {}", temporary ? "TEMP " : "", sql::quote_name(stored), timing, event,
+                     sql::quote_name(table), when, body.encode());
 }
 
 std::string TriggerCommand::text_in_place_of(std::string_view trigger) const {
@@ -368,19 +358,17 @@ std::string shown_columns(const std::vector<Routine::Column>& columns) {
 }
 
 std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger) {
-  const size_t begin = trigger.sql.find(sql::trigger_source_begin);
-  const size_t end = begin == std::string::npos ? begin : trigger.sql.find(" */", begin);
-  if (end == std::string::npos) return std::nullopt;
+  const std::optional<sql::FunctionTrigger>& stored = descriptor_of(trigger).function;
+  if (!stored) return std::nullopt;
   return decoded(trigger.sql, [&]() -> std::optional<TriggerCommand> {
-    auto command = TriggerCommand::read(trigger.sql.substr(begin + 9, end - begin - 9));
+    auto command = TriggerCommand::read(stored->source);
     if (!command) return std::nullopt;
-    const sql::ParsedStatement said = sql::parse_statement(command->condition),
-                               body = sql::parse_statement(std::string_view{trigger.sql}.substr(end + 3));
-    const std::vector<size_t> before = row_columns(said), now = row_columns(body);
+    const sql::ParsedStatement said = sql::parse_statement(command->condition);
+    const std::vector<size_t> before = row_columns(said);
     sql::Edits edits{said.text};
-    for (size_t i = 0; body.text.contains(not_run_words) && i < std::min(before.size(), now.size()); ++i)
-      if (said.name(before[i]) != body.name(now[i]))
-        edits.replace(said.tokens[before[i]].offset, said.tokens[before[i]].end(), std::string{body.at(now[i])});
+    for (size_t i = 0; i < std::min(before.size(), stored->columns.size()); ++i)
+      if (const std::string& now = stored->columns[i].name; said.name(before[i]) != sql::unquote(now))
+        edits.replace(said.tokens[before[i]].offset, said.tokens[before[i]].end(), now);
     command->condition = edits.apply();
     return *std::move(command);
   });

@@ -1,4 +1,4 @@
-// Functions that clients define. Like a type (enumeration.hpp) one is a view to SQL, called "trim_title(text)", that holds its definition.
+// Functions, procedures, aggregates and triggers that clients define, read from the sources that their descriptors have.
 #pragma once
 
 #include <optional>

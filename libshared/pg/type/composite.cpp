@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "pg/type/array.hpp"
-#include "pg/type/definitions.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/numbers.hpp"
@@ -15,9 +14,6 @@
 namespace ddb::pg {
 
 namespace {
-
-constexpr std::string_view name_column = "attribute_name";
-constexpr std::string_view type_column = "attribute_type";
 
 /// One attribute's text as its type writes it.
 SqlResult<std::string> attribute_value(const sql::Schema& schema, std::string_view written, const std::string& text,
@@ -58,17 +54,8 @@ std::optional<RecordFields> fields_of(std::string_view text) {
 }
 
 std::optional<Composite> Composite::of(const sql::View& view) {
-  if (!view.sql.contains(type_column)) return std::nullopt;
-  return decoded(view.sql, [&]() -> std::optional<Composite> {
-    const sql::ParsedStatement s = sql::parse_statement(view.sql);
-    size_t i = 0;
-    while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
-    if (i + 6 >= s.tokens.size() || s.name(i + 1) != name_column || s.name(i + 3) != type_column) return std::nullopt;
-    Composite out{.name = view.name, .attributes = {}};
-    for (i += 7; i + 3 < s.tokens.size(); i += 6)  // VALUES ('a', 'integer'), ('b', 'text')
-      if (s.symbol(i, "(")) out.attributes.push_back({s.name(i + 1), s.name(i + 3)});
-    return out;
-  });
+  const auto* const stored = sql::object_as<sql::CompositeDescriptor>(view);
+  return stored == nullptr ? std::nullopt : std::optional{Composite{view.name, stored->attributes}};
 }
 
 std::optional<Composite> Composite::find(const sql::Schema& schema, std::string_view name) {
@@ -94,14 +81,7 @@ Composite Composite::of(const sql::Table& table, const sql::Schema& schema) {
   return out;
 }
 
-std::string Composite::create_text() const {
-  std::string out =
-      "CREATE VIEW " + sql::quote_name(name) + " (" + std::string{name_column} + ", " + std::string{type_column} + ") AS ";
-  if (attributes.empty()) return out + "SELECT NULL, NULL WHERE 0";
-  for (const Attribute& one : attributes)
-    out += (&one == attributes.data() ? "VALUES (" : ", (") + sql::quote_text(one.name) + ", " + sql::quote_text(one.type) + ")";
-  return out;
-}
+std::string Composite::create_text() const { return sql::CompositeDescriptor{attributes}.encode(name); }
 
 uint32_t Composite::type() const { return type_of_composite(name); }
 

@@ -1,4 +1,4 @@
-// CREATE TYPE name AS (a integer, b text). Stored as an enumeration is: a view of its attributes. A column of such a type holds records as
+// CREATE TYPE name AS (a integer, b text). A column of such a type holds records as
 // text, (1,a), each attribute as its type writes it.
 #pragma once
 
@@ -11,6 +11,7 @@
 #include "pg/type/error.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -24,14 +25,11 @@ std::optional<RecordFields> fields_of(std::string_view text);
 enum class Zeros : uint8_t { dropped, kept };  // at the end of a numeric without a scale
 
 struct Composite {
-  struct Attribute {
-    std::string name;
-    std::string type;  // as written: varchar(20), addr[]
-  };
+  using Attribute = sql::CompositeDescriptor::Attribute;
   std::string name;
   std::vector<Attribute> attributes;
 
-  /// What a view says that create_text() has made; nullopt: it is another.
+  /// nullopt: the object is of another kind.
   static std::optional<Composite> of(const sql::View& view);
   static std::optional<Composite> find(const sql::Schema& schema, std::string_view name);
   /// Also that of a table's rows, which has the table's name.

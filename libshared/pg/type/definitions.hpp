@@ -1,6 +1,5 @@
-// Types, domains, routines and their triggers are stored as texts, in views and triggers of the schema, and statements ask for them all the time.
-// Each text is decoded once. That outlasts versions of the schema, so a change decodes only what it has changed, and holds for all schemas
-// that sessions see: with a transaction's own definitions, with temporary ones, or those of a migration.
+// Routines, domains and triggers have their sources in PostgreSQL's dialect, and statements ask for them all the time. Each source is parsed
+// once, for all versions of the schema and all sessions of a thread.
 #pragma once
 
 #include <cstddef>

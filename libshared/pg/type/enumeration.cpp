@@ -2,26 +2,15 @@
 
 #include <algorithm>
 
-#include "pg/type/definitions.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
-constexpr std::string_view label_column = "enum_label";
-
 std::optional<Enumeration> Enumeration::of(const sql::View& view) {
-  if (!view.sql.contains(label_column)) return std::nullopt;
-  return decoded(view.sql, [&]() -> std::optional<Enumeration> {
-    const sql::ParsedStatement s = sql::parse_statement(view.sql);
-    size_t i = 0;
-    while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
-    if (i + 4 >= s.tokens.size() || s.name(i + 1) != label_column || !s.is(i + 3, "AS")) return std::nullopt;
-    Enumeration out{.name = view.name, .labels = {}};
-    for (i += 5; i + 1 < s.tokens.size(); i += 4)  // VALUES ('a'), ('b')
-      if (s.symbol(i, "(")) out.labels.push_back(s.name(i + 1));
-    return out;
-  });
+  const auto* const stored = sql::object_as<sql::EnumDescriptor>(view);
+  return stored == nullptr ? std::nullopt : std::optional{Enumeration{view.name, stored->labels}};
 }
 
 std::optional<Enumeration> Enumeration::find(const sql::Schema& schema, std::string_view name) {
@@ -35,12 +24,7 @@ std::optional<Enumeration> Enumeration::find(const sql::Schema& schema, uint32_t
   return std::nullopt;
 }
 
-std::string Enumeration::create_text() const {
-  std::string out = "CREATE VIEW " + sql::quote_name(name) + " (" + std::string{label_column} + ") AS ";
-  if (labels.empty()) return out + "SELECT NULL WHERE 0";
-  for (size_t i = 0; i < labels.size(); ++i) out += (i == 0 ? "VALUES (" : ", (") + sql::quote_text(labels[i]) + ")";
-  return out;
-}
+std::string Enumeration::create_text() const { return sql::EnumDescriptor{labels}.encode(name); }
 
 uint32_t Enumeration::type() const { return type_of_enumeration(name); }
 

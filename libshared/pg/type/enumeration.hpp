@@ -1,5 +1,4 @@
-// CREATE TYPE ... AS ENUM. Like a sequence a type is an object that SQL has anyway: a view of its labels, which is made, dropped and dumped
-// like any other. Its columns hold labels, and say the type in their declarations.
+// CREATE TYPE ... AS ENUM. Its columns hold labels, and name the type in their declarations.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +16,7 @@ struct Enumeration {
   std::string name;
   std::vector<std::string> labels;  // in their order
 
-  /// What a view says that create_text() has made; nullopt: it is another.
+  /// nullopt: the object is of another kind.
   static std::optional<Enumeration> of(const sql::View& view);
   static std::optional<Enumeration> find(const sql::Schema& schema, std::string_view name);
   static std::optional<Enumeration> find(const sql::Schema& schema, uint32_t type);

@@ -7,12 +7,12 @@
 
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
 namespace {
-
-constexpr std::string_view extension_suffix = "$extension";
 
 /// pg_dump leaves out those whose numbers are below 16384.
 constexpr std::array built_in_extensions{
@@ -32,7 +32,7 @@ constexpr std::array built_in_extensions{
 
 }  // namespace
 
-std::string Extension::note() const { return fmt::format("{}{}", name, extension_suffix); }
+std::string Extension::note() const { return sql::ExtensionDescriptor{std::string{name}}.stored_name(); }
 
 bool Extension::is_installed(const sql::Schema& schema) const {
   return is_language() || schema.find_view(note()) != nullptr || !dropping_dependents(schema).empty();
@@ -48,8 +48,9 @@ std::vector<std::string> Extension::dropping_dependents(const sql::Schema& schem
         out.push_back(fmt::format("ALTER TABLE {} DROP COLUMN {} CASCADE", shown_place(place_of(schema, table.name), true),
                                   sql::quote_name(column.name)));
     }
+    const auto has_trigrams = [](const sql::IndexWords::Column& key) { return key.operator_class.ends_with("_trgm_ops"); };
     for (const sql::Index& index : table.indexes)
-      if (name == "pg_trgm" && index.sql.contains("_trgm_ops"))
+      if (name == "pg_trgm" && std::ranges::any_of(descriptor_of(index).words.columns, has_trigrams))
         out.push_back("DROP INDEX " + shown_place(place_of(schema, index.name), true));
   }
   return out;
@@ -64,9 +65,6 @@ const Extension* find_extension(std::string_view name) {
 
 const Extension* extension_of(uint32_t type) { return find_extension(type == oid::lquery ? "ltree" : type_of(type).name); }
 
-bool is_extension_note(const sql::View& view) {
-  const std::string_view name = view.name;
-  return name.ends_with(extension_suffix) && find_extension(name.substr(0, name.size() - extension_suffix.size())) != nullptr;
-}
+bool is_extension_note(const sql::View& view) { return sql::object_as<sql::ExtensionDescriptor>(view) != nullptr; }
 
 }  // namespace ddb::pg

@@ -1,5 +1,5 @@
 // PostgreSQL's extensions that are built in. Their types and functions are always there; CREATE EXTENSION only leaves a note in the schema,
-// for the catalogs and for dumps: a view called "hstore$extension".
+// for the catalogs and for dumps.
 #pragma once
 
 #include <cstdint>

@@ -69,10 +69,6 @@ std::string_view namespace_of(const sql::View& view) {
   return name.ends_with('.') ? name.substr(0, name.size() - 1) : std::string_view{};
 }
 
-std::string create_namespace(const std::string& name) {
-  return "CREATE VIEW " + sql::quote_name(name + ".") + " (schema_name) AS SELECT " + sql::quote_text(name);
-}
-
 bool has_namespaces(const sql::Schema& schema) {
   return std::ranges::any_of(schema.views, [](const auto& entry) { return !namespace_of(entry.second).empty(); });
 }

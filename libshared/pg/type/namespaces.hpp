@@ -43,7 +43,6 @@ std::string shown_name(const sql::Schema& schema, std::string_view stored, const
 const sql::View* find_namespace(const sql::Schema& schema, std::string_view name);
 /// Its name; empty: the view is another.
 std::string_view namespace_of(const sql::View& view);
-std::string create_namespace(const std::string& name);
 /// Whether there is a schema beside public.
 bool has_namespaces(const sql::Schema& schema);
 

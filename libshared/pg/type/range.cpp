@@ -6,10 +6,10 @@
 #include "codec/decimal_order.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
-#include "pg/type/definitions.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -63,19 +63,9 @@ bool meet(uint32_t type, const Range::End& upper, const Range::End& lower) {
 
 }  // namespace
 
-constexpr std::string_view element_column = "range_subtype";
-
 std::optional<RangeType> RangeType::of(const sql::View& view) {
-  if (!view.sql.contains(element_column)) return std::nullopt;
-  return decoded(view.sql, [&]() -> std::optional<RangeType> {
-    const sql::ParsedStatement s = sql::parse_statement(view.sql);
-    size_t i = 0;
-    while (i < s.tokens.size() && !s.symbol(i, "(")) ++i;
-    if (i + 5 >= s.tokens.size() || s.name(i + 1) != element_column || !s.is(i + 4, "SELECT"))
-      return std::nullopt;  // (...) AS SELECT 25
-    const auto number = number_in<uint32_t>(s.at(i + 5));
-    return number ? std::optional{RangeType{view.name, *number}} : std::nullopt;
-  });
+  const auto* const stored = sql::object_as<sql::RangeTypeDescriptor>(view);
+  return stored == nullptr ? std::nullopt : std::optional{RangeType{view.name, stored->element}};
 }
 
 std::optional<RangeType> RangeType::find(const sql::Schema& schema, std::string_view name) {
@@ -89,9 +79,7 @@ std::optional<RangeType> RangeType::find(const sql::Schema& schema, uint32_t typ
   return std::nullopt;
 }
 
-std::string RangeType::create_text() const {
-  return "CREATE VIEW " + sql::quote_name(name) + " (" + std::string{element_column} + ") AS SELECT " + std::to_string(element);
-}
+std::string RangeType::create_text() const { return sql::RangeTypeDescriptor{element}.encode(name); }
 
 uint32_t RangeType::type() const { return type_of_made_range(name, element); }
 

@@ -52,12 +52,12 @@ struct Range {
   SqlResult<Range> without(const Range& other) const;
 };
 
-/// CREATE TYPE name AS RANGE (subtype = text). Stored as an enumeration is: a view that says what it is a range of.
+/// CREATE TYPE name AS RANGE (subtype = text).
 struct RangeType {
   std::string name;
   uint32_t element = oid::unknown;  // one of ranged_types
 
-  /// What a view says that create_text() has made; nullopt: it is another.
+  /// nullopt: the object is of another kind.
   static std::optional<RangeType> of(const sql::View& view);
   static std::optional<RangeType> find(const sql::Schema& schema, std::string_view name);
   static std::optional<RangeType> find(const sql::Schema& schema, uint32_t type);

@@ -9,6 +9,7 @@
 #include "pg/type/collation.hpp"
 #include "pg/type/interval.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -327,13 +328,12 @@ std::string made_name(std::string_view declared) {
   return sql::unquote(declared.substr(name.offset, name.size)) + (kind.contains("_array_") ? "[]" : "");
 }
 
-std::string key_mark(uint32_t type) { return " CONSTRAINT " + std::string{type_of(type).name} + " NOT NULL"; }
+std::string key_mark(uint32_t type) { return sql::rowid_type_clause(type_of(type).name); }
 
 std::string_view declaration_of(const sql::Table& table, const sql::Column& column) {
   if (column.id != table.rowid_alias || table.rowid_alias == 0) return column.type;
-  for (const uint32_t type : {oid::int4, oid::int2})
-    if (table.sql.contains(key_mark(type))) return type == oid::int4 ? "int4" : "int2";
-  return column.type;
+  const std::string_view declared = descriptor_of(table).rowid_type;
+  return declared.empty() ? column.type : declared;
 }
 
 uint32_t checked_type(std::string_view declared) {

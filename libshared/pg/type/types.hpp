@@ -8,7 +8,6 @@
 #include <string_view>
 
 #include "codec/value.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
@@ -158,7 +157,6 @@ std::string key_mark(uint32_t type);
 /// SQLite's tables and queries need a column. One of this name, if it is the only one, is not shown to PostgreSQL's clients.
 constexpr std::string_view no_columns = "(no columns)";
 inline bool has_no_columns(const auto& columns) { return columns.size() == 1 && columns.front().name == no_columns; }
-using sql::constraint_mark;
 /// The type that a column's values are checked by; unknown: none, for SQLite stores anything where affinity alone tells a type.
 uint32_t checked_type(std::string_view declared);
 /// "character varying(20)": the type's words and its modifier.

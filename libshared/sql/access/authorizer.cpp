@@ -21,7 +21,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::sql {
 

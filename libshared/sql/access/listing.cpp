@@ -9,6 +9,7 @@
 #include "sql/access/scopes.hpp"
 #include "sql/access/statement.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -139,8 +140,7 @@ std::vector<std::string> restoring_statements(const Schema& schema, const Access
   const uint64_t owner = schema.access->owner_of(object);
   const auto view = schema.views.find(object);
   const bool is_view = view != schema.views.end(), restricted = is_restricted(*schema.access, object);
-  const bool lends_rights =
-      owner != everybody && is_view && view->second.name.ends_with(')') && view->second.sql.contains(definer_mark);
+  const bool lends_rights = owner != everybody && is_view && runs_as_owner(view->second);
   const std::string scope = scope_text(schema, object);
   const std::string alter = "ALTER " + (scope.empty() ? (is_view ? "VIEW " : "TABLE ") + name : scope);
   append_restrictions(schema, roles, object, out);

@@ -12,7 +12,7 @@
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_versions.hpp"
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::sql {
 

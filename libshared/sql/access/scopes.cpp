@@ -8,6 +8,7 @@
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -16,7 +17,7 @@ namespace {
 /// Everybody may call a new function, so leniency would open one that runs as its owner to all roles.
 SqlResult<void> check_scope_of_function(const Rights& rights, const Schema& schema, const View& function) {
   const uint64_t scope = scope_of(schema, function.name);
-  const bool is_exact = function.sql.contains(definer_mark) && !rights.may(Right::execute, function.id);
+  const bool is_exact = runs_as_owner(function) && !rights.may(Right::execute, function.id);
   if (is_exact ? rights.holds(Right::usage, scope) : rights.may_in(Right::usage, scope)) return {};
   return std::unexpected(denied_in(schema, scope, Right::usage));
 }
@@ -27,8 +28,7 @@ SqlResult<void> check_scope_of_call(const Rights& rights, const Schema& schema, 
     const View* const function = schema.find_view(*name);
     return function == nullptr ? SqlResult<void>{} : check_scope_of_function(rights, schema, *function);
   }
-  for (const auto& [id, view] : schema.views) {
-    if (!view.name.ends_with(')')) continue;
+  for (const auto& [view, routine] : objects_of<RoutineDescriptor>(schema)) {
     if (auto may = check_scope_of_function(rights, schema, view); !may) return may;
   }
   return {};

@@ -15,6 +15,7 @@
 #include "sql/access/scram.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/token_cursor.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::sql {
@@ -516,7 +517,7 @@ class Statement : TokenCursor {
     do {
       auto one = object();
       if (!one) return std::unexpected(one.error());
-      if (functions && (one->table != nullptr || !one->name.ends_with(')')))
+      if (functions && (one->table != nullptr || !is_routine(room_.schema.views.at(one->id))))
         return refuse("42809", "{} is not a function: write its stored name, such as \"f(integer)\"", one->name);
       all.push_back(functions ? Target{one->id, "function", one->name, of_functions} : target_of(*one));
     } while (accept_symbol(","));
@@ -692,7 +693,8 @@ class Statement : TokenCursor {
       if (!room_.rights.everything()) return refuse("42501", "permission denied: it takes a superuser to say what is audited");
     } else {
       if (!room_.rights.owns(target.id)) return refuse("42501", "must be owner of view {}", target.name);
-      if (target.table != nullptr || target.name.ends_with(')')) return refuse("42809", "\"{}\" is not a view", target.name);
+      if (target.table != nullptr || is_routine(room_.schema.views.at(target.id)))
+        return refuse("42809", "\"{}\" is not a view", target.name);
       if (!is_on && value != "false" && value != "off" && value != "no" && value != "0")
         return refuse("22023", "invalid value for boolean option \"security_invoker\": {}", value);
     }
@@ -847,9 +849,9 @@ std::vector<Grant> default_grants(const Access& access, const Schema& schema, ui
   if (access.defaults.empty() || (table == nullptr && !schema.views.contains(object))) return {};
   const std::string& name = table != nullptr ? table->name : schema.views.at(object).name;
   const uint64_t scope = scope_of(schema, name);
-  DefaultsOn kind = scope == the_database ? DefaultsOn::schemas
-                    : name.ends_with(')') ? DefaultsOn::functions
-                                          : DefaultsOn::tables;
+  DefaultsOn kind = scope == the_database                                     ? DefaultsOn::schemas
+                    : table == nullptr && is_routine(schema.views.at(object)) ? DefaultsOn::functions
+                                                                              : DefaultsOn::tables;
   if (table != nullptr) kind = Sequence::of(*table) ? DefaultsOn::sequences : DefaultsOn::tables;
   std::vector<Grant> out;
   for (const DefaultGrant& one : access.defaults)

@@ -12,6 +12,7 @@
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/schema/group_layout.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 

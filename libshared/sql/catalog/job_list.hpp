@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sql/catalog/job_record.hpp"
-#include "sql/schema/expiry_rule.hpp"
+#include "sql/schema_text/expiry_rule.hpp"
 
 namespace ddb::sql {
 

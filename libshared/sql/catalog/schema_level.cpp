@@ -4,14 +4,12 @@
 #include <ranges>
 
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/head.hpp"
 #include "sql/row/hashes.hpp"
-#include "sql/schema/deferred_unique.hpp"
-#include "sql/schema/exclusion.hpp"
-#include "sql/schema/foreign_key.hpp"
 #include "sql/schema/group_layout.hpp"
-#include "sql/schema/row_security.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -23,24 +21,29 @@ bool sorts_decimals(const Table& table) {
          std::ranges::any_of(table.indexes, [&](const Index& index) { return std::ranges::any_of(index.columns, decimal); });
 }
 
-bool calls_text_search(const std::string& sql) {
-  constexpr std::string_view calls[] = {"to_tsvector(", "setweight(", "tsvector_concat(", "ts_match_vq(", "ts_match_qv("};
-  return std::ranges::any_of(calls, [&](std::string_view call) { return sql.contains(call); });
+/// Whether it holds for the expressions of the table, or of one of its indexes.
+bool any_expressions(const Table& table, const auto& holds) {
+  return holds(descriptor_of(table).uses) ||
+         std::ranges::any_of(table.indexes, [&](const Index& index) { return holds(descriptor_of(index).uses); });
+}
+
+bool calls_text_search(const ExpressionUses& uses) {
+  return std::ranges::any_of(uses.functions, [](const std::string& name) {
+    return name.ends_with("to_tsvector") || name == "setweight" || name == "tsvector_concat" || name.starts_with("ts_match_");
+  });
 }
 
 bool has_tokens(const Table& table) {
-  const auto searches = [](const Index& index) { return index.tokens != Tokens::none || calls_text_search(index.sql); };
-  return calls_text_search(table.sql) || std::ranges::any_of(table.indexes, searches);
+  return any_expressions(table, calls_text_search) ||
+         std::ranges::any_of(table.indexes, [](const Index& index) { return index.tokens != Tokens::none; });
 }
 
 /// In an index, a generated column or a CHECK. A DEFAULT is only evaluated by the session that inserts.
 bool stores_hash(const Table& table) {
-  const ParsedStatement s = parse_statement(calls_hash(table.sql) ? std::string_view{table.sql} : std::string_view{});
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    const bool computes = (s.is(i, "AS") || s.is(i, "CHECK")) && s.symbol(i + 1, "(");
-    if (computes && calls_hash(s.cut({i + 1, skip_parentheses(s, i + 1, s.tokens.size())}))) return true;
-  }
-  return std::ranges::any_of(table.indexes, [](const Index& index) { return index.has_expressions() && calls_hash(index.sql); });
+  const TableDescriptor& declared = descriptor_of(table);
+  return std::ranges::any_of(declared.columns, calls_hash, &TableDescriptor::Column::generation) ||
+         std::ranges::any_of(declared.checks, calls_hash, &TableDescriptor::Check::expression) ||
+         std::ranges::any_of(table.indexes, [](const Index& index) { return index.has_expressions() && calls_hash(index.sql); });
 }
 
 bool opens_level_7(const OpenMigration& open) {
@@ -51,15 +54,16 @@ bool opens_level_7(const OpenMigration& open) {
 bool takes_level_8(const Table& table) {
   const auto always = [](const Column& column) { return identity_of(column) == Identity::always; };
   const auto says = [](const Index& index) {
-    return is_twin(index.name) || Exclusion::of(index.sql) || index.sql.contains("range_of('");
+    const IndexDescriptor& declared = descriptor_of(index);
+    return is_twin(index.name) || declared.exclusion || declared.uses.functions.contains("range_of");
   };
-  return is_twin(table.name) || table.sql.contains(full_match) || Sequence::of(table).value_or(Sequence{}).increment < 0 ||
-         std::ranges::any_of(table.columns, always) || std::ranges::any_of(table.indexes, says);
+  return is_twin(table.name) || std::ranges::any_of(descriptor_of(table).foreign_keys, &TableDescriptor::ForeignKey::full) ||
+         Sequence::of(table).value_or(Sequence{}).increment < 0 || std::ranges::any_of(table.columns, always) ||
+         std::ranges::any_of(table.indexes, says);
 }
 
 bool takes_level_9(const Table& table) {
-  const auto says = [](const Index& index) { return index.sql.contains(postgres_words_mark); };
-  return table.sql.contains(postgres_words_mark) || std::ranges::any_of(table.indexes, says);
+  return any_expressions(table, [](const ExpressionUses& uses) { return uses.is_translated; });
 }
 
 /// Of the tables, views and triggers of a schema or a migration.
@@ -84,10 +88,9 @@ bool takes_level_10(const Table& table) {
 
 /// Whoever writes a row has to call a stored function, or to know that a foreign key is partial.
 bool takes_level_12(const Table& table) {
-  const auto calls = [](const std::string& sql) {
-    return sql.contains("pg_immutable('") || sql.contains("pg_call('") || sql.contains("pg_call_stable('");
-  };
-  return calls(table.sql) || table.sql.contains(partial_key_suffix) || std::ranges::any_of(table.indexes, calls, &Index::sql);
+  return any_expressions(table, [](const ExpressionUses& uses) { return !uses.routines.empty(); }) ||
+         std::ranges::any_of(descriptor_of(table).foreign_keys,
+                             [](const auto& key) { return key.name.ends_with(partial_key_suffix); });
 }
 
 bool has_program_collation(const Table& table) {
@@ -119,7 +122,8 @@ SchemaLevel level_of(const Schema& schema) {
       schema.open, [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, has_tokens); });
   if (opens_tokens || any(has_tokens)) return {6, "0.2.0"};
   if (any(sorts_decimals)) return {4, "0.2.0"};
-  if (any([](const Table& table) { return std::ranges::any_of(table.indexes, is_deferred_unique); })) return {3, "0.2.0"};
+  const auto is_deferrable = [](const Index& index) { return descriptor_of(index).is_deferrable(); };
+  if (any([&](const Table& table) { return std::ranges::any_of(table.indexes, is_deferrable); })) return {3, "0.2.0"};
   if (schema.access) return {2, "0.2.0"};
   return schema.open.empty() ? SchemaLevel{} : SchemaLevel{1, "0.2.0"};
 }

@@ -9,7 +9,6 @@
 
 #include "base/result.hpp"
 #include "proto/schema_head.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
@@ -33,7 +32,7 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///   7  a table has row-level security: whoever does not know it would show all rows. Or an index or a generated column computes a hash, as in 6
 ///   8  an exclusion constraint, MATCH FULL or an identity that is ALWAYS: whoever does not know it would not enforce it. A sequence that
 ///      counts down, or names that differ only in case (twin_names.hpp): an earlier program would misread them. An index on a range, as in 6
-///   9  a definition computes as PostgreSQL does (`postgres_words_mark`): as in 6, and an earlier program would keep the expression when the
+///   9  a definition computes as PostgreSQL does (`is_translated()`): as in 6, and an earlier program would keep the expression when the
 ///      type of its column changes
 ///  10  a definition needs a newer SQLite than 3.40 (SV1): an earlier program would evaluate it with any, and lose the record.
 ///      Or a gin index has the tokens of jsonb or of arrays: an earlier program would write other entries

@@ -12,6 +12,9 @@
 #include "sql/schema/group_layout.hpp"
 #include "proto/migration.hpp"
 #include "sql/catalog/rowid_floors.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 #include "sql/statistics/stored_statistics.hpp"
 
 namespace ddb::sql {
@@ -40,6 +43,7 @@ template <class Map>
 Result<void> read_object(const env::MetaEntry& entry, Map& objects) {
   auto object = codec::decode<typename Map::mapped_type>(entry.value);
   if (!object) return damaged(entry.key);
+  descriptor_of(*object);  // now, so that all copies of the schema share it
   objects.insert_or_assign(object->id, std::move(*object));
   return {};
 }

@@ -6,8 +6,9 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/sqlite_versions.hpp"
-#include "sql/schema/expiry_rule.hpp"
 #include "sql/schema/in_doubt_schema.hpp"
+#include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -126,7 +127,9 @@ Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Parse
   if (generates && column->generated == Generated::no) return fail(Code::failed, "column " + column->name + " is not generated");
   if (generates ? !out.generated.insert(column->id).second : !out.values.emplace(column->id, wanted->value).second)
     return fail(Code::failed, "column " + column->name + " is changed twice");
-  if (auto fits = converts ? check_expiry_retype(table, *column, wanted->text) : Result<void>{}; !fits)
+  if (auto fits = converts ? check_expiry_retype(expiry_rules(table), *column, wanted->text, affinity_of_type(wanted->text))
+                           : Result<void>{};
+      !fits)
     return std::unexpected(fits.error());
   if (converts) return replace_type(create, column->name, wanted->text, out.edits), true;
   const TokenSpan definition = column_definition(create, column->name);
@@ -157,7 +160,7 @@ Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const P
   const auto wanted = parse_alter_table(s.text);
   if (!wanted) return std::nullopt;
   const TokenSpan clause =
-      wanted->change == AlterTable::Change::drop_constraint ? key_constraint(create, table, wanted->name) : TokenSpan{};
+      wanted->change == AlterTable::Change::drop_constraint ? key_constraint(table, wanted->name) : TokenSpan{};
   if (clause.empty()) return std::nullopt;
   const size_t first = create.symbol(clause.first - 1, ",") ? clause.first - 1 : clause.first;
   out.edits.replace(create.tokens[first - 1].end(), create.tokens[clause.last - 1].end(), "");

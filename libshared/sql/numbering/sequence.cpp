@@ -3,11 +3,8 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/twin_names.hpp"
 
@@ -17,91 +14,20 @@ namespace {
 
 std::unexpected<Error> no_sequence(std::string_view name) { return fail(Code::failed, "no such sequence: " + std::string{name}); }
 
-/// The columns of a sequence's table whose DEFAULTs tell its attributes.
-constexpr std::array<std::string_view, 6> attribute_names{"start_value", "increment_by", "min_value",
-                                                          "max_value",   "cycle",        "owned"};
-
-int64_t number_in(std::string_view text) {
-  int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
-int64_t noted_in(std::string_view text, std::string_view note, int64_t otherwise) {
-  const size_t at = text.find(note);
-  return at == text.npos ? otherwise : number_in(text.substr(at + note.size()));
-}
-
-std::array<std::string, attribute_names.size()> attribute_texts(const Sequence& one) {
-  const auto noted = [](int64_t value, std::string_view note, int64_t said, int64_t usual) {
-    const std::string text = std::to_string(value);
-    return said == usual ? text : "(" + text + std::string{note} + std::to_string(said) + " */)";
-  };
-  return {std::to_string(one.start), noted(one.increment, sequence_cache_begin, one.cache, Sequence{}.cache),
-          std::to_string(one.min),   noted(one.max, sequence_bytes_begin, one.bytes, Sequence{}.bytes),
-          one.cycle ? "1" : "0",     one.owned ? "1" : "0"};
-}
-
 }  // namespace
 
-std::optional<Sequence> Sequence::of(const Table& table) {
-  if (!table.autoincrement || table.columns.size() != attribute_names.size() + 1) return std::nullopt;
-  std::array<std::string_view, attribute_names.size()> texts{};
-  for (size_t i = 0; i < texts.size(); ++i) {
-    const Column& column = table.columns[i + 1];
-    if (column.name != attribute_names[i]) return std::nullopt;
-    texts[i] = column.default_sql;
-  }
-  const auto [start, increment, min, max, cycle, owned] = texts;
-  return Sequence{.start = number_in(start),
-                  .increment = number_in(increment) == 0 ? 1 : number_in(increment),
-                  .min = number_in(min),
-                  .max = number_in(max),
-                  .cycle = number_in(cycle) != 0,
-                  .owned = number_in(owned) != 0,
-                  .cache = noted_in(increment, sequence_cache_begin, Sequence{}.cache),
-                  .bytes = noted_in(max, sequence_bytes_begin, Sequence{}.bytes)};
+uint64_t number_of(const Sequence& sequence, int64_t value) {
+  const auto from = static_cast<uint64_t>(sequence.origin()), to = static_cast<uint64_t>(value);
+  return std::min(sequence.increment > 0 ? to - from : from - to, Course{}.last) + 1;
 }
 
-std::string Sequence::create_text(std::string_view name, bool if_not_exists) const {
-  std::string out = std::string{if_not_exists ? "CREATE TABLE IF NOT EXISTS " : "CREATE TABLE "} + quote_name(name) +
-                    " (last_value INTEGER PRIMARY KEY AUTOINCREMENT";
-  const auto texts = attribute_texts(*this);
-  for (size_t i = 0; i < texts.size(); ++i) out += ", " + std::string{attribute_names[i]} + " INT DEFAULT " + texts[i];
-  return out + ")";
-}
-
-std::vector<std::string> Sequence::alter_texts(std::string_view name, const Sequence& before) const {
-  const auto texts = attribute_texts(*this), old = attribute_texts(before);
-  std::vector<std::string> out;
-  for (size_t i = 0; i < texts.size(); ++i)
-    if (texts[i] != old[i])
-      out.push_back("ALTER TABLE " + quote_name(name) + " ALTER COLUMN " + std::string{attribute_names[i]} + " SET DEFAULT " +
-                    texts[i]);
-  return out;
-}
-
-uint64_t Sequence::number(int64_t value) const {
-  const auto from = static_cast<uint64_t>(origin()), to = static_cast<uint64_t>(value);
-  return std::min(increment > 0 ? to - from : from - to, Course{}.last) + 1;
-}
-
-Course Sequence::course() const {
-  const auto step = static_cast<uint64_t>(increment);
-  return {.first = number(start),
-          .step = increment > 0 ? step : -step,
-          .last = std::min(number(increment > 0 ? max : min), Course{}.last),
-          .cycle = cycle};
-}
-
-std::string_view identity_mark(Identity identity) {
-  return identity == Identity::always ? identity_always_mark : identity == Identity::by_default ? identity_by_default_mark : "";
-}
-
-Identity identity_of(const Column& column) {
-  for (const Identity identity : {Identity::by_default, Identity::always})
-    if (column.default_sql.ends_with(identity_mark(identity))) return identity;
-  return Identity::none;
+Course course_of(const Sequence& sequence) {
+  const auto step = static_cast<uint64_t>(sequence.increment);
+  const bool ascends = sequence.increment > 0;
+  return {.first = number_of(sequence, sequence.start),
+          .step = ascends ? step : -step,
+          .last = std::min(number_of(sequence, ascends ? sequence.max : sequence.min), Course{}.last),
+          .cycle = sequence.cycle};
 }
 
 namespace {
@@ -239,7 +165,7 @@ Result<int64_t> SequenceFunctions::next(std::string_view name) {
   if (const auto may = may_ ? may_(*found->table, use) : Result<void>{}; !may) return std::unexpected(may.error());
   const uint64_t id = found->table->id;
   const auto fresh = [&]() -> Result<int64_t> {
-    const auto drawn = ids_.next(id, found->sequence.course());
+    const auto drawn = ids_.next(id, course_of(found->sequence));
     if (!drawn) return std::unexpected(drawn.error());
     if (*drawn) return **drawn;
     const bool up = found->sequence.increment > 0;
@@ -273,7 +199,7 @@ Result<std::optional<int64_t>> SequenceFunctions::given(std::string_view name) {
   const auto last = ids_.last(found->table->id);
   if (!last) return std::unexpected(last.error());
   if (!*last) return std::nullopt;
-  const auto step = static_cast<int64_t>(found->sequence.course().step);
+  const auto step = static_cast<int64_t>(course_of(found->sequence).step);
   return found->sequence.value(std::max(**last + 1 - step, int64_t{1}));
 }
 
@@ -287,8 +213,8 @@ Result<int64_t> SequenceFunctions::set(std::string_view name, int64_t value, boo
                                   found->table->name + "\" (" + std::to_string(sequence.min) + ".." +
                                   std::to_string(sequence.max) + ")");
   }
-  const uint64_t number = sequence.number(value);
-  if (auto done = ids_.set(found->table->id, called ? number + sequence.course().step : number); !done)
+  const uint64_t number = number_of(sequence, value);
+  if (auto done = ids_.set(found->table->id, called ? number + course_of(sequence).step : number); !done)
     return std::unexpected(done.error());
   ++drawn_.sets;
   if (called) drawn_.note(found->table->id, static_cast<int64_t>(number));

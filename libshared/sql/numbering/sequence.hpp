@@ -14,33 +14,16 @@
 #include "sql/numbering/random_numbers.hpp"
 #include "sql/numbering/row_ids.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/sequence_text.hpp"
 
 struct sqlite3;
 
 namespace ddb::sql {
 
-struct Sequence {
-  int64_t start = 1;      // in [min, max]
-  int64_t increment = 1;  // not zero
-  int64_t min = 1;
-  int64_t max = INT64_MAX;
-  bool cycle = false;     // from one end on again after the other
-  bool owned = false;     // goes with the table whose DEFAULT draws from it
-  int64_t cache = 1;      // only shown: every gateway draws from blocks
-  int64_t bytes = 8;      // of its type; only shown
-
-  /// What a table says that create_text() has made; nullopt: it is another.
-  static std::optional<Sequence> of(const Table& table);
-  std::string create_text(std::string_view name, bool if_not_exists = false) const;
-  /// Statements that make this of `before`, which has the same origin() and direction.
-  std::vector<std::string> alter_texts(std::string_view name, const Sequence& before) const;
-
-  /// Drawn numbers count from 1 at this end.
-  int64_t origin() const { return increment > 0 ? min : max; }
-  int64_t value(int64_t number) const { return increment > 0 ? min + (number - 1) : max - (number - 1); }
-  uint64_t number(int64_t value) const;
-  Course course() const;
-};
+/// The drawn number that stands for a value: the inverse of Sequence::value().
+uint64_t number_of(const Sequence& sequence, int64_t value);
+/// The numbers that a sequence draws.
+Course course_of(const Sequence& sequence);
 
 /// The table that a sequence's name means: public."s" and s are the same. A column that numbers itself, c of t, has t_c_seq.
 struct FoundSequence {
@@ -54,13 +37,6 @@ std::string drawn_by(const Column& column);
 std::string drawn_from(const Schema& schema, const Table& sequence);
 /// The sequences that go with a table: they are owned, and no other table draws from them.
 std::vector<std::string> sequences_of(const Schema& schema, const Table& table);
-
-/// GENERATED ... AS IDENTITY. It is a comment at the end of the column's DEFAULT, which is NULL for an INTEGER PRIMARY KEY.
-/// ALWAYS binds only statements in PostgreSQL's dialect, and of these not COPY.
-enum class Identity : uint8_t { none, by_default, always };
-Identity identity_of(const Column& column);
-/// With a space before it; empty for none.
-std::string_view identity_mark(Identity identity);
 
 /// What a session has drawn, rowids included.
 struct DrawnNumbers {

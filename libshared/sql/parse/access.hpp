@@ -9,7 +9,6 @@
 
 #include "base/bytes.hpp"
 #include "base/field_list.hpp"
-#include "sql/parse/marks.hpp"
 
 namespace ddb::sql {
 

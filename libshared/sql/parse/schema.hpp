@@ -20,11 +20,18 @@
 #include "codec/key.hpp"
 #include "codec/value.hpp"
 #include "sql/parse/access.hpp"
+#include "sql/parse/decoded.hpp"
 #include "sql/parse/shared_map.hpp"
 
 namespace ddb::sql {
 
 using codec::Collation;
+
+// What the text of an object says. They are not stored: descriptor_of() in sql/schema_text returns them.
+struct IndexDescriptor;
+struct ObjectDescriptor;
+struct TableDescriptor;
+struct TriggerDescriptor;
 
 /// SQLite's column affinities. Numbers are stored: never reuse.
 enum class Affinity : uint8_t { blob = 0, text = 1, numeric = 2, integer = 3, real = 4 };
@@ -115,6 +122,7 @@ struct Index {
   bool knows_generated = false;
   Tokens tokens = Tokens::none;   // other than none: a row has an entry for each of its tokens
   SqliteVersion oldest_sqlite = 0;
+  Decoded<IndexDescriptor> decoded{};
 
   bool has_expressions() const;   // in its columns or in WHERE
   /// Keeps entries at all (see above).
@@ -240,6 +248,7 @@ struct Table {
   std::optional<TextOptions> text{};  // of a full-text table, whose only index is its token index
   SqliteVersion oldest_sqlite = 0;    // of `sql`; each index has its own
   std::optional<TableGroup> group{};
+  Decoded<TableDescriptor> decoded{};
 
   bool has_rowid() const { return clustering != Clustering::without_rowid; }
   const Column* column(uint32_t column_id) const;               // nullptr: no such column
@@ -269,11 +278,13 @@ struct Table {
   }
 };
 
+/// Any object without rows, as it is stored: a view, a type, a routine or a schema (schema_text/object_descriptor.hpp).
 struct View {
   uint64_t id = 0;
   std::string name;
   std::string sql;
   SqliteVersion oldest_sqlite = 0;
+  Decoded<ObjectDescriptor> decoded{};
   bool operator==(const View&) const = default;
   static constexpr auto fields() { return FieldList<&View::id, &View::name, &View::sql, &View::oldest_sqlite>{}; }
 };
@@ -284,6 +295,7 @@ struct Trigger {
   std::string table;  // or view
   std::string sql;
   SqliteVersion oldest_sqlite = 0;
+  Decoded<TriggerDescriptor> decoded{};
   bool operator==(const Trigger&) const = default;
   static constexpr auto fields() { return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql, &Trigger::oldest_sqlite>{}; }
 };

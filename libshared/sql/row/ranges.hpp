@@ -1,4 +1,4 @@
-// PostgreSQL's ranges, as far as every connection needs them to keep an exclusion constraint (schema/exclusion.hpp). They are texts, such as
+// PostgreSQL's ranges, as far as every connection needs them to keep an exclusion constraint (constraint/exclusion.hpp). They are texts, such as
 // [1,5) and empty.
 //
 //   range_of(type, lower, upper, '[)')    the range between two values; NULL stands for no end

@@ -3,9 +3,9 @@
 #include <optional>
 #include <utility>
 
-#include "sql/parse/sqlite_features.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_features.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "sql/parse/rewriter.hpp"
-#include "sql/parse/sqlite_features.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_features.hpp"
 
 namespace ddb::sql {
 

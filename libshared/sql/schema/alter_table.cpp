@@ -6,30 +6,21 @@
 #include <array>
 #include <set>
 
-#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/sqlite_versions.hpp"
-#include "sql/schema/comments.hpp"
-#include "sql/schema/deferred_unique.hpp"
-#include "sql/schema/exclusion.hpp"
-#include "sql/schema/expiry_rule.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/redefinition.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/comments.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
 using Change = AlterTable::Change;
-
-/// The parenthesis that the definitions stand in.
-size_t open_of(const ParsedStatement& create) {
-  size_t at = 0;
-  while (at < create.tokens.size() && !create.symbol(at, "(")) ++at;
-  return at;
-}
 
 /// Behind the type of the column that `definition` begins with.
 size_t behind_type(const ParsedStatement& s, TokenSpan definition) {
@@ -96,8 +87,8 @@ std::string altered_column(const ParsedStatement& s, const AlterTable& wanted, b
 }
 
 /// CONSTRAINT name and what it is, CHECK or a foreign key; empty: there is none of that name and kind.
-TokenSpan named_constraint(const ParsedStatement& s, const Table& table, const Schema& schema, std::string_view name) {
-  for (const NamedConstraint& one : named_constraints(s, table, foreign_keys(schema, table)))
+TokenSpan named_constraint(const Table& table, const Schema& schema, std::string_view name) {
+  for (const NamedConstraint& one : named_constraints(table, foreign_keys(schema, table)))
     if (same_name(one.name, name)) return one.text;
   return {};
 }
@@ -114,8 +105,8 @@ TokenSpan named_not_null(const ParsedStatement& s, std::string_view name) {
 Result<std::string> with_constraint_renamed(const ParsedStatement& s, const AlterTable& wanted, const Table& table,
                                             const Schema& schema) {
   const auto find = [&](std::string_view name) {
-    const TokenSpan found = named_constraint(s, table, schema, name);
-    return found.empty() ? key_constraint(s, table, name) : found;
+    const TokenSpan found = named_constraint(table, schema, name);
+    return found.empty() ? key_constraint(table, name) : found;
   };
   const TokenSpan there = find(wanted.name);
   if (there.empty()) return fail(Code::failed, "no such constraint: " + wanted.name);
@@ -140,7 +131,7 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
   if (wanted.change == Change::expire) return with_expiry_rule(table.sql, *table.find_column(wanted.name), wanted.text);
   if (wanted.change == Change::comment) return with_comment(s, wanted.name, wanted.text);
   if (wanted.change == Change::rename_constraint) return with_constraint_renamed(s, wanted, table, schema);
-  TokenSpan there = named_constraint(s, table, schema, wanted.name);
+  TokenSpan there = named_constraint(table, schema, wanted.name);
   Edits edits{table.sql};
   if (wanted.change == Change::drop_constraint) {
     if (there.empty()) there = named_not_null(s, wanted.name);
@@ -151,7 +142,7 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
     return edits.apply();
   }
   if (!there.empty()) return fail(Code::failed, "such a constraint already exists: " + wanted.name);
-  const size_t close = skip_parentheses(s, open_of(s), s.tokens.size()) - 1;
+  const size_t close = element_list(s).last;
   edits.insert(s.tokens[close].offset, ", CONSTRAINT " + quote_name(wanted.name) +
                                            (wanted.change == Change::add_check ? " CHECK " : " FOREIGN KEY ") + wanted.text);
   return edits.apply();
@@ -180,14 +171,13 @@ Result<void> fits_rows(const Table& before, const Table& after, const Column& co
               "say what they become: ALTER TABLE ... TYPE ... USING value");
 }
 
-/// Its name and _, where an expression is about one column alone; nullptr: of a table that is not known here.
-std::string only_column(const ParsedStatement& s, TokenSpan expression, const Table* table) {
+/// Its name and _, where an expression is about one column alone.
+std::string only_column(const ParsedStatement& s, TokenSpan expression) {
   std::string only;
   for (size_t i = expression.first; i < expression.last; ++i) {
     if (!s.is_identifier(i) || s.symbol(i + 1, "(")) continue;
-    const bool is_column = table != nullptr ? table->find_column(s.name(i)) != nullptr
-                                            : s.tokens[i].kind == TokenKind::quoted ||
-                                                  sqlite3_keyword_check(s.at(i).data(), static_cast<int>(s.at(i).size())) == 0;
+    const bool is_column =
+        s.tokens[i].kind == TokenKind::quoted || sqlite3_keyword_check(s.at(i).data(), static_cast<int>(s.at(i).size())) == 0;
     if (!is_column) continue;
     if (!only.empty() && !same_name(only, s.name(i))) return "";
     only = s.name(i);
@@ -197,21 +187,15 @@ std::string only_column(const ParsedStatement& s, TokenSpan expression, const Ta
 
 }  // namespace
 
-TokenSpan column_definition(const ParsedStatement& create, std::string_view column) {
-  const size_t last = create.tokens.size();
-  size_t at = open_of(create);
-  const size_t close = at < last ? skip_parentheses(create, at, last) - 1 : last;
-  for (size_t first = ++at; at <= close && at < last; ++at) {
-    if (create.symbol(at, "(")) at = skip_parentheses(create, at, last);
-    if (at != close && !create.symbol(at, ",")) continue;
-    if (create.is_name(first) && same_name(create.name(first), column)) return {first, at};
-    first = at + 1;
-  }
-  return {};
+std::vector<const Column*> checked_columns(const TableDescriptor::Check& check, const Table& table) {
+  std::vector<const Column*> out;
+  for (const std::string& name : check.names)
+    if (const Column* const column = table.find_column(name); column != nullptr && std::ranges::count(out, column) == 0)
+      out.push_back(column);
+  return out;
 }
 
-std::vector<NamedConstraint> named_constraints(const ParsedStatement& create, const Table& table,
-                                               const std::vector<ForeignKey>& keys) {
+std::vector<NamedConstraint> named_constraints(const Table& table, const std::vector<ForeignKey>& keys) {
   std::vector<NamedConstraint> out;
   std::set<std::string> taken;
   const auto add = [&](std::string name, const std::string& otherwise, TokenSpan text) {
@@ -220,19 +204,10 @@ std::vector<NamedConstraint> named_constraints(const ParsedStatement& create, co
     for (int i = 1; !taken.insert(to_lower(name)).second; ++i) name = base + std::to_string(i);  // t_a_check, t_a_check1
     out.push_back({std::move(name), text});
   };
-  const size_t open = open_of(create);
-  const size_t last = create.tokens.size();
-  const size_t close = open < last ? skip_parentheses(create, open, last) - 1 : last;
-  size_t part = open + 1;  // a definition begins
-  for (size_t i = part; i < close; ++i) {
-    if (create.symbol(i, ",")) part = i + 1;
-    if (create.symbol(i, "(")) i = skip_parentheses(create, i, close) - 1;
-    if (!create.is(i, "CHECK") || !create.symbol(i + 1, "(")) continue;
-    const size_t first = with_name(create, i);
-    const size_t end = skip_parentheses(create, i + 1, close);
-    const std::string column = first == part ? only_column(create, {i + 2, end}, &table) : create.name(part) + "_";
-    add(first == i ? "" : create.name(i - 1), table.name + "_" + column + "check", {first, end});
-    i = end - 1;
+  for (const TableDescriptor::Check& check : descriptor_of(table).checks) {
+    std::string column = check.columns.empty() ? "" : check.columns.front() + "_";
+    if (const auto named = checked_columns(check, table); column.empty() && named.size() == 1) column = named.front()->name + "_";
+    add(check.name, table.name + "_" + column + "check", check.tokens);
   }
   for (const ForeignKey& key : keys) {
     if (key.child != &table) continue;
@@ -251,35 +226,22 @@ TokenSpan default_span(const ParsedStatement& create, std::string_view column) {
 void replace_type(const ParsedStatement& create, std::string_view column, const std::string& type, Edits& edits) {
   const TokenSpan definition = column_definition(create, column);
   const size_t first = definition.first + 1, last = behind_type(create, definition);
+  if (const std::string_view domain = find_domain_clause(create, column); !domain.empty()) {
+    const auto begin = static_cast<size_t>(domain.data() - create.text.data());
+    edits.replace(begin, begin + domain.size(), "");
+  }
   if (last == first) edits.insert(create.tokens[last - 1].end(), " " + type);
-  else if (!create.cut({first - 1, first + 1}).contains(domain_begin))
-    edits.replace(create.tokens[first].offset, create.tokens[last - 1].end(), type);
-  else edits.replace(create.tokens[first - 1].end(), create.tokens[last - 1].end(), " " + type);  // pg/type/domain_mark.hpp
+  else edits.replace(create.tokens[first].offset, create.tokens[last - 1].end(), type);
   const size_t order = find_word(create, definition, "COLLATE");
   const bool of_type = create.is(order + 1, "decimal") || (create.is(first, "citext") && create.is(order + 1, "NOCASE"));
   if (order < definition.last && of_type) edits.replace(create.tokens[order - 1].end(), create.tokens[order + 1].end(), "");
 }
 
-TokenSpan key_constraint(const ParsedStatement& create, const Table& table, std::string_view name) {
-  const size_t open = open_of(create);
-  const size_t close = skip_parentheses(create, open, create.tokens.size()) - 1;
-  size_t part = open + 1;  // a definition begins
-  for (size_t i = part; i < close; ++i) {
-    const bool unique = create.is(i, "UNIQUE");
-    const bool primary = create.is(i, "PRIMARY") && create.is(i + 1, "KEY");
-    if (create.symbol(i, "(")) i = skip_parentheses(create, i, close) - 1;
-    if (create.symbol(i, ",")) part = i + 1;
-    if (!unique && !primary) continue;
-    const size_t first = with_name(create, i);
-    const bool of_table = first == part;
-    std::string known = table.name;
-    size_t end = i + (primary ? 2 : 1);
-    if (!of_table) known += "_" + create.name(part);
-    for (size_t at = end + 1; of_table && at < close && !create.symbol(at - 1, ")"); at += 2) known += "_" + create.name(at);
-    known = first != i ? create.name(i - 1) : primary ? table.name + "_pkey" : known + "_key";
-    if (of_table) end = skip_parentheses(create, end, close);
-    while (create.is(end, "ASC") || create.is(end, "DESC") || create.is(end, "AUTOINCREMENT")) ++end;
-    if (same_name(known, name)) return {first, behind_conflict(create, end)};
+TokenSpan key_constraint(const Table& table, std::string_view name) {
+  for (const TableDescriptor::Key& key : descriptor_of(table).keys) {
+    std::string usual = table.name;
+    for (const std::string& column : key.columns) usual += "_" + column;
+    if (same_name(!key.name.empty() ? key.name : key.primary ? table.name + "_pkey" : usual + "_key", name)) return key.tokens;
   }
   return {};
 }
@@ -289,7 +251,7 @@ namespace {
 /// t_a_b_fkey and t_a_check, as PostgreSQL calls them.
 std::string name_for(const ParsedStatement& s, const AlterTable& added, size_t columns) {
   std::string name = added.table;
-  if (added.change == Change::add_check) return name + "_" + only_column(s, {columns, s.tokens.size()}, nullptr) + "check";
+  if (added.change == Change::add_check) return name + "_" + only_column(s, {columns, s.tokens.size()}) + "check";
   for (size_t i = columns + 1; i < s.tokens.size() && !s.symbol(i - 1, ")"); i += 2) name += "_" + s.name(i);
   return name + "_fkey";
 }
@@ -355,7 +317,36 @@ std::optional<AlterTable> parse_column(const ParsedStatement& s, size_t at, Alte
   return wanted;
 }
 
+/// Returns a row if two rows of the table conflict. Its time grows with the square of those that have the same keys with =.
+std::string conflicts_query(const Exclusion& exclusion, std::string_view table) {
+  std::string values, conditions;
+  for (const Exclusion::Key& key : exclusion.keys) {
+    const std::string name = "k" + std::to_string(key.place);
+    values += ", " + key.expression + " AS " + name;
+    conditions += " AND " + key.relating("a." + name, "b." + name);
+  }
+  return "WITH excluding AS MATERIALIZED (SELECT row_number() OVER () AS n" + values + " FROM main." + quote_name(table) +
+         (exclusion.where.empty() ? "" : " WHERE " + exclusion.where) +
+         ") SELECT 1 FROM excluding AS a, excluding AS b WHERE a.n < b.n" + conditions + " LIMIT 1";
+}
+
 }  // namespace
+
+std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement) {
+  const ParsedStatement& s = statement;
+  if (!s.is(0, "CREATE") || !s.is(1, "INDEX")) return std::nullopt;
+  const IndexDescriptor index = IndexDescriptor::decode(s.text);
+  const bool excludes = index.exclusion.has_value();
+  if (!excludes && !index.is_deferrable()) return std::nullopt;
+  const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
+  size_t open = on;
+  while (open < s.tokens.size() && !s.symbol(open, "(")) ++open;
+  if (open >= s.tokens.size()) return std::nullopt;
+  AlterTable wanted{.table = s.name(open - 1), .name = s.name(on - 1), .change = AlterTable::Change::add_unique, .text = {}};
+  if (excludes) return wanted.change = AlterTable::Change::add_exclusion, wanted.text = s.cut({0, s.tokens.size()}), wanted;
+  for (size_t i = open + 1; s.is_name(i); i += 2) wanted.text += (wanted.text.empty() ? "" : ", ") + quote_name(s.name(i));
+  return wanted;
+}
 
 std::optional<AlterTable> parse_alter_table(std::string_view ddl) {
   const ParsedStatement s = parse_statement(ddl);
@@ -456,14 +447,14 @@ std::optional<AlterTable> AddedConstraint::present(const Schema& schema) const {
     return index == on->second.indexes.end() ? std::nullopt : parse_deferred_unique(parse_statement(index->sql));
   }
   const ParsedStatement s = parse_statement(on->second.sql);
-  const TokenSpan there = named_constraint(s, on->second, schema, added.name);
+  const TokenSpan there = named_constraint(on->second, schema, added.name);
   if (there.empty()) return std::nullopt;
   if (added.change == Change::add_check) now.text = s.cut({there.first + (s.is(there.first, "CONSTRAINT") ? 3 : 1), there.last});
   return now;
 }
 
 std::string unfit_rows(const AlterTable& added) {
-  if (added.change == Change::add_foreign_key && added.text.starts_with(not_valid_mark)) return {};
+  if (added.change == Change::add_foreign_key && !decode_foreign_key(added.text).valid) return {};
   const std::string rows = "SELECT 1 FROM main." + quote_name(added.table) + " WHERE ";
   if (added.change == Change::set_not_null) return rows + quote_name(added.name) + " IS NULL LIMIT 1";
   if (added.change == Change::add_check) return rows + "NOT " + added.text + " LIMIT 1";
@@ -474,7 +465,8 @@ std::string unfit_rows(const AlterTable& added) {
       filled += (i == 0 ? "" : " AND ") + std::string{columns.at(i)} + " IS NOT NULL";
     return rows + filled + " GROUP BY " + added.text + " HAVING count(*) > 1 LIMIT 1";
   }
-  if (added.change == Change::add_exclusion) return Exclusion::of(added.text)->conflicts_query(added.table);
+  if (added.change == Change::add_exclusion)
+    return conflicts_query(IndexDescriptor::decode(added.text).exclusion.value(), added.table);
   return added.change == Change::add_foreign_key ? "PRAGMA foreign_key_check(" + quote_name(added.table) + ")" : "";
 }
 

@@ -11,6 +11,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/create_text.hpp"
 
 namespace ddb::sql {
 
@@ -44,6 +45,8 @@ struct AlterTable {
 
 /// nullopt: it is another statement.
 std::optional<AlterTable> parse_alter_table(std::string_view ddl);
+/// What CREATE INDEX of a deferrable or an exclusion constraint asks of the rows that are there; nullopt: it is another statement.
+std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement);
 
 /// The table's descriptor after the change. Its rows stay as they are: whether they fit is for unfit_rows() to tell.
 /// Errors: failed, refused, and SQLite's word on the new text.
@@ -65,23 +68,23 @@ std::string unfit_rows(const AlterTable& added);
 /// What takes it back.
 std::string undo(const AlterTable& added);
 
+/// The columns that a CHECK of this table names, each once, in the order in which it does.
+std::vector<const Column*> checked_columns(const TableDescriptor::Check& check, const Table& table);
+
 /// A CHECK or foreign key of a table, its name included in the text. One without has the name that PostgreSQL would have given it.
 struct NamedConstraint {
   std::string name;
   TokenSpan text;
 };
 /// The CHECKs in the order of the text, then those of `keys` that are the table's; `keys`: all, see foreign_keys().
-std::vector<NamedConstraint> named_constraints(const ParsedStatement& create, const Table& table,
-                                               const std::vector<ForeignKey>& keys);
+std::vector<NamedConstraint> named_constraints(const Table& table, const std::vector<ForeignKey>& keys);
 
-/// A column's definition in CREATE TABLE, from its name on; empty: there is none.
-TokenSpan column_definition(const ParsedStatement& create, std::string_view column);
 /// What stands behind DEFAULT in a column's definition; empty: it has none.
 TokenSpan default_span(const ParsedStatement& create, std::string_view column);
 /// The column is of this type, which may have a COLLATE behind it. COLLATE decimal goes: it was of the former type, and no text sorts by it.
 void replace_type(const ParsedStatement& create, std::string_view column, const std::string& type, Edits& edits);
 /// UNIQUE or PRIMARY KEY as CREATE TABLE says it, of a column or the table, by its name or that which PostgreSQL gives it, t_a_b_key or
 /// t_pkey; empty: there is none.
-TokenSpan key_constraint(const ParsedStatement& create, const Table& table, std::string_view name);
+TokenSpan key_constraint(const Table& table, std::string_view name);
 
 }  // namespace ddb::sql

@@ -10,154 +10,51 @@
 namespace ddb::sql {
 namespace {
 
-/// Reads the constraints of one CREATE TABLE.
-class TableParser {
- public:
-  TableParser(const Schema& schema, const Table& table)
-      : schema_{schema}, table_{table}, s_{parse_statement(table.sql)} {}
-
-  std::vector<ForeignKey> parse() {
-    const size_t last = s_.tokens.size();
-    size_t open = 0;
-    while (open < last && !s_.symbol(open, "(")) ++open;
-    if (open == last) return {};
-    const size_t close = skip_parentheses(s_, open, last) - 1;
-    size_t first = open + 1;
-    for (size_t i = first; i <= close; ++i) {
-      if (i < close && s_.symbol(i, "(")) i = skip_parentheses(s_, i, close) - 1;
-      if (i < close && !s_.symbol(i, ",")) continue;
-      definition({first, i});
-      first = i + 1;
-    }
-    for (ForeignKey& key : keys_)
-      if (key.name.ends_with(partial_key_suffix))
-        key.condition = condition_of(key.name.substr(0, key.name.size() - partial_key_suffix.size()));
-    return std::move(keys_);
+std::vector<size_t> positions_named(const Table& table, const std::vector<std::string>& names) {
+  std::vector<size_t> out;
+  for (const auto& name : names) {
+    if (const Column* column = table.find_column(name)) out.push_back(table.position(column->id));
   }
+  return out;
+}
 
- private:
-  std::string condition_of(const std::string& check) const {
-    for (size_t i = 0; i + 4 < s_.tokens.size(); ++i)
-      if (s_.is(i, "CONSTRAINT") && s_.is(i + 2, "CHECK") && s_.symbol(i + 4, "(") && s_.name(i + 1) == check)
-        return std::string{s_.cut({i + 4, skip_parentheses(s_, i + 4, s_.tokens.size())})};
-    return {};
-  }
+/// The columns, in any order, are the primary key or a unique index over whole columns.
+bool is_parent_key(const Table& table, const std::vector<size_t>& columns) {
+  const auto same = [&](const std::vector<KeyColumn>& key) {
+    return key.size() == columns.size() && std::ranges::all_of(key, [&](const KeyColumn& part) {
+             return std::ranges::find(columns, table.position(part.column)) != columns.end();
+           });
+  };
+  if (!table.primary_key.empty() && same(table.primary_key)) return true;
+  return std::ranges::any_of(table.indexes, [&](const Index& index) {
+    return index.unique && !index.has_expressions() && same(index.columns);
+  });
+}
 
-  /// A column with its constraints, or a table constraint. (Constraints need no comma between them.)
-  void definition(TokenSpan span) {
-    std::vector<size_t> columns;
-    if (!span.empty()) columns = positions_of(table_, {s_.name(span.first)});
-    size_t begin = span.last;  // of FOREIGN KEY
-    const auto with_name = [&](size_t at) { return at >= span.first + 2 && s_.is(at - 2, "CONSTRAINT") ? at - 2 : at; };
-    for (size_t i = span.first; i < span.last; ++i) {
-      if (s_.is(i, "FOREIGN") && i + 2 < span.last && s_.symbol(i + 2, "(")) {
-        const size_t behind = skip_parentheses(s_, i + 2, span.last);
-        columns = positions_of(table_, names({i + 3, behind - 1}));
-        begin = with_name(i);
-        i = behind - 1;
-      } else if (s_.symbol(i, "(")) {
-        i = skip_parentheses(s_, i, span.last) - 1;
-      } else if (s_.is(i, "REFERENCES") && i + 1 < span.last) {
-        if (begin == span.last) begin = with_name(i);
-        i = references(i + 1, span.last, columns) - 1;
-        keys_.back().text = {begin, i + 1};
-        if (s_.is(begin, "CONSTRAINT")) keys_.back().name = s_.name(begin + 1);
-        begin = span.last;
-      }
-    }
+ForeignKey resolved_key(const Schema& schema, const Table& child, const TableDescriptor::ForeignKey& declared) {
+  ForeignKey key{.child = &child,
+                 .child_columns = positions_named(child, declared.columns),
+                 .parent_name = declared.parent,
+                 .parent = schema.find_table(declared.parent),
+                 .parent_columns = {},
+                 .on_delete = declared.on_delete,
+                 .on_update = declared.on_update,
+                 .deferred = declared.deferred,
+                 .deferrable = declared.deferrable,
+                 .name = declared.name,
+                 .text = declared.tokens,
+                 .full = declared.full,
+                 .condition = declared.condition};
+  if (key.parent == nullptr) return key;
+  if (declared.parent_columns.empty()) {
+    for (const auto& column : key.parent->primary_key) key.parent_columns.push_back(key.parent->position(column.column));
+  } else {
+    key.parent_columns = positions_named(*key.parent, declared.parent_columns);
+    key.mismatch = key.parent_columns.size() != declared.parent_columns.size() || !is_parent_key(*key.parent, key.parent_columns);
   }
-
-  /// parent [(columns)] [ON DELETE|UPDATE action] [MATCH name] [[NOT] DEFERRABLE [INITIALLY DEFERRED|IMMEDIATE]]
-  size_t references(size_t at, size_t last, const std::vector<size_t>& columns) {
-    ForeignKey key;
-    key.child = &table_;
-    key.child_columns = columns;
-    key.parent_name = s_.name(at++);
-    std::vector<std::string> parent_columns;
-    if (at < last && s_.symbol(at, "(")) {
-      const size_t behind = skip_parentheses(s_, at, last);
-      parent_columns = names({at + 1, behind - 1});
-      at = behind;
-    }
-    while (at < last) {
-      if (s_.is(at, "ON") && at + 2 < last) {
-        const bool on_delete = s_.is(at + 1, "DELETE");
-        at += 2;
-        (on_delete ? key.on_delete : key.on_update) = action(at);
-      } else if (s_.is(at, "MATCH")) {
-        key.full = s_.text.substr(s_.tokens[at].offset).starts_with(full_match.substr(1));
-        at += 2;
-      } else if (s_.is(at, "DEFERRABLE") || (s_.is(at, "NOT") && at + 1 < last && s_.is(at + 1, "DEFERRABLE"))) {
-        const bool negated = s_.is(at, "NOT");
-        at += negated ? 2 : 1;
-        key.deferrable = !negated;
-        if (at + 1 < last && s_.is(at, "INITIALLY")) {
-          key.deferred = !negated && s_.is(at + 1, "DEFERRED");
-          at += 2;
-        }
-      } else {
-        break;
-      }
-    }
-    resolve(key, parent_columns);
-    keys_.push_back(std::move(key));
-    return at;
-  }
-
-  KeyAction action(size_t& at) const {
-    const size_t word = at++;
-    if (s_.is(word, "CASCADE")) return KeyAction::cascade;
-    if (s_.is(word, "RESTRICT")) return KeyAction::restrict_;
-    ++at;
-    if (s_.is(word, "NO")) return KeyAction::no_action;
-    return s_.is(word + 1, "NULL") ? KeyAction::set_null : KeyAction::set_default;
-  }
-
-  void resolve(ForeignKey& key, const std::vector<std::string>& columns) {
-    key.parent = schema_.find_table(key.parent_name);
-    if (key.parent == nullptr) return;
-    if (columns.empty()) {
-      for (const auto& column : key.parent->primary_key) {
-        key.parent_columns.push_back(key.parent->position(column.column));
-      }
-    } else {
-      key.parent_columns = positions_of(*key.parent, columns);
-      key.mismatch = key.parent_columns.size() != columns.size() || !is_key(*key.parent, key.parent_columns);
-    }
-    key.mismatch |= key.parent_columns.size() != key.child_columns.size() || key.parent_columns.empty();
-  }
-
-  /// The columns, in any order, are the primary key or a unique index over whole columns.
-  static bool is_key(const Table& table, const std::vector<size_t>& columns) {
-    const auto same = [&](const std::vector<KeyColumn>& key) {
-      return key.size() == columns.size() && std::ranges::all_of(key, [&](const KeyColumn& part) {
-               return std::ranges::find(columns, table.position(part.column)) != columns.end();
-             });
-    };
-    if (!table.primary_key.empty() && same(table.primary_key)) return true;
-    return std::ranges::any_of(table.indexes, [&](const Index& index) {
-      return index.unique && !index.has_expressions() && same(index.columns);
-    });
-  }
-
-  std::vector<std::string> names(TokenSpan span) const {
-    std::vector<std::string> out;
-    for (size_t i = span.first; i < span.last; i += 2) out.push_back(s_.name(i));
-    return out;
-  }
-  static std::vector<size_t> positions_of(const Table& table, const std::vector<std::string>& names) {
-    std::vector<size_t> out;
-    for (const auto& name : names) {
-      if (const Column* column = table.find_column(name)) out.push_back(table.position(column->id));
-    }
-    return out;
-  }
-
-  const Schema& schema_;
-  const Table& table_;
-  ParsedStatement s_;
-  std::vector<ForeignKey> keys_;
-};
+  key.mismatch |= key.parent_columns.size() != key.child_columns.size() || key.parent_columns.empty();
+  return key;
+}
 
 }  // namespace
 
@@ -179,7 +76,9 @@ std::string set_list(const ForeignKey& key, KeyAction action) {
 }
 
 std::vector<ForeignKey> foreign_keys(const Schema& schema, const Table& table) {
-  return to_lower(table.sql).contains("references") ? TableParser{schema, table}.parse() : std::vector<ForeignKey>{};
+  std::vector<ForeignKey> keys;
+  for (const auto& declared : descriptor_of(table).foreign_keys) keys.push_back(resolved_key(schema, table, declared));
+  return keys;
 }
 
 std::vector<ForeignKey> foreign_keys(const Schema& schema) {

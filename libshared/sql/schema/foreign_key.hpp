@@ -8,16 +8,10 @@
 
 #include "base/result.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
-
-enum class KeyAction : uint8_t { no_action, restrict_, set_null, set_default, cascade };
-
-/// A key whose name ends so holds only for some rows of its child, such as those of a partition. They fulfil the condition in
-/// CHECK ((condition) IS NOT TRUE OR ...), which has its name without this ending. SQLite renames the columns there.
-constexpr std::string_view partial_key_suffix = "$partial";
 
 struct ForeignKey {
   const Table* child = nullptr;
@@ -33,7 +27,7 @@ struct ForeignKey {
   std::string name;         // empty: it has none
   TokenSpan text;           // of the constraint in the child's SQL, its name included
   bool beyond = false;      // of the other schema (keys_beyond), whose tables are read by other names
-  bool full = false;        // see full_match
+  bool full = false;        // MATCH FULL: its columns are all NULL, or none is
   std::string condition;    // of a partial key, in parentheses; empty: it holds for all rows
 };
 

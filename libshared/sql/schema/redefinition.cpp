@@ -87,11 +87,11 @@ std::vector<std::string> new_constraints(const Table& before, const Table& after
   }
   const ParsedStatement was = parse_statement(before.sql), is = parse_statement(after.sql);
   const auto old_checks = clauses_after(was, {0, was.tokens.size()}, "CHECK");
-  for (const NamedConstraint& check : named_constraints(is, after, {})) {
+  for (const NamedConstraint& check : named_constraints(after, {})) {
     for (const auto& [words, text] : clauses_after(is, check.text, "CHECK")) {
       if (old_checks.contains(words)) continue;
       // Its own name lets the check after the commit find it again, unless an older one has that name.
-      const auto taken = named_constraints(was, before, {});
+      const auto taken = named_constraints(before, {});
       const bool is_taken = std::ranges::any_of(taken, [&](const auto& one) { return same_name(one.name, check.name); });
       steps.push_back(
           fmt::format("{} ADD CONSTRAINT {} CHECK {}", alter, quote_name(check.name + (is_taken ? " (new)" : "")), text));

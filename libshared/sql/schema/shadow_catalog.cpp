@@ -12,7 +12,7 @@
 #include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
-#include "sql/schema/index_words.hpp"
+#include "sql/schema/included_columns.hpp"
 #include "sql/schema/legacy_alter.hpp"
 #include "sql/schema/placeholders.hpp"
 #include "sql/schema/schema_merge.hpp"

@@ -18,10 +18,10 @@
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/group_layout.hpp"
-#include "sql/schema/index_words.hpp"
 #include "sql/schema/placeholders.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/stage_ddl.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -73,7 +73,7 @@ Result<std::vector<NamedSql>> tables_of_users(sqlite3* db) {
 
 /// By the operator class that PostgreSQL's clients have declared.
 Tokens tokens_of(const Table& table, const Index& index) {
-  const IndexWords words = index_words(index.sql);
+  const IndexWords& words = descriptor_of(index).words;
   const bool plain = index.columns.size() == 1 && index.columns.front().order() == codec::KeyOrder{} && !index.unique && index.where.empty();
   if (!plain) return Tokens::none;
   std::string kind = words.columns.empty() ? "" : words.columns.front().operator_class;
@@ -247,7 +247,7 @@ class TableReader {
   }
 
   Result<void> read_index_columns(Index& index, bool partial) {
-    const IndexText text = parse_index(index.sql);
+    const IndexDescriptor& text = descriptor_of(index);
     if (partial) index.where = text.where;
     return query(db_, "SELECT cid, \"desc\", coll FROM pragma_index_xinfo(?1) WHERE key = 1 ORDER BY seqno", index.name,
                  [&](const Query& row) -> Result<void> {

@@ -18,7 +18,6 @@ class Text {
  public:
   explicit Text(std::string_view text) : text_{text}, tokens_{tokenize(text)} {}
 
-  size_t size() const { return tokens_.size(); }
   bool end(size_t i) const { return i >= tokens_.size() || tokens_[i].kind == TokenKind::end; }
   std::string_view at(size_t i) const { return end(i) ? std::string_view{} : text_.substr(tokens_[i].offset, tokens_[i].size); }
   bool word(size_t i, std::string_view keyword) const {
@@ -27,12 +26,6 @@ class Text {
   bool symbol(size_t i, std::string_view symbol) const {
     return !end(i) && tokens_[i].kind == TokenKind::symbol && at(i) == symbol;
   }
-  /// From token `first` to before token `last`, as written.
-  std::string slice(size_t first, size_t last) const {
-    if (first >= last) return {};
-    return std::string{text_.substr(tokens_[first].offset, tokens_[last - 1].end() - tokens_[first].offset)};
-  }
-  size_t offset(size_t i) const { return tokens_[i].offset; }
   size_t end_offset(size_t i) const { return tokens_[i].end(); }
   /// Of the parenthesis that closes the one at `open`.
   size_t closing(size_t open) const {
@@ -48,11 +41,6 @@ class Text {
   std::string_view text_;
   std::vector<Token> tokens_;
 };
-
-std::string without_direction(const Text& text, size_t first, size_t last) {
-  if (last > first && (text.word(last - 1, "ASC") || text.word(last - 1, "DESC"))) --last;
-  return text.slice(first, last);
-}
 
 Result<std::string> schema_sql(sqlite3* db, std::string_view type, std::string_view name) {
   auto select = Query::prepare(db, "SELECT sql FROM main.sqlite_schema WHERE type = ?1 AND name = ?2");
@@ -140,26 +128,6 @@ Result<std::vector<std::string>> renamed_ddl(sqlite3* db, const Table& table) {
 }
 
 }  // namespace
-
-IndexText parse_index(std::string_view create_index) {
-  const Text text{create_index};
-  IndexText parsed;
-  size_t i = 0;
-  while (!text.end(i) && !text.word(i, "ON")) ++i;
-  while (!text.end(i) && !text.symbol(i, "(")) ++i;
-  const size_t close = text.closing(i);
-  size_t first = i + 1;
-  for (size_t at = first; at <= close; ++at) {
-    if (text.symbol(at, "(")) {
-      at = text.closing(at);
-    } else if (at == close || text.symbol(at, ",")) {
-      parsed.columns.push_back(without_direction(text, first, at));
-      first = at + 1;
-    }
-  }
-  if (text.word(close + 1, "WHERE")) parsed.where = text.slice(close + 2, text.size() - 1);
-  return parsed;
-}
 
 std::string store_generated(std::string_view create_table) {
   const Text text{create_table};

@@ -6,8 +6,8 @@
 #include <array>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/stand_in.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -62,10 +62,12 @@ StandIns::StandIns(sqlite3* db, const Schema& schema) : db_{db} {
 
 /// The view in the place of an fts3 or fts4 table lacks those that views and triggers search and change it by.
 void StandIns::add_hidden_columns(const View& view) {
-  const auto condition = stand_in_condition(view);
-  if (!condition || !to_lower(view.sql.substr(*condition)).contains(" needs the module fts")) return;
+  const auto* const table = object_as<ModuleTable>(view);
+  if (table == nullptr || !to_lower(table->module).starts_with("fts")) return;
+  const ParsedStatement s = parse_statement(view.sql);
+  const std::string columns{s.cut({0, find_word(s, {0, s.tokens.size()}, "WHERE")})};
   const std::string drop = "DROP VIEW main." + quote_name(view.name) + ";";
-  const std::string wider = view.sql.substr(0, *condition) + ", NULL AS docid, NULL AS rowid, NULL AS " + quote_name(view.name);
+  const std::string wider = columns + ", NULL AS docid, NULL AS rowid, NULL AS " + quote_name(view.name);
   if (sqlite3_exec(db_, (drop + wider).c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) restore_ += drop + view.sql + ";";
 }
 

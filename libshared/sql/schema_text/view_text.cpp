@@ -6,21 +6,12 @@
 #include <map>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/marks.hpp"
 
 namespace ddb::sql {
 
 namespace {
-
-/// Takes the mark off the start of `gap`, and returns its text; empty: it is not there.
-std::string take_view_mark(std::string_view& gap, std::string_view begin) {
-  const size_t first = gap.find_first_not_of(' '), end = gap.find(mark_end);
-  if (end == gap.npos || end < first + begin.size() || !gap.substr(first).starts_with(begin)) return {};
-  std::string text = unescaped_from_mark(gap.substr(first + begin.size(), end - first - begin.size()));
-  gap.remove_prefix(end + mark_end.size());
-  return text;
-}
 
 class BindingReader {
  public:
@@ -100,10 +91,8 @@ ViewText ViewText::decode(std::string_view create) {
   ViewText out{.name = s.head.object.back(), .sql = std::string{s.cut({as + 1, s.tokens.size()})}};
   for (size_t i = 1; i < as; ++i)
     if (s.symbol(i - 1, "(") || s.symbol(i - 1, ",")) out.columns.push_back(s.name(i));
-  std::string_view gap = create.substr(s.tokens[as].end(), s.tokens[as + 1].offset - s.tokens[as].end());
-  const std::string binding = take_view_mark(gap, view_binding_begin);
-  gap.remove_prefix(std::min(gap.find(view_source_begin), gap.size()));
-  out.query.source = take_view_mark(gap, view_source_begin);
+  const std::string binding = unescaped_from_mark(mark_text(gap_behind(s, as), view_binding_begin).value_or(""));
+  out.query.source = unescaped_from_mark(mark_text(gap_behind(s, as), view_source_begin).value_or(""));
   if (out.query.source.empty() || !BindingReader{binding}.read(s.tokens.size() - as - 1, out)) {
     out.query.references.clear();
     out.results.clear();

@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "sql/constraint/deferred_unique.hpp"
 #include "sql/constraint/foreign_key_checks.hpp"
 #include "sql/numbering/row_ids.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -34,7 +35,6 @@
 #include "sql/row/reader.hpp"
 #include "sql/row/spill_queue.hpp"
 #include "sql/row/write_buffer.hpp"
-#include "sql/schema/deferred_unique.hpp"
 #include "sql/write/chosen_rows.hpp"
 #include "sql/write/program_triggers.hpp"
 #include "sql/write/row_watcher.hpp"

@@ -7,9 +7,9 @@
 
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/rewriter.hpp"
-#include "sql/parse/stand_in.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -231,7 +231,7 @@ Result<void> StageSet::create_triggers(const std::string& table_or_view, std::ve
 /// If the view stands in for a module's table. No stage can be made once the trigger runs.
 Result<void> StageSet::create_shadow_stages(const std::string& view, std::vector<std::string>& writes) {
   const View* const found = schema_->find_view(view);
-  if (found == nullptr || !stand_in_condition(*found)) return {};
+  if (found == nullptr || object_as<ModuleTable>(*found) == nullptr) return {};
   for (const auto& [id, table] : schema_->tables) {
     if (!same_name(std::string_view{table.name}.substr(0, table.name.rfind('_')), view)) continue;
     const auto stage = stage_of(id);

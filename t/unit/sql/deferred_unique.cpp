@@ -1,5 +1,4 @@
 // UNIQUE that is looked at when the transaction commits.
-#include "sql/schema/deferred_unique.hpp"
 
 #include <doctest/doctest.h>
 

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "env/random.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/table_expiry.hpp"
 #include "unit/sql/database.hpp"
 

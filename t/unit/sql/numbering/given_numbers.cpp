@@ -41,7 +41,7 @@ TEST_CASE("N5: every number of a sequence is noted before it is given, in few co
   const uint64_t commits = db.kv.counters().commits;
   int64_t last = 0;
   for (int i = 0; i < 300'000; ++i) {
-    last = **db.catalog->row_ids().next(table, sequence.course());
+    last = **db.catalog->row_ids().next(table, course_of(sequence));
     if (i < 1000 || i % 1000 == 0) REQUIRE(noted(db, "s") >= last);
   }
   CHECK(noted(db, "s") >= last);

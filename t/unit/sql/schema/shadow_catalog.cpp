@@ -7,6 +7,7 @@
 #include "sql/row/query.hpp"
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema/stage_ddl.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 
 using namespace ddb;
 using sql::Affinity;
@@ -223,7 +224,7 @@ TEST_CASE("stages carry the user's DDL, generated columns stored and unique inde
 }
 
 TEST_CASE("index text is cut at top-level commas") {
-  const auto text = sql::parse_index("CREATE UNIQUE INDEX \"on\" ON \"t(\"(a, max(b, 1) DESC, \"c,\" COLLATE NOCASE asc) WHERE a IN (1, 2) -- x");
+  const auto text = sql::IndexDescriptor::decode("CREATE UNIQUE INDEX \"on\" ON \"t(\"(a, max(b, 1) DESC, \"c,\" COLLATE NOCASE asc) WHERE a IN (1, 2) -- x");
   CHECK(text.columns == std::vector<std::string>{"a", "max(b, 1)", "\"c,\" COLLATE NOCASE"});
   CHECK(text.where == "a IN (1, 2)");
 }

@@ -1,4 +1,4 @@
-#include "sql/schema/expiry_rule.hpp"
+#include "sql/schema_text/expiry_rule.hpp"
 
 #include <fmt/format.h>
 
@@ -7,9 +7,8 @@
 #include <charconv>
 #include <chrono>
 
-#include "sql/parse/marks.hpp"
-#include "sql/schema/alter_table.hpp"
-#include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema_text/create_text.hpp"
+#include "sql/schema_text/marks.hpp"
 
 namespace ddb::sql {
 
@@ -92,22 +91,6 @@ class TimeReader {
   bool is_good_ = true;
 };
 
-/// The rule's comment with its marks, as part of the statement's text; empty: the column has none. Text within other comments is no rule.
-std::string_view expiry_comment(const ParsedStatement& create, std::string_view column) {
-  const TokenSpan definition = column_definition(create, column);
-  for (size_t i = definition.first; i + 1 < definition.last; ++i) {
-    std::string_view gap = create.text.substr(create.tokens[i].end(), create.tokens[i + 1].offset - create.tokens[i].end());
-    for (size_t begin = 0; (begin = gap.find_first_of("/-")) != std::string_view::npos;) {
-      gap.remove_prefix(begin);
-      const std::string_view close = gap.front() == '/' ? "*/" : "\n";
-      const size_t end = std::min(gap.find(close, 2), gap.size() - close.size()) + close.size();
-      if (gap.starts_with(expiry_begin)) return gap.substr(0, end);
-      gap.remove_prefix(end);
-    }
-  }
-  return {};
-}
-
 Result<void> check_expiry_type(const Column& column, const ExpiryRule& rule) {
   if (rule.ticks_per_second == 0 && (column.affinity == Affinity::integer || column.affinity == Affinity::real))
     return fail(Code::refused, "column " + column.name + " holds numbers, and the rule does not say their unit",
@@ -175,21 +158,6 @@ Result<ExpiryRule> parse_expiry_rule(std::string_view text) {
   return rule;
 }
 
-std::vector<ExpiryRule> expiry_rules(const Table& table) {
-  std::vector<ExpiryRule> rules;
-  if (table.text || !table.sql.contains(expiry_begin)) return rules;
-  const ParsedStatement create = parse_statement(table.sql);
-  for (const Column& column : table.columns) {
-    const std::string_view comment = expiry_comment(create, column.name);
-    if (!comment.ends_with(" */") || comment.size() < expiry_begin.size() + 3) continue;
-    auto rule = parse_expiry_rule(comment.substr(expiry_begin.size(), comment.size() - expiry_begin.size() - 3));
-    if (!rule) continue;
-    rule->column = column.name;
-    rules.push_back(*std::move(rule));
-  }
-  return rules;
-}
-
 bool is_time_in_any_form(const ValueView& value) {
   ValueView number = value;
   if (const auto* const text = std::get_if<std::string_view>(&value)) {
@@ -202,12 +170,13 @@ bool is_time_in_any_form(const ValueView& value) {
   return ExpiryRule{}.time_of(value) || std::ranges::any_of(tick_units, is_in);
 }
 
-Result<void> check_expiry_retype(const Table& table, const Column& column, std::string_view type) {
+Result<void> check_expiry_retype(std::span<const ExpiryRule> rules, const Column& column, std::string_view type,
+                                 Affinity affinity) {
   const auto names_dates = [](const std::string& name) { return name.starts_with("date") || name.starts_with("time"); };
   const bool becomes_date = names_dates(to_lower(type)) && !names_dates(to_lower(column.type));
   Column after = column;
-  after.affinity = becomes_date ? Affinity::text : affinity_of_type(type);
-  for (const ExpiryRule& rule : expiry_rules(table)) {
+  after.affinity = becomes_date ? Affinity::text : affinity;
+  for (const ExpiryRule& rule : rules) {
     if (rule.column != column.name || check_expiry_type(after, rule)) continue;
     return fail(Code::refused,
                 fmt::format("rows expire by column {} after {}, which does not fit its new type", column.name, rule.text()),
@@ -227,12 +196,12 @@ Result<std::string> with_expiry_rule(std::string_view create, const Column& colu
   }
   const ParsedStatement s = parse_statement(create);
   std::string out{create};
-  if (const std::string_view there = expiry_comment(s, column.name); !there.empty()) {
+  const TokenSpan definition = column_definition(s, column.name);
+  if (const std::string_view there = find_mark(s.cut(definition), expiry_begin); !there.empty()) {
     const auto begin = static_cast<size_t>(there.data() - s.text.data());
     const size_t space = create[begin - 1] == ' ' && create[begin + there.size()] == ' ' ? 1 : 0;
     return out.replace(begin - space, there.size() + space, comment.empty() && space == 0 ? " " : comment);
   }
-  const TokenSpan definition = column_definition(s, column.name);
   if (comment.empty() || definition.empty()) return out;
   return out.insert(s.tokens[definition.first].end(), comment + (definition.first + 1 == definition.last ? " NULL" : ""));
 }

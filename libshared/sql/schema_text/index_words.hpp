@@ -8,10 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
-
-struct sqlite3;
-
 namespace ddb::sql {
 
 struct IndexWords {
@@ -27,18 +23,16 @@ struct IndexWords {
   std::vector<std::string> options = {};  // of PostgreSQL's storage: name=value
 
   /// The comment with a space before it; empty: nothing is said.
-  std::string mark() const;
+  std::string encode() const;
+  /// Of SQL that has the comment; empty if it has none.
+  static IndexWords decode(std::string_view sql);
   bool operator==(const IndexWords&) const = default;
 };
 
 /// The operator class of a gin index that declares none, on a column of this declared type; empty: the name does not tell.
 std::string_view implied_gin_class(std::string_view type);
 
-/// Of CREATE INDEX, or of the PRIMARY KEY (...) in CREATE TABLE.
-IndexWords index_words(std::string_view create);
-
-/// Behind ALTER TABLE ... RENAME COLUMN or DROP COLUMN, which SQLite has done: the names in such comments follow. Other statements change
-/// nothing.
-Result<void> rename_included_columns(sqlite3* db, std::string_view ddl);
+/// Of CREATE INDEX or CREATE TABLE. An empty `to`: the column is dropped.
+std::string with_included_column_renamed(std::string create, std::string_view from, const std::string& to);
 
 }  // namespace ddb::sql

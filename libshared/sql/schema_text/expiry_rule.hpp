@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,14 +45,12 @@ struct ExpiryRule {
 /// Without `column`. usage: `text` is not as ExpiryRule::stored_text() writes it; but the unit of the age may be its first letter.
 Result<ExpiryRule> parse_expiry_rule(std::string_view text);
 
-/// In the order of the columns.
-std::vector<ExpiryRule> expiry_rules(const Table& table);
-
 /// Whether the value is a time for any rule: a date, or a number in any unit, also one that is stored as a text.
 bool is_time_in_any_form(const ValueView& value);
 
-/// Call it before a column gets another type. refused: the column has a rule that would find no times in such values.
-Result<void> check_expiry_retype(const Table& table, const Column& column, std::string_view type);
+/// Call it before a column gets another type, which has this affinity. refused: the column has a rule that would find no times in such values.
+Result<void> check_expiry_retype(std::span<const ExpiryRule> rules, const Column& column, std::string_view type,
+                                 Affinity affinity);
 
 /// The table's CREATE TABLE with another rule for this column; an empty `text`: without one.
 /// Errors: as parse_expiry_rule(); refused: the column's type cannot hold such times.

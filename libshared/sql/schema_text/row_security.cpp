@@ -1,34 +1,22 @@
-#include "sql/schema/row_security.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
-#include "sql/parse/head.hpp"
-#include "sql/parse/lexer.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
-/// SQLite accepts a column that the table does not have, and never fires the trigger.
-constexpr std::string_view note_event = " AFTER UPDATE OF row_security_note ON ";
 /// By Kind. They are stored.
 constexpr std::array<std::string_view, 3> note_kinds{"enabled", "forced", "policy"};
 
 }  // namespace
 
 std::optional<SecurityNote> SecurityNote::of(const Trigger& trigger) {
-  if (!trigger.sql.contains(note_event)) return std::nullopt;
-  const ParsedStatement s = parse_statement(trigger.sql);
-  constexpr size_t body = 9;  // CREATE TRIGGER name AFTER UPDATE OF column ON table
-  if (!s.is(body, "BEGIN") || !s.is(body + 1, "SELECT")) return std::nullopt;
-  std::vector<std::string> texts;
-  for (size_t i = body + 2; i < s.tokens.size(); i += 2) {
-    if (s.is(i, "END")) break;
-    if (s.tokens[i].kind != TokenKind::string) return std::nullopt;
-    texts.push_back(s.name(i));
-  }
+  std::vector<std::string> texts = descriptor_of(trigger).note;
   const auto* const kind = texts.empty() ? note_kinds.end() : std::ranges::find(note_kinds, texts.front());
   if (kind == note_kinds.end()) return std::nullopt;
   texts.erase(texts.begin());
@@ -40,10 +28,9 @@ std::string SecurityNote::create_text(const Schema& schema, std::string_view tab
   std::string name = base;
   const auto is_taken = [&](const auto& entry) { return same_name(entry.second.name, name); };
   for (int number = 2; std::ranges::any_of(schema.triggers, is_taken); ++number) name = base + " " + std::to_string(number);
-  std::string out = "CREATE TRIGGER " + quote_name(name) + std::string{note_event} + quote_name(table) + " BEGIN SELECT " +
-                    quote_text(note_kinds.at(static_cast<size_t>(kind)));
-  for (const std::string& text : texts) out += ", " + quote_text(text);
-  return out + "; END";
+  std::vector<std::string> all = texts;
+  all.emplace(all.begin(), note_kinds.at(static_cast<size_t>(kind)));
+  return TriggerDescriptor::encode_note(name, table, all);
 }
 
 std::vector<SecurityNote> security_notes(const Schema& schema, std::string_view table, SecurityNote::Kind kind) {

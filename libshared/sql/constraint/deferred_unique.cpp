@@ -1,4 +1,4 @@
-#include "sql/schema/deferred_unique.hpp"
+#include "sql/constraint/deferred_unique.hpp"
 
 #include <sqlite3.h>
 
@@ -6,40 +6,23 @@
 #include <string>
 
 #include "codec/row.hpp"
+#include "sql/constraint/exclusion.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
-
-bool is_deferred_unique(const Index& index) { return !index.unique && index.sql.contains(deferred_mark); }
-
-bool is_immediate_at_first(const Index& index) { return is_deferred_unique(index) && index.sql.contains(immediate_mark); }
-
-std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement) {
-  const ParsedStatement& s = statement;
-  if (!s.is(0, "CREATE") || !s.is(1, "INDEX")) return std::nullopt;
-  const bool excludes = Exclusion::of(s.text).has_value();
-  if (!excludes && !s.text.contains(deferred_mark)) return std::nullopt;
-  const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
-  size_t open = on;
-  while (open < s.tokens.size() && !s.symbol(open, "(")) ++open;
-  if (open >= s.tokens.size()) return std::nullopt;
-  AlterTable wanted{.table = s.name(open - 1), .name = s.name(on - 1), .change = AlterTable::Change::add_unique, .text = {}};
-  if (excludes) return wanted.change = AlterTable::Change::add_exclusion, wanted.text = s.cut({0, s.tokens.size()}), wanted;
-  for (size_t i = open + 1; s.is_name(i); i += 2) wanted.text += (wanted.text.empty() ? "" : ", ") + quote_name(s.name(i));
-  return wanted;
-}
 
 void DeferredUnique::use_schema(const Schema& schema) {
   by_index_.clear();
   by_table_.clear();
   for (const auto& [id, table] : schema.tables) {
     for (const Index& index : table.indexes) {
-      auto exclusion = Exclusion::of(index.sql);
-      if (!exclusion && !is_deferred_unique(index)) continue;
+      const IndexDescriptor& declared = descriptor_of(index);
+      auto exclusion = declared.exclusion;
+      if (!exclusion && !declared.is_deferrable()) continue;
       Known& known =
-          by_index_[index.id] = {.table = &table, .index = &index, .columns = {}, .immediate = is_immediate_at_first(index)};
-      if (exclusion) known.immediate = !exclusion->deferred, known.reads = exclusion->columns(table);
+          by_index_[index.id] = {.table = &table, .index = &index, .columns = {}, .immediate = !declared.is_deferred()};
+      if (exclusion) known.immediate = !exclusion->deferred, known.reads = columns_read_by(*exclusion, table);
       else
         for (const KeyColumn& part : index.columns) known.columns.push_back(table.position(part.column));
       known.exclusion = std::move(exclusion);
@@ -63,7 +46,7 @@ void DeferredUnique::on_change(uint64_t table, const RowView* before, const RowV
       same = same && before->values[column] == values.back();
     }
     if (same || std::ranges::any_of(values, [](const ValueView& value) { return codec::is_null(value); })) continue;
-    if (known.exclusion) values = Exclusion::identity(*known.table, *after);
+    if (known.exclusion) values = row_identity(*known.table, *after);
     const auto key = keys_.try_emplace({at->second, codec::encode_row(0, values)}).first;
     if (key->second.empty()) std::ranges::transform(values, std::back_inserter(key->second), codec::to_owned);
     if (unseen_.empty() || unseen_.back() != &*key) unseen_.push_back(&*key);
@@ -113,7 +96,7 @@ Result<void> DeferredUnique::check_key(const Keys::value_type& key) {
 }
 
 Result<void> DeferredUnique::check_excluded(const Known& known, const std::vector<Value>& identity) {
-  const auto found = known.exclusion->conflict(db_, *known.table, identity);
+  const auto found = find_conflict(*known.exclusion, db_, *known.table, identity);
   if (!found) return std::unexpected(found.error());
   if (found->empty()) return {};
   const auto& keys = known.exclusion->keys;

@@ -1,13 +1,13 @@
-#include "sql/parse/sqlite_features.hpp"
+#include "sql/row/sqlite_features.hpp"
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/marks.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::sql {
 
@@ -46,7 +46,7 @@ bool calls_postgres_namesake(const ParsedStatement& s, size_t name) {
   const size_t position = s.is(name, "jsonb_object") ? 0 : 1;
   const std::string_view path = position < arguments.size() ? s.at(arguments[position].first) : "";
   if (path.starts_with('\'')) return path.starts_with("'{");
-  return path.starts_with("pg_") || s.text.contains(postgres_words_mark) || s.text.contains(view_source_begin);
+  return path.starts_with("pg_") || is_translated(s.text);
 }
 
 class FeatureFinder {

@@ -10,9 +10,9 @@
 
 namespace ddb::sql {
 
-/// `column`: empty: of the table. Empty: nothing is said.
-std::string comment_on(const ParsedStatement& create, std::string_view column);
-/// The statement with another comment; empty: without.
+/// `token`: the name of a column, or the first parenthesis of a table or an index. Empty: there is none.
+std::string comment_behind(const ParsedStatement& create, size_t token);
+/// The statement with another comment, or with none if `text` is empty. `column`: one that it has; empty: of the table or index.
 std::string with_comment(const ParsedStatement& create, std::string_view column, std::string_view text);
 
 }  // namespace ddb::sql

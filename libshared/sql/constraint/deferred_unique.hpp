@@ -13,20 +13,13 @@
 #include <utility>
 #include <vector>
 
-#include "sql/parse/marks.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/rows.hpp"
-#include "sql/schema/alter_table.hpp"
-#include "sql/schema/exclusion.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 
 struct sqlite3;
 
 namespace ddb::sql {
-
-bool is_deferred_unique(const Index& index);
-bool is_immediate_at_first(const Index& index);
-/// What CREATE INDEX with that mark, or that of an exclusion constraint, asks of the rows that are there; nullopt: it is another statement.
-std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement);
 
 /// The keys of one transaction. Not thread-safe.
 class DeferredUnique {
@@ -66,7 +59,7 @@ class DeferredUnique {
     std::vector<size_t> columns;  // positions in Table::columns
     bool immediate = false;       // if nobody says otherwise
     std::optional<Exclusion> exclusion = {};
-    std::vector<uint32_t> reads = {};  // Exclusion::columns()
+    std::vector<uint32_t> reads = {};  // columns_read_by()
   };
   using Keys = std::map<std::pair<uint64_t, Bytes>, std::vector<Value>>;  // by the index's id and the values as a row
 

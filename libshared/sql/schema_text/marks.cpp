@@ -1,0 +1,61 @@
+#include "sql/schema_text/marks.hpp"
+
+#include <algorithm>
+
+namespace ddb::sql {
+
+std::vector<std::string_view> comments_in(std::string_view sql) {
+  std::vector<std::string_view> out;
+  size_t behind = 0;
+  for (const Token& token : tokenize(sql)) {
+    std::string_view gap = sql.substr(behind, token.offset - behind);
+    behind = token.end();
+    for (size_t begin = 0; (begin = gap.find_first_of("/-")) != std::string_view::npos;) {
+      gap.remove_prefix(begin);
+      const std::string_view close = gap.front() == '/' ? "*/" : "\n";
+      const size_t end = gap.find(close, 2);
+      if (end == std::string_view::npos) break;
+      if (gap.front() == '/') out.push_back(gap.substr(0, end + close.size()));
+      gap.remove_prefix(end + close.size());
+    }
+  }
+  return out;
+}
+
+std::string_view find_mark(std::string_view sql, std::string_view mark) {
+  if (!sql.contains(mark)) return {};
+  for (const std::string_view comment : comments_in(sql))
+    if (comment.starts_with(mark)) return comment;
+  return {};
+}
+
+std::optional<std::string_view> mark_text(std::string_view sql, std::string_view begin) {
+  const std::string_view comment = find_mark(sql, begin);
+  if (!comment.ends_with(mark_end)) return std::nullopt;
+  return comment.substr(begin.size(), std::max(comment.size() - mark_end.size(), begin.size()) - begin.size());
+}
+
+std::string_view gap_behind(const ParsedStatement& s, size_t token) {
+  if (s.tokens.empty() || token >= s.tokens.size() - 1) return {};
+  return s.text.substr(s.tokens[token].end(), s.tokens[token + 1].offset - s.tokens[token].end());
+}
+
+std::string escaped_for_mark(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (c == '\\' || (c == '/' && out.ends_with('*')) || (c == '*' && out.ends_with('/'))) out += '\\';
+    out += c;
+  }
+  return out;
+}
+
+std::string unescaped_from_mark(std::string_view escaped) {
+  std::string out;
+  for (size_t i = 0; i < escaped.size(); ++i) {
+    if (escaped[i] == '\\' && i + 1 < escaped.size()) ++i;
+    out += escaped[i];
+  }
+  return out;
+}
+
+}  // namespace ddb::sql

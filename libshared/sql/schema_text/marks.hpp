@@ -1,0 +1,59 @@
+// The comments by which stored definitions say what SQLite's grammar cannot. All are a stored format, and only this folder includes
+// them (t/0002-layers.t). A name that ends in _begin is followed by a text and `mark_end`.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/parse/head.hpp"
+
+namespace ddb::sql {
+
+constexpr std::string_view mark_end = " */";
+
+// Of tables and columns.
+constexpr std::string_view comment_begin = "/* comment: ";  // also of an index
+constexpr std::string_view domain_begin = "/* domain ";
+constexpr std::string_view expiry_begin = "/* ddb expire after ";
+constexpr std::string_view identity_always_mark = "/* identity always */", identity_by_default_mark = "/* identity */";
+constexpr std::string_view sequence_cache_begin = "/* cache ", sequence_bytes_begin = "/* bytes ";
+
+// Of expressions.
+constexpr std::string_view expression_source_begin = "/* pg: ", default_source_begin = "/* default: ";
+constexpr std::string_view label_order_mark = "/* in order */";
+
+// Of constraints and indexes.
+constexpr std::string_view full_match_mark = "/* enforced */";
+constexpr std::string_view not_valid_mark = "/* not valid */";
+constexpr std::string_view deferred_mark = "/* unique when committed */", immediate_mark = "/* or by each statement */";
+constexpr std::string_view constraint_mark = "/* constraint */", no_constraint_mark = "/* index */";
+constexpr std::string_view equal_nulls_mark = "/* nulls not distinct */";
+constexpr std::string_view exclusion_begin = "/* excludes: ";
+constexpr std::string_view index_options_begin = "/* declared: ";
+
+// Of partitions.
+constexpr std::string_view partition_condition_mark = "/* partition */", partition_key_mark = "/* foreign key */";
+
+// Of views, routines and triggers.
+constexpr std::string_view view_source_begin = "/* query: ", view_binding_begin = "/* bound: ";
+constexpr std::string_view definer_mark = "/* as owner */";
+constexpr std::string_view trigger_source_begin = "/* ";
+
+/// The block comments of SQL, or of a part of it that begins outside of a token. What literals, names and line comments hold is none.
+std::vector<std::string_view> comments_in(std::string_view sql);
+/// The first of them that begins with `mark`, as a part of `sql`; empty: there is none.
+std::string_view find_mark(std::string_view sql, std::string_view mark);
+inline bool has_mark(std::string_view sql, std::string_view mark) { return !find_mark(sql, mark).empty(); }
+/// What stands between `begin` and `mark_end`, still escaped; nullopt: there is no such mark.
+std::optional<std::string_view> mark_text(std::string_view sql, std::string_view begin);
+/// The spaces and comments between a token and the next one; empty if either is missing.
+std::string_view gap_behind(const ParsedStatement& s, size_t token);
+
+/// Any text in a form that neither ends a comment nor begins another one.
+std::string escaped_for_mark(std::string_view text);
+/// The text that escaped_for_mark() was given.
+std::string unescaped_from_mark(std::string_view escaped);
+
+}  // namespace ddb::sql

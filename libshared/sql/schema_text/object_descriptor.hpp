@@ -1,0 +1,132 @@
+// The objects without rows: views, types, routines, schemas and so on. SQLite knows only views, so each is stored as one (sql::View), which
+// gives it an id, a name and an owner, and takes it through dumps, backups and earlier releases.
+//
+// Each encode() returns that CREATE VIEW, for the object's stored name.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "sql/parse/schema.hpp"
+#include "sql/schema_text/module_table.hpp"
+#include "sql/schema_text/view_text.hpp"
+
+namespace ddb::sql {
+
+/// The query of a materialized view. Its name is that of the table with the rows, and `materialized_query_suffix`.
+struct MaterializedQuery {
+  std::string table;
+  ViewText text;
+};
+
+/// Some rows of a partitioned table (partition_text.hpp).
+struct PartitionDescriptor {
+  std::string parent;
+  std::string bound;      // "FOR VALUES IN ('a')", "DEFAULT"
+  std::string condition;  // as partition_condition() returns it
+
+  std::string encode(std::string_view name) const;
+  bool operator==(const PartitionDescriptor&) const = default;
+};
+
+struct EnumDescriptor {
+  std::vector<std::string> labels;  // in their order
+
+  std::string encode(std::string_view name) const;
+  bool operator==(const EnumDescriptor&) const = default;
+};
+
+struct CompositeDescriptor {
+  struct Attribute {
+    std::string name;
+    std::string type;  // as written: varchar(20), addr[]
+
+    bool operator==(const Attribute&) const = default;
+  };
+  std::vector<Attribute> attributes;
+
+  std::string encode(std::string_view name) const;
+  bool operator==(const CompositeDescriptor&) const = default;
+};
+
+struct RangeTypeDescriptor {
+  uint32_t element = 0;  // PostgreSQL's number of a built-in type
+
+  std::string encode(std::string_view name) const;
+  bool operator==(const RangeTypeDescriptor&) const = default;
+};
+
+struct DomainDescriptor {
+  std::string source;  // integer DEFAULT 1 CHECK (VALUE > 0)
+
+  std::string encode(std::string_view name) const;
+  bool operator==(const DomainDescriptor&) const = default;
+};
+
+/// A function, procedure or aggregate. Its name ends in the types of its arguments: "trim_title(text)".
+struct RoutineDescriptor {
+  std::string source;  // the whole CREATE statement
+  /// It runs with its owner's rights. The source alone does not decide this, because earlier releases ignored SECURITY DEFINER.
+  bool definer = false;
+
+  std::string encode(std::string_view name) const;
+  bool operator==(const RoutineDescriptor&) const = default;
+};
+
+/// A schema other than public. It is stored under its name and a point, which the stored names of its objects begin with.
+struct NamespaceDescriptor {
+  std::string name;
+
+  std::string encode() const;
+  bool operator==(const NamespaceDescriptor&) const = default;
+};
+
+/// What CREATE EXTENSION leaves for catalogs and dumps.
+struct ExtensionDescriptor {
+  std::string name;
+  std::string version = {};
+
+  std::string stored_name() const;
+  /// With IF NOT EXISTS.
+  std::string encode() const;
+  bool operator==(const ExtensionDescriptor&) const = default;
+};
+
+struct ObjectDescriptor {
+  /// ViewText: an ordinary view.
+  std::variant<ViewText, MaterializedQuery, PartitionDescriptor, EnumDescriptor, CompositeDescriptor, RangeTypeDescriptor,
+               DomainDescriptor, RoutineDescriptor, NamespaceDescriptor, ExtensionDescriptor, ModuleTable>
+      object;
+
+  /// Of any CREATE VIEW. What no encode() can have written is an ordinary view.
+  static ObjectDescriptor decode(std::string_view name, std::string_view create);
+};
+
+/// Valid until the view changes or ends, as are the results below.
+const ObjectDescriptor& descriptor_of(const View& view);
+
+/// nullptr: it is of another kind.
+template <class Descriptor>
+const Descriptor* object_as(const View& view) {
+  return std::get_if<Descriptor>(&descriptor_of(view).object);
+}
+inline bool is_routine(const View& view) { return object_as<RoutineDescriptor>(view) != nullptr; }
+/// Whether it is a routine that runs with its owner's rights.
+bool runs_as_owner(const View& view);
+/// Of an ordinary or a materialized view; empty for other objects.
+const ViewText& query_of(const View& view);
+
+/// All of one kind, in order of creation.
+template <class Descriptor>
+std::vector<std::pair<const View&, const Descriptor&>> objects_of(const Schema& schema) {
+  std::vector<std::pair<const View&, const Descriptor&>> out;
+  for (const auto& [id, view] : schema.views)
+    if (const auto* const one = object_as<Descriptor>(view)) out.emplace_back(view, *one);
+  return out;
+}
+
+}  // namespace ddb::sql

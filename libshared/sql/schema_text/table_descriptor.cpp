@@ -1,0 +1,229 @@
+#include "sql/schema_text/table_descriptor.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sql/schema_text/comments.hpp"
+#include "sql/schema_text/create_text.hpp"
+#include "sql/schema_text/marks.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+/// Reads the elements of CREATE TABLE, each from left to right.
+class TableDecoder {
+ public:
+  explicit TableDecoder(std::string_view create) : s_{parse_statement(create)} {}
+
+  TableDescriptor run() && {
+    const TokenSpan list = element_list(s_);
+    if (list.empty()) return {};
+    out_.comment = comment_behind(s_, list.first - 1);
+    out_.uses = ExpressionUses::decode(s_, list.first);
+    for (const TokenSpan element : split_row(s_, list))
+      if (!element.empty()) read_element(element);
+    for (TableDescriptor::ForeignKey& key : out_.foreign_keys)
+      if (key.name.ends_with(partial_key_suffix)) key.condition = partition_of(key);
+    return std::move(out_);
+  }
+
+ private:
+  bool accept(std::string_view word) {
+    const bool is_there = at_ < end_ && s_.is(at_, word);
+    at_ += is_there ? 1 : 0;
+    return is_there;
+  }
+
+  std::string take_name() { return at_ < end_ ? s_.name(at_++) : std::string{}; }
+
+  /// With the parentheses; empty: none begin here.
+  TokenSpan take_parentheses() {
+    const size_t open = at_;
+    if (at_ < end_ && s_.symbol(at_, "(")) at_ = skip_parentheses(s_, at_, end_);
+    return {open, at_};
+  }
+
+  /// The first word of each item of a list, if one begins here.
+  std::vector<std::string> take_names() {
+    const TokenSpan list = take_parentheses();
+    std::vector<std::string> names;
+    if (list.empty()) return names;
+    for (const TokenSpan item : split_row(s_, {list.first + 1, list.last - 1})) names.push_back(s_.name(item.first));
+    return names;
+  }
+
+  /// A column with its constraints, or constraints of the table, which need no commas between them.
+  void read_element(TokenSpan element) {
+    at_ = element.first;
+    end_ = element.last;
+    in_column_ = !is_table_constraint(s_, element);
+    if (in_column_) read_column(element);
+    while (at_ < end_) read_clause();
+  }
+
+  void read_column(TokenSpan element) {
+    const std::string domain = unquote(mark_text(gap_behind(s_, at_), domain_begin).value_or(""));
+    out_.columns.push_back({.name = take_name(), .comment = comment_behind(s_, element.first), .domain = domain});
+    const auto text = mark_text(s_.cut(element), expiry_begin);
+    if (!text) return;
+    if (auto rule = parse_expiry_rule(*text)) out_.expiry.emplace_back(*std::move(rule)).column = out_.columns.back().name;
+  }
+
+  void read_clause() {
+    const size_t first = at_;
+    const std::string name = accept("CONSTRAINT") ? take_name() : std::string{};
+    const size_t body = at_;
+    TableDescriptor::Constraint* const read = read_constraint(name);
+    if (read == nullptr) return read_other_clause(name, body > first);
+    read->name = name;
+    read->tokens = {first, at_};
+    read->sql = s_.cut({body, at_});
+    read->valid = !has_mark(read->sql, not_valid_mark);
+    if (in_column_) read->columns = {out_.columns.back().name};
+  }
+
+  /// nullptr: none begins here.
+  TableDescriptor::Constraint* read_constraint(const std::string& name) {
+    if (accept("CHECK")) return &read_check(name);
+    if (accept("UNIQUE")) return &read_key(false);
+    if (accept("PRIMARY") && accept("KEY")) return &read_key(true);
+    std::vector<std::string> columns = accept("FOREIGN") && accept("KEY") ? take_names() : std::vector<std::string>{};
+    return accept("REFERENCES") ? &read_references(std::move(columns)) : nullptr;
+  }
+
+  void read_other_clause(const std::string& name, bool is_named) {
+    if (s_.is(at_, "NOT") && name == "int4") out_.rowid_type = "int4";
+    if (s_.is(at_, "NOT") && name == "int2" && out_.rowid_type.empty()) out_.rowid_type = "int2";
+    if (is_named) return;  // another name may follow
+    if (in_column_ && accept("AS")) out_.columns.back().generation = s_.cut(take_parentheses());
+    else if (take_parentheses().empty()) ++at_;
+  }
+
+  TableDescriptor::Check& read_check(const std::string& name) {
+    TableDescriptor::Check& check = out_.checks.emplace_back();
+    TokenSpan span = take_parentheses();
+    const auto key = PartitionColumns::decode(name, s_, span);
+    if (key) out_.partition_key = key;
+    check.partition = PartitionCheck::decode(s_, span);
+    check.serves_partitions = key || check.partition;
+    while (span.first + 2 < span.last && s_.symbol(span.first + 1, "(") &&
+           skip_parentheses(s_, span.first + 1, span.last) == span.last - 1)
+      span = {span.first + 1, span.last - 1};
+    check.expression = s_.cut(span);
+    for (size_t i = span.first; i < span.last; ++i)
+      if (s_.is_identifier(i) && !s_.symbol(i + 1, "(")) check.names.push_back(s_.name(i));
+    return check;
+  }
+
+  TableDescriptor::Key& read_key(bool primary) {
+    TableDescriptor::Key& key = out_.keys.emplace_back();
+    key.primary = primary;
+    key.columns = take_names();
+    if (!key.columns.empty()) key.words = IndexWords::decode(gap_behind(s_, at_ - 2));
+    if (!accept("ASC")) accept("DESC");
+    if (accept("ON") && accept("CONFLICT")) take_name();
+    accept("AUTOINCREMENT");
+    return key;
+  }
+
+  /// parent [(columns)] [ON DELETE|UPDATE action] [MATCH name] [[NOT] DEFERRABLE [INITIALLY DEFERRED|IMMEDIATE]]
+  TableDescriptor::ForeignKey& read_references(std::vector<std::string> columns) {
+    TableDescriptor::ForeignKey& key = out_.foreign_keys.emplace_back();
+    key.columns = std::move(columns);
+    key.parent = take_name();
+    key.parent_columns = take_names();
+    while (at_ < end_) {
+      if (accept("ON")) {
+        const std::string event = to_lower(take_name());
+        const KeyAction action = take_action();
+        if (event == "delete") key.on_delete = action;
+        if (event == "update") key.on_update = action;
+      } else if (accept("MATCH")) {
+        key.says_full = same_name(take_name(), "FULL");
+        key.full = key.says_full && has_mark(gap_behind(s_, at_ - 2), full_match_mark);
+      } else if (s_.is(s_.is(at_, "NOT") ? at_ + 1 : at_, "DEFERRABLE")) {
+        key.deferrable = !accept("NOT");
+        accept("DEFERRABLE");
+        key.deferred = accept("INITIALLY") && same_name(take_name(), "DEFERRED") && key.deferrable;
+      } else {
+        break;
+      }
+    }
+    return key;
+  }
+
+  KeyAction take_action() {
+    if (accept("CASCADE")) return KeyAction::cascade;
+    if (accept("RESTRICT")) return KeyAction::restrict_;
+    if (accept("SET")) return same_name(take_name(), "NULL") ? KeyAction::set_null : KeyAction::set_default;
+    if (accept("NO")) accept("ACTION");
+    return KeyAction::no_action;
+  }
+
+  std::string partition_of(const TableDescriptor::ForeignKey& key) const {
+    const std::string name = key.name.substr(0, key.name.size() - partial_key_suffix.size());
+    const auto check = std::ranges::find(out_.checks, name, &TableDescriptor::Check::name);
+    if (check == out_.checks.end()) return {};
+    const size_t open = check->tokens.first + 4;  // CONSTRAINT name CHECK (
+    return s_.symbol(open, "(") ? std::string{s_.cut({open, skip_parentheses(s_, open, check->tokens.last)})} : "";
+  }
+
+  const ParsedStatement s_;
+  size_t at_ = 0;
+  size_t end_ = 0;  // of the element
+  bool in_column_ = false;
+  TableDescriptor out_;
+};
+
+}  // namespace
+
+TableDescriptor TableDescriptor::decode(std::string_view create) { return TableDecoder{create}.run(); }
+
+const TableDescriptor::Column& TableDescriptor::column(std::string_view name) const {
+  static const Column none;
+  const auto found = std::ranges::find_if(columns, [&](const Column& one) { return same_name(one.name, name); });
+  return found == columns.end() ? none : *found;
+}
+
+const TableDescriptor::Key& TableDescriptor::primary_key() const {
+  static const Key none;
+  const auto found = std::ranges::find_if(keys, &Key::primary);
+  return found == keys.end() ? none : *found;
+}
+
+const TableDescriptor& descriptor_of(const Table& table) {
+  return table.decoded.of(table.sql, [&] { return table.text ? TableDescriptor{} : TableDescriptor::decode(table.sql); });
+}
+
+std::vector<ExpiryRule> expiry_rules(const Table& table) { return descriptor_of(table).expiry; }
+
+/// This form has no escapes.
+std::string domain_clause(std::string_view domain) {
+  return domain.contains("*/") ? "" : fmt::format("{}{}{} ", domain_begin, quote_name(domain), mark_end);
+}
+
+std::string_view find_domain_clause(const ParsedStatement& create, std::string_view column) {
+  const std::string_view gap = gap_behind(create, column_definition(create, column).first), mark = find_mark(gap, domain_begin);
+  if (mark.empty()) return {};
+  const std::string_view rest = gap.substr(static_cast<size_t>(mark.data() - gap.data()));
+  return rest.substr(0, rest.find_first_not_of(' ', mark.size()));
+}
+
+std::string rowid_type_clause(std::string_view type) { return fmt::format(" CONSTRAINT {} NOT NULL", type); }
+
+std::string full_match_clause() { return fmt::format(" MATCH {} FULL", full_match_mark); }
+
+std::string with_validity(std::string constraint, bool valid) {
+  const ParsedStatement s = parse_statement(constraint);
+  const size_t open = element_list(s).first - 1;
+  return constraint.replace(s.tokens.at(open).end(), gap_behind(s, open).size(), valid ? "" : fmt::format("{} ", not_valid_mark));
+}
+
+TableDescriptor::ForeignKey decode_foreign_key(std::string_view text) {
+  const TableDescriptor table = TableDescriptor::decode(fmt::format("(FOREIGN KEY {})", text));
+  return table.foreign_keys.empty() ? TableDescriptor::ForeignKey{} : table.foreign_keys.front();
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,101 @@
+// What CREATE TABLE says beyond the fields of sql::Table: constraints with their names, and the facts that SQLite has no words for.
+//
+//   CREATE TABLE t (age /* domain "years" */ INT, a, b, FOREIGN KEY (/* not valid */ a, b) REFERENCES p MATCH /* enforced */ FULL)
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/schema.hpp"
+#include "sql/schema_text/expiry_rule.hpp"
+#include "sql/schema_text/expression_text.hpp"
+#include "sql/schema_text/index_words.hpp"
+#include "sql/schema_text/partition_text.hpp"
+
+namespace ddb::sql {
+
+enum class KeyAction : uint8_t { no_action, restrict_, set_null, set_default, cascade };
+
+struct TableDescriptor {
+  struct Column {
+    std::string name = {};
+    std::string comment = {};
+    std::string domain = {};      // its stored name; empty: none, or an earlier release has declared the column
+    std::string generation = {};  // what it is generated from, in parentheses
+  };
+
+  struct Constraint {
+    std::string name = {};  // empty: none was declared
+    TokenSpan tokens = {};  // of the statement, its name included
+    std::string sql = {};   // without its name
+    /// Those of a key. Of a CHECK: the column in whose definition it stands, if any.
+    std::vector<std::string> columns = {};
+    /// False: NOT VALID, so older rows may violate a foreign key. They are checked against a CHECK all the same, because a row that
+    /// violates one could never be changed.
+    bool valid = true;
+  };
+  struct Check : Constraint {
+    std::string expression = {};          // in one pair of parentheses
+    std::vector<std::string> names = {};  // the words of the expression that may be columns, in their order
+    std::optional<PartitionCheck> partition = {};
+    bool serves_partitions = false;  // it is a partition's own, or stores the partition key
+  };
+  struct Key : Constraint {
+    bool primary = false;  // else UNIQUE
+    IndexWords words = {};
+  };
+  struct ForeignKey : Constraint {
+    std::string parent = {};
+    std::vector<std::string> parent_columns = {};  // empty: its primary key
+    KeyAction on_delete = KeyAction::no_action;
+    KeyAction on_update = KeyAction::no_action;
+    bool deferrable = false;
+    bool deferred = false;
+    bool says_full = false;      // MATCH FULL, which SQLite ignores
+    bool full = false;           // and it holds: the columns are all NULL, or none is
+    std::string condition = {};  // of a partition's key, in parentheses; empty: it holds for all rows
+  };
+
+  // All in the order of the text.
+  std::vector<Column> columns = {};
+  std::vector<Check> checks = {};
+  std::vector<Key> keys = {};
+  std::vector<ForeignKey> foreign_keys = {};
+  std::vector<ExpiryRule> expiry = {};
+
+  std::string comment = {};
+  std::string_view rowid_type = {};  // "int4" or "int2": what PostgreSQL's clients see of an INTEGER PRIMARY KEY; empty: int8
+  std::optional<PartitionColumns> partition_key = {};
+  ExpressionUses uses = {};
+
+  /// Of any text. A damaged mark counts as none.
+  static TableDescriptor decode(std::string_view create);
+  /// Both return an empty one if there is none.
+  const Column& column(std::string_view name) const;
+  const Key& primary_key() const;
+};
+
+/// Valid until the table changes or ends.
+const TableDescriptor& descriptor_of(const Table& table);
+
+/// The rules by which its rows expire, in the order of the columns.
+std::vector<ExpiryRule> expiry_rules(const Table& table);
+
+/// What stands before the type of a column that has this domain, with a space behind it.
+std::string domain_clause(std::string_view domain);
+/// That clause of a column, as a part of the statement's text; empty: it has none.
+std::string_view find_domain_clause(const ParsedStatement& create, std::string_view column);
+/// What follows INTEGER for TableDescriptor::rowid_type.
+std::string rowid_type_clause(std::string_view type);
+/// What follows REFERENCES and the parent for ForeignKey::full.
+std::string full_match_clause();
+/// A CHECK or foreign key of a table, valid or NOT VALID.
+std::string with_validity(std::string constraint, bool valid);
+/// Of what follows FOREIGN KEY in ALTER TABLE.
+TableDescriptor::ForeignKey decode_foreign_key(std::string_view text);
+
+}  // namespace ddb::sql

@@ -1,0 +1,25 @@
+#include "backup/objects.hpp"
+
+#include <doctest/doctest.h>
+
+#include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+
+using namespace ddb;
+
+TEST_CASE("a restored table brings what it uses, and nothing that only a comment or a label names") {
+  const auto shadow = sql::ShadowCatalog::open({});
+  REQUIRE(shadow);
+  for (const std::string& ddl : std::vector<std::string>{
+           sql::NamespaceDescriptor{"shop"}.encode(), sql::EnumDescriptor{{"report"}}.encode("shop.mood"),
+           sql::CompositeDescriptor{{{"report", "\"shop.mood\"[]"}}}.encode("pair"), sql::DomainDescriptor{"int"}.encode("years"),
+           sql::RoutineDescriptor{"CREATE FUNCTION twice(int)"}.encode("twice(int)"), "CREATE VIEW report AS SELECT 1",
+           R"(CREATE TABLE t (/* comment: see report */ a /* domain "years" */ INT, b record_text "pair"))",
+           "CREATE INDEX i ON t (a * /* pg: twice($1) */ 2)"})
+    REQUIRE((*shadow)->execute(ddl));
+  const auto chosen = backup::choose_objects((*shadow)->schema(), {"t"}, "", "now");
+  REQUIRE(chosen);
+  std::string names;
+  for (const auto& [id, view] : chosen->schema.views) names += view.name + " ";
+  CHECK(names == "shop. shop.mood pair years twice(int) ");
+}

@@ -1,0 +1,148 @@
+#include <doctest/doctest.h>
+
+#include <random>
+#include <thread>
+
+#include "sql/schema_text/comments.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+/// Texts of the pieces that marks and SQL are made of.
+struct AwkwardTexts {
+  std::string operator()() {
+    static const std::vector<std::string> pieces{"*/",
+                                                 "/*",
+                                                 "\\",
+                                                 "'",
+                                                 "\"",
+                                                 " ",
+                                                 "a",
+                                                 ",",
+                                                 "\n",
+                                                 "--",
+                                                 "(",
+                                                 ")",
+                                                 "enum_label",
+                                                 "/* as owner */ ",
+                                                 " /* constraint */",
+                                                 "(/* not valid */ ",
+                                                 "/* pg: x */"};
+    std::string text;
+    for (size_t count = 1 + random() % 4; count > 0; --count) text += pieces[random() % pieces.size()];
+    return text;
+  }
+  std::mt19937 random{1};
+};
+
+template <class Descriptor>
+bool decodes_to(const Descriptor& wanted, const std::string& name, const std::string& create) {
+  const View view{.name = name, .sql = create};
+  const auto* const found = object_as<Descriptor>(view);
+  return found != nullptr && *found == wanted;
+}
+
+}  // namespace
+
+TEST_CASE("descriptors: each kind of object keeps any names and texts") {
+  AwkwardTexts text;
+  for (uint32_t i = 0; i < 300; ++i) {
+    const std::string name = text() + "()";
+    const auto survives = [&](const auto& object) { return decodes_to(object, name, object.encode(name)); };
+    CAPTURE(i);
+    REQUIRE(survives(EnumDescriptor{std::vector(i % 3, text())}));
+    REQUIRE(survives(CompositeDescriptor{std::vector(i % 3, CompositeDescriptor::Attribute{text(), text()})}));
+    REQUIRE(survives(RangeTypeDescriptor{i}));
+    REQUIRE(survives(DomainDescriptor{text()}));
+    REQUIRE(survives(RoutineDescriptor{text(), i % 2 == 0}));
+    REQUIRE(survives(PartitionDescriptor{text(), text(), partition_condition("a = " + quote_text(text()))}));
+    const NamespaceDescriptor space{text()};
+    REQUIRE(decodes_to(space, space.name + ".", space.encode()));
+    const ExtensionDescriptor extension{text(), text()};
+    REQUIRE(decodes_to(extension, extension.stored_name(), extension.encode()));
+    const ViewText view{.name = name, .columns = {text()}, .sql = "SELECT " + quote_text(text())};
+    REQUIRE(decodes_to(view, name, view.encode()));
+  }
+}
+
+TEST_CASE("descriptors: an index keeps its facts, and a literal states none") {
+  AwkwardTexts text;
+  for (int i = 0; i < 300; ++i) {
+    const Uniqueness uniqueness{static_cast<Uniqueness::Role>(i % 5), i % 2 == 0};
+    const IndexWords words{text(), {{text(), true}}, {text()}, {text()}};
+    const std::string comment = text(), source = text(), where = "b <> " + quote_text(text());
+    const std::string plain = "CREATE INDEX " + quote_name(text()) + " ON t (" + with_source("f(a)", source) + " DESC" +
+                              uniqueness.encode() + words.encode() + ") WHERE " + where;
+    CAPTURE(plain);
+    const IndexDescriptor index = IndexDescriptor::decode(with_comment(parse_statement(plain), "", comment));
+    REQUIRE((index.uniqueness == uniqueness && index.words == words));
+    REQUIRE((index.comment == comment && index.where == where));
+    REQUIRE((index.uses.sources == std::vector{source} && source_of_expression(index.columns.at(0)) == source));
+  }
+}
+
+TEST_CASE("descriptors: a table keeps its facts, and a literal states none") {
+  AwkwardTexts text;
+  for (int i = 0; i < 300; ++i) {
+    const std::string column = text(), name = text(), comment = text(), expression = "(1 <> " + quote_text(text()) + ")";
+    const PartitionCheck own{partition_condition(expression), i % 3 == 0 ? "" : expression};
+    const std::string plain = "CREATE TABLE t (" + quote_name(column) + " " + domain_clause("a\"b") + "INT " +
+                              PartitionColumns{true, {column}}.encode("1") + ", " + own.encode() + ", " +
+                              with_validity("CONSTRAINT " + quote_name(name) + " CHECK " + expression, i % 2 == 0) + ")";
+    CAPTURE(plain);
+    const TableDescriptor table = TableDescriptor::decode(with_comment(parse_statement(plain), column, comment));
+    REQUIRE((table.column(column).comment == comment && table.column(column).domain == "a\"b"));
+    REQUIRE((table.partition_key.value().columns == std::vector{column}));
+    REQUIRE(table.checks.at(1).partition.value().encode() == own.encode());
+    const TableDescriptor::Check& check = table.checks.at(2);
+    REQUIRE((check.name == name && check.valid == (i % 2 == 0) && !check.serves_partitions && !table.uses.is_translated));
+  }
+}
+
+TEST_CASE("descriptors: constraints in all of SQLite's forms") {
+  const TableDescriptor table = TableDescriptor::decode(
+      "CREATE TABLE t (id INTEGER CONSTRAINT int4 NOT NULL CONSTRAINT k PRIMARY KEY ASC ON CONFLICT FAIL AUTOINCREMENT, "
+      "a DECIMAL(4, 2) REFERENCES p ON DELETE SET DEFAULT ON INSERT CASCADE NOT NULL, \"check\" AS ((a) + 1) UNIQUE, "
+      "UNIQUE (a DESC, id COLLATE NOCASE) CHECK (((a > id))) FOREIGN KEY (a, id) REFERENCES q (x, y)" +
+      full_match_clause() + " ON UPDATE NO ACTION DEFERRABLE INITIALLY DEFERRED)");
+  CHECK(table.columns.size() == 3);
+  CHECK((table.rowid_type == "int4"));
+  CHECK(table.column("CHECK").generation == "((a) + 1)");
+  CHECK(table.primary_key().name + " " + table.primary_key().sql == "k PRIMARY KEY ASC ON CONFLICT FAIL AUTOINCREMENT");
+  CHECK((table.keys.at(2).columns == std::vector<std::string>{"a", "id"}));
+  CHECK(table.checks.at(0).expression == "(a > id)");
+  const auto &first = table.foreign_keys.at(0), &second = table.foreign_keys.at(1);
+  CHECK((first.on_delete == KeyAction::set_default && first.on_update == KeyAction::no_action && !first.deferrable));
+  CHECK((second.full && second.deferred && second.parent_columns.back() == "y"));
+}
+
+TEST_CASE("descriptors: triggers") {
+  AwkwardTexts text;
+  for (int i = 0; i < 100; ++i) {
+    const std::vector texts{text(), text()};
+    REQUIRE((TriggerDescriptor::decode(TriggerDescriptor::encode_note(text(), text(), texts)).note == texts));
+    const FunctionTrigger function{"CREATE TRIGGER 'x'", {{"NEW", quote_name(text())}, {"old", "b"}}};
+    const auto trigger = TriggerDescriptor::decode("CREATE TRIGGER \"BEGIN /* a */\" AFTER DELETE ON t " + function.encode());
+    REQUIRE((trigger.function == function && trigger.event == "DELETE" && trigger.note.empty()));
+  }
+}
+
+TEST_CASE("descriptors: copies and threads share one, until the text changes") {
+  const View view{.name = "mood", .sql = EnumDescriptor{{"sad"}}.encode("mood")};
+  const ObjectDescriptor* of_thread = nullptr;
+  std::thread thread{[&] { of_thread = &descriptor_of(view); }};
+  const ObjectDescriptor* const own = &descriptor_of(view);
+  thread.join();
+  View copy = view;
+  CHECK((of_thread == own && &descriptor_of(copy) == own));
+  copy.sql = EnumDescriptor{{"mad"}}.encode("mood");
+  CHECK(object_as<EnumDescriptor>(copy)->labels.at(0) == "mad");
+  CHECK(object_as<EnumDescriptor>(view)->labels.at(0) == "sad");
+}
+
+}  // namespace ddb::sql
