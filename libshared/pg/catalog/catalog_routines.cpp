@@ -232,7 +232,8 @@ void information_parameters(Rows& out, const Schema& schema) {
 std::string trigger_condition(const Schema& schema, const sql::Trigger& trigger, const TriggerCommand& said,
                               Parentheses parentheses) {
   const sql::Table* const table = said.condition.empty() ? nullptr : schema.find_table(trigger.table);
-  return table == nullptr ? said.condition : shown_expression(said.condition, *table, parentheses);
+  std::string condition = with_bare_calls(said.condition);
+  return table == nullptr ? condition : shown_expression(condition, *table, parentheses);
 }
 
 /// EXECUTE FUNCTION public.f('x')

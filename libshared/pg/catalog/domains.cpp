@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/definition_source.hpp"
@@ -31,7 +32,7 @@ void read_constraints(const Node& constraints, const DefinitionSource& source, D
     std::string name{one["conname"].text()};
     if (name.empty()) name = unnamed++ == 0 ? usual : usual + std::to_string(unnamed - 1);
     out.checks.push_back({domain_check_oids + out.oid * domain_checks_max + std::ssize(out.checks), std::move(name),
-                          "CHECK (" + source.text(source.list_at(one.offset()).at(0)) + ")"});
+                          "CHECK (" + with_bare_calls(source.text(source.list_at(one.offset()).at(0))) + ")"});
   }
 }
 

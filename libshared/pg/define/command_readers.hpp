@@ -57,6 +57,7 @@ Command set(const Node& node, const Reading& reading);
 bool alters_access(const Node& node);
 /// For a text that is stored, and read with any search path: types below `node` that lie outside public get their stored names,
 /// such functions their schema, and t.a%TYPE gives way to the column's type. 42P01.
-void fix_names(const Node& node, const Reading& reading, sql::Edits& edits);
+/// In a CHECK, or if `in_condition`, other functions get their schema too, so that no caller can replace them.
+void fix_names(const Node& node, const Reading& reading, sql::Edits& edits, bool in_condition = false);
 
 }  // namespace ddb::pg::commands

@@ -140,7 +140,7 @@ Command create_trigger(const Node& node, const Reading& reading) {
   store_name(table, existing_name(node["relation"], reading), reading, edits);
   store_name(token_behind(text, source_of(reading).find(token_behind(text, table), "EXECUTE"), 2),
              routine_name(node["funcname"], reading.schema, reading.path), reading, edits);
-  fix_names(node["whenClause"], reading, edits);
+  fix_names(node["whenClause"], reading, edits, true);
   return RoutineCommand{must(TriggerCommand::read(edits.apply()))};
 }
 

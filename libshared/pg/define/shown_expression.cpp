@@ -10,6 +10,7 @@
 #include "pg/define/expression_words.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/portable.hpp"
+#include "pg/query/signatures.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/folding.hpp"
@@ -298,9 +299,22 @@ std::string in_postgres_words(std::string_view written) {
   return shown_definition(edits.apply());
 }
 
+std::string with_bare_calls(std::string_view expression) {
+  const Tokens tokens = scan(expression);
+  sql::Edits edits{expression};
+  for (size_t i = 0; i + 3 < tokens.last(); ++i) {
+    if (!tokens.is(i + 1, ".") || !tokens.is(i + 3, "(") || tokens.is(i - 1, "::") || tokens.is(i - 1, "AS")) continue;
+    const bool is_built_in = !queries::signatures_of(tokens.name(i + 2)).empty();
+    const bool has_syntax = tokens.is_any(i + 2, {"extract", "position"});
+    if (tokens.is(i, is_built_in ? "pg_catalog" : "public") && !has_syntax)
+      edits.replace(tokens[i].offset, tokens[i + 2].offset, "");
+  }
+  return edits.apply();
+}
+
 std::string shown_expression(std::string_view sql, const sql::Table& table, Parentheses parentheses) {
   const auto kept = kept_words(sql, table);
-  std::string words = kept ? *kept : in_postgres_words(sql);
+  std::string words = kept ? with_bare_calls(*kept) : in_postgres_words(sql);
   const std::string query = "SELECT (" + words + "\n)";
   const Tokens tokens = scan(query);
   sql::Edits edits{query};

@@ -19,4 +19,7 @@ std::string shown_expression(std::string_view sql, const sql::Table& table, Pare
 /// What made_name() returns, with the quotes that PostgreSQL needs: shop."Mood"[].
 std::string words_of_made(std::string_view made);
 
+/// Without pg_catalog. and public. before the functions that need none, as catalogs show an expression.
+std::string with_bare_calls(std::string_view expression);
+
 }  // namespace ddb::pg

@@ -192,23 +192,25 @@ Command alter_domain(const Node& node, const Reading& reading) {
   return as_command({"ALTER DOMAIN", altered_type(node["typeName"], true, reading), {std::move(change)}});
 }
 
-/// A name that PostgreSQL's own functions have too stays, because only the types of the arguments tell which is meant.
-void qualify_call(const Node& call, const Reading& reading, sql::Edits& edits) {
+/// A name that both PostgreSQL and a user have given to functions stays, because only the types of the arguments tell which is meant.
+void qualify_call(const Node& call, const Reading& reading, sql::Edits& edits, bool in_condition) {
   const Node& names = call["funcname"];
-  if (names.size() > 1 || !queries::signatures_of(names.back().text()).empty()) return;
+  if (names.size() > 1) return;
   const auto found = routines_named(names, reading.schema, reading.path);
-  if (found.empty()) return;
-  const Place place = place_of(reading.schema, found.front().name);
-  if (place.schema != "public") edits.insert(call.offset(), shown_identifier(place.schema) + ".");
+  const bool is_built_in = !queries::signatures_of(names.back().text()).empty();
+  if (is_built_in != found.empty()) return;
+  const std::string_view space = is_built_in ? "pg_catalog" : place_of(reading.schema, found.front().name).schema;
+  if (in_condition || (!is_built_in && space != "public")) edits.insert(call.offset(), shown_identifier(space) + ".");
 }
 
 }  // namespace
 
-void fix_names(const Node& node, const Reading& reading, sql::Edits& edits) {
-  if (node.is("FuncCall")) qualify_call(node, reading, edits);
+void fix_names(const Node& node, const Reading& reading, sql::Edits& edits, bool in_condition) {
+  in_condition = in_condition || node["contype"].text() == "CONSTR_CHECK";
+  if (node.is("FuncCall")) qualify_call(node, reading, edits, in_condition);
   const Node& names = node["names"];
   if (!names) {
-    for (const Node& child : node) fix_names(child, reading, edits);
+    for (const Node& child : node) fix_names(child, reading, edits, in_condition);
   } else if (node["pct_type"]) {
     edits.replace(node.offset(), behind_type(reading.text, node), type_of_column(names, reading));
   } else if (const std::string stored = stored_type(names, reading); stored != names.back().text()) {

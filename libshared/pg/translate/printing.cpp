@@ -13,6 +13,7 @@
 #include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/view_text.hpp"
 
 namespace ddb::pg {
@@ -87,7 +88,8 @@ class BoundPrinter {
           break;
         }
         for (size_t i = token; i < last_of_name(token); ++i) replaced_[i] = "";
-        replaced_[last_of_name(token)] = is_literal ? sql::quote_text(shown_identifier(one.object)) : spelled(one.object);
+        replaced_[last_of_name(token)] =
+            is_literal ? sql::quote_text(shown_identifier(one.object)) : spelled(one.object, last_of_name(token) > token);
     }
   }
 
@@ -98,11 +100,12 @@ class BoundPrinter {
     return array_text(labels);
   }
 
-  std::string spelled(std::string_view object) const {
+  std::string spelled(std::string_view object, bool was_qualified) const {
     const bool is_routine = object.ends_with(')') && schema_.find_table(object) == nullptr;
     if (is_routine) object = object.substr(0, object.find('('));
-    if (spelling_ == Spelling::stored) return shown_identifier(object);
     const Place place = place_of(schema_, object);
+    if (spelling_ == Spelling::stored)
+      return is_routine && was_qualified && !sql::is_twin(object) ? shown_place(place, true) : shown_identifier(object);
     const bool is_hidden = is_routine ? !queries::signatures_of(place.name).empty() : common_tables_.contains(place.name);
     return shown_place(place, place.schema != "public" || is_hidden);
   }
