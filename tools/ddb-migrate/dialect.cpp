@@ -11,6 +11,7 @@
 #include "migrate/trace.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/define/definition.hpp"
 #include "pg/execute/read_statement.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/enumeration.hpp"
@@ -97,6 +98,9 @@ class Rewriter {
             [&](const pg::BeginCommand&) { return nothing(); }, [&](const pg::SetCommand&) { return nothing(); },
             [&](const pg::ConstraintsCommand&) { return nothing(); }, [&](const pg::LockCommand&) { return nothing(); },
             [&](const pg::NoCommand&) { return nothing(); },
+            [&](const pg::DefineCommand& command) -> Result<void> {
+              return command.definition->tag == "COMMENT" ? nothing() : not_in_migrations("this statement");
+            },
             [&](const pg::AccessCommand& command) -> Result<void> {  // dumps name the owners of types and schemas
               const bool is_ignored =
                   command.tag == "ALTER TYPE" || command.tag == "ALTER DOMAIN" || command.tag == "ALTER SCHEMA";

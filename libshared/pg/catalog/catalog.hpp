@@ -124,6 +124,8 @@ std::string domain_name(const sql::Schema& schema, int64_t oid);
 
 /// What COMMENT ON has said of a column, from 1, or of the table; empty: nothing.
 std::string description(const sql::Table& table, size_t position);
+/// The same of a view, a type, a routine or a schema. `catalog`: such as pg_proc; empty: any.
+std::string object_description(const sql::Schema& schema, std::string_view catalog, int64_t oid);
 
 /// Types, schemas, functions and partitions are views to SQL alone.
 bool is_relation(const sql::View& view);

@@ -184,17 +184,6 @@ void pg_attribute(Rows& out, const Schema& schema) {
   }
 }
 
-void pg_description(Rows& out, const Schema& schema) {
-  out.add({public_namespace, oid_of_namespace, 0, "standard public schema"});
-  for (const auto& [id, table] : schema.tables) {
-    for (size_t position = 0; position <= table.columns.size(); ++position)
-      if (const std::string said = description(table, position); !said.empty())
-        out.add({oid_of(id), oid_of_class, position, said});
-    for (const IndexView& index : indexes_of(table))
-      if (!index.comment.empty()) out.add({index.oid, oid_of_class, 0, index.comment});
-  }
-}
-
 int64_t default_oid(int64_t relation, int64_t position) { return relation * 1000 + position; }
 
 void pg_attrdef(Rows& out, const Schema& schema) {
@@ -257,8 +246,25 @@ std::optional<ObjectAddress> address_of(const Schema& schema, const std::string&
   const ObjectKind kind = kind_of_object(*view);
   return ObjectAddress{kind == ObjectKind::routine  ? oid_of_proc
                        : kind == ObjectKind::domain ? oid_of_type
+                       : kind == ObjectKind::schema ? oid_of_namespace
                                                     : oid_of_class,
                        oid_of(view->id), 0};
+}
+
+void pg_description(Rows& out, const Schema& schema) {
+  out.add({public_namespace, oid_of_namespace, 0, "standard public schema"});
+  for (const auto& [id, table] : schema.tables) {
+    for (size_t position = 0; position <= table.columns.size(); ++position)
+      if (const std::string said = description(table, position); !said.empty())
+        out.add({oid_of(id), oid_of_class, position, said});
+    for (const IndexView& index : indexes_of(table))
+      if (!index.comment.empty()) out.add({index.oid, oid_of_class, 0, index.comment});
+  }
+  for (const auto& [id, view] : schema.views) {
+    const std::string& comment = descriptor_of(view).comment;
+    if (const auto address = comment.empty() ? std::nullopt : address_of(schema, view.name))
+      out.add({(*address)[1], (*address)[0], 0, comment});
+  }
 }
 
 /// nullopt: a dump has it behind all that it can use.
@@ -376,6 +382,18 @@ std::map<int64_t, std::string> relations_named_in(const sql::View& view, const S
       if (const auto used = address_of(schema, use.object); used && (*used)[0] == oid_of_class)
         found.emplace((*used)[1], use.object);
   return found;
+}
+
+std::string object_description(const sql::Schema& schema, std::string_view catalog, int64_t oid) {
+  const SystemRelation* const relation = find_system_relation(catalog);
+  for (const auto& [id, view] : schema.views) {
+    const std::string& comment = descriptor_of(view).comment;
+    const bool may_be_it = !comment.empty() && (oid_of(id) == oid || made_type(schema, view.name));  // a type has its own number
+    const auto address = may_be_it ? address_of(schema, view.name) : std::nullopt;
+    if (address && (*address)[1] == oid && (catalog.empty() || (relation != nullptr && relation->oid == (*address)[0])))
+      return comment;
+  }
+  return {};
 }
 
 std::map<std::string, int64_t> databases_of(const Environment& environment) {

@@ -112,10 +112,15 @@ struct ChangeDomain {
   bool if_exists = false;
 };
 
+/// COMMENT ON a view, a type, a routine or a schema.
+struct SetComment {
+  std::string text;  // empty: none
+};
+
 struct Definition {
   using Step = std::variant<PlainStep, PartitionBy, AddPartition, DetachPartition, AttachIndex, SwitchRowSecurity, ChangePolicy,
                             ChangeAttribute, RenameObject, RenameField, RenameTrigger, MoveParts, RenameSchema, AlterRoutine,
-                            DeferForeignKey, AdoptIndex, ChangeDomain>;
+                            DeferForeignKey, AdoptIndex, ChangeDomain, SetComment>;
   std::string tag;
   std::string object;  // the table or type that the steps are about
   std::vector<Step> steps = {};

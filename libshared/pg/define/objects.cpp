@@ -75,6 +75,15 @@ std::optional<Command> renamed_key(const sql::Schema& schema, const std::string&
   return std::nullopt;
 }
 
+/// nullptr: no user has made such a view, type or schema.
+const sql::View* commented_object(const Text& text, const std::string& kind, const Node& object) {
+  if (kind == "SCHEMA") return find_namespace(text.schema(), object.text());
+  if (kind != "VIEW" && kind != "TYPE" && kind != "DOMAIN") return nullptr;
+  const sql::View* const view = text.schema().find_view(text.named(kind == "VIEW" ? object : object["names"]));
+  if (view == nullptr) return nullptr;
+  return (kind == "VIEW" ? kind_of_object(*view) == ObjectKind::view : is_type_kind(kind_of_object(*view))) ? view : nullptr;
+}
+
 }  // namespace
 
 std::optional<Command> drop_relations(const Text& text, const Node& root) {
@@ -148,9 +157,13 @@ Command comment_on(const Text& text, const Node& root) {
     return ScriptCommand{"COMMENT",
                          {fmt::format("ALTER TABLE {} ALTER INDEX {} COMMENT {}", sql::quote_name(indexed->name),
                                       sql::quote_name(text.named(names)), said)}};
-  if (kind != "TABLE" && kind != "COLUMN") return NoCommand{"COMMENT"};
+  if (const sql::View* const object = commented_object(text, kind, names))
+    return as_command({"COMMENT", object->name, {SetComment{std::string{root["comment"].text()}}}});
+  const bool is_materialized = kind == "MATVIEW" && find_query(text.schema(), text.named(names)) != nullptr;
+  if (kind != "TABLE" && kind != "COLUMN" && !is_materialized) return NoCommand{"COMMENT"};
   const bool of_column = kind == "COLUMN";
   if (of_column && names.size() < 2) stop("42601", "column name must be qualified");
+  if (of_column && text.schema().find_view(text.named(names, 1)) != nullptr) return NoCommand{"COMMENT"};
   return ScriptCommand{"COMMENT",
                        {fmt::format("ALTER TABLE {} {}COMMENT {}", sql::quote_name(text.named(names, of_column ? 1 : 0)),
                                     of_column ? "ALTER COLUMN " + sql::quote_name(names.back().text()) + " " : "", said)}};

@@ -124,6 +124,14 @@ Command rename_routine(const Node& node, const Reading& reading) {
   return as_command({"ALTER " + kind, view, {RenameObject{wanted}}});
 }
 
+/// A comment on a built-in function is discarded.
+Command comment_on_routine(const Node& node, const Reading& reading) {
+  node.skip();
+  const auto found = named_routine(node["object"], object_of(node, "objtype"), reading).views_in(reading.schema);
+  if (found.size() != 1) return NoCommand{"COMMENT"};
+  return as_command({"COMMENT", found.front(), {SetComment{text_of(node, "comment")}}});
+}
+
 Command rename_trigger_or_rule(const Node& node, const Reading& reading) {
   node.skip();
   const std::string kind = object_of(node, "renameType");
@@ -196,6 +204,7 @@ const CommandKinds routine_commands{
     {{"CreateFunctionStmt"}, {}, create_routine},
     {{"DefineStmt"}, {"OBJECT_AGGREGATE"}, create_routine},
     {{"DropStmt"}, {"OBJECT_AGGREGATE", "OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE"}, drop_routines},
+    {{"CommentStmt"}, {"OBJECT_AGGREGATE", "OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE"}, comment_on_routine},
     {{"AlterFunctionStmt"}, {}, alter_routine},
     {{"RenameStmt", "AlterObjectSchemaStmt"},
      {"OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE", "OBJECT_AGGREGATE"},

@@ -8,6 +8,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -110,8 +111,16 @@ void Definer::with_rights_on(const sql::Table& table, const std::function<void()
   else as_owner(table, body);
 }
 
-void Definer::restate(const std::vector<sql::Restatement>& restatements) {
+void Definer::restate(std::vector<sql::Restatement> restatements) {
   if (restatements.empty()) return;
+  const auto stored = schema();
+  for (sql::Restatement& one : restatements)
+    if (const auto view = stored->views.find(one.id); view != stored->views.end())
+      one.sql = sql::with_object_comment(one.sql, descriptor_of(view->second).comment);
+  restate_exactly(restatements);
+}
+
+void Definer::restate_exactly(const std::vector<sql::Restatement>& restatements) {
   begin();
   for (const sql::Restatement& one : restatements) must(planner_.add_functions_for(one.sql));
   auto done = connection_->restate(restatements);

@@ -81,7 +81,9 @@ class Definer {
   void perform_all(const std::vector<std::string>& statements);
 
   /// Gives objects other texts, as a part of the open or the implicit transaction. The caller has checked the role's rights.
-  void restate(const std::vector<sql::Restatement>& restatements);
+  void restate_exactly(const std::vector<sql::Restatement>& restatements);
+  /// The same, but views, types, routines and schemas keep their comments.
+  void restate(std::vector<sql::Restatement> restatements);
   /// A constraint that was given no name is called after its columns and its place. Stores those names if they would change when
   /// another constraint is dropped, or this column is renamed.
   void store_constraint_names(const std::string& table, std::string_view column = {});

@@ -218,4 +218,16 @@ void ObjectDefiner::step(const std::string& name, const AdoptIndex& change) {
   restate({{index->id, sql::with_role(text, sql::Uniqueness::Role::constraint)}});
 }
 
+/// Earlier releases accepted it from any role, and discarded it.
+void ObjectDefiner::step(const std::string& object, const SetComment& change) {
+  const auto schema = this->schema();
+  const sql::View* const view = schema->find_view(object);
+  if (view == nullptr) return;  // a temporary function
+  const auto owned = define::caught([&] { check_owner(*view); });
+  if (!owned && owned.error().sqlstate == "42501" && state().settings.get("ddb.strict") != "on")
+    return notice(Severity::warning, "01000", "the comment is discarded: " + owned.error().error.message);
+  must(owned);
+  restate_exactly({{view->id, sql::with_object_comment(view->sql, change.text)}});
+}
+
 }  // namespace ddb::pg

@@ -21,6 +21,7 @@ class ObjectDefiner : public Definer {
   void step(const std::string& routine, const AlterRoutine& change);
   void step(const std::string& table, const DeferForeignKey& change);
   void step(const std::string& table, const AdoptIndex& change);
+  void step(const std::string& object, const SetComment& change);
 
  private:
   /// 42P01, 42501.

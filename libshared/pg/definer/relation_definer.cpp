@@ -15,6 +15,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/view_text.hpp"
 
 namespace ddb::pg {
@@ -87,8 +88,10 @@ std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone
   const bool own = is_own(alone);
   if (replaced == nullptr) return run_together(command.statements, alone), command.tag;
   check_replaceable(*replaced, command.statements.back(), state().settings.get("ddb.strict") == "on");
+  std::vector<std::string> statements = command.statements;
+  statements.back() = sql::with_object_comment(statements.back(), descriptor_of(*replaced).comment);
   PlannedChange{*this, {{depend::Change::Verb::redefine, replaced->name}}}.run([&] {
-    execute(command.statements);
+    execute(statements);
     execute(kept_by_successor(*replaced, *before, state()));
   });
   if (own) commit();

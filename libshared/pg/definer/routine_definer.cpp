@@ -17,6 +17,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema/schema_part.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -196,7 +197,7 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
   if (before && before->name != routine.name)
     stop("42723", exists_already("function", before->name), "the names of functions must differ in more than case");
   if (before && before->aggregate.has_value() != routine.aggregate.has_value()) stop("42809", "cannot change routine kind");
-  std::vector statements{routine.create_text()};
+  std::vector statements{sql::with_object_comment(routine.create_text(), exists ? descriptor_of(*stored).comment : "")};
   if (exists) statements.insert(statements.begin(), "DROP VIEW " + sql::quote_name(stored->name));
   if (exists) std::ranges::move(kept_by_successor(*stored, *schema, state()), std::back_inserter(statements));
   const bool renews = before && before->volatility == 'i' && (before->body != routine.body || before->strict != routine.strict);

@@ -436,8 +436,12 @@ void serial_sequence(const Call& call, const std::string& name) {
 /// obj_description(oid, catalog), and col_description(oid, position).
 template <bool column>
 void comment(const Call& call) {
-  if (!column && call.count() > 1 && call.text(1) != "pg_class") return;
   const auto schema = call.schema();
+  if (!column) {
+    const std::string catalog = call.count() > 1 ? call.text(1) : "";
+    if (const std::string said = object_description(*schema, catalog, call.integer(0)); !said.empty()) return call.give(said);
+    if (call.count() > 1 && catalog != "pg_class") return;
+  }
   const int64_t position = column ? call.integer(1) : 0;
   for (const auto& [id, table] : schema->tables) {
     if (oid_of(id) != call.integer(0) || position < (column ? 1 : 0) || position > std::ssize(table.columns)) continue;

@@ -11,13 +11,18 @@ std::string comment_behind(const ParsedStatement& create, size_t token) {
   return unescaped_from_mark(mark_text(gap_behind(create, token), comment_begin).value_or(""));
 }
 
-std::string with_comment(const ParsedStatement& create, std::string_view column, std::string_view text) {
-  const size_t token = column.empty() ? element_list(create).first - 1 : column_definition(create, column).first;
+std::string with_comment_behind(const ParsedStatement& create, size_t token, std::string_view text) {
   const std::string comment = text.empty() ? "" : fmt::format("{}{}{}", comment_begin, escaped_for_mark(text), mark_end);
   std::string out{create.text};
   if (const std::string_view old = find_mark(gap_behind(create, token), comment_begin); !old.empty())
     return out.replace(static_cast<size_t>(old.data() - create.text.data()), old.size(), comment);
-  return text.empty() ? out : out.insert(create.tokens.at(token).end(), column.empty() ? comment + " " : " " + comment);
+  return text.empty() ? out
+                      : out.insert(create.tokens.at(token).end(), create.symbol(token, "(") ? comment + " " : " " + comment);
+}
+
+std::string with_comment(const ParsedStatement& create, std::string_view column, std::string_view text) {
+  return with_comment_behind(create, column.empty() ? element_list(create).first - 1 : column_definition(create, column).first,
+                             text);
 }
 
 }  // namespace ddb::sql

@@ -12,7 +12,9 @@ namespace ddb::sql {
 
 /// `token`: the name of a column, or the first parenthesis of a table or an index. Empty: there is none.
 std::string comment_behind(const ParsedStatement& create, size_t token);
-/// The statement with another comment, or with none if `text` is empty. `column`: one that it has; empty: of the table or index.
+/// The statement with another comment there, or with none if `text` is empty.
+std::string with_comment_behind(const ParsedStatement& create, size_t token, std::string_view text);
+/// The same. `column`: one that it has; empty: of the table or index.
 std::string with_comment(const ParsedStatement& create, std::string_view column, std::string_view text);
 
 }  // namespace ddb::sql

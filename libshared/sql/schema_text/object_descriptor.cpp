@@ -6,6 +6,7 @@
 #include <charconv>
 #include <optional>
 
+#include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/marks.hpp"
 
 namespace ddb::sql {
@@ -80,6 +81,20 @@ std::optional<ObjectDescriptor> decode_by_form(std::string_view name, const View
   return decode_partition(query);
 }
 
+ObjectDescriptor decode_object(std::string_view name, std::string_view create) {
+  const auto before = [&](std::string_view suffix) {
+    return std::string{name.substr(0, name.ends_with(suffix) ? name.size() - suffix.size() : 0)};
+  };
+  if (std::string space = before("."); !space.empty()) return {NamespaceDescriptor{std::move(space)}};
+  ViewText view = ViewText::decode(create);
+  if (std::string table = before(materialized_query_suffix); !table.empty())
+    return {MaterializedQuery{std::move(table), std::move(view)}};
+  auto other = decode_by_form(name, view);
+  return other ? *std::move(other) : ObjectDescriptor{std::move(view)};
+}
+
+size_t token_before_query(const ParsedStatement& create) { return find_word(create, {0, create.tokens.size()}, "AS") - 1; }
+
 }  // namespace
 
 std::string PartitionDescriptor::encode(std::string_view name) const {
@@ -121,15 +136,15 @@ std::string ExtensionDescriptor::encode() const {
 }
 
 ObjectDescriptor ObjectDescriptor::decode(std::string_view name, std::string_view create) {
-  const auto before = [&](std::string_view suffix) {
-    return std::string{name.substr(0, name.ends_with(suffix) ? name.size() - suffix.size() : 0)};
-  };
-  if (std::string space = before("."); !space.empty()) return {NamespaceDescriptor{std::move(space)}};
-  ViewText view = ViewText::decode(create);
-  if (std::string table = before(materialized_query_suffix); !table.empty())
-    return {MaterializedQuery{std::move(table), std::move(view)}};
-  auto other = decode_by_form(name, view);
-  return other ? *std::move(other) : ObjectDescriptor{std::move(view)};
+  ObjectDescriptor out = decode_object(name, create);
+  const ParsedStatement s = parse_statement(create);
+  out.comment = comment_behind(s, token_before_query(s));
+  return out;
+}
+
+std::string with_object_comment(std::string_view create, std::string_view comment) {
+  const ParsedStatement s = parse_statement(create);
+  return with_comment_behind(s, token_before_query(s), comment);
 }
 
 const ObjectDescriptor& descriptor_of(const View& view) {

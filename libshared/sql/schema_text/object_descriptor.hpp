@@ -101,10 +101,14 @@ struct ObjectDescriptor {
   std::variant<ViewText, MaterializedQuery, PartitionDescriptor, EnumDescriptor, CompositeDescriptor, RangeTypeDescriptor,
                DomainDescriptor, RoutineDescriptor, NamespaceDescriptor, ExtensionDescriptor, ModuleTable>
       object;
+  std::string comment = {};  // of COMMENT ON
 
   /// Of any CREATE VIEW. What no encode() can have written is an ordinary view.
   static ObjectDescriptor decode(std::string_view name, std::string_view create);
 };
+
+/// The CREATE VIEW of any object with another comment, or with none if that is empty. No encode() writes one.
+std::string with_object_comment(std::string_view create, std::string_view comment);
 
 /// Valid until the view changes or ends, as are the results below.
 const ObjectDescriptor& descriptor_of(const View& view);

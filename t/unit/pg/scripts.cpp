@@ -53,6 +53,7 @@ TEST_CASE("script: CREATE AGGREGATE") { run_script("aggregates"); }
 TEST_CASE("script: GRANT and REVOKE of EXECUTE") { run_script("execute"); }
 TEST_CASE("script: what depends on functions, domains, row types, sequences and partitions") { run_script("dependents"); }
 TEST_CASE("script: a new overload takes no call from the definitions before it") { run_script("overloads"); }
+TEST_CASE("script: objects keep their comments through every change") { run_script("object-comments"); }
 TEST_CASE("script: names and texts that look like the marks of definitions are none") { run_script("descriptors"); }
 TEST_CASE("script: the search path of a caller does not change a domain or a condition") { run_script("bound-calls"); }
 TEST_CASE("script: ALTER of constraints, functions, triggers, types and domains") { run_script("alter"); }

@@ -53,7 +53,10 @@ TEST_CASE("descriptors: each kind of object keeps any names and texts") {
   AwkwardTexts text;
   for (uint32_t i = 0; i < 300; ++i) {
     const std::string name = text() + "()";
-    const auto survives = [&](const auto& object) { return decodes_to(object, name, object.encode(name)); };
+    const auto survives = [&](const auto& object) {
+      const std::string comment = text(), create = with_object_comment(object.encode(name), comment);
+      return decodes_to(object, name, create) && ObjectDescriptor::decode(name, create).comment == comment;
+    };
     CAPTURE(i);
     REQUIRE(survives(EnumDescriptor{std::vector(i % 3, text())}));
     REQUIRE(survives(CompositeDescriptor{std::vector(i % 3, CompositeDescriptor::Attribute{text(), text()})}));
