@@ -30,7 +30,7 @@ std::optional<int64_t> ask(ddb::sql::Session& session, const std::string& sql) {
 
 /// Without SQL: nobody waits for that long.
 bool draw_many(World& world, ddb::sql::Catalog& catalog, const ddb::sql::Table& sequence, GivenNumbers& given) {
-  const auto course = ddb::sql::Sequence::of(sequence)->course();
+  const auto course = course_of(*ddb::sql::Sequence::of(sequence));
   const uint64_t table = sequence.id;
   for (uint64_t left = world.random().below(many_max); left > 0; --left) {
     const auto number = catalog.row_ids().next(table, course);

@@ -26,9 +26,8 @@ bool is_parent_key(const Table& table, const std::vector<size_t>& columns) {
            });
   };
   if (!table.primary_key.empty() && same(table.primary_key)) return true;
-  return std::ranges::any_of(table.indexes, [&](const Index& index) {
-    return index.unique && !index.has_expressions() && same(index.columns);
-  });
+  return std::ranges::any_of(table.indexes,
+                             [&](const Index& index) { return index.unique && !index.has_expressions() && same(index.columns); });
 }
 
 ForeignKey resolved_key(const Schema& schema, const Table& child, const TableDescriptor::ForeignKey& declared) {

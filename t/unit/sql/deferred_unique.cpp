@@ -11,7 +11,7 @@ using namespace ddb::test;
 
 namespace {
 
-const std::string unique_a = "CREATE INDEX t_a ON t(a" + std::string{sql::deferred_mark} + ")";
+const std::string unique_a = "CREATE INDEX t_a ON t(a /* unique when committed */)";
 constexpr std::string_view duplicates = "SELECT a FROM t WHERE a IS NOT NULL GROUP BY a HAVING count(*) > 1 LIMIT 1";
 
 std::string change(Random& random) {

@@ -6,6 +6,7 @@
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
 #include "env/dropped.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;
