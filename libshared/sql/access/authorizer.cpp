@@ -50,7 +50,7 @@ bool says_replace(std::string_view sql) {
 }
 
 /// The text after AS in CREATE VIEW.
-std::string query_of(const View& view) {
+std::string executed_query_of(const View& view) {
   const ParsedStatement s = parse_statement(view.sql);
   const size_t as = find_word(s, {0, s.tokens.size()}, "AS");
   return as + 1 < s.tokens.size() ? in_main(s.cut({as + 1, s.tokens.size()})) : std::string{};
@@ -312,8 +312,8 @@ struct Authorizer::Impl final : Examiner {
   /// all rights.
   SqlResult<void> on_behalf(Right right, uint64_t id, const std::string& name, const View* view, const Access& roles, int depth) {
     if (!entered.emplace(right, id).second) return {};
-    const std::string query =
-        view != nullptr ? (right == Right::select ? query_of(*view) : "") : content_query_of(schema->find_table(name), *schema);
+    const std::string query = view != nullptr ? (right == Right::select ? executed_query_of(*view) : "")
+                                              : content_query_of(schema->find_table(name), *schema);
     if (right == Right::select && query.empty()) return {};
     const auto rights = view != nullptr && right == Right::select ? rights_of_view(id) : rights_of_owner(id);
     if (rights && rights->everything() && !may_read_invoker_view(query)) return {};
@@ -394,7 +394,7 @@ struct Authorizer::Impl final : Examiner {
                      "42501",
                      std::nullopt});
       auto inner = touch.right != Right::select ? triggers_free_of_policies(touch, roles, rights, visits)
-                   : view != nullptr            ? query_free_of_policies(query_of(*view), view->id, roles, visits)
+                   : view != nullptr            ? query_free_of_policies(executed_query_of(*view), view->id, roles, visits)
                                      : query_free_of_policies(content_query_of(table, *schema), table->id, roles, visits);
       if (!inner) return inner;
     }
@@ -528,7 +528,7 @@ std::vector<std::string> Authorizer::used(const ParsedStatement& s, const std::s
       if ((table == nullptr && view == nullptr) || !seen.insert(touch.object).second) continue;
       if (std::ranges::find(of, table != nullptr ? table->id : view->id) != of.end())
         found.push_back(table != nullptr ? table->name : view->name);
-      if (view != nullptr) texts.push_back(query_of(*view));
+      if (view != nullptr) texts.push_back(executed_query_of(*view));
     }
   }
   return found;
