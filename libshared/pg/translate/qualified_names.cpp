@@ -126,6 +126,8 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
       if (offset < head.size() || one.node.member() == "relation") return;  // that of an index or a trigger keeps its schema
       const size_t begin = offset - head.size();
       if (one.kind == Mention::Of::function) {
+        if (const Place place = place_of(schema, one.name); one.space.empty() && place.schema != "public")  // a stored name
+          return edits.replace(begin, begin + first_token(definition.substr(begin)).end(), shown_place(place, true));
         static constexpr std::array<std::string_view, 5> of_pgcrypto{"crypt", "digest", "gen_random_bytes", "gen_salt", "hmac"};
         const bool is_users =
             queries::signatures_of(one.name).empty() && !routines_named(one.node["funcname"], schema, std::nullopt).empty();
