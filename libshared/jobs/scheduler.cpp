@@ -6,6 +6,8 @@
 #include <iterator>
 
 #include "cli/daemon.hpp"
+#include "jobs/definition_upgrade.hpp"
+#include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_copy.hpp"
 
 namespace ddb::jobs {
@@ -63,7 +65,8 @@ Result<void> Scheduler::round() {
     expiry_search_time_ = {};
     start(expiry_, jobs_in_state(*list, sql::JobState::scheduled), settings->rows_per_second);
   }
-  return tidy(*list);
+  const auto tidied = tidy(*list);
+  return tidied && !changes_.gateway ? start_binding(*list) : tidied;
 }
 
 /// Erases obsolete records, and copies the schemas that have changed.
@@ -73,7 +76,8 @@ Result<void> Scheduler::tidy(const sql::JobList& list) {
     const auto erased = meta.txn({record}, {{record.key, std::nullopt, {}, {}}});
     if (!erased) return std::unexpected(erased.error());
   }
-  for (const auto& [number, version] : list.databases) {
+  for (const sql::JobList::Database& database : list.databases) {
+    const uint64_t number = database.number, version = database.schema_version;
     if (!duties_.copies_schemas || rounds_.is_stopping || copied_versions_[number] == version) continue;
     sql::DatabaseMeta own{meta, number};
     auto copied = sql::SchemaCopy{number == 0 ? meta : own, rounds_.gateway->kv()}.update();
@@ -83,19 +87,53 @@ Result<void> Scheduler::tidy(const sql::JobList& list) {
   return {};
 }
 
-void Scheduler::start(Lane& lane, std::vector<sql::Job> jobs, uint64_t rows_per_second) {
-  if (jobs.empty()) return;
+Result<void> Scheduler::start_binding(const sql::JobList& list) {
+  env::Meta& meta = rounds_.gateway->meta();
+  std::vector<sql::JobList::Database> due;
+  for (const sql::JobList::Database& database : list.databases) {
+    if (database.has_only_tables || rounds_.is_stopping || bound_versions_[database.number] == database.schema_version) continue;
+    sql::DatabaseMeta own{meta, database.number};
+    const auto is_due = has_unbound_definitions(database.number == 0 ? meta : own);
+    if (!is_due && is_due.error().code != Code::not_found) return std::unexpected(is_due.error());
+    if (is_due.value_or(false)) due.push_back(database);
+    else bound_versions_[database.number] = database.schema_version;
+  }
+  if (due.empty()) return {};
+  const auto is_mixed = sql::runs_other_release(meta);
+  if (!is_mixed) return std::unexpected(is_mixed.error());
+  if (*is_mixed || rounds_.is_stopping) return {};
+  spawn(changes_, [this, databases = std::move(due)] {
+    for (const sql::JobList::Database& database : databases)
+      if (!changes_.is_stopping) bind(database);
+  });
+  return {};
+}
+
+/// After a lasting failure it waits for the next version of the schema.
+void Scheduler::bind(const sql::JobList::Database& database) {
+  const std::string what = "definitions of earlier releases" + (database.name.empty() ? "" : " in database " + database.name);
+  const auto bound = bind_definitions(*changes_.gateway, database.name);
+  if (bound) return log_.info(cli::as_event("job_done", fmt::format("bound {} {}", *bound, what)));
+  log_.warning(cli::as_event("trouble", what + ": " + to_string(bound.error())));
+  if (sql::is_lasting_failure(bound.error()) || bound.error().code == Code::refused)
+    bound_versions_[database.number] = database.schema_version;
+}
+
+void Scheduler::spawn(Lane& lane, std::function<void()> work) {
   lane = {std::make_unique<gateway::Gateway>(loop_, cluster_)};
-  lane.gateway->fibers().spawn([this, &lane, due = std::move(jobs), rows_per_second] {
-    run(lane, due, rows_per_second);
+  lane.gateway->fibers().spawn([this, &lane, body = std::move(work)] {
+    if (const auto opened = lane.gateway->open()) body();
+    else log_.warning(cli::as_event("trouble", "no job runs: " + to_string(opened.error())));
     lane.gateway->close();
     lane.gateway->fibers().stop();
   });
 }
 
+void Scheduler::start(Lane& lane, std::vector<sql::Job> jobs, uint64_t rows_per_second) {
+  if (!jobs.empty()) spawn(lane, [this, &lane, due = std::move(jobs), rows_per_second] { run(lane, due, rows_per_second); });
+}
+
 void Scheduler::run(Lane& lane, const std::vector<sql::Job>& jobs, uint64_t rows_per_second) {
-  if (const auto opened = lane.gateway->open(); !opened)
-    return log_.warning(cli::as_event("trouble", "no job runs: " + to_string(opened.error())));
   Runner runner{*lane.gateway, {.rows_per_second = rows_per_second, .is_stopping = [&lane] { return lane.is_stopping; }}};
   for (const sql::Job& job : jobs) {
     if (lane.is_stopping) return;

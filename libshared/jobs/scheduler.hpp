@@ -1,4 +1,5 @@
-// Upkeep's part in jobs: it finishes schema changes that nobody runs, applies the rules of expiry, and copies schemas to the nodes (N7).
+// Upkeep's part in jobs: it finishes schema changes that nobody runs, applies the rules of expiry, binds the definitions of earlier
+// releases (JB7), and copies schemas to the nodes (N7).
 #pragma once
 
 #include <functional>
@@ -44,6 +45,9 @@ class Scheduler {
 
   Result<void> round();
   Result<void> tidy(const sql::JobList& list);
+  Result<void> start_binding(const sql::JobList& list);
+  void bind(const sql::JobList::Database& database);
+  void spawn(Lane& lane, std::function<void()> work);
   void start(Lane& lane, std::vector<sql::Job> jobs, uint64_t rows_per_second);
   void run(Lane& lane, const std::vector<sql::Job>& jobs, uint64_t rows_per_second);
   void tell(const sql::Job& job, const RunResult& result);
@@ -58,6 +62,7 @@ class Scheduler {
   std::optional<Instant> expired_at_;             // when the last run of all rules ended
   Duration expiry_search_time_{};                 // of that run
   std::map<uint64_t, uint64_t> copied_versions_;  // of schemas, by database
+  std::map<uint64_t, uint64_t> bound_versions_;   // that need no binding, by database
 };
 
 }  // namespace ddb::jobs

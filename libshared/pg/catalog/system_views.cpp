@@ -8,6 +8,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/retranslation.hpp"
 #include "pg/depend/change_planner.hpp"
+#include "pg/depend/earlier_definitions.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/extensions.hpp"
 #include "sql/parse/lexer.hpp"
@@ -140,22 +141,27 @@ void add_damaged(Rows& out, const Schema& schema) {
   add(schema.tables), add(schema.views), add(schema.triggers);
 }
 
-/// Earlier releases gave views SQLite's clock, which has UTC and whole seconds.
-void add_outdated_views(Rows& out, const Schema& schema) {
-  const Zone zone = out.environment.settings->zone();
-  for (const auto& [id, view] : schema.views) {
-    const sql::ViewText& text = sql::query_of(view);
-    const bool has_clock = !text.is_bound() && (speaks_of(text.sql, "CURRENT_DATE") || speaks_of(text.sql, "CURRENT_TIMESTAMP"));
-    if (!has_clock || !is_relation(view) || !present_source(text, schema, zone)) continue;
+/// What upkeep has left unbound, because only the owner can tell what it should mean.
+void add_unbound(Rows& out, const Schema& schema) {
+  const depend::EarlierDefinitions earlier = depend::find_earlier_definitions(schema);
+  for (const auto& [owner, definition, function] : earlier.ambiguous_calls) {
+    const Place place = place_of(schema, owner);
+    out.add({shown_place(place, place.schema != "public"), "damaged", definition, "several schemas have a function " + function,
+             "-- define it again, with the function's schema"});
+  }
+  for (const uint64_t id : earlier.outdated_views) {
+    const sql::View& view = schema.views.at(id);
+    if (!is_relation(view)) continue;
     const Place place = place_of(schema, view.name);
-    out.add({shown_place(place, place.schema != "public"), "view", place.name, text.query.source,
-             "CREATE OR REPLACE VIEW " + shown_place(place, true) + " AS" + view_query(view, schema, zone)});
+    out.add({shown_place(place, place.schema != "public"), "view", place.name, sql::query_of(view).query.source,
+             "CREATE OR REPLACE VIEW " + shown_place(place, true) + " AS" +
+                 view_query(view, schema, out.environment.settings->zone())});
   }
 }
 
 void ddb_outdated_expressions(Rows& out, const Schema& schema) {
   add_damaged(out, schema);
-  add_outdated_views(out, schema);
+  add_unbound(out, schema);
   for (const auto& [id, table] : schema.tables) {
     const Place place = place_of(schema, table.name);
     const std::string relation = shown_place(place, place.schema != "public");

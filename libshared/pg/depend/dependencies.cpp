@@ -108,26 +108,6 @@ size_t word_in(const Tokens& tokens, std::string_view word, size_t from = 0) {
   return from;
 }
 
-/// SQLite has renamed the table and columns of a trigger only outside of its definition.
-std::string present_definition(const TriggerCommand& command, const std::string& table, const sql::Schema& schema) {
-  const Tokens tokens = scan(command.definition);
-  sql::Edits edits{command.definition};
-  const size_t on = word_in(tokens, "ON"), when = word_in(tokens, "WHEN");
-  edits.replace(tokens[on + 1].offset, tokens[on + (tokens.is(on + 2, ".") ? 3 : 1)].end(), shown_identifier(table));
-  if (!command.condition.empty())
-    edits.replace(tokens[when + 1].end(), tokens[tokens.next_outside(when + 1) - 1].offset, command.condition);
-  for (const sql::Trigger* const sibling : schema.triggers_of(table)) {
-    const auto other = trigger_command(*sibling);
-    if (!other || other->name != command.name || !sibling->name.ends_with("update")) continue;
-    const Tokens stored = scan(sibling->sql);
-    for (size_t i = word_in(tokens, "UPDATE") + 1, k = word_in(stored, "UPDATE") + 1;
-         tokens.is_any(i, {"OF", ","}) && stored.is_any(k, {"OF", ","}); i += 2, k += 2)
-      edits.replace(tokens[i + 1].offset, tokens[i + 1].end(), shown_identifier(stored.name(k + 1)));
-    break;
-  }
-  return edits.apply();
-}
-
 void add_column_types(const sql::Table& table, const sql::Schema& schema, std::vector<Dependent>& out) {
   const PartitionKey key = PartitionKey::of(table).value_or(PartitionKey{});
   for (const sql::Column& column : table.columns) {
@@ -164,6 +144,25 @@ void add_foreign_keys(const sql::Table& table, const sql::Schema& schema, std::v
 }
 
 }  // namespace
+
+std::string present_definition(const TriggerCommand& command, const std::string& table, const sql::Schema& schema) {
+  const Tokens tokens = scan(command.definition);
+  sql::Edits edits{command.definition};
+  const size_t on = word_in(tokens, "ON"), when = word_in(tokens, "WHEN");
+  edits.replace(tokens[on + 1].offset, tokens[on + (tokens.is(on + 2, ".") ? 3 : 1)].end(), shown_identifier(table));
+  if (!command.condition.empty())
+    edits.replace(tokens[when + 1].end(), tokens[tokens.next_outside(when + 1) - 1].offset, command.condition);
+  for (const sql::Trigger* const sibling : schema.triggers_of(table)) {
+    const auto other = trigger_command(*sibling);
+    if (!other || other->name != command.name || !sibling->name.ends_with("update")) continue;
+    const Tokens stored = scan(sibling->sql);
+    for (size_t i = word_in(tokens, "UPDATE") + 1, k = word_in(stored, "UPDATE") + 1;
+         tokens.is_any(i, {"OF", ","}) && stored.is_any(k, {"OF", ","}); i += 2, k += 2)
+      edits.replace(tokens[i + 1].offset, tokens[i + 1].end(), shown_identifier(stored.name(k + 1)));
+    break;
+  }
+  return edits.apply();
+}
 
 const std::vector<Dependent>& Dependencies::parts_of(uint64_t id) {
   if (const auto known = parts_.find(id); known != parts_.end()) return known->second;

@@ -12,8 +12,12 @@
 #include "pg/depend/table_expressions.hpp"
 #include "pg/translate/binding.hpp"
 #include "pg/translate/reading.hpp"
+#include "pg/translate/routine.hpp"
 
 namespace ddb::pg::depend {
+
+/// The CREATE TRIGGER with the present names of its table and columns, which SQLite renames only outside of that text.
+std::string present_definition(const TriggerCommand& command, const std::string& table, const sql::Schema& schema);
 
 /// Refers to the schemas. Not thread-safe.
 class Dependencies {

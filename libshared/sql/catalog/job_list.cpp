@@ -47,6 +47,16 @@ Job job_of_change(const Table& table) {
   return {key, JobKind::index, names};
 }
 
+bool lists_other_release(const std::vector<env::MetaEntry>& gateways) {
+  std::set<LeaseId> leases;
+  size_t of_this_release = 0;
+  for (const env::MetaEntry& entry : gateways) {
+    if (entry.key.starts_with(proto::gateway_prefix)) leases.insert(entry.lease);
+    if (entry.key.starts_with(proto::gateway_version_prefix) && entry.value == proto::program_version) ++of_this_release;
+  }
+  return of_this_release < leases.size();
+}
+
 /// Lists the jobs of one database.
 class JobFinder {
  public:
@@ -64,7 +74,7 @@ class JobFinder {
     const bool has_changes =
         std::ranges::any_of(schema.tables, [](const auto& one) { return has_unfinished_change(one.second); });
     if (auto read = has_changes || !entries_.empty() ? read_gateways(stored->revision) : Result<void>{}; !read) return read;
-    list_.databases.push_back({number, schema.version});
+    list_.databases.push_back({number, schema.version, database_.name, schema.views.empty() && schema.triggers.empty()});
     for (const auto& [id, table] : schema.tables) {
       const bool is_migrating = !schema.open.empty() && std::ranges::count(schema.open.front().next.tables, id, &Table::id) > 0;
       if (!is_migrating) add_changes(table);
@@ -81,12 +91,9 @@ class JobFinder {
     const auto revision = gateways ? SchemaStore{meta_}.revision() : std::unexpected(gateways.error());
     if (!revision) return std::unexpected(revision.error());
     is_changing_ = *revision != of_schema;
-    size_t of_this_release = 0;
-    for (const env::MetaEntry& entry : gateways->entries) {
+    for (const env::MetaEntry& entry : gateways->entries)
       if (entry.key.starts_with(proto::gateway_prefix)) leases_.insert(entry.lease);
-      if (entry.key.starts_with(proto::gateway_version_prefix) && entry.value == proto::program_version) ++of_this_release;
-    }
-    has_other_release_ = of_this_release < leases_.size();
+    has_other_release_ = lists_other_release(gateways->entries);
     return {};
   }
 
@@ -163,6 +170,12 @@ const char* job_state_name(JobState state) {
     case JobState::undone: return "undone";
   }
   return "other";
+}
+
+Result<bool> runs_other_release(env::Meta& meta) {
+  const auto gateways = meta.range(proto::gateway_prefix, prefix_end(proto::gateway_version_prefix));
+  if (!gateways) return std::unexpected(gateways.error());
+  return lists_other_release(gateways->entries);
 }
 
 Result<JobList> list_jobs(env::Meta& meta, JobSearch search, uint64_t unix_millis) {

@@ -43,6 +43,8 @@ struct JobList {
   struct Database {
     uint64_t number = 0;
     uint64_t schema_version = 0;
+    std::string name{};  // empty: the main one
+    bool has_only_tables = true;
   };
   std::vector<Job> jobs;                   // by database and table
   std::vector<Database> databases;         // that were searched
@@ -53,6 +55,9 @@ enum class JobSearch : uint8_t {
   all,       // loads the schema of every database
   recorded,  // only those of the main database and of databases with job records
 };
+
+/// Whether a gateway of another release is alive. Errors: of env::Meta.
+Result<bool> runs_other_release(env::Meta& meta);
 
 /// Only reads `meta`, which is the cluster's. Errors: as SchemaStore::load().
 Result<JobList> list_jobs(env::Meta& meta, JobSearch search, uint64_t unix_millis);

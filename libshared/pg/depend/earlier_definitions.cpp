@@ -1,0 +1,114 @@
+#include "pg/depend/earlier_definitions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "pg/define/object_kind.hpp"
+#include "pg/depend/change_planner.hpp"
+#include "pg/query/signatures.hpp"
+#include "pg/translate/domain.hpp"
+#include "pg/translate/routine.hpp"
+#include "pg/translate/view_source.hpp"
+#include "pg/type/identifier.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+
+namespace ddb::pg::depend {
+
+namespace {
+
+/// The functions and collations that stored SQL needs, and keywords before parentheses.
+std::set<std::string> vocabulary_of(std::string_view sql) {
+  const sql::ParsedStatement s = sql::parse_statement(sql);
+  std::set<std::string> out;
+  for (size_t i = 1; i < s.tokens.size(); ++i)
+    if (s.is_name(i) && (s.symbol(i + 1, "(") || s.is(i - 1, "COLLATE"))) out.insert(sql::to_lower(s.name(i)));
+  return out;
+}
+
+class EarlierBinder {
+ public:
+  explicit EarlierBinder(const sql::Schema& schema) : schema_{schema} {
+    for (const auto& [id, view] : schema.views) {
+      if (kind_of_object(view) != ObjectKind::routine) continue;
+      const Place place = place_of(schema, std::string_view{view.name}.substr(0, view.name.find('(')));
+      schemas_with_[sql::to_lower(place.name)].emplace(place.schema);
+    }
+  }
+
+  EarlierDefinitions run() && {
+    for (const auto& [id, view] : schema_.views) {
+      const ObjectKind kind = kind_of_object(view);
+      if (kind == ObjectKind::view || kind == ObjectKind::materialized_query) bind_view(view);
+      if (kind == ObjectKind::domain) bind_domain(view);
+    }
+    for (const auto& [id, trigger] : schema_.triggers) bind_trigger(trigger);
+    return std::move(out_);
+  }
+
+ private:
+  /// A star of those releases shows the columns that are added later, which a binding would end.
+  void bind_view(const sql::View& view) {
+    const sql::ViewText& text = sql::query_of(view);
+    if (text.is_bound() || text.query.source.empty()) return;
+    const auto bound = adopted_view(text, {.text = "", .schema = schema_});
+    if (!bound || !bound->is_bound()) return;
+    if (!std::ranges::includes(vocabulary_of(text.sql), vocabulary_of(bound->sql))) out_.outdated_views.push_back(view.id);
+    else if (!lists_all_columns(text.query.source)) restate(view, bound->encode());
+  }
+
+  void bind_domain(const sql::View& view) {
+    const std::string text = fmt::format("{}{}", domain_head, Domain::of(view)->definition);
+    const std::string bound = with_bound_calls(text, {Dependent::Kind::domain, view.name, view.name});
+    if (bound != text) restate(view, Domain{view.name, bound.substr(domain_head.size())}.create_text());
+  }
+
+  void bind_trigger(const sql::Trigger& trigger) {
+    const auto command = trigger_command(trigger);
+    if (!command || command->condition.empty()) return;
+    const std::string text = present_definition(*command, trigger.table, schema_);
+    const std::string bound = with_bound_calls(text, {Dependent::Kind::trigger, trigger.name, trigger.table, command->name});
+    if (bound == text) return;
+    if (const auto read = TriggerCommand::read(bound)) out_.bound.push_back({trigger.id, read->text_in_place_of(trigger.name)});
+  }
+
+  void restate(const sql::View& view, const std::string& text) {
+    out_.bound.push_back({view.id, sql::with_object_comment(text, descriptor_of(view).comment)});
+  }
+
+  std::string with_bound_calls(const std::string& definition, const Dependent& holder) {
+    const auto tree = Tree::of(definition);
+    if (!tree) return definition;
+    sql::Edits edits{definition};
+    bind_calls(tree->root()["whenClause"], holder, edits);
+    for (const Node& one : tree->root()["constraints"])
+      if (one["contype"].text() == "CONSTR_CHECK") bind_calls(one, holder, edits);
+    return edits.apply();
+  }
+
+  /// As in a new definition, a name stays if it is both built in and a user's, because the types of its arguments decide.
+  void bind_calls(const Node& node, const Dependent& holder, sql::Edits& edits) {
+    for (const Node& child : node) bind_calls(child, holder, edits);
+    if (!node.is("FuncCall") || node["funcname"].size() != 1) return;
+    const std::string name{node["funcname"].back().text()};
+    const std::set<std::string>& schemas = schemas_with_[sql::to_lower(name)];
+    if (queries::signatures_of(name).empty() == schemas.empty()) return;
+    if (schemas.size() <= 1)
+      return edits.insert(node.offset(), shown_identifier(schemas.empty() ? "pg_catalog" : *schemas.begin()) + ".");
+    EarlierDefinitions::AmbiguousCall call{holder.owner, described(holder), name};
+    if (std::ranges::count(out_.ambiguous_calls, call) == 0) out_.ambiguous_calls.push_back(std::move(call));
+  }
+
+  const sql::Schema& schema_;
+  std::map<std::string, std::set<std::string>> schemas_with_;  // by the name of a routine, in lower case
+  EarlierDefinitions out_;
+};
+
+}  // namespace
+
+EarlierDefinitions find_earlier_definitions(const sql::Schema& schema) { return EarlierBinder{schema}.run(); }
+
+}  // namespace ddb::pg::depend
