@@ -49,6 +49,44 @@ stored_earlier() {
 		END
 }
 
+# Texts of 0.3.0 again. A function that comes later, or a caller's path, must not change what they call.
+bound_by_upkeep() {
+	gives '' <<-'END' &&
+		CREATE SCHEMA app; CREATE SCHEMA sly; CREATE TABLE fee (n numeric(10,2)); INSERT INTO fee VALUES (3), (30);
+		CREATE FUNCTION app.small(n numeric) RETURNS bool LANGUAGE sql AS 'SELECT n < 5';
+		CREATE FUNCTION app.twice(n int) RETURNS bool LANGUAGE sql AS 'SELECT true';
+		CREATE FUNCTION sly.twice(n int) RETURNS bool LANGUAGE sql AS 'SELECT false';
+		CREATE FUNCTION stay() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+		CREATE DOMAIN few AS numeric CHECK (app.small(VALUE)); CREATE DOMAIN vague AS int CHECK (app.twice(VALUE));
+		CREATE TRIGGER stays BEFORE DELETE ON fee FOR EACH ROW WHEN (app.small(OLD.n)) EXECUTE FUNCTION stay();
+		CREATE VIEW fees AS SELECT n + 1 AS more FROM fee;
+	END
+		sql --no-align --tuples-only >today.sql <<-'END' &&
+			SELECT 'DROP ' || type || ' "' || name || '"; ' || sql || ';' FROM sqlite_master
+			WHERE name IN ('few', 'vague', 'fees') OR name LIKE 'stays%';
+		END
+		sed 's/app[.]//; s|/[*] bound: [^*]*[*]/ ||' today.sql | in_sqlite &&
+		ddb-split auto --once 2>first && grep "bound 3 definitions of earlier releases" first &&
+		ddb-split auto --once 2>second && ! grep "earlier releases" second &&
+		echo 'ALTER TABLE fee RENAME TO charge;' | in_sqlite &&
+		gives '31.00 ERROR: 23514 3.00 vague|damaged' <<-'END'
+			SELECT more FROM fees WHERE more > 10;
+			CREATE FUNCTION sly.small(n numeric) RETURNS bool LANGUAGE sql AS 'SELECT n > 5'; SET search_path = sly, public;
+			SELECT 7::few; DELETE FROM charge; SELECT n FROM charge;
+			SELECT relation, kind FROM ddb_outdated_expressions WHERE relation NOT IN ('day', 'lost');
+		END
+}
+
+# Releases before 0.4.0 renamed the sequence with its table.
+key_sequence() {
+	gives '7 ticket_id_seq 1 8 public.ticket_id_seq|public.closed_id_seq' <<-'END'
+		CREATE TABLE ticket (id serial PRIMARY KEY); ALTER TABLE ticket RENAME TO closed;
+		SELECT setval('closed_id_seq', 7); SELECT 'closed_id_seq'::regclass;
+		CREATE TABLE ticket (id serial PRIMARY KEY); SELECT nextval('ticket_id_seq'); SELECT nextval('closed_id_seq');
+		SELECT pg_get_serial_sequence('ticket', 'id'), pg_get_serial_sequence('closed', 'id');
+	END
+}
+
 lenient() {
 	gives '10.5|t WARNING: 01000 b' <<-'END'
 		CREATE TABLE n (a text); INSERT INTO n VALUES ('9'), ('10.5');
@@ -83,6 +121,8 @@ of_others() {
 test_set_up 'a cluster' 'cluster_up && pg_up'
 test_expect_success 'a view follows the renames of a client in the dialect of SQLite' renamed_by_sqlite
 test_expect_success 'definitions of earlier releases are bound, or listed' stored_earlier
+test_expect_success 'upkeep binds them once, and guesses no function' bound_by_upkeep
+test_expect_success 'the sequence of a renamed key also has the name that releases gave it' key_sequence
 test_expect_success 'without ddb.strict, views follow a new type, and a function outlives its own' lenient
 test_expect_success 'a change that a dependent cannot follow is refused' unbound
 test_expect_success 'the dependents of other roles follow, and keep their owners and grants' of_others

@@ -50,7 +50,7 @@ std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& s
   return out;
 }
 
-std::vector<Attribute> attributes_of(const sql::Table& table) {
+std::vector<Attribute> attributes_of(const sql::Table& table, const sql::Schema& schema) {
   std::vector<Attribute> out;
   for (const sql::Column& column : table.columns)
     out.push_back({.relation = oid_of(table.id),
@@ -59,7 +59,7 @@ std::vector<Attribute> attributes_of(const sql::Table& table) {
                    .type = shown_type(declaration_of(table, column)),
                    .position = static_cast<int64_t>(out.size()) + 1,
                    .not_null = is_not_null(table, column),
-                   .default_sql = default_text(table, column),
+                   .default_sql = default_text(schema, table, column),
                    .generated = generation_text(table, column),
                    .identity = sql::identity_of(column)});
   if (has_no_columns(out)) out.clear();
@@ -76,7 +76,7 @@ bool is_not_null(const sql::Table& table, const sql::Column& column) {
 std::vector<Attribute> attributes_in(const sql::Schema& schema, sqlite3* db) {
   std::vector<Attribute> out;
   for (const auto& [id, table] : schema.tables)
-    if (!sql::Sequence::of(table)) std::ranges::move(attributes_of(table), std::back_inserter(out));
+    if (!sql::Sequence::of(table)) std::ranges::move(attributes_of(table, schema), std::back_inserter(out));
   for (const auto& [id, view] : schema.views)
     if (is_relation(view)) std::ranges::move(attributes_of(view, schema, db), std::back_inserter(out));
   return out;

@@ -158,7 +158,7 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
                                                     : oid::int8});
     } else if (key != nullptr && id < temporary_ids) {
       out.push_back({.oid = oid_of(id) + sequence_oids,
-                     .name = sequence_name(table.name, key->name),
+                     .name = sql::key_sequence_name(schema, table),
                      .sequence = {},
                      .table = &table,
                      .position = table.position(key->id) + 1});
@@ -182,10 +182,10 @@ std::string description(const sql::Table& table, size_t position) {
   return position == 0 ? declared.comment : declared.column(table.columns[position - 1].name).comment;
 }
 
-std::string default_text(const sql::Table& table, const sql::Column& column) {
+std::string default_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
   if (sql::identity_of(column) != sql::Identity::none) return {};
   const bool key = column.id == table.rowid_alias && !sql::Sequence::of(table);
-  std::string text = key ? nextval_text(sequence_name(table.name, column.name)) : shown_definition(column.default_sql);
+  std::string text = key ? nextval_text(sql::key_sequence_name(schema, table)) : shown_definition(column.default_sql);
   if (!key && sql::drawn_by(column).empty()) {
     if (sql::equal_nocase(text, "null")) return {};  // as if nothing were said
     if (text == uuid_default) return "gen_random_uuid()";
@@ -208,7 +208,7 @@ std::string default_text(const sql::Table& table, const sql::Column& column) {
     const std::string made = made_name(column.type);
     return text + "::" + (made.empty() ? type_words(type, -1) : words_of_made(made));
   }
-  if (const size_t schema = text.find("'public."); schema != text.npos) text.erase(schema + 1, 7);  // it is searched anyway
+  if (const size_t at = text.find("'public."); at != text.npos) text.erase(at + 1, 7);  // it is searched anyway
   text = sql::without_twin_marks(std::move(text));
   if (const size_t quote = text.find("'\""), point = text.find('.');
       table.name.contains('.') && quote < point && point != text.npos) {
@@ -361,9 +361,8 @@ std::optional<int64_t> relation_number(const sql::Schema& schema, std::string_vi
       if (sql::same_name(index.name, bare)) return index.oid;
     }
   }
-  for (const SequenceView& sequence : sequences_in(schema)) {
-    if (sql::same_name(sequence.name, bare)) return sequence.oid;
-  }
+  const auto of_key = sql::find_sequence(schema, sql::quote_name(bare));
+  if (of_key && of_key->table->id < temporary_ids) return oid_of(of_key->table->id) + sequence_oids;
   return std::nullopt;
 }
 

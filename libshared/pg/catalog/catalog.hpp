@@ -97,7 +97,7 @@ struct SequenceView {
 };
 std::vector<SequenceView> sequences_in(const sql::Schema& schema);
 /// A column's DEFAULT as PostgreSQL words it; empty: none.
-std::string default_text(const sql::Table& table, const sql::Column& column);
+std::string default_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
 /// What a generated column is computed from, in parentheses; empty: it is none.
 std::string generation_text(const sql::Table& table, const sql::Column& column);
 

@@ -213,7 +213,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
     const sql::Column* const now = table.find_column(name);
     const bool draws = now != nullptr && now->id != table.rowid_alias && sql::identity_of(*now) != sql::Identity::none;
     if (const auto found = draws ? sequence_of(schema_, table, *now) : std::nullopt)
-      run(SequenceOptions{{{"as", identity_sequence({}, checked_type(now->type)).bytes}}}.changes(*found));
+      run(SequenceOptions{{{"as", identity_sequence({}, checked_type(now->type)).bytes}}}.changes(schema_, *found));
     return;
   }
   if (kind == "AT_DropNotNull") check_no_equal_nulls(table, name, true);

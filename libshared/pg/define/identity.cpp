@@ -83,7 +83,7 @@ void TableChanges::change_identity(const Text& text, const Node& node) {
   if (const auto generated = options.values.find("generated"); generated != options.values.end())
     set_default(name, drawing_default(is_key ? "" : found->table->name,
                                       generated->second == 1 ? sql::Identity::always : sql::Identity::by_default));
-  run(options.changes(*found));
+  run(options.changes(schema_, *found));
 }
 
 sql::Identity identity_in(const Node& constraint) {

@@ -166,7 +166,7 @@ struct SequenceOptions {
   /// What they make of a sequence, or of nothing. 22023; 0A000: ddb's cannot count so.
   sql::Sequence sequence(const std::optional<sql::Sequence>& before = {}) const;
   /// Statements that do so to one that is there, and restart it.
-  std::vector<std::string> changes(const sql::FoundSequence& found) const;
+  std::vector<std::string> changes(const sql::Schema& schema, const sql::FoundSequence& found) const;
 };
 
 /// Of an identity column of this type.

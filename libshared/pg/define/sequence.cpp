@@ -107,10 +107,10 @@ sql::Sequence SequenceOptions::sequence(const std::optional<sql::Sequence>& befo
   return out;
 }
 
-std::vector<std::string> SequenceOptions::changes(const sql::FoundSequence& found) const {
+std::vector<std::string> SequenceOptions::changes(const sql::Schema& schema, const sql::FoundSequence& found) const {
   const sql::Table& table = *found.table;
   const bool of_key = !sql::Sequence::of(table);
-  const std::string called = of_key ? sequence_name(table.name, numbering_key(table).name) : table.name;
+  const std::string called = of_key ? sql::key_sequence_name(schema, table) : table.name;
   const sql::Sequence wanted = sequence(of_key ? sequence_of_key(table) : found.sequence);
   std::vector<std::string> out;
   if (!of_key) out = wanted.alter_texts(called, found.sequence);
@@ -160,13 +160,17 @@ SequenceCommand sequence_command(const Text& text, const Node& root) {
   const auto found = sql::find_sequence(text.schema(), sql::quote_name(name));
   if (!found && text.schema().find_table(name) != nullptr) stop("42809", fmt::format("\"{}\" is not a sequence", name));
   if (!found && !conditional) stop("42P01", fmt::format("relation \"{}\" does not exist", name));
-  return {name, false, conditional, {"ALTER SEQUENCE", found ? options.changes(*found) : std::vector<std::string>{}}};
+  return {
+      name, false, conditional, {"ALTER SEQUENCE", found ? options.changes(text.schema(), *found) : std::vector<std::string>{}}};
 }
 
 std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::FoundSequence& found, const std::string& name) {
   std::vector<std::string> out{
       fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(found.table->name), sql::quote_name(name))};
-  if (!sql::Sequence::of(*found.table)) out = with_own_sequence(*found.table, sequence_of_key(*found.table), name);
+  if (const sql::Table& keyed = *found.table; !sql::Sequence::of(keyed)) {
+    const bool follows_table = name == sequence_name(keyed.name, numbering_key(keyed).name);
+    out = follows_table ? std::vector<std::string>{} : with_own_sequence(keyed, sequence_of_key(keyed), name);
+  }
   for (const auto& [id, table] : schema.tables) {
     for (const sql::Column& column : table.columns) {
       const std::string drawn = sql::drawn_by(column), literal = sql::quote_text(drawn);

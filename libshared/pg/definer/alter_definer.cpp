@@ -10,6 +10,7 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/text.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/defaults.hpp"
@@ -21,6 +22,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
@@ -54,6 +56,15 @@ std::vector<depend::Change> changes_by(const AlterCommand::Action& action, const
   std::vector<depend::Change> out;
   for (const std::string& name : action.retyped) out.push_back({Verb::redefine, table->name, column, name});
   return out;
+}
+
+/// The name that the sequence of the table's key keeps through a rename; empty: the action does not concern it.
+std::string kept_sequence_name(const AlterCommand::Action& action, const sql::Schema& schema, const sql::Table* table) {
+  const sql::Column* const key = table == nullptr || action.renamed_to.empty() ? nullptr : table->column(table->rowid_alias);
+  if (key == nullptr || table->text || sql::Sequence::of(*table) || sql::is_twin(table->name)) return {};
+  const std::string name = sql::key_sequence_name(schema, *table);
+  if (action.renamed.empty()) return define::beside(schema, action.renamed_to, place_of(schema, name).name);
+  return sql::same_name(action.renamed, key->name) ? name : "";
 }
 
 /// Statements that write the table anew with the key; none: SQL has to do it, which also words what is wrong.
@@ -98,11 +109,14 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
     while (count < rest.size() && !rest.front().retyped.empty() && !rest[count].retyped.empty()) ++count;
     const AlterCommand::Action& first = rest.front();
     if (!first.renamed.empty() || !first.constraint.empty()) store_constraint_names(command.table, first.renamed);
+    const std::string sequence = kept_sequence_name(first, *schema(), schema()->find_table(command.table));
+    if (!sequence.empty()) begin();
     PlannedChange change{*this, changes_by(first, schema()->find_table(command.table))};
     change.run([&] {
       for (const AlterCommand::Action& action : rest.first(count))
         act(command, action, own && triggers.empty() && command.actions.size() == 1);
     });
+    if (!sequence.empty()) name_key_sequence(first.renamed.empty() ? first.renamed_to : command.table, sequence);
     rest = rest.subspan(count);
   }
   routines_.give_triggers(triggers);
@@ -238,7 +252,7 @@ bool AlterDefiner::drop_numbering_key(const std::string& sql, const std::string&
   if (column == nullptr || sql::Sequence::of(*found) || !sql::same_name(indexes_of(*found).front().name, constraint))
     return false;
   begin();
-  const std::string sequence = sequence_name(found->name, column->name), quoted = sql::quote_text(sql::quote_name(sequence));
+  const std::string sequence = sql::key_sequence_name(*schema, *found), quoted = sql::quote_text(sql::quote_name(sequence));
   const auto drawn = first_row(fmt::format("SELECT max(coalesce(sequence_last_value({}), 0), coalesce(max({}), 0)) FROM {}",
                                            quoted, sql::quote_name(column->name), sql::quote_name(table)));
   const std::string alter = "ALTER TABLE " + sql::quote_name(table) + " ALTER COLUMN " + sql::quote_name(column->name);

@@ -5,10 +5,12 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/object_kind.hpp"
+#include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -127,6 +129,16 @@ void Definer::restate_exactly(const std::vector<sql::Restatement>& restatements)
   if (!done) reword(done.error(), state_.timed_out);
   must(unplaced(done));
   schemas_.doubt_temporaries();
+}
+
+void Definer::name_key_sequence(const std::string& name, const std::string& sequence) {
+  const auto stored = schema();
+  const sql::Table* const found = stored->find_table(name);
+  if (found == nullptr || found->rowid_alias == 0) stop("40001", "table " + name + " has been changed meanwhile");
+  const sql::Table& table = *found;
+  const std::string& key = table.column(table.rowid_alias)->name;
+  std::string text = sql::with_key_sequence(table.sql, key, sequence == sequence_name(table.name, key) ? "" : sequence);
+  if (text != table.sql) restate({{table.id, std::move(text)}});
 }
 
 void Definer::store_constraint_names(const std::string& name, std::string_view column) {

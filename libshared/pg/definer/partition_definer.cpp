@@ -45,12 +45,12 @@ bool is_referenced(const sql::Schema& schema, const sql::Table& table) {
 }
 
 /// Rows that are inserted through a partition's name get the parent's defaults. Dumps set those of sequences last.
-bool fits_default(const sql::Table& parent, const sql::Column& column, const std::string& value) {
-  return value.empty() || value.contains("nextval(") || value == default_text(parent, column) || value == column.default_sql ||
-         value == "(" + column.default_sql + ")";
+bool fits_default(const sql::Schema& schema, const sql::Table& parent, const sql::Column& column, const std::string& value) {
+  return value.empty() || value.contains("nextval(") || value == default_text(schema, parent, column) ||
+         value == column.default_sql || value == "(" + column.default_sql + ")";
 }
 
-void fits_parent(const sql::Table& table, const sql::Table& parent, const Partition& partition) {
+void fits_parent(const sql::Schema& schema, const sql::Table& table, const sql::Table& parent, const Partition& partition) {
   for (const sql::Column& own : table.columns)
     if (parent.find_column(own.name) == nullptr)
       stop("42804",
@@ -63,7 +63,7 @@ void fits_parent(const sql::Table& table, const sql::Table& parent, const Partit
       stop("42804", fmt::format("child table \"{}\" has different type for column \"{}\"", table.name, wanted.name));
     if (wanted.not_null && !own->not_null && own->id != table.rowid_alias)
       stop("42804", "column \"" + wanted.name + "\" in child table must be marked NOT NULL");
-    if (!fits_default(parent, wanted, default_text(table, *own)) ||
+    if (!fits_default(schema, parent, wanted, default_text(schema, table, *own)) ||
         generation_text(table, *own) != generation_text(parent, wanted))
       not_for_partition("another DEFAULT or generated value of column \"" + wanted.name + "\"", partition);
   }
@@ -225,7 +225,7 @@ void PartitionDefiner::attach(const sql::Schema& schema, const Partition& partit
   if (PartitionKey::of(table)) not_for_partition("having partitions", partition);
   if (!schema.triggers_of(table.name).empty()) not_for_partition("a trigger or a policy", partition);
   if (is_referenced(schema, table)) not_for_partition("being referenced by a foreign key", partition);
-  fits_parent(table, parent, partition);
+  fits_parent(*this->schema(), table, parent, partition);
   const std::string name = sql::quote_name(table.name);
   if (!first_row("SELECT 1 FROM " + name + " WHERE " + partition.condition + " IS NOT TRUE").empty())
     stop("23514", "partition constraint of relation \"" + table.name + "\" is violated by some row");
@@ -384,7 +384,7 @@ void PartitionDefiner::alter_one(const Partition& partition, const AlterCommand:
   }
   const sql::Column* const column =
       altered && altered->change == Change::set_default ? parent.find_column(altered->name) : nullptr;
-  if (column != nullptr && fits_default(parent, *column, altered->text)) return;
+  if (column != nullptr && fits_default(*this->schema(), parent, *column, altered->text)) return;
   not_for_partition("ALTER TABLE ... " + std::string{s.cut({3, std::min<size_t>(5, s.tokens.size())})}, partition);
 }
 

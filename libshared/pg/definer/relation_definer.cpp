@@ -12,6 +12,7 @@
 #include "pg/define/partition_table.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/definer/view_renewal.hpp"
+#include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
@@ -277,8 +278,21 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
     PlannedChange{*this, {depend::Change::renaming(name, command.new_name)}}.run(command.script.statements, alone);
     return command.script.tag;
   }
+  const auto schema = this->schema();
+  const sql::Table& table = *sql::find_sequence(*schema, sql::quote_name(name))->table;
+  const std::string usual = sequence_name(table.name, table.column(table.rowid_alias)->name);
+  if (command.new_name == usual)
+    return atomically(alone, [&] {
+      check_owner(table, "table");
+      lock(table.name);
+      name_key_sequence(table.name, usual);
+      execute(command.script.statements);
+      return command.script.tag;
+    });
   if (!command.creates) return run_script(command.script, alone);
-  if (dropped_sequences_.erase(name) == 0) skip(command.conditional, "42P07", exists_already("relation", name));
+  if (dropped_sequences_.erase(name) > 0) return command.script.tag;
+  if (!sql::same_name(name, usual)) return run_script(command.script, alone);  // releases have left the name free after a rename
+  skip(command.conditional, "42P07", exists_already("relation", name));
   return command.script.tag;
 }
 

@@ -7,6 +7,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -32,7 +33,7 @@ Course course_of(const Sequence& sequence) {
 
 namespace {
 
-std::optional<FoundSequence> sequence_called(const Schema& schema, const std::string& name) {
+std::optional<FoundSequence> sequence_by_present_name(const Schema& schema, const std::string& name) {
   const std::string bare = twin_or_same(schema, name);
   if (const Table* table = schema.find_table(bare)) {
     if (const auto sequence = Sequence::of(*table)) return FoundSequence{table, *sequence};
@@ -44,7 +45,25 @@ std::optional<FoundSequence> sequence_called(const Schema& schema, const std::st
   return std::nullopt;
 }
 
+std::optional<FoundSequence> sequence_called(const Schema& schema, const std::string& name) {
+  if (auto found = sequence_by_present_name(schema, name)) return found;
+  if (!stored_spelling(schema, name).empty()) return std::nullopt;
+  for (const auto& [id, table] : schema.tables) {
+    const Column* const key = table.column(table.rowid_alias);
+    if (key != nullptr && !name.empty() && same_name(name, descriptor_of(table).column(key->name).sequence))
+      return FoundSequence{&table, {}};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
+
+std::string key_sequence_name(const Schema& schema, const Table& table) {
+  const std::string& key = table.column(table.rowid_alias)->name;
+  const std::string& kept = descriptor_of(table).column(key).sequence;
+  const auto found = kept.empty() ? std::nullopt : sequence_called(schema, kept);
+  return found && found->table->id == table.id ? kept : table.name + "_" + key + "_seq";
+}
 
 std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name) {
   const ParsedStatement s = parse_statement(name);

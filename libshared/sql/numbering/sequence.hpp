@@ -31,6 +31,9 @@ struct FoundSequence {
   Sequence sequence;
 };
 std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name);
+/// The name that catalogs show for the sequence of the table's INTEGER PRIMARY KEY. One that it has kept through a rename lasts until another
+/// object takes it. t_c_seq with the present names finds it too, as in releases before 0.4.0.
+std::string key_sequence_name(const Schema& schema, const Table& table);
 /// The name that a column's DEFAULT draws from, as it is written there; empty: it does not.
 std::string drawn_by(const Column& column);
 /// "table.column" of a DEFAULT that draws from this sequence; empty: there is none.

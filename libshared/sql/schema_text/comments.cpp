@@ -1,7 +1,5 @@
 #include "sql/schema_text/comments.hpp"
 
-#include <fmt/format.h>
-
 #include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/marks.hpp"
 
@@ -12,12 +10,7 @@ std::string comment_behind(const ParsedStatement& create, size_t token) {
 }
 
 std::string with_comment_behind(const ParsedStatement& create, size_t token, std::string_view text) {
-  const std::string comment = text.empty() ? "" : fmt::format("{}{}{}", comment_begin, escaped_for_mark(text), mark_end);
-  std::string out{create.text};
-  if (const std::string_view old = find_mark(gap_behind(create, token), comment_begin); !old.empty())
-    return out.replace(static_cast<size_t>(old.data() - create.text.data()), old.size(), comment);
-  return text.empty() ? out
-                      : out.insert(create.tokens.at(token).end(), create.symbol(token, "(") ? comment + " " : " " + comment);
+  return with_mark_behind(create, token, comment_begin, text);
 }
 
 std::string with_comment(const ParsedStatement& create, std::string_view column, std::string_view text) {

@@ -1,5 +1,7 @@
 #include "sql/schema_text/marks.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace ddb::sql {
@@ -38,6 +40,15 @@ std::optional<std::string_view> mark_text(std::string_view sql, std::string_view
 std::string_view gap_behind(const ParsedStatement& s, size_t token) {
   if (s.tokens.empty() || token >= s.tokens.size() - 1) return {};
   return s.text.substr(s.tokens[token].end(), s.tokens[token + 1].offset - s.tokens[token].end());
+}
+
+std::string with_mark_behind(const ParsedStatement& create, size_t token, std::string_view begin, std::string_view text) {
+  const std::string comment = text.empty() ? "" : fmt::format("{}{}{}", begin, escaped_for_mark(text), mark_end);
+  std::string out{create.text};
+  if (const std::string_view old = find_mark(gap_behind(create, token), begin); !old.empty())
+    return out.replace(static_cast<size_t>(old.data() - create.text.data()), old.size(), comment);
+  return text.empty() ? out
+                      : out.insert(create.tokens.at(token).end(), create.symbol(token, "(") ? comment + " " : " " + comment);
 }
 
 std::string escaped_for_mark(std::string_view text) {

@@ -16,6 +16,7 @@ constexpr std::string_view mark_end = " */";
 // Of tables and columns.
 constexpr std::string_view comment_begin = "/* comment: ";  // also of an index
 constexpr std::string_view domain_begin = "/* domain ";
+constexpr std::string_view key_sequence_begin = "/* sequence: ";
 constexpr std::string_view expiry_begin = "/* ddb expire after ";
 constexpr std::string_view identity_always_mark = "/* identity always */", identity_by_default_mark = "/* identity */";
 constexpr std::string_view sequence_cache_begin = "/* cache ", sequence_bytes_begin = "/* bytes ";
@@ -50,6 +51,8 @@ inline bool has_mark(std::string_view sql, std::string_view mark) { return !find
 std::optional<std::string_view> mark_text(std::string_view sql, std::string_view begin);
 /// The spaces and comments between a token and the next one; empty if either is missing.
 std::string_view gap_behind(const ParsedStatement& s, size_t token);
+/// The statement with this mark in that gap, in place of an earlier one. An empty text removes the mark.
+std::string with_mark_behind(const ParsedStatement& create, size_t token, std::string_view begin, std::string_view text);
 
 /// Any text in a form that neither ends a comment nor begins another one.
 std::string escaped_for_mark(std::string_view text);

@@ -66,6 +66,7 @@ class TableDecoder {
   void read_column(TokenSpan element) {
     const std::string domain = unquote(mark_text(gap_behind(s_, at_), domain_begin).value_or(""));
     out_.columns.push_back({.name = take_name(), .comment = comment_behind(s_, element.first), .domain = domain});
+    out_.columns.back().sequence = unescaped_from_mark(mark_text(gap_behind(s_, element.first), key_sequence_begin).value_or(""));
     const auto text = mark_text(s_.cut(element), expiry_begin);
     if (!text) return;
     if (auto rule = parse_expiry_rule(*text)) out_.expiry.emplace_back(*std::move(rule)).column = out_.columns.back().name;
@@ -209,6 +210,11 @@ std::string_view find_domain_clause(const ParsedStatement& create, std::string_v
   if (mark.empty()) return {};
   const std::string_view rest = gap.substr(static_cast<size_t>(mark.data() - gap.data()));
   return rest.substr(0, rest.find_first_not_of(' ', mark.size()));
+}
+
+std::string with_key_sequence(std::string_view create, std::string_view column, std::string_view sequence) {
+  const ParsedStatement s = parse_statement(create);
+  return with_mark_behind(s, column_definition(s, column).first, key_sequence_begin, sequence);
 }
 
 std::string rowid_type_clause(std::string_view type) { return fmt::format(" CONSTRAINT {} NOT NULL", type); }

@@ -26,6 +26,8 @@ struct TableDescriptor {
     std::string comment = {};
     std::string domain = {};      // its stored name; empty: none, or an earlier release has declared the column
     std::string generation = {};  // what it is generated from, in parentheses
+    std::string sequence =
+        {};  // of an INTEGER PRIMARY KEY: the name that its sequence had before the table or column was renamed
   };
 
   struct Constraint {
@@ -89,6 +91,8 @@ std::vector<ExpiryRule> expiry_rules(const Table& table);
 std::string domain_clause(std::string_view domain);
 /// That clause of a column, as a part of the statement's text; empty: it has none.
 std::string_view find_domain_clause(const ParsedStatement& create, std::string_view column);
+/// The CREATE TABLE with this TableDescriptor::Column::sequence, which may be empty.
+std::string with_key_sequence(std::string_view create, std::string_view column, std::string_view sequence);
 /// What follows INTEGER for TableDescriptor::rowid_type.
 std::string rowid_type_clause(std::string_view type);
 /// What follows REFERENCES and the parent for ForeignKey::full.
