@@ -5,13 +5,13 @@ test_retry=no
 . t/lib/tap.sh
 
 release=763055b
-# Of the first release too, but git no longer finds it similar.
-older=:!libshared/sql/schema/foreign_key.cpp
+# Of the first release too, but git no longer finds them similar.
+older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp'
 git -C "$top" cat-file -e "$release^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 command -v clang-format-19 >/dev/null || test_skip_all 'no clang-format 19: versions lay code out differently'
 
 test_expect_success 'new files are formatted' '
-	git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$release" -- "*.cpp" "*.hpp" "$older" >new &&
+	git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$release" -- "*.cpp" "*.hpp" $older >new &&
 	(cd "$top" && xargs --no-run-if-empty clang-format-19 --dry-run --Werror) <new
 '
 

@@ -7,13 +7,14 @@ test_retry=no
 . t/lib/tap.sh
 
 first=763055b
-# Of the first release too, but git no longer finds it similar.
-older=:!libshared/sql/schema/foreign_key.cpp
+# Of the first release too, but git no longer finds them similar.
+older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp'
 last=fc55d6bd
 git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 clang_tidy=$(command -v clang-tidy-19) || test_skip_all 'no clang-tidy 19, the first that knows std::expected'
 
-git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$first" -- '*.cpp' '*.hpp' "$older" | sort >new
+# shellcheck disable=SC2086 # a list
+git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$first" -- '*.cpp' '*.hpp' $older | sort >new
 if [ "${DDB_LINT-}" != all ]; then
 	git -C "$top" diff --name-only "$last" -- '*.cpp' '*.hpp' | sort | comm -12 new - >changed
 	mv changed new

@@ -10,8 +10,8 @@ kinds() {
 	{
 		grep -rohE '"[A-Z][A-Za-z]+Stmt"' "$1/pg"
 		grep -ohE '(Known\{|^ *\{+|\.name = )"[A-Za-z_.]+",' "$1/pg/catalog/settings.cpp" "$1/pg/catalog/setting_table.cpp" | grep -v '"enum"'
-		grep -ohE 'name == "[a-z_]+"' "$1"/sql/*pragma*.cpp
-		cat "$1/sql/pragma.cpp" "$1/sql/parse/group_request.cpp" "$1/sql/numbering/database_numbers.hpp" | tr -d '\n' | grep -oE 'std::array<[^;]*'
+		grep -ohE 'name == "[a-z_]+"' "$1"/sql/session/*pragma*.cpp
+		cat "$1/sql/session/pragma.cpp" "$1/sql/parse/group_request.cpp" "$1/sql/numbering/database_numbers.hpp" | tr -d '\n' | grep -oE 'std::array<[^;]*'
 	} | grep -oE '"[A-Za-z_.]+"' | tr -d '"'
 	sed -n '/^enum class StatementKind/,/}/s/^  \([a-z_]*\),.*/\1/p' "$1/sql/parse/answer.hpp"
 }
@@ -36,8 +36,8 @@ test_expect_success 'every kind is listed' '
 '
 
 test_expect_success 'a new statement, setting or PRAGMA would be noticed' '
-	mkdir -p room/pg/catalog room/sql && echo "is(\"NoveltyStmt\"), Known{\"novel_setting\", \"on\"}" >room/pg/catalog/settings.cpp &&
-	echo "if (name == \"novel_pragma\")" >room/sql/pragma.cpp && test "$(unlisted room | wc -l)" -eq 3
+	mkdir -p room/pg/catalog room/sql/session && echo "is(\"NoveltyStmt\"), Known{\"novel_setting\", \"on\"}" >room/pg/catalog/settings.cpp &&
+	echo "if (name == \"novel_pragma\")" >room/sql/session/pragma.cpp && test "$(unlisted room | wc -l)" -eq 3
 '
 
 test_expect_success 'by the protocol of PostgreSQL' 'agrees pg PostgreSQL'

@@ -9,7 +9,7 @@
 
 #include "gateway/database_lock.hpp"
 #include "gateway/open_database.hpp"
-#include "sql/write_turn.hpp"
+#include "sql/session/write_turn.hpp"
 
 namespace ddb::gateway {
 

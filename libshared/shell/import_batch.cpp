@@ -13,8 +13,6 @@ namespace ddb::shell {
 
 namespace {
 
-constexpr int attempts_max = 10;  // of a batch that meets conflicts
-
 /// The row's own fault: data (22), a constraint (23), too large (54).
 bool is_of_row(const sql::SqlError& error) {
   return error.sqlstate.starts_with("22") || error.sqlstate.starts_with("23") || error.sqlstate.starts_with("54");
@@ -84,12 +82,11 @@ sql::SqlResult<uint64_t> ImportBatch::insert(uint64_t bad_max, std::vector<Troub
   const bool whole = bad_ == 0;
   const bool inside = load_.in_transaction();  // which a conflict ends
   sql::SqlResult<uint64_t> done = std::unexpected(sql::SqlError{{}, "23000", {}});
-  for (int attempt = 0; attempt < attempts_max; ++attempt) {
+  for (sql::RetryBudget budget;; budget.count_failure()) {
     if (whole) done = insert_all();
     if (!done && is_of_row(done.error())) done = insert_one_by_one(bad_max, troubles);
-    if (done || inside || !is_conflict(done.error())) break;
+    if (done || inside || !is_conflict(done.error()) || !budget.allows_retry()) return done;
   }
-  return done;
 }
 
 sql::SqlResult<uint64_t> ImportBatch::insert_all() {

@@ -13,86 +13,18 @@
 
 #include "base/result.hpp"
 #include "env/kv.hpp"
+#include "sql/execute/session_options.hpp"
 #include "sql/parse/access.hpp"
 #include "sql/parse/answer.hpp"
-
-struct sqlite3;
 
 namespace ddb::sql {
 
 class AttemptWatcher;
-class Catalog;
 class PausingRows;
-class PolicyReader;
 class Rights;
-class Routines;
-class RowWatcher;
 class WriteTurn;
 struct Restatement;
 struct Schema;
-struct Table;
-enum class NextPart : uint8_t;
-enum class TruncatePhase : uint8_t;
-
-/// When a key that an INSERT believes absent turns out to exist.
-enum class UniqueCheck : uint8_t {
-  at_statement,  // the statement fails, as in SQLite: one request per INSERT inside an explicit transaction
-  at_commit,     // COMMIT fails: no request before it; for loads that stop at the first error anyway
-};
-
-/// What triggers run for, as a statement changes rows.
-enum class TriggerPass : uint8_t {
-  begins,  // the statement begins, maybe once more: what they have said so far is void
-  looks,   // only to learn which rows the statement needs
-  changes,  // for good
-  ends     // the statement is over; those of a nested one come between its begins and this
-};
-
-struct SessionOptions {
-  bool foreign_keys = true;
-  UniqueCheck unique_check = UniqueCheck::at_statement;  // autocommit statements need no extra request in either
-  int attempts_max = 10;                      // of a transaction that meets conflicts, the first included
-  size_t transaction_bytes_max = size_t{4} << 30;  // of keys and values; tables that the transaction has created do not count
-  /// Called every millisecond or so of a statement's computing; may suspend the caller, so that others run, and signals
-  /// and cancels are heard.
-  std::function<void()> yield = {};
-  /// Adds functions and read-only tables to the session's own connection; once.
-  std::function<Result<void>(sqlite3*)> extend = {};
-  /// A table's CREATE TABLE, as this session's DEFAULTs are to be computed: in words of SQLite's and of `extend`.
-  std::function<std::string(const Table& table, std::string_view create)> table_text = {};
-  /// The same of what one text alone needs; as often as it is asked.
-  std::function<void(sqlite3*, std::string_view sql)> extend_for = {};
-  /// Registers an eponymous virtual table in the place of a stand-in (read/virtual_table.hpp), by its name. Empty: stand-ins are views.
-  std::function<void(sqlite3*, const std::string& name)> provide_table = {};
-  /// Hears of each statement that defines or grants something, or uses a table that asks for it (SE12): its kind and what it is about.
-  /// `error`: nullptr if it met none.
-  std::function<void(std::string_view tag, std::string_view object, const Error* error)> audit = {};
-  /// Foreign keys of temporary tables are kept, and refer to temporary tables alone; else nobody looks at them.
-  bool temporary_keys = false;
-  /// Only temporary objects can be changed, whatever PRAGMA query_only says.
-  bool read_only = false;
-  /// Statements say themselves how decimal numbers compare; else see parse/decimal_results.hpp.
-  bool tells_decimals = false;
-  /// A deadlock in an explicit transaction is an error of the statement, as in PostgreSQL; otherwise it is treated as a conflict.
-  bool tells_deadlocks = false;
-  /// A statement does not see its own changes, as in PostgreSQL (read/statement_snapshot.hpp).
-  bool statement_snapshots = false;
-  /// TRUNCATE waits for open writers. False: the caller does, with Session::open_writers().
-  bool awaits_writers = true;
-  /// Told before each pass.
-  std::function<void(TriggerPass)> triggers_run = {};
-  uint64_t role = everybody;   // whose rights statements have; everybody: all that there are
-  Catalog* roles = nullptr;    // of the main database, which has them, if this is another; outlives the session
-  /// In place of `roles`: opens the main database when a statement first needs a role. May suspend the caller.
-  std::function<Result<Catalog*>()> open_roles = {};
-  /// Opens a database by its name, for GRANT ... ON DATABASE. May suspend the caller. nullptr: every name means this one.
-  std::function<Result<std::shared_ptr<Catalog>>(const std::string& name)> open_database = {};
-  /// The database was a SQLite file, so PRAGMA foreign_keys needs no rights (SE17).
-  bool is_adopted = false;
-  RowWatcher* watcher = nullptr;  // outlives the session
-  Routines* routines = nullptr;   // the same; nullptr: as make_routines() says
-  PolicyReader* policies = nullptr;  // the same; nullptr: statements that row-level security applies to are refused (SE13)
-};
 
 /// Not thread-safe, but for interrupt(). Outside BEGIN every statement is a transaction of its own. It may run at another gateway
 /// (gateway/remote_session.hpp).
@@ -113,9 +45,12 @@ class Session {
 
   /// Runs exactly one statement, with or without its semicolon (split_statements cuts a script).
   virtual SqlResult<StatementResult> execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink);
+  /// The same with options, which a session at another gateway cannot take.
+  SqlResult<StatementResult> execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink, StatementOptions options);
   /// Runs a query until `rows` has enough. The others come by go_on(), or all at once before anything else is done with the session.
   /// Outside a transaction the query has its own until it ends.
-  SqlResult<void> start_query(std::string_view sql, std::span<const Parameter> parameters, const std::shared_ptr<PausingRows>& rows);
+  SqlResult<void> start_query(std::string_view sql, std::span<const Parameter> parameters, const std::shared_ptr<PausingRows>& rows,
+                              StatementOptions options = {});
   /// Until it has enough again: of the query that was started last, if it waits.
   void go_on();
   /// The same for statements whose rows nobody wants.
@@ -157,17 +92,11 @@ class Session {
   virtual void check_unique(UniqueCheck when);
   /// UniqueCheck::at_commit for the rest of the open transaction. Foreign keys wait for the commit, too.
   void check_unique_at_commit();
-  /// The next statement is only a part of the client's, and `next` follows it. Triggers take all parts for one statement.
-  void continue_change(NextPart next);
-  /// While on: the transaction has made the table that an INSERT writes to, and does not keep it if that fails. So its rows need not wait for its end.
-  void fill_new_table(bool on);
   /// Of the open transaction, if it has not read yet, and of those to come. False: it has read, at another level, and keeps that.
   bool isolation(env::Isolation level);
   /// From the next transaction on: the client was written for this migration; empty: it does not say. While it is open, that decides
   /// which schema the client sees. not_found: nobody knows it; try_again, refused: its schema cannot be read yet, or any more.
   virtual Result<void> migration(const std::string& name);
-  /// SELECT ... FOR UPDATE comes next, or one of its weaker forms: what the open transaction reads from now on is true at its commit.
-  void lock_reads(env::LockMode mode = env::LockMode::update);
   /// Locks rows by their keys for the open transaction, between statements. False: others have, and it is not to wait for them.
   Result<bool> lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits);
   /// How long statements wait for others' row locks from now on: then they fail with busy. Nullopt: as long as it takes.
@@ -201,7 +130,7 @@ class Session {
   void identify(uint64_t session);
   /// From now on its changes wait for this turn, whenever that is required. Between transactions.
   void take_turns(std::unique_ptr<WriteTurn> turn);
-  /// LOCK TABLE has been said: all that it reads from now on is.
+  /// LOCK TABLE has been said: all that the open transaction reads from now on must still hold at its commit.
   void lock_all_reads();
   /// Later changes commit only while the gateway has this lease, because the client's locks depend on it; otherwise they fail with conflict.
   /// Zero: the client has no locks.
@@ -233,8 +162,6 @@ class Session {
   Result<void> give_database(uint64_t role);
   /// As the option `roles`, from the next statement on.
   void find_roles_in(Catalog& main);
-  /// Restricts the next TRUNCATE to one of its phases, so that several tables can go through each together.
-  void truncate_only(TruncatePhase phase);
   /// In lower case, tables, views and indexes that nobody is to tell the client of: the role has no right to them at all (SE9). nullptr:
   /// there are none.
   std::shared_ptr<const std::set<std::string>> hidden() const;

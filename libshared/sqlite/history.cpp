@@ -36,8 +36,9 @@ bool may_commit(std::string_view sql) {
 /// After BEGIN IMMEDIATE nobody else is to change the rows that the program reads.
 auto execute(sql::Session& session, bool locks, std::string_view sql, std::span<const sql::Parameter> parameters,
              Answer& answer) {
-  if (locks) session.lock_reads();
-  return answer.query ? answer.query->start(session, sql, parameters) : session.execute(sql, parameters, answer);
+  const sql::StatementOptions options{.locks = locks ? env::LockMode::update : env::LockMode::none};
+  return answer.query ? answer.query->start(session, sql, parameters, options)
+                      : session.execute(sql, parameters, answer, options);
 }
 
 }  // namespace

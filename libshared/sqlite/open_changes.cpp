@@ -155,12 +155,12 @@ sql::SqlResult<sql::StatementResult> OpenChanges::begin_with(const Statement& st
 
 /// After a conflict the statement runs again, as long as it begins with the rows that the program has had.
 sql::SqlResult<void> OpenChanges::commit(const Statement& statement, Answer& answer, size_t rows_shown) {
-  for (int attempt = 1;; ++attempt) {
+  for (sql::RetryBudget budget{held_attempts_max};; budget.count_failure()) {
     const auto committed = control("COMMIT");
     if (committed) return {};
     if (connection_.in_transaction()) (void)control("ROLLBACK");
     connection_.uncount_last_change();
-    if (!is_conflict(committed.error()) || attempt == held_attempts_max) return std::unexpected(committed.error());
+    if (!is_conflict(committed.error()) || !budget.allows_retry()) return std::unexpected(committed.error());
     Answer again;
     if (const auto ran = begin_with(statement, again); !ran) return std::unexpected(ran.error());
     if (!again.begins_like(answer, rows_shown)) {

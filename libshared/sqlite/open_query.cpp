@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/execute/pausing_rows.hpp"
 #include "sql/parse/sql_error.hpp"
-#include "sql/pausing_rows.hpp"
 #include "sqlite/errors.hpp"
 
 namespace ddb::sqlite {
@@ -69,7 +69,7 @@ class OpenQuery::Rows final : public sql::PausingRows {
 };
 
 sql::SqlResult<sql::StatementResult> OpenQuery::start(sql::Session& session, std::string_view sql,
-                                                      std::span<const sql::Parameter> parameters) {
+                                                      std::span<const sql::Parameter> parameters, sql::StatementOptions options) {
   session_ = &session;
   error_.reset();
   is_complete_ = is_cut_ = false;
@@ -77,7 +77,7 @@ sql::SqlResult<sql::StatementResult> OpenQuery::start(sql::Session& session, std
   rows->given = given_;
   rows->begin_batch(answer_, batch_);
   if (prefers_all_) rows->take_all();
-  if (auto started = session.start_query(sql, parameters, rows); !started) {
+  if (auto started = session.start_query(sql, parameters, rows, options); !started) {
     if (answer_.rows() == 0 || is_passing(started.error()) || is_interrupt(started.error()))
       return std::unexpected(std::move(started.error()));
     rows->end(&started.error());

@@ -28,7 +28,7 @@ class OpenQuery {
 
   /// As Session::execute(), up to the end of the first batch. An error after some rows is kept for error(), unless another attempt may help.
   sql::SqlResult<sql::StatementResult> start(sql::Session& session, std::string_view sql,
-                                             std::span<const sql::Parameter> parameters);
+                                             std::span<const sql::Parameter> parameters, sql::StatementOptions options = {});
   /// From the next start() on it computes all rows at once, unless its batches are exact.
   void prefer_all() { prefers_all_ = batch_.ends_early; }
   /// Of a query that waits: the next batch.

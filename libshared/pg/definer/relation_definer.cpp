@@ -152,9 +152,7 @@ std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span
   if (!command.insertion.empty()) {
     const auto insertion = must(unplaced(planner().read_own(command.insertion)));
     NoRows none;
-    session().fill_new_table(!transaction().in_block());
-    const auto filled = executor().execute_sql(*insertion, parameters, none);
-    session().fill_new_table(false);
+    const auto filled = executor().execute_sql(*insertion, parameters, none, {.fills_new_table = !transaction().in_block()});
     tag = fmt::format("SELECT {}", must(unplaced(filled)).changes);
   }
   if (own) commit();
@@ -188,10 +186,8 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
   const auto run = [&](sql::TruncatePhase phase, const std::vector<std::string>& order) {
     for (const std::string& table : order) {
       if (phase != sql::TruncatePhase::rows && with_temporaries()->triggers_of(table).empty()) continue;
-      session().truncate_only(phase);
-      const auto done = define::caught([&] { execute({"TRUNCATE " + sql::quote_name(table)}); });
-      session().truncate_only(sql::TruncatePhase::all);
-      must(done);
+      begin();
+      must(executor().execute_own("TRUNCATE " + sql::quote_name(table), {.truncate_phase = phase}));
     }
   };
   run(sql::TruncatePhase::before, tables);

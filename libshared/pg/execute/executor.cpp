@@ -15,8 +15,6 @@ namespace {
 
 using sql::StatementKind;
 
-constexpr int transaction_attempts_max = 10;
-
 std::string tag_of(const sql::StatementResult& result) {
   const auto counted = [](std::string verb, auto rows) {
     const fmt::format_int digits{rows};
@@ -119,22 +117,22 @@ Tag Executor::run_in_transaction(const Statement& statement, std::span<const sql
 }
 
 Tag Executor::run_changing(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  const auto execute = [&](const std::string& sql, Receiver& to) {
+  const auto execute = [&](const std::string& sql, Receiver& to, sql::NextPart next) {
     const size_t taken = sql::parameter_names(sql::parse_statement(sql)).size();
-    auto done = execute_sql(*Statement::of_sql(sql), parameters.first(std::min(taken, parameters.size())), to);
+    auto done =
+        execute_sql(*Statement::of_sql(sql), parameters.first(std::min(taken, parameters.size())), to, {.next_part = next});
     if (!done) done.error().position.reset();
     return done;
   };
   const auto once = [&]() -> Tag {
     const auto run_part = [&](const std::string& sql, sql::NextPart next) -> SqlResult<ChangedRows> {
       ReturnedRows returned;
-      connection_->continue_change(next);
-      if (auto done = execute(sql, returned); !done) return std::unexpected(done.error());
+      if (auto done = execute(sql, returned, next); !done) return std::unexpected(done.error());
       return std::move(returned.kept);
     };
     const auto schema = connection_->is_running() ? schemas_.present() : schemas_.with_temporaries();
     const auto rest = after_changes(statement.written, *schema, run_part);
-    const auto result = rest ? execute(*rest, rows) : std::unexpected(rest.error());
+    const auto result = rest ? execute(*rest, rows, sql::NextPart::none) : std::unexpected(rest.error());
     return result ? Tag{tag_of(*result)} : std::unexpected(result.error());
   };
   // The session cannot repeat it by itself, because the text of its last part depends on the rows of the others.
@@ -142,13 +140,13 @@ Tag Executor::run_changing(const Statement& statement, std::span<const sql::Para
 }
 
 SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
-                                                      Receiver& rows) {
+                                                      Receiver& rows, sql::StatementOptions options) {
   if (const auto ordered = parameters.size() > 100 ? ParametersInOrder::of(statement.sql()) : std::nullopt;
       ordered && std::ranges::max(ordered->numbers) <= parameters.size()) {
     std::vector<sql::Parameter> values;
     for (const size_t number : ordered->numbers) values.push_back(parameters[number - 1]);
     return execute_sql(*Statement::of(statement.text, {.sql = ordered->sql, .lock_mode = statement.written.lock_mode}), values,
-                       rows);
+                       rows, options);
   }
   const bool changes = changes_rows(statement);
   const auto of_caller = changes && connection_->is_running() ? std::optional{switches_.told()} : std::nullopt;
@@ -158,21 +156,21 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   if (ready && !connection_->is_running()) ready = connection_.isolate();
   if (ready && changes && switches_.any()) ready = switches_.mind(sql::parse_statement(statement.sql()).head.dml.table);
   if (!ready) return std::unexpected(ready.error());
-  if (statement.locks()) connection_->lock_reads(statement.written.lock_mode);
+  options.locks = statement.written.lock_mode;
   connection_->only_under(state_.locks.lease());
   transaction_.note_statement();
   auto result = [&]() -> SqlResult<sql::StatementResult> {
-    if (changes) return execute_change(statement.sql(), parameters, rows, statement.may_upsert);
+    if (changes) return execute_change(statement.sql(), parameters, rows, options, statement.may_upsert);
     const bool may_pause = statement.kind == StatementKind::select && !statement.locks();
     if (const auto owned = may_pause ? rows.weak_from_this().lock() : nullptr) {
       if (!connection_->in_transaction()) owned->take_all();  // a portal ends with its transaction
-      if (auto started = connection_->start_query(statement.sql(), parameters, owned); !started)
+      if (auto started = connection_->start_query(statement.sql(), parameters, owned, options); !started)
         return std::unexpected(started.error());
       return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = rows.sent()};
     }
-    if (!explains(statement)) return connection_->execute(statement.sql(), parameters, rows);
+    if (!explains(statement)) return connection_->execute(statement.sql(), parameters, rows, options);
     PlanLines lines{rows};
-    return connection_->execute(statement.sql(), parameters, lines);
+    return connection_->execute(statement.sql(), parameters, lines, options);
   }();
   if (!result) result.error() = told(statement, std::move(result.error()));
   if (auto restored = of_caller ? switches_.tell_session(*of_caller) : SqlResult<void>{}; !restored && result)
@@ -196,19 +194,20 @@ SqlError Executor::told(const Statement& statement, SqlError error) {
 }
 
 SqlResult<sql::StatementResult> Executor::execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
-                                                         Receiver& rows, bool may_upsert) {
+                                                         Receiver& rows, sql::StatementOptions options, bool may_upsert) {
   const auto checked = planner_.with_checks(sql, may_upsert);
   if (!checked) return std::unexpected(checked.error());
-  if (!*checked) return connection_->execute(sql, parameters, rows);
+  if (!*checked) return connection_->execute(sql, parameters, rows, options);
   WithoutLastColumn shown{rows};
-  auto done = connection_->execute(**checked, parameters, shown);
+  auto done = connection_->execute(**checked, parameters, shown, options);
   if (!done) done.error().position.reset();
   return done;
 }
 
-SqlResult<void> Executor::execute_own(const std::string& sql) {
+SqlResult<void> Executor::execute_own(const std::string& sql, sql::StatementOptions options) {
   if (auto added = planner_.add_functions_for(sql); !added) return added;
-  auto done = connection_->execute(sql);
+  NoRows none;
+  auto done = connection_->execute(sql, {}, none, options);
   if (done && (sql.starts_with("CREATE") || sql.starts_with("DROP") || sql.starts_with("ALTER"))) schemas_.note_definition(sql);
   if (done) return {};
   done.error().position.reset();
@@ -219,7 +218,7 @@ SqlResult<void> Executor::execute_own(const std::string& sql) {
 Tag Executor::atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows) {
   const bool own = alone && !transaction_.is_open();
   const Effects::Mark before = transaction_.effects().mark();
-  for (int attempt = 1;; ++attempt) {
+  for (sql::RetryBudget budget;; budget.count_failure()) {
     if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
     if (auto isolated = connection_.isolate(); !isolated) return std::unexpected(isolated.error());
     auto tag = run();
@@ -227,7 +226,7 @@ Tag Executor::atomically(bool alone, const std::function<Tag()>& run, const Rece
     if (tag && ended) return tag;
     const SqlError error = tag ? ended.error() : tag.error();
     const bool has_sent = rows != nullptr && rows->sent() > 0;
-    if (!own || error.sqlstate != "40001" || attempt == transaction_attempts_max || has_sent) return std::unexpected(error);
+    if (!own || error.sqlstate != "40001" || !budget.allows_retry() || has_sent) return std::unexpected(error);
     transaction_.fail();
     if (!transaction_.effects().repeat_from(before)) return std::unexpected(error);
   }

@@ -33,12 +33,12 @@ class Executor : private ExecutorUses {
   Tag run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
   /// One statement of SQLite's. It begins no transaction block.
   SqlResult<sql::StatementResult> execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
-                                              Receiver& rows);
+                                              Receiver& rows, sql::StatementOptions options = {});
   /// INSERT, UPDATE or DELETE with its checks.
   SqlResult<sql::StatementResult> execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
-                                                 Receiver& rows, bool may_upsert = false);
+                                                 Receiver& rows, sql::StatementOptions options, bool may_upsert = false);
   /// SQL that the client did not write, so errors have no position.
-  SqlResult<void> execute_own(const std::string& sql);
+  SqlResult<void> execute_own(const std::string& sql, sql::StatementOptions options = {});
 
   /// Calls `run` in a transaction. If that is its own, it commits, and is run again after a conflict unless some of `rows` were sent.
   Tag atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows = nullptr);

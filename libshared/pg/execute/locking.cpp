@@ -170,8 +170,7 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
     NoRows none;
     if (!query.volatile_mark.empty() && must(connection_->execute(first_check, asked, none)).rows == 0) return true;
     if (!lock_row(query, place, mode)) return true;
-    connection_->lock_reads(mode);
-    if (must(connection_->execute(check, asked, none)).rows == 0) return true;
+    if (must(connection_->execute(check, asked, none, {.locks = mode})).rows == 0) return true;
     if (++found > most) stop("54000", "a statement locks " + std::to_string(most) + " rows of this table at most", "add a LIMIT");
     keys.insert(keys.end(), asked.begin() + static_cast<ptrdiff_t>(own), asked.end());
     return found < wanted;

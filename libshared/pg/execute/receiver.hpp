@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "pg/define/statement.hpp"
-#include "sql/pausing_rows.hpp"
+#include "sql/execute/pausing_rows.hpp"
 
 namespace ddb::pg {
 

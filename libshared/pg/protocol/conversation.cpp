@@ -14,8 +14,6 @@ namespace ddb::pg {
 
 namespace {
 
-constexpr int query_repetitions_max = 8;  // TB4
-
 void decode_texts(Message& message, const Encoding& encoding) {
   if (encoding.is_utf8()) return;
   const auto read = [&](std::string& text) {
@@ -138,7 +136,7 @@ void Conversation::begin_query(SimpleQuery message) {
   query_->statements = split(query_->text);
   if (query_->statements.empty()) put_plain(output_.bytes(), 'I');
   if (query_->statements.size() > 1 && !transaction_.is_open() && state_.settings.isolation() == env::Isolation::read_committed) {
-    query_->attempts_left = query_repetitions_max;
+    query_->retries.emplace();
     query_->output = output_.mark(), query_->flushes = output_.flushes(), query_->lasting_locks = state_.locks.lasting();
   }
   run_query();
@@ -146,13 +144,13 @@ void Conversation::begin_query(SimpleQuery message) {
 
 /// TB4.
 bool Conversation::starts_again(const SqlError& error) {
-  if (error.sqlstate != "40001" || query_->attempts_left == 0 || output_.leaves() || output_.flushes() != query_->flushes ||
-      state_.locks.lasting() != query_->lasting_locks)
+  if (error.sqlstate != "40001" || !query_->retries || !query_->retries->allows_retry() || output_.leaves() ||
+      output_.flushes() != query_->flushes || state_.locks.lasting() != query_->lasting_locks)
     return false;
   if (transaction_.in_block()) (void)transaction_.end({.commit = false});
   else transaction_.fail();
   output_.take_back(query_->output);
-  --query_->attempts_left, query_->next = 0;
+  query_->retries->count_failure(), query_->next = 0;
   return true;
 }
 
@@ -179,10 +177,10 @@ void Conversation::run_query() {
       if (tag) put_command_complete(output_.bytes(), *tag);
       else done = std::unexpected(tag.error());
     }
-    if (done && query_->attempts_left > 0) {
+    if (done && query_->retries) {
       if (!transaction_.is_open() || !is_transactional((*statement)->command) ||
           state_.settings.isolation() != env::Isolation::read_committed)
-        query_->attempts_left = 0;
+        query_->retries.reset();
       if (query_->next == query_->statements.size()) done = transaction_.end_implicit();
     }
     if (done || starts_again(done.error())) continue;

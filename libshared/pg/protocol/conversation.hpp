@@ -58,7 +58,7 @@ class Conversation : private ConversationUses {
     std::vector<std::string_view> statements;  // in it
     size_t next = 0;
     // TB4, as of its start:
-    int attempts_left = 0;
+    std::optional<sql::RetryBudget> retries = {};  // nullopt: it cannot be retried
     size_t output = 0;
     uint64_t flushes = 0, lasting_locks = 0;
   };

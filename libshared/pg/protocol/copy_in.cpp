@@ -138,11 +138,11 @@ SqlResult<void> CopyIn::copy_rows() {
 SqlResult<void> CopyIn::insert_copied(bool is_last) {
   Progress& copy = *copy_;
   if (copy.waiting == 0 && !copy.has_triggers) return {};
-  if (copy.has_triggers && !is_last && !copy.command.freeze) connection_->continue_change(sql::NextPart::batch);
+  const auto next = copy.has_triggers && !is_last && !copy.command.freeze ? sql::NextPart::batch : sql::NextPart::none;
   if (auto minded = switches_.any() ? switches_.mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;
   NoRows none;
   if (copy.insert.empty() || copy.waiting != copy.batch_rows) copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);
-  auto inserted = executor_.execute_change(copy.insert, copy.values, none);
+  auto inserted = executor_.execute_change(copy.insert, copy.values, none, {.next_part = next});
   if (!inserted) {
     inserted.error().position.reset();
     errors_.blame(copy.command.table);
@@ -155,8 +155,8 @@ SqlResult<void> CopyIn::insert_copied(bool is_last) {
   if (copy.rows >= checked_rows_max && copy.commits && !copy.command.freeze) connection_->check_unique_at_commit();
   if (!copy.command.freeze || copy.rows - copy.committed < freeze_batches * copy.batch_rows) return {};
   copy.committed = copy.rows;
-  for (const char* next : {"COMMIT", "BEGIN"}) {
-    if (auto done = connection_->execute(next); !done) return std::unexpected(done.error());
+  for (const char* command : {"COMMIT", "BEGIN"}) {
+    if (auto done = connection_->execute(command); !done) return std::unexpected(done.error());
   }
   return {};
 }

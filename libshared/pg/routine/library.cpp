@@ -96,8 +96,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
     if (statement.has_table_functions) prepare_for(statement.sql());
     if (auto may = statement.locks() ? session_.may_lock_rows(statement.written.locked) : SqlResult<void>{}; !may)
       return std::unexpected(may.error());
-    if (statement.locks()) session_.lock_reads(statement.written.lock_mode);
-    auto done = session_.execute(statement.sql(), parameters, rows);
+    auto done = session_.execute(statement.sql(), parameters, rows, {.locks = statement.written.lock_mode});
     if (done) return done->kind == sql::StatementKind::select ? done->rows : static_cast<uint64_t>(done->changes);
     if (done.error().sqlstate == "HY000") done.error().sqlstate = sqlstate_of(done.error().error.message);
     const std::string& message = done.error().error.message;

@@ -19,8 +19,8 @@
 #include "pg/session/notifications.hpp"
 #include "pg/session/sequence_restarts.hpp"
 #include "pg/session/trigger_switches.hpp"
-#include "sql/attempt.hpp"
 #include "sql/parse/savepoints.hpp"
+#include "sql/session/attempt.hpp"
 
 namespace ddb::pg {
 

@@ -106,7 +106,7 @@ class RowFiller {
     int attempts = 0;
     for (Rest rest = rows->rest; rest;) {
       auto next = send(*rest);
-      if (!next && !pipeline_.failed() && asking_.repeats(next.error()) && ++attempts < attempts_max) continue;
+      if (!next && !pipeline_.failed() && asking_.repeats(next.error()) && ++attempts < small_txn_attempts_max) continue;
       if (!next) return std::unexpected(next.error());
       attempts = 0;
       rest = *std::move(next);

@@ -96,7 +96,7 @@ class IndexFiller {
 
   Result<void> fill(const BackfillCheckpoint& from) {
     auto at = begin_backfill(kv_, table_, from);
-    for (int attempts = 1; !at && at.error().code == Code::try_again && attempts < attempts_max; ++attempts)
+    for (int attempts = 1; !at && at.error().code == Code::try_again && attempts < small_txn_attempts_max; ++attempts)
       at = begin_backfill(kv_, table_, from);
     if (!at) return std::unexpected(at.error());
     for (;;) {
@@ -130,7 +130,7 @@ class IndexFiller {
     int attempts = 0;
     for (uint64_t rows = 0; rest && rows < rows_max;) {
       auto page = snapshot.scan({.span = *rest, .reverse = false, .rows_max = page_max, .ahead = 1, .select = maker_.select()});
-      if (!page && page.error().code == Code::try_again && ++attempts < attempts_max) continue;
+      if (!page && page.error().code == Code::try_again && ++attempts < small_txn_attempts_max) continue;
       if (!page) return std::unexpected(page.error());
       attempts = 0;
       if (auto taken = take(page->rows); !taken) return std::unexpected(taken.error());
@@ -234,7 +234,7 @@ class IndexFiller {
       if (const auto written = write_with_care(some)) {
         batch = batch.subspan(some.size());
         attempts = 0;
-      } else if (!asking_.repeats(written.error()) || ++attempts == attempts_max) {
+      } else if (!asking_.repeats(written.error()) || ++attempts == small_txn_attempts_max) {
         return written;
       } else {
         step = std::max<size_t>(step / 4, 1);

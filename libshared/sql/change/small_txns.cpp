@@ -21,7 +21,7 @@ Result<void> walk(env::Kv& kv, env::KeySpan span, Asking& asking, const Step& st
     if (rest) {
       span = std::move(**rest);
       attempts = 0;
-    } else if (!asking.repeats(rest.error()) || ++attempts == attempts_max) {
+    } else if (!asking.repeats(rest.error()) || ++attempts == small_txn_attempts_max) {
       return std::unexpected(rest.error());
     }
   }

@@ -11,7 +11,7 @@
 
 namespace ddb::sql {
 
-constexpr int attempts_max = 100;  // of one small transaction, against its neighbours
+constexpr int small_txn_attempts_max = 100;  // of one small transaction, against its neighbours
 
 /// Asks whoever has a say, and remembers a no: that is not tried again, whatever its code.
 class Asking {

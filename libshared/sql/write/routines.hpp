@@ -24,6 +24,7 @@
 
 #include "sql/parse/answer.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/parse/statement_options.hpp"
 
 struct sqlite3;
 
@@ -42,9 +43,6 @@ constexpr std::string_view once_mark = "$once";
 inline bool calls_routine(std::string_view sql) { return sql.contains(call_function); }
 
 enum class Event : uint8_t { insert, update, erase, truncate };
-/// The parts of a TRUNCATE: its BEFORE triggers, the deletion, and its AFTER triggers.
-enum class TruncatePhase : uint8_t { all, before, rows, after };
-
 /// The rows that one statement has changed in one table by one event, for REFERENCING.
 struct Transitions {
   std::vector<std::span<const Value>> old_rows = {}, new_rows = {};

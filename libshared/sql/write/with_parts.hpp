@@ -5,17 +5,10 @@
 #include <optional>
 
 #include "sql/constraint/held_changes.hpp"
+#include "sql/parse/statement_options.hpp"
 #include "sql/row/write_buffer.hpp"
 
 namespace ddb::sql {
-
-/// What follows a statement that is only a part of the client's.
-enum class NextPart : uint8_t {
-  none,
-  batch,   // of COPY: only triggers take both for one statement
-  change,  // of a WITH in which a later part changes stored rows
-  query,   // of a WITH in which none does
-};
 
 /// It must end before the transaction does.
 struct WithParts {

@@ -61,9 +61,9 @@ std::unique_ptr<sql::Session> Database::session(const sql::SessionOptions& optio
   return *std::move(opened);
 }
 
-std::string run(sql::Session& session, std::string_view sql, std::span<const sql::Parameter> parameters) {
+std::string run(sql::Session& session, std::string_view sql, std::span<const sql::Parameter> parameters, sql::StatementOptions options) {
   Rows rows;
-  const auto result = session.execute(sql, parameters, rows);
+  const auto result = session.execute(sql, parameters, rows, options);
   std::string out;
   for (const auto& row : rows.rows) {
     for (size_t i = 0; i < row.size(); ++i) out += (i == 0 ? "" : "|") + to_text(codec::to_view(row[i]));

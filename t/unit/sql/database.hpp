@@ -44,7 +44,7 @@ class Database {
 std::unique_ptr<sql::Catalog> gateway(Database& database);
 
 /// Runs one statement: rows as "a|b\n" lines, an error as "Error: message", nothing for success without rows.
-std::string run(sql::Session& session, std::string_view sql, std::span<const sql::Parameter> parameters = {});
+std::string run(sql::Session& session, std::string_view sql, std::span<const sql::Parameter> parameters = {}, sql::StatementOptions options = {});
 /// Runs a script; everything its statements gave.
 std::string script(sql::Session& session, std::string_view text);
 

@@ -62,8 +62,7 @@ TEST_CASE("P13: at read committed each statement sees what others have committed
     auto one_mode = env::LockMode::update, other_mode = env::LockMode::update;
     SUBCASE("") {}
     SUBCASE("it shares them") { one_mode = env::LockMode::share; }
-    one->lock_reads(one_mode);
-    CHECK(run(*one, "SELECT id FROM stock WHERE n > 5") == "1\n2\n");
+    CHECK(run(*one, "SELECT id FROM stock WHERE n > 5", {}, {.locks = one_mode}) == "1\n2\n");
     SUBCASE("a new one") {
       run(*other, "INSERT INTO stock VALUES(3, 30, 'c')");
       run(*one, "INSERT INTO note VALUES(1, 1, 'x')");
@@ -79,8 +78,7 @@ TEST_CASE("P13: at read committed each statement sees what others have committed
       SUBCASE("to share it") { other_mode = env::LockMode::share; }
       run(*other, "PRAGMA transaction_isolation = read_committed");
       run(*other, "BEGIN");
-      other->lock_reads(other_mode);
-      CHECK(run(*other, "SELECT id FROM stock WHERE id > 1") == "2\n");
+      CHECK(run(*other, "SELECT id FROM stock WHERE id > 1", {}, {.locks = other_mode}) == "2\n");
       CHECK(run(*other, "INSERT INTO note VALUES(2, 2, 'y')").empty());
       CHECK(run(*other, "COMMIT").empty());
       run(*one, "INSERT INTO note VALUES(1, 1, 'x')");
@@ -90,8 +88,7 @@ TEST_CASE("P13: at read committed each statement sees what others have committed
   }
   SUBCASE("rows of a table that nobody else knows yet") {
     script(*one, "ROLLBACK; BEGIN; CREATE TABLE fresh(id INTEGER PRIMARY KEY); INSERT INTO fresh VALUES (1), (2);");
-    one->lock_reads();
-    CHECK(run(*one, "SELECT id FROM fresh") == "1\n2\n");
+    CHECK(run(*one, "SELECT id FROM fresh", {}, {.locks = env::LockMode::update}) == "1\n2\n");
     CHECK(run(*one, "COMMIT").empty());
     CHECK(run(*other, "SELECT count(*) FROM fresh") == "2\n");
   }
@@ -132,8 +129,7 @@ TEST_CASE("P12: under snapshot isolation two may rely on what the other changes,
     CHECK(error_of(*other, "COMMIT").sqlstate == "40001");
   }
   SUBCASE("a row that was locked") {
-    other->lock_reads();
-    CHECK(run(*other, "SELECT on_call FROM doctor WHERE id = 1") == "1\n");
+    CHECK(run(*other, "SELECT on_call FROM doctor WHERE id = 1", {}, {.locks = env::LockMode::update}) == "1\n");
     run(*one, "UPDATE doctor SET on_call = 0 WHERE id = 1");
     run(*other, "UPDATE doctor SET on_call = 0 WHERE id = 2");
     CHECK(run(*one, "COMMIT").empty());

@@ -189,9 +189,9 @@ TEST_CASE("K5: a change of one row that is named by its key reads that row for a
   const auto session = database.session();
   script(*session, "CREATE TABLE t(a INTEGER PRIMARY KEY, b UNIQUE, c); INSERT INTO t VALUES(1, 10, 0), (2, 20, 0), (3, 30, 0);"
                    "CREATE TABLE s(x TEXT PRIMARY KEY, n); INSERT INTO s VALUES('k', 1);");
-  const auto updates = [&](std::string_view sql) {
+  const auto updates = [&](std::string_view sql, env::LockMode locks = env::LockMode::none) {
     database.kv.reset_counters();
-    run(*session, sql);
+    run(*session, sql, {}, {.locks = locks});
     return database.kv.counters().updates;
   };
   CHECK(updates("UPDATE t SET c = c + 1 WHERE a = 1") == 1);
@@ -207,8 +207,7 @@ TEST_CASE("K5: a change of one row that is named by its key reads that row for a
   run(*session, "BEGIN");
   CHECK(updates("UPDATE t SET c = 5 WHERE a = 2") == 1);
   CHECK(updates("UPDATE t SET c = c + 1 WHERE a = 2") == 0);  // its own by now
-  session->lock_reads();
-  CHECK(updates("SELECT c FROM t WHERE a = 1") == 1);  // SELECT ... FOR UPDATE
+  CHECK(updates("SELECT c FROM t WHERE a = 1", env::LockMode::update) == 1);  // SELECT ... FOR UPDATE
   CHECK(updates("SELECT c FROM t WHERE a = 4") == 0);  // that one alone
   run(*session, "COMMIT");
   CHECK(run(*session, "SELECT c FROM t WHERE a = 2") == "6\n");

@@ -3,8 +3,8 @@
 
 #include "sql/access/grants.hpp"
 #include "sql/access/scram.hpp"
+#include "sql/execute/pausing_rows.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/pausing_rows.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;

@@ -25,9 +25,9 @@ struct Authors {
       INSERT INTO review SELECT value / 2, value % 2, 1 FROM generate_series(0, 1999);)") == "");
   }
 
-  MemoryKv::Counters cost(const std::string& sql, const std::string& answer) {
+  MemoryKv::Counters cost(const std::string& sql, const std::string& answer, sql::StatementOptions options = {}) {
     database.kv.reset_counters();
-    CHECK_MESSAGE(run(*session, sql) == answer, sql);
+    CHECK_MESSAGE(run(*session, sql, {}, options) == answer, sql);
     return database.kv.counters();
   }
 
@@ -195,10 +195,9 @@ TEST_CASE_FIXTURE(Authors,
 TEST_CASE_FIXTURE(Authors, "the rows of a list are locked together") {
   script(*session,
          "BEGIN; DELETE FROM book WHERE id = 0; INSERT INTO book VALUES (1000, 2, 0, 1), (1001, 3, 0, 1), (1002, 4, 0, 1);");
-  session->lock_reads(env::LockMode::update);
-  CHECK(
-      cost("SELECT count(pages + 0) FROM book WHERE author IN (SELECT value * 2 FROM generate_series(0, 49))", "251\n").reads() <
-      10);
+  CHECK(cost("SELECT count(pages + 0) FROM book WHERE author IN (SELECT value * 2 FROM generate_series(0, 49))", "251\n",
+             {.locks = env::LockMode::update})
+            .reads() < 10);
 }
 
 TEST_CASE("a statement that writes the table that it searches without an index reads it a constant number of times") {

@@ -1,0 +1,98 @@
+// The values of a statement by key: its row's key, and the columns that it reads and writes.
+#include "sql/execute/by_key.hpp"
+
+#include <sqlite3.h>
+
+#include "sql/parse/sql_error.hpp"
+#include "sql/row/unrefused_memory.hpp"
+#include "sql/write/plain_stage.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+/// As a column of this affinity stores it. SQLite converts between texts and numbers, in place.
+Value stored_under(Affinity affinity, sqlite3_value* given) {
+  const UnrefusedMemory unrefused;
+  const ValueView value = view_of(given);
+  if (stays_under(affinity, value)) return codec::to_owned(value);
+  if (affinity == Affinity::text) {
+    const auto* const text = reinterpret_cast<const char*>(sqlite3_value_text(given));
+    return text != nullptr ? Value{std::string{text}} : Value{};
+  }
+  sqlite3_value_numeric_type(given);
+  Value number = codec::to_owned(view_of(given));
+  if (const auto* real = std::get_if<double>(&number); real != nullptr && is_whole_number(*real))
+    number = static_cast<int64_t>(*real);
+  const auto* integer = std::get_if<int64_t>(&number);
+  if (integer != nullptr && affinity == Affinity::real) return static_cast<double>(*integer);
+  return number;
+}
+
+}  // namespace
+
+std::optional<Bytes> ByKey::key(std::span<const ValueView> parameters) {
+  if (limit_) {
+    const ValueView limit = limit_->in(parameters);
+    if (!std::holds_alternative<int64_t>(limit) || std::get<int64_t>(limit) == 0) return std::nullopt;
+  }
+  values_.clear();
+  for (size_t i = 0; i < key_.size(); ++i) {
+    const ValueView& value = values_.emplace_back(key_[i].in(parameters));
+    const Affinity affinity = affinity_of(table_, table_.key_columns()[i]);
+    const bool reads_more = affinity == Affinity::blob && std::holds_alternative<int64_t>(value);  // BI1
+    if (codec::is_null(value) || std::holds_alternative<double>(value) || reads_more || !stays_under(affinity, value))
+      return std::nullopt;
+  }
+  auto key = row_key_of(table_, values_);
+  return key ? std::optional{*std::move(key)} : std::nullopt;
+}
+
+Result<std::span<const ValueView>> ByKey::selected(BytesView key, BytesView value) {
+  const auto damaged = [&] { return fail(Code::bad_data, "a row of table " + table_.name + " is damaged"); };
+  if (!stored_.open(key, value)) return damaged();
+  values_.clear();
+  for (const size_t position : results_) {
+    const auto cell = stored_.value(table_.columns[position].id);
+    if (!cell) return damaged();
+    values_.push_back(*cell);
+  }
+  return values_;
+}
+
+bool ByKey::assign(std::span<const ValueView> parameters, Row& row) const {
+  const ResetGuard guard{expressions_};
+  const int taken = expressions_.parameters();
+  int number = 0;
+  for (const ValueView& value : parameters)
+    if (++number <= taken) expressions_.bind(number, value);
+  for (const size_t position : read_) expressions_.bind(++number, codec::to_view(row.values[position]));
+  if (expressions_.step() != SQLITE_ROW) return false;
+  std::vector<Value> results;  // all before any is assigned: they may borrow from the row
+  results.reserve(assigned_.size());
+  for (const size_t position : assigned_) {
+    sqlite3_value* const result = sqlite3_column_value(expressions_.get(), static_cast<int>(results.size()));
+    results.push_back(stored_under(table_.columns[position].affinity, result));
+  }
+  for (size_t i = 0; i < results.size(); ++i) row.values[assigned_[i]] = std::move(results[i]);
+  return true;
+}
+
+SqlResult<void> ByKey::check(const Row& row) const {
+  for (size_t i = 0; i < row.values.size(); ++i) {
+    const Column& column = table_.columns[i];
+    if (!column.not_null || !codec::is_null(row.values[i])) continue;
+    Error error{Code::failed, "NOT NULL constraint failed: " + table_.name + "." + column.name, {}, {}};
+    return std::unexpected(to_sql_error(std::move(error), SQLITE_CONSTRAINT_NOTNULL));
+  }
+  return {};
+}
+
+std::vector<Value> ByKey::returned(const Row& row) const {
+  std::vector<Value> values;
+  values.reserve(results_.size());
+  for (const size_t position : results_) values.push_back(row.values[position]);
+  return values;
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,113 @@
+#include "sql/execute/constraint_timing.hpp"
+
+namespace ddb::sql {
+
+ConstraintTiming::ConstraintTiming(const ExecutionContext& context) : ExecutionContext{context} {
+  work_.foreign_keys().refer_by([this](ForeignKeyChecks::Lookup lookup) {
+    if (txn_) txn_->reader().refer(lookup == ForeignKeyChecks::Lookup::by_row_key);
+    const bool by_index = lookup == ForeignKeyChecks::Lookup::by_index;  // as FOR KEY SHARE, which leaves the entries unlocked
+    work_.tables().lock_rows(by_index ? env::LockMode::key_share : env::LockMode::none);
+    work_.tables().lock_several(by_index || stack_.statement().locks_found_rows);
+  });
+  work_.foreign_keys().postpone_by([this](uint64_t child, bool begins) { return txn_.postpones_check(child, begins); });
+}
+
+void ConstraintTiming::set_modes(const Modes& modes) {
+  all_immediate_ = modes.all_immediate;
+  work_.foreign_keys().defer(modes.defers_foreign_keys);
+  work_.temporary_keys().defer(modes.defers_foreign_keys);
+  work_.deferred_unique().say(modes.unique);
+}
+
+void ConstraintTiming::defer_all(bool defer) {
+  all_immediate_ = !defer;
+  work_.foreign_keys().defer(defer);
+  work_.temporary_keys().defer(defer);
+  work_.deferred_unique().defer_all(defer);
+}
+
+void ConstraintTiming::defer(std::string_view constraint, bool defer) {
+  if (work_.deferred_unique().defer(constraint, defer) || !defer) return;
+  all_immediate_ = false;
+  work_.foreign_keys().defer(true);
+  work_.temporary_keys().defer(true);
+}
+
+SqlResult<void> ConstraintTiming::check_immediate() {
+  if (!all_immediate_ && !work_.deferred_unique().has_immediate()) return {};
+  const auto checked = txn_.validating([&] {
+    auto keys = all_immediate_ ? work_.foreign_keys().check_deferred() : Result<void>{};
+    if (keys && all_immediate_) keys = work_.temporary_keys().check_deferred();
+    return keys ? work_.deferred_unique().check_immediate() : keys;
+  });
+  return checked ? SqlResult<void>{} : errors_.of_check(checked.error());
+}
+
+Result<void> ConstraintTiming::check_deferred() {
+  return txn_.validating([&] {
+    auto checked = work_.foreign_keys().check_deferred(0, parent_finder(nullptr));
+    if (checked) checked = work_.temporary_keys().check_deferred();
+    return checked ? work_.deferred_unique().check() : checked;
+  });
+}
+
+Result<void> ConstraintTiming::check_postponed() {
+  if (!work_.foreign_keys().has_postponed()) return {};
+  if (!stack_.is_running()) txn_->next_statement(false);
+  const auto checked = txn_.validating([&] { return work_.foreign_keys().check_postponed(); });
+  return checked ? checked : std::unexpected(work_.tables().take_error().value_or(checked.error()));
+}
+
+Result<void> ConstraintTiming::check_new_keys(const WriteBuffer::Mark& mark) {
+  const auto check = [this](std::vector<Bytes> keys) { return txn_->check_absent(unknown_keys(std::move(keys)), true); };
+  WriteBuffer& buffer = txn_->buffer();
+  if (auto spilled = buffer.has_spilled() ? buffer.check_spilled(mark, false, check) : Result<void>{}; !spilled) return spilled;
+  return check(buffer.unchecked_since(mark));
+}
+
+/// Leaves out the keys that the statement has looked up already, and those with a generated rowid.
+std::vector<Bytes> ConstraintTiming::unknown_keys(std::vector<Bytes> unchecked) {
+  std::vector<Bytes> keys;
+  for (Bytes& key : unchecked) {
+    if (work_.stages().known_absent(key)) txn_->buffer().set_checked(key);
+    else if (!work_.stages().drawn(key)) keys.push_back(std::move(key));
+  }
+  return keys;
+}
+
+ForeignKeyChecks::FindParents ConstraintTiming::parent_finder(const WriteBuffer::Mark* mark) {
+  return [this, mark](std::vector<Bytes> rows, std::vector<Bytes> entries) -> Result<bool> {
+    if (!work_.uses(Mechanism::batch_checks)) return false;
+    const bool checks_new_keys = mark != nullptr && !work_.stages().has_freed();
+    auto inserted = checks_new_keys ? unknown_keys(txn_->buffer().unchecked_since(*mark)) : std::vector<Bytes>{};
+    return txn_->check_together(std::move(rows), std::move(entries), std::move(inserted));
+  };
+}
+
+SqlResult<void> ConstraintTiming::begin_triggers(const Plan& plan) {
+  work_.triggers().begin_part(stack_.is_nested());
+  if (!plan.triggers) return {};
+  const auto begin = [&](Event event) {
+    return work_.triggers().begin({.triggers = plan.triggers, .event = event, .assigned = plan.assigned});
+  };
+  if (plan.kind != StatementKind::insert) return begin(plan.kind == StatementKind::update ? Event::update : Event::erase);
+  auto begun = begin(Event::insert);
+  const bool upserts = plan.assigned != nullptr;
+  return begun && upserts ? begin(Event::update) : begun;
+}
+
+bool ConstraintTiming::defers(const Routines::Traits& traits) const {
+  return !all_immediate_ && (traits.deferred || work_.foreign_keys().defers());
+}
+
+SqlResult<void> ConstraintTiming::end_triggers() {
+  ProgramTriggers& triggers = work_.triggers();
+  if (triggers.statement().begun.empty() && triggers.statement().parts == nullptr) return {};
+  return triggers.end_statement([this](const Routines::Traits& traits) { return defers(traits); });
+}
+
+SqlResult<void> ConstraintTiming::fire_deferred_triggers(bool all) {
+  return work_.triggers().run_deferred([&](const Routines::Traits& traits) { return !all && defers(traits); });
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,96 @@
+#include "sql/execute/direct_writer.hpp"
+
+#include <sqlite3.h>
+
+#include "sql/write/plain_stage.hpp"
+
+namespace ddb::sql {
+
+std::optional<SqlResult<int64_t>> DirectWriter::run(const BoundPlan& bound, OwnedRows& rows) {
+  const Plan& plan = *bound.plan;
+  if (txn_.is_traced() || (!plan.by_key && !plan.plain_insert) || work_.foreign_keys().acts_at_once(plan.table))
+    return std::nullopt;
+  if (plan.by_key && bound.runs == 1)
+    return plan.kind == StatementKind::insert ? write(bound, nullptr, rows) : change_by_key(bound, rows);
+  if (plan.plain_insert && plan.plain_insert->takes(bound.values)) return insert_all(*plan.plain_insert, bound.values);
+  return std::nullopt;
+}
+
+std::optional<SqlResult<int64_t>> DirectWriter::change_by_key(const BoundPlan& bound, OwnedRows& rows) {
+  const Plan& plan = *bound.plan;
+  const auto key = plan.by_key->key(bound.values);
+  if (!key) return std::nullopt;
+  const auto value = txn_->reader().get_locked(*key, plan.lock_mode());
+  if (!value) return errors_.of_store(value.error());
+  if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
+  if (!*value) return 0;
+  const auto before = decode_stored(plan.by_key->table(), *key, **value);
+  if (!before || !is_plain(plan.by_key->table(), *before)) return std::nullopt;
+  if (stack_.statement().locks_found_rows)
+    if (auto locked = txn_->reader().lock({&*key, 1}, plan.lock_mode()); !locked) return errors_.of_store(locked.error());
+  const Stages::Found found{.key = *key, .value = **value, .row = *before};
+  return write(bound, &found, rows);
+}
+
+/// `before`: nullptr for an INSERT.
+SqlResult<int64_t> DirectWriter::write(const BoundPlan& bound, const Stages::Found* before, OwnedRows& rows) {
+  const ByKey& plan = *bound.plan->by_key;
+  const Table& table = plan.table();
+  const bool erases = bound.plan->kind == StatementKind::erase;
+  settings_.announce(TriggerPass::changes);
+  Row row = before != nullptr ? before->row : Row{.rowid = 0, .values = std::vector<Value>(table.columns.size())};
+  if (!erases && !plan.assign(bound.values, row)) return errors_.of_step();
+  const bool needs_rowid = before == nullptr && table.has_rowid();
+  if (auto assigned = needs_rowid ? assign_rowid(table, row) : SqlResult<void>{}; !assigned)
+    return std::unexpected(assigned.error());
+  if (auto checked = plan.check(row); !checked) return std::unexpected(checked.error());
+  if (needs_rowid) sqlite3_set_last_insert_rowid(work_.db(), row.rowid);
+  if (auto written = work_.stages().change_row(table.id, before, erases ? nullptr : &row, settings_.foreign_keys); !written)
+    return errors_.of_store(written.error());
+  if (!bound.plan->columns.empty()) rows.push_back(plan.returned(row));
+  return 1;
+}
+
+SqlResult<int64_t> DirectWriter::insert_all(const PlainInsert& plan, std::span<const ValueView> values) {
+  const Table& table = plan.table();
+  Stages& stages = work_.stages();
+  settings_.announce(TriggerPass::changes);
+  std::vector<ValueView> row(table.columns.size());
+  ValueView unnamed;
+  ValueView& rowid = table.rowid_alias != 0 ? row[table.position(table.rowid_alias)] : unnamed;
+  int64_t inserted = 0;
+  for (; !values.empty(); values = values.subspan(plan.width()), ++inserted) {
+    stack_.statement().rows_before_failure = inserted;
+    if (auto goes_on = progress_.count_rows(1); !goes_on) return std::unexpected(goes_on.error());
+    rowid = {};
+    plan.spread(values.first(plan.width()), row);
+    const auto number = !table.has_rowid()      ? Result<int64_t>{0}
+                        : codec::is_null(rowid) ? stages.draw_rowid(table.id)
+                                                : std::get<int64_t>(rowid);
+    if (!number) return errors_.of_store(number.error());
+    rowid = *number;
+    if (auto written = stages.insert_row(table.id, {*number, row}, settings_.foreign_keys); !written)
+      return errors_.of_store(written.error());
+    if (table.has_rowid()) sqlite3_set_last_insert_rowid(work_.db(), *number);
+  }
+  return inserted;
+}
+
+/// Takes it from the row's INTEGER PRIMARY KEY, or generates one.
+SqlResult<void> DirectWriter::assign_rowid(const Table& table, Row& row) {
+  Value unnamed;
+  Value& rowid = table.rowid_alias != 0 ? row.values[table.position(table.rowid_alias)] : unnamed;
+  if (codec::is_null(rowid)) {
+    const auto generated = work_.stages().draw_rowid(table.id);
+    if (!generated) return errors_.of_store(generated.error());
+    rowid = *generated;
+  }
+  const auto* const real = std::get_if<double>(&rowid);
+  if (real != nullptr && *real == -0x1p63 && sqlite3_libversion_number() >= 3'054'000) rowid = int64_t{INT64_MIN};  // BK1
+  const auto* const number = std::get_if<int64_t>(&rowid);
+  if (number == nullptr) return std::unexpected(to_sql_error({Code::failed, "datatype mismatch", {}, {}}, SQLITE_MISMATCH));
+  row.rowid = *number;
+  return {};
+}
+
+}  // namespace ddb::sql

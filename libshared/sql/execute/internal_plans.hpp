@@ -1,0 +1,34 @@
+// The plans of statements that the executor writes itself. No privileges are checked for them.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <unordered_map>
+
+#include "sql/execute/plan.hpp"
+#include "sql/read/read_table.hpp"
+
+namespace ddb::sql {
+
+/// A bounded cache, for one version of the schema.
+class InternalPlans {
+ public:
+  InternalPlans(sqlite3* db, Planner& planner, ReadTables& tables) : db_{db}, planner_{planner}, tables_{tables} {}
+
+  /// Returns a plan that is not running. `whole`: as for Planner::make_own(). Errors have no position.
+  SqlResult<std::shared_ptr<Plan>> of(const std::string& sql, bool whole = false);
+  /// Returns the plan of a foreign key's action on the child's stage. `within`: another change is running, so the stage also has rows
+  /// that must stay as they are.
+  Result<std::shared_ptr<Plan>> of_action(const ForeignKeyChecks::Change& change, bool within);
+  void clear() { statements_.clear(), actions_.clear(); }
+
+ private:
+  static constexpr size_t plans_max = 256;  // of each kind
+
+  sqlite3* const db_;
+  Planner& planner_;
+  ReadTables& tables_;
+  std::unordered_map<std::string, std::shared_ptr<Plan>> statements_, actions_;  // by their text
+};
+
+}  // namespace ddb::sql

@@ -1,0 +1,50 @@
+// Fits a session's plans to their parameters and to the gateway's statistics (optimize/README.md), and reports its changes to these.
+#pragma once
+
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "sql/execute/plan.hpp"
+#include "sql/optimize/function_traits.hpp"
+#include "sql/read/read_table.hpp"
+#include "sql/statistics/statistics.hpp"
+
+namespace ddb::sql {
+
+/// Borrows its arguments. Not thread-safe.
+class Optimizer {
+ public:
+  Optimizer(sqlite3* db, ReadTables& tables, const Temporary& temporary, Statistics& statistics);
+
+  struct Run {
+    std::span<const ValueView> parameters;
+    bool explains = false;                           // estimates are wanted even if there is nothing to choose
+    const std::atomic<bool>* interrupted = nullptr;  // as Statistics::of()
+  };
+  /// Before each run of a plan of the read tables' schema: replaces its queries by the best ones for this run.
+  void choose(Plan& plan, const Run& run);
+  /// Before one of these queries is stepped.
+  void before_step(const Plan& plan, const Query& query);
+
+  /// The open transaction has changed so many rows of the table.
+  void note_changes(uint64_t table, uint64_t rows);
+  void end_transaction(bool committed);
+
+ private:
+  void update_statistics(optimize::PlanVariants& variants, const Run& run);
+
+  struct Changed {
+    uint64_t table;
+    uint64_t rows;
+  };
+
+  sqlite3* db_;
+  ReadTables& tables_;
+  const Temporary& temporary_;
+  Statistics& statistics_;
+  optimize::FunctionTraits functions_;
+  std::vector<Changed> changed_;  // by the open transaction
+};
+
+}  // namespace ddb::sql

@@ -1,0 +1,495 @@
+#include "sql/execute/plan.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <array>
+#include <ranges>
+
+#include "sql/condition/token_conditions.hpp"
+#include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/decimal_results.hpp"
+#include "sql/parse/explicit_collations.hpp"
+#include "sql/parse/row_lists.hpp"
+#include "sql/parse/sources.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/statement.hpp"
+#include "sql/parse/upsert.hpp"
+#include "sql/read/long_conditions.hpp"
+#include "sql/write/new_values.hpp"
+#include "sql/write/pieces.hpp"
+#include "sql/write/plain_stage.hpp"
+
+namespace ddb::sql {
+namespace {
+
+/// They may all be nested, and SQLite's code generator recurses.
+constexpr size_t selects_max = 600;
+
+std::vector<ColumnInfo> columns_of(const Query& query) {
+  std::vector<ColumnInfo> columns;
+  for (int i = 0; i < query.columns(); ++i) {
+    const char* type = sqlite3_column_decltype(query.get(), i);
+    columns.push_back({without_volatile_marks(strip_stage_names(sqlite3_column_name(query.get(), i))), type == nullptr ? "" : type});
+  }
+  return columns;
+}
+
+SqlError error_at(const ParsedStatement& s, size_t offset, Error error, int sqlite_code = 0) {
+  SqlError out = to_sql_error(std::move(error), sqlite_code);
+  out.position = position_at(s.text, offset);
+  return out;
+}
+
+Plan plan_of(const ParsedStatement& s) {
+  Plan plan;
+  plan.kind = s.head.kind;
+  plan.tag = s.head.tag;
+  plan.parameters = parameter_names(s);
+  plan.on_conflict = s.head.dml.on_conflict;
+  return plan;
+}
+
+/// The statement behind EXPLAIN [QUERY PLAN].
+Head explained(const ParsedStatement& s) {
+  const bool query_plan = s.tokens.size() > 2 && s.is(1, "QUERY") && s.is(2, "PLAN");
+  return parse_head(s, {query_plan ? size_t{3} : size_t{1}, s.tokens.size()});
+}
+
+bool has_word(const ParsedStatement& s, std::string_view word) {
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    if (s.is(i, word)) return true;
+  }
+  return false;
+}
+
+bool has_outer_join(const ParsedStatement& s) { return has_word(s, "LEFT") || has_word(s, "RIGHT") || has_word(s, "FULL"); }
+
+/// SQLite runs a subquery of SET or RETURNING once if it does not depend on the row, but again for each piece.
+bool has_volatile_query(const ParsedStatement& s, const DmlHead& change, VolatileCalls&& calls) {
+  for (const TokenSpan part : {change.set, change.returning})
+    for (size_t i = part.first; i < part.last; ++i)
+      if (s.symbol(i, "(") && (s.is(i + 1, "SELECT") || s.is(i + 1, "WITH") || s.is(i + 1, "VALUES")) && calls.in({i, skip_parentheses(s, i, part.last)}))
+        return true;
+  return false;
+}
+
+/// RT5. These are called once, so they need not see the rows that the statement writes.
+bool has_only_marked_calls(std::string_view sql) {
+  const auto count = [&](std::string_view part) { return std::ranges::distance(std::views::split(sql, part)); };
+  return sql.contains(once_mark) && count(once_mark) == count("pg_call(");
+}
+
+/// In lower case; also those within strings, where functions have their bodies.
+void add_words(std::string_view text, std::set<std::string>& words) {
+  const auto is_letter = [](char c) { return is_digit(c) || c == '_' || (c & 0x80) != 0 || (lower(c) >= 'a' && lower(c) <= 'z'); };
+  for (auto at = text.begin(); at != text.end();) {
+    const auto begin = std::find_if(at, text.end(), is_letter);
+    at = std::find_if_not(begin, text.end(), is_letter);
+    words.insert(to_lower(std::string_view{begin, at}));
+  }
+}
+
+/// False: the volatile functions that the query calls use no relation, so it is all the same when the rows are written.
+bool calls_depend_on_rows(std::string_view query, const Schema& schema) {
+  if (!query.contains("pg_call(")) return !query.contains(stable_call_function);  // a view may call some
+  std::set<std::string> words, in_bodies;
+  add_words(query, words);
+  for (size_t known = 0; std::exchange(known, words.size()) != words.size();) {
+    for (const auto& [id, view] : schema.views) {
+      const std::string_view name = std::string_view{view.name}.substr(0, view.name.find('('));
+      if (words.contains(to_lower(name.substr(name.rfind('.') + 1)))) add_words(view.sql, words), add_words(view.sql, in_bodies);
+    }
+  }
+  return std::ranges::any_of(std::array{"from", "update", "insert", "execute", "nextval", "currval", "lastval"},
+                             [&](const char* word) { return in_bodies.contains(word); });
+}
+
+}  // namespace
+
+void Planner::use_schema(const Schema& stored) {
+  const Schema& schema = temporary_.triggers().over(stored);
+  by_text_.clear();
+  kept_.clear();
+  schema_ = &schema;
+  const auto joins_outer = [](const auto& item) { return has_outer_join(parse_statement(item.second.sql)); };
+  stored_outer_joins_ = std::ranges::any_of(schema.views, joins_outer) || std::ranges::any_of(schema.triggers, joins_outer);
+  views_call_ = std::ranges::any_of(schema.views, [](const auto& item) { return calls_routine(item.second.sql); });
+  has_decimals_ = std::ranges::any_of(schema.tables, [](const auto& item) { return std::ranges::any_of(item.second.columns, is_decimal_column); });
+}
+
+bool Planner::may_join_outer(const ParsedStatement& s) {
+  const bool own = has_outer_join(s);
+  temporary_outer_joins_ |= own && s.head.kind == StatementKind::create;
+  const auto is_table = [&](const SourceName& source) { return schema_->find_view(s.name(source.name)) == nullptr; };
+  const auto reads_only_tables = [&] { return s.head.kind == StatementKind::select && !temporary_.used() && std::ranges::all_of(sources_of(s), is_table); };
+  return own || (stored_outer_joins_ && !reads_only_tables()) || temporary_outer_joins_;
+}
+
+std::shared_ptr<Plan> Planner::find(std::string_view sql) {
+  if (sql.size() > text_bytes_max) return nullptr;
+  const auto found = by_text_.find(sql);
+  if (found == by_text_.end()) return nullptr;
+  kept_.splice(kept_.begin(), kept_, found->second);
+  const std::shared_ptr<Plan>* plan = &found->second->plan;
+  while (*plan != nullptr && ((*plan)->is_running || (*plan)->role != role_)) plan = &(*plan)->next;
+  return *plan;
+}
+
+std::shared_ptr<Plan> Planner::keep(const ParsedStatement& s, std::shared_ptr<Plan> shared) {
+  if (s.text.size() > text_bytes_max || is_own_) return shared;
+  shared->role = role_;
+  if (const auto known = by_text_.find(s.text); known != by_text_.end()) {
+    if (find(s.text) == nullptr) shared->next = std::exchange(known->second->plan, shared);
+    return shared;
+  }
+  kept_.push_front({std::string{s.text}, shared});
+  by_text_.emplace(kept_.front().text, kept_.begin());
+  if (kept_.size() > plans_max) {
+    by_text_.erase(kept_.back().text);
+    kept_.pop_back();
+  }
+  return shared;
+}
+
+bool Plan::is_busy() const { return is_running || sqlite3_stmt_busy(main.get()) != 0; }
+
+SqlResult<std::shared_ptr<Plan>> Planner::make_own(const ParsedStatement& s, bool whole) {
+  is_own_ = true, is_one_row_ = !whole;
+  auto plan = make(s);
+  is_own_ = is_one_row_ = false;
+  return plan;
+}
+
+/// Itself, or by way of views.
+bool Planner::may_call(const ParsedStatement& s, int depth) const {
+  constexpr int depth_max = 8;
+  if (calls_routine(s.text) || depth == depth_max) return true;
+  if (depth == 0 && names_temporary(s) && temporary_.has_text(call_function)) return true;
+  std::set<const View*> views;
+  for (size_t i = depth == 0 ? 0 : 3; views_call_ && i < s.tokens.size(); ++i)
+    if (const View* const view = s.is_name(i) ? schema_->find_view(s.name(i)) : nullptr) views.insert(view);
+  return std::ranges::any_of(views, [&](const View* view) { return view->sql != s.text && may_call(parse_statement(view->sql), depth + 1); });
+}
+
+/// name [(columns)] AS [[NOT] MATERIALIZED] (
+static bool is_common_table(const ParsedStatement& s, std::string_view name) {
+  for (size_t i = 1; s.is(0, "WITH") && i < s.tokens.size(); ++i) {
+    if (!s.is_name(i) || !same_name(s.name(i), name)) continue;
+    const size_t as = s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : i + 1;
+    if (s.is(as, "AS") && (s.symbol(as + 1, "(") || s.is(as + 1, "MATERIALIZED") || s.is(as + 1, "NOT"))) return true;
+  }
+  return false;
+}
+
+void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
+  plan.calls = plan.kind <= StatementKind::erase && may_call(s);
+  if (!plan.calls) return;
+  plan.has_cursors = plan.reads_relations = false;
+  for (const SourceName& source : sources_of(s)) {
+    if (s.is(source.name, "SELECT") || s.is(source.name, "VALUES")) continue;
+    const std::string name = s.name(source.name);
+    plan.has_cursors |= !is_common_table(s, name);
+    plan.reads_relations |= schema_->find_table(name) != nullptr || schema_->find_view(name) != nullptr || temporary_.owns({}, name);
+  }
+  plan.reads_relations |= has_word(s, "IN") && std::ranges::any_of(schema_->tables, [&](const auto& table) { return has_word(s, table.second.name); });
+  plan.has_cursors |= plan.reads_relations;
+  const auto any_in = [&](size_t first, size_t last, std::string_view word) {
+    while (first < last && !s.is(first, word)) ++first;
+    return first < last;
+  };
+  std::vector<TokenSpan> marks;  // inner ones first, and those that only read before all calls
+  for (size_t i = 0; plan.kind == StatementKind::select && i < s.tokens.size(); ++i) {
+    const size_t behind = s.is(i, internal::ahead_function) && s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : 0;
+    if (behind > 0 && !any_in(i + 1, behind, internal::ahead_function)) marks.insert(any_in(i, behind, call_function) ? marks.end() : marks.begin(), {i, behind});
+  }
+  for (const auto [i, behind] : marks) {
+    const size_t begin = s.tokens[i].offset, end = s.tokens[behind - 1].end();
+    Edits edits{s.text};
+    number_parameters(s, edits);
+    auto ahead = Query::prepare(db_, "SELECT " + edits.apply(begin, end), true);
+    if (!ahead) continue;  // it reads a part of WITH
+    plan.ahead = *std::move(ahead);
+    plan.behind = edits.apply(0, begin) + "?" + std::to_string(plan.parameters.size() + 1) + edits.apply(end, s.text.size());
+    plan.has_cursors = any_in(i, behind, "FROM");
+    return;
+  }
+  if (s.text.contains(once_mark)) plan.behind = s.text;
+}
+
+SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Target target, const Table* table, Plan& plan) const {
+  if (is_one_row_ || plan.kind < StatementKind::insert || plan.kind > StatementKind::erase) return {};
+  const DmlHead& d = s.head.dml;
+  plan.triggers = programs_.of(d.table, table == nullptr && temporary_.owns(d.schema, d.table));
+  const bool inserts = plan.kind == StatementKind::insert;
+  const auto has_call = [](const Column& column) { return calls_routine(column.default_sql); };
+  const bool by_default = inserts && (table != nullptr ? std::ranges::any_of(table->columns, has_call) : temporary_.has_text(call_function));
+  plan.calls = by_default || may_call(s);
+  if (!plan.triggers && !plan.calls) return {};
+  plan.assigned = assigned_by(s);
+  plan.can_lift = false;
+  const Event event = inserts ? Event::insert : plan.kind == StatementKind::update ? Event::update : Event::erase;
+  const bool before = plan.triggers && (plan.triggers->needs_each_row(event) || (plan.assigned && plan.triggers->needs_each_row(Event::update)));
+  if (!before && (!plan.calls || target == RowChange::Target::view)) return {};
+  auto rows = RowChange::of(s, target, table, db_);
+  if (!rows) return std::unexpected(rows.error());
+  plan.source_calls = plan.calls && may_call(parse_statement(rows->source)) && !has_only_marked_calls(rows->source);
+  // Without an open cursor the BEFORE triggers can change the schema (RT5).
+  if (before && plan.source_calls) plan.source_calls = calls_depend_on_rows(rows->source, *schema_);
+  plan.rows = *std::move(rows);
+  return {};
+}
+
+SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
+  if (!is_blank(s.text.substr(s.tail))) {
+    return std::unexpected(error_at(s, s.tail, {Code::usage, "more than one statement", "give one at a time", {}}));
+  }
+  if (const auto name = is_own_ ? std::nullopt : internal_name(s, *schema_)) {
+    const std::string text{s.text.substr(name->offset, name->size)};
+    return std::unexpected(error_at(s, name->offset, {Code::refused, "the name " + text + " is reserved", {}, {}}));
+  }
+  size_t selects = 0;
+  for (size_t i = 0; i < s.tokens.size(); ++i) selects += s.is(i, "SELECT") ? 1 : 0;
+  if (selects > selects_max) {
+    return std::unexpected(to_sql_error({Code::failed, "a statement takes at most " + std::to_string(selects_max) + " SELECTs", {}, {}}));
+  }
+  const Head head = s.head.kind == StatementKind::explain ? explained(s) : s.head;
+  const DmlHead& dml = head.dml;
+  if (const auto lost = misplaced_name(s, dml)) {
+    const std::string name = s.name(lost->schema) + "." + s.name(lost->name);
+    return std::unexpected(error_at(s, s.tokens[lost->schema].offset, {Code::failed, "no such table: " + name, {}, {}}));
+  }
+  const bool change = head.kind == StatementKind::insert || head.kind == StatementKind::update ||
+                      head.kind == StatementKind::erase;
+  if (s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) return make_temporary(s);
+  if (!change || dml.target.empty()) return make_select(s);
+  const auto& hosts = temporary_.triggers().temporary_hosts();
+  for (const std::string& host : hosts)
+    if (auto ready = stages_.prepare(host, true); !ready) return std::unexpected(to_sql_error(ready.error()));
+  if (temporary_.owns(dml.schema, dml.table)) {
+    if (s.head.kind == StatementKind::explain) return make_select(s);
+    return hosts.empty() ? make_temporary(s) : make_on_view(s, head, dml.table);
+  }
+  if (const Table* table = schema_->find_table(dml.table)) {
+    const auto changed = is_one_row_ ? std::nullopt : with_new_values(s, head, *table, *schema_, programs_, db_);
+    if (!changed) return std::unexpected(changed.error());
+    return *changed ? make_changed(s, **changed, *table) : make_dml(s, head, *table, s);
+  }
+  if (schema_->find_view(dml.table) != nullptr) return make_on_view(s, head, dml.table);
+  auto plan = make_select(s);  // SQLite says what is wrong with the target
+  // What it takes all the same would be lost: it is about the session's connection.
+  const bool lost = plan && s.head.kind == StatementKind::other && sqlite3_stmt_readonly((*plan)->main.get()) == 0;
+  return lost ? std::unexpected(to_sql_error({Code::refused, "the statement is not supported", {}, {}})) : std::move(plan);
+}
+
+/// SQLite finds a read table, as all that modules give, under the name of any schema.
+std::optional<SourceName> Planner::misplaced_name(const ParsedStatement& s, const DmlHead& change) const {
+  std::vector<SourceName> names = sources_of(s);
+  if (!change.schema.empty()) names.push_back({change.target.first, change.target.last - 1});
+  for (const SourceName& one : names) {
+    if (one.schema == one.name || same_name(s.name(one.schema), "main")) continue;
+    const std::string name = s.name(one.name);
+    const bool temporary = same_name(s.name(one.schema), "temp");
+    if (!temporary || (schema_->find_table(name) != nullptr && !temporary_.owns({}, name))) return one;
+  }
+  return std::nullopt;
+}
+
+SqlError Planner::prepare_error(const ParsedStatement& s, const Edits& edits) const {
+  Error error = sqlite_error(db_);
+  error.message = strip_stage_names(error.message);
+  const int code = sqlite3_extended_errcode(db_);
+  const int offset = sqlite3_error_offset(db_);
+  if (offset < 0) return to_sql_error(std::move(error), code);
+  return error_at(s, edits.original_offset(static_cast<size_t>(offset)), std::move(error), code);
+}
+
+SqlResult<Query> Planner::prepare(const ParsedStatement& s, Edits& edits) {
+  auto query = Query::prepare(db_, edits.apply(), true);
+  if (!query) return std::unexpected(prepare_error(s, edits));
+  return *std::move(query);
+}
+
+bool Planner::names_temporary(const ParsedStatement& s) const {
+  for (size_t i = 0; temporary_.used() && i < s.tokens.size(); ++i) {
+    if (s.is_name(i) && temporary_.owns({}, s.name(i))) return true;
+  }
+  return false;
+}
+
+SqlResult<std::shared_ptr<Plan>> Planner::make_query(const ParsedStatement& s, Edits& edits) {
+  auto query = prepare(s, edits);
+  if (!query) return std::unexpected(query.error());
+  Plan plan = plan_of(s);
+  plan.reads_temporary = names_temporary(s);
+  plan.columns = columns_of(*query);
+  plan.main = *std::move(query);
+  note_calls(s, plan);
+  if (const DmlHead& d = s.head.dml; !d.target.empty()) {
+    const bool is_table = temporary_.owns(d.schema, d.table) && !temporary_.text_of(d.table).empty();
+    if (auto noted = note_programs(s, is_table ? RowChange::Target::temporary : RowChange::Target::view, nullptr, plan); !noted)
+      return std::unexpected(noted.error());
+  }
+  if (plan.kind == StatementKind::select && !plan.calls) {
+    if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
+    auto totals = take_apart(s, *schema_, std::string{internal::totals_table} + std::to_string(next_totals_));
+    if (totals && !temporary_.owns({}, totals->table->name)) plan.totals = TotalsQuery::prepare(db_, *std::move(totals), plan.main.columns());
+    if (plan.totals) ++next_totals_;
+    auto first = first_rows_of(s, *schema_);
+    auto constants = first && !temporary_.owns({}, first->table->name) ? Query::prepare(db_, first->constants, true) : Query{};
+    if (constants && *constants) plan.first = std::make_unique<FirstQuery>(*std::move(first), *std::move(constants));
+  }
+  return keep(s, std::move(plan));
+}
+
+bool Planner::is_decimal(const ParsedStatement& s, std::string_view column) const {
+  bool found = false;
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    const Table* const table = s.is_name(i) ? schema_->find_table(s.name(i)) : nullptr;
+    const Column* const own = table == nullptr ? nullptr : table->find_column(column);
+    if (own != nullptr && !is_decimal_column(*own)) return false;
+    found = found || own != nullptr;
+  }
+  return found;
+}
+
+void Planner::fit_read_tables(const ParsedStatement& s, Edits& edits, size_t target) const {
+  balance_conditions(s, edits);
+  replace_names(s, *schema_, edits);
+  temporary_.triggers().replace_names(s, edits);
+  replace_not_indexed(s, *schema_, edits, target);
+  keep_row_lists_whole(s, *schema_, edits, temporary_.used());
+  keep_explicit_collations(s, edits);
+  VolatileCalls{db_, *schema_, s}.mark_comparisons(edits);
+  if (has_decimals_ && !options_.tells_decimals) compare_as_numbers(s, [&](std::string_view column) { return is_decimal(s, column); }, edits);
+}
+
+SqlResult<std::shared_ptr<Plan>> Planner::make_select(const ParsedStatement& s) {
+  Edits edits{s.text};
+  fit_read_tables(s, edits);
+  // Where a hidden column is out of reach, the expression was of another table.
+  if (Edits with_tokens = edits; name_token_conditions(s, *schema_, with_tokens) && Query::prepare(db_, with_tokens.apply())) edits = std::move(with_tokens);
+  return make_query(s, edits);
+}
+
+/// SQLite's own business but for the tables that it reads.
+SqlResult<std::shared_ptr<Plan>> Planner::make_temporary(const ParsedStatement& s) {
+  const auto instead = temporary_.triggers().translate(s, *schema_);
+  if (!instead) return std::unexpected(to_sql_error(instead.error()));
+  Edits edits{s.text};
+  if (*instead) edits.replace(0, s.text.size(), **instead);
+  auto plan = *instead ? make_query(s, edits) : make_select(s);
+  if (plan && *instead) (*plan)->columns.clear();
+  if (plan) (*plan)->temporary = true;
+  return plan;
+}
+
+SqlResult<std::shared_ptr<Plan>> Planner::make_on_view(const ParsedStatement& s, const Head& head, const std::string& view) {
+  const bool claims = head.dml.on_conflict != OnConflict::none && head.dml.on_conflict != OnConflict::abort;
+  if (auto ready = stages_.prepare(view, claims); !ready) {
+    return std::unexpected(to_sql_error(ready.error()));
+  }
+  Edits edits{s.text};
+  number_parameters(s, edits);
+  fit_read_tables(s, edits);
+  // SQLite 3.40 takes RETURNING for an INSTEAD OF trigger: it would return the rows, and store none.
+  if (const TokenSpan returning = head.dml.returning; !returning.empty()) {
+    Edits without = edits;
+    without.replace(s.tokens[returning.first - 1].offset, s.tokens[returning.last - 1].end(), {});
+    if (!Query::prepare(db_, without.apply())) return std::unexpected(prepare_error(s, without));
+  }
+  auto plan = make_query(s, edits);
+  if (plan) (*plan)->on_view = true;
+  if (plan) (*plan)->claims = claims;
+  return plan;
+}
+
+SqlResult<std::shared_ptr<Plan>> Planner::make_changed(const ParsedStatement& s, const std::string& text, const Table& table) {
+  const ParsedStatement own = parse_statement(text);
+  auto plan = make_dml(own, own.head.kind == StatementKind::explain ? explained(own) : own.head, table, s);
+  if (!plan) plan.error().position.reset();
+  return plan;
+}
+
+SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, const Head& head, const Table& table, const ParsedStatement& said) {
+  Plan plan = plan_of(said);
+  plan.reads_temporary = names_temporary(s);
+  plan.table = table.id;
+  plan.claims = head.kind != StatementKind::erase && needs_claims(head.dml, table);
+  plan.only_ignores = head.dml.upsert.empty() ? head.dml.on_conflict == OnConflict::ignore : find_word(s, head.dml.upsert, "UPDATE") == head.dml.upsert.last;
+  if (schema_->triggers_of(table.name).empty()) plan.proposed = columns_set_as_proposed(s, head.dml, table);
+  if (const Assigned names = head.dml.upsert.empty() ? nullptr : assigned_by(s))
+    for (size_t i = 0; i < table.columns.size(); ++i)
+      if (std::ranges::any_of(*names, [&](const std::string& name) { return same_name(name, table.columns[i].name); }))
+        plan.maybe_proposed.push_back(i);
+  plan.empties = head.kind == StatementKind::erase && head.dml.where.empty() && head.dml.order_limit.empty();
+  plan.one_row = head.dml.rows.size() == 1;
+  const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
+  plan.has_snapshot = options_.statement_snapshots && !table.text && std::ranges::all_of(schema_->triggers_of(table.name), is_program);
+  plan.reads_own_table = plan.has_snapshot && may_see_own_rows(s, head, table, *schema_);
+  plan.can_lift = schema_->triggers_of(table.name).empty() && !has_word(s, "FAIL") && !has_word(parse_statement(table.sql), "FAIL");
+  if (auto ready = stages_.prepare(table.name, plan.claims); !ready) {
+    Error error = ready.error();
+    error.message = strip_stage_names(error.message);
+    return std::unexpected(to_sql_error(std::move(error)));
+  }
+  Edits edits{s.text};
+  number_parameters(s, edits);
+  fit_read_tables(s, edits, head.dml.indexed_clause.first);
+  Edits with_tokens = head.kind != StatementKind::insert ? edits : Edits{s.text};
+  LoadedOnce once = head.kind != StatementKind::insert ? VolatileCalls{db_, *schema_, s}.loaded_once(head.dml) : LoadedOnce{};
+  if (head.kind != StatementKind::insert && plan.reads_temporary && temporary_.has_text("CREATE VIEW")) once.rows = true;
+  if (once.rows) {  // SQLite judges the whole statement, which is about to be taken apart
+    Edits whole = rewrite_dml(s, head, table, edits, Place::top).edits;
+    if (auto judged = prepare(s, whole); !judged) return std::unexpected(refused(head.dml, s, table, judged.error()));
+  }
+  RewrittenDml rewritten = rewrite_dml(s, head, table, std::move(edits), Place::top, once);
+  if (head.kind != StatementKind::insert && name_token_conditions(s, *schema_, with_tokens)) {  // only the load reads an index
+    std::string load = rewrite_dml(s, head, table, std::move(with_tokens), Place::top, once).load;
+    if (Query::prepare(db_, load)) rewritten.load = std::move(load);
+  }
+  auto main = prepare(s, rewritten.edits);
+  if (!main) return std::unexpected(refused(head.dml, s, table, main.error()));
+  plan.main = *std::move(main);
+  plan.columns = columns_of(plan.main);
+  if (!rewritten.load.empty() && s.is(0, "EXPLAIN") && s.is(1, "QUERY")) {  // the load finds the rows, not the stage
+    if (auto load = Query::prepare(db_, "EXPLAIN QUERY PLAN " + rewritten.load, true)) plan.main = *std::move(load);
+  } else if (!rewritten.load.empty()) {
+    auto load = Query::prepare(db_, rewritten.load, true);
+    if (!load) return std::unexpected(to_sql_error(load.error(), sqlite3_extended_errcode(db_)));
+    plan.load = *std::move(load);
+    plan.in_pieces = goes_in_pieces(s, head, table, *schema_) && !has_volatile_query(s, head.dml, VolatileCalls{db_, *schema_, s});
+    plan.plain_erase = plan.in_pieces && plan.kind == StatementKind::erase && plan.columns.empty() && has_plain_stage(table, *schema_);
+  }
+  if (auto noted = note_programs(s, RowChange::Target::table, &table, plan); !noted) return std::unexpected(noted.error());
+  if (plan.rows || is_one_row_) return keep(said, std::move(plan));
+  take_rows_apart(s, head, table, plan);
+  plan.plain_insert = PlainInsert::of(s, table, *schema_);
+  if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
+  if (!plan.by_key && !plan.in_pieces && may_go_row_by_row(s, head, table, *schema_)) plan.large_text = s.text;
+  return keep(said, std::move(plan));
+}
+
+void Planner::take_rows_apart(const ParsedStatement& s, const Head& head, const Table& table, Plan& plan) const {
+  const size_t programs = plan.triggers ? plan.triggers->all.size() : 0;  // they run after all rows (RT3)
+  if (schema_->triggers_of(table.name).size() > programs) return;
+  Edits edits{s.text};
+  number_parameters(s, edits);
+  fit_read_tables(s, edits);
+  const auto split = split_insert(s, head, table, *schema_, edits);
+  auto source = split ? Query::prepare(db_, split->source, true) : std::unexpected(Error{});
+  if (!source) return;
+  plan.row_text = split->before + "VALUES (";
+  for (int i = 1; i <= source->columns(); ++i) plan.row_text += (i == 1 ? "?" : ", ?") + std::to_string(i);
+  plan.row_text += ")" + split->behind;
+  plan.source = *std::move(source);
+}
+
+/// SQLite's words about the user's own text, where it refuses that too: the rewritten one may have other columns.
+SqlError Planner::refused(const DmlHead& head, const ParsedStatement& s, const Table& table, SqlError error) {
+  Edits edits = rename_target(s, head, table);
+  const auto again = Query::prepare(db_, edits.apply());
+  return again ? std::move(error) : prepare_error(s, edits);
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,149 @@
+#include "sql/execute/preparer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sql/access/policies.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+std::unexpected<SqlError> wrong_parameters(std::string message) {
+  return std::unexpected(SqlError{{Code::usage, std::move(message), {}, {}}, "07001", std::nullopt});
+}
+
+/// Puts the values into the order of the plan's parameters, whose names are like ":id", "@id", "$id" or "?5".
+SqlResult<std::vector<ValueView>> values_by_position(const Plan& plan, std::span<const Parameter> parameters) {
+  const std::vector<std::string>& names = plan.parameters;
+  std::vector<ValueView> values(names.size());
+  if (parameters.size() == names.size() && std::ranges::all_of(parameters, &std::string::empty, &Parameter::name)) {
+    std::ranges::transform(parameters, values.begin(), [](const Parameter& one) { return codec::to_view(one.value); });
+    return values;
+  }
+  std::vector<bool> given(names.size());
+  for (size_t next = 0; const Parameter& one : parameters) {
+    const size_t position = one.name.empty() ? next++ : static_cast<size_t>(std::ranges::find(names, one.name) - names.begin());
+    if (position >= names.size() && one.name.empty())
+      return wrong_parameters(fmt::format("the statement takes {} parameters, {} were given", names.size(), parameters.size()));
+    if (position >= names.size()) return wrong_parameters("the statement has no parameter " + one.name);
+    values[position] = codec::to_view(one.value);
+    given[position] = true;
+  }
+  const auto missing = static_cast<size_t>(std::ranges::find(given, false) - given.begin());
+  if (missing == names.size()) return values;
+  return wrong_parameters("no value for parameter " +
+                          (names[missing].empty() ? fmt::format("?{}", missing + 1) : names[missing]));
+}
+
+}  // namespace
+
+SqlResult<std::shared_ptr<Plan>> Preparer::plan(std::string_view sql) {
+  if (auto found = work_.planner().find(sql)) return found;
+  return make_checked(parse_statement(sql));
+}
+
+bool Preparer::changes_shadow_table(const ParsedStatement& s) const {
+  const Table* const table =
+      counters_.is_in_change() && !s.head.dml.target.empty() ? work_.schema()->find_table(s.head.dml.table) : nullptr;
+  return table != nullptr && work_.stages().is_shadow_table(table->id);
+}
+
+SqlResult<std::shared_ptr<Plan>> Preparer::make_checked(const ParsedStatement& s) {
+  const bool needs_stage = s.head.kind != StatementKind::select && (stack_.is_writing() || stack_.is_in_stage()) &&
+                           stack_.is_nested() && !changes_shadow_table(s);
+  if (auto may = needs_stage ? stack_.begin_nested_write() : SqlResult<void>{}; !may) return std::unexpected(may.error());
+  auto may = authorize(s);
+  auto made = may ? make_unchecked(s) : make_with_policies(s, std::move(may.error()));
+  if (const auto& schema = work_.schema(); made && settings_.options.audit && schema->access && !schema->access->audited.empty())
+    (*made)->audited = privileges_.authorizer().used(s, schema, schema->access->audited);
+  return made;
+}
+
+SqlResult<std::shared_ptr<Plan>> Preparer::make_unchecked(const ParsedStatement& s) {
+  const bool outer_joins = work_.planner().may_join_outer(s);
+  work_.tables().expect_outer_joins(outer_joins);
+  auto made = work_.planner().make(s);
+  if (made) (*made)->outer_joins = outer_joins;
+  return made;
+}
+
+/// SE13. The plan is cached under the client's text.
+SqlResult<std::shared_ptr<Plan>> Preparer::make_with_policies(const ParsedStatement& s, SqlError refusal) {
+  PolicyReader* const policies = settings_.options.policies;
+  if (policies == nullptr || stack_.statement().has_truncate_privilege || !lacks_policies(refusal))
+    return std::unexpected(std::move(refusal));
+  const auto secured = privileges_.authorizer().secured(s, *policies);
+  if (!secured) return std::unexpected(secured.error());
+  auto made = make_unchecked(parse_statement(secured->sql));
+  if (!made) return made.error().position.reset(), made;
+  (*made)->secured = secured->table;
+  if (secured->has_check) (*made)->columns.pop_back();
+  return work_.planner().keep(s, *std::move(made));
+}
+
+SqlResult<void> Preparer::authorize(const ParsedStatement& s) {
+  if (privileges_.role() == everybody) return {};
+  const auto rights = privileges_.rights();
+  if (!rights) return std::unexpected(to_sql_error(rights.error()));
+  if ((*rights)->everything()) return {};
+  // A temporary object changes what the names in other statements mean.
+  if (s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) work_.forget_checked_plans();
+  auto may = stack_.statement().has_truncate_privilege
+                 ? privileges_.check(parse_statement("TRUNCATE " + quote_name(s.head.dml.table)))
+                 : privileges_.check(s);
+  if (may || may.error().sqlstate == "42501") return may;
+  // The session's own connection has the better message. If it accepts the statement, nobody knows what that would read.
+  const auto made = make_unchecked(s);
+  work_.forget_checked_plans();
+  if (!made) return std::unexpected(made.error());
+  const std::string message = "permission denied: cannot determine what the statement reads: " + may.error().error.message;
+  return permission_error({Code::refused, message, "a superuser can run it", {}});
+}
+
+SqlResult<BoundPlan> Preparer::bind(const Request& request) {
+  if (auto found = work_.planner().find(request.sql)) return bind(std::move(found), request.parameters);
+  if (request.parsed != nullptr) return bind_new(*request.parsed, request.parameters);
+  return bind_new(parse_statement(request.sql), request.parameters);
+}
+
+SqlResult<BoundPlan> Preparer::bind_new(const ParsedStatement& s, std::span<const Parameter> parameters) {
+  if (auto literals = parameters.empty() ? bind_literals(s) : std::nullopt) return *std::move(literals);
+  auto made = make_checked(s);
+  if (!made) return std::unexpected(made.error());
+  return bind(*std::move(made), parameters);
+}
+
+/// An INSERT of literals shares its plan with all others of its form.
+std::optional<BoundPlan> Preparer::bind_literals(const ParsedStatement& s) {
+  if (s.head.kind != StatementKind::insert) return std::nullopt;
+  if (!to_real_) to_real_ = Query::prepare(work_.db(), "SELECT CAST(? AS REAL)", true).value_or(Query{});
+  if (!to_real_) return std::nullopt;
+  auto lifted = lift_literals(s, [&](std::string_view text) {
+    const ResetGuard guard{to_real_};
+    to_real_.bind(1, text);
+    to_real_.step();
+    return std::get<double>(to_real_.column(0));
+  });
+  if (!lifted) return std::nullopt;
+  auto shared = plan(lifted->text);
+  if (!shared || !(*shared)->can_lift) return std::nullopt;  // an error must name its place in the client's text
+  BoundPlan bound{.plan = *std::move(shared), .runs = lifted->values.size() / lifted->columns};
+  bound.owned = std::move(lifted->values);
+  bound.values.reserve(bound.owned.size());
+  for (const Value& value : bound.owned) bound.values.push_back(codec::to_view(value));
+  return bound;
+}
+
+SqlResult<BoundPlan> Preparer::bind(std::shared_ptr<Plan> plan, std::span<const Parameter> parameters) const {
+  auto values = values_by_position(*plan, parameters);
+  if (!values) return std::unexpected(values.error());
+  const bool explains = txn_.is_traced() || plan->kind == StatementKind::explain;
+  // A read of the past must not wait for leaders, which a sample does.
+  if (!plan->by_key)
+    work_.optimizer().choose(*plan, {*values, explains, txn_->only_reads() ? nullptr : &settings_.lock_limits.interrupted});
+  return BoundPlan{std::move(plan), *std::move(values)};
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,231 @@
+#include "sql/execute/privileges.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include <utility>
+
+#include "base/assert.hpp"
+#include "sql/access/policies.hpp"
+#include "sql/access/statement.hpp"
+#include "sql/read/generate_series.hpp"
+#include "sql/schema_text/row_security.hpp"
+
+namespace ddb::sql {
+
+Privileges::Privileges(Catalog& catalog, SessionSettings& settings, Workspace& work, const CurrentTransaction& txn)
+    : catalog_{catalog}, settings_{settings}, work_{work}, txn_{txn} {
+  const auto may_see = [this](const Table& table, uint32_t column) { return may_see_values(table, column); };
+  work.foreign_keys().tell_by(may_see);
+  work.deferred_unique().tell_by(may_see);
+  work.sequences().ask_before(
+      [this](const Table& sequence, SequenceFunctions::Use use) { return check_sequence(sequence, use); });
+  set_role(settings.options.role);
+}
+
+void Privileges::become(uint64_t role) {
+  role_ = role;
+  rights_schema_.reset();
+  hidden_.reset();
+  if (role == everybody) rights_ = {};
+  work_.planner().plan_for(role);
+}
+
+void Privileges::set_role(uint64_t role) {
+  become(role);
+  work_.temporary().triggers().allow(role == everybody && !settings_.options.temporary_keys);
+  work_.forget_checked_plans();
+}
+
+SqlResult<void> Privileges::as_owner(uint64_t object, const std::function<void(uint64_t)>& body) {
+  const auto grants = catalog_.access();
+  if (!grants) return std::unexpected(to_sql_error(grants.error()));
+  // An object that is not committed has no owner yet, which would mean all rights.
+  const auto shared = catalog_.schema(settings_.migration);
+  const uint64_t owner = shared->views.contains(object) || shared->tables.contains(object) ? (*grants)->owner_of(object) : role_;
+  if (owner == role_) return body(owner), SqlResult<void>{};
+  const uint64_t caller = role_;
+  const Restore unwatched{watched_, {}};
+  become(owner);
+  const auto known = rights();
+  if (known) body(owner);
+  become(caller);
+  const auto back = rights();
+  return known && back ? SqlResult<void>{} : std::unexpected(to_sql_error((known ? back : known).error()));
+}
+
+Result<Catalog*> Privileges::role_catalog() {
+  const SessionOptions& options = settings_.options;
+  if (options.roles != nullptr) return options.roles;
+  return options.open_roles ? options.open_roles() : &catalog_;
+}
+
+Result<std::shared_ptr<const Access>> Privileges::roles() {
+  const auto main = role_catalog();
+  return main ? (*main)->access() : std::unexpected(main.error());
+}
+
+Result<Rights> Privileges::rights_of(uint64_t role) {
+  if (role == everybody) return Rights{};
+  const auto all = roles();
+  const auto grants = all ? catalog_.access() : all;
+  if (!grants) return std::unexpected(grants.error());
+  auto found = Rights::of(**all, *grants, role);
+  if (!found) return fail(Code::refused, "this session's role does not exist any more", "log in as another");
+  if (txn_.draft() != nullptr) {
+    std::set<uint64_t> created;
+    const auto schema = txn_.present_schema(), shared = catalog_.schema(settings_.migration);
+    for (const auto& [id, table] : schema->tables)
+      if (!shared->tables.contains(id)) created.insert(id);
+    for (const auto& [id, view] : schema->views)
+      if (!shared->views.contains(id)) created.insert(id);
+    found->add_own(std::move(created));
+  }
+  return *std::move(found);
+}
+
+Result<const Rights*> Privileges::rights() {
+  if (role_ == everybody) return &rights_;
+  auto grants = catalog_.access();
+  if (!grants) return std::unexpected(grants.error());
+  auto all = settings_.options.roles != nullptr || settings_.options.open_roles ? roles() : grants;
+  if (!all) return std::unexpected(all.error());
+  const auto same = [](const auto& a, const auto& b) { return a == b || (a && *a == *b); };
+  const bool unchanged = same(roles_, *all) && same(grants_, *grants);
+  const auto schema = txn_.present_schema();
+  if (unchanged && rights_schema_ == schema) return &rights_;
+  auto found = rights_of(role_);
+  if (!found) return std::unexpected(found.error());
+  if (!unchanged) {
+    ++version_;
+    work_.forget_checked_plans();
+  }
+  hidden_.reset();
+  rights_ = *std::move(found);
+  rights_schema_ = schema;
+  roles_ = *std::move(all);
+  grants_ = *std::move(grants);
+  return &rights_;
+}
+
+/// The values of an expression, or of a rowid without a name, need SELECT on the whole table.
+bool Privileges::may_see_values(const Table& table, uint32_t column) const {
+  if (role_ == everybody) return true;
+  const bool is_named = column != rowid_column && column != expression_column;
+  const bool has_policies =
+      !rights_.bypasses_policies() && RowSecurity::of(*txn_.present_schema(), table.name).applies(rights_.owns(table.id));
+  return !has_policies && rights_.may(Right::select, table.id, is_named ? column : all_columns);
+}
+
+/// In a transaction it does not read the rights again, which could discard the plan of the statement that asks.
+std::shared_ptr<const std::set<std::string>> Privileges::hidden() {
+  if (role_ == everybody) return nullptr;
+  const bool known = txn_ ? rights_schema_ != nullptr : rights().has_value();
+  if (known && rights_.everything()) return nullptr;
+  if (known && hidden_) return hidden_;
+  const auto schema = txn_.present_schema();
+  const auto hides = [&](uint64_t object) { return !known || !rights_.sees(object); };  // a role that is gone sees nothing
+  std::set<std::string> names;
+  for (const auto& [id, table] : schema->tables) {
+    if (!hides(id)) continue;
+    names.insert(to_lower(table.name));
+    names.insert(to_lower(table.primary_key_index_name));
+    for (const Index& index : table.indexes) names.insert(to_lower(index.name));
+  }
+  for (const auto& [id, view] : schema->views)
+    if (hides(id)) names.insert(to_lower(view.name));
+  return hidden_ = std::make_shared<const std::set<std::string>>(std::move(names));
+}
+
+Result<std::shared_ptr<const Schema>> Privileges::with_dropped_tables(const std::shared_ptr<const Schema>& schema,
+                                                                      const env::Past& as_of) {
+  if (!as_of.at || as_of.newest) return schema;
+  if (const auto known = rights(); !known) return std::unexpected(known.error());
+  return catalog_.with_dropped(schema, as_of.at, [&](uint64_t table) { return rights_.everything() || rights_.owns(table); });
+}
+
+SqlResult<void> Privileges::check(const ParsedStatement& s) {
+  return authorizer().permits(s, work_.schema(), *roles_, grants_, rights_);
+}
+
+SqlResult<void> Privileges::check_superuser(std::string_view what) {
+  if (const auto known = rights(); !known) return std::unexpected(to_sql_error(known.error()));
+  if (rights_.everything()) return {};
+  return permission_error({Code::refused, fmt::format("permission denied: {} takes a superuser", what), {}, {}});
+}
+
+Result<void> Privileges::check_watched() {
+  if (watched_.sql.empty()) return {};
+  if (const auto known = rights(); !known) return std::unexpected(known.error());
+  if (std::exchange(watched_.checked_at, version_) == version_) return {};
+  const auto may = check(parse_statement(watched_.sql));
+  return may || (watched_.has_policies && lacks_policies(may.error())) ? Result<void>{} : std::unexpected(may.error().error);
+}
+
+Result<void> Privileges::check_sequence(const Table& sequence, SequenceFunctions::Use use) {
+  if (settings_.is_read_only()) return std::unexpected(read_only_session().error);
+  if (use == SequenceFunctions::Use::draw_owned) return {};
+  if (const auto known = rights(); !known) return std::unexpected(known.error());
+  const bool draws = use == SequenceFunctions::Use::draw;
+  if (may(Right::update, sequence.id) || (draws && may(Right::usage, sequence.id))) return {};
+  return std::unexpected(denied("sequence", sequence.name, draws ? Right::usage : Right::update));
+}
+
+SqlResult<void> Privileges::check_waivers(Plan& plan, std::string_view sql) {
+  Waivers waivers;
+  if (!settings_.foreign_keys) waivers.foreign_keys = settings_.keys_waived_by;
+  if (!work_.stages().uses_triggers()) waivers.triggers = settings_.triggers_waived_by;
+  if (!waivers.need_rights() || waivers == plan.waivers || plan.kind > StatementKind::erase) return {};
+  const auto of_keys = rights_of(settings_.keys_waived_by), of_triggers = rights_of(settings_.triggers_waived_by);
+  if (!of_keys || !of_triggers) return std::unexpected(to_sql_error((of_keys ? of_triggers : of_keys).error()));
+  if (!of_keys->everything() || !of_triggers->everything()) {
+    const Authorizer::Waiving by{waivers.foreign_keys ? &*of_keys : nullptr, waivers.triggers ? &*of_triggers : nullptr};
+    if (auto may = authorizer().permits_waivers(parse_statement(sql), work_.schema(), by); !may) return may;
+  }
+  plan.waivers = waivers;
+  return {};
+}
+
+/// The tables of a view are locked with the rights of the view's owner.
+SqlResult<void> Privileges::check_row_locks(const std::string& relation, const Rights& rights, int depth) {
+  constexpr int depth_max = 32;  // the authorizer refuses deeper views
+  if (rights.everything() || depth > depth_max || (depth == 0 && work_.temporary().owns("", relation))) return {};
+  const auto schema = txn_.present_schema();
+  const Table* const table = schema->find_table(relation);
+  const View* const view = table == nullptr ? schema->find_view(relation) : nullptr;
+  if (table == nullptr && view == nullptr) return {};
+  if (!rights.may_some(Right::update, table != nullptr ? table->id : view->id))
+    return permission_error(denied(table != nullptr ? "table" : "view", relation, Right::update));
+  if (view == nullptr) return {};
+  const auto owner =
+      rights_of(rights.has_made(view->id) || grants_->is_invoker_view(view->id) ? role_ : grants_->owner_of(view->id));
+  if (!owner) return std::unexpected(to_sql_error(owner.error()));
+  const ParsedStatement s = parse_statement(view->sql);
+  for (const SourceName& source : sources_of(s))
+    if (auto may = check_row_locks(s.name(source.name), *owner, depth + 1); !may) return may;
+  return {};
+}
+
+Authorizer& Privileges::authorizer() {
+  if (authorizer_) return *authorizer_;
+  const auto extend = [this](sqlite3* db) {
+    DDB_ASSERT(add_generate_series(db) == SQLITE_OK);
+    return settings_.options.extend ? settings_.options.extend(db) : Result<void>{};
+  };
+  authorizer_ = std::make_unique<Authorizer>(extend, settings_.options.extend_for, [this] { return temporary_definitions(); });
+  return *authorizer_;
+}
+
+/// SQLite stores them without TEMP.
+std::vector<std::string> Privileges::temporary_definitions() const {
+  std::vector<std::string> texts;
+  if (!work_.temporary().used()) return texts;
+  const auto query = Query::prepare(work_.db(), "SELECT sql, type FROM temp.sqlite_schema WHERE sql NOT NULL ORDER BY rowid");
+  while (query && query->step() == SQLITE_ROW) {
+    texts.push_back(query->text(0));
+    if (query->text(1) != "index") texts.back().insert(std::string_view{"CREATE "}.size(), "TEMP ");
+  }
+  return texts;
+}
+
+}  // namespace ddb::sql

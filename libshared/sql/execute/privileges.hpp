@@ -1,0 +1,103 @@
+// The role that a session's statements run as, and the checks of its privileges (SE9, SE10).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/access/authorizer.hpp"
+#include "sql/execute/current_transaction.hpp"
+#include "sql/execute/restore.hpp"
+#include "sql/execute/statement.hpp"
+
+namespace ddb::sql {
+
+/// Calls may suspend the caller, and fail with the errors of env::Meta. Checks fail with 42501.
+class Privileges {
+ public:
+  /// The running statement, which is checked again if a grant changes before it ends.
+  struct Watched {
+    std::string_view sql = {};  // empty: none
+    uint64_t checked_at = 0;    // the version of the rights
+    bool has_policies = false;
+  };
+
+  /// Starts with the role of the session's options.
+  Privileges(Catalog& catalog, SessionSettings& settings, Workspace& work, const CurrentTransaction& txn);
+
+  /// `everybody` has all privileges.
+  uint64_t role() const { return role_; }
+  /// Changes the role, and discards the plans.
+  void set_role(uint64_t role);
+  /// Runs `body` as the owner of a table or view, and passes that role to it. refused: the role is gone.
+  SqlResult<void> as_owner(uint64_t object, const std::function<void(uint64_t)>& body);
+
+  /// Returns the role's rights of this moment, whatever schema the transaction sees. If they have changed, it discards the plans.
+  /// The pointer is valid for the session. refused: the role is gone.
+  Result<const Rights*> rights();
+  Result<Rights> rights_of(uint64_t role);
+  /// The rights as rights() has last read them.
+  const Rights& known_rights() const { return rights_; }
+  /// Returns the catalog of the main database, which has the roles.
+  Result<Catalog*> role_catalog();
+  /// Returns the cluster's roles of this moment.
+  Result<std::shared_ptr<const Access>> roles();
+
+  /// By known_rights().
+  bool may(Right right, uint64_t table) const { return role_ == everybody || rights_.may(right, table); }
+  /// True if the role may see the column in every row, so that an error or a statistic may show its values.
+  bool may_see_values(const Table& table, uint32_t column) const;
+  /// Returns the tables, views and indexes on which the role has no privilege at all, in lower case; nullptr: it sees everything.
+  std::shared_ptr<const std::set<std::string>> hidden();
+  /// Adds the dropped tables that a read of the past may use: all for a superuser, and for others those that they owned, because
+  /// grants on them can no longer be revoked.
+  Result<std::shared_ptr<const Schema>> with_dropped_tables(const std::shared_ptr<const Schema>& schema, const env::Past& as_of);
+
+  /// Checks a query or change by known_rights(). Another error than 42501: the authorizer cannot prepare it.
+  SqlResult<void> check(const ParsedStatement& s);
+  /// `what`: the subject of the error's message.
+  SqlResult<void> check_superuser(std::string_view what);
+  /// SE17: checks that whoever has turned foreign keys or triggers off may do so for this change. The plan keeps the verdict.
+  SqlResult<void> check_waivers(Plan& plan, std::string_view sql);
+  /// Checks the UPDATE privilege that FOR UPDATE needs on a table, or on a view and its tables.
+  SqlResult<void> check_row_locks(const std::string& relation, const Rights& rights, int depth = 0);
+  Authorizer& authorizer();
+
+  /// Begins to watch a statement that has passed check(). `sql` must stay valid until watched() is reset.
+  void watch(std::string_view sql, bool has_policies) {
+    if (role_ != everybody) watched_ = {sql, version_, has_policies};
+  }
+  Watched& watched() { return watched_; }
+  /// Fails if the role has lost a privilege that the watched statement needs.
+  Result<void> check_watched();
+
+ private:
+  void become(uint64_t role);
+  Result<void> check_sequence(const Table& sequence, SequenceFunctions::Use use);
+  std::vector<std::string> temporary_definitions() const;
+
+  Catalog& catalog_;
+  SessionSettings& settings_;
+  Workspace& work_;
+  const CurrentTransaction& txn_;
+  uint64_t role_ = everybody;
+  Rights rights_;
+  uint64_t version_ = 0;  // counts the changes of roles and grants
+  // What rights_ was computed from.
+  std::shared_ptr<const Schema> rights_schema_;
+  std::shared_ptr<const Access> roles_, grants_;
+  std::shared_ptr<const std::set<std::string>> hidden_;
+  std::unique_ptr<Authorizer> authorizer_;
+  Watched watched_;
+};
+
+/// Gives an error the SQLSTATE of a missing privilege.
+inline std::unexpected<SqlError> permission_error(Error error) {
+  return std::unexpected(SqlError{std::move(error), "42501", std::nullopt});
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,50 @@
+// Lets a long statement yield to other sessions, and stops it on an interrupt or when it needs too much memory.
+#pragma once
+
+#include <atomic>
+#include <optional>
+#include <utility>
+
+#include "sql/execute/call_stack.hpp"
+
+namespace ddb::sql {
+
+/// Only interrupt() may be called from another thread.
+class ProgressHandler {
+ public:
+  ProgressHandler(SessionSettings& settings, Workspace& work, const CallStack& stack)
+      : settings_{settings}, work_{work}, stack_{stack} {}
+  /// Installs it in SQLite, in the read tables and in all that spills.
+  void install();
+
+  /// Makes the running statement fail with "interrupted", soon.
+  void interrupt();
+  /// Makes interrupt() do nothing, while a query is suspended between its rows.
+  void ignore_interrupts(bool ignores) { ignores_ = ignores; }
+  /// Call it before a statement that may nest others.
+  void expect_nesting() { may_nest_ = true; }
+
+  /// Fails if the statement has been interrupted. For waits and loops outside of SQLite, which checks by itself.
+  SqlResult<void> check_interrupt() const { return settings_.lock_limits.interrupted ? interruption() : SqlResult<void>{}; }
+  /// Counts rows that SQLite does not see. About once a millisecond it yields, and checks for an interrupt.
+  SqlResult<void> count_rows(size_t rows);
+  /// True if it has stopped SQLite for lack of memory.
+  bool has_error() const { return error_.has_value(); }
+  /// Returns that error, and forgets it.
+  SqlError take_error() { return to_sql_error(*std::exchange(error_, std::nullopt)); }
+
+ private:
+  static SqlResult<void> interruption();
+  void yield() const;
+  bool must_stop();
+
+  SessionSettings& settings_;
+  Workspace& work_;
+  const CallStack& stack_;
+  std::optional<Error> error_;
+  size_t rows_since_yield_ = 0;
+  std::atomic<bool> may_nest_ = false;
+  std::atomic<bool> ignores_ = false;
+};
+
+}  // namespace ddb::sql

@@ -1,0 +1,202 @@
+#include "sql/execute/query_runner.hpp"
+
+#include <sqlite3.h>
+
+#include <utility>
+
+namespace ddb::sql {
+
+namespace {
+
+/// Holds the first rows of a query back, so that it can still be retried after a conflict at its commit.
+class HeldBack final : public RowSink {
+ public:
+  /// `on_overflow`: called before the first row is passed on.
+  HeldBack(RowSink& to, size_t rows_max, std::function<void()> on_overflow)
+      : to_{to}, rows_max_{rows_max}, on_overflow_{std::move(on_overflow)} {}
+
+  Result<void> columns(std::span<const ColumnInfo> columns) override {
+    return std::exchange(has_columns_, true) ? Result<void>{} : to_.columns(columns);
+  }
+  Result<void> row(std::span<const ValueView> values) override {
+    if (!has_overflowed_ && rows_.size() < rows_max_) {
+      std::vector<Value>& held = rows_.emplace_back();
+      for (const ValueView& value : values) held.push_back(codec::to_owned(value));
+      return {};
+    }
+    if (!std::exchange(has_overflowed_, true)) on_overflow_();
+    for (const std::vector<Value>& held : take()) {
+      std::vector<ValueView> views;
+      for (const Value& value : held) views.push_back(codec::to_view(value));
+      if (auto taken = to_.row(views); !taken) return taken;
+    }
+    return to_.row(values);
+  }
+  OwnedRows take() { return std::exchange(rows_, {}); }
+
+ private:
+  RowSink& to_;
+  const size_t rows_max_;
+  const std::function<void()> on_overflow_;
+  OwnedRows rows_;
+  bool has_columns_ = false;
+  bool has_overflowed_ = false;
+};
+
+}  // namespace
+
+SqlResult<Outcome> QueryRunner::run(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
+  const bool has_calls = bound.plan->calls || work_.triggers().is_part(stack_.is_nested());
+  return has_calls ? run_with_calls(bound, locks, sink) : run_plain(bound, locks, sink);
+}
+
+/// It is never suspended, because functions need a running statement. If it fails, it undoes what they have written.
+SqlResult<Outcome> QueryRunner::run_with_calls(const BoundPlan& whole, env::LockMode locks, RowSink& sink) {
+  if (const auto pausing = cursor_ ? cursor_->rows.lock() : nullptr) pausing->take_all();
+  StackFrame& frame = stack_.frame();
+  const Restore checks{frame.check_unique, true};
+  const auto schema = txn_.present_schema();  // a function may replace it
+  const WriteBuffer::Mark mark = txn_->buffer().mark();
+  HeldBack held{sink, whole.plan->behind.contains(once_mark) ? 100'000U : 100U, [&frame] { frame.marked->may_stop = false; }};
+  SqlResult<Outcome> outcome;
+  auto stepped = calls_.step_with_calls({whole.plan, whole.values}, [&](const BoundPlan& bound) -> SqlResult<void> {
+    const WriteBuffer::Past::View view{frame.with != nullptr ? &*frame.with->snapshot : nullptr};
+    held.take();
+    outcome = run_plain(bound, locks, held);
+    return outcome ? SqlResult<void>{} : std::unexpected(outcome.error());
+  });
+  if (stepped && work_.triggers().is_part(stack_.is_nested())) {  // of a WITH, whose changes have left their AFTER triggers
+    work_.triggers().begin_part(stack_.is_nested());
+    stepped = timing_.end_triggers();
+  }
+  if (!stepped) outcome = std::unexpected(stepped.error());
+  if (outcome) outcome->rows = held.take();
+  else txn_->buffer().undo_to(mark);
+  if (!txn_->has_savepoints() && !stack_.is_nested()) txn_->buffer().forget_marks();
+  return outcome;
+}
+
+SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
+  const Plan& plan = *bound.plan;
+  const auto totals = read_totals(bound);
+  if (!totals) return std::unexpected(totals.error());
+  const auto outcome_with = [&, rowid = counters_.values().last_insert_rowid](uint64_t rows) {
+    return SqlResult<Outcome>{Outcome{{plan.kind, plan.tag, rows, 0, rowid}}};
+  };
+  if (auto taken = plan.columns.empty() ? Result<void>{} : sink.columns(plan.columns); !taken)
+    return std::unexpected(to_sql_error(taken.error()));
+  // Only the cursors of read tables can lock, read the past, report their route and be suspended.
+  const bool by_key = plan.by_key && locks == env::LockMode::none && !txn_->only_reads() && !txn_.is_traced() &&
+                      (!cursor_ || txn_.is_one_statement());
+  if (const auto key = by_key ? plan.by_key->key(bound.values) : std::nullopt) {
+    const auto found = read_by_key(*plan.by_key, *key, sink);
+    return found ? outcome_with(*found) : std::unexpected(found.error());
+  }
+  const Query& query = *totals != nullptr ? **totals : plan.main;
+  stepper_.bind(query, bound);
+  const auto pausing = cursor_ && *totals == nullptr && !plan.calls ? cursor_->rows.lock() : nullptr;
+  std::unique_ptr<const Query, void (*)(const Query*)> guard{&query, [](const Query* stepped) { stepped->reset(); }};
+  if (plan.first) work_.tables().read_first(first_read(bound));
+  uint64_t count = 0;
+  const auto ended = stream(query, sink, count, pausing.get());
+  if (plan.first) work_.tables().read_first(std::nullopt);
+  if (!ended) return std::unexpected(ended.error());
+  if (!*ended) (void)guard.release(), suspend(bound.plan);
+  else if (plan.totals) plan.totals->forget();
+  return outcome_with(count);
+}
+
+SqlResult<uint64_t> QueryRunner::read_by_key(ByKey& plan, const Bytes& key, RowSink& sink) {
+  Reader& reader = txn_->reader();
+  const auto value = txn_.is_one_statement() && !stack_.is_nested() ? reader.get_now(key) : reader.get(key);
+  if (!value) return errors_.of_store(value.error());
+  if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
+  if (!*value) return 0;
+  const auto row = plan.selected(key, **value);
+  if (auto taken = row ? sink.row(*row) : std::unexpected(row.error()); !taken)
+    return std::unexpected(to_sql_error(taken.error()));
+  return 1;
+}
+
+/// Returns true at the end of the rows, and false if `pausing` is full.
+SqlResult<bool> QueryRunner::stream(const Query& query, RowSink& sink, uint64_t& count, PausingRows* pausing) {
+  std::vector<ValueView> row(static_cast<size_t>(query.columns()));
+  for (;;) {
+    const int rc = query.step();
+    if (rc == SQLITE_DONE) return true;
+    if (rc != SQLITE_ROW) return errors_.of_step();
+    size_t bytes = 0;
+    for (size_t i = 0; i < row.size(); ++i) bytes += owned_bytes(row[i] = query.column(static_cast<int>(i)));
+    if (auto fits = work_.memory().check(bytes); !fits) return std::unexpected(to_sql_error(fits.error()));
+    if (auto taken = sink.row(row); !taken) return std::unexpected(to_sql_error(taken.error()));
+    ++count;
+    if (pausing != nullptr && pausing->full()) return false;
+  }
+}
+
+std::optional<FirstRead> QueryRunner::first_read(const BoundPlan& bound) {
+  const auto& [rows, constants] = *bound.plan->first;
+  const ResetGuard guard{constants};
+  stepper_.bind(constants, bound);
+  auto selection = constants.step() == SQLITE_ROW ? rows.selection(constants) : std::nullopt;
+  return selection ? std::optional{FirstRead{rows.table, *std::move(selection)}} : std::nullopt;
+}
+
+SqlResult<const Query*> QueryRunner::read_totals(const BoundPlan& bound) {
+  TotalsQuery* const totals = bound.plan->skips_totals ? nullptr : bound.plan->totals.get();
+  if (totals == nullptr) return nullptr;
+  auto read = totals->start([&](const Query& query) { stepper_.bind(query, bound); });
+  if (!read) return nullptr;
+  stepper_.bind(totals->probe(), bound);
+  work_.tables().read_totals(&*read);
+  const auto probed = stepper_.finish(totals->probe());
+  work_.tables().read_totals(nullptr);
+  if (!probed) return std::unexpected(probed.error());
+  const auto taken = totals->take(*std::move(read));
+  if (!taken) return std::unexpected(to_sql_error(taken.error()));
+  return *taken ? &totals->merge() : nullptr;
+}
+
+std::span<const Parameter> QueryRunner::open_cursor(const std::shared_ptr<PausingRows>& rows,
+                                                    std::span<const Parameter> parameters) {
+  return cursor_.emplace(rows, std::vector<Parameter>{parameters.begin(), parameters.end()}).parameters;
+}
+
+void QueryRunner::suspend(const std::shared_ptr<Plan>& plan) {
+  cursor_->plan = plan;
+  cursor_->watched = privileges_.watched();
+  cursor_->watched_sql = std::exchange(cursor_->watched.sql, {});
+  progress_.ignore_interrupts(true);
+}
+
+void QueryRunner::close_cursor(const SqlError* error) {
+  if (!is_suspended()) return cursor_.reset();
+  progress_.ignore_interrupts(false);
+  cursor_->plan->main.reset();
+  work_.tables().end_statement();
+  const auto rows = cursor_->rows.lock();
+  cursor_.reset();
+  if (rows) rows->end(error);
+}
+
+SqlResult<void> QueryRunner::resume(bool all) {
+  const auto rows = cursor_->rows.lock();
+  if (!rows) return close_cursor(), SqlResult<void>{};
+  if (all) rows->take_all();
+  progress_.ignore_interrupts(false);
+  privileges_.watched() = cursor_->watched;
+  privileges_.watched().sql = cursor_->watched_sql;
+  const auto ended = [&, plan = cursor_->plan]() -> SqlResult<bool> {
+    if (const auto may = privileges_.check_watched(); !may) return std::unexpected(to_sql_error(may.error()));
+    const Restore running{stack_.statement().sql, sqlite3_sql(plan->main.get())};  // a program's functions may run queries
+    const Restore is_running{plan->is_running, true};
+    uint64_t count = 0;
+    return stream(plan->main, *rows, count, rows.get());
+  }();
+  privileges_.watched() = {};
+  if (ended && !*ended) progress_.ignore_interrupts(true);
+  else close_cursor(ended ? nullptr : &ended.error());
+  return ended ? SqlResult<void>{} : std::unexpected(ended.error());
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,220 @@
+#include "sql/execute/transaction_control.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+
+#include "sql/catalog/frozen_tables.hpp"
+#include "sql/catalog/named_txn.hpp"
+#include "sql/execute/draft_indexes.hpp"
+#include "sql/row/index_entries.hpp"
+#include "sql/text/totals.hpp"
+
+namespace ddb::sql {
+
+Result<void> TransactionControl::begin(const env::Past& as_of, bool one_statement) {
+  if (stack_.is_running() && txn_) return {};
+  txn_.set_lost(false);
+  const bool has_role = privileges_.role() != everybody;
+  if (has_role)  // an open transaction may have lost privileges since its last statement (SE10)
+    if (const auto known = privileges_.rights(); !known) return std::unexpected(known.error());
+  if (txn_) return queries_.is_suspended() ? Result<void>{} : txn_.catch_up();
+  auto pin = catalog_.pin(settings_.migration);
+  if (!pin) return std::unexpected(pin.error());
+  if (as_of.at) {
+    const auto then = privileges_.with_dropped_tables(pin->schema(), as_of);
+    if (auto installed = then ? work_.install(*then) : std::unexpected(then.error()); !installed) return installed;
+  } else if (auto installed = work_.install(pin->schema()); !installed) {
+    return installed;
+  }
+  txn_.open(*std::move(pin), as_of, one_statement);
+  if (has_role) txn_->ask_before_going_on([this] { return privileges_.check_watched(); });
+  txn_->mind([this](const InDoubtSchema& doubt) { return is_concerned_by(doubt); });
+  auto begun = work_.temporary().begin();
+  if (!begun) rollback();
+  return begun;
+}
+
+/// SC12. If later statements read at the same timestamp, any definition may concern the transaction.
+bool TransactionControl::is_concerned_by(const InDoubtSchema& doubt) const {
+  const bool reads_on = !txn_.is_one_statement() && !settings_.is_read_committed();
+  const std::string_view sql = stack_.statement().sql;
+  return reads_on || stack_.is_nested() || calls_routine(sql) || work_.triggers().any() || doubt.concerns(sql);
+}
+
+SqlResult<void> TransactionControl::commit(const Draft::EditAccess& edit) {
+  if (!txn_) return {};
+  if (const auto checked = timing_.check_deferred(); !checked) {
+    const auto read_error = work_.tables().take_error();
+    if (read_error) rollback();
+    return errors_.of_store(read_error.value_or(checked.error()));
+  }
+  const auto abort = [this](const Error& why) { return end(false), errors_.of_store(why); };
+  if (const auto emptied = work_.temporary().empty_tables(); !emptied) return abort(emptied.error());
+  if (const auto edited = edit ? txn_.open_draft().edit_access(edit) : Result<void>{}; !edited) return abort(edited.error());
+  if (txn_.draft() != nullptr)
+    if (const auto forgotten = txn_->forget_rows_without_table(*work_.schema()); !forgotten) return abort(forgotten.error());
+  const bool defines = txn_.draft() != nullptr && (txn_.draft()->changes() || edit);
+  if (auto unique = defines ? DraftIndexes{*this}.check_unfilled() : SqlResult<void>{}; !unique) return unique;
+  if (const auto unique = work_.stages().used_rowids().certify(*txn_, *work_.schema(), kv_); !unique)
+    return abort(unique.error());
+  if (defines) return commit_with_definitions();
+  if (const auto checked = timing_.check_postponed(); !checked) return abort(checked.error());
+  if (const auto committed = txn_->commit(); !committed) return abort(committed.error());
+  end(true);
+  for (const Bytes& index : work_.stages().take_folds()) (void)fold_totals(kv_, index);  // or a later session does it
+  return {};
+}
+
+SqlResult<void> TransactionControl::commit_with_definitions() {
+  Draft& draft = *txn_.draft();
+  const bool freezes = needs_freeze(draft.base(), *draft.schema(), txn_->used());  // SC15
+  const bool needs_marker = txn_->writes_shared() || txn_.depends_on_reads() || freezes || txn_.is_named();
+  // A11: DROP TABLE does not erase its rows, though its foreign keys may write others. Erasing a marker that never exists says that it makes room.
+  const auto is_dropped = [&](const auto& table) { return !draft.schema()->tables.contains(table.first); };
+  if (txn_->writes_shared() && std::ranges::any_of(draft.base().tables, is_dropped))
+    txn_->buffer().erase(committed_marker(draft.ticket().name() + "/drop", {}).key);
+  draft.set_scanned(txn_->scanned());
+  auto done = needs_marker && !txn_->has_placed() ? Result<void>{} : txn_->place_own(true);  // few rows go with the others
+  if (done) done = txn_->renew();
+  if (done && needs_marker) done = txn_->watch(draft.ticket().name());
+  if (done) txn_->leave_schema();  // dropping an index waits for all who may read it
+  CommitRows rows;
+  if (needs_marker) rows = [this](env::Write marker) { return commit_rows_with(std::move(marker)); };
+  if (done) done = catalog_.commit(draft, rows, txn_->has_placed());
+  if (!done) {
+    auto failure = errors_.of_store(done.error());
+    if (done.error().code == Code::unknown_outcome) (void)txn_.release_draft();  // the next definition finds out
+    end(false);
+    return failure;
+  }
+  const auto committed = txn_.release_draft();
+  end(true);
+  if (const auto followed = catalog_.follow(*committed); !followed) unfinished_ = followed.error().message;
+  return {};
+}
+
+Result<void> TransactionControl::commit_rows_with(env::Write marker) {
+  auto pin = catalog_.pin(settings_.migration);
+  if (!pin) return std::unexpected(pin.error());
+  auto done = txn_->renew(*std::move(pin));
+  if (done) done = timing_.check_postponed();
+  if (done) done = txn_->commit(std::move(marker));
+  if (!done) txn_->leave_schema();  // or opening its dropped indexes again would wait for its own version
+  return done;
+}
+
+/// Nodes make a commit wait for the rows that it writes, but do not know which row an entry of an index belongs to.
+SqlError TransactionControl::conflict_if_freed(SqlError error) {
+  const Bytes& key = error.error.detail;
+  if (error.error.code != Code::exists || txn_ || !is_entry_key(*work_.schema(), key) || !begin()) return error;
+  const auto absent = txn_->check_absent({key}, true);
+  rollback();
+  if (absent) return to_sql_error({Code::conflict, "another transaction has freed a unique value", {}, {}});
+  return absent.error().code == Code::exists ? error : errors_.of_store(absent.error()).error();
+}
+
+void TransactionControl::rollback() {
+  if (stack_.is_running()) txn_.set_lost();
+  else end(false);
+}
+
+void TransactionControl::end(bool committed) {
+  timing_.set_modes({});
+  savepoints_.clear();
+  ProgramTriggers& triggers = work_.triggers();
+  triggers.forget_deferred();
+  triggers.parts(false).reset();
+  if (triggers.statement().parts != nullptr || triggers.parts(true) != nullptr)
+    triggers.statement() = {};  // they refer to the buffer
+  privileges_.watched() = {};
+  if (queries_.is_suspended()) {
+    const SqlError gone{{Code::failed, "the transaction of the query has ended", {}, {}}, "24000", std::nullopt};
+    queries_.close_cursor(&gone);
+  }
+  txn_.close(committed);
+  pragmas_.end_transaction(committed);
+}
+
+Result<bool> TransactionControl::change_savepoints(StatementKind kind, const std::string& name) {
+  Result<void> done;
+  if (kind == StatementKind::rollback_to) {
+    const auto definitions = txn_->roll_back_to(name);
+    if (!definitions) return false;
+    done = roll_back_to(name);
+    if (done) done = undo_definitions(*definitions);
+  } else {
+    if (kind == StatementKind::release) {
+      if (!txn_->release(name)) return false;
+      savepoints_.release(name);
+    } else {
+      txn_->add_savepoint(name, definition_mark());
+      savepoints_.set(name, {timing_.modes(), work_.triggers().deferred(), work_.temporary().uses()});
+    }
+    if (stack_.is_writing()) return true;  // RT2: no temporary table changes before the savepoint ends
+    stack_.leave_stage();
+    done = kind == StatementKind::release ? work_.temporary().release(name) : work_.temporary().savepoint(name);
+  }
+  return done ? Result<bool>{true} : std::unexpected(done.error());
+}
+
+Result<void> TransactionControl::roll_back_to(const std::string& name) {
+  const AtSavepoint* const then = savepoints_.roll_back_to(name);
+  work_.triggers().parts(true).reset();
+  if (!stack_.is_running()) work_.triggers().parts(false).reset();
+  if (then != nullptr) timing_.set_modes(then->modes), work_.triggers().forget_deferred(then->deferred_triggers);
+  if (stack_.is_writing()) return {};
+  stack_.leave_stage();
+  txn_.forget_refilled();
+  return then != nullptr && then->temporary_uses == work_.temporary().uses() ? Result<void>{} : roll_back_temporary(name);
+}
+
+Result<void> TransactionControl::roll_back_temporary(std::string_view name) {
+  const auto version = [this] {
+    const auto query = Query::prepare(work_.db(), "PRAGMA main.schema_version");
+    return query && query->step() == SQLITE_ROW ? query->integer(0) : -1;
+  };
+  const int64_t before = version();
+  const auto undone = work_.temporary().roll_back_to(name);
+  if (!undone) return std::unexpected(undone.error());
+  if (!*undone) return {};
+  work_.temporary_keys().forget();
+  if (stack_.is_running() && version() == before) return work_.forget_plans(), Result<void>{};
+  if (!stack_.is_running() || !stack_.frame().pins_schema) return work_.reinstall();
+  txn_.set_lost();
+  return fail(Code::refused,
+              "a function cannot undo changes of temporary and other tables while the calling statement reads rows",
+              "call it from a loop of PL/pgSQL: FOR r IN SELECT ... LOOP");
+}
+
+Result<void> TransactionControl::undo_definitions(Draft::Mark mark) {
+  Draft* const draft = txn_.draft();
+  if (draft == nullptr || mark == draft->mark()) return {};
+  draft->undo_to(mark);
+  return work_.install(draft->schema());
+}
+
+SqlResult<void> TransactionControl::fire_deferred_triggers(bool all) {
+  if (work_.triggers().deferred() == 0) return {};
+  if (stack_.is_running()) return timing_.fire_deferred_triggers(all);
+  stack_.statement().sql = "COMMIT";
+  settings_.lock_limits.interrupted = false;
+  stack_.frame() = {.check_unique = true};
+  auto done = timing_.fire_deferred_triggers(all);
+  stack_.statement().sql = {};
+  if (txn_.is_lost()) rollback();
+  return done;
+}
+
+Result<bool> TransactionControl::lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits) {
+  if (stack_.is_running() ? stack_.renews_snapshot() : settings_.is_read_committed()) txn_->next_statement(false);
+  LockLimits& limits = settings_.lock_limits;
+  const Restore timeout{limits.timeout, waits ? limits.timeout : Duration{}};
+  if (!stack_.is_running()) limits.interrupted = false;
+  auto locked = txn_->reader().lock(keys, mode);
+  if (locked) return true;
+  errors_.name_keys(locked.error());
+  return locked.error().code == Code::busy && !waits ? Result<bool>{false} : std::unexpected(std::move(locked.error()));
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,33 @@
+// What a caller can say about one statement besides its text and parameters.
+#pragma once
+
+#include <cstdint>
+
+#include "env/kv.hpp"
+
+namespace ddb::sql {
+
+/// What follows a statement that is only a part of the client's.
+enum class NextPart : uint8_t {
+  none,
+  batch,   // of COPY: only triggers take both for one statement
+  change,  // of a WITH in which a later part changes stored rows
+  query,   // of a WITH in which none does
+};
+
+/// The parts of a TRUNCATE: its BEFORE triggers, the deletion, and its AFTER triggers.
+enum class TruncatePhase : uint8_t { all, before, rows, after };
+
+struct StatementOptions {
+  /// In a transaction, a query locks the rows that it reads, as for FOR UPDATE or a weaker form (K5). Under snapshot isolation, all that
+  /// the transaction reads from then on must still hold at its commit.
+  env::LockMode locks = env::LockMode::none;
+  /// The statement is only a part of the client's. Triggers take all parts for one statement.
+  NextPart next_part = NextPart::none;
+  /// An INSERT writes to a table that the transaction has created, and will not keep if this fails. So rows are stored as they come.
+  bool fills_new_table = false;
+  /// Restricts a TRUNCATE to one phase, so that several tables can go through each together.
+  TruncatePhase truncate_phase = TruncatePhase::all;
+};
+
+}  // namespace ddb::sql

@@ -1,0 +1,248 @@
+#include "sql/session/definition_runner.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include "sql/access/scopes.hpp"
+#include "sql/catalog/definition_locks.hpp"
+#include "sql/change/add_primary_key.hpp"
+#include "sql/read/virtual_table.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+/// The table that a statement with this tag names; nullptr: it is another statement, or there is no such table.
+const Table* target_of(std::string_view tag, const ParsedStatement& s, const Schema& schema) {
+  return s.head.tag == tag && !s.head.object.empty() ? schema.find_table(s.head.object.back()) : nullptr;
+}
+
+/// The shell's .schema shows them among the user's.
+bool creates_table_of_sqlite(const ParsedStatement& s) {
+  if (s.head.tag != "CREATE TABLE" || s.head.object.empty()) return false;
+  return is_statistics_table(s.head.object.back()) || same_name(s.head.object.back(), "sqlite_sequence");
+}
+
+Executed answer_of(const ParsedStatement& s, const SqlResult<void>& done) {
+  return done ? Executed{result_of(s)} : std::unexpected(done.error());
+}
+
+}  // namespace
+
+Executed DefinitionRunner::run(const ParsedStatement& s) {
+  const auto may = check_privileges(s);
+  const auto committed = catalog_.schema(), drafted = txn_.present_schema();
+  auto defined = may ? define(s) : std::unexpected(may.error());
+  if (defined && block_.is_open()) block_.access().note_definition(s, *drafted, committed);
+  access_.audit(s.head.tag, s, defined);
+  if (!defined || block_.is_open() || s.head.kind != StatementKind::create || s.head.object.empty()) return defined;
+  const auto owned = access_.own_new_object(*committed, s.head.object.back());
+  return owned ? defined : std::unexpected(owned.error());
+}
+
+SqlResult<void> DefinitionRunner::check_privileges(const ParsedStatement& s) {
+  const auto known = privileges_.rights();
+  if (!known) return std::unexpected(to_sql_error(known.error()));
+  const Rights& rights = **known;
+  if (rights.everything()) return {};
+  const auto schema = txn_.present_schema();
+  const bool is_trigger = s.head.tag == "CREATE TRIGGER";
+  if (is_trigger)  // nobody checks this when it fires
+    if (auto may = may_call(rights, *schema, work_.triggers().function_of(s.text)); !may) return may;
+  const bool is_temporary = work_.temporary().owns(s);
+  if (auto may = check_scopes_of_definition(rights, *schema, s, is_temporary); !may || is_temporary) return may;
+  // A trigger runs with the owner's rights, so the privilege TRIGGER is not enough.
+  if (s.head.kind != StatementKind::create || s.head.tag == "CREATE INDEX" || is_trigger) {
+    const uint64_t target = object_changed_by(s, *schema);
+    if (target == 0 && s.is(0, "REINDEX")) return privileges_.check_superuser("REINDEX of all tables");
+    if (target != 0 && !rights.owns(target)) {
+      const std::string name =
+          schema->tables.contains(target) ? "table " + schema->tables.at(target).name : "view " + schema->views.at(target).name;
+      return permission_error({Code::refused, "must be owner of " + name, {}, {}});
+    }
+  }
+  for (size_t i = 0; !is_trigger && i + 1 < s.tokens.size(); ++i) {
+    const Table* const parent = s.is(i, "REFERENCES") ? schema->find_table(s.name(i + (s.symbol(i + 2, ".") ? 3 : 1))) : nullptr;
+    if (parent != nullptr && !rights.may_some(Right::references, parent->id))
+      return permission_error(denied("table", parent->name, Right::references));
+  }
+  return {};
+}
+
+/// A block that has read the table's previous definition is replayed, if it can be.
+SqlResult<std::unique_ptr<env::KvTxn>> DefinitionRunner::lock(const ParsedStatement& s) {
+  if (!block_.is_open()) return editor_.lock(s);
+  for (;;) {
+    if (auto begun = block_.begin_statement(); !begun) return std::unexpected(begun.error());
+    auto locked = editor_.lock(s);
+    if (locked) return locked;
+    const Error& why = locked.error().error;
+    if (txn_.is_lost() && !is_retryable(why)) block_.close();
+    if (!runner_.restarts_after(why)) return block_.log().give_up(), std::move(locked);
+    if (auto restarted = runner_.restart(locked.error()); !restarted) return std::unexpected(restarted.error());
+  }
+}
+
+SqlResult<void> DefinitionRunner::lock_ahead(const ParsedStatement& s) {
+  if (block_.as_of() || !check_privileges(s)) return {};  // the definition itself will be refused
+  if (block_.is_open() && !work_.temporary().owns(s))
+    if (auto turned = with_sqlstate(turns_.take(WriteTurn::Need::rows)); !turned) return turned;
+  const auto locked = lock(s);
+  turns_.pause();
+  return locked ? SqlResult<void>{} : std::unexpected(locked.error());
+}
+
+Executed DefinitionRunner::define(const ParsedStatement& s) {
+  if (Delivery none; work_.temporary().owns(s)) return runner_.run({s.text, {}, &s}, none);
+  if (auto may = block_.check_writable(); !may) return std::unexpected(may.error());
+  if (auto error = virtual_table(s)) return std::unexpected(to_sql_error(*std::move(error)));
+  if (creates_table_of_sqlite(s)) return result_of(s);
+  const auto locked = lock(s);
+  if (!locked) return std::unexpected(locked.error());
+  if (block_.is_open()) editor_.forget_marks();
+  if (auto checked = check_form(s); !checked) return std::unexpected(checked.error());
+  block_.log().give_up();
+
+  const auto schema = txn_.present_schema();
+  const std::string_view ddl = s.cut({0, s.tokens.size()});
+  const auto rebuild = rebuild_for(ddl, *schema);
+  if (!rebuild) return std::unexpected(to_sql_error(rebuild.error()));
+  if (*rebuild) return commands_.atomically([&] { return copier_.rebuild(s); });
+  auto altered = parse_deferred_unique(s);
+  if (!altered) altered = parse_alter_table(s.text);
+  if (altered) return answer_of(s, block_.is_open() ? alter_in_block(s, *altered) : alter_alone(s, *altered));
+  if (const auto key =
+          block_.is_open() ? parse_add_primary_key(ddl) : std::nullopt) {  // it moves the rows while others write them
+    uint64_t next_id = schema->next_id;
+    if (const auto may = clustered_by(*key, *schema, next_id); !may) return std::unexpected(to_sql_error(may.error()));
+    return answer_of(s, postpone(s, key->table));
+  }
+  if (!s.head.create_as.select.empty()) return commands_.atomically([&] { return copier_.create_as(s); });
+  const KeyDuties duties = settings_.foreign_keys ? key_duties(*schema, s, settings_.asked_for_foreign_keys) : KeyDuties{};
+  if (duties.empty() && target_of("DROP TABLE", s, *schema) == nullptr) return apply_plain(s);
+  return commands_.atomically([&] { return apply_with_duties(s, duties); });
+}
+
+SqlResult<void> DefinitionRunner::check_form(const ParsedStatement& s) const {
+  const auto schema = txn_.present_schema();
+  if (const auto name = internal_name(s, *schema))
+    return refuse(fmt::format("the name {} is reserved", s.text.substr(name->offset, name->size)), Code::refused);
+  const Table* const altered = target_of("ALTER TABLE", s, *schema);
+  if (altered != nullptr && altered->text && !(s.is(s.tokens.size() - 3, "RENAME") && s.is(s.tokens.size() - 2, "TO")))
+    return refuse("virtual tables may not be altered");
+  const Table* const dropped = target_of("DROP TABLE", s, *schema);
+  if (const std::string column = dropped != nullptr && Sequence::of(*dropped) ? drawn_from(*schema, *dropped) : "";
+      !column.empty())
+    return std::unexpected(
+        to_sql_error({Code::failed,
+                      fmt::format("cannot drop sequence {}: the DEFAULT of {} draws from it", dropped->name, column),
+                      "drop that first",
+                      {}}));
+  // ALTER has forms that SQLite does not know.
+  auto wrong = block_.is_open() && s.head.kind != StatementKind::alter ? parse_error(work_.db(), s.text) : std::nullopt;
+  return wrong ? std::unexpected(*std::move(wrong)) : SqlResult<void>{};
+}
+
+/// A syntax error gets its position in the client's text.
+Executed DefinitionRunner::apply_plain(const ParsedStatement& s) {
+  auto done = editor_.define(s.cut({0, s.tokens.size()}));
+  const auto parsed = done ? std::nullopt : parse_error(work_.db(), s.text);
+  if (parsed && parsed->error.message == done.error().error.message) done.error().position = parsed->position;
+  return answer_of(s, done);
+}
+
+/// A dropped table takes its own sequences with it.
+Executed DefinitionRunner::apply_with_duties(const ParsedStatement& s, const KeyDuties& duties) {
+  if (auto begun = block_.begin_statement(); !begun) return std::unexpected(begun.error());
+  const Table* const table = target_of("DROP TABLE", s, *work_.schema());
+  const std::vector<std::string> sequences =
+      table != nullptr ? sequences_of(*work_.schema(), *table) : std::vector<std::string>{};
+  if (auto done = carry_out(duties); !done) return std::unexpected(done.error());
+  if (auto done = apply_plain(s); !done) return done;
+  for (const std::string& name : sequences)
+    if (auto done = editor_.define("DROP TABLE IF EXISTS main." + quote_name(name)); !done) return std::unexpected(done.error());
+  return result_of(s);
+}
+
+/// The actions and checks of the foreign keys that a definition concerns.
+SqlResult<void> DefinitionRunner::carry_out(const KeyDuties& duties) {
+  if (duties.empty()) return {};
+  const StatementOptions holding = checker_.hold_reads();
+  for (const std::string& action : duties.actions)
+    if (const auto ran = runner_.count_rows({action}); !ran) return std::unexpected(ran.error());
+  for (const KeyDuties::Check& check : duties.checks) {
+    const auto orphans = runner_.count_rows({.sql = check.query, .options = holding});
+    if (!orphans) return std::unexpected(orphans.error());
+    if (*orphans > 0) return std::unexpected(to_sql_error(check.error, SQLITE_CONSTRAINT_FOREIGNKEY));
+  }
+  return {};
+}
+
+/// The second check finds rows that came before all gateways knew of a new constraint.
+SqlResult<void> DefinitionRunner::alter_alone(const ParsedStatement& s, const AlterTable& wanted) {
+  if (auto checked = checker_.check(wanted); !checked) return checked;
+  if (auto defined = editor_.define(s.cut({0, s.tokens.size()})); !defined) return defined;
+  auto checked = checker_.check(wanted);
+  const auto undone = checked ? checked : editor_.define(undo(wanted));
+  return undone ? checked : undone;
+}
+
+SqlResult<void> DefinitionRunner::alter_in_block(const ParsedStatement& s, const AlterTable& wanted) {
+  if (names_postponed_table(s)) return postpone(s, wanted.table);
+  const Draft::Mark mark = control_.definition_mark();
+  auto done = wanted.is_index() ? editor_.define(s.cut({0, s.tokens.size()})) : editor_.alter(wanted);
+  if (!done || unfit_rows(wanted).empty()) return done;
+  done = checker_.check(wanted, checker_.hold_reads());
+  if (done) done = check_again_after_commit(wanted);
+  const auto undone = done ? done : with_sqlstate(control_.undo_definitions(mark));
+  return undone ? done : undone;
+}
+
+/// Others may violate it until the commit. They cannot write a new table, but they can delete the parents of its rows.
+SqlResult<void> DefinitionRunner::check_again_after_commit(const AlterTable& constraint) {
+  if (const Table* const table = work_.schema()->find_table(constraint.table); table != nullptr && txn_.has_created(table->id)) {
+    if (constraint.change != AlterTable::Change::add_foreign_key) return {};
+    const auto rows = runner_.count_rows({"SELECT 1 FROM main." + quote_name(table->name) + " LIMIT 1"});
+    if (!rows || *rows == 0) return rows ? SqlResult<void>{} : std::unexpected(rows.error());
+  }
+  block_.postponed().push_back({.constraint = AddedConstraint{constraint, *work_.schema()}});
+  return {};
+}
+
+/// Rows that violate its constraint are reported now, as for any other.
+SqlResult<void> DefinitionRunner::postpone(const ParsedStatement& s, const std::string& table) {
+  const std::string_view ddl = s.cut({0, s.tokens.size()});
+  if (const auto constraint = constraint_added_by(ddl))
+    if (auto checked = checker_.check(*constraint, checker_.hold_reads()); !checked) return checked;
+  const Table* const found = work_.schema()->find_table(table);
+  block_.postponed().push_back({std::string{ddl}, found == nullptr ? 0 : found->id, table});
+  return {};
+}
+
+bool DefinitionRunner::names_postponed_table(const ParsedStatement& s) const {
+  const Schema& schema = *work_.schema();
+  for (const PostponedWork& work : block_.postponed())
+    for (size_t i = 0; schema.tables.contains(work.table) && i < s.tokens.size(); ++i)
+      if (s.is_identifier(i) && same_name(s.name(i), schema.tables.at(work.table).name)) return true;
+  return false;
+}
+
+SqlResult<void> DefinitionRunner::restate(std::span<const Restatement> restatements) {
+  if (!block_.is_open()) return refuse("objects get other texts only in a transaction", Code::refused);
+  auto ready = block_.check_writable();
+  if (ready && stack_.is_running()) ready = stack_.begin_nested_definition();
+  if (ready) ready = with_sqlstate(turns_.take(WriteTurn::Need::rows));
+  if (ready) ready = block_.begin_statement();
+  if (!ready) return ready;
+  block_.log().give_up();
+  const auto before = txn_.present_schema();
+  if (auto done = editor_.restate(restatements); !done) return done;
+  for (const auto& [id, text] : restatements) {
+    const ParsedStatement s = parse_statement(text);
+    if (before->views.contains(id)) block_.access().note_rename(before->views.at(id).name, s.head.object.back());
+    access_.audit("ALTER" + s.head.tag.substr(s.head.tag.find(' ')), s, StatementResult{});
+  }
+  return {};
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,80 @@
+#include "sql/session/rights_pragmas.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "sql/access/listing.hpp"
+#include "sql/parse/statement.hpp"
+
+namespace ddb::sql {
+
+SqlResult<Outcome> RightsPragmas::list(const ParsedStatement& s) {
+  Outcome outcome{result_of(s), {{"name", ""}, {"statements", ""}}};
+  const auto schema = txn_.present_schema();
+  if (!schema->access) return outcome;
+  const auto roles = privileges_.roles();
+  if (!roles) return std::unexpected(to_sql_error(roles.error()));
+  const auto hidden = privileges_.hidden();
+  const auto add = [&](const std::string& name, const std::vector<std::string>& statements) {
+    if (!statements.empty()) outcome.rows.push_back({Value{name}, Value{fmt::format("{}", fmt::join(statements, "; "))}});
+  };
+  const auto add_all = [&](const auto& objects) {
+    for (const auto& [id, object] : objects)
+      if (!hidden || !hidden->contains(to_lower(object.name))) add(object.name, restoring_statements(*schema, **roles, id));
+  };
+  add_all(schema->tables);
+  add_all(schema->views);
+  add("", database_statements(*schema, **roles));
+  return outcome;
+}
+
+/// An object that cannot get its owner gets no grants either, because its triggers or its query would run with the loader's rights.
+Executed RightsPragmas::restore(const ParsedStatement& s) {
+  const std::string script = s.head.pragma.value + ";";
+  std::vector<std::pair<ParsedStatement, AccessStatement>> steps;
+  for (std::string_view rest = script; !is_blank(rest); rest.remove_prefix(steps.back().first.tail)) {
+    ParsedStatement step = parse_statement(rest);
+    auto what = access_statement(step);
+    if (!what || what->kind != AccessKind::grants)
+      return refuse("PRAGMA rights takes only GRANT, REVOKE and OWNER TO", Code::usage);
+    steps.emplace_back(std::move(step), *std::move(what));
+  }
+  return commands_.atomically([&]() -> Executed {
+    StatementResult result = result_of(s);
+    for (const auto& [step, what] : steps) {
+      auto done = access_.run(step, what);
+      if (done) continue;
+      if (done.error().sqlstate != "42704" && done.error().sqlstate != "42501") return done;
+      const std::string warning = "some owners and rights are not restored: " + done.error().error.message;
+      if (warned_.insert(warning).second) result.warnings.push_back(warning);
+      const bool lacks_role = step.is(0, "REVOKE") && done.error().sqlstate == "42704";
+      if (!step.is(0, "GRANT") && !step.is(1, "DEFAULT") && !lacks_role) break;
+    }
+    return result;
+  });
+}
+
+SqlResult<Outcome> RightsPragmas::stray_roles(const ParsedStatement& s) {
+  auto ready = privileges_.check_superuser("PRAGMA stray_roles");
+  if (ready) ready = access_.find_roles();
+  if (!ready) return std::unexpected(ready.error());
+  const bool is_main = settings_.options.roles == nullptr || settings_.options.roles == &catalog_;
+  if (s.head.pragma.assigns) {
+    if (!same_name(s.head.pragma.value, "forget")) return refuse("stray_roles takes only the value forget", Code::usage);
+    if (settings_.is_read_only()) return std::unexpected(read_only_session());
+    if (block_.is_open()) return refuse("PRAGMA stray_roles = forget cannot run in a transaction", Code::refused);
+    const auto forget = [](const Schema&, Access& access) { return access.roles.clear(), Result<void>{}; };
+    if (const auto done = is_main ? Result<void>{} : catalog_.change_access(forget); !done)
+      return std::unexpected(to_sql_error(done.error()));
+    return Outcome{result_of(s)};
+  }
+  const auto roles = privileges_.roles();
+  if (!roles) return std::unexpected(to_sql_error(roles.error()));
+  Outcome outcome{result_of(s), {{"role", ""}, {"reaches", ""}, {"object", ""}, {"rights", ""}}};
+  for (const StrayGrant& one : is_main ? std::vector<StrayGrant>{} : stray_grants(*catalog_.schema(), **roles))
+    outcome.rows.push_back({Value{one.role}, Value{one.reaches}, Value{one.object}, Value{one.rights}});
+  return outcome;
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,143 @@
+#include "sql/session/row_checker.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include <charconv>
+
+#include "sql/change/add_primary_key.hpp"
+#include "sql/schema/foreign_key.hpp"
+#include "sql/session/integrity.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+/// Those of PRAGMA foreign_key_check; `only`: nullptr for all tables. One query cannot have the SELECTs of hundreds of keys.
+Result<std::vector<std::string>> check_queries(const Schema& schema, const Table* only) {
+  constexpr size_t keys_max = 150;
+  std::vector<const Table*> tables{only};
+  if (only == nullptr && foreign_keys(schema).size() > keys_max) {
+    tables.clear();
+    for (const auto& [id, table] : schema.tables) tables.push_back(&table);
+  }
+  std::vector<std::string> queries;
+  size_t keys = 0;  // of the last one
+  for (const Table* table : tables) {
+    const size_t more = table != nullptr ? foreign_keys(schema, *table).size() : 0;
+    if (more == 0 && !queries.empty()) continue;
+    const auto query = foreign_key_check_query(schema, table);
+    if (!query) return std::unexpected(query.error());
+    if (queries.empty() || keys + more > keys_max) queries.push_back(*query), keys = 0;
+    else queries.back() += " UNION ALL " + *query;
+    keys += more;
+  }
+  return queries;
+}
+
+SqlError duplicate_error(const AlterTable& unique) {
+  std::string columns;
+  const ParsedStatement names = parse_statement(unique.text);
+  for (size_t i = 0; i < names.tokens.size(); i += 2)
+    columns += fmt::format("{}{}.{}", i == 0 ? "" : ", ", unique.table, names.name(i));
+  return to_sql_error({Code::exists, "UNIQUE constraint failed: " + columns, "two rows have the same values", {}},
+                      SQLITE_CONSTRAINT_UNIQUE);
+}
+
+}  // namespace
+
+SqlError violation_of(const AlterTable& constraint) {
+  const auto error = [](std::string message, int code) {
+    return to_sql_error({Code::failed, std::move(message), "the table has such rows: change them first", {}}, code);
+  };
+  switch (constraint.change) {
+    case AlterTable::Change::add_unique: return duplicate_error(constraint);
+    case AlterTable::Change::add_exclusion: return error("EXCLUDE constraint failed: " + constraint.name, 0);
+    case AlterTable::Change::add_check: return error("CHECK constraint failed: " + constraint.name, SQLITE_CONSTRAINT_CHECK);
+    case AlterTable::Change::set_not_null:
+      return error("NOT NULL constraint failed: " + constraint.table + "." + constraint.name, SQLITE_CONSTRAINT_NOTNULL);
+    default: return error("FOREIGN KEY constraint failed", SQLITE_CONSTRAINT_FOREIGNKEY);
+  }
+}
+
+std::optional<AlterTable> constraint_added_by(std::string_view ddl) {
+  if (const auto key = parse_add_primary_key(ddl)) {
+    std::string columns;
+    for (const std::string& column : key->columns) columns += (columns.empty() ? "" : ", ") + quote_name(column);
+    return AlterTable{.table = key->table, .name = {}, .change = AlterTable::Change::add_unique, .text = std::move(columns)};
+  }
+  auto altered = parse_alter_table(ddl);
+  return altered && !unfit_rows(*altered).empty() ? std::move(altered) : std::nullopt;
+}
+
+SqlResult<bool> RowChecker::finds_violation(const AlterTable& constraint, StatementOptions options) {
+  const std::string query = unfit_rows(constraint);
+  const ParsedStatement s = parse_statement(query);
+  if (s.tokens.empty()) return false;
+  Delivery counter;
+  const auto ran = s.head.kind == StatementKind::pragma ? foreign_key_check(s, counter, options)
+                                                        : runner_.run({query, {}, &s, options}, counter);
+  return ran ? SqlResult<bool>{counter.rows() > 0} : std::unexpected(ran.error());
+}
+
+SqlResult<void> RowChecker::check(const AlterTable& constraint, StatementOptions options) {
+  const auto found = finds_violation(constraint, options);
+  return found && !*found ? SqlResult<void>{} : std::unexpected(found ? violation_of(constraint) : found.error());
+}
+
+StatementOptions RowChecker::hold_reads() {
+  txn_.validate_all_reads();
+  return {.locks = settings_.is_read_committed() ? env::LockMode::none : env::LockMode::update};
+}
+
+Executed RowChecker::foreign_key_check(const ParsedStatement& s, Delivery& delivery, StatementOptions options) {
+  const auto schema = txn_.present_schema();
+  const PragmaHead& pragma = s.head.pragma;
+  const Table* const table = pragma.assigns ? schema->find_table(pragma.value) : nullptr;
+  if (pragma.assigns && table == nullptr) return refuse("no such table: " + pragma.value);
+  const auto queries = check_queries(*schema, table);
+  if (!queries) return std::unexpected(to_sql_error(queries.error()));
+  const bool opens = !block_.is_open() && queries->size() > 1;
+  if (opens) {
+    const auto at = time_.resolve(time_.setting());
+    if (!at) return std::unexpected(at.error());
+    block_.open(TransactionBlock::Origin::internal, *at);
+  }
+  Executed ran;
+  for (size_t i = 0; ran && i < queries->size(); ++i) ran = runner_.run({.sql = (*queries)[i], .options = options}, delivery);
+  if (opens) block_.close();
+  return ran ? result_of(s) : ran;
+}
+
+/// Its argument is a table, or the most findings that are wanted.
+SqlResult<Outcome> RowChecker::integrity_check(const ParsedStatement& s) {
+  const PragmaHead& pragma = s.head.pragma;
+  size_t findings_max = 0;
+  const char* const end = pragma.value.data() + pragma.value.size();
+  const bool names_table = pragma.assigns && std::from_chars(pragma.value.data(), end, findings_max).ptr != end;
+  const auto at = block_.is_open() ? block_.as_of() : time_.resolve(time_.setting());
+  if (!at) return std::unexpected(at.error());
+  if (auto begun = control_.begin(*at); !begun) return std::unexpected(to_sql_error(begun.error()));
+  auto rows = integrity_findings(names_table ? pragma.value : "", findings_max == 0 ? usual_findings_max : findings_max);
+  if (!block_.is_open()) control_.rollback();
+  if (!rows) return std::unexpected(rows.error());
+  if (rows->empty()) rows->push_back({Value{"ok"}});
+  return Outcome{result_of(s), {{pragma.name, ""}}, *std::move(rows)};
+}
+
+/// An empty name means all tables.
+SqlResult<OwnedRows> RowChecker::integrity_findings(const std::string& name, size_t findings_max) {
+  const Schema& schema = *work_.schema();
+  if (!name.empty() && schema.find_table(name) == nullptr) return refuse("no such table: " + name);
+  OwnedRows rows;
+  for (const auto& [id, table] : schema.tables) {
+    if (!name.empty() && !same_name(table.name, name)) continue;
+    const auto found = check_integrity(txn_->reader(), table, findings_max - rows.size());
+    if (!found) return std::unexpected(to_sql_error(found.error()));
+    for (const std::string& finding : *found) rows.push_back({Value{finding}});
+    if (rows.size() >= findings_max) break;
+  }
+  return rows;
+}
+
+}  // namespace ddb::sql

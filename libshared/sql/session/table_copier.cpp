@@ -1,0 +1,92 @@
+#include "sql/session/table_copier.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+namespace ddb::sql {
+
+Executed TableCopier::undo_on_failure(const ParsedStatement& s, Draft::Mark mark, const SqlResult<void>& done) {
+  if (done) return result_of(s);
+  (void)control_.undo_definitions(mark);
+  return std::unexpected(done.error());
+}
+
+SqlResult<void> TableCopier::fill(const std::string& insert) {
+  const Restore counters{counters_.values(), counters_.values()};
+  const auto filled = runner_.count_rows({.sql = insert, .options = {.fills_new_table = true}});
+  return filled ? SqlResult<void>{} : std::unexpected(filled.error());
+}
+
+Executed TableCopier::create_as(const ParsedStatement& s) {
+  const CreateAsHead& head = s.head.create_as;
+  if (auto begun = block_.begin_statement(); !begun) return std::unexpected(begun.error());
+  if (head.if_not_exists && work_.schema()->find_table(head.table) != nullptr) return result_of(s);
+  const Draft::Mark mark = control_.definition_mark();
+  const auto create = definition_for_query(s);
+  if (!create) return std::unexpected(create.error());
+  if (auto defined = executor_.schema_editor().define(*create); !defined) return std::unexpected(defined.error());
+  return undo_on_failure(s, mark, fill(fmt::format("INSERT INTO main.{} {}", quote_name(head.table), s.cut(head.select))));
+}
+
+/// SQLite writes it for a temporary table of the same name.
+SqlResult<std::string> TableCopier::definition_for_query(const ParsedStatement& s) {
+  const CreateAsHead& head = s.head.create_as;
+  Edits edits{s.text};
+  replace_names(s, *work_.schema(), edits);
+  const std::string select = edits.apply(s.tokens[head.select.first].offset, s.tokens[head.select.last - 1].end());
+  const auto first_text = [db = work_.db()](const std::string& sql) -> SqlResult<std::string> {
+    const auto query = Query::prepare(db, sql);
+    const int rc = query ? query->step() : SQLITE_ERROR;
+    if (rc == SQLITE_ROW || rc == SQLITE_DONE) return rc == SQLITE_ROW ? query->text(0) : "";
+    return std::unexpected(to_sql_error(query ? sqlite_error(db) : query.error(), sqlite3_extended_errcode(db)));
+  };
+  auto made = first_text(fmt::format("CREATE TEMP TABLE {} AS SELECT * FROM ({}) LIMIT 0", quote_name(head.table), select));
+  if (!made) return made;
+  const auto definition = first_text("SELECT sql FROM sqlite_temp_master WHERE name = " + quote_text(head.table));
+  const auto dropped = first_text("DROP TABLE temp." + quote_name(head.table));
+  return dropped ? definition : dropped;
+}
+
+Executed TableCopier::rebuild(const ParsedStatement& s) {
+  if (auto begun = block_.begin_statement(); !begun) return std::unexpected(begun.error());
+  const auto before = txn_.present_schema();
+  const auto table = rebuild_for(s.cut({0, s.tokens.size()}), *before);
+  if (!table) return std::unexpected(to_sql_error(table.error()));
+  if (!*table) return refuse("the table has changed meanwhile", Code::conflict);
+  const Draft::Mark mark = control_.definition_mark();
+  auto done = copy(**table);
+  if (done && (*table)->new_values) done = check_new_values(**table);
+  if (done) block_.access().note_rebuild(*before, *work_.schema());
+  return undo_on_failure(s, mark, done);
+}
+
+SqlResult<void> TableCopier::copy(const TableRebuild& table) {
+  const Restore keys{settings_.foreign_keys, false};  // children will find their parents again
+  for (const std::string& text : table.before)
+    if (auto defined = executor_.schema_editor().define(text); !defined) return defined;
+  if (auto copied = fill(table.copy); !copied) {
+    std::string& message = copied.error().error.message;  // the client does not know the copy's name
+    if (const size_t at = message.find(table.name + "."); at != message.npos) message.replace(at, table.name.size(), table.of);
+    return copied;
+  }
+  const auto last = catalog_.row_ids().last(table.table);
+  if (!last) return std::unexpected(to_sql_error(last.error()));
+  const Table* const made = work_.schema()->find_table(table.name);
+  if (*last && **last > 0 && made != nullptr && made->rowid_alias != 0)  // the numbers of deleted rows do not return
+    if (auto set = with_sqlstate(catalog_.row_ids().set(made->id, static_cast<uint64_t>(**last) + 1)); !set) return set;
+  for (const std::string& text : table.after)
+    if (auto defined = executor_.schema_editor().define(text); !defined) return defined;
+  return {};
+}
+
+/// Checks the constraints that the copy has not.
+SqlResult<void> TableCopier::check_new_values(const TableRebuild& table) {
+  const AlterTable keys{.table = table.of, .name = {}, .change = AlterTable::Change::add_foreign_key, .text = {}};
+  if (auto checked = settings_.foreign_keys ? checker_.check(keys) : SqlResult<void>{}; !checked) return checked;
+  for (const std::string& text : table.after)
+    if (const auto unique = parse_deferred_unique(parse_statement(text)))
+      if (auto checked = checker_.check(*unique); !checked) return checked;
+  return {};
+}
+
+}  // namespace ddb::sql

@@ -1,0 +1,32 @@
+// Definitions that fill a new table from a query: CREATE TABLE AS, and the forms of ALTER TABLE that rewrite all rows.
+#pragma once
+
+#include <string>
+
+#include "sql/session/row_checker.hpp"
+
+namespace ddb::sql {
+
+/// Both need an open block. A failure undoes their definitions, and the copied rows are in no counter.
+class TableCopier : private SessionContext {
+ public:
+  TableCopier(const SessionContext& context, TransactionBlock& block, StatementRunner& runner, RowChecker& checker)
+      : SessionContext{context}, block_{block}, runner_{runner}, checker_{checker} {}
+
+  Executed create_as(const ParsedStatement& s);
+  /// For a statement that rebuild_for() accepts.
+  Executed rebuild(const ParsedStatement& s);
+
+ private:
+  SqlResult<std::string> definition_for_query(const ParsedStatement& s);
+  SqlResult<void> fill(const std::string& insert);
+  SqlResult<void> copy(const TableRebuild& table);
+  SqlResult<void> check_new_values(const TableRebuild& table);
+  Executed undo_on_failure(const ParsedStatement& s, Draft::Mark mark, const SqlResult<void>& done);
+
+  TransactionBlock& block_;
+  StatementRunner& runner_;
+  RowChecker& checker_;
+};
+
+}  // namespace ddb::sql
