@@ -66,8 +66,8 @@ std::string json_head(std::string_view op, Timestamp position, Timestamp time) {
 std::string json_definition(const sql::Table& table) {
   std::string columns;
   for (const sql::Column& column : table.columns)
-    columns +=
-        fmt::format(R"({}{{"name":{},"type":{}}})", columns.empty() ? "" : ",", json_text(column.name), json_text(column.type));
+    columns += fmt::format(R"({}{{"name":{},"type":{}}})", columns.empty() ? "" : ",", json_text(column.name),
+                           json_text(std::string{sql::without_affinity_suffix(column.type)}));
   return fmt::format(R"("table":{},"columns":[{}],"sql":{})", json_text(table.name), columns, json_text(table.sql));
 }
 

@@ -133,8 +133,7 @@ class SqlLines final : public Lines {
       const size_t at = table.position(column.column);
       line += (&column == table.primary_key.data() ? "" : " AND ") + sql::quote_name(table.columns[at].name) + "=";
       literals_.append(line, codec::to_view(row.values[at]));
-      if (column.collation != table.columns[at].collation)
-        line += fmt::format(" COLLATE {}", sql::collation_name(column.collation));
+      if (column.collation != table.columns[at].collation) line += sql::collate_clause(column);
     }
     return line + ";\n";
   }

@@ -73,9 +73,9 @@ class SavedRows {
     }
     for (const sql::KeyColumn& key : present_.primary_key) {
       const sql::Column& column = *present_.column(key.column);
-      conditions.push_back(fmt::format("t.{} {} s.c{} COLLATE {}", sql::quote_name(column.name),
+      conditions.push_back(fmt::format("t.{} {} s.c{}{}", sql::quote_name(column.name),
                                        column.not_null || column.id == present_.rowid_alias ? "=" : "IS",
-                                       saved_.position(saved_.find_column(column.name)->id), sql::collation_name(key.collation)));
+                                       saved_.position(saved_.find_column(column.name)->id), sql::collate_clause(key)));
     }
     return fmt::format(
         "INSERT OR ABORT INTO main.{0} ({1}) SELECT {2} FROM {3} s WHERE NOT EXISTS (SELECT 1 FROM main.{0} t WHERE {4})",
@@ -176,7 +176,8 @@ Result<void> check_refill(const TablePair& tables) {
     const sql::Column* const now = present.find_column(column.name);
     if (now == nullptr) return refuse("has no column " + column.name + " any more");
     // A change of type converts the values that are there, maybe by an expression.
-    if (!sql::same_name(now->type, column.type)) return refuse("has another type in column " + column.name + " now");
+    if (!sql::same_name(sql::without_affinity_suffix(now->type), sql::without_affinity_suffix(column.type)))
+      return refuse("has another type in column " + column.name + " now");
   }
   if (key_names(saved) != key_names(present)) return refuse("has another primary key now");
   if (saved.primary_key.empty() && sql::rowid_name(present).empty())

@@ -81,15 +81,20 @@ void append_string(Bytes& out, uint8_t tag, BytesView bytes) {
   out.push_back('\0');
 }
 
-void append_text(Bytes& out, std::string_view text, Collation collation) {
+void append_text(Bytes& out, std::string_view text, KeyOrder order) {
+  const Collation collation = order.collation;
+  if (collation == Collation::of_type) {
+    DDB_ASSERT(order.of_type != nullptr);
+    return append_string(out, tag_text, order.of_type->key(text));
+  }
   if (collation == Collation::rtrim) {
     while (text.ends_with(' ')) text.remove_suffix(1);
   }
   const size_t start = out.size();
   if (collation == Collation::decimal) {
-    Bytes order;
-    append_decimal_order(order, text);
-    return append_string(out, tag_decimal, order);
+    Bytes digits;
+    append_decimal_order(digits, text);
+    return append_string(out, tag_decimal, digits);
   }
   append_string(out, tag_text, text);
   if (collation == Collation::nocase) {
@@ -161,13 +166,13 @@ Result<Bytes> decode_string(BytesView part) {
   return bytes;
 }
 
-Result<Value> decode_part(BytesView part) {
+Result<Value> decode_part(BytesView part, const TextOrder* of_type) {
   const auto tag = static_cast<uint8_t>(part[0]);
   if (tag == tag_null) return Value{};
   if (tag != tag_decimal && tag != tag_text && tag != tag_blob) return decode_number(part);
   auto bytes = decode_string(part);
   if (!bytes) return std::unexpected(bytes.error());
-  if (tag == tag_text) return Value{std::move(*bytes)};
+  if (tag == tag_text) return Value{of_type != nullptr ? of_type->text(*bytes) : std::move(*bytes)};
   if (tag == tag_decimal) {
     auto text = decimal_of_order(*bytes);
     return text ? Result<Value>{*std::move(text)} : fail(Code::bad_data, "a key holds what is no decimal number");
@@ -219,7 +224,7 @@ void append_key_part(Bytes& key, const ValueView& value, KeyOrder order) {
   } else if (const auto* real = std::get_if<double>(&value)) {
     append_real(key, *real);
   } else if (const auto* text = std::get_if<std::string_view>(&value)) {
-    append_text(key, *text, order.collation);
+    append_text(key, *text, order);
   } else if (const auto* blob = std::get_if<BlobView>(&value)) {
     append_string(key, tag_blob, blob->bytes);
   } else {
@@ -244,10 +249,10 @@ Result<Value> take_key_part(BytesView& key, KeyOrder order) {
   }
   const BytesView part = skip_key_part(key, order.descending);
   if (part.empty()) return fail(Code::bad_data, "a key is cut short or damaged");
-  if (!order.descending) return decode_part(part);
+  if (!order.descending) return decode_part(part, order.of_type);
   Bytes plain{part};
   complement(plain, 0);
-  return decode_part(plain);
+  return decode_part(plain, order.of_type);
 }
 
 Result<void> check_key_length(BytesView key, std::string_view what) {

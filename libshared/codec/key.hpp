@@ -9,6 +9,7 @@
 //                            |x| >= 2^63 and infinities: 0e or 21, then the ordered double
 //          TEXT              30, bytes, 00      (00 and 01 inside are escaped as 01 01 and 01 02)
 //                            by COLLATE decimal 2c, and the bytes of codec/decimal_order.hpp
+//                            by the order of a type 30, and TextOrder::key() as such a text
 //          BLOB              31, bytes, 00      (the same)
 //   descending: every byte of the part complemented. No part begins with 00 or ff.
 //
@@ -25,12 +26,24 @@ namespace ddb::codec {
 
 /// SQLite's built-in collations, and its shell's for decimal numbers. Numbers are on disk: never reuse.
 /// `of_program` is any that an application defines. A column can have it, but no key.
-enum class Collation : uint8_t { binary = 0, nocase = 1, rtrim = 2, decimal = 3, of_program = 4 };
+/// `of_type` is a TextOrder. A key can have it, but no column.
+enum class Collation : uint8_t { binary = 0, nocase = 1, rtrim = 2, decimal = 3, of_program = 4, of_type = 5 };
+
+/// An order of texts that a higher layer defines.
+class TextOrder {
+ public:
+  virtual ~TextOrder() = default;
+  /// Returns bytes that sort as the text does. Texts that are equal in this order have the same bytes.
+  virtual Bytes key(std::string_view text) const = 0;
+  /// Returns one of the texts that have this key.
+  virtual std::string text(BytesView key) const = 0;
+};
 
 /// How one column takes part in a key.
 struct KeyOrder {
   Collation collation = Collation::binary;
   bool descending = false;
+  const TextOrder* of_type = nullptr;  // for that collation; without it a text can only be taken, as its bytes
   bool operator==(const KeyOrder&) const = default;
 };
 

@@ -216,7 +216,7 @@ std::string by_ids(const Table& table, std::string_view expression) {
 
 bool same_key(const std::vector<sql::KeyColumn>& a, const Table& of_a, const std::vector<sql::KeyColumn>& b, const Table& of_b) {
   return std::ranges::equal(a, b, [&](const sql::KeyColumn& x, const sql::KeyColumn& y) {
-    return x.column == y.column && x.collation == y.collation && x.descending == y.descending &&
+    return x.column == y.column && x.collation == y.collation && x.type_order == y.type_order && x.descending == y.descending &&
            by_ids(of_a, x.expression) == by_ids(of_b, y.expression);
   });
 }

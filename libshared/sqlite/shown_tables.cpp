@@ -189,7 +189,7 @@ std::map<int, ShownTables::Key> keys_of(const sql::Table& table) {
   std::map<int, ShownTables::Key> keys{{-1, {"_rowid_", "BINARY", true}}};
   const auto add = [&](const sql::KeyColumn& first) {
     const sql::Column* const column = table.column(first.column);
-    if (column == nullptr) return;
+    if (column == nullptr || first.collation == sql::Collation::of_type) return;
     keys.emplace(table.position(column->id),
                  ShownTables::Key{sql::quote_name(column->name), std::string{sql::collation_name(first.collation)},
                                   column->affinity != sql::Affinity::text && column->affinity != sql::Affinity::blob});

@@ -8,12 +8,14 @@
 #include <ranges>
 
 #include "pg/define/expression_words.hpp"
+#include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg::define {
 
@@ -121,10 +123,10 @@ void TableChanges::replace(const std::vector<Retranslation>& definitions, const 
     if (!one.drop.empty()) run({one.drop});
   run(before);
   for (const Retranslation& one : definitions)
-    if (one.kind == "generated") append(changes, one.create);
+    if (one.rewrites_rows()) append(changes, one.create);
   if (!changes.empty()) pass(changes);
   for (const Retranslation& one : definitions)
-    if (one.kind != "generated") run({one.create});
+    if (!one.rewrites_rows()) run({one.create});
 }
 
 void TableChanges::update_expressions() {
@@ -273,15 +275,19 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
              counts = column.id != 0 && column.id == table.rowid_alias && is_integer(to.oid);
   const std::string change =
       "ALTER COLUMN " + plain_name(name) + " TYPE " +
-      (counts ? "INTEGER" + (to.oid == oid::int8 ? "" : key_mark(to.oid)) : with_collation(declared, collation));
+      (counts ? "INTEGER" + (to.oid == oid::int8 ? "" : key_mark(to.oid)) : with_collation(declared, collation)) +
+      sql::collate_clause(key_order(schema_, kind_of(declared, true)));
   if (!retyping_) retyping_.emplace(Retyping{}).place = command_.actions.size();
   if (column.id != 0 && !retyping_->types.emplace(column.id, column.type).second)
     stop("0A000", fmt::format("cannot alter type of column \"{}\" twice", name));
   const bool sorts_alike =
       column.id == 0 || (from.oid == oid::citext ? column.collation == sql::Collation::nocase
                                                  : !from.exact || column.collation == sql::Collation::decimal);
+  const bool may_have_numbers =
+      with_order(declared).ends_with(sql::text_affinity_suffix) && column.affinity != sql::Affinity::text;
   column.type = declared;
-  if (plain && (counts || (sorts_alike && keeps_values(from, to)))) {
+  if (plain &&
+      (counts || (sorts_alike && !may_have_numbers && !has_outdated_key(schema_, table, column) && keeps_values(from, to)))) {
     value.skip();
     retyping_->keeping.push_back(alter_ + change);
   } else if (value || converts_itself(from.oid, to.oid)) {

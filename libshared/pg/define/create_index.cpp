@@ -5,12 +5,14 @@
 #include <array>
 
 #include "pg/define/expression_words.hpp"
+#include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/readers.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/query/writer.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/index_words.hpp"
@@ -77,9 +79,11 @@ std::string stated_gin_class(uint32_t type, const sql::Column* column) {
   return type == oid::jsonb ? "jsonb_ops" : type_of(type).element != oid::unknown ? "array_ops" : "";
 }
 
+enum class KeyUse : uint8_t { plain, unique, equal_nulls, exclusion };
+
 /// Of an IndexElem, which stands in `part`.
 queries::Value index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words,
-                         bool equal_nulls = false) {
+                         KeyUse use) {
   queries::Value value{.sql = queries::sql_name(key["name"].text())};
   if (auto range = constructed_range(text, key["expr"], table)) value = *std::move(range);
   else if (key["expr"]) value = stored_key({text, key["expr"], {part.begin, text.behind_list(part.begin)}}, table);
@@ -93,10 +97,14 @@ queries::Value index_key(const Text& text, const Node& key, Part part, const sql
     words.columns.front().operator_class = "tsvector_ops";
   if (words.columns.size() == 1 && words.method == "gin" && words.columns.front().operator_class.empty())
     words.columns.front().operator_class = stated_gin_class(value.type(), table.find_column(key["name"].text()));
-  if (const sql::Column* const column = table.find_column(key["name"].text()); equal_nulls)
+  // Queries find the index of an expression only if it compares bytes.
+  const bool is_ordered = use == KeyUse::plain ? key["name"] && (words.method.empty() || words.method == "hash")
+                                               : use != KeyUse::exclusion || !is_range(value.type());
+  const std::string type_order = is_ordered && !key["collation"] ? sql::collate_clause(key_order(text.schema(), value.kind)) : "";
+  if (const sql::Column* const column = table.find_column(key["name"].text()); use == KeyUse::equal_nulls)
     value = column != nullptr ? queries::with_equal_nulls(*column) : queries::with_equal_nulls(std::move(value));
   value.sql = (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value, queries::Level::collation)) +
-              own_collation(key["collation"]) + (order == "SORTBY_DESC" ? " DESC" : "");
+              own_collation(key["collation"]) + type_order + (order == "SORTBY_DESC" ? " DESC" : "");
   return value;
 }
 
@@ -130,7 +138,7 @@ Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table)
     const Node &key = node["exclusions"].at(i).at(0), &symbol = node["exclusions"].at(i).at(1);
     if (key["name"] && !table.columns.empty() && table.find_column(key["name"].text()) == nullptr)
       stop("42703", fmt::format("column \"{}\" named in key does not exist", key["name"].text()), parts[i].begin);
-    const queries::Value value = index_key(text, key, parts[i], table, words);
+    const queries::Value value = index_key(text, key, parts[i], table, words, KeyUse::exclusion);
     sql::Exclusion::Key made{.place = i, .symbol = std::string{symbol.back().text()}, .expression = value.sql};
     // Stored ranges are equal if their texts are.
     if (is_range(value.type()) && (made.symbol != "=" || !key["name"])) made.range = range_kind(value.type());
@@ -170,9 +178,10 @@ Command create_index(const Text& text, const Node& root) {
   const bool equal_nulls = root["nulls_not_distinct"] && root["unique"];
   sql::IndexWords words{.method = method_of(root["accessMethod"]), .options = storage_options(text, root["options"])};
   const std::vector<Part> parts = text.list_at(relation.offset());
+  const KeyUse use = equal_nulls ? KeyUse::equal_nulls : root["unique"] ? KeyUse::unique : KeyUse::plain;
   std::string keys;
   for (size_t i = 0; i < parts.size(); ++i)
-    append(keys, index_key(text, root["indexParams"].at(i), parts[i], table, words, equal_nulls).sql);
+    append(keys, index_key(text, root["indexParams"].at(i), parts[i], table, words, use).sql);
   const bool looks_like_constraint = root["unique"] && root["idxname"].text().ends_with("_key");
   keys += sql::Uniqueness{looks_like_constraint ? sql::Uniqueness::Role::index : sql::Uniqueness::Role::unstated, equal_nulls}
               .encode();

@@ -10,6 +10,7 @@
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/translate/view_source.hpp"
+#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
 
@@ -28,7 +29,10 @@ std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
   if (is_bits(kind.type)) return bits_declaration(kind.type, kind.modifier);
   const Type& type = type_of(kind.type);
   if (is_integer(kind.type) || is_real(kind.type) || type.category == 'A' || type.category == 'D') return std::string{type.name};
-  return with_order(as_declared(type_words(kind.type, kind.modifier)));
+  std::string declared = as_declared(type_words(kind.type, kind.modifier));
+  if (const std::string language = language_collation(kind.collation); !language.empty())
+    declared.insert(std::min(declared.find('('), declared.size()), std::string{collation_word} + sql::quote_name(language));
+  return with_order(std::move(declared));
 }
 
 std::string column_list(const Node& names) { return names ? " (" + name_list(names_of(names)) + ")" : ""; }

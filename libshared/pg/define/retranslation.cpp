@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "pg/define/expression_words.hpp"
+#include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
@@ -13,7 +14,9 @@
 #include "pg/define/shown_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/binding.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 
 namespace ddb::pg {
@@ -44,7 +47,7 @@ class Retranslator {
     for (const sql::Column& column : table_.columns) {
       if (partition_) break;  // its columns are its parent's
       if (column.generated != sql::Generated::no) generated(column);
-      else if (retyped_ == nullptr) default_of(column);
+      else if (retyped_ == nullptr) default_of(column), key_of(column);
     }
     for (const sql::NamedConstraint& one : sql::named_constraints(table_, {}))
       if (is_own_check(one.name)) check(one);
@@ -134,6 +137,36 @@ class Retranslator {
     }
   }
 
+  void key_of(const sql::Column& column) {
+    if (!define::has_outdated_key(reading_.schema, table_, column)) return;
+    const std::string type = with_order(column.type) + sql::collate_clause(define::key_order(reading_.schema, column));
+    out_.push_back({.kind = "key",
+                    .name = column.name,
+                    .words = column.name,
+                    .create = fmt::format("ALTER COLUMN {0} TYPE {1} USING ({0})", sql::quote_name(column.name), type)});
+  }
+
+  /// Gives the columns of an index the orders of their types. One that is not unique gives right answers in any order, so it waits for a new type.
+  void reorder(const sql::Index& one, const sql::ParsedStatement& s, sql::Edits& edits, std::string& words) const {
+    const sql::IndexDescriptor& declared = descriptor_of(one);
+    const bool constrains = one.unique || declared.is_deferrable() || declared.exclusion;
+    if (renews_ || one.tokens != sql::Tokens::none || (!constrains && retyped_ == nullptr)) return;
+    const std::vector<sql::KeyColumn> keys = queries::declared_keys(table_, one);
+    const std::vector<sql::TokenSpan> terms = sql::split_row(s, sql::element_list(s));
+    for (size_t i = 0; i < std::min(keys.size(), terms.size()); ++i) {
+      const sql::Column* column = table_.column(keys[i].column);
+      if (column == nullptr || (retyped_ != nullptr && !is_retyped(column))) continue;
+      if (retyped_ != nullptr) column = retyped_->column(column->id);
+      const std::string order = define::key_order(reading_.schema, *column);
+      if (order == keys[i].type_order || (declared.exclusion && is_range(checked_type(column->type)))) continue;
+      const std::string key =
+          one.columns[i].expression.empty() ? queries::sql_name(column->name) : queries::with_equal_nulls(*column).sql;
+      edits.replace(s.tokens[terms[i].first].offset, s.tokens[terms[i].last - 1].end(),
+                    key + sql::collate_clause(order) + (keys[i].descending ? " DESC" : ""));
+      queries::append(words, column->name);
+    }
+  }
+
   void check(const sql::NamedConstraint& one) {
     const size_t open = sql::find_word(create_, one.text, "CHECK") + 1;
     const std::string_view sql = create_.cut({open + 1, one.text.last - 1});
@@ -168,6 +201,7 @@ class Retranslator {
       replace(parts.columns[i],
               one.columns[i].expression.empty() || queries::has_equal_nulls(one) ? std::nullopt : again(parts.columns[i], key));
     if (!parts.where.empty()) replace(parts.where, again(parts.where, where));
+    reorder(one, s, edits, words);
     if (!edits.empty())
       out_.push_back({"index", one.name, words,
                       (partition_ ? alter_ + "DROP CONSTRAINT " : "DROP INDEX ") + sql::quote_name(one.name), edits.apply()});

@@ -13,11 +13,13 @@ namespace ddb::pg {
 
 /// One definition of a table, and the statements, in SQLite's words, that replace it.
 struct Retranslation {
-  std::string_view kind;    // check, index, generated or default
+  std::string_view kind;    // check, index, key, generated or default
   std::string name;         // of the constraint, the index or the column
   std::string words;        // its expressions, as PostgreSQL shows them; empty: it is only made again to keep its name
   std::string drop = {};    // empty: there is nothing to drop first
-  std::string create = {};  // for a generated column only what follows ALTER TABLE and the table's name
+  std::string create = {};  // if it rewrites rows, only what follows ALTER TABLE and the table's name
+
+  bool rewrites_rows() const { return kind == "generated" || kind == "key"; }
 };
 
 /// Those that read as PostgreSQL's would be stored otherwise today.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <list>
 
+#include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/readers.hpp"
@@ -11,6 +12,7 @@
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
@@ -208,23 +210,35 @@ class ElementWriter {
     const std::vector<std::string> columns = column != nullptr ? std::vector{column->name} : names_of(node["keys"]);
     const sql::IndexWords words{.included = names_of(node["including"]),
                                 .options = storage_options(clause.text, node["options"])};
-    const std::string list = column != nullptr ? "" : " (" + name_list(columns) + words.encode() + ")";
-    if (is_kind(node, "PRIMARY") && column != nullptr && alters())  // SQLite adds no column that is a key
-      return out_.constraints.push_back(name + "PRIMARY KEY (" + name_list(columns) + ")"), "";
+    const std::string ordered = continues && column != nullptr ? "" : ordered_key(schema_, table_, columns);
+    // SQLite adds no column that is a key, and the key within a column's definition has the column's collation.
+    const bool moves = column != nullptr && (!ordered.empty() || (is_kind(node, "PRIMARY") && alters()));
+    const auto in_table = [&](const char* kind) {
+      std::string text =
+          name + kind + (column != nullptr && !moves ? "" : " (" + key_list(table_, columns) + words.encode() + ")");
+      if (moves) out_.constraints.push_back(std::exchange(text, ""));
+      return text;
+    };
     if (is_kind(node, "PRIMARY")) {
-      out_.notices.push_back(
-          fmt::format("CREATE TABLE / PRIMARY KEY will create implicit index \"{0}_pkey\" for table \"{0}\"", table_.name));
-      return name + "PRIMARY KEY" + list;
+      if (column == nullptr || !alters())
+        out_.notices.push_back(
+            fmt::format("CREATE TABLE / PRIMARY KEY will create implicit index \"{0}_pkey\" for table \"{0}\"", table_.name));
+      return in_table("PRIMARY KEY");
     }
     const bool equal_nulls = bool{node["nulls_not_distinct"]};
     if (equal_nulls && (continues || clause.deferrable || clause.deferred))
       unsupported("NULLS NOT DISTINCT with DEFERRABLE or ON CONFLICT", node.offset());
-    if (!equal_nulls && (continues || table_.id >= temporary_ids)) return name + "UNIQUE" + list;
+    if (!equal_nulls && (continues || table_.id >= temporary_ids)) return in_table("UNIQUE");
     const bool is_plain = name.empty() && words.included.empty() && !equal_nulls && !clause.deferrable && !clause.deferred;
     if (is_plain && (columns == key_ || columns == std::vector{key_column_})) return {};  // PostgreSQL makes one index of both
     out_.uniques.push_back({std::string{node["conname"].text()}, columns, words.included, clause.deferrable, clause.deferred,
-                            equal_nulls ? keys_with_equal_nulls(table_, columns) : "", words.options});
+                            equal_nulls ? keys_with_equal_nulls(table_, columns) : ordered, words.options});
     return {};
+  }
+
+  std::string key_list(const sql::Table& table, const std::vector<std::string>& columns) const {
+    const std::string ordered = ordered_key(schema_, table, columns);
+    return ordered.empty() ? name_list(columns) : ordered;
   }
 
   std::string keys_with_equal_nulls(const sql::Table& table, const std::vector<std::string>& names) const {
@@ -233,7 +247,7 @@ class ElementWriter {
       if (table.find_column(name) == nullptr) stop("42703", fmt::format("column \"{}\" named in key does not exist", name));
       sql::Column column = *table.find_column(name);
       column.not_null = column.not_null || is_named(not_null_, name);
-      append(out, queries::with_equal_nulls(column).sql);
+      append(out, queries::with_equal_nulls(column).sql + sql::collate_clause(key_order(schema_, column)));
     }
     return out + sql::Uniqueness{.equal_nulls = true}.encode();
   }
@@ -311,7 +325,7 @@ class ElementWriter {
       return out;
     };
     if (!table.primary_key.empty())
-      out_.constraints.push_back("PRIMARY KEY (" + name_list(names(table.primary_key)) +
+      out_.constraints.push_back("PRIMARY KEY (" + key_list(table, names(table.primary_key)) +
                                  descriptor_of(table).primary_key().words.encode() + ")");
     for (const sql::Index& index : table.indexes) {
       const sql::IndexDescriptor& declared = descriptor_of(index);
@@ -320,8 +334,10 @@ class ElementWriter {
       if (!index.where.empty() || (index.origin != sql::IndexOrigin::unique && !declared.is_constraint() && !deferrable))
         continue;
       const std::vector<std::string> columns = names(queries::declared_keys(table, index));
-      const std::string keys = queries::has_equal_nulls(index) ? keys_with_equal_nulls(table, columns) : "";
-      if (keys.empty() && table_.id >= temporary_ids) out_.constraints.push_back("UNIQUE (" + name_list(columns) + ")");
+      const std::string keys =
+          queries::has_equal_nulls(index) ? keys_with_equal_nulls(table, columns) : ordered_key(schema_, table, columns);
+      if (!queries::has_equal_nulls(index) && table_.id >= temporary_ids)
+        out_.constraints.push_back("UNIQUE (" + key_list(table, columns) + ")");
       else out_.uniques.push_back({{}, columns, declared.words.included, deferrable, declared.is_deferred(), keys});
     }
   }

@@ -8,6 +8,7 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/text.hpp"
@@ -20,6 +21,7 @@
 #include "sql/change/rebuild_table.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -75,10 +77,15 @@ std::vector<std::string> rebuilt_with_key(const sql::Schema& schema, const sql::
   if (!clustered) return {};
   keyed.tables.edit(table.id).sql = clustered->sql;
   const sql::Column& column = clustered->columns.front();
-  const auto rebuild = sql::rebuild_for(
-      fmt::format("ALTER TABLE {0} ALTER {1} TYPE {2}{3} USING {1}", sql::quote_name(table.name), sql::quote_name(column.name),
-                  column.type, sql::is_decimal_column(column) ? " COLLATE decimal" : ""),
-      keyed);
+  const bool is_citext = checked_type(column.type) == oid::citext && column.collation == sql::Collation::nocase;
+  const std::string collations = (sql::is_decimal_column(column) ? " COLLATE decimal"
+                                  : is_citext                    ? " COLLATE NOCASE"
+                                                                 : "") +
+                                 sql::collate_clause(define::key_order(schema, column));
+  const auto rebuild =
+      sql::rebuild_for(fmt::format("ALTER TABLE {0} ALTER {1} TYPE {2}{3} USING {1}", sql::quote_name(table.name),
+                                   sql::quote_name(column.name), column.type, collations),
+                       keyed);
   if (!rebuild || !*rebuild) return {};
   std::vector<std::string> out = (*rebuild)->before;
   out.push_back((*rebuild)->copy);

@@ -241,7 +241,7 @@ int add_function(sqlite3* db, const Function& function, Environment* environment
 /// Aggregates and collations, except those that are made on demand. They need no environment. SQLite's code.
 int add_aggregates_and_orders(sqlite3* db);
 /// Only those collations.
-int add_orders(sqlite3* db);
+void add_orders(sqlite3* db);
 /// Has SQLite ask for the collations of enumerations and languages. SQLite's code.
 int add_orders_on_demand(sqlite3* db, Environment* environment);
 /// The collation with this name, if it is that of a language, as de-x-icu, or of records.

@@ -675,7 +675,8 @@ Result<void> add_functions(sqlite3* db, Environment* environment) {
 }
 
 int add_aggregates_and_orders(sqlite3* db) {
-  int rc = add_rows_aggregate(db) | add_orders(db);
+  add_orders(db);
+  int rc = add_rows_aggregate(db);
   for (const AggregateList group : {own_aggregates, sorted_aggregates, json_aggregates, numeric_aggregates, real_aggregates,
                                     statistics_aggregates, query_aggregates})
     for (const Aggregate& one : group)

@@ -447,4 +447,13 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   return called("pg_varchar", without_spaces(std::move(value)), type, fmt::format(", {}", kind.modifier - 4));
 }
 
+std::string assigned_column(const std::string& value, const sql::Column& from, const sql::Column& to) try {
+  if (from.type == to.type) return value;
+  const sql::Schema none;
+  const Context context{none};
+  return Conversions{context}.stored({.sql = value, .kind = kind_of(from.type, true)}, kind_of(to.type, true), to).sql;
+} catch (const Refusal&) {
+  return value;
+}
+
 }  // namespace ddb::pg::queries

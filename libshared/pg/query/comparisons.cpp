@@ -43,7 +43,15 @@ bool Conversions::is_indexed(const Value& value) const {
 }
 
 bool Conversions::has_index_without_case(const Value& value) const {
-  return value.type() == oid::citext && is_indexed(value) && column_of(value)->collation == sql::Collation::nocase;
+  const sql::Column* const column = value.type() == oid::citext ? column_of(value) : nullptr;
+  if (column == nullptr) return false;
+  const sql::Table& table = context_.schema.tables.at(value.kind.table);
+  const auto has_it = [&](const std::vector<sql::KeyColumn>& key) {
+    return std::ranges::any_of(
+        key, [&](const auto& part) { return part.column == column->id && part.collation == sql::Collation::nocase; });
+  };
+  return column->collation == sql::Collation::nocase &&
+         (has_it(table.primary_key) || std::ranges::any_of(table.indexes, has_it, &sql::Index::columns));
 }
 
 /// The first release stored arrays and addresses as they were written. Those in indexes have been converted (key_forms.hpp).

@@ -26,6 +26,9 @@ constexpr bool is_zoned(uint32_t type) {
   return type == oid::timestamptz || type == oid::timetz || type == oid::timestamptz_array;
 }
 
+/// SQL that converts a value of one column for another, as an assignment does. It stays as it is if PostgreSQL has no such cast.
+std::string assigned_column(const std::string& value, const sql::Column& from, const sql::Column& to);
+
 /// For one statement, whose parameters get their types on the way.
 class Conversions {
  public:

@@ -1,5 +1,6 @@
 // SELECT ... FOR UPDATE and its weaker forms: see LockingQuery.
 #include "pg/query/writer.hpp"
+#include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg::queries {
 
@@ -112,7 +113,8 @@ std::optional<LockingQuery> Writer::begin_locking(const Node& select, Scope& sco
   bool by_key = true;
   for (const sql::KeyColumn& key : table.declared_key()) {
     const sql::Column* const column = table.column(key.column);
-    out.keys.push_back(fmt::format("{}.{}", source->alias, column == nullptr ? "_rowid_" : sql_name(column->name)));
+    out.keys.push_back(fmt::format("{}.{}", source->alias, column == nullptr ? "_rowid_" : sql_name(column->name)) +
+                       sql::collate_clause(key.type_order));
     append(out.candidates, out.keys.back());
     by_key = by_key && fixes_column(select["whereClause"], column == nullptr ? "rowid" : column->name);
   }

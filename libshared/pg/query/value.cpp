@@ -250,7 +250,9 @@ bool has_several_texts(const Kind& kind) {
                         : is_range(kind.type) ? element_of_range(kind.type)
                                               : kind.type;
   const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
-  return type == oid::numeric || type == oid::interval || type == oid::jsonb || type == oid::citext || by_collation;
+  const bool has_signed_zeros = is_array(kind.type) && is_real(type);
+  return has_signed_zeros || type == oid::numeric || type == oid::interval || type == oid::jsonb || type == oid::citext ||
+         by_collation;
 }
 
 std::string order_of(const Kind& kind) {

@@ -14,6 +14,7 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/namespaces.hpp"
+#include "pg/type/type_order.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
@@ -252,6 +253,7 @@ void ddb::pg::share_functions() {
     sqlite3_create_function_v2(db, std::string{name}.c_str(), -1, SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS, nullptr,
                                routines::PrivateHost::compute, nullptr, nullptr, nullptr);
   });
+  sql::use_type_orders(TypeOrder::for_keys);
   sql::use_routines(
       [](sql::Session& session) -> std::unique_ptr<sql::Routines> { return std::make_unique<routines::SessionHost>(session); });
 }

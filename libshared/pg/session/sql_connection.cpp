@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/query/conversions.hpp"
 #include "pg/type/defaults.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -44,6 +45,7 @@ SqlResult<void> SqlConnection::open() {
   if (session_) return {};
   sql::SessionOptions options = common_options();
   options.table_text = with_typed_defaults;
+  options.assign_cascaded = queries::assigned_column;
   options.routines = routines_;
   options.tells_decimals = true;
   options.temporary_keys = true;

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "codec/decimal_order.hpp"
 #include "pg/type/decimal.hpp"
 
 namespace ddb::pg {
@@ -73,6 +74,7 @@ std::string_view take_json_value(codec::JsonReader& in) {
 std::strong_ordering compare_trees(const Json& a, const Json& b) {
   if (const auto kinds = a.kind <=> b.kind; kinds != 0) return kinds;
   if (a.number != b.number) return a.number < b.number ? std::strong_ordering::less : std::strong_ordering::greater;
+  if (a.digits != b.digits && !a.digits.empty() && !b.digits.empty()) return codec::compare_decimals(a.digits, b.digits) <=> 0;
   if (const auto texts = a.text <=> b.text; texts != 0) return texts;
   auto order = a.items.size() <=> b.items.size();
   for (size_t i = 0; order == 0 && i < a.items.size(); ++i) order = compare_trees(a.items[i], b.items[i]);
@@ -127,20 +129,6 @@ std::optional<std::string> text_of_json(std::string_view json) {
   if (!json.starts_with('"')) return std::string{json};
   codec::JsonReader in{json};
   return in.string();
-}
-
-std::strong_ordering compare_json(std::string_view a, std::string_view b) {
-  if (a == b) return std::strong_ordering::equal;
-  const auto left = parse_json(a);
-  const auto right = parse_json(b);
-  if (left && right) {
-    // Within others an array comes behind what is none; an empty one alone comes first, as in PostgreSQL.
-    const auto is_empty = [](const Json& json) { return json.kind == JsonKind::array && json.items.empty(); };
-    if (is_empty(*left) && right->is_scalar()) return std::strong_ordering::less;
-    if (is_empty(*right) && left->is_scalar()) return std::strong_ordering::greater;
-    return compare_trees(*left, *right);
-  }
-  return left || right ? left.has_value() <=> right.has_value() : a <=> b;
 }
 
 }  // namespace ddb::pg

@@ -314,6 +314,7 @@ std::string as_declared(std::string_view words) {
 }
 
 std::string with_order(std::string declaration) {
+  if (declaration == "json" || declaration == "jsonb" || declaration == "name") return declaration.append(sql::text_affinity_suffix);
   if (declaration == type_of(oid::citext).name) return std::move(declaration) + " COLLATE NOCASE";
   return declaration.starts_with(long_numeric) ? std::move(declaration) + " COLLATE decimal" : std::move(declaration);
 }

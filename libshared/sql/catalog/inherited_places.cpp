@@ -24,7 +24,7 @@ bool begins_alike(const Table& was, const std::vector<KeyColumn>& old, const Tab
   const Column *const a = was.column(old[0].column), *const b = is.column(key[0].column);
   const bool same = a == nullptr || b == nullptr ? a == b && old[0].expression == key[0].expression
                                                  : same_name(a->name, b->name) && a->affinity == b->affinity;
-  return same && old[0].collation == key[0].collation && old[0].descending == key[0].descending;
+  return same && old[0].order() == key[0].order();
 }
 
 /// `by_values`: what follows the prefix counts, too. nullopt: the new table has no such keys.

@@ -21,8 +21,10 @@ using GroupAction = GroupRequest::Action;
 /// Equal tenants must have equal keys. Numbers do, whatever their type.
 bool have_like_tenants(const Table& a, const Table& b) {
   const auto kind = [](const Table& table) {
-    return std::pair{std::min(table.column(table.group->tenant)->affinity, Affinity::numeric),
-                     table.key_columns().front().collation};
+    const Column& tenant = *table.column(table.group->tenant);
+    const KeyColumn& part = table.key_columns().front();
+    const bool is_citext = part.collation == Collation::of_type && tenant.collation == Collation::nocase;  // same keys in ASCII
+    return std::pair{std::min(tenant.affinity, Affinity::numeric), is_citext ? tenant.collation : part.collation};
   };
   return kind(a) == kind(b);
 }

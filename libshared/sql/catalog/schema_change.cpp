@@ -565,7 +565,7 @@ Result<void> SchemaChanger::reindex(std::string_view name) {
   const auto schema = gateway_.schema();
   for (const auto& [id, table] : schema->tables) {
     for (const Index& index : table.indexes) {
-      const auto sorts_by = [&](const KeyColumn& column) { return same_name(name, collation_name(column.collation)); };
+      const auto sorts_by = [&](const KeyColumn& column) { return same_name(name, collation_name(column)); };
       const bool meant = name.empty() || same_name(name, table.name) || same_name(name, index.name) || std::ranges::any_of(index.columns, sorts_by) ||
                          (same_name(name, "expressions") && index.has_expressions());
       if (!meant || table.text || !index.has_entries() || index.state != IndexState::public_) continue;

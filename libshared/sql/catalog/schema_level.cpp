@@ -93,8 +93,12 @@ bool takes_level_12(const Table& table) {
                              [](const auto& key) { return key.name.ends_with(partial_key_suffix); });
 }
 
-bool has_program_collation(const Table& table) {
-  return std::ranges::count(table.columns, Collation::of_program, &Column::collation) > 0;
+bool takes_level_13(const Table& table) {
+  const auto has_type_order = [](const std::vector<KeyColumn>& key) {
+    return std::ranges::count(key, Collation::of_type, &KeyColumn::collation) > 0;
+  };
+  return std::ranges::count(table.columns, Collation::of_program, &Column::collation) > 0 || has_type_order(table.primary_key) ||
+         std::ranges::any_of(table.indexes, has_type_order, &Index::columns) || std::ranges::any_of(table.second, takes_level_13);
 }
 
 }  // namespace
@@ -104,7 +108,8 @@ SchemaLevel level_of(const Schema& schema) {
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
   };
-  if (any(has_program_collation)) return {13, "0.4.0"};
+  const auto opens_level_13 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_13); };
+  if (any(takes_level_13) || std::ranges::any_of(schema.open, opens_level_13)) return {13, "0.4.0"};
   const auto opens_level_12 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_12); };
   if (any(takes_level_12) || std::ranges::any_of(schema.open, opens_level_12)) return {12, "0.3.0"};
   if (any([](const Table& table) { return !grouped_copies(table).empty(); })) return {11, "0.3.0"};

@@ -38,7 +38,7 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///      Or a gin index has the tokens of jsonb or of arrays: an earlier program would write other entries
 ///  11  a table is in a group, or is joining or leaving one: an earlier program would find it empty
 ///  12  a table or an index calls a function of a user (write/routines.hpp), or a foreign key is partial: as in 6
-///  13  a column has a collation of an application: an earlier program would compare its bytes.
+///  13  a column has a collation of an application, or a key the order of a type: an earlier program would compare its bytes.
 ///      Or Access::needs_scopes(): an earlier program would ignore a REVOKE or security_invoker, and lose it
 SchemaLevel level_of(const Schema& schema);
 

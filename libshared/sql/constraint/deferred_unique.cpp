@@ -117,7 +117,8 @@ Result<void> DeferredUnique::check_excluded(const Known& known, const std::vecto
 Result<void> DeferredUnique::check_one(const Known& known, const std::vector<Value>& values) {
   std::string where;
   for (size_t i = 0; i < values.size(); ++i)
-    where += (i == 0 ? "" : " AND ") + quote_name(known.table->columns[known.columns[i]].name) + " = ?" + std::to_string(i + 1);
+    where += (i == 0 ? "" : " AND ") + quote_name(known.table->columns[known.columns[i]].name) + " = ?" + std::to_string(i + 1) +
+             collate_clause(known.index->columns[i].type_order);
   auto query = Query::prepare(db_, "SELECT 1 FROM main." + quote_name(known.table->name) + " WHERE " + where + " LIMIT 2");
   if (!query) return std::unexpected(query.error());
   std::string shown_values;

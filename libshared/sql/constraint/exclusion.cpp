@@ -18,7 +18,7 @@ std::string identified_by(const Table& table, std::span<const Value> identity) {
     const Column* const column = i < key.size() ? table.column(key[i].column) : nullptr;
     out += (i == 0 ? "" : " AND ") + quote_name(column == nullptr ? rowid_name(table) : column->name);
     out += (identity[i].index() == 0 ? " IS ?" : " = ?") + std::to_string(i + 1);
-    if (column != nullptr) out += " COLLATE " + std::string{collation_name(key[i].collation)};
+    if (column != nullptr) out += collate_clause(key[i]);
   }
   return out;
 }

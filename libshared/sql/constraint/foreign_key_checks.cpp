@@ -1,5 +1,6 @@
 #include "sql/constraint/foreign_key_checks.hpp"
 
+#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include <algorithm>
@@ -62,13 +63,12 @@ Result<std::vector<ValueView>> unpack(const Bytes& values) {
   return out;
 }
 
-/// "a" = ?1 AND "b" = ?2, numbered from `first`; with another separator the list of an UPDATE.
-std::string equals(const Table& table, const std::vector<size_t>& columns, size_t first, std::string_view separator) {
+/// The parent whose key is ?1, ?2...
+std::string is_parent(const ForeignKey& key) {
   std::string out;
-  for (size_t i = 0; i < columns.size(); ++i) {
-    if (i > 0) out += separator;
-    out += quote_name(table.columns[columns[i]].name) + " = ?" + std::to_string(first + i);
-  }
+  for (size_t i = 0; i < key.parent_columns.size(); ++i)
+    out += fmt::format("{}{} = ?{}{}", i > 0 ? " AND " : "", quote_name(key.parent->columns[key.parent_columns[i]].name), i + 1,
+                       key.collate(i));
   return out;
 }
 
@@ -82,7 +82,7 @@ std::string refers(const ForeignKey& key, const std::vector<ValueView>& values) 
     const bool converts = number && child.affinity < Affinity::numeric && parent.affinity >= Affinity::numeric;  // '1.0' into 1
     std::string value = "?" + std::to_string(i + 1);
     if (converts) value.insert(0, "CAST(").append(" AS NUMERIC)");
-    if (parent.collation != child.collation) value += " COLLATE " + std::string{collation_name(parent.collation)};
+    if (const KeyColumn part = key.parent_part(i); part.collation != child.collation) value += collate_clause(part);
     if (!out.empty()) out += " AND ";
     out.append(quote_name(child.name)).append(" = ").append(value);
   }
@@ -136,7 +136,7 @@ std::optional<Bytes> parent_key(const ForeignKey& key, Bytes prefix, const std::
     const auto part = std::ranges::find(parts, column.id, &KeyColumn::column);
     const bool is_text = std::holds_alternative<std::string_view>(values[i]);
     const bool converts = is_text ? column.affinity >= Affinity::numeric : column.affinity == Affinity::text;
-    if (part == parts.end() || part->collation != column.collation || converts) return std::nullopt;
+    if (part == parts.end() || collation_name(*part) != collation_name(key.parent_part(i)) || converts) return std::nullopt;
     ordered[static_cast<size_t>(part - parts.begin())] = values[i];
   }
   if (append_parts(prefix, parts, ordered) || prefix.size() > env::user_key_bytes_max) return std::nullopt;
@@ -252,7 +252,8 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
     if (before == nullptr) continue;
     auto old = pick(*before, key.parent_columns);
     auto now = after == nullptr ? std::vector<ValueView>{} : pick(*after, key.parent_columns);
-    if (any_null(old) || (after != nullptr && folded(key, old) == folded(key, now))) continue;
+    const bool follows_text = assign_ && key.on_update == KeyAction::cascade;
+    if (any_null(old) || (after != nullptr && (follows_text ? same(old, now) : folded(key, old) == folded(key, now)))) continue;
     const KeyAction action = after == nullptr ? key.on_delete : key.on_update;
     const Demand parent{id, folded(key, old)};
     gone_.newer.erase(parent);
@@ -551,6 +552,18 @@ Result<void> ForeignKeyChecks::check_postponed() {
   return checked;
 }
 
+/// The SET list of ON UPDATE CASCADE.
+std::string ForeignKeyChecks::cascade_list(const ForeignKey& key,
+                                           const std::function<std::string(size_t place)>& new_value) const {
+  std::string out;
+  for (size_t i = 0; i < key.child_columns.size(); ++i) {
+    const Column &child = key.child->columns[key.child_columns[i]], &parent = key.parent->columns[key.parent_columns[i]];
+    out += fmt::format("{}{} = {}", i > 0 ? ", " : "", quote_name(child.name),
+                       assign_ ? assign_(new_value(i), parent, child) : new_value(i));
+  }
+  return out;
+}
+
 Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newer, const RunAction& run) {
   if (read_keys(); !keys_.contains(gone.key)) return {};
   const ForeignKey& key = keys_.at(gone.key);
@@ -563,7 +576,7 @@ Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newe
     set = set_list(key, action);
   } else if (action == KeyAction::cascade && !deleted) {
     for (const Value& value : gone.after) parameters.push_back(codec::to_view(value));
-    set = equals(*key.child, key.child_columns, key.child_columns.size() + 1, ", ");
+    set = cascade_list(key, [&](size_t place) { return fmt::format("?{}", key.child_columns.size() + place + 1); });
   }
   std::string spared;
   for (const auto& row : newer_children(newer, {gone.key, folded(key, views(gone.before))})) {
@@ -596,7 +609,9 @@ Result<void> ForeignKeyChecks::act_together(std::span<const Gone> all, const New
       for (const auto& child : newer_children(newer, parent)) parents_.spare(child);
     }
     const std::string where = parents_.where();
-    const std::string set = !cascades ? set_list(key, action) : all.front().after.empty() ? "" : parents_.set();
+    const std::string set = !cascades                   ? set_list(key, action)
+                            : all.front().after.empty() ? ""
+                                                        : cascade_list(key, std::bind_front(&ParentSet::new_value, &parents_));
     const auto done =
         action == KeyAction::restrict_ ? check_restricted(key, where, {}) : run({*key.child, where, set, {}, loaded, depth_});
     if (!done) return done;
@@ -689,7 +704,7 @@ Result<std::vector<std::vector<Value>>> ForeignKeyChecks::without_parent(const F
     if (one_column && wanted.size() > 1) {
       const std::string column = quote_name(key.parent->columns[key.parent_columns.front()].name);
       std::string sql = "SELECT " + column;
-      sql.append(" FROM ").append(table).append(" WHERE ").append(column).append(" IN (");
+      sql.append(" FROM ").append(table).append(" WHERE ").append(column).append(key.collate(0)).append(" IN (");
       for (size_t i = 0; i < wanted.size(); ++i) sql += i == 0 ? "?" : ",?";
       const auto query = Query::prepare(db_, sql + ")");
       if (!query) return std::unexpected(query.error());
@@ -704,9 +719,7 @@ Result<std::vector<std::vector<Value>>> ForeignKeyChecks::without_parent(const F
       if (there.contains(folded(key, views(values)))) continue;
       // What is stored another way in the parent, as '1' and 1 are, only SQLite finds.
       const bool sure = one_column && wanted.size() > 1 && ParentSet::suits(key);
-      const auto parent =
-          sure ? Result<bool>{false}
-               : any_row(read_name(key, *key.parent), equals(*key.parent, key.parent_columns, 1, " AND "), views(values));
+      const auto parent = sure ? Result<bool>{false} : any_row(read_name(key, *key.parent), is_parent(key), views(values));
       if (!parent) return std::unexpected(parent.error());
       if (!*parent) orphaned.push_back(std::move(values));
     }

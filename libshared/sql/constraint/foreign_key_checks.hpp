@@ -55,6 +55,9 @@ class ForeignKeyChecks {
   explicit ForeignKeyChecks(sqlite3* db, std::string place = "main") : db_{db}, place_{std::move(place)}, parents_{db, place_} {}
 
   void tell_by(MayTell may_tell) { may_tell_ = std::move(may_tell); }
+  /// As SessionOptions::assign_cascaded.
+  using Assign = std::function<std::string(const std::string& value, const Column& from, const Column& to)>;
+  void assign_by(Assign assign) { assign_ = std::move(assign); }
   /// Key values beyond one batch go to temporary files, whose errors are those of end_statement().
   void spill_by(const SpillPolicy& policy) { spill_ = policy; }
   /// How a query finds parents, whose rows it has to lock (K5). None: no such query runs.
@@ -148,6 +151,7 @@ class ForeignKeyChecks {
   KeyAction action_of(const Gone& gone) const;
   Result<void> act_on_all(const std::vector<Gone>& all, const NewerRows& newer, const RunAction& run);
   Result<void> act(std::span<const Gone> all, const NewerRows& newer, const RunAction& run);
+  std::string cascade_list(const ForeignKey& key, const std::function<std::string(size_t place)>& new_value) const;
   Result<void> act_alone(const Gone& gone, const NewerRows& newer, const RunAction& run);
   Result<void> act_together(std::span<const Gone> all, const NewerRows& newer, const RunAction& run);
   Result<void> check_together(const std::set<Demand>& demands, const FindParents& find);
@@ -162,6 +166,7 @@ class ForeignKeyChecks {
 
   sqlite3* db_;
   MayTell may_tell_;
+  Assign assign_;
   std::function<void(Lookup)> refer_ = [](Lookup) {};
   std::function<bool(uint64_t, bool)> postpone_ = [](uint64_t, bool) { return false; };
   std::string place_;

@@ -48,10 +48,7 @@ std::string joined(const ForeignKey& key) {
 
 Bytes folded(const ForeignKey& key, const std::vector<ValueView>& values) {
   Bytes bytes;
-  for (size_t i = 0; i < values.size(); ++i) {
-    const Collation collation = key.parent->columns[key.parent_columns[i]].collation;
-    codec::append_key_part(bytes, values[i], {.collation = collation, .descending = false});
-  }
+  for (size_t i = 0; i < values.size(); ++i) codec::append_key_part(bytes, values[i], key.parent_part(i).order());
   return bytes;
 }
 
@@ -153,19 +150,14 @@ void ParentSet::spare(const std::vector<Value>& child) { spared_.insert(encoded(
 
 std::string ParentSet::where() const {
   const std::string first = quote_name(key_->child->columns[key_->child_columns.front()].name);
-  std::string among = first + " IN (SELECT k FROM " + quote_name(table_) + ")" + and_condition(*key_);
+  std::string among = first + key_->collate(0) + " IN (SELECT k FROM " + quote_name(table_) + ")" + and_condition(*key_);
   if (key_->child_columns.size() == 1 && spared_.empty()) return among;
   const std::string child = spared_.empty() ? "" : ", " + identity_names(*key_->child);
   return among + " AND " + quote_name(function_) + "(0" + joined(*key_) + child + ")";
 }
 
-std::string ParentSet::set() const {
-  std::string out;
-  for (size_t i = 0; i < key_->child_columns.size(); ++i) {
-    out += (out.empty() ? "" : ", ") + quote_name(key_->child->columns[key_->child_columns[i]].name) + " = " +
-           quote_name(function_) + "(" + std::to_string(i + 1) + joined(*key_) + ")";
-  }
-  return out;
+std::string ParentSet::new_value(size_t place) const {
+  return quote_name(function_) + "(" + std::to_string(place + 1) + joined(*key_) + ")";
 }
 
 const std::vector<Value>& ParentSet::key_of(const std::vector<ValueView>& child) const {

@@ -44,8 +44,8 @@ class ParentSet {
 
   /// Rows of the child table that refer to one of them.
   std::string where() const;
-  /// "a" = its new value, for each column, in an UPDATE of such rows.
-  std::string set() const;
+  /// The new value of the column at this place of the key, in an UPDATE of such rows.
+  std::string new_value(size_t place) const;
   /// One of the keys, by the values of such a row.
   const std::vector<Value>& key_of(const std::vector<ValueView>& child) const;
 

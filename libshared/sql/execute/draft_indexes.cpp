@@ -22,7 +22,7 @@ std::string duplicates_query(const Table& table, const Index& index) {
     const std::string value = column != nullptr         ? quote_name(column->name)
                               : part.expression.empty() ? "rowid"
                                                         : "(" + part.expression + ")";
-    columns += fmt::format("{}{} COLLATE {}", columns.empty() ? "" : ", ", value, collation_name(part.collation));
+    columns += fmt::format("{}{}{}", columns.empty() ? "" : ", ", value, collate_clause(part));
     where += " AND " + value + " IS NOT NULL";
   }
   return fmt::format("SELECT 1 FROM main.{} WHERE {} GROUP BY {} HAVING count(*) > 1 LIMIT 1", quote_name(table.name), where,

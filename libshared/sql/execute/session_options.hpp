@@ -20,6 +20,7 @@ class Catalog;
 class PolicyReader;
 class Routines;
 class RowWatcher;
+struct Column;
 struct Table;
 
 /// When a key that an INSERT believes absent turns out to exist.
@@ -48,7 +49,10 @@ struct SessionOptions {
   std::function<Result<void>(sqlite3*)> extend = {};
   /// A table's CREATE TABLE, as this session's DEFAULTs are to be computed: in words of SQLite's and of `extend`.
   std::function<std::string(const Table& table, std::string_view create)> table_text = {};
-  /// The same of what one text alone needs; as often as it is asked.
+  /// Returns the SQL that converts a parent's new value for its child's column. If it is set, ON UPDATE CASCADE also follows a key that
+  /// only gets another spelling, as in PostgreSQL.
+  std::function<std::string(const std::string& value, const Column& from, const Column& to)> assign_cascaded = {};
+  /// As `extend`, for what one text alone needs; as often as it is asked.
   std::function<void(sqlite3*, std::string_view sql)> extend_for = {};
   /// Registers an eponymous virtual table in the place of a stand-in (read/virtual_table.hpp), by its name. Empty: stand-ins are views.
   std::function<void(sqlite3*, const std::string& name)> provide_table = {};

@@ -22,6 +22,7 @@
 #include "sql/parse/access.hpp"
 #include "sql/parse/decoded.hpp"
 #include "sql/parse/shared_map.hpp"
+#include "sql/parse/type_orders.hpp"
 
 namespace ddb::sql {
 
@@ -66,17 +67,24 @@ struct Column {
 /// Its texts are decimal numbers, and sort so.
 inline bool is_decimal_column(const Column& column) { return column.collation == Collation::decimal; }
 
+/// Behind a declared type, this only gives the column text affinity, so that SQLite does not make a number of the jsonb 1.0.
+constexpr std::string_view text_affinity_suffix = " 'text'";
+constexpr std::string_view without_affinity_suffix(std::string_view type) {
+  return type.ends_with(text_affinity_suffix) ? type.substr(0, type.size() - text_affinity_suffix.size()) : type;
+}
+
 /// One column of a primary key or an index.
 struct KeyColumn {
   uint32_t column = 0;            // column id, or rowid_column; of an expression: expression_column
   Collation collation = Collation::binary;
   bool descending = false;
   std::string expression;         // SQL, when it is one
+  std::string type_order{};       // the name of Collation::of_type (type_orders.hpp); empty for the others
 
-  codec::KeyOrder order() const { return {collation, descending}; }
+  codec::KeyOrder order() const { return {collation, descending, collation == Collation::of_type ? find_type_order(type_order) : nullptr}; }
   bool operator==(const KeyColumn&) const = default;
   static constexpr auto fields() {
-    return FieldList<&KeyColumn::column, &KeyColumn::collation, &KeyColumn::descending, &KeyColumn::expression>{};
+    return FieldList<&KeyColumn::column, &KeyColumn::collation, &KeyColumn::descending, &KeyColumn::expression, &KeyColumn::type_order>{};
   }
 };
 constexpr uint32_t expression_column = UINT32_MAX;

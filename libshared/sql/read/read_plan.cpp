@@ -121,7 +121,7 @@ class PathPlanner {
   }
   /// BI4: a path serves a comparison under its own collation alone.
   bool collates(int i, const KeyColumn& part) const {
-    return same_name(sqlite3_vtab_collation(info_, i), collation_name(part.collation));
+    return same_name(sqlite3_vtab_collation(info_, i), collation_name(part));
   }
 
   /// A column may be in a path twice, as an index's and as the row key's.

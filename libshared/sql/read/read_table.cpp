@@ -85,8 +85,7 @@ std::string declaration(const Table& table, const SortKeys& sort_keys) {
   if (table.has_rowid()) return sql + ")";
   std::string key;  // with its collations: SQLite infers from it which columns are distinct
   for (const auto& part : table.primary_key)
-    key += (key.empty() ? "" : ", ") + quote_name(table.column(part.column)->name) + " COLLATE " +
-           std::string{collation_name(part.collation)};
+    key += (key.empty() ? "" : ", ") + quote_name(table.column(part.column)->name) + collate_clause(part);
   return sql + ", PRIMARY KEY(" + key + ")) WITHOUT ROWID";
 }
 

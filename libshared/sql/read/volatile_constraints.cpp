@@ -68,7 +68,8 @@ VolatileConstraints::VolatileConstraints(const Table& table, sqlite3_index_info&
     // A numeric column is compared as numbers, whatever the other side is (BI1).
     const bool is_known = affinity_by_id(table, column) >= Affinity::numeric || comparisons.size() <= marks.without_affinity;
     for (const int i : comparisons) {
-      if (!is_known || (marks.flags & VolatileMark::each_row) != 0) info.aConstraint[i].usable = 0;
+      const bool can_compare = is_known && collation_named(sqlite3_vtab_collation(&info, i));
+      if (!can_compare || (marks.flags & VolatileMark::each_row) != 0) info.aConstraint[i].usable = 0;
       if (info.aConstraint[i].usable != 0) usable_.push_back({i, column, (marks.flags & VolatileMark::joins) != 0});
     }
   }

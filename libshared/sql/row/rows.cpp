@@ -80,7 +80,7 @@ bool key_yields(const ValueView& value, const KeyColumn& column, Affinity affini
     return !whole || (affinity == Affinity::real && !(*real == 0 && std::signbit(*real)));
   }
   if (const auto* text = std::get_if<std::string_view>(&value)) {
-    if (column.collation == Collation::decimal) return false;
+    if (column.collation == Collation::decimal || column.collation == Collation::of_type) return false;
     if (column.collation == Collation::rtrim) return !text->ends_with(' ');
     if (column.collation == Collation::nocase)
       return std::ranges::none_of(*text, [](char c) { return c >= 'A' && c <= 'Z'; });

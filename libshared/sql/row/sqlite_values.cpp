@@ -107,9 +107,16 @@ std::string_view collation_name(Collation collation) {
     case Collation::nocase: return "NOCASE";
     case Collation::rtrim: return "RTRIM";
     case Collation::decimal: return "DECIMAL";
+    case Collation::of_type:
     case Collation::of_program: return "ddb_collation_of_program";  // SQLite refuses to compare by this name
   }
   return "BINARY";
+}
+
+std::string collate_clause(std::string_view name) { return name.empty() ? "" : " COLLATE " + quote_name(name); }
+
+std::string collate_clause(const KeyColumn& part) {
+  return part.type_order.empty() ? " COLLATE " + std::string{collation_name(part.collation)} : collate_clause(part.type_order);
 }
 
 std::optional<Collation> collation_named(std::string_view name) {

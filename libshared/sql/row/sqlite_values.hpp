@@ -32,6 +32,13 @@ Error sqlite_error(sqlite3* db);
 /// "a INTEGER, b TEXT COLLATE NOCASE": columns for sqlite3_declare_vtab, with the table's affinities and collations.
 std::string declared_columns(const Table& table);
 std::string_view collation_name(Collation collation);
+inline std::string_view collation_name(const KeyColumn& part) {
+  return part.type_order.empty() ? collation_name(part.collation) : part.type_order;
+}
+/// ` COLLATE "name"`; empty for an empty name.
+std::string collate_clause(std::string_view name);
+/// The same for the collation of a key's part.
+std::string collate_clause(const KeyColumn& part);
 /// nullopt: none that keys can sort by.
 std::optional<Collation> collation_named(std::string_view name);
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/redefinition.hpp"
@@ -223,7 +224,39 @@ TokenSpan default_span(const ParsedStatement& create, std::string_view column) {
   return clause.empty() ? clause : TokenSpan{clause.first + 1, clause.last};
 }
 
-void replace_type(const ParsedStatement& create, std::string_view column, const std::string& type, Edits& edits) {
+namespace {
+
+/// A key within a column's definition cannot have a collation of its own, so it moves behind the columns.
+void replace_key_order(const ParsedStatement& create, std::string_view column, std::string_view order, Edits& edits) {
+  const TokenSpan definition = column_definition(create, column);
+  for (const TableDescriptor table = TableDescriptor::decode(create.text); const TableDescriptor::Key& key : table.keys) {
+    if (key.tokens.first > definition.first && key.tokens.first < definition.last && !order.empty()) {
+      const size_t conflict = find_word(create, key.tokens, "ON");
+      edits.replace(create.tokens[key.tokens.first].offset, create.tokens[key.tokens.last - 1].end(), "");
+      edits.insert(create.tokens[element_list(create).last].offset,
+                   (key.name.empty() ? "," : ", CONSTRAINT " + quote_name(key.name)) +
+                       (key.primary ? " PRIMARY KEY (" : " UNIQUE (") + quote_name(column) + collate_clause(order) + ")" +
+                       (conflict < key.tokens.last ? " " + std::string{create.cut({conflict, key.tokens.last})} : ""));
+      continue;
+    }
+    for (size_t i = key.tokens.first + 1; i < key.tokens.last; ++i) {
+      if (!(create.symbol(i - 1, "(") || create.symbol(i - 1, ",")) || !same_name(create.name(i), column)) continue;
+      const bool is_collated = create.is(i + 1, "COLLATE");
+      if (order.empty() && !(is_collated && find_type_order(create.name(i + 2)) != nullptr)) continue;
+      edits.replace(create.tokens[i].offset, create.tokens[is_collated ? i + 2 : i].end(),
+                    quote_name(column) + collate_clause(order));
+    }
+  }
+}
+
+}  // namespace
+
+void replace_type(const ParsedStatement& create, std::string_view column, const std::string& wanted, Edits& edits) {
+  const ParsedStatement words = parse_statement(wanted);
+  const size_t count = words.tokens.size();
+  const bool orders_keys = count > 2 && words.is(count - 2, "COLLATE") && find_type_order(words.name(count - 1)) != nullptr;
+  const std::string type{orders_keys ? words.cut({0, count - 2}) : wanted};
+  replace_key_order(create, column, orders_keys ? words.name(count - 1) : "", edits);
   const TokenSpan definition = column_definition(create, column);
   const size_t first = definition.first + 1, last = behind_type(create, definition);
   if (const std::string_view domain = find_domain_clause(create, column); !domain.empty()) {
@@ -332,6 +365,14 @@ std::string conflicts_query(const Exclusion& exclusion, std::string_view table) 
 
 }  // namespace
 
+std::string key_terms(const ParsedStatement& s) {
+  std::string out;
+  for (const TokenSpan term : split_row(s, element_list(s)))
+    out += (out.empty() ? "" : ", ") + quote_name(s.name(term.first)) +
+           collate_clause(s.is(term.first + 1, "COLLATE") ? s.name(term.first + 2) : "");
+  return out;
+}
+
 std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement) {
   const ParsedStatement& s = statement;
   if (!s.is(0, "CREATE") || !s.is(1, "INDEX")) return std::nullopt;
@@ -344,7 +385,7 @@ std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement
   if (open >= s.tokens.size()) return std::nullopt;
   AlterTable wanted{.table = s.name(open - 1), .name = s.name(on - 1), .change = AlterTable::Change::add_unique, .text = {}};
   if (excludes) return wanted.change = AlterTable::Change::add_exclusion, wanted.text = s.cut({0, s.tokens.size()}), wanted;
-  for (size_t i = open + 1; s.is_name(i); i += 2) wanted.text += (wanted.text.empty() ? "" : ", ") + quote_name(s.name(i));
+  wanted.text = key_terms(s);
   return wanted;
 }
 
@@ -461,8 +502,8 @@ std::string unfit_rows(const AlterTable& added) {
   if (added.change == Change::add_unique) {
     std::string filled;
     const ParsedStatement columns = parse_statement(added.text);
-    for (size_t i = 0; i < columns.tokens.size(); i += 2)
-      filled += (i == 0 ? "" : " AND ") + std::string{columns.at(i)} + " IS NOT NULL";
+    for (const TokenSpan term : split_row(columns, {0, columns.tokens.size()}))
+      filled += (filled.empty() ? "" : " AND ") + std::string{columns.at(term.first)} + " IS NOT NULL";
     return rows + filled + " GROUP BY " + added.text + " HAVING count(*) > 1 LIMIT 1";
   }
   if (added.change == Change::add_exclusion)

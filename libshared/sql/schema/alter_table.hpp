@@ -81,7 +81,11 @@ std::vector<NamedConstraint> named_constraints(const Table& table, const std::ve
 
 /// What stands behind DEFAULT in a column's definition; empty: it has none.
 TokenSpan default_span(const ParsedStatement& create, std::string_view column);
+/// The columns in the first parentheses of a key's definition, with their collations, as GROUP BY takes them.
+std::string key_terms(const ParsedStatement& s);
+
 /// The column is of this type, which may have a COLLATE behind it. COLLATE decimal goes: it was of the former type, and no text sorts by it.
+/// A last COLLATE with the order of a type (../parse/type_orders.hpp) is for the column's keys, which lose an earlier one.
 void replace_type(const ParsedStatement& create, std::string_view column, const std::string& type, Edits& edits);
 /// UNIQUE or PRIMARY KEY as CREATE TABLE says it, of a column or the table, by its name or that which PostgreSQL gives it, t_a_b_key or
 /// t_pkey; empty: there is none.

@@ -5,6 +5,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
@@ -18,16 +19,32 @@ std::vector<size_t> positions_named(const Table& table, const std::vector<std::s
   return out;
 }
 
-/// The columns, in any order, are the primary key or a unique index over whole columns.
-bool is_parent_key(const Table& table, const std::vector<size_t>& columns) {
+/// The primary key, and the unique indexes over whole columns, that have these columns in any order.
+std::vector<const std::vector<KeyColumn>*> parent_keys(const Table& table, const std::vector<size_t>& columns, IndexState least) {
   const auto same = [&](const std::vector<KeyColumn>& key) {
     return key.size() == columns.size() && std::ranges::all_of(key, [&](const KeyColumn& part) {
              return std::ranges::find(columns, table.position(part.column)) != columns.end();
            });
   };
-  if (!table.primary_key.empty() && same(table.primary_key)) return true;
-  return std::ranges::any_of(table.indexes,
-                             [&](const Index& index) { return index.unique && !index.has_expressions() && same(index.columns); });
+  std::vector<const std::vector<KeyColumn>*> keys;
+  if (!table.primary_key.empty() && same(table.primary_key)) keys.push_back(&table.primary_key);
+  for (const Index& index : table.indexes)
+    if (index.unique && index.state >= least && !index.has_expressions() && same(index.columns)) keys.push_back(&index.columns);
+  return keys;
+}
+
+/// An index that is still being built may yet find two parents that are equal in its order.
+std::vector<std::string> type_orders_of(const Table& parent, const std::vector<size_t>& columns) {
+  std::vector<std::string> orders;
+  for (const auto* const key : parent_keys(parent, columns, IndexState::public_)) {
+    if (std::ranges::count(*key, Collation::of_type, &KeyColumn::collation) == 0) continue;
+    for (const size_t column : columns) {
+      const auto part = std::ranges::find(*key, parent.columns[column].id, &KeyColumn::column);
+      orders.push_back(part != key->end() ? part->type_order : "");
+    }
+    break;
+  }
+  return orders;
 }
 
 ForeignKey resolved_key(const Schema& schema, const Table& child, const TableDescriptor::ForeignKey& declared) {
@@ -49,13 +66,22 @@ ForeignKey resolved_key(const Schema& schema, const Table& child, const TableDes
     for (const auto& column : key.parent->primary_key) key.parent_columns.push_back(key.parent->position(column.column));
   } else {
     key.parent_columns = positions_named(*key.parent, declared.parent_columns);
-    key.mismatch = key.parent_columns.size() != declared.parent_columns.size() || !is_parent_key(*key.parent, key.parent_columns);
+    key.mismatch = key.parent_columns.size() != declared.parent_columns.size() || parent_keys(*key.parent, key.parent_columns, IndexState::delete_only).empty();
   }
   key.mismatch |= key.parent_columns.size() != key.child_columns.size() || key.parent_columns.empty();
+  key.type_orders = type_orders_of(*key.parent, key.parent_columns);
   return key;
 }
 
 }  // namespace
+
+KeyColumn ForeignKey::parent_part(size_t place) const {
+  const Column& column = parent->columns[parent_columns[place]];
+  if (type_orders.empty() || type_orders[place].empty()) return {column.id, column.collation, false, {}};
+  return {column.id, Collation::of_type, false, {}, type_orders[place]};
+}
+
+std::string ForeignKey::collate(size_t place) const { return type_orders.empty() ? "" : collate_clause(type_orders[place]); }
 
 std::unexpected<Error> key_mismatch(const ForeignKey& key) {
   return fail(Code::failed, "foreign key mismatch - \"" + key.child->name + "\" referencing \"" + key.parent_name + "\"",
@@ -152,7 +178,7 @@ std::string begun(const ForeignKey& key) {
 std::string parent_of_child(const ForeignKey& key) {
   std::string where;
   for (size_t i = 0; i < key.child_columns.size(); ++i) {
-    where += (where.empty() ? "p." : " AND p.") + quote_name(key.parent->columns[key.parent_columns[i]].name) + " = +c." +
+    where += (where.empty() ? "p." : " AND p.") + quote_name(key.parent->columns[key.parent_columns[i]].name) + key.collate(i) + " = +c." +
              quote_name(key.child->columns[key.child_columns[i]].name);
   }
   return "EXISTS (SELECT 1 FROM main." + quote_name(key.parent->name) + " AS p WHERE " + where + ")";

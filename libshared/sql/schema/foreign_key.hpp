@@ -22,13 +22,19 @@ struct ForeignKey {
   bool mismatch = false;  // the parent's columns are no key
   KeyAction on_delete = KeyAction::no_action;
   KeyAction on_update = KeyAction::no_action;
-  bool deferred = false;    // until the transaction commits
-  bool deferrable = false;  // if asked for
-  std::string name;         // empty: it has none
-  TokenSpan text;           // of the constraint in the child's SQL, its name included
-  bool beyond = false;      // of the other schema (keys_beyond), whose tables are read by other names
-  bool full = false;        // MATCH FULL: its columns are all NULL, or none is
-  std::string condition;    // of a partial key, in parentheses; empty: it holds for all rows
+  bool deferred = false;                   // until the transaction commits
+  bool deferrable = false;                 // if asked for
+  std::string name;                        // empty: it has none
+  TokenSpan text;                          // of the constraint in the child's SQL, its name included
+  bool beyond = false;                     // of the other schema (keys_beyond), whose tables are read by other names
+  bool full = false;                       // MATCH FULL: its columns are all NULL, or none is
+  std::string condition;                   // of a partial key, in parentheses; empty: it holds for all rows
+  std::vector<std::string> type_orders{};  // of the parent's key, for each column; may be empty if none has one
+
+  /// How the values of its column at `place` compare.
+  KeyColumn parent_part(size_t place) const;
+  /// The COLLATE for that, if the parent's column does not imply it.
+  std::string collate(size_t place) const;
 };
 
 /// All constraints of a schema, which must outlive them.

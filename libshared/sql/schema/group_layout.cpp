@@ -11,8 +11,8 @@ namespace {
 /// A tenant that is also in the primary key has one collation in both places: a row omits the value if either part yields it.
 KeyColumn tenant_part(const Table& table, uint32_t column) {
   const auto declared = std::ranges::find(table.primary_key, column, &KeyColumn::column);
-  const Collation collation = declared != table.primary_key.end() ? declared->collation : table.column(column)->collation;
-  return {.column = column, .collation = collation, .expression = {}};
+  if (declared != table.primary_key.end()) return {column, declared->collation, false, {}, declared->type_order};
+  return {column, table.column(column)->collation, false, {}};
 }
 
 }  // namespace

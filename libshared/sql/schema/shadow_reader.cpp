@@ -251,9 +251,11 @@ class TableReader {
     if (partial) index.where = text.where;
     return query(db_, "SELECT cid, \"desc\", coll FROM pragma_index_xinfo(?1) WHERE key = 1 ORDER BY seqno", index.name,
                  [&](const Query& row) -> Result<void> {
-                   const auto collation = known_collation(row.text(2));
+                   const std::string name = to_lower(row.text(2));
+                   const auto collation = find_type_order(name) != nullptr ? Collation::of_type : known_collation(row.text(2));
                    if (!collation) return std::unexpected(collation.error());
                    KeyColumn column{.collation = *collation, .descending = row.integer(1) != 0, .expression = {}};
+                   if (column.collation == Collation::of_type) column.type_order = name;
                    const int64_t cid = row.integer(0);
                    if (cid >= 0) {
                      const Column& indexed = table_.columns[static_cast<size_t>(cid)];

@@ -55,7 +55,7 @@ std::string IndexWords::encode() const {
 }
 
 std::string_view implied_gin_class(std::string_view type) {
-  if (same_name(type, "jsonb")) return "jsonb_ops";
+  if (same_name(without_affinity_suffix(type), "jsonb")) return "jsonb_ops";
   return type.starts_with('_') ? "array_ops" : "";  // as in _text
 }
 

@@ -38,8 +38,8 @@ Result<std::vector<std::string>> check_queries(const Schema& schema, const Table
 SqlError duplicate_error(const AlterTable& unique) {
   std::string columns;
   const ParsedStatement names = parse_statement(unique.text);
-  for (size_t i = 0; i < names.tokens.size(); i += 2)
-    columns += fmt::format("{}{}.{}", i == 0 ? "" : ", ", unique.table, names.name(i));
+  for (const TokenSpan term : split_row(names, {0, names.tokens.size()}))
+    columns += fmt::format("{}{}.{}", columns.empty() ? "" : ", ", unique.table, names.name(term.first));
   return to_sql_error({Code::exists, "UNIQUE constraint failed: " + columns, "two rows have the same values", {}},
                       SQLITE_CONSTRAINT_UNIQUE);
 }
@@ -62,8 +62,7 @@ SqlError violation_of(const AlterTable& constraint) {
 
 std::optional<AlterTable> constraint_added_by(std::string_view ddl) {
   if (const auto key = parse_add_primary_key(ddl)) {
-    std::string columns;
-    for (const std::string& column : key->columns) columns += (columns.empty() ? "" : ", ") + quote_name(column);
+    std::string columns = key_terms(parse_statement(ddl));
     return AlterTable{.table = key->table, .name = {}, .change = AlterTable::Change::add_unique, .text = std::move(columns)};
   }
   auto altered = parse_alter_table(ddl);

@@ -94,6 +94,7 @@ class TableSample {
 
   void add_column(KeyColumn part, size_t buckets) {
     if (const Column* column = table_.column(part.column)) part.collation = column->collation;
+    if (part.collation == Collation::of_type) part.collation = Collation::binary;
     if (columns_.size() < sampled_columns_max && find(part) == nullptr) columns_.push_back({std::move(part), buckets});
   }
 

@@ -7,6 +7,7 @@
 
 #include "pg/protocol/copy.hpp"
 #include "pg/type/json.hpp"
+#include "pg/type/type_order.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;
@@ -583,9 +584,9 @@ TEST_CASE("JSON is compared by what it says") {
   CHECK(rows("n > 0 ORDER BY (j -> 'b') DESC, n") == "3412");
   CHECK(rows("j ?| ARRAY['k','b']") == "123");
   CHECK(rows("j ?& ARRAY['a','b']") == "12");
-  CHECK(compare_json(std::string(60, '[') + "1.0" + std::string(60, ']'), std::string(60, '[') + "1 " + std::string(60, ']')) == 0);
+  CHECK(TypeOrder{"pg_json"}.compare(std::string(60, '[') + "1.0" + std::string(60, ']'), std::string(60, '[') + "1 " + std::string(60, ']')) == 0);
   const std::array ascending{"[", "nan", "[]", "null", "\"b\"", "\"c\"", "-1e3", "7", "false", "true", "[9]", "[1, 2]", "{}", "{\"aa\": 3}", "{\"b\": 1}"};
-  CHECK(std::ranges::adjacent_find(ascending, [](auto a, auto b) { return compare_json(a, b) >= 0; }) == ascending.end());
+  CHECK(std::ranges::adjacent_find(ascending, [](auto a, auto b) { return TypeOrder{"pg_json"}.compare(a, b) >= 0; }) == ascending.end());
   CHECK(has(talk.sql("UPDATE t SET n = 2 WHERE n = 2 RETURNING n = 1, upper('a')"), "T ?column?:16,upper:25\nD f|A\n"));
   CHECK(has(talk.sql("UPDATE t SET j = '[1, 2]' WHERE j #> '{a}' = '[1, 2]' RETURNING j = '[1,2]'"), "D t\n"));
 }

@@ -1,0 +1,46 @@
+#include "pg/define/key_orders.hpp"
+
+#include <algorithm>
+
+#include "pg/query/conversions.hpp"
+#include "sql/row/sqlite_values.hpp"
+
+namespace ddb::pg::define {
+
+std::string key_order(const sql::Schema& schema, Kind kind) {
+  if (kind.type == oid::unknown || kind.type == oid::numeric || !kind.collation.empty()) return {};
+  const queries::Context context{schema};
+  kind.fields = queries::Conversions{context}.fields(kind);
+  if (!queries::has_several_texts(kind)) return {};
+  const std::string order = sql::unquote(queries::order_of(kind));
+  // Labels have no order that a key could keep. Such a key only tells which values are equal.
+  return order.contains("pg_enum_") ? "pg_record" + queries::order_of_field(kind) : order;
+}
+
+std::string key_order(const sql::Schema& schema, const sql::Column& column) {
+  return key_order(schema, kind_of(column.type, true));
+}
+
+std::string ordered_key(const sql::Schema& schema, const sql::Table& table, const std::vector<std::string>& columns) {
+  std::string list;
+  bool has_order = false;
+  for (const std::string& name : columns) {
+    const sql::Column* const column = table.find_column(name);
+    const std::string order = column != nullptr ? key_order(schema, *column) : "";
+    has_order = has_order || !order.empty();
+    queries::append(list, queries::sql_name(name) + sql::collate_clause(order));
+  }
+  return has_order ? list : "";
+}
+
+bool has_outdated_key(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  const auto differs = [&](const sql::KeyColumn& part) {
+    return part.column == column.id && part.type_order != key_order(schema, column);
+  };
+  const auto is_outdated = [&](const sql::Index& index) {
+    return index.sql.empty() && std::ranges::any_of(index.columns, differs);
+  };
+  return std::ranges::any_of(table.primary_key, differs) || std::ranges::any_of(table.indexes, is_outdated);
+}
+
+}  // namespace ddb::pg::define

@@ -1,0 +1,21 @@
+// Keys of types that have several texts for one value, as 1 day and 24 hours, compare by the type's order (../type/type_order.hpp).
+// Only the key says so, by a COLLATE. Its column stays one that stock SQLite and earlier releases can use.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "pg/query/type_rules.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::pg::define {
+
+/// The name of that order; empty: the bytes, or the column's own collation, tell the values apart.
+std::string key_order(const sql::Schema& schema, Kind kind);
+std::string key_order(const sql::Schema& schema, const sql::Column& column);
+/// Such as `a, b COLLATE "pg_interval"`. Empty: none of these columns of the table has such an order.
+std::string ordered_key(const sql::Schema& schema, const sql::Table& table, const std::vector<std::string>& columns);
+/// True if a key within the table's CREATE TABLE has the column in another order than key_order(). Only a rebuild changes that.
+bool has_outdated_key(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
+
+}  // namespace ddb::pg::define
