@@ -67,8 +67,8 @@ test_expect_success 'only sql/schema_text sees those marks' '
 '
 
 # A module is a header with its source file.
-test_expect_success 'the modules of a PostgreSQL session include each other in no circle' '
-	(cd "$top/libshared" && grep "^#include \"pg/" pg/*pp pg/session/* pg/execute/* pg/definer/* pg/protocol/*) |
+test_expect_success 'the modules of a session include each other in no circle' '
+	(cd "$top/libshared" && grep "^#include \"" pg/*pp pg/session/* pg/execute/* pg/definer/* pg/protocol/* sql/execute/*pp sql/session/*pp) |
 		sed "s/[.].pp:#include \"/ /; s/[.]hpp\".*//" >edges &&
 	test -s edges && tsort edges >/dev/null
 '
@@ -79,6 +79,14 @@ test_expect_success 'each class of a PostgreSQL session has one header and one s
 		test -f "${source%.cpp}.hpp" || echo "$source"
 	done >found &&
 	test_cmp /dev/null found
+'
+
+test_expect_success 'no class of the executor, the SQL session or the query writers is spread over source files' '
+	for room in sql/execute sql/session pg/query; do
+		grep -oE "^([A-Za-z][^(]* )?[A-Z][A-Za-z]*::[A-Za-z_]*[(]" "$top/libshared/$room"/*.cpp | sed "s/:.* /:/; s/::.*//" | sort -u |
+			cut -d: -f2 | sort | uniq -d
+	done >found &&
+	echo Conversions >wanted && test_cmp wanted found
 '
 
 # What the linker would have to find for a clock, a thread, a socket, a file or chance.

@@ -1,6 +1,6 @@
-// Aggregates and windows.
+#include "pg/query/aggregates.hpp"
 
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/interval.hpp"
 
@@ -24,7 +24,16 @@ Value range_key(Value key) {
 
 }  // namespace
 
-Value Writer::aggregate(const Node& node, Scope& scope) {
+AggregateWriter::AggregateWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      selects_{all.selects},
+      expressions_{all.expressions},
+      calls_{all.calls},
+      user_calls_{all.user_calls},
+      volatility_{all.volatility} {}
+
+Value AggregateWriter::aggregate(const Node& node, Scope& scope) {
   if (node["over"]) return ++scope.window_calls, aggregate_call(node, scope);
   if (scope.in_aggregate) stop("42803", "aggregate function calls cannot be nested", node.offset());
   std::vector<size_t> before;
@@ -47,21 +56,21 @@ Value Writer::aggregate(const Node& node, Scope& scope) {
   return owner->groups->lift(value);
 }
 
-Value Writer::aggregate_call(const Node& node, Scope& scope) {
-  if (auto own = user_aggregate(node, scope)) return *std::move(own);
+Value AggregateWriter::aggregate_call(const Node& node, Scope& scope) {
+  if (auto own = user_calls_.user_aggregate(node, scope)) return *std::move(own);
   const std::string_view name = function_name(node);
   const bool distinct = bool{node["agg_distinct"]}, within = bool{node["agg_within_group"]};
-  std::vector<Value> given = arguments(node, scope);
-  std::vector<SortKey> keys = sort_keys(node["agg_order"], scope, nullptr);
+  std::vector<Value> given = calls_.arguments(node, scope);
+  std::vector<SortKey> keys = selects_.sort_keys(node["agg_order"], scope, nullptr);
   if (within && (name.ends_with("rank") || name == "cume_dist"))
     unsupported(fmt::format("{}() WITHIN GROUP", name), node.offset(), "count the rows that come before the value");
   if (within != (name.starts_with("percentile_") || name == "mode"))
     stop("42809", fmt::format("WITHIN GROUP does not go with {}", name), node.offset());
   if (within) given.push_back(keys.front().value);
   for (Value& argument : given) {  // one that is also a key is passed twice
-    if (!name.ends_with("_agg") || node["over"] || scope.row_calls > 0 || !varies(argument.sql)) continue;
+    if (!name.ends_with("_agg") || node["over"] || scope.row_calls > 0 || !volatility_.varies(argument.sql)) continue;
     const auto same = std::ranges::find(keys, argument.sql, [](const SortKey& key) { return key.value.sql; });
-    if (distinct || same != keys.end()) scope.once += computed_once(std::array{&argument});
+    if (distinct || same != keys.end()) scope.once += volatility_.computed_once(std::array{&argument});
     if (same != keys.end()) same->value = argument;
   }
   for (size_t i = 0; distinct && i < given.size(); ++i) keys.push_back({conversions_.resolved(given[i])});
@@ -89,8 +98,9 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
   // SQLite 3.40 ignores the FILTER of a moving min() or max().
   const bool filters_argument = node["over"] && node["agg_filter"] && (function == "min" || function == "max");
   if (filters_argument)
-    arguments.front() = {.sql = fmt::format("iif({}, {}, NULL)", condition(node["agg_filter"], scope).sql, arguments.front().sql),
-                         .kind = arguments.front().kind};
+    arguments.front() = {
+        .sql = fmt::format("iif({}, {}, NULL)", expressions_.condition(node["agg_filter"], scope).sql, arguments.front().sql),
+        .kind = arguments.front().kind};
   if (function == "pg_string_agg" && keys.empty() && context_.view) function = "group_concat";    // which other clients have
   if (function == "pg_integer_sum" && (context_.view || context_.is_stored())) function = "sum";  // they expect a number
   if (function.ends_with("_agg")) {
@@ -122,21 +132,21 @@ Value Writer::aggregate_call(const Node& node, Scope& scope) {
   return out;
 }
 
-std::string Writer::sorted_as(std::string how, const std::vector<SortKey>& keys) {
+std::string AggregateWriter::sorted_as(std::string how, const std::vector<SortKey>& keys) {
   for (const SortKey& key : keys) how += key.nulls_first ? (key.descending ? '-' : '<') : key.descending ? '>' : '+';
   for (const SortKey& key : keys) how += "|" + sql::unquote(order_of(key.value.kind));
   return sql::quote_text(how);
 }
 
-std::string Writer::filter_and_window(const Node& call, Scope& scope) {
+std::string AggregateWriter::filter_and_window(const Node& call, Scope& scope) {
   std::string out;
-  if (const Node& filter = call["agg_filter"]) out = fmt::format(" FILTER (WHERE {})", condition(filter, scope).sql);
+  if (const Node& filter = call["agg_filter"]) out = fmt::format(" FILTER (WHERE {})", expressions_.condition(filter, scope).sql);
   if (const Node& over = call["over"]) out += fmt::format(" OVER ({})", window(over, scope));
   return out;
 }
 
 /// Named windows are written out.
-std::string Writer::window(const Node& definition, Scope& scope) {
+std::string AggregateWriter::window(const Node& definition, Scope& scope) {
   const auto named = [&](const Node& name) -> const Node& {
     for (const Node& one : scope.windows == nullptr ? name["none"] : *scope.windows)
       if (one["name"].text() == name.text()) return one;
@@ -152,21 +162,22 @@ std::string Writer::window(const Node& definition, Scope& scope) {
   };
   (void)own["refname"];
   std::string out;
-  for (const Node& key : clause("partitionClause")) append(out, ordered(conversions_.resolved(expression(key, scope))).sql);
+  for (const Node& key : clause("partitionClause"))
+    append(out, ordered(conversions_.resolved(expressions_.expression(key, scope))).sql);
   if (!out.empty()) out.insert(0, "PARTITION BY ");
-  std::vector<SortKey> keys = sort_keys(clause("orderClause"), scope, nullptr);
+  std::vector<SortKey> keys = selects_.sort_keys(clause("orderClause"), scope, nullptr);
   const std::string extent = frame(own, keys, scope);
-  return fmt::format("{}{}{}", out, sorting(keys), extent);
+  return fmt::format("{}{}{}", out, selects_.sorting(keys), extent);
 }
 
-std::string Writer::frame(const Node& definition, std::vector<SortKey>& keys, Scope& scope) {
+std::string AggregateWriter::frame(const Node& definition, std::vector<SortKey>& keys, Scope& scope) {
   const int64_t options = definition["frameOptions"].number();
   if ((options & frame_given) == 0) return {};
   const bool by_range = (options & frame_range) != 0 && (definition["startOffset"] || definition["endOffset"]);
   if (by_range && keys.size() != 1)
     stop("42P20", "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column", definition.offset());
   const auto edge = [&](std::string_view member, int64_t preceding) {
-    const Value offset = expression(definition[member], scope);
+    const Value offset = expressions_.expression(definition[member], scope);
     const char* const side = (options & preceding) != 0 ? " PRECEDING" : " FOLLOWING";
     if (by_range) return range_offset(offset, keys.front().value.kind) + side;
     const bool is_parameter = offset.form == Form::parameter;
@@ -189,7 +200,7 @@ std::string Writer::frame(const Node& definition, std::vector<SortKey>& keys, Sc
   return fmt::format(" {} BETWEEN {} AND {}{}", unit, start, end, without);
 }
 
-std::string Writer::range_offset(const Value& offset, const Kind& key) {
+std::string AggregateWriter::range_offset(const Value& offset, const Kind& key) {
   const uint32_t type = is_time(key.type) ? oid::interval : is_integer(key.type) ? oid::int8 : key.type;
   const Value given = conversions_.convert(offset, type), &number = is_integer(offset.type()) ? offset : given;
   if (given.sql == "9e999") unsupported("an infinite offset of a RANGE", offset.offset, "write UNBOUNDED");

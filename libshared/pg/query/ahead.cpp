@@ -1,10 +1,7 @@
-// Statements that call a user's function that may write.
-//
-// The function cannot change the schema while SQLite has a cursor open. So pg_ahead() marks what PostgreSQL is certain to compute, and only
-// once, for the session to compute it before the rest: functions in FROM, and the subqueries of a SELECT without FROM.
-// Other calls that run once, if at all, are marked so that the statement stops when it comes to them (RT5).
+#include "pg/query/ahead.hpp"
+
 #include "pg/parse/scan.hpp"
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/schema_part.hpp"
 #include "sql/write/routines.hpp"
@@ -43,8 +40,11 @@ bool has_definition(const Callee& callee) {
 
 }  // namespace
 
+CallPlan::CallPlan(Writers& all)
+    : context_{all.context}, expressions_{all.expressions}, user_calls_{all.user_calls}, variables_{all.variables} {}
+
 /// `runs_once`: the node is not computed for each row of a source. Of a call that takes columns only the first run is made so.
-void Writer::add_marked_calls(const Node& node, bool runs_once) {
+void CallPlan::add_marked_calls(const Node& node, bool runs_once) {
   if (node.is("FuncCall") && runs_once) marked_.emplace(&node, std::ssize(marked_) + 1);
   if (node.is("RangeFunction")) runs_once = true;
   const bool is_query = std::ranges::count(node, "limitOption", &Node::member) > 0;  // the sides of a UNION have no type
@@ -54,16 +54,15 @@ void Writer::add_marked_calls(const Node& node, bool runs_once) {
     add_marked_calls(child, runs_once || child.member() == "limitCount" || child.member() == "limitOffset");
 }
 
-/// What goes before the second argument of pg_call(). `is_free`: the call takes no columns.
-std::string Writer::mark_of(const Node& call, const Callee& callee, bool is_free) const {
+std::string CallPlan::mark_of(const Node& call, const Callee& callee, bool is_free) const {
   const auto found = marked_.find(&call);
   if (found == marked_.end() || callee.volatility != 'v' ||
-      (!is_free && std::ranges::none_of(with_callees(callee), has_definition)))
+      (!is_free && std::ranges::none_of(user_calls_.with_callees(callee), has_definition)))
     return {};
   return fmt::format("{}{} ", sql::once_mark, is_free ? found->second : -found->second);
 }
 
-void Writer::add_volatile_calls(const Node& node) {
+void CallPlan::add_volatile_calls(const Node& node) {
   if (node.is("FuncCall"))
     for (Callee& callee : context_.routines(node["funcname"]))
       if (callee.volatility == 'v') volatile_calls_.push_back(std::move(callee));
@@ -71,14 +70,14 @@ void Writer::add_volatile_calls(const Node& node) {
 }
 
 /// The parts of a condition that name no column. If one is false, PostgreSQL reads no source.
-void Writer::add_gates(const Node& node, std::vector<Value>& gates) {
+void CallPlan::add_gates(const Node& node, std::vector<Value>& gates) {
   if (node.is("BoolExpr") && node["boolop"].text() == "AND_EXPR") {
     for (const Node& part : node["args"]) add_gates(part, gates);
     return;
   }
   try {
     Scope none;
-    const Value gate = condition(node, none);
+    const Value gate = expressions_.condition(node, none);
     if (draws(gate.sql)) return;
     gates.push_back(gate);
     if (has_subquery(node)) ahead_.insert(&node);
@@ -87,11 +86,10 @@ void Writer::add_gates(const Node& node, std::vector<Value>& gates) {
   }
 }
 
-/// Of a call in FROM that needs no row of another source. Outside a subquery it would run for each row of a join.
-std::string Writer::once_in_from(const Node& call, const std::string& sql) {
+std::string CallPlan::once_in_from(const Node& call, const std::string& sql) {
   if (!ahead_.contains(&call) || !sql.contains("pg_call(")) return fmt::format("(SELECT {})", sql);
   // Without the sources, a column would be taken for the argument of its name.
-  const bool columns_win = variables_ != nullptr && variables_->conflicts == Conflicts::use_column;
+  const bool columns_win = variables_.current() != nullptr && variables_.current()->conflicts == Conflicts::use_column;
   if (*where_ && columns_win) return fmt::format("(SELECT {})", sql);
   std::vector<Value> gates;
   if (*where_) add_gates(*where_, gates);
@@ -99,11 +97,12 @@ std::string Writer::once_in_from(const Node& call, const std::string& sql) {
                        : fmt::format("pg_ahead(CASE WHEN {} THEN {} END)", connected(gates, Level::ands).sql, sql);
 }
 
-void Writer::plan_calls(const Node& statement) {
+void CallPlan::plan_calls(const Node& statement) {
   add_volatile_calls(statement);
   if (volatile_calls_.empty() || statement.is("CallStmt")) return;
   const auto may_define = [](const Callee& one) { return has_definition(one) || sql::may_name(one.body, "execute"); };
-  if (std::ranges::any_of(volatile_calls_, [&](const Callee& one) { return std::ranges::any_of(with_callees(one), may_define); }))
+  if (std::ranges::any_of(volatile_calls_,
+                          [&](const Callee& one) { return std::ranges::any_of(user_calls_.with_callees(one), may_define); }))
     add_marked_calls(statement, true);
   const Node& node = statement.is("InsertStmt") ? statement["selectStmt"] : statement;
   const Node &sources = node[node.is("DeleteStmt") ? "usingClause" : "fromClause"], &where = node["whereClause"];
@@ -115,20 +114,18 @@ void Writer::plan_calls(const Node& statement) {
     add_certain_subqueries(node["targetList"].at(i)["val"], ahead_);
 }
 
-/// Of a subquery or a condition. Calls keep their order.
-Value Writer::ahead(Value value) const {
+Value CallPlan::ahead(Value value) const {
   if (value.sql.contains("pg_call(") || value.is_row()) return value;
   value = checked(std::move(value));
   value.kind.is_copy = true;
   return {.sql = fmt::format("pg_ahead({})", value.sql), .kind = std::move(value.kind)};
 }
 
-/// RT1. A temporary table has no snapshot, so the statement reads a copy if one of its functions may write there.
-std::string Writer::unchanging(const sql::Table& table, std::string stored) const {
+std::string CallPlan::unchanging(const sql::Table& table, std::string stored) const {
   const auto may_write = [&](const Callee& one) {
     return sql::may_name(one.body, place_of(context_.schema, table.name).name) || sql::may_name(one.body, "execute");
   };
-  const auto leads_there = [&](const Callee& called) { return std::ranges::any_of(with_callees(called), may_write); };
+  const auto leads_there = [&](const Callee& called) { return std::ranges::any_of(user_calls_.with_callees(called), may_write); };
   if (table.id < temporary_ids || std::ranges::none_of(volatile_calls_, leads_there)) return stored;
   return fmt::format("(WITH pg_copy AS MATERIALIZED (SELECT * FROM {}) SELECT * FROM pg_copy)", stored);
 }

@@ -71,6 +71,9 @@ using Polymorphs = std::array<Kind, 4>;
 /// Whether translated SQL may have effects, or another value each time.
 bool draws(std::string_view sql);
 bool is_polymorphic(std::string_view type);
+bool is_polymorphic_array(std::string_view type);
+/// Returns the place in Polymorphs of the type's element, or with `range` of the range itself.
+size_t polymorph_of(std::string_view type, bool range = false);
 /// The expression that calls a function of an aggregate with $1 and so on. PostgreSQL's own for operators, such as int4pl, give way to those.
 std::string aggregate_part(const std::string& function, size_t arguments);
 /// Without what is true only of a table's column or of one value.

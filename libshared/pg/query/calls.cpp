@@ -1,5 +1,6 @@
-// Calls of functions, and the few whose meaning does not fit into a line of the table.
-#include "pg/query/writer.hpp"
+#include "pg/query/calls.hpp"
+
+#include "pg/query/writers.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
@@ -28,7 +29,15 @@ std::string_view function_name(const Node& call) {
   return names.back().text();
 }
 
-Value Writer::call(const Node& node, Scope& scope) {
+CallWriter::CallWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      expressions_{all.expressions},
+      aggregates_{all.aggregates},
+      row_functions_{all.row_functions},
+      dialect_{all.dialect} {}
+
+Value CallWriter::call(const Node& node, Scope& scope) {
   const Node& names = node["funcname"];
   const std::string own =
       context_.path.empty() ? "" : context_.stored_name(names.at(names.size() - 2).text(), names.back().text());
@@ -39,15 +48,15 @@ Value Writer::call(const Node& node, Scope& scope) {
   const Role role = known.empty() || of_several ? Role::scalar : known.front().role;
   if (node["func_variadic"] && !node["args"].back().is("A_ArrayExpr"))
     unsupported("VARIADIC before anything but ARRAY[...]", node.offset(), "list the arguments");
-  if (role == Role::aggregate || role == Role::window) return aggregate(node, scope);
-  if (role == Role::rows) return row_function(node, scope);
+  if (role == Role::aggregate || role == Role::window) return aggregates_.aggregate(node, scope);
+  if (role == Role::rows) return row_functions_.row_function(node, scope);
   std::vector<Value> given = arguments(node, scope);
   if (auto special = special_call(name, given, node.offset())) return *std::move(special);
-  if (auto other = sqlite_call(name, given)) return *std::move(other);
+  if (auto other = dialect_.sqlite_call(name, given)) return *std::move(other);
   return resolve(name, std::move(given), conversions_, node.offset()).value();
 }
 
-std::vector<Value> Writer::arguments(const Node& call, Scope& scope) {
+std::vector<Value> CallWriter::arguments(const Node& call, Scope& scope) {
   static constexpr std::array<std::string_view, 7> units{"years", "months", "weeks", "days", "hours", "mins", "secs"};
   const std::string_view name = call["funcname"].back().text();
   const bool of_sequence = name == "nextval" || name == "currval" || name == "setval";
@@ -57,13 +66,13 @@ std::vector<Value> Writer::arguments(const Node& call, Scope& scope) {
         name == "make_interval" && unit != units.end()) {
       (void)argument["argnumber"];
       out.resize(units.size(), number_constant("0", oid::int4));
-      out[static_cast<size_t>(unit - units.begin())] = expression(argument["arg"], scope);
+      out[static_cast<size_t>(unit - units.begin())] = expressions_.expression(argument["arg"], scope);
     } else if (argument["typeName"]["names"].back().text() == "regclass" && of_sequence) {
-      out.push_back(expression(argument["arg"], scope));  // sequences are found by their names
+      out.push_back(expressions_.expression(argument["arg"], scope));  // sequences are found by their names
     } else if (&argument == &call["args"].back() && argument.is("A_ArrayExpr") && call["func_variadic"]) {
-      std::ranges::move(expressions(argument["elements"], scope), std::back_inserter(out));
+      std::ranges::move(expressions_.expressions(argument["elements"], scope), std::back_inserter(out));
     } else {
-      out.push_back(expression(argument, scope));
+      out.push_back(expressions_.expression(argument, scope));
     }
   }
   // SQLite's functions take for JSON only what one of them has returned. Its json_object() has keys where PostgreSQL's has arrays.
@@ -79,7 +88,7 @@ std::vector<Value> Writer::arguments(const Node& call, Scope& scope) {
   return out;
 }
 
-std::optional<Value> Writer::special_call(std::string_view name, std::vector<Value>& given, size_t offset) {
+std::optional<Value> CallWriter::special_call(std::string_view name, std::vector<Value>& given, size_t offset) {
   const bool binary = name.contains("jsonb");
   const auto as_asked = [&](const Value& json) { return binary ? called("pg_jsonb", json, oid::jsonb) : json; };
   if (name == "json_build_object" || name == "jsonb_build_object") return as_asked(json_object(std::move(given), offset));
@@ -127,22 +136,21 @@ std::optional<Value> Writer::special_call(std::string_view name, std::vector<Val
   return out;
 }
 
-Value Writer::json_object(std::vector<Value> given, size_t offset) {
+Value CallWriter::json_object(std::vector<Value> given, size_t offset) {
   if (given.size() % 2 == 1) stop("22023", "argument list must have even number of elements", offset);
   for (size_t i = 0; i < given.size(); ++i)
     given[i] = i % 2 == 1 ? conversions_.as_json(std::move(given[i])) : as_text(conversions_.resolved(std::move(given[i])));
   return {.sql = fmt::format("pg_json_object({})", listed(given)), .kind = {.type = oid::json, .nullable = false}};
 }
 
-/// record #= hstore
-Value Writer::populated(Value record, Value pairs) {
+Value CallWriter::populated(Value record, Value pairs) {
   const Value text = formatted(oid::text, "pg_hstore_into_record({}, {}, {})", field_names(record, conversions_).sql,
                                checked(record).sql, conversions_.convert(std::move(pairs), oid::hstore).sql);
   return conversions_.convert(text, record.type());
 }
 
 /// enum_range(), enum_first() and enum_last(), which look only at the type.
-Value Writer::labels(std::string_view name, const Value& value) {
+Value CallWriter::labels(std::string_view name, const Value& value) {
   const auto type = Enumeration::find(context_.schema, value.type());
   if (name == "enum_range")
     return text_constant(array_text({type->labels.begin(), type->labels.end()}), array_type_of(value.type()).oid);
@@ -152,7 +160,7 @@ Value Writer::labels(std::string_view name, const Value& value) {
 }
 
 /// The field tells the scale.
-Value Writer::extract(std::string_view name, std::vector<Value> given, size_t offset) {
+Value CallWriter::extract(std::string_view name, std::vector<Value> given, size_t offset) {
   const std::string field = field_named(given[0].said);
   const uint32_t type = given[1].type();
   const bool of_day = field == "hour" || field == "minute" || field.contains("second");

@@ -1,7 +1,8 @@
-// INSERT, UPDATE and DELETE.
+#include "pg/query/changes.hpp"
+
 #include "pg/query/marks.hpp"
 #include "pg/query/null_keys.hpp"
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -97,12 +98,6 @@ std::string key_after(const sql::Table& table, const auto& assignments) {
 
 bool names_xmax(const Node& node) { return node.text() == "xmax" || std::ranges::any_of(node, names_xmax); }
 
-size_t reads_of(const auto& commons) {
-  size_t out = 0;
-  for (const auto& common : commons) out += common.reads;
-  return out;
-}
-
 std::string set_list(const auto& assignments) {
   std::string out;
   for (const auto& [columns, value] : assignments) append(out, fmt::format("{} = {}", columns, value));
@@ -159,33 +154,47 @@ std::string key_of_row(const sql::Table& table, const std::string& alias) {
   return key_columns(table, table.declared_key(), alias + ".");
 }
 
-Select Writer::change(const Node& node, Scope* outer) {
-  const Descent descent{*this};
+ChangeWriter::ChangeWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      limits_{all.limits},
+      aliases_{all.aliases},
+      queries_{all.queries},
+      sources_{all.sources},
+      returning_{all.returning},
+      expressions_{all.expressions},
+      row_functions_{all.row_functions},
+      variables_{all.variables},
+      dialect_{all.dialect},
+      with_{all.with} {}
+
+Select ChangeWriter::change(const Node& node, Scope* outer) {
+  const Descent descent{limits_};
   const bool inserts = node.is("InsertStmt"), updates = node.is("UpdateStmt");
   if (!inserts && !updates && !node.is("DeleteStmt"))
     stop("0A000", "this statement is neither a query nor INSERT, UPDATE or DELETE");
-  const size_t visible = commons_.size();
+  const size_t visible = with_.visible();
   Scope scope{.outer = outer};
   std::vector<Value> conditions;
   const sql::Table& table = changed_table(node, scope, conditions);
   const std::string name = sql_name(table.name), key = key_of_row(table, name);
-  const std::string parts = with(node["withClause"], outer);
-  changed_ = name;
-  if (records_reads_ && !inserts) names_read_.insert(name);
-  std::string others = inserts ? "" : from(node[updates ? "fromClause" : "usingClause"], scope);
-  if (node["whereClause"]) conditions.push_back(condition(node["whereClause"], scope));
+  const std::string parts = with_.with(node["withClause"], outer);
+  with_.note_change(name);
+  if (!inserts) with_.note_read(name);
+  std::string others = inserts ? "" : sources_.from(node[updates ? "fromClause" : "usingClause"], scope);
+  if (node["whereClause"]) conditions.push_back(expressions_.condition(node["whereClause"], scope));
   const std::string where = conditions.empty() ? "" : " WHERE " + connected(conditions, Level::ands).sql;
-  const std::string extent = sqlite_limit(node, scope);
-  const size_t tables_before = tables_read_.size(), commons_read = reads_of(commons_);
+  const std::string extent = dialect_.sqlite_limit(node, scope);
+  const size_t tables_before = sources_.tables_read().size(), commons_read = with_.count_uses();
   Assignments changes = updates ? assignments(node["targetList"], table, scope) : Assignments{};
   // Only with FROM does SQLite compute all new values before it changes a row.
   const auto is_changed = [&](const sql::Table* one) { return one == nullptr || one == &table; };
   const bool rereads =
-      std::ranges::any_of(std::span{tables_read_}.subspan(tables_before), is_changed) || reads_of(commons_) > commons_read;
+      std::ranges::any_of(sources_.tables_read().subspan(tables_before), is_changed) || with_.count_uses() > commons_read;
   if (rereads && others.empty()) others = "(SELECT 1)";
   Select out{.shape = Select::Shape::compound, .with = parts, .body = inserts ? insert(node, table, scope) : ""};
   if (scope.aggregates > 0 || scope.window_calls > 0) stop("42803", "aggregate and window functions are not allowed here");
-  const std::string kept = returning(node, table, changes, scope, out);
+  const std::string kept = returning_.returning(node, table, changes, scope, out);
   if (!kept.empty() && others.empty()) others = "(SELECT 1)";
   const auto keeping = [&](const std::string& value) {
     return kept.empty() ? value : fmt::format("pg_keep({}, pg_record({}), {})", value, key_after(table, changes), kept);
@@ -208,16 +217,16 @@ Select Writer::change(const Node& node, Scope* outer) {
   for (const Target& target : out.targets) names.push_back(target.name);
   if (!names.empty()) out.body += " RETURNING " + target_list(out.targets, names);
   out.body += extent;
-  commons_.resize(visible);
+  with_.hide_from(visible);
   return out;
 }
 
 /// RETURNING knows it only by its own name, so that is its alias. `conditions`: of the views through which it is changed.
-const sql::Table& Writer::changed_table(const Node& change, Scope& scope, std::vector<Value>& conditions) {
+const sql::Table& ChangeWriter::changed_table(const Node& change, Scope& scope, std::vector<Value>& conditions) {
   const Node& relation = change["relation"];
   const bool has_space = conflict_policy(relation).empty() || relation["catalogname"];
   const std::string_view name = relation["relname"].text();
-  if (variables_ != nullptr && !relation["schemaname"] && variables_->table(name))
+  if (!relation["schemaname"] && variables_.transition_table(name))
     stop("0A000", fmt::format("relation \"{}\" cannot be the target of a modifying statement", name), relation.offset());
   const std::string own = context_.stored_name(has_space ? relation["schemaname"].text() : "", name);
   const sql::View* const view = context_.columns_of_view ? context_.schema.find_view(own) : nullptr;
@@ -226,19 +235,19 @@ const sql::Table& Writer::changed_table(const Node& change, Scope& scope, std::v
   if (table == nullptr && view != nullptr) {
     // In a trigger's body SQLite decides each time.
     if (!context_.is_stored()) through = updatable_view(*view, change, context_);
-    table = through ? through->table : &changed_view(*view);
+    table = through ? through->table : &dialect_.changed_view(*view);
   }
   if (table == nullptr) stop("42P01", fmt::format("relation \"{}\" does not exist", own), relation.offset());
-  (void)new_alias(table->name), (void)new_alias("excluded");
+  (void)aliases_.add(table->name), (void)aliases_.add("excluded");
   Source source = through ? std::move(through->rows) : source_of(*table, sql_name(table->name));
   if (through) conditions = std::move(through->conditions);
   if (own != name) source.name = name;
   if (table->text) source.table = 0;
-  add_source(std::move(source), relation["alias"], scope);
+  sources_.add_source(std::move(source), relation["alias"], scope);
   return *table;
 }
 
-std::string Writer::insert(const Node& node, const sql::Table& table, Scope& scope) {
+std::string ChangeWriter::insert(const Node& node, const sql::Table& table, Scope& scope) {
   (void)node["override"];
   const Node& given = node["selectStmt"];
   std::vector<const sql::Column*> columns;
@@ -250,7 +259,7 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
   }
   const bool is_list =
       given["valuesLists"] && !given["withClause"] && !given["sortClause"] && !given["limitCount"] && !given["limitOffset"];
-  Select select = given && !is_list ? query(given, scope.outer) : Select{};
+  Select select = given && !is_list ? queries_.query(given, scope.outer) : Select{};
   const size_t count = is_list ? given["valuesLists"].at(0).size() : select.targets.size();
   // Without names, the values of SQLite's own dumps leave generated columns out.
   const bool has_default =
@@ -268,7 +277,7 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
     rows = inserted_values(node, table, columns, scope.outer);
   } else if (given) {
     if (count == 0) unsupported("INSERT of a query without columns", node["relation"].offset());
-    edit(select, [&](Value value, size_t place) {
+    sources_.edit(select, [&](Value value, size_t place) {
       if (is_overridden(node, *columns[place])) return Value{.sql = default_of(table, *columns[place], node, true)};
       return conversions_.stored(std::move(value), stored_kind(table, *columns[place]), *columns[place]);
     });
@@ -286,8 +295,8 @@ std::string Writer::insert(const Node& node, const sql::Table& table, Scope& sco
 }
 
 /// Columns that get their DEFAULT in every row are taken out.
-std::string Writer::inserted_values(const Node& insert, const sql::Table& table, std::vector<const sql::Column*>& columns,
-                                    Scope* outer) {
+std::string ChangeWriter::inserted_values(const Node& insert, const sql::Table& table, std::vector<const sql::Column*>& columns,
+                                          Scope* outer) {
   const Node &lists = insert["selectStmt"]["valuesLists"], &targets = insert["cols"];
   std::vector<std::pair<size_t, Kind>> kept;
   for (const Node& list : lists)
@@ -308,7 +317,7 @@ std::string Writer::inserted_values(const Node& insert, const sql::Table& table,
         out += default_of(table, *columns[place], value, true);
         continue;
       }
-      Value given = expression(value, scope);
+      Value given = expressions_.expression(value, scope);
       if (const Node& subscripts = targets.at(place)["indirection"])
         given = with_element(subscripts, {.sql = "NULL", .kind = kind}, std::move(given), scope);
       const std::string stored = conversions_.stored(std::move(given), kind, *columns[place]).sql;
@@ -320,10 +329,10 @@ std::string Writer::inserted_values(const Node& insert, const sql::Table& table,
   columns.resize(kept.size());
   if (scope.row_calls == 0) return out;
   const std::string_view row = std::string_view{out}.substr(std::string_view{"VALUES ("}.size());
-  return fmt::format("SELECT {}{} LIMIT -1", row.substr(0, row.size() - 1), join_row_functions(scope, false));
+  return fmt::format("SELECT {}{} LIMIT -1", row.substr(0, row.size() - 1), row_functions_.join_row_functions(scope, false));
 }
 
-std::string Writer::on_conflict(const Node& insert, const sql::Table& table, Scope& scope) {
+std::string ChangeWriter::on_conflict(const Node& insert, const sql::Table& table, Scope& scope) {
   const Node& clause = insert["onConflictClause"];
   if (!clause) return {};
   if (scope.sources.front().is_view && (clause["infer"] || clause["targetList"]))
@@ -334,14 +343,14 @@ std::string Writer::on_conflict(const Node& insert, const sql::Table& table, Sco
   // PostgreSQL finds a name without a table ambiguous; to SQLite it is the stored row's.
   scope.sources.back().name = "excluded", scope.sources.back().joined = true;
   const Assignments changes = assignments(clause["targetList"], table, scope);
-  std::string where = clause["whereClause"] ? condition(clause["whereClause"], scope).sql : "";
+  std::string where = clause["whereClause"] ? expressions_.condition(clause["whereClause"], scope).sql : "";
   if (names_xmax(insert["returningList"]))  // see Returning::was_updated()
     where = fmt::format("iif({}, pg_keep(1, pg_record({}), -1, 1), 0)", where.empty() ? "1" : where, key_after(table, changes));
   scope.sources.pop_back();
   return fmt::format("{}UPDATE SET {}{}{}", head, set_list(changes), where.empty() ? "" : " WHERE ", where);
 }
 
-Writer::Assignments Writer::assignments(const Node& list, const sql::Table& table, Scope& scope) {
+Assignments ChangeWriter::assignments(const Node& list, const sql::Table& table, Scope& scope) {
   Assignments out;
   for (size_t i = 0; i < list.size(); ++i) {
     const sql::Column& column = named_column(table, list.at(i), scope);
@@ -351,10 +360,10 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
       stop("428C9", fmt::format("column \"{}\" can only be updated to DEFAULT", column.name));
     if (source.is("SubLink")) {
       if (place == 0) {
-        Select select = wrapped(query(source["subselect"], &scope));
+        Select select = sources_.wrapped(queries_.query(source["subselect"], &scope));
         if (select.targets.size() != count) stop("42601", "number of columns does not match number of values", source.offset());
         std::string names;
-        edit(select, [&](Value value, size_t at) {
+        sources_.edit(select, [&](Value value, size_t at) {
           const sql::Column& one = named_column(table, list.at(i + at), scope);
           append(names, sql_name(one.name));
           return called("pg_sole", conversions_.stored(std::move(value), stored_kind(table, one), one), oid::unknown);
@@ -366,7 +375,7 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
     }
     const bool is_row = source && (count > 1 || source.is("RowExpr"));  // SQLite takes (a) = (1)
     const bool has_star = is_row && source["args"].size() != count;
-    std::vector<Value> row = has_star ? expression(source, scope).parts : std::vector<Value>{};
+    std::vector<Value> row = has_star ? expressions_.expression(source, scope).parts : std::vector<Value>{};
     if (has_star && row.size() != count) stop("42601", "number of columns does not match number of values", source.offset());
     const Node& node = is_row ? source["args"].at(place) : source ? source : given;
     const std::string name = sql_name(column.name);
@@ -378,7 +387,7 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
       out.emplace_back(name, scope.sources.front().is_view ? "NULL" : default_of(table, column, node, false));
     } else {
       const Kind kind = stored_kind(table, column);
-      Value value = has_star ? std::move(row[place]) : expression(node, scope);
+      Value value = has_star ? std::move(row[place]) : expressions_.expression(node, scope);
       const auto before = [&] {
         return earlier != out.end() ? earlier->second : fmt::format("{}.{}", sql_name(table.name), name);
       };
@@ -391,26 +400,26 @@ Writer::Assignments Writer::assignments(const Node& list, const sql::Table& tabl
   return out;
 }
 
-/// SET whole[subscript] = element
-Value Writer::with_element(const Node& subscripts, Value whole, Value element, Scope& scope) {
+Value ChangeWriter::with_element(const Node& subscripts, Value whole, Value element, Scope& scope) {
   const Node& subscript = subscripts.at(0);
   if (whole.type() == oid::jsonb &&
       std::ranges::all_of(subscripts, [](const Node& one) { return one["uidx"] && !one["is_slice"]; })) {
     std::vector<Value> keys;
-    for (const Node& one : subscripts) keys.push_back(conversions_.resolved(expression(one["uidx"], scope)));
+    for (const Node& one : subscripts) keys.push_back(conversions_.resolved(expressions_.expression(one["uidx"], scope)));
     return {.sql = fmt::format("pg_json_assign(coalesce({}, '{}'), pg_array({}), coalesce({}, 'null'))", whole.sql,
                                is_integer(keys.front().type()) ? "[]" : "{}", listed(keys),
                                conversions_.convert(std::move(element), oid::jsonb).sql),
             .kind = whole.kind};
   }
   if (whole.type() == oid::hstore && subscripts.size() == 1 && !subscript["is_slice"])
-    return {.sql = fmt::format("pg_hstore_set({}, {}, {})", whole.sql, expression_as(oid::text, subscript["uidx"], scope).sql,
+    return {.sql = fmt::format("pg_hstore_set({}, {}, {})", whole.sql,
+                               expressions_.expression_as(oid::text, subscript["uidx"], scope).sql,
                                conversions_.convert(std::move(element), oid::text).sql),
             .kind = whole.kind};
   if (subscripts.size() != 1 || !subscript["uidx"] || !is_array(whole.type()))
     unsupported("assignment to this part of a value", element.offset, "assign the whole value");
-  const std::string last = bound(subscript["uidx"], scope, "1"),
-                    first = subscript["is_slice"] ? bound(subscript["lidx"], scope, "1") : last;
+  const std::string last = expressions_.bound(subscript["uidx"], scope, "1"),
+                    first = subscript["is_slice"] ? expressions_.bound(subscript["lidx"], scope, "1") : last;
   const std::string elements =
       subscript["is_slice"]
           ? conversions_.convert(std::move(element), whole.type()).sql

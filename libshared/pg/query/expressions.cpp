@@ -1,8 +1,9 @@
-// Expressions by their nodes, and those that are neither operators, calls nor queries.
+#include "pg/query/expressions.hpp"
+
 #include <charconv>
 
 #include "pg/query/resolutions.hpp"
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/decimal.hpp"
@@ -62,9 +63,24 @@ std::pair<std::string, bool> name_of(const Node& node) {
 
 std::string result_name(const Node& expression) { return name_of(expression).first; }
 
-Value Writer::expression(const Node& node, Scope& scope) {
-  const Descent descent{*this};
-  if (const auto key = scope.groups && !scope.in_aggregate ? key_of(node, scope) : std::nullopt) {
+ExpressionWriter::ExpressionWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      limits_{all.limits},
+      groups_{all.groups},
+      returning_{all.returning},
+      operators_{all.operators},
+      subqueries_{all.subqueries},
+      calls_{all.calls},
+      user_calls_{all.user_calls},
+      call_plan_{all.call_plan},
+      volatility_{all.volatility},
+      dialect_{all.dialect},
+      portable_{all.portable} {}
+
+Value ExpressionWriter::expression(const Node& node, Scope& scope) {
+  const Descent descent{limits_};
+  if (const auto key = scope.groups && !scope.in_aggregate ? groups_.key_of(node, scope) : std::nullopt) {
     if (context_.resolutions != nullptr) {  // the key is another node, whose names stand elsewhere
       scope.in_aggregate = true;
       expression(node, scope);
@@ -72,64 +88,61 @@ Value Writer::expression(const Node& node, Scope& scope) {
     }
     return node.skip(), ++scope.references, scope.groups->column(*key);
   }
-  const bool returns_query = returning_ != nullptr && &scope == &returning_->scope &&
+  const bool returns_query = returning_.is_active() && &scope == &returning_.clause().scope &&
                              (node.is("SubLink") || (node["lexpr"].is("RowExpr") && node["rexpr"].is("SubLink")));
-  auto own = users_expression(node, scope);
+  auto own = user_calls_.users_expression(node, scope);
   Value value = own                    ? *std::move(own)
-                : returns_query        ? returned_subquery(node, scope)
-                : context_.is_loose()  ? portable(node, scope)
-                : context_.is_stored() ? exact(node, scope)
+                : returns_query        ? returning_.returned_subquery(node, scope)
+                : context_.is_loose()  ? portable_.portable(node, scope)
+                : context_.is_stored() ? portable_.exact(node, scope)
                                        : any_expression(node, scope);
   if (scope.grouping) scope.grouping->note_expression(node, value.sql);
-  if (ahead_.contains(&node) && !node.is("FuncCall")) value = ahead(std::move(value));
+  if (call_plan_.runs_ahead(node) && !node.is("FuncCall")) value = call_plan_.ahead(std::move(value));
   value.kind.fields = conversions_.fields(value.kind);  // they decide which records are equal
   if (context_.resolutions != nullptr) context_.resolutions->types.insert(value.type());
-  if (value.sql.size() > bytes_max_)
-    stop(refuse("54001", "statement is too complex", "it has too many queries within each other").error());
+  limits_.check_size(value.sql);
   if (const size_t offset = node.offset(); offset != std::string_view::npos && !node.is("TypeCast")) value.offset = offset;
   return value;
 }
 
-Value Writer::any_expression(const Node& node, Scope& scope) {
-  using Reader = Value (Writer::*)(const Node&, Scope&);
-  static constexpr std::pair<std::string_view, Reader> readers[]{{"ColumnRef", &Writer::column},
-                                                                 {"A_Expr", &Writer::operation},
-                                                                 {"BoolExpr", &Writer::logic},
-                                                                 {"FuncCall", &Writer::call},
-                                                                 {"TypeCast", &Writer::cast},
-                                                                 {"NullTest", &Writer::null_test},
-                                                                 {"BooleanTest", &Writer::truth_test},
-                                                                 {"SubLink", &Writer::subquery},
-                                                                 {"CaseExpr", &Writer::cases},
-                                                                 {"CoalesceExpr", &Writer::coalesce},
-                                                                 {"MinMaxExpr", &Writer::extreme},
-                                                                 {"RowExpr", &Writer::row},
-                                                                 {"A_Indirection", &Writer::indirection},
-                                                                 {"CollateClause", &Writer::collation},
-                                                                 {"SQLValueFunction", &Writer::session_value},
-                                                                 {"GroupingFunc", &Writer::grouping}};
+Value ExpressionWriter::any_expression(const Node& node, Scope& scope) {
+  if (node.is("ColumnRef")) return column(node, scope);
   if (node.is("A_Const")) return constant(node);
   if (node.is("A_ArrayExpr")) return array(node, scope, nullptr);
   if (node.is("ParamRef") && node["number"].number() > 0)
     return conversions_.parameter(static_cast<size_t>(node["number"].number()));
   if (node.is("CurrentOfExpr")) unsupported("WHERE CURRENT OF", node.offset(), "fetch the key of the row, and compare with it");
-  if (const auto reader = look_up(readers, node.type())) return (this->*reader.value())(node, scope);
+  if (node.is("A_Expr")) return operators_.operation(node, scope);
+  if (node.is("BoolExpr")) return operators_.logic(node, scope);
+  if (node.is("FuncCall")) return calls_.call(node, scope);
+  if (node.is("TypeCast")) return cast(node, scope);
+  if (node.is("NullTest")) return operators_.null_test(node, scope);
+  if (node.is("BooleanTest")) return operators_.truth_test(node, scope);
+  if (node.is("SubLink")) return subqueries_.subquery(node, scope);
+  if (node.is("CaseExpr")) return cases(node, scope);
+  if (node.is("CoalesceExpr")) return coalesce(node, scope);
+  if (node.is("MinMaxExpr")) return extreme(node, scope);
+  if (node.is("RowExpr")) return row(node, scope);
+  if (node.is("A_Indirection")) return indirection(node, scope);
+  if (node.is("CollateClause")) return collation(node, scope);
+  if (node.is("SQLValueFunction")) return session_value(node, scope);
+  if (node.is("GroupingFunc")) return groups_.grouping(node, scope);
   stop("0A000", fmt::format("this kind of expression is not supported here: {}", node.type()), node.offset());
 }
 
-std::vector<Value> Writer::expressions(const Node& list, Scope& scope) {
+std::vector<Value> ExpressionWriter::expressions(const Node& list, Scope& scope) {
   std::vector<Value> out;
   out.reserve(list.size());
   for (const Node& node : list) out.push_back(expression(node, scope));
   return out;
 }
 
-Value Writer::condition(const Node& node, Scope& scope) {
+Value ExpressionWriter::condition(const Node& node, Scope& scope) {
   tested_ = &node;
-  return for_each_row(conversions_.condition(expression(node, scope)), node, scope);
+  return volatility_.for_each_row(conversions_.condition(expression(node, scope)), node, scope);
 }
 
-Value Writer::constant(const Node& node) {
+Value ExpressionWriter::constant(const Node& node) {
   if (const Node& whole = node["ival"]) return number_constant(std::string{whole.text()}, oid::int4);
   if (const Node& text = node["sval"]) {
     Value out = text_constant(std::string{text.text()}, oid::unknown);
@@ -155,7 +168,7 @@ Value Writer::constant(const Node& node) {
   return number_constant(number->text(), oid::numeric);
 }
 
-Value Writer::column(const Node& node, Scope& scope) {
+Value ExpressionWriter::column(const Node& node, Scope& scope) {
   const Node& names = node["fields"];
   const std::string_view name = names.back().text(), table = names.size() > 1 ? names.at(names.size() - 2).text() : "";
   auto found = names.back().is("A_Star") ? scope.row(table) : scope.column(table, name, node.offset());
@@ -164,11 +177,12 @@ Value Writer::column(const Node& node, Scope& scope) {
   const Source* const named = found || !table.empty() ? nullptr : scope.source(name).second;
   if (named != nullptr && (named->alias.empty() || named->table != 0 || !context_.schema.find_table(name)))
     found = scope.row(name);
-  if (!found && !names.back().is("A_Star")) found = sqlite_column(table, name, scope);
+  if (!found && !names.back().is("A_Star")) found = dialect_.sqlite_column(table, name, scope);
   if (!found && !table.empty() && scope.source(table).second == nullptr)
     stop("42P01", fmt::format("missing FROM-clause entry for table \"{}\"", table), node.offset());
   if (!found && !scope.sources.empty() && (name == "xmin" || name == "xmax" || name == "cmin" || name == "cmax")) {
-    if (name == "xmax" && returning_ != nullptr && returning_->statement.is("InsertStmt")) return returning_->was_updated();
+    if (name == "xmax" && returning_.is_active() && returning_.clause().statement.is("InsertStmt"))
+      return returning_.clause().was_updated();
     unsupported(fmt::format("the system column {}", name), node.offset(),
                 "only RETURNING of an INSERT has xmax; keep a version in a column");
   }
@@ -178,7 +192,7 @@ Value Writer::column(const Node& node, Scope& scope) {
   return *std::move(found);
 }
 
-Value Writer::cast(const Node& node, Scope& scope) {
+Value ExpressionWriter::cast(const Node& node, Scope& scope) {
   const Node& given = node["arg"];
   if (const Node& scale = node["typeName"]["typmods"].at(1)["ival"]; scale.number() < 0 && !node["typeName"]["arrayBounds"]) {
     node["typeName"].skip();  // only a numeric has such a scale
@@ -202,11 +216,11 @@ Value Writer::cast(const Node& node, Scope& scope) {
 }
 
 /// `wanted`: the type that it is cast to, which its elements get at once.
-Value Writer::array(const Node& node, Scope& scope, const Kind* wanted) {
+Value ExpressionWriter::array(const Node& node, Scope& scope, const Kind* wanted) {
   constexpr size_t part_size = 100;  // SQLite's functions take 127 arguments
   std::vector<Value> items;
   for (const Node& item : node["elements"]) {
-    const Descent descent{*this};
+    const Descent descent{limits_};
     items.push_back(item.is("A_ArrayExpr") ? array(item, scope, wanted) : expression(item, scope));
   }
   if (items.empty() && wanted == nullptr) return {.sql = "'{}'", .form = Form::untyped, .said = "{}"};
@@ -229,8 +243,7 @@ Value Writer::array(const Node& node, Scope& scope, const Kind* wanted) {
   return wanted == nullptr ? out : conversions_.convert(std::move(out), wanted->type);
 }
 
-/// A t.* among them stands for its columns.
-std::vector<Value> Writer::expanded_items(const Node& list, Scope& scope) {
+std::vector<Value> ExpressionWriter::expanded_items(const Node& list, Scope& scope) {
   std::vector<Value> out;
   for (const Node& item : list) {
     Value value = expression(item, scope);
@@ -241,7 +254,7 @@ std::vector<Value> Writer::expanded_items(const Node& list, Scope& scope) {
   return out;
 }
 
-Value Writer::row(const Node& node, Scope& scope) {
+Value ExpressionWriter::row(const Node& node, Scope& scope) {
   std::vector<Value> parts = expanded_items(node["args"], scope);
   std::vector<NamedKind> fields;
   for (const Value& part : parts) {
@@ -252,7 +265,7 @@ Value Writer::row(const Node& node, Scope& scope) {
 }
 
 /// A star at the end leaves the record as it is.
-Value Writer::indirection(const Node& node, Scope& scope) {
+Value ExpressionWriter::indirection(const Node& node, Scope& scope) {
   Value value = expression(node["arg"], scope);
   const Node& steps = node["indirection"];
   for (size_t i = 0; i < steps.size(); ++i) {
@@ -265,17 +278,16 @@ Value Writer::indirection(const Node& node, Scope& scope) {
   return value;
 }
 
-/// Of an array's subscript or slice.
-std::string Writer::bound(const Node& node, Scope& scope, const char* absent) {
+std::string ExpressionWriter::bound(const Node& node, Scope& scope, const char* absent) {
   return node ? checked(expression_as(oid::int4, node, scope)).sql : absent;
 }
 
-Value Writer::subscript(Value value, const Node& indices, Scope& scope, bool last) {
+Value ExpressionWriter::subscript(Value value, const Node& indices, Scope& scope, bool last) {
   const Node& index = indices["uidx"];
   if (value.type() == oid::jsonb && !indices["is_slice"])
     return formatted(oid::jsonb, "pg_json_at({}, pg_array({}))", value.sql, conversions_.resolved(expression(index, scope)).sql);
   if (value.type() == oid::hstore && !indices["is_slice"])
-    return apply("->", std::move(value), expression_as(oid::text, index, scope), indices.offset());
+    return operators_.apply("->", std::move(value), expression_as(oid::text, index, scope), indices.offset());
   if (value.type() == oid::point && !indices["is_slice"])
     return formatted(oid::float8, "pg_coordinate({}, {})", value.sql, expression_as(oid::int4, index, scope).sql);
   if (value.type() == oid::name && !indices["is_slice"])  // its characters count from 0
@@ -291,7 +303,7 @@ Value Writer::subscript(Value value, const Node& indices, Scope& scope, bool las
   return last ? of_element(std::move(sql), element_kind(kind)) : Value{.sql = std::move(sql), .kind = kind};
 }
 
-Value Writer::collation(const Node& node, Scope& scope) {
+Value ExpressionWriter::collation(const Node& node, Scope& scope) {
   Value value = expression(node["arg"], scope);
   if (value.type() == oid::unknown) value = conversions_.convert(std::move(value), oid::text);
   const std::string_view name = node["collname"].back().text();
@@ -304,7 +316,7 @@ Value Writer::collation(const Node& node, Scope& scope) {
   return by_bytes && value.kind.table == 0 && value.form == Form::column ? collated(std::move(value), "BINARY") : value;
 }
 
-Value Writer::cases(const Node& node, Scope& scope) {
+Value ExpressionWriter::cases(const Node& node, Scope& scope) {
   const std::optional<Value> subject =
       node["arg"] ? std::optional{conversions_.resolved(expression(node["arg"], scope))} : std::nullopt;
   std::vector<Value> tests, results;
@@ -315,17 +327,17 @@ Value Writer::cases(const Node& node, Scope& scope) {
   // ELSE comes first in PostgreSQL's choice of a type.
   results.insert(results.begin(),
                  node["defresult"] ? expression(node["defresult"], scope) : Value{.sql = "NULL", .form = Form::null});
-  const auto shared = subject ? compare_each(*subject, tests, true) : std::nullopt;
+  const auto shared = subject ? operators_.compare_each(*subject, tests, true) : std::nullopt;
   Value out{.sql = shared ? "CASE " + shared->sql : "CASE", .kind = conversions_.unify(results)};
   for (size_t i = 0; i < tests.size(); ++i)
-    out.sql +=
-        fmt::format(" WHEN {} THEN {}", subject && !shared ? apply("=", *subject, tests[i], node.offset()).sql : tests[i].sql,
-                    results[i + 1].sql);
+    out.sql += fmt::format(" WHEN {} THEN {}",
+                           subject && !shared ? operators_.apply("=", *subject, tests[i], node.offset()).sql : tests[i].sql,
+                           results[i + 1].sql);
   out.sql += node["defresult"] ? fmt::format(" ELSE {} END", results.front().sql) : " END";
   return out;
 }
 
-Value Writer::coalesce(const Node& node, Scope& scope) {
+Value ExpressionWriter::coalesce(const Node& node, Scope& scope) {
   std::vector<Value> given = expressions(node["args"], scope);
   Value out{.sql = "", .kind = conversions_.unify(given, true)};
   if (given.size() == 1) return given.front();
@@ -334,7 +346,7 @@ Value Writer::coalesce(const Node& node, Scope& scope) {
   return out;
 }
 
-Value Writer::extreme(const Node& node, Scope& scope) {
+Value ExpressionWriter::extreme(const Node& node, Scope& scope) {
   const std::string name = result_name(node);
   std::vector<Value> given = expressions(node["args"], scope);
   Value out{.sql = "", .kind = conversions_.unify(given, true)};
@@ -348,7 +360,7 @@ Value Writer::extreme(const Node& node, Scope& scope) {
   return out;
 }
 
-Value Writer::session_value(const Node& node, Scope& scope) {
+Value ExpressionWriter::session_value(const Node& node, Scope& scope) {
   const std::string word = session_word(node);
   const uint32_t type = type_of_word(word);
   // SQLite lets a column have such a name without quotes.
@@ -357,6 +369,10 @@ Value Writer::session_value(const Node& node, Scope& scope) {
   Value out{.sql = fmt::format("{}{}()", prefix, word), .kind = {.type = type, .nullable = type == oid::name}};
   if (node["op"].text().ends_with("_N")) out = called("pg_places", out, type, fmt::format(", {}", node["typmod"].number()));
   return out;
+}
+
+Value ExpressionWriter::expression_as(uint32_t type, const Node& node, Scope& scope) {
+  return conversions_.convert(expression(node, scope), type);
 }
 
 }  // namespace ddb::pg::queries

@@ -1,5 +1,6 @@
-// GROUP BY. With GROUPING SETS, and wherever else one SELECT of SQLite's cannot do it, a subquery computes the groups: see Groups.
-#include "pg/query/writer.hpp"
+#include "pg/query/grouping.hpp"
+
+#include "pg/query/writers.hpp"
 
 namespace ddb::pg::queries {
 
@@ -34,8 +35,16 @@ std::string key_text(const Value& key) { return key.form == Form::constant ? "NU
 
 }  // namespace
 
+GroupWriter::GroupWriter(Writers& all)
+    : conversions_{all.conversions},
+      limits_{all.limits},
+      aliases_{all.aliases},
+      selects_{all.selects},
+      expressions_{all.expressions},
+      volatility_{all.volatility} {}
+
 /// A key may name a result by its number, or by a name that no column has. The node is nullptr for a part of a star.
-std::pair<const Node*, Value> Writer::group_key(const Node& key, const Node& select, Scope& scope) {
+std::pair<const Node*, Value> GroupWriter::group_key(const Node& key, const Node& select, Scope& scope) {
   const std::string_view name =
       key["fields"].size() == 1 && !scope.has_column(key["fields"].at(0).text()) ? key["fields"].at(0).text() : "";
   const Node* meant = &key;
@@ -43,7 +52,7 @@ std::pair<const Node*, Value> Writer::group_key(const Node& key, const Node& sel
   for (const Node& item : select["targetList"]) {
     if (place <= 0 && name.empty()) break;
     std::vector<Target> all;
-    if (place > 0 && item["val"]["fields"].back().is("A_Star")) star(item["val"], scope, all);
+    if (place > 0 && item["val"]["fields"].back().is("A_Star")) selects_.star(item["val"], scope, all);
     if (place > 0 && std::cmp_less_equal(place, all.size())) {
       const Value& column = all[static_cast<size_t>(place) - 1].value;
       if (scope.grouping) scope.grouping->note_key(nullptr, column.sql);
@@ -58,24 +67,24 @@ std::pair<const Node*, Value> Writer::group_key(const Node& key, const Node& sel
   }
   if (meant->is("A_Const") && meant == &key) stop("42P10", "GROUP BY position is not in select list", key.offset());
   const size_t aggregates = scope.aggregates;
-  Value value = conversions_.resolved(expression(*meant, scope));
+  Value value = conversions_.resolved(expressions_.expression(*meant, scope));
   if (scope.aggregates > aggregates) stop("42803", "aggregate functions are not allowed in GROUP BY", meant->offset());
   if (scope.grouping) scope.grouping->note_key(meant, value.sql);
   return {meant, std::move(value)};
 }
 
-std::string Writer::group_by(const Node& select, Scope& scope) {
+std::string GroupWriter::group_by(const Node& select, Scope& scope) {
   (void)select["groupDistinct"];
   std::string out;
   for (const Node& item : select["groupClause"])
     for (const Node& key : is_key_list(item) ? std::span<const Node>{item["args"]} : std::span{&item, 1})
       append(out, key_text(conversions_.in_one_form(group_key(key, select, scope).second)));
-  if (varies(out)) scope.needs_groups = true;
+  if (volatility_.varies(out)) scope.needs_groups = true;
   return out.empty() ? out : " GROUP BY " + out;
 }
 
-void Writer::begin_groups(const Node& select, Scope& scope) {
-  Groups groups{.alias = new_alias("pg_groups"), .sets = {{}}};
+void GroupWriter::begin_groups(const Node& select, Scope& scope) {
+  Groups groups{.alias = aliases_.add("pg_groups"), .sets = {{}}};
   for (const Node& item : select["groupClause"]) groups.sets = crossed(groups.sets, grouping_sets(item, select, groups, scope));
   for (auto& set : groups.sets) std::ranges::sort(set), set.erase(std::ranges::unique(set).begin(), set.end());
   if (select["groupDistinct"])
@@ -83,13 +92,13 @@ void Writer::begin_groups(const Node& select, Scope& scope) {
   if (scope.keeps_rows) groups.sets.clear();
   std::vector<Value*> varying;
   for (Value& key : groups.columns)
-    if (varies(key.sql) && scope.row_calls == 0) varying.push_back(&key);
-  scope.once += computed_once(varying);
+    if (volatility_.varies(key.sql) && scope.row_calls == 0) varying.push_back(&key);
+  scope.once += volatility_.computed_once(varying);
   scope.groups = std::move(groups);
 }
 
-KeySets Writer::grouping_sets(const Node& item, const Node& select, Groups& groups, Scope& scope) {
-  const Descent descent{*this};
+KeySets GroupWriter::grouping_sets(const Node& item, const Node& select, Groups& groups, Scope& scope) {
+  const Descent descent{limits_};
   if (is_key_list(item)) {
     KeySets out{{}};
     for (const Node& key : item["args"]) out = crossed(out, grouping_sets(key, select, groups, scope));
@@ -122,7 +131,7 @@ KeySets Writer::grouping_sets(const Node& item, const Node& select, Groups& grou
 }
 
 /// `rows`: FROM and WHERE. A set's number is in pg_set, and count(*) makes a row even of none.
-std::string Writer::groups_source(Scope& scope, const std::string& rows) {
+std::string GroupWriter::groups_source(Scope& scope, const std::string& rows) {
   const Groups& groups = *scope.groups;
   const auto is_named_by_place = [&](size_t place) {
     return place < groups.keys.size() && scope.outer != nullptr && scope.outer->is_read_by(groups.columns[place].sql);
@@ -150,8 +159,7 @@ std::string Writer::groups_source(Scope& scope, const std::string& rows) {
   return fmt::format("({}) AS {}", out, groups.alias);
 }
 
-/// Columns find their keys by Scope::seen().
-std::optional<size_t> Writer::key_of(const Node& node, Scope& scope) {
+std::optional<size_t> GroupWriter::key_of(const Node& node, Scope& scope) {
   const auto& keys = scope.groups->keys;
   if (const auto itself = std::ranges::find(keys, &node); itself != keys.end()) return itself - keys.begin();
   for (size_t place = 0; place < keys.size(); ++place)
@@ -159,8 +167,7 @@ std::optional<size_t> Writer::key_of(const Node& node, Scope& scope) {
   return std::nullopt;
 }
 
-/// But for their places, and for how columns are qualified.
-bool Writer::is_same(const Node& a, const Node& b, Scope& scope) {
+bool GroupWriter::is_same(const Node& a, const Node& b, Scope& scope) {
   if (a.type() != b.type()) return false;
   if (a.is("ColumnRef")) {
     const auto named = [&](const Node& reference) -> const Column* {
@@ -178,8 +185,7 @@ bool Writer::is_same(const Node& a, const Node& b, Scope& scope) {
   return a.text() == b.text() && std::ranges::equal(a, b, is_like);
 }
 
-/// GROUPING(a, b) has a bit for each key that the row's set lacks.
-Value Writer::grouping(const Node& node, Scope& scope) {
+Value GroupWriter::grouping(const Node& node, Scope& scope) {
   scope.needs_groups = true;
   Value out{.sql = "", .kind = {.type = oid::int4, .nullable = false}};
   if (!scope.groups) return node.skip(), out.sql = "0", out;

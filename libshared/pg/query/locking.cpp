@@ -1,5 +1,6 @@
-// SELECT ... FOR UPDATE and its weaker forms: see LockingQuery.
-#include "pg/query/writer.hpp"
+#include "pg/query/locking.hpp"
+
+#include "pg/query/writers.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg::queries {
@@ -49,7 +50,16 @@ bool fixes_column(const Node& node, std::string_view column) {
 
 }  // namespace
 
-void Writer::note_locks(const Node& select) {
+LockWriter::LockWriter(Writers& all)
+    : context_{all.context},
+      limits_{all.limits},
+      selects_{all.selects},
+      returning_{all.returning},
+      expressions_{all.expressions},
+      volatility_{all.volatility},
+      with_{all.with} {}
+
+void LockWriter::note_locks(const Node& select) {
   for (const Node& clause : select["lockingClause"]) {
     lock_mode_ = std::max(lock_mode_, lock_mode_of(clause));
     minds_locks_ = minds_locks_ || never_waits(clause);
@@ -61,22 +71,20 @@ void Writer::note_locks(const Node& select) {
   }
 }
 
-/// Of a query that never waits, and so runs several times. `mark`: it becomes LockingQuery::volatile_mark.
-Value Writer::marked_condition(const Node& node, Scope& scope, std::string& mark) {
-  const Descent descent{*this};
+Value LockWriter::marked_condition(const Node& node, Scope& scope, std::string& mark) {
+  const Descent descent{limits_};
   if (node["boolop"].text() == "AND_EXPR") {
     std::vector<Value> parts;
     for (const Node& part : node["args"]) parts.push_back(marked_condition(part, scope, mark));
     return connected(parts, Level::ands);
   }
-  Value value = condition(node, scope);
-  if (!varies(value.sql) || !has_varying_call(node, true)) return value;
+  Value value = expressions_.condition(node, scope);
+  if (!volatility_.varies(value.sql) || !volatility_.has_varying_call(node, true)) return value;
   if (mark.empty()) mark = fmt::format("{}{} */", lock_mark_begin, ++lock_marks_);
   return truth(fmt::format("({} {})", mark, value.sql), Level::atom);
 }
 
-/// nullopt: the session locks the rows as it reads them. That is right for one that may wait, though it may lock more rows than it returns.
-std::optional<LockingQuery> Writer::begin_locking(const Node& select, Scope& scope) {
+std::optional<LockingQuery> LockWriter::begin_locking(const Node& select, Scope& scope) {
   const Node& clauses = select["lockingClause"];
   if (!clauses || context_.view || context_.is_stored()) return std::nullopt;
   const auto impatient = std::ranges::find_if(clauses, never_waits);
@@ -98,7 +106,7 @@ std::optional<LockingQuery> Writer::begin_locking(const Node& select, Scope& sco
   const auto stored = source == nullptr ? context_.schema.tables.end() : context_.schema.tables.find(source->table);
   if (stored == context_.schema.tables.end())
     return decline("locking rows of what is no table", "name the table: FOR UPDATE OF t");
-  if (std::ranges::any_of(commons_, &Common::changes) || returning_ != nullptr)
+  if (with_.has_change() || returning_.is_active())
     return decline("locking rows after a part of the statement has changed some", "lock the rows first");
 
   const sql::Table& table = stored->second;
@@ -122,20 +130,19 @@ std::optional<LockingQuery> Writer::begin_locking(const Node& select, Scope& sco
   return out;
 }
 
-/// `query.candidates`: the stored key. `rows`: its FROM and WHERE.
-void Writer::finish_locking(LockingQuery query, const Node& node, const Select& select, const std::string& rows, Scope* outer) {
+void LockWriter::finish_locking(LockingQuery query, const Node& node, const Select& select, const std::string& rows,
+                                Scope* outer) {
   const bool waits = query.wait == LockingQuery::Wait::block;
   if (select.aggregates || select.windows || node["distinctClause"] || node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES") {
     if (waits) return;
     stop("0A000", "FOR UPDATE is not allowed with GROUP BY, DISTINCT, window functions and WITH TIES");
   }
   if (waits && outer != nullptr && outer->is_read_by(select.body + select.order)) return;  // it cannot run by itself
-  if (waits && varies(rows)) return;                                                       // nor several times
-  std::string parts;
-  for (const Common& common : commons_) append(parts, common.definition);
-  if (!parts.empty()) parts = "WITH RECURSIVE " + parts + " ";
+  if (waits && volatility_.varies(rows)) return;                                           // nor several times
+  const std::string parts = with_.visible_definitions();
   for (const char* const clause : {"limitCount", "limitOffset"})
-    append(query.candidates, node[clause] ? fmt::format("CAST({} AS INTEGER)", amount(node[clause], outer, "LIMIT").sql) : "-1");
+    append(query.candidates,
+           node[clause] ? fmt::format("CAST({} AS INTEGER)", selects_.amount(node[clause], outer, "LIMIT").sql) : "-1");
   const std::string results = select.by_position ? target_list(select.targets, select.names()) + ", " : "";
   query.candidates = fmt::format("{}SELECT {}{}{}{}", parts, results, query.candidates, select.body, select.order);
   query.check = fmt::format("{}SELECT 1{}", parts, rows);
@@ -175,6 +182,17 @@ std::string with_conditions(std::string_view sql, const std::map<std::string, st
     behind = token.end();
   }
   return out.append(sql, copied);
+}
+
+void LockWriter::note_relation(const Node& relation, const std::string& stored) {
+  if (std::ranges::count(locked_sources_, &relation) > 0) locked_.push_back(stored);
+}
+
+void LockWriter::add_locks_to(Written& statement) {
+  statement.lock_mode = lock_mode_;
+  statement.minds_locks = minds_locks_;
+  statement.locked = std::move(locked_);
+  statement.locking = std::move(locking_);
 }
 
 }  // namespace ddb::pg::queries

@@ -1,5 +1,6 @@
-// Operators, comparisons and tests.
-#include "pg/query/writer.hpp"
+#include "pg/query/operators.hpp"
+
+#include "pg/query/writers.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/values.hpp"
@@ -37,17 +38,28 @@ bool is_comparison(std::string_view symbol) {
   return symbol == "=" || symbol == "<>" || symbol == "<" || symbol == ">" || symbol == "<=" || symbol == ">=";
 }
 
-Value Writer::operation(const Node& node, Scope& scope) {
+OperatorWriter::OperatorWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      queries_{all.queries},
+      sources_{all.sources},
+      expressions_{all.expressions},
+      subqueries_{all.subqueries},
+      calls_{all.calls},
+      dialect_{all.dialect} {}
+
+Value OperatorWriter::operation(const Node& node, Scope& scope) {
   const std::string_view kind = node["kind"].text(), symbol = node["name"].back().text();
-  if (kind == "AEXPR_OP_ANY" || kind == "AEXPR_OP_ALL") return any_of_array(node, scope);
+  if (kind == "AEXPR_OP_ANY" || kind == "AEXPR_OP_ALL") return subqueries_.any_of_array(node, scope);
   if (kind == "AEXPR_LIKE" || kind == "AEXPR_ILIKE") return like(node, scope);
   if (kind.contains("BETWEEN")) return between(node, scope);
   if (kind == "AEXPR_NULLIF") return null_if(node, scope);
-  if (!node["lexpr"]) return resolve(symbol, {expression(node["rexpr"], scope)}, conversions_, node.offset()).value();
-  Value left = expression(node["lexpr"], scope);
-  if (kind == "AEXPR_IN") return among(std::move(left), expressions(node["rexpr"], scope), symbol == "<>");
+  if (!node["lexpr"])
+    return resolve(symbol, {expressions_.expression(node["rexpr"], scope)}, conversions_, node.offset()).value();
+  Value left = expressions_.expression(node["lexpr"], scope);
+  if (kind == "AEXPR_IN") return among(std::move(left), expressions_.expressions(node["rexpr"], scope), symbol == "<>");
   if (left.form == Form::row && node["rexpr"]["subLinkType"].text() == "EXPR_SUBLINK") {
-    Select select = wrapped(query(node["rexpr"]["subselect"], &scope));
+    Select select = sources_.wrapped(queries_.query(node["rexpr"]["subselect"], &scope));
     Value right{.sql = "", .form = Form::row};
     for (const Target& target : select.targets)
       right.parts.push_back(called("pg_sole", target.value, target.value.type())), right.parts.back().kind = target.value.kind;
@@ -55,7 +67,7 @@ Value Writer::operation(const Node& node, Scope& scope) {
     right = {.sql = fmt::format("(SELECT {}{})", right.sql.substr(1, right.sql.size() - 2), select.body)};
     return infix(left, kind == "AEXPR_OP" ? symbol : kind == "AEXPR_DISTINCT" ? "IS NOT" : "IS", right, Level::equality);
   }
-  Value right = expression(node["rexpr"], scope);
+  Value right = expressions_.expression(node["rexpr"], scope);
   if (!kind.ends_with("DISTINCT")) return apply(symbol, std::move(left), std::move(right), node.offset());
   if (left.form == Form::null) std::swap(left, right);
   if (right.form == Form::null) left = conversions_.resolved(std::move(left));
@@ -64,7 +76,7 @@ Value Writer::operation(const Node& node, Scope& scope) {
   return out.kind.nullable = false, out;
 }
 
-Value Writer::apply(std::string_view symbol, Value left, Value right, size_t offset) {
+Value OperatorWriter::apply(std::string_view symbol, Value left, Value right, size_t offset) {
   const bool equality = symbol == "=" || symbol == "<>";
   if (is_comparison(symbol)) {
     if (left.type() != oid::unknown) left.offset = offset;
@@ -97,7 +109,7 @@ Value Writer::apply(std::string_view symbol, Value left, Value right, size_t off
     right = conversions_.convert(std::move(right), oid::interval);
   if ((symbol == "+" || symbol == "-") && left.form == Form::untyped && right.type() == oid::interval && !interval_of(left.said))
     left = conversions_.convert(std::move(left), oid::timestamp);
-  if (symbol == "#=") return populated(std::move(left), std::move(right));
+  if (symbol == "#=") return calls_.populated(std::move(left), std::move(right));
   if (symbol == "@@@") symbol = "@@";
   std::vector<Value> both;
   both.push_back(std::move(left)), both.push_back(std::move(right));
@@ -105,7 +117,7 @@ Value Writer::apply(std::string_view symbol, Value left, Value right, size_t off
 }
 
 /// An index of a citext finds the values that begin with the same ASCII characters.
-Value Writer::equal(Value left, Value right) {
+Value OperatorWriter::equal(Value left, Value right) {
   std::vector<Value> all;
   for (const auto& [column, other] : {std::pair{&left, &right}, std::pair{&right, &left}}) {
     if (!conversions_.has_index_without_case(*column)) continue;
@@ -119,25 +131,25 @@ Value Writer::equal(Value left, Value right) {
   return connected(all, Level::ands);
 }
 
-Value Writer::logic(const Node& node, Scope& scope) {
-  const bool is_tested = &node == tested_ || context_.is_stored();
+Value OperatorWriter::logic(const Node& node, Scope& scope) {
+  const bool is_tested = expressions_.is_tested(node) || context_.is_stored();
   std::vector<Value> conditions;
   for (const Node& one : node["args"])
-    conditions.push_back(is_tested ? condition(one, scope) : conversions_.condition(expression(one, scope)));
+    conditions.push_back(is_tested ? expressions_.condition(one, scope)
+                                   : conversions_.condition(expressions_.expression(one, scope)));
   const std::string_view what = node["boolop"].text();
   if (what == "NOT_EXPR") return negated(conditions.front());
   const Level level = what == "AND_EXPR" ? Level::ands : Level::ors;
   return is_tested ? connected(conditions, level) : short_circuited(conditions, level);
 }
 
-/// A row is null if all its fields are, and not null if none is.
-Value Writer::null_test(const Node& node, Scope& scope) {
+Value OperatorWriter::null_test(const Node& node, Scope& scope) {
   const bool filled = node["nulltesttype"].text() == "IS_NOT_NULL";
   const auto test = [&](Value value) {
     return truth(fmt::format("{} IS {}NULL", operand(checked(std::move(value)), Level::bits), filled ? "NOT " : ""),
                  Level::equality, false);
   };
-  Value value = expression(node["arg"], scope);
+  Value value = expressions_.expression(node["arg"], scope);
   if (!value.is_row() && is_record(value.type()))
     return truth(fmt::format("pg_record_is({}, {:d})", value.sql, filled), Level::atom, false);
   if (!value.is_row()) return test(std::move(value));
@@ -145,23 +157,25 @@ Value Writer::null_test(const Node& node, Scope& scope) {
   return connected(value.parts, Level::ands);
 }
 
-Value Writer::truth_test(const Node& node, Scope& scope) {
+Value OperatorWriter::truth_test(const Node& node, Scope& scope) {
   std::string test{node["booltesttype"].text()};  // IS_NOT_TRUE
   std::ranges::replace(test, '_', ' ');
   if (test.ends_with("UNKNOWN")) test.replace(test.rfind(' ') + 1, test.npos, "NULL");
-  return truth(fmt::format("{} {}", operand(condition(node["arg"], scope), Level::bits), test), Level::equality, false);
+  return truth(fmt::format("{} {}", operand(expressions_.condition(node["arg"], scope), Level::bits), test), Level::equality,
+               false);
 }
 
-Value Writer::like(const Node& node, Scope& scope) {
+Value OperatorWriter::like(const Node& node, Scope& scope) {
   const std::string_view symbol = node["name"].back().text();
   const Node& right = node["rexpr"];
   const bool escapes = right.is("FuncCall") && function_name(right) == "like_escape";
-  std::vector<Value> both{expression(node["lexpr"], scope), expression(escapes ? right["args"].at(0) : right, scope)};
+  std::vector<Value> both{expressions_.expression(node["lexpr"], scope),
+                          expressions_.expression(escapes ? right["args"].at(0) : right, scope)};
   const bool is_column = both[0].form == Form::column && is_string(both[0].type()) && both[0].type() != oid::bpchar &&
                          both[0].type() != oid::citext && both[0].kind.collation.empty();
   Resolved resolved = resolve(symbol.substr(symbol.find('~')), std::move(both), conversions_, node.offset());
   if (escapes) {
-    Value escape = expression(right["args"].at(1), scope);
+    Value escape = expressions_.expression(right["args"].at(1), scope);
     resolved.arguments.push_back(escape.type() == oid::bytea ? called("CAST", escape, oid::text, " AS text")
                                                              : conversions_.convert(std::move(escape), oid::text));
   }
@@ -177,8 +191,7 @@ Value Writer::like(const Node& node, Scope& scope) {
                    Level::ands);
 }
 
-/// Prepares the others for a comparison with `left`, and returns what that has to be for all of them. nullopt: it differs, and nothing has changed.
-std::optional<Value> Writer::compare_each(const Value& left, std::vector<Value>& others, bool equality) {
+std::optional<Value> OperatorWriter::compare_each(const Value& left, std::vector<Value>& others, bool equality) {
   std::optional<Value> shared;
   std::vector<Value> prepared = others;
   for (Value& other : prepared) {
@@ -191,11 +204,11 @@ std::optional<Value> Writer::compare_each(const Value& left, std::vector<Value>&
   return shared;
 }
 
-Value Writer::between(const Node& node, Scope& scope) {
-  if (auto match = sqlite_match(node, scope)) return *std::move(match);
+Value OperatorWriter::between(const Node& node, Scope& scope) {
+  if (auto match = dialect_.sqlite_match(node, scope)) return *std::move(match);
   const std::string_view kind = node["kind"].text();
-  const Value value = expression(node["lexpr"], scope);
-  const std::vector<Value> bounds = expressions(node["rexpr"], scope);
+  const Value value = expressions_.expression(node["lexpr"], scope);
+  const std::vector<Value> bounds = expressions_.expressions(node["rexpr"], scope);
   const auto within = [&](const Value& low, const Value& high) {
     std::vector<Value> both{low, high};
     if (const auto shared = compare_each(value, both, false))
@@ -209,7 +222,7 @@ Value Writer::between(const Node& node, Scope& scope) {
   return kind.contains("_NOT_") ? negated(out) : out;
 }
 
-Value Writer::among(Value left, std::vector<Value> items, bool negate) {
+Value OperatorWriter::among(Value left, std::vector<Value> items, bool negate) {
   const auto has_number = [](const Value& value) { return is_number(value.type()); };
   // 1 IN ('1.0', 2.5): literals get the type that all share.
   const bool mixed =
@@ -239,8 +252,8 @@ Value Writer::among(Value left, std::vector<Value> items, bool negate) {
 }
 
 /// Its result is the first value, as its comparison has converted it.
-Value Writer::null_if(const Node& node, Scope& scope) {
-  Value first = expression(node["lexpr"], scope), second = expression(node["rexpr"], scope);
+Value OperatorWriter::null_if(const Node& node, Scope& scope) {
+  Value first = expressions_.expression(node["lexpr"], scope), second = expressions_.expression(node["rexpr"], scope);
   const bool keeps_type = (is_integer(first.type()) && is_integer(second.type())) || first.type() == dynamic ||
                           is_real(first.type()) || is_time(first.type());
   const uint32_t type = shared_type(first.type(), second.type()).value_or(first.type());

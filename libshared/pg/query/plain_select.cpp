@@ -1,6 +1,7 @@
-// One SELECT: its results, their order, DISTINCT and LIMIT.
+#include "pg/query/plain_select.hpp"
+
 #include "pg/query/marks.hpp"
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 #include "pg/type/identifier.hpp"
 
 namespace ddb::pg::queries {
@@ -45,18 +46,31 @@ auto is_like(const Value& value) {
 
 }  // namespace
 
-Select Writer::plain(const Node& node, Scope* outer) {
+SelectWriter::SelectWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      sources_{all.sources},
+      groups_{all.groups},
+      returning_{all.returning},
+      locks_{all.locks},
+      expressions_{all.expressions},
+      row_functions_{all.row_functions},
+      variables_{all.variables},
+      volatility_{all.volatility} {}
+
+Select SelectWriter::plain(const Node& node, Scope* outer) {
   Scope scope{.outer = outer, .windows = &node["windowClause"], .locks = &node["lockingClause"]};
   if (context_.strict) scope.grouping.emplace();
-  const std::string sources = from(node["fromClause"], scope);
+  const std::string sources = sources_.from(node["fromClause"], scope);
   scope.results = &node["targetList"];
   std::string where, volatile_mark;
   const bool marks =
       node["lockingClause"] && node["lockingClause"].at(0)["waitPolicy"].text() != "LockWaitBlock" && !scope.has_join;
   if (const Node& filter = node["whereClause"])
-    where = " WHERE " + operand(marks ? marked_condition(filter, scope, volatile_mark) : condition(filter, scope),
-                                node["lockingClause"] ? Level::ands : Level::ors);
-  auto locking = begin_locking(node, scope);
+    where =
+        " WHERE " + operand(marks ? locks_.marked_condition(filter, scope, volatile_mark) : expressions_.condition(filter, scope),
+                            node["lockingClause"] ? Level::ands : Level::ors);
+  auto locking = locks_.begin_locking(node, scope);
   if (locking) where += " " + locking->mark, locking->volatile_mark = volatile_mark;
   if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in WHERE or FROM", node["whereClause"].offset());
   const std::string rows = sources.empty() ? "" : " FROM " + sources;
@@ -70,69 +84,71 @@ Select Writer::plain(const Node& node, Scope* outer) {
   if (scope.needs_groups) read_again();
   if (scope.grouping && select.aggregates)
     scope.grouping->check(node, scope.sources, context_.schema,
-                          [&](const Node& a, const Node& b) { return is_same(a, b, scope); });
+                          [&](const Node& a, const Node& b) { return groups_.is_same(a, b, scope); });
   scope.windows->skip();  // those that nothing uses
   const auto is_varying_result = [&](const SortKey& key) {
-    return varies(key.value.sql) && (node["distinctClause"] || std::ranges::any_of(select.targets, is_like(key.value)));
+    return volatility_.varies(key.value.sql) &&
+           (node["distinctClause"] || std::ranges::any_of(select.targets, is_like(key.value)));
   };
   const bool has_ties = node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES";
   const bool is_simple = !node["distinctClause"] && !has_ties && !select.windows && scope.row_calls == 0 && !select.is_open();
   if (!locking && std::ranges::any_of(keys, is_varying_result)) {
     select = with_keys_below(std::move(select), keys);
   } else if (!locking && is_simple && !keys.empty() && (outer == nullptr || node["limitCount"]) &&
-             std::ranges::any_of(select.targets, [&](const Target& one) { return has_effects(checked(one.value).sql); })) {
+             std::ranges::any_of(select.targets,
+                                 [&](const Target& one) { return volatility_.has_effects(checked(one.value).sql); })) {
     scope.needs_groups = true, scope.keeps_rows = !select.aggregates;
     read_again();
-    return sort_before_results(node, select, std::move(keys), scope), select;
+    return volatility_.sort_before_results(node, select, std::move(keys), scope), select;
   }
   if (const size_t partitions = node["distinctClause"].at(0) ? scope.distinct_keys : 0; partitions > 0)
     select = ranked(std::move(select), keys, partitions, "row_number", "= 1");
   if (has_ties) select = with_peers(node, std::move(select), keys, outer);
   sort(select, std::move(keys), outer);
-  if (locking) finish_locking(*std::move(locking), node, select, rows + where, outer);
+  if (locking) locks_.finish_locking(*std::move(locking), node, select, rows + where, outer);
   return select;
 }
 
-void Writer::sort(Select& select, std::vector<SortKey> keys, const Scope* outer) {
+void SelectWriter::sort(Select& select, std::vector<SortKey> keys, const Scope* outer) {
   const auto reads_outer = [&](const SortKey& key) { return outer->is_read_by(checked(key.value).sql); };
   if (outer != nullptr && std::ranges::any_of(keys, reads_outer)) select = with_keys_below(std::move(select), keys);
   select.order = sorting(keys, &select);
 }
 
 /// A query of all that this one returns. The keys become columns of its source.
-Select Writer::with_keys_below(Select select, std::vector<SortKey>& keys) {
+Select SelectWriter::with_keys_below(Select select, std::vector<SortKey>& keys) {
   const size_t shown = select.targets.size();
   for (SortKey& key : keys) {
     const Value value = select.distinct ? ordered(conversions_.resolved(key.value)) : key.value;
-    const auto same = varies(value.sql) ? std::ranges::find_if(select.targets, is_like(value)) : select.targets.end();
+    const auto same = volatility_.varies(value.sql) ? std::ranges::find_if(select.targets, is_like(value)) : select.targets.end();
     key.target = static_cast<size_t>(same - select.targets.begin());
     if (same == select.targets.end()) select.targets.push_back({"pg_key", value});
   }
-  select = wrapped(with_settled_results(std::move(select), true));
+  select = sources_.wrapped(volatility_.with_settled_results(std::move(select), true));
   for (SortKey& key : keys) key.value = select.targets[std::exchange(key.target, no_target)].value;
   select.targets.resize(shown);
   return select;
 }
 
 /// All but FROM and WHERE. `keys`: of ORDER BY, beginning with those of DISTINCT ON.
-Select Writer::clauses(const Node& node, Scope& scope, const std::string& from, const std::string& where,
-                       std::vector<SortKey>& keys) {
+Select SelectWriter::clauses(const Node& node, Scope& scope, const std::string& from, const std::string& where,
+                             std::vector<SortKey>& keys) {
   const bool in_subquery = scope.needs_groups;
   const Node& distinct = node["distinctClause"];
   scope.takes_rows = true;
-  const std::string group = in_subquery ? (begin_groups(node, scope), "") : group_by(node, scope);
+  const std::string group = in_subquery ? (groups_.begin_groups(node, scope), "") : groups_.group_by(node, scope);
   const auto arrays = [&] {
     return scope.row_functions.empty() ? 0 : scope.row_functions.size() + scope.row_functions.front().arrays.size();
   };
   const size_t grouped_arrays = arrays();
-  const std::string grouped_functions = in_subquery ? join_row_functions(scope, !from.empty()) : "";
+  const std::string grouped_functions = in_subquery ? row_functions_.join_row_functions(scope, !from.empty()) : "";
   const size_t calls_before = scope.row_calls;
   Select out{.distinct = distinct && !distinct.at(0), .targets = targets(node["targetList"], scope)};
   const bool shows_aggregate = scope.aggregates > 0;
   keys = sort_keys(node["sortClause"], scope, &out.targets);
   if (distinct.at(0)) distinct_on(distinct, scope, out.targets, keys);
   scope.takes_rows = false;
-  const std::string having = node["havingClause"] ? condition(node["havingClause"], scope).sql : "";
+  const std::string having = node["havingClause"] ? expressions_.condition(node["havingClause"], scope).sql : "";
   out.aggregates = node["groupClause"] || node["havingClause"] || scope.aggregates > 0;
   out.windows = scope.window_calls > 0;
   if (out.windows && scope.row_calls > calls_before)
@@ -144,11 +160,11 @@ Select Writer::clauses(const Node& node, Scope& scope, const std::string& from, 
   out.single = scope.row_calls == 0 && (out.aggregates ? !node["groupClause"] : from.empty());
   const std::string sources = (from.empty() && !scope.once.empty() ? " FROM (SELECT 1)" : from) + scope.once;
   if (in_subquery) {
-    const std::string expanded = join_row_functions(scope, true);
-    out.body = fmt::format(" FROM {}{}{}{}", groups_source(scope, sources + grouped_functions + where), expanded,
+    const std::string expanded = row_functions_.join_row_functions(scope, true);
+    out.body = fmt::format(" FROM {}{}{}{}", groups_.groups_source(scope, sources + grouped_functions + where), expanded,
                            having.empty() ? "" : " WHERE ", having);
   } else {
-    out.body = fmt::format("{}{}{}{}{}{}", sources, join_row_functions(scope, !sources.empty()), where, group,
+    out.body = fmt::format("{}{}{}{}{}{}", sources, row_functions_.join_row_functions(scope, !sources.empty()), where, group,
                            having.empty() ? "" : " HAVING ", having);
   }
   for (size_t i = 0; out.distinct && i < out.targets.size(); ++i) {
@@ -160,20 +176,20 @@ Select Writer::clauses(const Node& node, Scope& scope, const std::string& from, 
   return out;
 }
 
-std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
+std::vector<Target> SelectWriter::targets(const Node& list, Scope& scope) {
   std::vector<Target> out;
   out.reserve(list.size());
   const Node* const results = std::exchange(scope.results, nullptr);
   for (const Node& item : list) {
     const Node& node = item["val"];
-    if (returning_ != nullptr && item["name"].text() == sqlite_mark) continue;  // sqlite_limit() has read it
+    if (returning_.is_active() && item["name"].text() == sqlite_mark) continue;  // sqlite_limit() has read it
     const bool has_star = node["fields"].back().is("A_Star");
-    if (has_star && (variables_ == nullptr || !variable(node, scope))) {
+    if (has_star && (variables_.current() == nullptr || !variables_.variable(node, scope))) {
       star(node, scope, out);
       continue;
     }
     const size_t references = scope.references;
-    Value value = expression(node, scope);
+    Value value = expressions_.expression(node, scope);
     const bool is_own = scope.references > references, expands = has_star || node["indirection"].back().is("A_Star");
     const auto fields = expands && is_record(value.type()) ? conversions_.fields(value.kind) : nullptr;
     if (expands && !fields) stop("42809", fmt::format("type {} is not composite", words_of(value.type())), value.offset);
@@ -189,7 +205,7 @@ std::vector<Target> Writer::targets(const Node& list, Scope& scope) {
 }
 
 /// The columns of a view are fixed when it is created, so its SQL has no *.
-void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out) {
+void SelectWriter::star(const Node& reference, Scope& scope, std::vector<Target>& out) {
   std::optional<std::string> listed = context_.view ? std::optional{std::string{}} : std::nullopt;
   const auto add = [&](Scope& owner, const Source& source) {
     const size_t first = out.size();
@@ -228,11 +244,11 @@ void Writer::star(const Node& reference, Scope& scope, std::vector<Target>& out)
 }
 
 /// Of an expression, in ascending order. `targets`: that it may name.
-Writer::SortKey Writer::sort_key(const Node& node, Scope& scope, const std::vector<Target>* targets) {
+SortKey SelectWriter::sort_key(const Node& node, Scope& scope, const std::vector<Target>* targets) {
   if (node["ival"] && targets != nullptr && std::ranges::any_of(*targets, &Target::is_open))
     return {.value = {.sql = std::string{node["ival"].text()}, .kind = {.type = dynamic}}, .target = no_target};
   const size_t target = targets == nullptr ? no_target : named_target(node, *targets);
-  SortKey key{.value = target == no_target ? expression(node, scope) : (*targets)[target].value, .target = target};
+  SortKey key{.value = target == no_target ? expressions_.expression(node, scope) : (*targets)[target].value, .target = target};
   key.value = conversions_.in_one_form(std::move(key.value));
   const uint32_t type = key.value.type();
   if (type == oid::tsvector || type == oid::tsquery)
@@ -240,8 +256,7 @@ Writer::SortKey Writer::sort_key(const Node& node, Scope& scope, const std::vect
   return key;
 }
 
-/// A record sorts by its fields.
-std::vector<Writer::SortKey> Writer::sort_keys(const Node& list, Scope& scope, const std::vector<Target>* targets) {
+std::vector<SortKey> SelectWriter::sort_keys(const Node& list, Scope& scope, const std::vector<Target>* targets) {
   std::vector<SortKey> out;
   const std::function<void(const SortKey&)> add = [&](const SortKey& key) {
     const auto fields = is_record(key.value.type()) ? conversions_.fields(key.value.kind) : nullptr;
@@ -264,8 +279,7 @@ std::vector<Writer::SortKey> Writer::sort_keys(const Node& list, Scope& scope, c
   return out;
 }
 
-/// " ORDER BY ...". With `select`, a result that has a subquery is named by its number, lest that runs twice.
-std::string Writer::sorting(const std::vector<SortKey>& keys, Select* select) {
+std::string SelectWriter::sorting(const std::vector<SortKey>& keys, Select* select) {
   std::string out;
   for (const SortKey& key : keys) {
     const Form form = key.value.form;
@@ -286,7 +300,7 @@ std::string Writer::sorting(const std::vector<SortKey>& keys, Select* select) {
 }
 
 /// Puts the keys of DISTINCT ON first, where ORDER BY does not have them already.
-void Writer::distinct_on(const Node& list, Scope& scope, const std::vector<Target>& targets, std::vector<SortKey>& keys) {
+void SelectWriter::distinct_on(const Node& list, Scope& scope, const std::vector<Target>& targets, std::vector<SortKey>& keys) {
   std::vector<SortKey> first;
   for (const Node& node : list) first.push_back(sort_key(node, scope, &targets));
   size_t count = 0;
@@ -298,8 +312,8 @@ void Writer::distinct_on(const Node& list, Scope& scope, const std::vector<Targe
 }
 
 /// The rows whose rank by this function is as wanted, among those that share the first keys. The keys become columns of the result's source.
-Select Writer::ranked(Select select, std::vector<SortKey>& keys, size_t partitions, std::string_view function,
-                      std::string_view wanted) {
+Select SelectWriter::ranked(Select select, std::vector<SortKey>& keys, size_t partitions, std::string_view function,
+                            std::string_view wanted) {
   const size_t shown = select.targets.size();
   if (select.windows || select.distinct) select = with_keys_below(std::move(select), keys);
   std::string shared;
@@ -313,14 +327,13 @@ Select Writer::ranked(Select select, std::vector<SortKey>& keys, size_t partitio
   return select;
 }
 
-/// FETCH FIRST ... WITH TIES
-Select Writer::with_peers(const Node& node, Select select, std::vector<SortKey>& keys, Scope* outer) {
+Select SelectWriter::with_peers(const Node& node, Select select, std::vector<SortKey>& keys, Scope* outer) {
   const std::string skipped = node["limitOffset"] ? operand(amount(node["limitOffset"], outer, "OFFSET")) : "0";
   const std::string count = operand(amount(node["limitCount"], outer, "LIMIT"));
   return ranked(std::move(select), keys, 0, "rank", fmt::format("<= {0} + {1} AND {0} > 0", count, skipped));
 }
 
-void Writer::limit(const Node& node, Select& select, Scope* outer) {
+void SelectWriter::limit(const Node& node, Select& select, Scope* outer) {
   const bool counts = node["limitOption"].text() == "LIMIT_OPTION_COUNT" && node["limitCount"];
   if (!counts && !node["limitOffset"]) return;
   const Value count = counts ? amount(node["limitCount"], outer, "LIMIT") : number_constant("-1", oid::int8);
@@ -331,14 +344,13 @@ void Writer::limit(const Node& node, Select& select, Scope* outer) {
   select.limit = " LIMIT -1";  // without which SQLite may leave the ORDER BY out
   std::vector<SortKey> none;
   const std::string first = fmt::format("max({}, 0)", skipped.empty() ? "0" : skipped);
-  select = ranked(wrapped(std::move(select)), none, 0, "row_number",
+  select = ranked(sources_.wrapped(std::move(select)), none, 0, "row_number",
                   fmt::format("- {0} BETWEEN 1 AND iif({1} < 0, 9e18, {1})", first, count.sql));
 }
 
-/// To SQLite a negative one means what NULL means to PostgreSQL: there is none.
-Value Writer::amount(const Node& node, Scope* outer, const char* clause) {
+Value SelectWriter::amount(const Node& node, Scope* outer, const char* clause) {
   Scope scope{.outer = outer};
-  Value value = checked(expression_as(oid::int8, node, scope));
+  Value value = checked(expressions_.expression_as(oid::int8, node, scope));
   if (value.form == Form::null) return number_constant("-1", oid::int8);
   // The ranges can only sort and cut by these two forms.
   if (value.form == Form::constant) return value;

@@ -1,6 +1,6 @@
 #include "pg/query/portable.hpp"
 
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 #include "pg/type/bits.hpp"
 #include "pg/type/enumeration.hpp"
 #include "sql/parse/head.hpp"
@@ -136,28 +136,36 @@ std::optional<std::string> glob_pattern(std::string_view like, char escape) {
   return out;
 }
 
-Value Writer::exact(const Node& node, Scope& scope) {
+PortableWriter::PortableWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      expressions_{all.expressions},
+      operators_{all.operators},
+      calls_{all.calls},
+      dialect_{all.dialect} {}
+
+Value PortableWriter::exact(const Node& node, Scope& scope) {
   const bool is_binary = node.is("A_Expr") && node["lexpr"] && !node["lexpr"].is("RowExpr");
   if (is_binary && node["kind"].text() != "AEXPR_NULLIF") return portable_operation(node, scope);
   if (auto value = node.is("FuncCall") ? exact_call(node, scope) : std::nullopt) return *std::move(value);
   const bool is_hash = node.is("TypeCast") && node["arg"]["funcname"].back().text() == "md5";
   return is_hash && conversions_.named(node["typeName"]).type == oid::uuid ? portable_cast(node, scope)
-                                                                           : any_expression(node, scope);
+                                                                           : expressions_.any_expression(node, scope);
 }
 
 /// Calls that SQLite's own functions can stand for, and those that only triggers have. nullopt: it is another.
-std::optional<Value> Writer::exact_call(const Node& node, Scope& scope) {
+std::optional<Value> PortableWriter::exact_call(const Node& node, Scope& scope) {
   const std::string_view name = node["funcname"].back().text();
   const Node& given = node["args"];
   if (name == "raise") {
-    const std::string message = given.size() > 1 ? ", " + expression(given.at(1), scope).sql : "";
+    const std::string message = given.size() > 1 ? ", " + expressions_.expression(given.at(1), scope).sql : "";
     return formatted(dynamic, "RAISE({}{})", given.at(0)["fields"].back().text(), message);
   }
-  if (name == "raise_error") return formatted(dynamic, "raise_error({})", listed(arguments(node, scope)));
+  if (name == "raise_error") return formatted(dynamic, "raise_error({})", listed(calls_.arguments(node, scope)));
   if (name == "set_new" && given.size() == 2 && given.at(0)["sval"]) {
     const std::string_view target = given.at(0)["sval"].text();
     const auto old = scope.column("new", target, node.offset());
-    Value value = expression(given.at(1), scope);
+    Value value = expressions_.expression(given.at(1), scope);
     if (old && old->type() != dynamic)
       value = conversions_.stored(std::move(value), old->kind,
                                   {.name = std::string{target}, .type = {}, .default_sql = {}, .missing = {}});
@@ -166,12 +174,11 @@ std::optional<Value> Writer::exact_call(const Node& node, Scope& scope) {
   const bool cuts = is_listed(" substr substring left ", name) && given.size() > 1 && given.size() <= (name == "left" ? 2 : 3) &&
                     std::all_of(given.begin() + 1, given.end(), [](const Node& one) { return one["ival"].number() > 0; });
   if (!uncast(given.at(0)).is("ColumnRef") || (!cuts && name != "jsonb_typeof")) return std::nullopt;
-  const Value first = expression(given.at(0), scope);
+  const Value first = expressions_.expression(given.at(0), scope);
   return (cuts ? is_plain_text(first) : first.type() == oid::jsonb) ? std::optional{portable_call(node, scope)} : std::nullopt;
 }
 
-/// A value that has no type of PostgreSQL's counts as a text, which SQLite's operators take as it is.
-Value Writer::portable(const Node& node, Scope& scope) {
+Value PortableWriter::portable(const Node& node, Scope& scope) {
   if (node.is("ColumnRef")) return portable_column(node, scope);
   if (node.is("A_Expr")) return portable_operation(node, scope);
   if (node.is("FuncCall")) return portable_call(node, scope);
@@ -183,56 +190,59 @@ Value Writer::portable(const Node& node, Scope& scope) {
     return {.sql = std::string{word.substr(word.find('_') + 1)}, .kind = {.type = type_of_word(result_name(node))}};
   if (const std::string_view order = node["collname"].back().text();
       is_listed(" nocase rtrim binary decimal ", sql::to_lower(order)))
-    return collated(expression(node["arg"], scope), order);
+    return collated(expressions_.expression(node["arg"], scope), order);
   if (const auto bits = node["bsval"].text().starts_with('b') ? bits_of(node["bsval"].text()) : refuse("22P02", ""))
     return text_constant(*bits, oid::bit);
-  Value value = any_expression(node, scope);
+  Value value = expressions_.any_expression(node, scope);
   if (node["fval"]) value.sql = node["fval"].text();  // 1e3 is no integer
   return value;
 }
 
 /// SQLite decides about a name that is not known here: it may be rowid, or a column that is added before the statement runs.
-Value Writer::portable_column(const Node& node, Scope& scope) {
+Value PortableWriter::portable_column(const Node& node, Scope& scope) {
   const Node& names = node["fields"];
   const std::string_view name = names.back().text(), table = names.size() > 1 ? names.at(names.size() - 2).text() : "";
   const Source* const source = scope.source(table.empty() ? name : table).second;
   auto found = names.back().is("A_Star") ? std::nullopt : scope.column(table, name, node.offset());
-  if (!found && (names.back().is("A_Star") || (source == nullptr) != table.empty())) return column(node, scope);
+  if (!found && (names.back().is("A_Star") || (source == nullptr) != table.empty())) return expressions_.column(node, scope);
   if (!found) found = Value{.sql = (source == nullptr ? "" : source->star.substr(0, source->star.size() - 1)) + sql_name(name)};
   if (found->type() == oid::unknown || found->type() == dynamic) found->kind.type = oid::text;
   if (found->type() == oid::citext) found->kind.table = 0;  // its collation does the work
   return *std::move(found);
 }
 
-Value Writer::portable_operation(const Node& node, Scope& scope) {
+Value PortableWriter::portable_operation(const Node& node, Scope& scope) {
   const std::string_view kind = node["kind"].text(), symbol = node["name"].back().text();
   const Node& second = node["rexpr"];
-  if (auto match = kind.ends_with("BETWEEN") ? sqlite_match(node, scope) : std::nullopt) return *std::move(match);
+  if (auto match = kind.ends_with("BETWEEN") ? dialect_.sqlite_match(node, scope) : std::nullopt) return *std::move(match);
   const bool among_items = kind == (symbol == "=" ? "AEXPR_OP_ANY" : "AEXPR_OP_ALL") && (symbol == "=" || symbol == "<>");
   if (const Node& items = uncast(second)["elements"]; among_items && items) {  // as PostgreSQL shows IN
     second.skip();
-    return among(expression(node["lexpr"], scope), expressions(items, scope), symbol == "<>");
+    return operators_.among(expressions_.expression(node["lexpr"], scope), expressions_.expressions(items, scope),
+                            symbol == "<>");
   }
   if (!is_listed(" AEXPR_OP AEXPR_LIKE AEXPR_ILIKE AEXPR_DISTINCT AEXPR_NOT_DISTINCT AEXPR_NULLIF AEXPR_NOT_BETWEEN ", kind))
-    return operation(node, scope);
+    return operators_.operation(node, scope);
   if (!node["lexpr"]) {
-    const Value value = expression(second, scope);
+    const Value value = expressions_.expression(second, scope);
     if (!is_simple(value) || !is_listed(" + - ~ ", symbol)) return resolve(symbol, {value}, conversions_, node.offset()).value();
     return {.sql = fmt::format("{}{}", symbol, operand(value)),
             .kind = result_kind(symbol, {value}, conversions_),
             .level = Level::sign};
   }
-  Value left = expression(node["lexpr"], scope);
+  Value left = expressions_.expression(node["lexpr"], scope);
   if (kind == "AEXPR_NOT_BETWEEN") {
-    const std::vector<Value> bounds = expressions(second, scope);
-    return connected(std::array{apply("<", left, bounds[0], node.offset()), apply(">", left, bounds[1], node.offset())},
-                     Level::ors);
+    const std::vector<Value> bounds = expressions_.expressions(second, scope);
+    return connected(
+        std::array{operators_.apply("<", left, bounds[0], node.offset()), operators_.apply(">", left, bounds[1], node.offset())},
+        Level::ors);
   }
   const bool escapes = second.is("FuncCall") && function_name(second) == "like_escape";
-  Value right = expression(escapes ? second["args"].at(0) : second, scope);
+  Value right = expressions_.expression(escapes ? second["args"].at(0) : second, scope);
   if (is_listed(" ~~ !~~ ~~* !~~* ", symbol)) {
-    if (!context_.is_loose() && (escapes || !is_same_operator(symbol, left, right))) return like(node, scope);
-    return matching(left, symbol, right, escapes ? std::optional{expression(second["args"].at(1), scope)} : std::nullopt);
+    if (!context_.is_loose() && (escapes || !is_same_operator(symbol, left, right))) return operators_.like(node, scope);
+    return matching(left, symbol, right,
+                    escapes ? std::optional{expressions_.expression(second["args"].at(1), scope)} : std::nullopt);
   }
   if (kind == "AEXPR_OP") return portable_operator(symbol, std::move(left), std::move(right), node.offset());
   conversions_.compare(left, right, true);
@@ -242,12 +252,12 @@ Value Writer::portable_operation(const Node& node, Scope& scope) {
                    oid::boolean);
 }
 
-Value Writer::portable_operator(std::string_view symbol, Value left, Value right, size_t offset) {
+Value PortableWriter::portable_operator(std::string_view symbol, Value left, Value right, size_t offset) {
   const bool is_label = right.form == Form::untyped || right.form == Form::constant;
   if (is_enumeration(left.type()) && left.form == Form::column && is_label && is_listed(" < <= > >= ", symbol))
     if (const auto type = Enumeration::find(context_.schema, left.type())) return by_labels(*type, left, symbol, right);
   if (is_renamed(left.type()) || is_renamed(right.type()) || (!context_.is_loose() && !is_same_operator(symbol, left, right)))
-    return apply(symbol, std::move(left), std::move(right), offset);
+    return operators_.apply(symbol, std::move(left), std::move(right), offset);
   if (symbol == "->" || symbol == "->>")
     return joined_by(left, symbol, right, Level::concatenation, symbol == "->" && is_json(left.type()) ? left.type() : oid::text);
   const auto is_joined = [](const Value& one) {
@@ -263,12 +273,12 @@ Value Writer::portable_operator(std::string_view symbol, Value left, Value right
     return (moment.type() == oid::timestamp || moment.type() == oid::timestamptz) && is_number(number.type());
   };
   if (!((is_simple(left) && is_simple(right)) || counts(left, right)) || !is_listed(" + - * / % & | << >> ", symbol))
-    return apply(symbol, std::move(left), std::move(right), offset);
+    return operators_.apply(symbol, std::move(left), std::move(right), offset);
   const Level level = is_listed(" + - ", symbol) ? Level::sums : is_listed(" * / % ", symbol) ? Level::products : Level::bits;
   return joined_by(left, symbol, right, level, result_kind(symbol, {left, right}, conversions_).type);
 }
 
-Value Writer::portable_call(const Node& node, Scope& scope) {
+Value PortableWriter::portable_call(const Node& node, Scope& scope) {
   const std::string_view name = function_name(node);
   const auto known = signatures_of(name);
   const std::string_view shared = shared_name(name);
@@ -276,8 +286,8 @@ Value Writer::portable_call(const Node& node, Scope& scope) {
   const bool of_rows = !known.empty() && known.front().role != Role::scalar && !of_several;
   if (name == "raise") return {.sql = exact_call(node, scope)->sql, .kind = {.type = oid::text}};
   if (of_rows && (shared.empty() || node["over"] || node["agg_order"] || node["agg_filter"] || scope.groups))
-    return call(node, scope);
-  std::vector<Value> given = arguments(node, scope);
+    return calls_.call(node, scope);
+  std::vector<Value> given = calls_.arguments(node, scope);
   if (takes_search_config(name) && !given.empty() && is_json(given.back().type()))
     unsupported(fmt::format("{}() of JSON", name), node.offset(), "pass its texts, such as data->>'title'");
   const bool has_own_meaning = std::ranges::any_of(given, [&](const Value& one) {
@@ -291,7 +301,7 @@ Value Writer::portable_call(const Node& node, Scope& scope) {
   if (name == "date" && given.size() == 1 && given[0].type() == oid::timestamptz)  // SQLite does not read its +00
     return called("date", called("substr", given[0], oid::text, ", 1, 10"), oid::date);
   if (shared.empty() || has_own_meaning) {
-    if (auto special = special_call(name, given, node.offset())) return *std::move(special);
+    if (auto special = calls_.special_call(name, given, node.offset())) return *std::move(special);
     if (!known.empty()) return resolve(name, std::move(given), conversions_, node.offset()).value();
   }
   scope.aggregates += of_rows ? 1 : 0;
@@ -301,16 +311,17 @@ Value Writer::portable_call(const Node& node, Scope& scope) {
           .kind = result_kind(name, given, conversions_)};
 }
 
-Value Writer::portable_cast(const Node& node, Scope& scope) {
+Value PortableWriter::portable_cast(const Node& node, Scope& scope) {
   const Node& written = node["typeName"];
   const Kind type = conversions_.named(written);
   if (type.type == oid::uuid && node["arg"]["funcname"].back().text() == "md5")  // the short key of a long text
     return formatted(oid::uuid,
                      "(substr({0}, 1, 8) || '-' || substr({0}, 9, 4) || '-' || substr({0}, 13, 4) || '-' || "
                      "substr({0}, 17, 4) || '-' || substr({0}, 21))",
-                     expression(node["arg"], scope).sql);
-  if (!is_number(type.type) && !is_string(type.type) && written["names"].back().text() != "blob") return cast(node, scope);
-  Value value = expression(node["arg"], scope);
+                     expressions_.expression(node["arg"], scope).sql);
+  if (!is_number(type.type) && !is_string(type.type) && written["names"].back().text() != "blob")
+    return expressions_.cast(node, scope);
+  Value value = expressions_.expression(node["arg"], scope);
   const bool is_literal = value.form == Form::untyped || (value.form == Form::constant && is_text(value.type()));
   const std::string_view affinity = is_real(type.type)        ? "REAL"
                                     : type.type == oid::bytea ? "BLOB"

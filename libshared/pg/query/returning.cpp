@@ -1,8 +1,6 @@
-// RETURNING. In SQLite it knows only the changed row, and its subqueries see what the statement has changed so far.
-//
-// So columns of other sources, and subqueries of an UPDATE or a DELETE, are computed before any row changes, and kept under the row's key
-// (pg_keep). An INSERT notes the keys of its rows (pg_inserts), and its subqueries pass these by.
-#include "pg/query/writer.hpp"
+#include "pg/query/returning.hpp"
+
+#include "pg/query/writers.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg::queries {
@@ -38,9 +36,17 @@ std::map<std::string, std::string> shield_columns(Source& rows, const sql::Table
 
 }  // namespace
 
-/// `changes`: of an UPDATE. Returns numbers and values for pg_keep().
-std::string Writer::returning(const Node& node, const sql::Table& table, const Assignments& changes, Scope& scope, Select& out) {
-  Returning state{.statement = node, .table = table, .scope = scope, .before = scope.sources};
+ReturningWriter::ReturningWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      limits_{all.limits},
+      aliases_{all.aliases},
+      selects_{all.selects},
+      expressions_{all.expressions} {}
+
+std::string ReturningWriter::returning(const Node& node, const sql::Table& table, const Assignments& changes, Scope& scope,
+                                       Select& out) {
+  ReturningClause state{.statement = node, .table = table, .scope = scope, .before = scope.sources};
   for (Column& known : state.before.front().columns) {
     if (!node.is("UpdateStmt") || !node["returningList"]) break;
     if (known.kind.place == 0) {  // a view computes it
@@ -65,14 +71,14 @@ std::string Writer::returning(const Node& node, const sql::Table& table, const A
   }
   const bool shields = node["returningList"] && !context_.is_stored() && context_.resolutions == nullptr;
   const auto bare = shields ? shield_columns(scope.sources.front(), table) : std::map<std::string, std::string>{};
-  Returning* const outer = std::exchange(returning_, &state);
-  out.targets = targets(node["returningList"], scope);
-  returning_ = outer;
+  ReturningClause* const outer = std::exchange(clause_, &state);
+  out.targets = selects_.targets(node["returningList"], scope);
+  clause_ = outer;
   for (Target& target : out.targets) {
     if (const auto column = bare.find(target.value.sql); column != bare.end())
       target.column = target.value.sql = column->second, target.value.form = Form::column;
     target.value = conversions_.resolved(std::move(target.value));
-    if (depth_ == 1 && is_object_number(target.value.type())) target.value = as_shown(std::move(target.value));
+    if (limits_.is_at_top() && is_object_number(target.value.type())) target.value = as_shown(std::move(target.value));
   }
   if (state.passes_new_rows) {
     Value& first = out.targets.front().value;
@@ -86,26 +92,25 @@ std::string Writer::returning(const Node& node, const sql::Table& table, const A
   return kept;
 }
 
-std::string Writer::Returning::read(size_t number) const {
+std::string ReturningClause::read(size_t number) const {
   return fmt::format("pg_kept(pg_record({}), {})", key_of_row(table, sql_name(table.name)), number);
 }
 
-Value Writer::Returning::was_updated() const {
+Value ReturningClause::was_updated() const {
   return formatted(oid::oid, "pg_kept(pg_record({}), -1, 0)", key_of_row(table, sql_name(table.name)));
 }
 
-std::string Writer::Returning::keep(std::string sql) {
+std::string ReturningClause::keep(std::string sql) {
   kept.push_back(std::move(sql));
   return read(kept.size() - 1);
 }
 
 /// Also by way of views, and of foreign keys that follow a DELETE.
-bool Writer::reads_changed_rows(const sql::Table* table, const sql::View* view, size_t depth) const {
+bool ReturningWriter::reads_changed_rows(const sql::Table* table, const sql::View* view, size_t depth) const {
   constexpr size_t depth_max = 4;  // beyond it, it is taken to
-  if (returning_ == nullptr) return false;
+  if (clause_ == nullptr) return false;
   if (table != nullptr)
-    return table == &returning_->table ||
-           (returning_->statement.is("DeleteStmt") && sql::to_lower(table->sql).contains("on delete"));
+    return table == &clause_->table || (clause_->statement.is("DeleteStmt") && sql::to_lower(table->sql).contains("on delete"));
   if (view == nullptr || depth == depth_max) return view != nullptr;
   const sql::ParsedStatement s = sql::parse_statement(view->sql);
   std::set<std::string> names;
@@ -116,30 +121,28 @@ bool Writer::reads_changed_rows(const sql::Table* table, const sql::View* view, 
   });
 }
 
-/// What stands in FROM for a table or a view (the other is nullptr) that RETURNING reads, if it reads changed rows. `stored`: its name.
-std::string Writer::as_before_change(const sql::Table* table, const sql::View* view, std::string stored, size_t offset) {
+std::string ReturningWriter::as_before_change(const sql::Table* table, const sql::View* view, std::string stored, size_t offset) {
   if (!reads_changed_rows(table, view)) return stored;
-  const Node& statement = returning_->statement;
-  ++returning_->rereads;
+  const Node& statement = clause_->statement;
+  ++clause_->rereads;
   if (!statement.is("InsertStmt")) return stored;
   if (table == nullptr || statement["onConflictClause"]["action"].text() == "ONCONFLICT_UPDATE")
     unsupported(table == nullptr ? "reading a view of the changed table in RETURNING of an INSERT"
                                  : "reading the changed table in RETURNING of ON CONFLICT DO UPDATE",
                 offset, "read it in a part of WITH that comes before the change");
-  returning_->passes_new_rows = true;
-  const std::string alias = new_alias("pg_before");
+  clause_->passes_new_rows = true;
+  const std::string alias = aliases_.add("pg_before");
   return fmt::format("(SELECT * FROM {} AS {} WHERE NOT pg_inserted({}))", stored, alias, key_of_row(*table, alias));
 }
 
-/// An expression with a query in it, of RETURNING itself. It is read again if it has to be computed before the change.
-Value Writer::returned_subquery(const Node& node, Scope& scope) {
-  Returning& state = *returning_;
+Value ReturningWriter::returned_subquery(const Node& node, Scope& scope) {
+  ReturningClause& state = *clause_;
   const size_t rereads = state.rereads;
   const bool within = std::exchange(state.in_subquery, true);
-  Value value = any_expression(node, scope);
+  Value value = expressions_.any_expression(node, scope);
   if (!within && state.rereads > rereads && !state.statement.is("InsertStmt")) {
     std::swap(scope.sources, state.before);
-    value = without_collation(checked(any_expression(node, scope)));
+    value = without_collation(checked(expressions_.any_expression(node, scope)));
     std::swap(scope.sources, state.before);
     if (value.sql.contains(not_known_yet))
       unsupported("reading the changed table in RETURNING by a column that a trigger, a generation or a volatile function sets",
@@ -148,6 +151,13 @@ Value Writer::returned_subquery(const Node& node, Scope& scope) {
   }
   state.in_subquery = within;
   return value;
+}
+
+void ReturningWriter::note_tables_of_part(std::span<const sql::Table* const> tables, size_t offset) {
+  if (std::ranges::none_of(tables, [&](const sql::Table* one) { return reads_changed_rows(one, nullptr); })) return;
+  if (clause_->statement.is("InsertStmt"))
+    unsupported("RETURNING of an INSERT from a part of WITH that reads the changed table", offset, "read the table there");
+  ++clause_->rereads;
 }
 
 }  // namespace ddb::pg::queries

@@ -1,7 +1,8 @@
-// Functions that return rows, in FROM and in the select list. Most give arrays, which table_functions.hpp turns into rows.
+#include "pg/query/row_functions.hpp"
+
 #include "pg/query/resolutions.hpp"
 #include "pg/query/table_functions.hpp"
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 #include "pg/type/composite.hpp"
 
 namespace ddb::pg::queries {
@@ -40,11 +41,22 @@ std::string counted(const Resolved& call, std::string_view plus, std::string_vie
 
 }  // namespace
 
-Writer::Rows Writer::rows(const Node& call, Scope& scope) {
-  if (auto own = user_rows(call, scope, nullptr)) return *std::move(own);
+RowFunctionWriter::RowFunctionWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      aliases_{all.aliases},
+      sources_{all.sources},
+      expressions_{all.expressions},
+      calls_{all.calls},
+      user_calls_{all.user_calls},
+      volatility_{all.volatility},
+      dialect_{all.dialect} {}
+
+Rows RowFunctionWriter::rows(const Node& call, Scope& scope) {
+  if (auto own = user_calls_.user_rows(call, scope, nullptr)) return *std::move(own);
   const std::string_view name = function_name(call);
   const size_t references = scope.references;
-  std::vector<Value> given = arguments(call, scope);
+  std::vector<Value> given = calls_.arguments(call, scope);
   Rows out;
   for (size_t i = 0; name == "unnest" && given.size() > 1 && i < given.size(); ++i) {
     const Resolved one = resolve(name, {given[i]}, conversions_, call.offset());
@@ -55,7 +67,8 @@ Writer::Rows Writer::rows(const Node& call, Scope& scope) {
   for (const auto& [column, type] : resolved.signature.returns)
     out.columns.push_back({std::string{column}, resolved.returned(out.columns.size())});
   if (name != "generate_series") {
-    const bool is_repeated = out.columns.size() > 1 && resolved.arguments.size() == 1 && varies(resolved.arguments[0].sql);
+    const bool is_repeated =
+        out.columns.size() > 1 && resolved.arguments.size() == 1 && volatility_.varies(resolved.arguments[0].sql);
     const std::string argument = is_repeated ? std::exchange(resolved.arguments[0].sql, "pg_given") : "";
     for (std::string_view rest = resolved.signature.sql; !rest.empty();
          rest.remove_prefix(std::min(rest.find("; "), rest.size() - 2) + 2))
@@ -78,7 +91,7 @@ Writer::Rows Writer::rows(const Node& call, Scope& scope) {
   return out;
 }
 
-Value Writer::row_function(const Node& call, Scope& scope) {
+Value RowFunctionWriter::row_function(const Node& call, Scope& scope) {
   if (!scope.takes_rows || scope.in_aggregate) stop("0A000", "set-returning functions are not allowed here", call.offset());
   const size_t before = scope.row_calls, windows = scope.window_calls;
   const Rows found = rows(call, scope);
@@ -89,7 +102,7 @@ Value Writer::row_function(const Node& call, Scope& scope) {
   ++scope.row_calls, ++scope.references;
   scope.row_generation = generation;
   if (generation == scope.row_functions.size())
-    scope.row_functions.push_back({.alias = new_alias("pg_rows"), .series = found.series});
+    scope.row_functions.push_back({.alias = aliases_.add("pg_rows"), .series = found.series});
   RowFunctions& together = scope.row_functions.at(generation);
   Value row{.sql = "", .kind = record_kind(found.columns, false), .form = Form::whole};
   for (size_t i = 0; i < found.arrays.size(); ++i) {
@@ -100,7 +113,7 @@ Value Writer::row_function(const Node& call, Scope& scope) {
   return row.parts.size() == 1 ? row.parts.front() : row;
 }
 
-std::string Writer::join_row_functions(Scope& scope, bool has_from) {
+std::string RowFunctionWriter::join_row_functions(Scope& scope, bool has_from) {
   std::string out;
   for (const RowFunctions& together : std::exchange(scope.row_functions, {})) {
     const bool counts = together.arrays.size() == 1 && !together.series.empty();
@@ -110,19 +123,19 @@ std::string Writer::join_row_functions(Scope& scope, bool has_from) {
   return out;
 }
 
-Select Writer::elements(const Value& array) {
-  const std::string alias = new_alias("pg_rows");
+Select RowFunctionWriter::elements(const Value& array) {
+  const std::string alias = aliases_.add("pg_rows");
   return {.targets = {{"value", of_element(alias + ".value", element_kind(array.kind))}},
           .body = fmt::format(" FROM {} AS {}", unnested({array.sql}), alias)};
 }
 
 /// json_to_recordset(x) AS t(a int), json_populate_record(NULL::t, x) and their like. nullopt: it is another function.
-std::optional<Source> Writer::json_records(const Node& call, const Node& definitions, const std::string& alias, Scope& scope,
-                                           std::string& sql) {
+std::optional<Source> RowFunctionWriter::json_records(const Node& call, const Node& definitions, const std::string& alias,
+                                                      Scope& scope, std::string& sql) {
   const std::string_view name = call.is("FuncCall") ? function_name(call) : "";
   const bool populates = name.contains("_populate_record");
   if (!name.starts_with("json") || (!populates && !name.contains("_to_record"))) return std::nullopt;
-  const std::vector<Value> given = arguments(call, scope);
+  const std::vector<Value> given = calls_.arguments(call, scope);
   std::vector<NamedKind> fields;
   for (const Node& column : definitions)
     fields.push_back({std::string{column["colname"].text()}, conversions_.named(column["typeName"])}), column.skip();
@@ -148,19 +161,20 @@ std::optional<Source> Writer::json_records(const Node& call, const Node& definit
   return out;
 }
 
-Writer::From Writer::function_source(const Node& node, Scope& scope) {
+From RowFunctionWriter::function_source(const Node& node, Scope& scope) {
   (void)node["lateral"], (void)node["is_rowsfrom"];
   const Node &calls = node["functions"], &first = calls.at(0).at(0);
   const bool numbered = bool{node["ordinality"]}, alone = calls.size() == 1 && !numbered;
-  const std::string name{node["alias"] ? node["alias"]["aliasname"].text() : result_name(first)}, alias = new_alias(name);
+  const std::string name{node["alias"] ? node["alias"]["aliasname"].text() : result_name(first)}, alias = aliases_.add(name);
   std::vector<std::optional<Rows>> of_users;
   const auto definitions = [&](const Node& item) { return node["coldeflist"] ? &node["coldeflist"] : &item.at(1); };
-  for (const Node& item : calls) of_users.push_back(user_rows(item.at(0), scope, definitions(item)));
-  if (auto own = calls.size() == 1 && !of_users[0] ? sqlite_rows(node, alias, scope) : std::nullopt) return *std::move(own);
+  for (const Node& item : calls) of_users.push_back(user_calls_.user_rows(item.at(0), scope, definitions(item)));
+  if (auto own = calls.size() == 1 && !of_users[0] ? dialect_.sqlite_rows(node, alias, scope) : std::nullopt)
+    return *std::move(own);
   std::string sql;
   if (auto records = alone && !of_users[0] ? json_records(first, *definitions(calls.at(0)), alias, scope, sql) : std::nullopt) {
     records->name = name;
-    return add_source(*std::move(records), node["alias"], scope), From{fmt::format("{} AS {}", sql, alias)};
+    return sources_.add_source(*std::move(records), node["alias"], scope), From{fmt::format("{} AS {}", sql, alias)};
   }
   if (node["coldeflist"] && !of_users[0])
     stop("42601", "a column definition list is only allowed for functions returning \"record\"", first.offset());
@@ -175,7 +189,7 @@ Writer::From Writer::function_source(const Node& node, Scope& scope) {
       found = of_user ? *std::move(of_user) : rows(call, scope);
     } else {
       const size_t references = scope.references;
-      const Value value = conversions_.resolved(expression(call, scope));
+      const Value value = conversions_.resolved(expressions_.expression(call, scope));
       found = {.columns = {{"", value.kind}}, .arrays = {fmt::format("pg_array({})", as_element(value).sql)}};
       if (scope.references == references) found.series = fmt::format("(SELECT {} AS value)", value.sql);
     }
@@ -201,7 +215,7 @@ Writer::From Writer::function_source(const Node& node, Scope& scope) {
   if (numbered)
     source.columns.push_back(
         {"ordinality", fmt::format("{}.{}", alias, unnested_name(arrays.size())), {.type = oid::int8, .nullable = false}});
-  add_source(std::move(source), node["alias"], scope);
+  sources_.add_source(std::move(source), node["alias"], scope);
   return {fmt::format("{} AS {}", sql.empty() ? unnested(arrays) : sql, alias)};
 }
 

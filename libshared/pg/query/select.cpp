@@ -1,5 +1,8 @@
-// The text of a Select, and the names of its results.
-#include "pg/query/writer.hpp"
+#include "pg/query/select.hpp"
+
+#include <set>
+
+#include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
 

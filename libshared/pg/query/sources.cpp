@@ -1,8 +1,9 @@
-// FROM: tables, subqueries and joins.
+#include "pg/query/sources.hpp"
+
 #include "pg/query/marks.hpp"
 #include "pg/query/resolutions.hpp"
 #include "pg/query/table_functions.hpp"
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -84,7 +85,24 @@ Source source_of(const sql::Table& table, const std::string& alias) {
   return out;
 }
 
-std::string Writer::from(const Node& list, Scope& scope) {
+SourceWriter::SourceWriter(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      limits_{all.limits},
+      aliases_{all.aliases},
+      queries_{all.queries},
+      returning_{all.returning},
+      locks_{all.locks},
+      expressions_{all.expressions},
+      operators_{all.operators},
+      row_functions_{all.row_functions},
+      variables_{all.variables},
+      call_plan_{all.call_plan},
+      volatility_{all.volatility},
+      dialect_{all.dialect},
+      with_{all.with} {}
+
+std::string SourceWriter::from(const Node& list, Scope& scope) {
   std::string out;
   scope.has_join = scope.sources.size() + list.size() > 1 || list.at(0).is("JoinExpr");
   for (const Node& node : list) {
@@ -95,18 +113,18 @@ std::string Writer::from(const Node& list, Scope& scope) {
   return out;
 }
 
-Writer::From Writer::source(const Node& node, Scope& scope) {
-  const Descent descent{*this};
+From SourceWriter::source(const Node& node, Scope& scope) {
+  const Descent descent{limits_};
   if (node.is("RangeVar")) return relation(node, scope);
   if (node.is("RangeSubselect")) return derived(node, scope);
-  if (node.is("RangeFunction")) return function_source(node, scope);
+  if (node.is("RangeFunction")) return row_functions_.function_source(node, scope);
   if (node.is("JoinExpr")) return join(node, scope);
   if (node["method"].back().text() == sqlite_mark)
     return node["args"].skip(), From{relation(node["relation"], scope).sql + " NOT INDEXED"};
   unsupported(node.is("RangeTableSample") ? "TABLESAMPLE" : "XMLTABLE", node.offset());
 }
 
-void Writer::add_source(Source source, const Node& alias, Scope& scope) {
+void SourceWriter::add_source(Source source, const Node& alias, Scope& scope) {
   if (alias) source.name = alias["aliasname"].text();
   const Node& names = alias["colnames"];
   if (names.size() > source.columns.size())
@@ -123,14 +141,10 @@ void Writer::add_source(Source source, const Node& alias, Scope& scope) {
   scope.sources.push_back(std::move(source));
 }
 
-Writer::From Writer::relation(const Node& node, Scope& scope) {
+From SourceWriter::relation(const Node& node, Scope& scope) {
   const std::string_view space = node["schemaname"].text();
-  const std::string name{node["relname"].text()}, alias = new_alias(node["alias"] ? node["alias"]["aliasname"].text() : name);
-  auto common =
-      std::find_if(commons_.rbegin(), commons_.rend(), [&](const Common& one) { return space.empty() && one.name == name; });
-  if (common == commons_.rend())
-    common = std::find_if(commons_.rbegin(), common,
-                          [&](const Common& one) { return space.empty() && sql::same_name(one.name, name); });
+  const std::string name{node["relname"].text()}, alias = aliases_.add(node["alias"] ? node["alias"]["aliasname"].text() : name);
+  const Common* const common = space.empty() ? with_.use_part(name) : nullptr;
   const std::string own = context_.stored_name(space, name);
   const sql::Table* const table = context_.schema.find_table(own);
   const sql::View* const view = context_.columns_of_view ? context_.schema.find_view(own) : nullptr;
@@ -140,31 +154,25 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
   Source source{.name = name, .columns = {}, .star = alias + ".*"};
   std::string stored = sql_name(own);
   const bool is_stored = table != nullptr ? table->id < temporary_ids : view != nullptr;
-  if (is_stored && common == commons_.rend() && std::ranges::count(locked_sources_, &node) > 0) locked_.push_back(own);
-  if (common != commons_.rend()) {
+  if (is_stored && common == nullptr) locks_.note_relation(node, own);
+  if (common != nullptr) {
     stored = common->sql_name;
     if (context_.awaits_tables && common->columns.empty()) source.alias = alias;
     for (const Column& column : common->columns)
       source.columns.push_back({column.name, fmt::format("{}.{}", alias, column.sql), column.kind});
     if (std::ranges::any_of(common->columns, [](const Column& column) { return sql_name(column.name) != column.sql; }))
       source.star.clear();
-    ++common->reads;
     tables_read_.insert(tables_read_.end(), common->tables.begin(), common->tables.end());
-    if (std::ranges::any_of(common->tables, [&](const sql::Table* one) { return reads_changed_rows(one, nullptr); })) {
-      if (returning_->statement.is("InsertStmt"))
-        unsupported("RETURNING of an INSERT from a part of WITH that reads the changed table", node.offset(),
-                    "read the table there");
-      ++returning_->rereads;
-    }
-  } else if (const auto rows = variables_ != nullptr && space.empty() ? variables_->table(name) : std::nullopt) {
+    returning_.note_tables_of_part(common->tables, node.offset());
+  } else if (const auto rows = space.empty() ? variables_.transition_table(name) : std::nullopt) {
     stored = read_transition_table(*rows, alias, source);
   } else if (table != nullptr && !table->text && !sql::Sequence::of(*table)) {
     source = source_of(*table, alias);
     if (own != name) source.name = name;
     tables_read_.push_back(table);
     if (is_locked(node, scope) && sql::RowSecurity::of(context_.schema, table->name).enabled) stored += sql::locked_mark;
-    stored = as_before_change(table, nullptr, std::move(stored), node.offset());
-    if (!is_locked(node, scope)) stored = unchanging(*table, std::move(stored));
+    stored = returning_.as_before_change(table, nullptr, std::move(stored), node.offset());
+    if (!is_locked(node, scope)) stored = call_plan_.unchanging(*table, std::move(stored));
   } else if (view != nullptr) {
     for (const auto& [column, kind] : context_.columns_of_view(*view)) {
       Value value = column_in(alias, column, kind).value();
@@ -176,7 +184,8 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
     if (std::ranges::any_of(source.columns, [](const Column& column) { return column.sql.ends_with(')'); })) source.star.clear();
     if (source.columns.empty()) source.alias = alias;  // its own tables may not exist yet
     tables_read_.push_back(nullptr);
-    stored = with_settled_columns(*view, as_before_change(nullptr, view, std::move(stored), node.offset()), scope.has_join);
+    stored = volatility_.with_settled_columns(*view, returning_.as_before_change(nullptr, view, std::move(stored), node.offset()),
+                                              scope.has_join);
   } else if (catalog != nullptr && table == nullptr) {
     stored = sql_name(catalog->sql_name), source.alias = alias, source.table = system_table;
     for (const auto& [column, type] : catalog->columns)
@@ -193,7 +202,7 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
       stored = space.empty() || space == "public" || space == "pg_catalog"
                    ? sql_name(name)
                    : fmt::format("{}.{}", sql_name(space), sql_name(name));
-    source = sqlite_source(stored, alias), source.name = name;
+    source = dialect_.sqlite_source(stored, alias), source.name = name;
     tables_read_.push_back(nullptr);
   }
   if (source.columns.empty() && view != nullptr && !context_.awaits_tables)
@@ -201,20 +210,19 @@ Writer::From Writer::relation(const Node& node, Scope& scope) {
   if (source.columns.empty() && !context_.awaits_tables)
     stop("42P01", fmt::format("relation \"{}{}{}\" does not exist", space, space.empty() ? "" : ".", name), node.offset());
   if (has_no_columns(source.columns)) source.columns.clear();
-  if (context_.resolutions != nullptr && common == commons_.rend() && (table != nullptr || view != nullptr))
+  if (context_.resolutions != nullptr && common == nullptr && (table != nullptr || view != nullptr))
     context_.resolutions->add_relation(&node, table != nullptr ? table->name : view->name, source);
-  if (records_reads_)
-    names_read_.insert(common != commons_.rend() ? common->sql_name : sql_name(table != nullptr ? table->name : own));
+  with_.note_read(common != nullptr ? common->sql_name : sql_name(table != nullptr ? table->name : own));
   add_source(std::move(source), node["alias"], scope);
   return {stored == alias ? stored : fmt::format("{} AS {}", stored, alias)};
 }
 
-Writer::From Writer::derived(const Node& node, Scope& scope) {
+From SourceWriter::derived(const Node& node, Scope& scope) {
   const size_t references = scope.references;
-  Select inner = query(node["subquery"], node["lateral"] ? &scope : scope.outer);
+  Select inner = queries_.query(node["subquery"], node["lateral"] ? &scope : scope.outer);
   if (inner.is_open()) {
     if (node["lateral"]) unsupported("LATERAL with * of a table that does not exist", node.offset());
-    const std::string alias = new_alias(node["alias"]["aliasname"].text());
+    const std::string alias = aliases_.add(node["alias"]["aliasname"].text());
     Source source{.name = "", .columns = {}, .star = alias + ".*", .alias = alias};
     for (size_t i = 0; const std::string& name : inner.names())
       if (const Target& target = inner.targets[i++]; !target.is_open && name == target.name)
@@ -222,7 +230,7 @@ Writer::From Writer::derived(const Node& node, Scope& scope) {
     add_source(std::move(source), node["alias"], scope);
     return {fmt::format("({}) AS {}", inner.text(), alias)};
   }
-  inner = with_settled_results(std::move(inner), scope.has_join);
+  inner = volatility_.with_settled_results(std::move(inner), scope.has_join);
   const bool has_star = std::ranges::equal(inner.names(), inner.targets, {}, {}, &Target::name) && !inner.targets.empty();
   const bool is_empty = inner.targets.empty() && inner.shape == Select::Shape::plain;
   if (is_empty) inner.targets.push_back({"pg_found", number_constant("1", oid::int4)});
@@ -244,7 +252,7 @@ Writer::From Writer::derived(const Node& node, Scope& scope) {
   return {std::move(sql)};
 }
 
-Writer::From Writer::join(const Node& node, Scope& scope) {
+From SourceWriter::join(const Node& node, Scope& scope) {
   const std::string_view type = node["jointype"].text();
   const bool keeps_left = type == "JOIN_LEFT" || type == "JOIN_FULL", keeps_right = type == "JOIN_RIGHT" || type == "JOIN_FULL";
   const size_t begin = scope.sources.size();
@@ -263,7 +271,8 @@ Writer::From Writer::join(const Node& node, Scope& scope) {
   std::string on;
   if (const Node& quals = node["quals"]) {
     const size_t visible = std::exchange(scope.first_visible, begin);
-    on = before_right_join && type == "JOIN_INNER" ? condition_of_each_row(quals, scope).sql : condition(quals, scope).sql;
+    on = before_right_join && type == "JOIN_INNER" ? condition_of_each_row(quals, scope).sql
+                                                   : expressions_.condition(quals, scope).sql;
     scope.first_visible = visible;
   }
   Source left = visible_columns(left_side), right = visible_columns(right_side), joined;
@@ -292,20 +301,20 @@ Writer::From Writer::join(const Node& node, Scope& scope) {
 }
 
 /// SQLite 3.40 tests a constant part of an ON before all else, and returns nothing if it is false, even where a RIGHT JOIN follows.
-Value Writer::condition_of_each_row(const Node& node, Scope& scope) {
-  const Descent descent{*this};
+Value SourceWriter::condition_of_each_row(const Node& node, Scope& scope) {
+  const Descent descent{limits_};
   if (node["boolop"].text() == "AND_EXPR") {
     std::vector<Value> parts;
     for (const Node& part : node["args"]) parts.push_back(condition_of_each_row(part, scope));
     return connected(parts, Level::ands);
   }
   const size_t references = scope.references;
-  const Value value = condition(node, scope);
+  const Value value = expressions_.condition(node, scope);
   return scope.references > references ? value : truth(fmt::format("iif(random() IS NULL, NULL, {})", value.sql), Level::atom);
 }
 
 /// Moves the columns of USING from both sides to `joined`, and returns the condition.
-std::string Writer::merge_columns(const Node& join, Source& left, Source& right, Source& joined) {
+std::string SourceWriter::merge_columns(const Node& join, Source& left, Source& right, Source& joined) {
   std::vector<std::string> names;
   for (const Node& name : join["usingClause"]) names.emplace_back(name.text());
   for (const Column& column : left.columns)
@@ -323,7 +332,7 @@ std::string Writer::merge_columns(const Node& join, Source& left, Source& right,
   for (const std::string& name : names) {
     std::array both{take(left, name), take(right, name)};
     if (context_.resolutions != nullptr) context_.resolutions->merged.insert({both[0].sql, both[1].sql});
-    equalities.push_back(apply("=", both[0], both[1], std::string_view::npos));
+    equalities.push_back(operators_.apply("=", both[0], both[1], std::string_view::npos));
     const Kind common = conversions_.common(both);
     const auto is_common = [&](const Value& side) { return side.type() == common.type && side.kind.modifier == common.modifier; };
     const Value& kept = both[type == "JOIN_RIGHT" || (type == "JOIN_INNER" && !is_common(both[0]) && is_common(both[1])) ? 1 : 0];
@@ -334,7 +343,7 @@ std::string Writer::merge_columns(const Node& join, Source& left, Source& right,
   return connected(equalities, Level::ands).sql;
 }
 
-Select Writer::wrapped(Select select, std::string_view alias) {
+Select SourceWriter::wrapped(Select select, std::string_view alias) {
   if (select.shape == Select::Shape::plain) {
     for (Target& target : select.targets) {
       if (target.value.form == Form::parameter && target.value.type() == oid::unknown)
@@ -345,7 +354,7 @@ Select Writer::wrapped(Select select, std::string_view alias) {
   }
   if (select.is_open() && select.targets.size() > 1)
     unsupported("this * in a view of a table that does not exist", std::string_view::npos);
-  Select out{.alias = new_alias(alias), .single = select.single};
+  Select out{.alias = aliases_.add(alias), .single = select.single};
   const std::vector<std::string> names = select.names();
   if (select.is_open()) out.targets.push_back(Target::open(out.alias + ".*"));
   for (size_t i = out.targets.size(); i < names.size(); ++i)
@@ -356,8 +365,7 @@ Select Writer::wrapped(Select select, std::string_view alias) {
   return out;
 }
 
-/// A query that cannot be changed in place is wrapped, unless only the types of its results change.
-void Writer::edit(Select& select, const Edit& change) {
+void SourceWriter::edit(Select& select, const Edit& change) {
   if (select.is_open()) return;
   if (!select.is_editable()) {
     std::vector<Kind> kinds;

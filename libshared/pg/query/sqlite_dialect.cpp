@@ -1,6 +1,7 @@
-// What SQLite's dialect has and PostgreSQL's has not: rowid, relations and functions that only SQLite knows, and GLOB. See TY3.
+#include "pg/query/sqlite_dialect.hpp"
+
 #include "pg/query/marks.hpp"
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 
 namespace ddb::pg::queries {
 
@@ -25,13 +26,20 @@ std::optional<Value> hidden_column(const Source& source, std::string_view name) 
 
 }  // namespace
 
-/// A name that is no column to PostgreSQL: a hidden one, or that of a result, which SQLite also knows in WHERE and HAVING.
-std::optional<Value> Writer::sqlite_column(std::string_view table, std::string_view name, Scope& scope) {
+SqliteDialect::SqliteDialect(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      selects_{all.selects},
+      sources_{all.sources},
+      expressions_{all.expressions},
+      calls_{all.calls} {}
+
+std::optional<Value> SqliteDialect::sqlite_column(std::string_view table, std::string_view name, Scope& scope) {
   for (size_t i = 0; table.empty() && scope.results != nullptr && i < scope.results->size(); ++i) {
     const Node& result = scope.results->at(i);
     if (result["name"].text() != name) continue;
     const Node* const results = std::exchange(scope.results, nullptr);
-    Value value = expression(result["val"], scope);
+    Value value = expressions_.expression(result["val"], scope);
     scope.results = results;
     return value;
   }
@@ -50,20 +58,18 @@ std::optional<Value> Writer::sqlite_column(std::string_view table, std::string_v
   return std::nullopt;
 }
 
-/// `sql`: what stands in FROM for it. It has no columns if SQLite does not know it either.
-Source Writer::sqlite_source(const std::string& sql, const std::string& alias) const {
+Source SqliteDialect::sqlite_source(const std::string& sql, const std::string& alias) const {
   Source out{.name = "", .columns = {}, .star = alias + ".*", .alias = alias};
   for (NamedKind& column : context_.described("SELECT * FROM " + sql))
     out.columns.push_back({column.name, fmt::format("{}.{}", alias, sql_name(column.name)), std::move(column.kind)});
   return out;
 }
 
-/// json_each() of a text, pragma_table_info(), or a search in a table of FTS5. nullopt: it is another function.
-std::optional<Writer::From> Writer::sqlite_rows(const Node& node, const std::string& alias, Scope& scope) {
+std::optional<From> SqliteDialect::sqlite_rows(const Node& node, const std::string& alias, Scope& scope) {
   const Node& call = node["functions"].at(0).at(0);
   const std::string_view name = call.is("FuncCall") ? function_name(call) : "";
   if (name.empty() || (name != "json_each" && !signatures_of(name).empty())) return std::nullopt;
-  std::vector<Value> given = arguments(call, scope);
+  std::vector<Value> given = calls_.arguments(call, scope);
   const uint32_t type = given.size() == 1 ? given.front().type() : oid::text;
   if (name == "json_each" && (context_.is_stored() ? type == oid::json : is_implicit(type, oid::json))) return std::nullopt;
   Source source = sqlite_source(
@@ -76,12 +82,11 @@ std::optional<Writer::From> Writer::sqlite_rows(const Node& node, const std::str
     source.columns.push_back({"ordinality", alias + ".ordinality", {.type = oid::int8}});
     sql = fmt::format("(SELECT *, row_number() OVER () AS ordinality FROM {}) AS {}", sql, alias);
   }
-  add_source(std::move(source), node["alias"], scope);
+  sources_.add_source(std::move(source), node["alias"], scope);
   return From{std::move(sql)};
 }
 
-/// Those whose result has the type of their arguments, and those that the table does not list. nullopt: the table decides.
-std::optional<Value> Writer::sqlite_call(std::string_view name, std::vector<Value>& given) {
+std::optional<Value> SqliteDialect::sqlite_call(std::string_view name, std::vector<Value>& given) {
   const bool chooses = (name == "iif" && given.size() == 3) || name == "ifnull", compares = name == "min" || name == "max";
   if (chooses || compares) {
     if (name == "iif") given.front() = conversions_.condition(std::move(given.front()));
@@ -98,32 +103,29 @@ std::optional<Value> Writer::sqlite_call(std::string_view name, std::vector<Valu
   return formatted(type == oid::unknown ? dynamic : type, "{}({})", sql_name(name), listed(given));
 }
 
-/// GLOB, REGEXP and MATCH, as marks.hpp spells them. nullopt: it is a BETWEEN.
-std::optional<Value> Writer::sqlite_match(const Node& node, Scope& scope) {
+std::optional<Value> SqliteDialect::sqlite_match(const Node& node, Scope& scope) {
   const Node& mark = node["rexpr"].at(0)["fields"];
   const std::string_view word = mark.back().text();
   if (mark.at(0).text() != sqlite_mark || std::ranges::count(match_words, word) == 0) return std::nullopt;
-  const auto side = [&](const Node& one) { return operand(expression_as(dynamic, one, scope), Level::bits); };
+  const auto side = [&](const Node& one) { return operand(expressions_.expression_as(dynamic, one, scope), Level::bits); };
   const std::string text = side(node["lexpr"]);
   return truth(
       fmt::format("{} {}{} {}", text, node["kind"].text().contains("_NOT_") ? "NOT " : "", word, side(node["rexpr"].at(1))),
       Level::equality);
 }
 
-/// " ORDER BY ... LIMIT ..." of an UPDATE or a DELETE, as marks.hpp spells it; empty: it has none.
-std::string Writer::sqlite_limit(const Node& change, Scope& scope) {
+std::string SqliteDialect::sqlite_limit(const Node& change, Scope& scope) {
   const Node& last = change["returningList"].back();
   if (last["name"].text() != sqlite_mark) return {};
   const Node& clauses = last["val"]["subselect"];
   Select select;
-  select.order = sorting(sort_keys(clauses["sortClause"], scope, nullptr), &select);
-  limit(clauses, select, nullptr);
+  select.order = selects_.sorting(selects_.sort_keys(clauses["sortClause"], scope, nullptr), &select);
+  selects_.limit(clauses, select, nullptr);
   last.skip();
   return select.order + select.limit;
 }
 
-/// As a table, whose triggers make the change.
-const sql::Table& Writer::changed_view(const sql::View& view) {
+const sql::Table& SqliteDialect::changed_view(const sql::View& view) {
   sql::Table& table = changed_views_.emplace_back();
   table.name = view.name;
   for (const auto& [name, kind] : context_.columns_of_view(view)) {

@@ -1,5 +1,6 @@
-// INSERT, UPDATE and DELETE of a view that shows the rows of one table. They change that table.
-#include "pg/query/writer.hpp"
+#include "pg/query/updatable_view.hpp"
+
+#include "pg/query/writers.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/sqlite_versions.hpp"

@@ -1,10 +1,8 @@
-// Volatile functions run where PostgreSQL runs them, and no more often.
-//
-// SQLite copies an expression to each place that names it: from a subquery or a view into the query around it, and from the results into
-// GROUP BY and ORDER BY. It also computes results before it sorts them, and the other side of an indexed comparison only once.
+#include "pg/query/volatility.hpp"
+
 #include "pg/parse/scan.hpp"
 #include "pg/query/table_functions.hpp"
-#include "pg/query/writer.hpp"
+#include "pg/query/writers.hpp"
 #include "sql/parse/function_traits.hpp"
 
 namespace ddb::pg::queries {
@@ -39,28 +37,38 @@ void add_fence(Select& select) {
 
 bool draws(std::string_view sql) { return sql.contains("pg_call(") || has_built_in_draw(sql); }
 
-bool Writer::has_varying_call(const Node& node, bool in_subqueries) const {
+VolatilityGuard::VolatilityGuard(Writers& all)
+    : context_{all.context},
+      conversions_{all.conversions},
+      aliases_{all.aliases},
+      selects_{all.selects},
+      sources_{all.sources},
+      returning_{all.returning},
+      user_calls_{all.user_calls} {}
+
+bool VolatilityGuard::has_varying_call(const Node& node, bool in_subqueries) const {
   if (node.is("FuncCall")) {
     if (sql::volatility_of(node["funcname"].back().text()) != sql::Volatility::stable) return true;
     for (Callee& callee : context_.routines ? context_.routines(node["funcname"]) : std::vector<Callee>{})
-      if (callee.volatility == 'v' && std::ranges::any_of(with_callees(std::move(callee)), writes_or_draws)) return true;
+      if (callee.volatility == 'v' && std::ranges::any_of(user_calls_.with_callees(std::move(callee)), writes_or_draws))
+        return true;
   }
   return std::ranges::any_of(node, [&](const Node& part) {
     return (in_subqueries || part.member() != "subselect") && has_varying_call(part, in_subqueries);
   });
 }
 
-bool Writer::has_effects(std::string_view sql) const {
+bool VolatilityGuard::has_effects(std::string_view sql) const {
   return has_built_in_effect(sql) || (calls_vary_ && sql.contains("pg_call("));
 }
 
-bool Writer::varies(std::string_view sql) const { return has_built_in_draw(sql) || has_effects(sql); }
+bool VolatilityGuard::varies(std::string_view sql) const { return has_built_in_draw(sql) || has_effects(sql); }
 
 /// No index is used for a condition with a unary plus. One without columns has to name some, or SQLite tests it before the join.
-Value Writer::for_each_row(Value condition, const Node& node, const Scope& scope) const {
+Value VolatilityGuard::for_each_row(Value condition, const Node& node, const Scope& scope) const {
   if (context_.is_stored() || node.is("BoolExpr") || !varies(condition.sql) || !has_varying_call(node, false)) return condition;
   std::string columns;
-  if (scope.has_join && !scope.groups && returning_ == nullptr && !scope.is_read_by(condition.sql))
+  if (scope.has_join && !scope.groups && !returning_.is_active() && !scope.is_read_by(condition.sql))
     for (const Source& source : std::span{scope.sources}.subspan(scope.first_visible))
       if (!source.columns.empty() && !source.name.empty()) append(columns, source.columns.front().sql);
   return truth(columns.empty() ? "+" + operand(condition) : fmt::format("+iif(1, {}, coalesce({}, 0))", condition.sql, columns),
@@ -68,9 +76,9 @@ Value Writer::for_each_row(Value condition, const Node& node, const Scope& scope
 }
 
 /// A table function gets its arguments once for each row of the sources before it. The triggers of SQLite's cannot have it.
-std::string Writer::computed_once(std::span<Value* const> values) {
+std::string VolatilityGuard::computed_once(std::span<Value* const> values) {
   if (values.empty() || context_.is_stored()) return {};
-  const std::string alias = new_alias("pg_once");
+  const std::string alias = aliases_.add("pg_once");
   std::vector<std::string> names;
   std::string list;
   for (Value* const value : values) {
@@ -84,15 +92,15 @@ std::string Writer::computed_once(std::span<Value* const> values) {
 }
 
 /// Conditions on other columns still reach the tables, as in PostgreSQL. But a join would compute the results again for each of its rows.
-Select Writer::with_settled_results(Select select, bool is_joined) {
+Select VolatilityGuard::with_settled_results(Select select, bool is_joined) {
   const bool is_plain = select.shape == Select::Shape::plain;
   std::vector<size_t> places;
   for (size_t i = 0; i < select.targets.size(); ++i)
     if (varies(is_plain ? checked(select.targets[i].value).sql : select.body)) places.push_back(i);
   if (places.empty() || select.is_open()) return select;
-  if (select.shape == Select::Shape::values) select = wrapped(std::move(select));
+  if (select.shape == Select::Shape::values) select = sources_.wrapped(std::move(select));
   if (is_joined || is_portable(context_) || !is_plain || select.has_own_clauses()) return add_fence(select), select;
-  select = wrapped(std::move(select));
+  select = sources_.wrapped(std::move(select));
   std::vector<Value*> values;
   for (const size_t place : places) values.push_back(&select.targets[place].value);
   select.body += computed_once(values);
@@ -100,11 +108,11 @@ Select Writer::with_settled_results(Select select, bool is_joined) {
 }
 
 /// `stored`: how SQL names the view. Its SQL does not tell which columns vary, so all that are computed are taken to.
-std::string Writer::with_settled_columns(const sql::View& view, std::string stored, bool is_joined) {
+std::string VolatilityGuard::with_settled_columns(const sql::View& view, std::string stored, bool is_joined) {
   if (!draws(view.sql)) return stored;
   const auto tree = context_.query_of_view(view);
   if (!tree || !has_varying_call(tree->root(), true)) return stored;
-  const std::string alias = new_alias("pg_view");
+  const std::string alias = aliases_.add("pg_view");
   Select rows{.body = fmt::format(" FROM {} AS {}", stored, alias)};
   for (const auto& [name, kind] : context_.columns_of_view(view))
     rows.targets.push_back({name, {.sql = fmt::format("{}.{}", alias, sql_name(name)), .kind = kind, .form = Form::column}});
@@ -117,14 +125,13 @@ std::string Writer::with_settled_columns(const sql::View& view, std::string stor
   return fmt::format("({})", rows.text());
 }
 
-/// `select`: it reads only the subquery of `groups`, which is now sorted and cut first.
-void Writer::sort_before_results(const Node& node, Select& select, std::vector<SortKey> keys, Scope& scope) {
+void VolatilityGuard::sort_before_results(const Node& node, Select& select, std::vector<SortKey> keys, Scope& scope) {
   Select rows{.body = std::move(select.body)};
   for (size_t i = 0; i < scope.groups->columns.size(); ++i)
     rows.targets.push_back({fmt::format("c{}", i), scope.groups->column(i)});
   for (SortKey& key : keys) key.target = SIZE_MAX;
-  sort(rows, std::move(keys), scope.outer);
-  limit(node, rows, scope.outer);
+  selects_.sort(rows, std::move(keys), scope.outer);
+  selects_.limit(node, rows, scope.outer);
   add_fence(rows);
   select.body = fmt::format(" FROM ({}) AS {}", rows.text(), scope.groups->alias);
   select.single = select.single || rows.single, select.is_cut = true;

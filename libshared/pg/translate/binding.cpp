@@ -7,8 +7,9 @@
 #include <tuple>
 
 #include "pg/parse/scan.hpp"
+#include "pg/query/query.hpp"
 #include "pg/query/resolutions.hpp"
-#include "pg/query/writer.hpp"
+#include "pg/query/signatures.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/array.hpp"

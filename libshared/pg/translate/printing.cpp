@@ -7,8 +7,8 @@
 #include <set>
 
 #include "pg/parse/scan.hpp"
+#include "pg/query/expressions.hpp"
 #include "pg/query/signatures.hpp"
-#include "pg/query/writer.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
