@@ -87,6 +87,22 @@ key_sequence() {
 	END
 }
 
+# As 0.3.0 has stored them.
+keys_by_text() {
+	in_sqlite <<-'END' &&
+		CREATE TABLE term (span interval NOT NULL PRIMARY KEY, doc jsonb); CREATE UNIQUE INDEX term_doc_key ON term (doc);
+		INSERT INTO term VALUES ('1 day', '[1]'), ('24:00:00', '[2]');
+	END
+		gives 'index key ERROR: 23505 2 0 ERROR: 23505 ERROR: 23505 1.0' <<-'END'
+			SELECT kind FROM ddb_outdated_expressions WHERE relation = 'term' ORDER BY 1;
+			ALTER TABLE term UPDATE EXPRESSIONS; SELECT count(*) FROM term WHERE span = '1 day';
+			DELETE FROM term WHERE doc = '[2]'; ALTER TABLE term UPDATE EXPRESSIONS;
+			SELECT count(*) FROM ddb_outdated_expressions WHERE relation = 'term';
+			INSERT INTO term VALUES ('24 hours', NULL); INSERT INTO term VALUES ('2 days', '[1.0]');
+			ALTER TABLE term ALTER doc TYPE jsonb; UPDATE term SET doc = '1.0'; SELECT doc FROM term;
+		END
+}
+
 lenient() {
 	gives '10.5|t WARNING: 01000 b' <<-'END'
 		CREATE TABLE n (a text); INSERT INTO n VALUES ('9'), ('10.5');
@@ -123,6 +139,7 @@ test_expect_success 'a view follows the renames of a client in the dialect of SQ
 test_expect_success 'definitions of earlier releases are bound, or listed' stored_earlier
 test_expect_success 'upkeep binds them once, and guesses no function' bound_by_upkeep
 test_expect_success 'the sequence of a renamed key also has the name that releases gave it' key_sequence
+test_expect_success 'keys that compare texts are listed, and rebuilt unless rows collide' keys_by_text
 test_expect_success 'without ddb.strict, views follow a new type, and a function outlives its own' lenient
 test_expect_success 'a change that a dependent cannot follow is refused' unbound
 test_expect_success 'the dependents of other roles follow, and keep their owners and grants' of_others

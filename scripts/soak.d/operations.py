@@ -74,6 +74,19 @@ def bulk(world: World, random: Random) -> None:
     world.cluster.pg_sql("DROP TABLE IF EXISTS bulk")
 
 
+def typed_keys(world: World, random: Random) -> None:
+    rows = random.randint(50, 200)
+    world.cluster.pg_sql("DROP TABLE IF EXISTS spans")
+    world.cluster.pg_sql("CREATE TABLE IF NOT EXISTS spans (id int PRIMARY KEY, span interval)")
+    series = f"FROM generate_series(1, {rows}) i ON CONFLICT DO NOTHING"
+    world.cluster.pg_sql(f"INSERT INTO spans SELECT i, i * interval '1 day' {series}")
+    world.cluster.pg_sql("CREATE UNIQUE INDEX IF NOT EXISTS by_span ON spans (span)")
+    world.cluster.pg_sql(f"INSERT INTO spans SELECT -i, i * interval '24 hours' {series}")
+    if (found := world.cluster.pg_sql("SELECT count(*) FROM spans WHERE span > '0'")) != [(rows,)]:
+        raise Fault(f"a unique index of {rows} intervals has {found} entries")
+    world.cluster.pg_sql("DROP TABLE IF EXISTS spans")
+
+
 def join_statement(group: str, tables: Sequence[str]) -> str:
     return f"PRAGMA group_tables = '{group}({', '.join(f'{table}.shop' for table in tables)})'"
 
@@ -271,6 +284,7 @@ OPERATIONS = {
     "rebuild": Operation(rebuild, "change a column's type, which rewrites its table"),
     "migrate": Operation(migrate, "start a migration that copies a table, switch a gateway, and finish or abort"),
     "bulk": Operation(bulk, "load and change a table in transactions that spill, and drop it"),
+    "typed-keys": Operation(typed_keys, "index intervals, and insert equal ones that have other texts"),
     "group": Operation(group, "move tables into a group"),
     "ungroup": Operation(ungroup, "move tables out of their groups"),
     "spread": Operation(spread, "spread a table over buckets"),

@@ -100,6 +100,7 @@ queries::Value index_key(const Text& text, const Node& key, Part part, const sql
   // Queries find the index of an expression only if it compares bytes.
   const bool is_ordered = use == KeyUse::plain ? key["name"] && (words.method.empty() || words.method == "hash")
                                                : use != KeyUse::exclusion || !is_range(value.type());
+  if (use == KeyUse::unique && key["expr"] && value.kind.exact) value = queries::ordered(std::move(value));
   const std::string type_order = is_ordered && !key["collation"] ? sql::collate_clause(key_order(text.schema(), value.kind)) : "";
   if (const sql::Column* const column = table.find_column(key["name"].text()); use == KeyUse::equal_nulls)
     value = column != nullptr ? queries::with_equal_nulls(*column) : queries::with_equal_nulls(std::move(value));

@@ -350,7 +350,8 @@ Value ExpressionWriter::extreme(const Node& node, Scope& scope) {
   const std::string name = result_name(node);
   std::vector<Value> given = expressions(node["args"], scope);
   Value out{.sql = "", .kind = conversions_.unify(given, true)};
-  if (is_record(out.type())) unsupported(name + "() of records", node.offset());
+  out.kind.fields = conversions_.fields(out.kind);
+  if (is_record(out.type()) && !out.kind.fields) unsupported(name + "() of records whose fields are not known", node.offset());
   if (out.type() == oid::jsonb)
     for (Value& value : given) value = ordered(std::move(value));
   const std::string order = order_of(out.kind);

@@ -63,11 +63,6 @@ bool Address::contains(const Address& other, bool or_same) const {
          host_bits(other, prefix) == host_bits(*this, prefix);
 }
 
-std::strong_ordering Address::operator<=>(const Address& other) const {
-  return std::tuple{host.size(), host_bits(*this, prefix), host} <=>
-         std::tuple{other.host.size(), host_bits(other, other.prefix), other.host};
-}
-
 std::optional<Bytes> hardware_address_bytes(std::string_view text) {
   std::string digits{text};
   std::erase_if(digits, [](char c) { return c == ':' || c == '-' || c == '.'; });

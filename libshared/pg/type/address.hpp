@@ -26,8 +26,6 @@ struct Address {
 
   /// This network has the other within it, or is it, where that counts.
   bool contains(const Address& other, bool or_same) const;
-  /// Those of four bytes first, then by the bits that both prefixes have, by how many there are, and by all bits.
-  std::strong_ordering operator<=>(const Address& other) const;
 };
 
 /// "08:00:2b:01:02:03", which may be written with other separators, or none.

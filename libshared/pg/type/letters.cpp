@@ -7,6 +7,7 @@
 #include <cwctype>
 #include <utility>
 
+#include "pg/type/lower_case.hpp"
 #include "pg/type/utf8.hpp"
 #include "sql/tsearch/on_demand.hpp"
 
@@ -22,19 +23,12 @@ locale_t unicode_locale() {
   return locale;
 }
 
-/// Letters that got their other case in Unicode 16 or 17. They stay as they are, so that an index on lower() has the same
+/// Letters that got their other case in Unicode 16 or 17. They stay as they are, so that an index on upper() has the same
 /// entries whichever C library computes them.
 bool has_late_case(uint32_t c) {
   constexpr std::pair<uint32_t, uint32_t> ranges[] = {{0x19b, 0x19b},   {0x264, 0x264},   {0x1c89, 0x1c8a},   {0xa7cb, 0xa7cf},
                                                       {0xa7d2, 0xa7d5}, {0xa7da, 0xa7dc}, {0x10d50, 0x10d85}, {0x16ea0, 0x16ed3}};
   return std::ranges::any_of(ranges, [c](const auto& range) { return c >= range.first && c <= range.second; });
-}
-
-uint32_t lower_letter(uint32_t c) {
-  if (c < beyond_ascii) return c >= 'A' && c <= 'Z' ? c + 32 : c;
-  if (has_late_case(c)) return c;
-  return unicode_locale() != nullptr ? towlower_l(c, unicode_locale())
-                                     : static_cast<uint32_t>(DDB_ICU(u_tolower)(static_cast<UChar32>(c)));
 }
 
 uint32_t upper_letter(uint32_t c) {

@@ -1,5 +1,5 @@
 // The case of letters, as the locale C.UTF-8 has it, which is what clients are told. Where that is not installed, ICU tells the same; if neither is,
-// these throw a sql::MissingLibrary for characters beyond ASCII. Any thread.
+// all but lower_letters() throw a sql::MissingLibrary for characters beyond ASCII. Any thread.
 #pragma once
 
 #include <string>

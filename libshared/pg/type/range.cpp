@@ -174,12 +174,6 @@ bool Range::adjoins(const Range& other) const {
   return !empty && !other.empty && (meet(type, upper, other.lower) || meet(type, other.upper, lower));
 }
 
-std::strong_ordering Range::operator<=>(const Range& other) const {
-  if (empty || other.empty) return other.empty <=> empty;
-  const auto order = compare_lower(type, lower, other.lower);
-  return order != 0 ? order : compare_upper(type, upper, other.upper);
-}
-
 Range Range::common(const Range& other) const {
   if (!overlaps(other)) return Range{.type = type, .empty = true, .lower = {}, .upper = {}};
   return Range{.type = type,

@@ -42,8 +42,6 @@ struct Range {
   /// Nothing is between them, and they share nothing.
   bool adjoins(const Range& other) const;
   bool operator==(const Range&) const = default;
-  /// By the lower end, then the upper one; the empty one comes first.
-  std::strong_ordering operator<=>(const Range& other) const;
 
   Range common(const Range& other) const;
   /// 22000: a gap is between them, unless `over_gaps`.

@@ -17,7 +17,6 @@
 #include "pg/type/money.hpp"
 #include "pg/type/range.hpp"
 #include "pg/type/scan.hpp"
-#include "sql/tsearch/on_demand.hpp"
 
 namespace ddb::pg {
 
@@ -52,11 +51,6 @@ std::string text_in_last_part(BytesView key) {
   std::string text;
   while (!key.empty()) text = take_part_as<std::string>(key);
   return text;
-}
-
-/// A collation cannot fail, so where nothing is installed that knows other letters, only those of ASCII have a case.
-Bytes citext_key(std::string_view text) try { return lower_letters(text); } catch (const sql::MissingLibrary&) {
-  return sql::to_lower(text);
 }
 
 Bytes numeric_key(std::string_view text) {
@@ -109,6 +103,7 @@ Bytes network_key(std::string_view text) {
   return key_parts(std::ssize(address->host), bits, address->host, address->text());
 }
 
+constexpr char key_json_invalid = 'A';
 constexpr char key_json_kinds = 'b';  // plus the JsonKind
 
 void append_json_key(Bytes& key, const Json& json) {
@@ -134,13 +129,16 @@ Json take_json_key(BytesView& key, size_t depth) {
 /// As in PostgreSQL, an empty array by itself comes before all scalars.
 Bytes jsonb_key(std::string_view text) {
   const auto json = parse_json(text);
-  if (!json) return invalid_key(text);
+  if (!json) return key_json_invalid + Bytes{text};
+  if (json->kind == JsonKind::array && json->items.empty()) return {key_end};
   Bytes key;
-  if (json->kind != JsonKind::array || !json->items.empty()) append_json_key(key, *json);
+  append_json_key(key, *json);
   return key;
 }
 std::string jsonb_from_key(BytesView key) {
-  return key.empty() ? "[]" : key.starts_with(key_invalid) ? same_bytes(key.substr(1)) : json_text(take_json_key(key, 0));
+  return key.starts_with(key_end)            ? "[]"
+         : key.starts_with(key_json_invalid) ? same_bytes(key.substr(1))
+                                             : json_text(take_json_key(key, 0));
 }
 
 struct ScalarOrder {
@@ -149,7 +147,7 @@ struct ScalarOrder {
   std::string (*text)(BytesView);
 };
 constexpr std::array scalar_orders{
-    ScalarOrder{"pg_amount", money_key, money_from_key},         ScalarOrder{"pg_citext", citext_key, same_bytes},
+    ScalarOrder{"pg_amount", money_key, money_from_key},         ScalarOrder{"pg_citext", lower_letters, same_bytes},
     ScalarOrder{"pg_interval", interval_key, interval_from_key}, ScalarOrder{"pg_json", jsonb_key, jsonb_from_key},
     ScalarOrder{"pg_moment", moment_key, moment_from_key},       ScalarOrder{"pg_networks", network_key, text_in_last_part},
     ScalarOrder{"pg_numeric", numeric_key, numeric_from_key},    ScalarOrder{"pg_timetz", timetz_key, text_in_last_part},

@@ -5,7 +5,7 @@
 //   pg_record[]ORDER                        of arrays whose elements have that order; pg_numbers and its like are short for some
 //   pg_record(ORDER,"",ORDER)               of records; an empty order compares bytes
 //
-// A text that is no value of the type, as SQLite's clients can store it, sorts after all values.
+// A text that is no value of the type, as SQLite's clients can store it, sorts after all values, or before those of jsonb.
 #pragma once
 
 #include <algorithm>

@@ -162,20 +162,20 @@ enum class Verdict { wrong, columns, refused, accepted, state, known, same };
 constexpr std::array verdict_names{"WRONG", "COLUMNS", "REFUSED", "ACCEPTED", "STATE", "KNOWN", "SAME"};
 
 /// The beginnings of statements whose answers differ as ddb-pg(7) says. The test fails when one of them stops to differ.
-constexpr std::string_view known_differences[]{
-    // PostgreSQL finds a literal malformed, and releases have taken it.
-    "VALUES (1), ('x')", "SELECT 1 UNION SELECT 'x'", "SELECT issued - '1 day'", "SELECT tags || 'x'",
-    "SELECT CASE WHEN id > 0 THEN id ELSE 'x'", R"(SELECT '{"a}","\"{",{}}'::text[] IS NULL)", "SELECT ARRAY[1, 'a']",
-    // To SQLite it is zero.
-    "SELECT id FROM book ORDER BY id OFFSET -1",
-    // Only the result of a sum has to fit its type.
-    "SELECT 2147483647 + id - id",
-    // The value is equal, and has other zeros or spaces at its end.
-    "SELECT a FROM c UNION SELECT 'ab'", "INSERT INTO journal (at, doc, list) VALUES ('2024-1-2 3:04'",
-    // An array of records is one of texts.
-    "SELECT ARRAY(SELECT (id, name)",
-    // A RANGE counts in 15 digits.
-    "SELECT id, count(*) OVER (ORDER BY n RANGE 0.01 PRECEDING)"};
+constexpr std::string_view known_differences[]{// PostgreSQL finds a literal malformed, and releases have taken it.
+                                               "VALUES (1), ('x')", "SELECT 1 UNION SELECT 'x'", "SELECT issued - '1 day'",
+                                               "SELECT tags || 'x'", "SELECT CASE WHEN id > 0 THEN id ELSE 'x'",
+                                               R"(SELECT '{"a}","\"{",{}}'::text[] IS NULL)", "SELECT ARRAY[1, 'a']",
+                                               // To SQLite it is zero.
+                                               "SELECT id FROM book ORDER BY id OFFSET -1",
+                                               // Only the result of a sum has to fit its type.
+                                               "SELECT 2147483647 + id - id",
+                                               // The value is equal, and has other spaces at its end.
+                                               "SELECT a FROM c UNION SELECT 'ab'",
+                                               // An array of records is one of texts.
+                                               "SELECT ARRAY(SELECT (id, name)",
+                                               // A RANGE counts in 15 digits.
+                                               "SELECT id, count(*) OVER (ORDER BY n RANGE 0.01 PRECEDING)"};
 
 bool is_known_difference(std::string_view statement) {
   return std::ranges::any_of(known_differences, [&](std::string_view start) { return statement.starts_with(start); });
