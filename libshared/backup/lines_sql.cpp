@@ -70,7 +70,10 @@ class SqlLines final : public Lines {
   std::string change(const RowChange& change) override {
     const sql::Table& table = copied_.of(change.table);
     if (!change.after) return erase(table, *change.before);
-    const std::string first = is_named_by_key(table, *change.after) && table.has_rowid() ? erase(table, *change.after) : "";
+    std::string first = is_named_by_key(table, *change.after) && table.has_rowid() ? erase(table, *change.after) : "";
+    // To the copy, an equal key with another text is another key.
+    if (change.before && std::ranges::count(table.primary_key, sql::Collation::of_type, &sql::KeyColumn::collation) > 0)
+      first += erase(table, *change.before);
     return first + insert("INSERT OR REPLACE", table, *change.after);
   }
 
@@ -133,7 +136,7 @@ class SqlLines final : public Lines {
       const size_t at = table.position(column.column);
       line += (&column == table.primary_key.data() ? "" : " AND ") + sql::quote_name(table.columns[at].name) + "=";
       literals_.append(line, codec::to_view(row.values[at]));
-      if (column.collation != table.columns[at].collation) line += sql::collate_clause(column);
+      if (column.type_order.empty() && column.collation != table.columns[at].collation) line += sql::collate_clause(column);
     }
     return line + ";\n";
   }

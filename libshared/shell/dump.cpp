@@ -14,6 +14,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/schema_text/key_order_text.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::shell {
@@ -146,7 +147,7 @@ class Dump {
       if (!wanted(table.name)) continue;
       const auto changed = portable_.find(id);
       for (const sql::Index& index : (changed == portable_.end() ? table : changed->second).indexes)
-        if (!index.sql.empty() && index.state == sql::IndexState::public_) found[index.id] = index.sql;
+        if (!index.sql.empty() && index.state == sql::IndexState::public_) found[index.id] = sql::with_key_orders_hidden(index.sql);
     }
     for (const auto& [id, view] : schema_->views)
       if (wanted(view.name)) found[id] = view.sql;
@@ -171,7 +172,7 @@ class Dump {
 
   Result<void> whole(const sql::Table& table) {
     if (table.text && table.text->content != sql::Content::own) return dump_token_index(session_, table, sink_);
-    auto told = sink_.statement(table.sql);
+    auto told = sink_.statement(sql::with_key_orders_hidden(table.sql));
     if (told) told = rows(table);
     return told && table.text ? dump_rank(session_, table, sink_) : told;
   }

@@ -9,6 +9,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/sqlite_features.hpp"
+#include "sql/schema_text/key_order_text.hpp"
 
 namespace ddb::shell {
 
@@ -111,12 +112,19 @@ class TableCutter {
   std::string columns_;
 };
 
+sql::Table without_key_orders(sql::Table table) {
+  table.sql = sql::with_key_orders_hidden(table.sql);
+  for (sql::Index& index : table.indexes) index.sql = sql::with_key_orders_hidden(index.sql);
+  return table;
+}
+
 }  // namespace
 
 PortableTable portable_table(const sql::Table& table, Defaults defaults) {
-  PortableTable portable{table, {}};
-  if (table.text) return portable;
-  portable.table.sql = TableCutter{table, defaults, portable}.run();
+  if (table.text) return {table, {}};
+  const sql::Table plain = without_key_orders(table);
+  PortableTable portable{plain, {}};
+  portable.table.sql = TableCutter{plain, defaults, portable}.run();
   StockSqlite stock;
   (void)stock.lacks_something_for(portable.table.sql);
   std::erase_if(portable.table.indexes, [&](const sql::Index& index) {

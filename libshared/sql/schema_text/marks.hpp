@@ -33,6 +33,7 @@ constexpr std::string_view constraint_mark = "/* constraint */", no_constraint_m
 constexpr std::string_view equal_nulls_mark = "/* nulls not distinct */";
 constexpr std::string_view exclusion_begin = "/* excludes: ";
 constexpr std::string_view index_options_begin = "/* declared: ";
+constexpr std::string_view key_order_begin = "/* key order: ";  // only outside of ddb (key_order_text.hpp)
 
 // Of partitions.
 constexpr std::string_view partition_condition_mark = "/* partition */", partition_key_mark = "/* foreign key */";

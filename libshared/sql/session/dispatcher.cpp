@@ -6,6 +6,7 @@
 
 #include "sql/parse/statement.hpp"
 #include "sql/read/as_of.hpp"
+#include "sql/schema_text/key_order_text.hpp"
 #include "sql/session/pragma.hpp"
 #include "sql/session/route_explainer.hpp"
 
@@ -120,6 +121,8 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
     if (auto may = stack_.begin_nested_definition(); !may) return std::unexpected(may.error());
   }
   if (const auto access = access_statement(s)) return access_.run(s, *access);
+  if (const auto restored = defines ? with_key_orders_restored(s) : std::nullopt)
+    return definitions_.run(parse_statement(*restored));
   if (defines) return definitions_.run(s);
   switch (s.head.kind) {
     case StatementKind::empty: return result_of(s);
