@@ -59,7 +59,7 @@ SelectWriter::SelectWriter(Writers& all)
       volatility_{all.volatility} {}
 
 Select SelectWriter::plain(const Node& node, Scope* outer) {
-  Scope scope{.outer = outer, .windows = &node["windowClause"], .locks = &node["lockingClause"]};
+  Scope scope{.outer = outer, .select = &node, .windows = &node["windowClause"], .locks = &node["lockingClause"]};
   if (context_.strict) scope.grouping.emplace();
   const std::string sources = sources_.from(node["fromClause"], scope);
   scope.results = &node["targetList"];

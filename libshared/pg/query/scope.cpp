@@ -75,9 +75,10 @@ std::optional<Value> Scope::row(std::string_view table) {
   const auto [owner, named] = source(table);
   if (named == nullptr) return std::nullopt;
   if (named->scalar) return owner->seen(named->columns.front().value());
-  if (!named->found.empty())
+  if (!named->found.empty() && named->columns.empty())
     return owner->seen({.sql = fmt::format("iif({}, '()', NULL)", named->found), .kind = record_kind({})});
   Value out{.sql = "", .kind = {.type = named->type, .nullable = named->optional}, .form = Form::whole};
+  if (!named->found.empty()) out.said = owner->seen({.sql = named->found, .kind = {.type = oid::int8}}).sql;
   std::vector<NamedKind> fields;
   for (const Column& column : named->columns) {
     out.parts.push_back(owner->seen(column.value()));

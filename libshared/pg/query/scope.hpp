@@ -31,7 +31,7 @@ struct Source {
   std::string star = {};                 // "t.*", where that means the same columns to SQLite, under the same names
   uint32_t type = oid::record;           // of its rows
   std::vector<std::string> fields = {};  // of that type, where an alias has renamed the first columns
-  std::string found = {};                // if it has no columns: NULL where an outer join has found no row of it
+  std::string found = {};                // NULL where an outer join has found no row of it; empty: its columns tell that
   std::string alias = {};                // of a relation that has hidden columns, such as rowid
   uint64_t table = 0;                    // that it is; zero: only SQLite knows its hidden columns
   bool joined = false;                   // its columns need its name: without one, they are those of a join
@@ -62,7 +62,8 @@ struct Groups {
 struct Scope {
   Scope* outer = nullptr;
   std::vector<Source> sources = {};
-  size_t first_visible = 0;  // an ON sees only the sources of its join
+  size_t first_visible = 0;      // an ON sees only the sources of its join
+  const Node* select = nullptr;  // that it belongs to; nullptr: a change, or an expression
   const Node* windows = nullptr;
   const Node* results = nullptr;  // while their names may stand for them
   const Node* locks = nullptr;    // FOR UPDATE and its weaker forms
@@ -79,6 +80,7 @@ struct Scope {
 
   bool has_join = false;           // it has several sources
   bool before_right_join = false;  // the source that is read is on the left of a RIGHT or FULL JOIN
+  bool in_optional_side = false;   // an outer join may find no row of it
   bool takes_rows = false;         // the clause that is read may call functions that return rows
   bool in_aggregate = false;       // its arguments are read
   bool needs_groups = false;       // SQLite cannot do it in one SELECT

@@ -59,6 +59,39 @@ std::string read_transition_table(const Value& rows, const std::string& alias, S
   return fmt::format("(SELECT * FROM {}({}) LIMIT -1 OFFSET 0)", lateral_function(names), rows.sql);
 }
 
+/// Whether `t` or `t.*` is used as one value. Nothing is marked as read.
+bool names_whole_row(const Node& node, std::string_view name) {
+  return std::ranges::any_of(node, [&](const Node& part) {
+    if (!part.is("ColumnRef")) return names_whole_row(part, name);
+    const Node& fields = *std::ranges::find(part, "fields", &Node::member);
+    if (fields.size() > 1 && (!fields.back().is("A_Star") || part.member() == "val")) return false;
+    return sql::same_name(fields.at(std::max<size_t>(fields.size(), 2) - 2).text(), name);
+  });
+}
+
+bool equates_column_of(const Node& condition, std::string_view name) {
+  if (condition["boolop"].text() == "AND_EXPR")
+    return std::ranges::any_of(condition["args"], [&](const Node& part) { return equates_column_of(part, name); });
+  const auto is_its = [&](const Node& names) {
+    return names.size() == 2 && names.at(0).text() == name && !names.back().is("A_Star");
+  };
+  return condition["kind"].text() == "AEXPR_OP" && condition["name"].back().text() == "=" &&
+         (is_its(condition["lexpr"]["fields"]) || is_its(condition["rexpr"]["fields"]));
+}
+
+/// Of its right side. Such a join needs no Source::found, whose subquery would keep SQLite from using an index.
+bool rejects_row_of_nulls(const Node& join) {
+  const Node& side = join["rarg"];
+  if (join["jointype"].text() != "JOIN_LEFT" || side.is("JoinExpr")) return false;
+  return join["usingClause"] ||
+         equates_column_of(join["quals"], side["alias"] ? side["alias"]["aliasname"].text() : side["relname"].text());
+}
+
+/// For a source whose columns can all be NULL: whether the query has to tell such a row from none (Source::found).
+bool needs_found(const Scope& scope, std::string_view name) {
+  return scope.in_optional_side && scope.select != nullptr && names_whole_row(*scope.select, name);
+}
+
 void make_optional(std::span<Source> sources) {
   for (Source& source : sources) {
     source.optional = true;
@@ -213,6 +246,11 @@ From SourceWriter::relation(const Node& node, Scope& scope) {
   if (context_.resolutions != nullptr && common == nullptr && (table != nullptr || view != nullptr))
     context_.resolutions->add_relation(&node, table != nullptr ? table->name : view->name, source);
   with_.note_read(common != nullptr ? common->sql_name : sql_name(table != nullptr ? table->name : own));
+  if (std::ranges::all_of(source.columns, [](const Column& one) { return one.kind.nullable; }) && !source.columns.empty() &&
+      needs_found(scope, node["alias"] ? node["alias"]["aliasname"].text() : name)) {
+    stored = fmt::format("(SELECT *, 1 AS pg_found FROM {})", stored);
+    source.found = alias + ".pg_found", source.star.clear();
+  }
   add_source(std::move(source), node["alias"], scope);
   return {stored == alias ? stored : fmt::format("{} AS {}", stored, alias)};
 }
@@ -231,9 +269,14 @@ From SourceWriter::derived(const Node& node, Scope& scope) {
     return {fmt::format("({}) AS {}", inner.text(), alias)};
   }
   inner = volatility_.with_settled_results(std::move(inner), scope.has_join);
-  const bool has_star = std::ranges::equal(inner.names(), inner.targets, {}, {}, &Target::name) && !inner.targets.empty();
-  const bool is_empty = inner.targets.empty() && inner.shape == Select::Shape::plain;
-  if (is_empty) inner.targets.push_back({"pg_found", number_constant("1", oid::int4)});
+  const bool has_found = inner.targets.empty()
+                             ? inner.shape == Select::Shape::plain
+                             : std::ranges::all_of(inner.targets, [](const Target& one) { return one.value.kind.nullable; }) &&
+                                   needs_found(scope, node["alias"]["aliasname"].text());
+  const bool has_star =
+      std::ranges::equal(inner.names(), inner.targets, {}, {}, &Target::name) && !inner.targets.empty() && !has_found;
+  if (has_found && inner.shape != Select::Shape::plain) inner = wrapped(std::move(inner));
+  if (has_found) inner.targets.push_back({"pg_found", number_constant("1", oid::int4)});
   const Select rows = wrapped(std::move(inner), node["alias"]["aliasname"].text());
   Source source{.name = "", .columns = {}, .star = has_star ? rows.alias + ".*" : ""};
   for (const Target& target : rows.targets) source.columns.push_back({target.name, target.value.sql, target.value.kind});
@@ -247,7 +290,7 @@ From SourceWriter::derived(const Node& node, Scope& scope) {
     sql = fmt::format("{}((SELECT pg_rows({}){})) AS {}", lateral_function(names), list, rows.body, rows.alias);
     for (Column& column : source.columns) column.kind.is_copy = true;
   }
-  if (is_empty) source.found = source.columns.front().sql, source.columns.clear();
+  if (has_found) source.found = source.columns.back().sql, source.columns.pop_back();
   add_source(std::move(source), node["alias"], scope);
   return {std::move(sql)};
 }
@@ -257,10 +300,13 @@ From SourceWriter::join(const Node& node, Scope& scope) {
   const bool keeps_left = type == "JOIN_LEFT" || type == "JOIN_FULL", keeps_right = type == "JOIN_RIGHT" || type == "JOIN_FULL";
   const size_t begin = scope.sources.size();
   const bool before_right_join = std::exchange(scope.before_right_join, scope.before_right_join || keeps_right);
+  const bool in_optional_side = std::exchange(scope.in_optional_side, scope.in_optional_side || keeps_right);
   const From first = source(node["larg"], scope);
   scope.before_right_join = before_right_join;
   const size_t middle = scope.sources.size();
+  scope.in_optional_side = !rejects_row_of_nulls(node) && (in_optional_side || keeps_left);
   From second = source(node["rarg"], scope);
+  scope.in_optional_side = in_optional_side;
   // SQLite loses the arguments when it looks for the rows that nothing has matched.
   if (keeps_right && node["rarg"].is("RangeFunction"))
     second.sql = fmt::format("(SELECT * FROM {}){}", second.sql, second.sql.substr(second.sql.rfind(" AS ")));

@@ -24,8 +24,8 @@ Value as_record(Value row) {
   if (row.parts.size() > arguments_max) stop("54011", "a row as one value can have at most 127 columns", row.offset);
   for (Value& part : row.parts) part = as_shown(std::move(part));
   row.sql = fmt::format("pg_record({})", listed(row.parts));
-  // An outer join has found no row where there is not even a key.
-  if (row.kind.nullable)
+  if (!row.said.empty()) row.sql = fmt::format("iif({} IS NULL, NULL, {})", std::exchange(row.said, {}), row.sql);
+  else if (row.kind.nullable)  // an outer join has found no row where there is not even a key
     row.sql = fmt::format("nullif({}, '({})')", row.sql, std::string(std::max<size_t>(row.parts.size(), 1) - 1, ','));
   row.parts.clear();
   row.form = Form::computed;

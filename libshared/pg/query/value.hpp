@@ -37,7 +37,7 @@ struct Value {
   Form form = Form::computed;
   Level level = Level::atom;
   bool unchecked = false;                  // a sum or product of integers, which may have left its type
-  std::string said = {};                   // the text of a literal, or the number of a parameter
+  std::string said = {};                   // the text of a literal, the number of a parameter, or Source::found
   size_t offset = std::string_view::npos;  // in the statement
   std::vector<Value> parts = {};           // of a row
 

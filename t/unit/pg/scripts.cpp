@@ -56,6 +56,9 @@ TEST_CASE("script: a new overload takes no call from the definitions before it")
 TEST_CASE("script: objects keep their comments through every change") { run_script("object-comments"); }
 TEST_CASE("script: names and texts that look like the marks of definitions are none") { run_script("descriptors"); }
 TEST_CASE("script: the sequence of a key keeps its name through renames") { run_script("key-sequences"); }
+TEST_CASE("script: a TRUNCATE in a function needs that privilege, and no other") { run_script("nested-truncate"); }
+TEST_CASE("script: keys compare values, and rows keep their texts") { run_script("typed-keys"); }
+TEST_CASE("script: an outer join tells a row of NULLs from none") { run_script("whole-rows"); }
 TEST_CASE("script: the search path of a caller does not change a domain or a condition") { run_script("bound-calls"); }
 TEST_CASE("script: ALTER of constraints, functions, triggers, types and domains") { run_script("alter"); }
 TEST_CASE("script: commands, and definitions of types and routines") { run_script("commands"); }
