@@ -59,6 +59,20 @@ Bytes lock_key_of(const sql::Table& table, std::span<const codec::Value> key) {
   return must(sql::row_key_of(table, values));
 }
 
+/// A partition's rows are its parent's.
+const sql::Table& stored_table_of(const sql::Schema& schema, const std::string& name) {
+  const sql::Table* const table = schema.find_table(name);
+  if (table == nullptr) stop("42P01", "relation \"" + name + "\" does not exist");
+  const auto partition = table->id < temporary_ids ? Partition::find(schema, name) : std::nullopt;
+  return partition ? *schema.find_table(partition->parent) : *table;
+}
+
+size_t locked_max(const LockingQuery& query) { return query.keys.size() == 1 ? locked_rows_max : locked_long_keys_max; }
+
+[[noreturn]] void too_many_locks(const LockingQuery& query) {
+  stop("54000", "a statement locks " + std::to_string(locked_max(query)) + " rows of this table at most", "add a LIMIT");
+}
+
 /// Adds a table, or a view and what it reads. False: there is none of that name.
 bool add_lock(const sql::Schema& schema, const std::string& name, LockMode mode, std::vector<TableLock>& out) {
   const sql::Table* const table = schema.find_table(name);
@@ -134,12 +148,11 @@ bool Locking::lock_row(const LockingQuery& query, const Bytes& place, env::LockM
 /// query may wait and they are too many. Throws a Refusal.
 void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
                           Conditions& conditions) {
+  if (!query.wanted.empty()) return choose_correlated_rows(query, mode, parameters, conditions);
   const auto known = schemas_.with_temporaries();
+  const sql::Table& stored = stored_table_of(*known, query.table);
   const sql::Table* const table = known->find_table(query.table);
-  if (table == nullptr) stop("42P01", "relation \"" + query.table + "\" does not exist");
-  const auto partition = table->id < temporary_ids ? Partition::find(*known, query.table) : std::nullopt;
-  if (partition && query.wait == LockingQuery::Wait::block) return;
-  const sql::Table& stored = partition ? *known->find_table(partition->parent) : *table;
+  if (&stored != table && query.wait == LockingQuery::Wait::block) return;
   const size_t own = parameters.size(), size = query.keys.size();
   const std::string first_check =
       queries::with_conditions(queries::with_conditions(query.check, conditions), {{query.mark, query.condition(1, own + 1)}});
@@ -149,7 +162,7 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
 
   std::vector<sql::Parameter> keys;
   std::vector<Bytes> awaited;  // places, all of them
-  const size_t most = size == 1 ? locked_rows_max : locked_long_keys_max;
+  const size_t most = locked_max(query);
   size_t found = 0;
   std::set<Bytes> seen;
   // The row may have changed since the candidates were read, until it was locked: it is read anew.
@@ -171,7 +184,7 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
     if (!query.volatile_mark.empty() && must(connection_->execute(first_check, asked, none)).rows == 0) return true;
     if (!lock_row(query, place, mode)) return true;
     if (must(connection_->execute(check, asked, none, {.locks = mode})).rows == 0) return true;
-    if (++found > most) stop("54000", "a statement locks " + std::to_string(most) + " rows of this table at most", "add a LIMIT");
+    if (++found > most) too_many_locks(query);
     keys.insert(keys.end(), asked.begin() + static_cast<ptrdiff_t>(own), asked.end());
     return found < wanted;
   };
@@ -210,6 +223,56 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
   conditions[query.mark] = query.condition(found, own + 1);
 }
 
+/// The scout sees the newest rows, and what it reads is no part of the transaction.
+std::vector<WantedRows::Key> Locking::wanted_rows(const std::string& query, std::span<const sql::Parameter> parameters,
+                                                  bool sees_own_writes) {
+  sql::Session* const session = sees_own_writes ? &connection_.session() : must(connection_.open_scout(query));
+  must(planner_.add_functions_for(query));
+  const size_t taken = sql::parameter_names(sql::parse_statement(query)).size();
+  (void)connection_.wanted_rows().take();
+  NoRows none;
+  must(session->execute(query, parameters.first(std::min(taken, parameters.size())), none));
+  return connection_.wanted_rows().take();
+}
+
+/// As choose_rows(). It runs the query around the subquery, tries to lock what that wants, and repeats this without the busy rows.
+void Locking::choose_correlated_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
+                                     Conditions& conditions) {
+  constexpr size_t calm_rounds_max = 8;  // new rows may keep coming first in the order
+  const auto known = schemas_.with_temporaries();
+  const sql::Table& stored = stored_table_of(*known, query.table);
+  const bool sees_own_writes = !schemas_.temporary_tables().empty() || std::ranges::any_of(known->tables, [&](const auto& one) {
+    return connection_->has_changed(sql::row_prefix(one.second));
+  });
+  const size_t own = parameters.size(), size = query.keys.size();
+  const std::string around =
+      queries::with_conditions(queries::with_conditions(query.candidates, conditions), {{query.wanted_mark, query.wanted}});
+  const std::string check = queries::with_conditions(query.check, {{query.mark, query.condition(1, 1)}});
+  std::vector<sql::Parameter> with_busy = parameters;
+  const auto rows_in = [&](const std::vector<sql::Parameter>& all) { return (all.size() - own) / size; };
+  std::set<Bytes> seen;
+  // A row may have changed before it was locked, so only a round without new rows is the last.
+  for (size_t calm_rounds = 0, tried = SIZE_MAX; tried != seen.size() && calm_rounds < calm_rounds_max; ++calm_rounds) {
+    tried = seen.size();
+    const std::string text = queries::with_conditions(around, {{query.mark, query.condition(rows_in(with_busy), own + 1, true)}});
+    for (const WantedRows::Key& stored_key : wanted_rows(text, with_busy, sees_own_writes)) {
+      if (stored_key.size() < size) continue;  // the statement itself has called the function
+      const auto [place, is_new] = seen.insert(lock_key_of(stored, stored_key));
+      if (!is_new) continue;
+      std::vector<sql::Parameter> key;
+      for (const codec::Value& value : std::span{stored_key}.last(size)) key.push_back({.name = {}, .value = value});
+      const bool is_locked = lock_row(query, *place, mode);
+      if (NoRows none; is_locked)
+        must(connection_->execute(check, key, none, {.locks = mode}));  // so that its newest version is read
+      else calm_rounds = 0;
+      std::vector<sql::Parameter>& keys = is_locked ? parameters : with_busy;
+      keys.insert(keys.end(), key.begin(), key.end());
+      if (rows_in(keys) > locked_max(query)) too_many_locks(query);
+    }
+  }
+  conditions[query.mark] = query.condition(rows_in(parameters), own + 1);
+}
+
 bool Locking::finds_rows_first(const Statement& statement) {
   if (statement.kind == sql::StatementKind::explain) return false;
   if (statement.written.minds_locks) return true;
@@ -227,9 +290,10 @@ Tag Locking::run(const Statement& statement, std::span<const sql::Parameter> par
       if (auto chosen = define::caught([&] { choose_rows(query, statement.written.lock_mode, all, conditions); }); !chosen)
         return std::unexpected(chosen.error());
     }
-    const auto made = Statement::of(statement.text, {.sql = queries::with_conditions(statement.sql(), conditions),
-                                                     .lock_mode = statement.written.lock_mode,
-                                                     .changing_with = statement.written.changing_with});
+    const auto made = Statement::of(
+        statement.text, {.sql = queries::with_conditions(statement.sql(), conditions),
+                         .lock_mode = statement.written.locks_what_it_reads ? statement.written.lock_mode : env::LockMode::none,
+                         .changing_with = statement.written.changing_with});
     return executor_.run_sql(*made, all, rows, false);
   };
   auto tag = executor_.atomically(alone, once, &rows);

@@ -36,6 +36,10 @@ class Locking : private LockingUses {
 
   void choose_rows(const queries::LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
                    Conditions& conditions);
+  void choose_correlated_rows(const queries::LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
+                              Conditions& conditions);
+  std::vector<WantedRows::Key> wanted_rows(const std::string& query, std::span<const sql::Parameter> parameters,
+                                           bool sees_own_writes);
   bool lock_row(const queries::LockingQuery& query, const Bytes& place, env::LockMode mode);
 };
 

@@ -48,12 +48,19 @@ bool fixes_column(const Node& node, std::string_view column) {
   return std::ranges::any_of(node, [&](const Node& part) { return fixes_column(part, column); });
 }
 
+std::vector<std::string> stored_key_of(const LockingQuery& query) {
+  std::vector<std::string> out = query.keys;
+  if (!query.tenant.empty()) out.insert(out.begin(), query.tenant);
+  return out;
+}
+
 }  // namespace
 
 LockWriter::LockWriter(Writers& all)
     : context_{all.context},
       limits_{all.limits},
       selects_{all.selects},
+      sources_{all.sources},
       returning_{all.returning},
       expressions_{all.expressions},
       volatility_{all.volatility},
@@ -67,6 +74,7 @@ void LockWriter::note_locks(const Node& select) {
       stop("0A000", "FOR UPDATE is not allowed with UNION/INTERSECT/EXCEPT or VALUES");
     for (const Node& source : select["fromClause"])
       add_locked_sources(source, clause["lockedRels"] ? &clause["lockedRels"] : nullptr, locked_sources_);
+    ++uncorrelated_clauses_;
     clause.skip();
   }
 }
@@ -116,40 +124,74 @@ std::optional<LockingQuery> LockWriter::begin_locking(const Node& select, Scope&
                                    : LockingQuery::Wait::fail,
                    .has_where = bool{select["whereClause"]},
                    .mark = fmt::format("{}{} */", lock_mark_begin, ++lock_marks_)};
+  out.check = fmt::format("SELECT 1 FROM {} AS {}{} {} LIMIT 1", sql_name(table.name), source->alias,
+                          out.has_where ? " WHERE 1" : "", out.mark);
   if (table.prepends_tenant())
-    out.candidates = fmt::format("{}.{}", source->alias, sql_name(table.column(table.group->tenant)->name));
+    out.tenant = fmt::format("{}.{}", source->alias, sql_name(table.column(table.group->tenant)->name));
   bool by_key = true;
   for (const sql::KeyColumn& key : table.declared_key()) {
     const sql::Column* const column = table.column(key.column);
     out.keys.push_back(fmt::format("{}.{}", source->alias, column == nullptr ? "_rowid_" : sql_name(column->name)) +
                        sql::collate_clause(key.type_order));
-    append(out.candidates, out.keys.back());
     by_key = by_key && fixes_column(select["whereClause"], column == nullptr ? "rowid" : column->name);
   }
   if (waits && by_key) return std::nullopt;
   return out;
 }
 
-void LockWriter::finish_locking(LockingQuery query, const Node& node, const Select& select, const std::string& rows,
-                                Scope* outer) {
+void LockWriter::finish_locking(LockingQuery query, const Node& node, Select& select, const std::string& rows, Scope* outer) {
   const bool waits = query.wait == LockingQuery::Wait::block;
   if (select.aggregates || select.windows || node["distinctClause"] || node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES") {
     if (waits) return;
     stop("0A000", "FOR UPDATE is not allowed with GROUP BY, DISTINCT, window functions and WITH TIES");
   }
-  if (waits && outer != nullptr && outer->is_read_by(select.body + select.order)) return;  // it cannot run by itself
-  if (waits && volatility_.varies(rows)) return;                                           // nor several times
-  const std::string parts = with_.visible_definitions();
+  std::string amounts;
   for (const char* const clause : {"limitCount", "limitOffset"})
-    append(query.candidates,
-           node[clause] ? fmt::format("CAST({} AS INTEGER)", selects_.amount(node[clause], outer, "LIMIT").sql) : "-1");
+    append(amounts, node[clause] ? fmt::format("CAST({} AS INTEGER)", selects_.amount(node[clause], outer, "LIMIT").sql) : "-1");
+  const bool is_correlated = outer != nullptr && outer->is_read_by(select.body + select.order + amounts);
+  if (waits && (is_correlated || volatility_.varies(rows))) return;  // it cannot run by itself, or several times
+  if (is_correlated) return lock_correlated(std::move(query), node, select, outer);
+  const std::string parts = with_.visible_definitions();
   const std::string results = select.by_position ? target_list(select.targets, select.names()) + ", " : "";
-  query.candidates = fmt::format("{}SELECT {}{}{}{}", parts, results, query.candidates, select.body, select.order);
+  query.candidates = fmt::format("{}SELECT {}{}, {}{}{}", parts, results, fmt::join(stored_key_of(query), ", "), amounts,
+                                 select.body, select.order);
   query.check = fmt::format("{}SELECT 1{}", parts, rows);
   locking_.push_back(std::move(query));
 }
 
-std::string LockingQuery::condition(size_t rows, size_t parameter) const {
+void LockWriter::lock_correlated(LockingQuery query, const Node& node, Select& select, Scope* outer) {
+  if (node["limitOffset"] || !select.alias.empty())
+    unsupported("SKIP LOCKED or NOWAIT in a correlated subquery that has OFFSET, or sorts by an outer column,",
+                std::string_view::npos);
+  const size_t shown = select.targets.size();
+  for (std::string& key : stored_key_of(query))
+    select.targets.push_back({"pg_locked", {.sql = std::move(key), .kind = {.type = dynamic}}});
+  selects_.limit(node, select, outer);
+  if (select.limit.empty()) select.limit = " LIMIT -1 OFFSET 0";  // or SQLite might call pg_wants() before it tests the WHERE
+  select = sources_.wrapped(std::move(select));
+  std::string key;
+  for (const Target& part : std::span{select.targets}.subspan(shown)) append(key, part.value.sql);
+  select.targets.resize(shown);
+  query.wanted = fmt::format("pg_wants({}) AND", key);
+  query.wanted_mark = fmt::format("{}{} */", lock_mark_begin, ++lock_marks_);
+  select.body += " WHERE " + query.wanted_mark + " 1";
+  select.is_cut = true;
+  --uncorrelated_clauses_;
+  unenclosed_.push_back(std::move(query));
+}
+
+void LockWriter::enclose(size_t before, const Select& select, const Scope* outer) {
+  if (unenclosed_.size() == before) return;
+  const std::string text = with_.visible_definitions() + select.text();
+  if (outer != nullptr && outer->is_read_by(text)) return;
+  if (volatility_.varies(text))
+    unsupported("a volatile function around a correlated subquery with SKIP LOCKED or NOWAIT", std::string_view::npos,
+                "lock the rows in a part of WITH");
+  for (LockingQuery& query : std::span{unenclosed_}.subspan(before)) locking_.emplace_back(std::move(query)).candidates = text;
+  unenclosed_.resize(before);
+}
+
+std::string LockingQuery::condition(size_t rows, size_t parameter, bool excludes) const {
   std::string out;
   for (size_t row = 0; row < rows; ++row) {
     if (keys.size() == 1) {
@@ -163,7 +205,7 @@ std::string LockingQuery::condition(size_t rows, size_t parameter) const {
   else if (keys.size() == 1)
     out = rows == 1 ? fmt::format("{} = {}", keys.front(), out) : fmt::format("{} IN ({})", keys.front(), out);
   else if (rows > 1) out = "(" + out + ")";
-  return (has_where ? "AND " : "WHERE ") + out;
+  return (has_where ? "AND " : "WHERE ") + (excludes ? "NOT (" + out + ")" : out);
 }
 
 /// Only between tokens, because a literal may look like a mark.
@@ -189,6 +231,10 @@ void LockWriter::note_relation(const Node& relation, const std::string& stored) 
 }
 
 void LockWriter::add_locks_to(Written& statement) {
+  if (!unenclosed_.empty())
+    unsupported("SKIP LOCKED or NOWAIT in a subquery that reads a row of UPDATE or DELETE", std::string_view::npos,
+                "lock the rows in a part of WITH");
+  statement.locks_what_it_reads = uncorrelated_clauses_ > 0;
   statement.lock_mode = lock_mode_;
   statement.minds_locks = minds_locks_;
   statement.locked = std::move(locked_);

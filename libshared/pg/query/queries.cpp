@@ -26,7 +26,7 @@ QueryWriter::QueryWriter(Writers& all)
 
 Select QueryWriter::query(const Node& node, Scope* outer) {
   const Descent descent{limits_};
-  const size_t visible = with_.visible();
+  const size_t visible = with_.visible(), unenclosed = locks_.unenclosed();
   const std::string parts = with_.with(node["withClause"], outer);
   locks_.note_locks(node);
   const bool is_one = !is_set_operation(node) && !node["valuesLists"];
@@ -35,6 +35,7 @@ Select QueryWriter::query(const Node& node, Scope* outer) {
                                            : values(node, outer);
   if (!is_one) sort_results(node, select, outer);
   if (!std::exchange(select.is_cut, false)) selects_.limit(node, select, outer);
+  locks_.enclose(unenclosed, select, outer);
   select.with = parts;
   with_.hide_from(visible);
   return select;

@@ -33,13 +33,19 @@ struct LockingQuery {
   /// A comment that stands before each condition with a volatile function; empty: there is none. `1 OR` in its place turns them off.
   std::string volatile_mark = {};
   std::vector<std::string> keys = {};  // the columns of the table's declared key
+  std::string tenant = {};             // the column that its stored key has before those; empty: none
   /// A query of all rows that it may want, in its order. The last columns are the stored key, LIMIT and OFFSET; negative: none.
   std::string candidates = {};
   /// A query of the same rows, without order and columns.
   std::string check = {};
+  /// Only a correlated subquery has these, which cannot run by itself. `candidates` is then the query around it, and `check` reads only
+  /// its table. With `wanted` in place of that mark, the subquery passes the stored keys of its rows to pg_wants().
+  std::string wanted_mark = {};
+  std::string wanted = {};
 
   /// What replaces the mark, so that only so many rows are left. Their keys are the parameters from `parameter` on.
-  std::string condition(size_t rows, size_t parameter) const;
+  /// `excludes`: all other rows are left instead.
+  std::string condition(size_t rows, size_t parameter, bool excludes = false) const;
 };
 
 /// The SQL with conditions in place of these marks.
@@ -60,6 +66,7 @@ struct Written {
   /// By number from 1, as far as anything tells them. Those of type numeric are bound as text.
   std::map<size_t, uint32_t> parameters = {};
   env::LockMode lock_mode = env::LockMode::none;  // the strongest of FOR UPDATE and its weaker forms
+  bool locks_what_it_reads = true;                // false: only the rows that are chosen for `locking`
   bool minds_locks = false;                       // it says SKIP LOCKED or NOWAIT
   std::vector<LockingQuery> locking = {};         // those whose rows can be chosen first, inner ones before outer ones
   /// Of a view: the columns that each * stands for, in PostgreSQL's words, by where it begins in the text.

@@ -55,6 +55,7 @@ SqlResult<void> SqlConnection::open() {
   options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
     if (!std::exchange(*begun, true)) table_functions_.emplace(db);  // the session's own connection is the first
     auto added = add_functions(db, &state_.environment);
+    if (added) added = wanted_rows_.add_to(db);
     for (const Extension& extension : extensions_)
       if (added) added = extension.add_to(db);
     return added ? add_catalogs(db, &state_.environment) : added;
@@ -77,6 +78,7 @@ SqlResult<sql::Session*> SqlConnection::open_scout(std::string_view query) {
     options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
       if (!std::exchange(*begun, true)) scout_functions_.emplace(db);
       auto added = add_functions(db, &state_.environment);
+      if (added) added = wanted_rows_.add_to(db);
       return added ? add_catalogs(db, &state_.environment) : added;
     };
     auto opened = state_.surroundings.open_session(std::move(options));

@@ -13,6 +13,7 @@
 #include "pg/query/table_functions.hpp"
 #include "pg/session/policies.hpp"
 #include "pg/session/state.hpp"
+#include "pg/session/wanted_rows.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::pg {
@@ -71,12 +72,15 @@ class SqlConnection {
   /// A second session that is ready for `query`. It looks for rows that nobody has locked, in transactions of its own, so the rows
   /// that it passes by may change before the client's transaction commits.
   SqlResult<sql::Session*> open_scout(std::string_view query);
+  /// What queries of either session have passed to pg_wants().
+  WantedRows& wanted_rows() { return wanted_rows_; }
 
  private:
   sql::SessionOptions common_options();
   SqlResult<void> tell_session(std::string_view name);
 
   SessionState& state_;
+  WantedRows wanted_rows_;
   std::vector<Extension> extensions_;
   sql::Routines* routines_ = nullptr;
   sql::AttemptWatcher* attempt_watcher_ = nullptr;

@@ -56,6 +56,24 @@ TEST_CASE("a job is handed out once, in whatever form workers ask for it") {
   CHECK(two.ask(parse("", ask) + describe('S', "") + bound("", "", {"new", "5"}) + execute("") + sync_point()).contains("D 3\n"));
 }
 
+TEST_CASE("a LATERAL subquery takes the first free jobs of each queue, and locks nothing else") {
+  const std::string first =
+      "SELECT j.id FROM queue q, LATERAL (SELECT id FROM job WHERE prio = q.id AND state = 'new' ORDER BY id LIMIT q.slots FOR "
+      "UPDATE SKIP LOCKED) j ";
+  for (const std::string begin : {"BEGIN; ", "BEGIN ISOLATION LEVEL READ COMMITTED; "}) {
+    TwoWorkers workers;
+    auto& [one, two] = workers;
+    one.sql("CREATE TABLE queue (id int PRIMARY KEY, slots int); INSERT INTO queue VALUES (1, 1), (5, 1)");
+    CHECK(one.sql(begin + first + "WHERE q.id = 5").contains("D 1\nC SELECT 1\n"));
+    CHECK(two.sql(begin + first + "WHERE q.id IN (1, 5) ORDER BY 1").contains("D 2\nD 3\nC SELECT 2\n"));
+    CHECK(one.sql("UPDATE job SET state = 'run' WHERE id IN (" + first + ") RETURNING id").contains("D 1\nC UPDATE 1\n"));
+    CHECK(one.sql(first).contains("C SELECT 0\n"));
+    CHECK(two.sql("SELECT (SELECT id FROM job WHERE prio = q.id LIMIT 1 FOR UPDATE NOWAIT) FROM queue q").contains("55P03"));
+    CHECK(one.sql("COMMIT").contains("C COMMIT\n"));
+    CHECK(one.sql(first + "ORDER BY random()").contains("0A000"));
+  }
+}
+
 TEST_CASE("a row is read as it is once its lock is there") {
   TwoWorkers workers;
   auto& [one, two] = workers;
