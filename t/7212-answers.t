@@ -1,0 +1,18 @@
+#!/bin/sh
+# Each type in each operation, and random statements, have the answers that a real PostgreSQL gives.
+test_seconds=3600
+. t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+. "$top/t/lib/pg.sh"
+. "$top/t/lib/postgresql.sh"
+
+agree() {
+	kind=$1 && shift &&
+		/usr/bin/python3 -B "$top/t/answers/run.py" "$kind" "$postgresql" "$@" >wanted 2>errors && test -s wanted &&
+		/usr/bin/python3 -B "$top/t/answers/run.py" "$kind" user=ddb "$@" >got 2>own-errors && test_cmp wanted got
+}
+
+test_set_up 'both servers' 'postgresql_up C.UTF-8 && pg_up pg --data db'
+test_expect_success 'each type has one order, in queries, indexes and constraints' 'agree matrix'
+test_expect_success 'random queries and changes' 'agree postgresql 250 $(seq "$(test_size 12 600)") && test_cmp /dev/null errors'
+test_done
