@@ -6,29 +6,11 @@
 
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sqlite {
 
 namespace {
-
-struct CommonTable {
-  std::string name;
-  sql::TokenSpan body;
-};
-
-/// name [(columns)] AS [[NOT] MATERIALIZED] (body)
-std::vector<CommonTable> common_tables(const sql::ParsedStatement& s) {
-  std::vector<CommonTable> all;
-  const size_t last = s.tokens.size();
-  for (size_t i = 1; i < last; ++i) {
-    if (!s.is_name(i) || !(s.is(i - 1, "WITH") || s.is(i - 1, "RECURSIVE") || s.symbol(i - 1, ","))) continue;
-    size_t next = s.symbol(i + 1, "(") ? sql::skip_parentheses(s, i + 1, last) : i + 1;
-    if (!s.is(next++, "AS")) continue;
-    while (s.is(next, "NOT") || s.is(next, "MATERIALIZED")) ++next;
-    if (s.symbol(next, "(")) all.push_back({s.name(i), {next, sql::skip_parentheses(s, next, last)}});
-  }
-  return all;
-}
 
 bool has_keyword(const sql::ParsedStatement& s, std::string_view word) {
   for (size_t i = 0; i < s.tokens.size(); ++i)
@@ -56,22 +38,20 @@ bool calls_any(const sql::ParsedStatement& s, const std::set<std::string>& funct
 bool may_be_endless(const sql::ParsedStatement& s) {
   if (has_keyword(s, "generate_series")) return true;
   if (!has_keyword(s, "UNION")) return false;
-  const auto sources = sql::sources_of(s);
-  return std::ranges::any_of(common_tables(s), [&](const CommonTable& table) {
-    return std::ranges::any_of(sources, [&](const sql::SourceName& source) {
-      return source.name > table.body.first && source.name < table.body.last && sql::same_name(s.name(source.name), table.name);
-    });
+  const sql::SyntaxTree tree{s};
+  return std::ranges::any_of(tree.nodes(), [&](const sql::SyntaxNode& node) {
+    const sql::SyntaxNode* const part = tree.common_table_at(node.token);
+    return part != nullptr && node.token > part->span.first && node.token < part->span.last;
   });
 }
 
 bool is_generator(const sql::ParsedStatement& s) {
   if (s.head.kind != sql::StatementKind::select || !s.is(0, "WITH") || !may_be_endless(s) || uses_session_state(s)) return false;
-  const auto tables = common_tables(s);
-  return std::ranges::all_of(sql::sources_of(s), [&](const sql::SourceName& source) {
-    const auto is_named = [&](const CommonTable& table) { return sql::same_name(s.name(source.name), table.name); };
-    return s.is(source.name, "SELECT") || s.is(source.name, "VALUES") ||
-           (source.schema == source.name && std::ranges::any_of(tables, is_named));
-  });
+  const sql::SyntaxTree tree{s};
+  return tree.root() != nullptr && std::ranges::none_of(tree.nodes(), [&](const sql::SyntaxNode& node) {
+           return node.is(sql::NodeKind::table_call) ||
+                  (node.is(sql::NodeKind::table) && tree.common_table_at(node.token) == nullptr);
+         });
 }
 
 bool begins_like_generator(std::string_view sql) {

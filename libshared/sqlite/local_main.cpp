@@ -4,6 +4,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/query_rows.hpp"
 #include "sqlite/reentrancy_guard.hpp"
@@ -11,15 +12,6 @@
 namespace ddb::sqlite {
 
 namespace {
-
-bool is_common_table(const sql::ParsedStatement& s, const std::string& name) {
-  for (size_t i = 1; i < s.tokens.size(); ++i) {
-    if (!s.is_name(i) || !sql::same_name(s.name(i), name)) continue;
-    const size_t as = s.symbol(i + 1, "(") ? sql::skip_parentheses(s, i + 1, s.tokens.size()) : i + 1;
-    if (s.is(as, "AS") && (s.symbol(as + 1, "(") || s.is(as + 1, "NOT") || s.is(as + 1, "MATERIALIZED"))) return true;
-  }
-  return false;
-}
 
 bool can_take_alias(const sql::ParsedStatement& s, const sql::SourceName& source) {
   constexpr std::string_view followers[] = {"CROSS",     "EXCEPT",    "FULL",  "GROUP", "HAVING",  "INDEXED", "INNER",
@@ -131,10 +123,11 @@ Result<std::string> LocalMain::with_shown_tables(const sql::ParsedStatement& s) 
   sql::Edits edits{s.text};
   // A stored view or trigger can only name the tables of its own database.
   if (s.head.kind == sql::StatementKind::create && !s.head.temporary && s.head.create_as.select.empty()) return edits.apply();
+  const sql::SyntaxTree tree{s};
   for (const sql::SourceName& source : sql::sources_of(s)) {
     const std::string table = s.name(source.name);
     const bool is_qualified = source.schema != source.name;
-    if (!is_qualified && is_common_table(s, table)) continue;
+    if (tree.common_table_at(source.name) != nullptr) continue;
     const std::string database = is_qualified ? s.name(source.schema) : database_of(connection_, table);
     if (connection_.beside.adopted().find(database) == nullptr) continue;
     const auto shown = connection_.beside.shown().show_eponymous(connection_, database, table);

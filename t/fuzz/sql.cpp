@@ -2,10 +2,16 @@
 #include <string_view>
 
 #include "fuzz/fuzz.hpp"
+#include "sql/optimize/query_blocks.hpp"
+#include "sql/parse/decimal_results.hpp"
+#include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/row_lists.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/key_order_text.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -80,12 +86,30 @@ void check_descriptors(std::string_view text) {
   (void)TriggerDescriptor::decode(text);
 }
 
+void check_tree(const ParsedStatement& s, const Schema& schema) {
+  const Syntax syntax{s};
+  for (const SyntaxNode& node : syntax.tree().nodes()) {
+    const TokenSpan around = node.parent != nullptr ? node.parent->span : syntax.all();
+    DDB_ASSERT(!node.span.empty() && node.span.first >= around.first && node.span.last <= around.last);
+    (void)syntax.comparison(node.span);
+  }
+  const optimize::Names names{schema, [](std::string_view) { return false; }};
+  (void)optimize::QueryBlocks{syntax, names};
+  Edits edits{s.text};
+  keep_row_lists_whole(s, schema, edits);
+  keep_explicit_collations(s, edits);
+  compare_as_numbers(s, [](std::string_view name) { return name == "a"; }, edits);
+  (void)edits.apply();
+}
+
 void check_statement(std::string_view text) {
   static const auto catalog = make_catalog();
   const Schema& schema = catalog->schema();
   const ParsedStatement s = parse_statement(text);
   DDB_ASSERT(s.tail <= text.size());
   check_descriptors(text);
+  check_tree(s, schema);
+  (void)with_key_orders_restored(s);
   (void)parameter_names(s);
   (void)internal_name(s, schema);
   const StatementKind kind = s.head.kind;

@@ -45,27 +45,6 @@ size_t level_start(const ParsedStatement& s, size_t token) {
   return token;
 }
 
-/// What has to hold for the whole to be true.
-void add_conjuncts(const ParsedStatement& s, TokenSpan span, std::vector<TokenSpan>& out) {
-  while (s.symbol(span.first, "(") && step_over(s, span.first) == span.last && !s.is(span.first + 1, "SELECT") &&
-         !s.is(span.first + 1, "WITH"))
-    span = {span.first + 1, span.last - 1};
-  std::vector<TokenSpan> parts;
-  size_t first = span.first, cases = 0, betweens = 0;
-  for (size_t i = span.first; i < span.last; i = step_over(s, i)) {
-    if (s.is(i, "CASE")) ++cases;
-    if (s.is(i, "END") && cases > 0) --cases;
-    if (cases > 0) continue;
-    if (s.is(i, "OR")) return;
-    if (s.is(i, "BETWEEN")) ++betweens;
-    if (s.is(i, "AND") && betweens > 0) --betweens;
-    else if (s.is(i, "AND")) parts.push_back({std::exchange(first, i + 1), i});
-  }
-  if (parts.empty()) return out.push_back(span);
-  parts.push_back({first, span.last});
-  for (const TokenSpan part : parts) add_conjuncts(s, part, out);
-}
-
 }  // namespace
 
 /// One that is not true if a column in it is NULL, so that it also holds for the inner side of an outer join.
@@ -129,10 +108,11 @@ std::string HarmlessConditions::chosen(const Source& source, std::string_view al
     const auto table = labels_.find(to_lower(s_.name(label)));
     return is_own(label) || (table != labels_.end() && (table->second < beside.first || table->second >= beside.last));
   };
-  std::vector<TokenSpan> conjuncts;
-  if (!where.empty()) add_conjuncts(s_, where, conjuncts);
+  const SyntaxNode* const condition = tree_.expression(where);
+  if (condition == nullptr) return {};
   std::string out;
-  for (const TokenSpan span : conjuncts) {
+  for (const SyntaxNode* const term : condition->operands(NodeKind::conjunction)) {
+    const TokenSpan span = term->span;
     Comparison one;
     if (!is_comparison(span, one) || std::ranges::none_of(one.labels, is_own) || !std::ranges::all_of(one.labels, is_stored))
       continue;

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/parse/head.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sql {
 
@@ -41,6 +41,7 @@ class HarmlessConditions {
   bool is_harmless_word(size_t token, TokenSpan results) const;
 
   const ParsedStatement& s_;
+  const SyntaxTree tree_{s_};
   std::vector<Source> tables_;
   std::function<bool(std::string_view)> is_cast_;
   std::set<size_t> table_tokens_;

@@ -11,6 +11,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/row_security.hpp"
 
@@ -23,18 +24,6 @@ using ReadSource = HarmlessConditions::Source;
 bool is_keyword_at(const ParsedStatement& s, size_t token) {
   return s.tokens[token].kind == TokenKind::word &&
          sqlite3_keyword_check(s.at(token).data(), static_cast<int>(s.at(token).size())) != 0;
-}
-
-/// In lower case, what a WITH or a WINDOW defines anywhere in it.
-std::set<std::string> defined_names(const ParsedStatement& s) {
-  std::set<std::string> out;
-  for (size_t i = 1; i < s.tokens.size(); ++i) {
-    if (!s.is_name(i) || !(s.is(i - 1, "WITH") || s.is(i - 1, "RECURSIVE") || s.symbol(i - 1, ","))) continue;
-    const size_t as = s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : i + 1;
-    if (s.is(as, "AS") && (s.symbol(as + 1, "(") || s.is(as + 1, "NOT") || s.is(as + 1, "MATERIALIZED")))
-      out.insert(to_lower(s.name(i)));
-  }
-  return out;
 }
 
 ReadSource with_alias(const ParsedStatement& s, size_t name) {
@@ -138,13 +127,13 @@ class Securer {
   /// Tables and views of the schema that a name in FROM certainly means. A statement that says "main." is one of ddb's own, and needs all rows.
   std::vector<ReadSource> named_sources(const Text& text, const std::set<Touch>& touched) const {
     const ParsedStatement& s = text.s;
-    const std::set<std::string> defined = defined_names(s);
+    const SyntaxTree tree{s};
     std::vector<ReadSource> out;
     for (const auto& [schema, name] : sources_of(s)) {
       const bool is_target = !text.head.dml.target.empty() && name == text.head.dml.target.last - 1;
       if (is_target || (schema != name) != text.stored || s.symbol(name + 1, "(") || s.is(schema - 1, "IN")) continue;
       const auto is_it = [&](const Touch& touch) { return same_name(touch.object, s.name(name)); };
-      if (text.stored || (!defined.contains(to_lower(s.name(name))) && std::ranges::any_of(touched, is_it)))
+      if (text.stored || (tree.common_table_at(name) == nullptr && std::ranges::any_of(touched, is_it)))
         out.push_back(with_alias(s, name));
     }
     return out;
@@ -418,10 +407,10 @@ SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema,
 
 std::string in_main(std::string_view query) {
   const ParsedStatement s = parse_statement(query);
-  const std::set<std::string> defined = defined_names(s);
+  const SyntaxTree tree{s};
   Edits edits{query};
   for (const auto& [schema, name] : sources_of(s))
-    if (schema == name && !s.is(name, "WITH") && !s.symbol(name + 1, "(") && !defined.contains(to_lower(s.name(name))))
+    if (schema == name && !s.is(name, "WITH") && !s.symbol(name + 1, "(") && tree.common_table_at(name) == nullptr)
       edits.insert(s.tokens[name].offset, " main.");
   return edits.apply();
 }

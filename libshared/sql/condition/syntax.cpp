@@ -13,17 +13,15 @@ std::optional<Comparison> Comparison::mirrored() const {
   return Comparison{op, right, left};
 }
 
-Syntax::Syntax(std::string_view sql) : ParsedStatement{parse_statement(sql)}, ends_(tokens.size()) {
+Syntax::Syntax(ParsedStatement parsed) : ParsedStatement{std::move(parsed)}, ends_(tokens.size()) {
   std::vector<size_t> open;
   for (size_t i = 0; i < tokens.size(); ++i) {
     ends_[i] = i + 1;
-    if (is_any(i, {"(", "CASE"})) open.push_back(i);
-    while (symbol(i, ")") && !open.empty() && !symbol(open.back(), "(")) open.pop_back();
-    // END may also be the name of a column.
-    if (open.empty() || !(symbol(i, ")") || (is(i, "END") && is(open.back(), "CASE") && ends_operand(i - 1)))) continue;
-    ends_[open.back()] = i + 1;
-    open.pop_back();
+    if (symbol(i, "(")) open.push_back(i);
+    else if (symbol(i, ")") && !open.empty()) ends_[open.back()] = i + 1, open.pop_back();
   }
+  for (const SyntaxNode& node : tree_.nodes())
+    if (node.is(NodeKind::cases)) ends_[node.span.first] = node.span.last;
 }
 
 bool Syntax::is_any(size_t token, std::initializer_list<std::string_view> words) const {
@@ -45,39 +43,15 @@ size_t Syntax::find(TokenSpan span, std::initializer_list<std::string_view> word
   return std::min(i, span.last);
 }
 
-size_t Syntax::condition_end(size_t first) const {
-  for (size_t i = first; i < tokens.size(); i = skip(i)) {
-    if (is_any(i, {")", ";", ",", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "UNION", "EXCEPT", "INTERSECT", "RETURNING", "ON",
-                   "THEN", "SELECT", "JOIN", "AS"}))
-      return i;
-    if (is(i, "FROM") && !is(i - 1, "DISTINCT")) return i;
-    const bool follows_operand = i > first && ends_operand(i - 1);  // otherwise these words are names
-    if (follows_operand && is_any(i, {"WINDOW", "DO", "BEGIN", "NATURAL", "LEFT", "RIGHT", "FULL", "INNER", "CROSS"})) return i;
-  }
-  return tokens.size();
-}
-
-bool Syntax::is_operator_word(size_t token) const {
-  if (is_any(token, {"LIKE", "GLOB", "REGEXP", "MATCH", "OVER", "FILTER", "OFFSET"}))  // these may also be names
-    return ends_operand(is(token - 1, "NOT") ? token - 2 : token - 1);
-  if (is(token, "BY")) return is_any(token - 1, {"ORDER", "GROUP", "PARTITION"});
-  return is_any(token, {"AND",  "OR",   "NOT",     "IS",     "IN",     "BETWEEN", "ESCAPE",   "CASE", "WHEN",
-                        "THEN", "ELSE", "COLLATE", "EXISTS", "AS",     "SELECT",  "DISTINCT", "ALL",  "FROM",
-                        "JOIN", "ON",   "USING",   "WHERE",  "HAVING", "LIMIT",   "VALUES"});
-}
-
-bool Syntax::ends_operand(size_t token) const {
-  if (token >= tokens.size()) return false;
-  return tokens[token].kind == TokenKind::symbol ? symbol(token, ")") : !is_operator_word(token);
+bool Syntax::begins_query(size_t token) const {
+  const SyntaxNode* const node = tree_.at(token);
+  return node != nullptr && node->span.first == token &&
+         (node->is(NodeKind::select) || node->is(NodeKind::values) || node->is(NodeKind::with));
 }
 
 TokenSpan Syntax::unwrap(TokenSpan span) const {
-  while (symbol(span.first, "(") && skip(span.first) == span.last && !begins_query(span.first + 1)) {
-    const TokenSpan inner{span.first + 1, span.last - 1};
-    if (find(inner, {","}) < inner.last) break;
-    span = inner;
-  }
-  return span;
+  const SyntaxNode* const node = tree_.expression(span);
+  return node == nullptr ? span : node->unwrapped().span;
 }
 
 std::vector<TokenSpan> Syntax::list(TokenSpan span) const {
@@ -86,50 +60,31 @@ std::vector<TokenSpan> Syntax::list(TokenSpan span) const {
   return items;
 }
 
-void Syntax::split(TokenSpan span, std::string_view word, std::vector<TokenSpan>& operands) const {
-  if (span.empty()) return;
-  span = unwrap(span);
-  if (word == "AND" && find(span, {"OR"}) < span.last) return operands.push_back(span);
-  size_t first = span.first;
-  size_t betweens = 0;  // that still lack their AND
-  for (size_t i = span.first; i < span.last; i = skip(i)) {
-    if (is(i, "BETWEEN")) ++betweens;
-    else if (betweens > 0 && is(i, "AND")) --betweens;
-    else if (is(i, word)) split({std::exchange(first, i + 1), i}, word, operands);
-  }
-  first == span.first ? operands.push_back(span) : split({first, span.last}, word, operands);
+std::vector<TokenSpan> Syntax::operands(TokenSpan span, NodeKind connective) const {
+  const SyntaxNode* const node = tree_.expression(span);
+  if (node == nullptr) return span.empty() ? std::vector<TokenSpan>{} : std::vector{span};
+  std::vector<TokenSpan> spans;
+  for (const SyntaxNode* const operand : node->operands(connective)) spans.push_back(operand->span);
+  return spans;
 }
 
-std::vector<TokenSpan> Syntax::conjuncts(TokenSpan span) const {
-  std::vector<TokenSpan> operands;
-  split(span, "AND", operands);
-  return operands;
-}
+std::vector<TokenSpan> Syntax::conjuncts(TokenSpan span) const { return operands(span, NodeKind::conjunction); }
 
-std::vector<TokenSpan> Syntax::disjuncts(TokenSpan span) const {
-  std::vector<TokenSpan> operands;
-  split(span, "OR", operands);
-  return operands;
-}
+std::vector<TokenSpan> Syntax::disjuncts(TokenSpan span) const { return operands(span, NodeKind::disjunction); }
 
 std::optional<Comparison> Syntax::comparison(TokenSpan span) const {
   using Op = ConstraintOp;
-  const auto next_operator = [&](size_t from) {
-    return find({from, span.last},
-                {"=",       "==",     "<",       "<=",   ">",    ">=",     "<>",    "!=",  "IS", "IN",      "NOT",
-                 "BETWEEN", "ISNULL", "NOTNULL", "LIKE", "GLOB", "REGEXP", "MATCH", "AND", "OR", "DISTINCT"});
-  };
-  const size_t op = next_operator(span.first);
-  if (op == span.first || op == span.last) return std::nullopt;
-  const TokenSpan left{span.first, op}, right{op + 1, span.last};
-  if (right.empty()) return Comparison{is(op, "ISNULL") ? Op::is_null : Op::not_null, left};
-  if (is(span.last - 1, "NULL") && op + (is(op + 1, "NOT") ? 3 : 2) == span.last && is_any(op, {"IS", "NOT"}))
-    return Comparison{is(span.last - 2, "NOT") ? Op::not_null : Op::is_null, left};
-  const size_t second = next_operator(op + 1);
-  if (is(op, "BETWEEN") && second < span.last && is(second, "AND") && next_operator(second + 1) == span.last)
-    return Comparison{Op::ge, left, {op + 1, second}, {second + 1, span.last}};
-  if (second < span.last) return std::nullopt;
-  if (is(op, "IN") && symbol(op + 1, "(") && skip(op + 1) == span.last) return Comparison{Op::in, left, {op + 2, span.last - 1}};
+  const SyntaxNode* const node = tree_.expression(span);
+  const auto compares = [](const SyntaxNode* one) { return one->loosest <= Precedence::order; };
+  if (node == nullptr || !compares(node) || std::ranges::any_of(node->children, compares)) return std::nullopt;
+  const size_t op = node->token;
+  const TokenSpan left = node->children.front()->span, right = node->children.back()->span;
+  if (node->is(NodeKind::null_test)) return Comparison{is(op, "ISNULL") ? Op::is_null : Op::not_null, left};
+  if (node->is_negated() || is(right.first - 1, "FROM")) return std::nullopt;
+  if (is(op, "IS") && equal_nocase(cut(right), "NULL")) return Comparison{is(op + 1, "NOT") ? Op::not_null : Op::is_null, left};
+  if (node->is(NodeKind::between)) return Comparison{Op::ge, left, (*node)[1].span, right};
+  if (node->is(NodeKind::in) && symbol(right.first, "(")) return Comparison{Op::in, left, {right.first + 1, right.last - 1}};
+  if (right.first != op + 1) return std::nullopt;  // IS NOT
   static constexpr std::pair<std::string_view, Op> binary[] = {{"=", Op::eq},  {"==", Op::eq}, {"<", Op::lt},
                                                                {"<=", Op::le}, {">", Op::gt},  {">=", Op::ge},
                                                                {"<>", Op::ne}, {"!=", Op::ne}, {"IS", Op::is}};
@@ -139,31 +94,26 @@ std::optional<Comparison> Syntax::comparison(TokenSpan span) const {
 }
 
 bool Syntax::is_call(size_t token) const {
-  return symbol(token + 1, "(") && is_identifier(token) && !is_operator_word(token) && !is(token, "CAST") && !is(token - 1, "AS");
+  const SyntaxNode* const node = tree_.at(token);
+  return node != nullptr && node->token == token && (node->is(NodeKind::call) || node->is(NodeKind::table_call));
 }
 
 bool Syntax::is_call_of(TokenSpan span, std::initializer_list<std::string_view> names) const {
   return is_any(span.first, names) && symbol(span.first + 1, "(") && skip(span.first + 1) == span.last;
 }
 
-bool Syntax::begins_reference(size_t token) const {
-  if (is_name(token) && symbol(token + 1, ".")) return true;
-  if (!is_identifier(token) || symbol(token + 1, "(") || is_operator_word(token)) return false;
-  return !is_any(token, {"NULL", "TRUE", "FALSE", "CURRENT_DATE", "CURRENT_TIME", "CURRENT_TIMESTAMP"}) &&
-         !is_any(token - 1, {"AS", "COLLATE"}) && !ends_operand(token - 1);
+bool Syntax::is_reference(TokenSpan span) const {
+  const SyntaxNode* const node = tree_.at(span.first);
+  if (node == nullptr || node->span.first != span.first || node->span.last != span.last) return false;
+  return node->is(NodeKind::column) || node->is(NodeKind::table) || node->is(NodeKind::name) ||
+         (node->is(NodeKind::star) && is_name(span.first));
 }
-
-size_t Syntax::reference_end(size_t token) const {
-  while (symbol(token + 1, ".")) token += 2;
-  return token + 1;
-}
-
-bool Syntax::is_reference(TokenSpan span) const { return reference_end(span.first) == span.last && begins_reference(span.first); }
 
 std::vector<TokenSpan> Syntax::references(TokenSpan span) const {
   std::vector<TokenSpan> found;
-  for (size_t i = span.first; i < span.last; i = reference_end(i))
-    if (begins_reference(i)) found.push_back({i, reference_end(i)});
+  for (size_t i = span.first; i < span.last; ++i)
+    if (const SyntaxNode* const node = tree_.at(i); node != nullptr && is_reference({i, node->span.last}))
+      found.push_back(node->span);
   return found;
 }
 

@@ -1,4 +1,4 @@
-// The structure of expressions, read from the tokens of a statement that SQLite has accepted.
+// A statement with its tree, and questions about its expressions by their spans.
 #pragma once
 
 #include <initializer_list>
@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sql/condition/constraint.hpp"
-#include "sql/parse/head.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sql {
 
@@ -24,8 +24,10 @@ struct Comparison {
 /// Borrows the text.
 class Syntax : public ParsedStatement {
  public:
-  explicit Syntax(std::string_view sql);
+  explicit Syntax(std::string_view sql) : Syntax{parse_statement(sql)} {}
+  explicit Syntax(ParsedStatement parsed);
 
+  const SyntaxTree& tree() const { return tree_; }
   TokenSpan all() const { return {0, tokens.size()}; }
   /// One of these keywords or symbols.
   bool is_any(size_t token, std::initializer_list<std::string_view> words) const;
@@ -35,11 +37,7 @@ class Syntax : public ParsedStatement {
   size_t skip(size_t token) const { return token < ends_.size() ? ends_[token] : token + 1; }
   /// The first of these outside parentheses and CASE; span.last: none.
   size_t find(TokenSpan span, std::initializer_list<std::string_view> words) const;
-  /// Behind the condition that begins at this token.
-  size_t condition_end(size_t first) const;
-  /// An operator, an alias or the next clause may follow it.
-  bool ends_operand(size_t token) const;
-  bool begins_query(size_t token) const { return is_any(token, {"SELECT", "WITH", "VALUES"}); }
+  bool begins_query(size_t token) const;
 
   /// Without the parentheses around it, unless they hold a query or a row value.
   TokenSpan unwrap(TokenSpan span) const;
@@ -57,15 +55,13 @@ class Syntax : public ParsedStatement {
   std::vector<TokenSpan> arguments(size_t call) const { return list({call + 2, skip(call + 1) - 1}); }
   /// The span is a name, with or without qualifiers.
   bool is_reference(TokenSpan span) const;
-  /// All names that may be columns. In subqueries, some keywords and names of tables are among them.
+  /// All names that may be columns. In subqueries, those of tables and windows are among them.
   std::vector<TokenSpan> references(TokenSpan span) const;
 
  private:
-  bool is_operator_word(size_t token) const;
-  bool begins_reference(size_t token) const;
-  size_t reference_end(size_t token) const;
-  void split(TokenSpan span, std::string_view word, std::vector<TokenSpan>& operands) const;
+  std::vector<TokenSpan> operands(TokenSpan span, NodeKind connective) const;
 
+  SyntaxTree tree_{*this};
   std::vector<size_t> ends_;  // what skip() returns
 };
 

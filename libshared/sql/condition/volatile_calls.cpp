@@ -41,13 +41,6 @@ bool fails_with(sqlite3* db, const std::string& sql, std::string_view words) {
   return !query && query.error().message.contains(words);
 }
 
-/// Its parentheses hold names of columns, a query, or the arguments of a table.
-bool is_table_name(const Syntax& s, size_t token) {
-  const size_t behind = s.skip(token + 1);
-  if (s.is(behind, "AS") && s.is_any(behind + 1, {"(", "NOT", "MATERIALIZED", "SELECT", "WITH", "VALUES"})) return true;
-  return s.is(token, "MATERIALIZED") || (s.is_any(token - 1, {"INTO", "FROM", "JOIN"}) && !s.is(token - 2, "DISTINCT"));
-}
-
 /// The tables that the span names have such a column, and it is TEXT in all of them.
 bool is_text_column(const Syntax& s, TokenSpan span, const Schema& schema, std::string_view name) {
   bool found = false;
@@ -58,6 +51,13 @@ bool is_text_column(const Syntax& s, TokenSpan span, const Schema& schema, std::
     found |= column != nullptr;
   }
   return found;
+}
+
+/// Appends those that one side of a comparison consists of: one, or the parts of a row value.
+void add_compared_columns(const SyntaxNode& side, std::vector<TokenSpan>& columns) {
+  if (side.is(NodeKind::column)) columns.push_back(side.span);
+  if (!side.is(NodeKind::parentheses) && !side.is(NodeKind::collate) && !side.is(NodeKind::row)) return;
+  for (const SyntaxNode* const part : side.children) add_compared_columns(*part, columns);
 }
 
 }  // namespace
@@ -77,21 +77,24 @@ VolatileCalls::VolatileCalls(sqlite3* db, const Schema& schema, const ParsedStat
 VolatileCalls::~VolatileCalls() = default;
 
 const Syntax& VolatileCalls::syntax() {
-  if (!syntax_) syntax_ = std::make_unique<Syntax>(s_.text);
+  if (!syntax_) syntax_ = std::make_unique<Syntax>(s_);
   return *syntax_;
 }
 
 bool VolatileCalls::is_call(size_t token) {
   const bool is_operator = s_.is(token, "REGEXP") || s_.is(token, "MATCH") || s_.is(token, "LIKE") || s_.is(token, "GLOB");
-  if (!is_operator && !(s_.symbol(token + 1, "(") && syntax().is_call(token) && !is_table_name(syntax(), token))) return false;
-  const auto [known, is_new] = calls_.try_emplace(to_lower(s_.name(token)));
+  if (!is_operator && !(s_.symbol(token + 1, "(") && s_.is_identifier(token))) return false;
+  const std::string name = to_lower(s_.name(token));
+  const bool is_volatile = VolatileNames::of_process().has(name);
+  if (is_operator || (!is_volatile && s_.head.kind != StatementKind::create)) return is_volatile;
+  const SyntaxNode* const call = syntax().tree().at(token);
+  if (call != nullptr && (!call->is(NodeKind::call) || call->token != token)) return false;
+  if (call == nullptr || is_volatile) return is_volatile;
+  const auto [known, is_new] = calls_.try_emplace(name);
   if (!is_new) return known->second;
-  known->second = VolatileNames::of_process().has(known->first);
-  if (known->second || is_operator || s_.head.kind != StatementKind::create) return known->second;
   // A view or trigger may be installed before the application has added its functions.
   std::string nulls;
-  for (size_t i = s_.symbol(token + 2, "*") ? 0 : syntax().arguments(token).size(); i > 0; --i)
-    nulls += i > 1 ? "NULL, " : "NULL";
+  for (auto i = std::ranges::count_if(call->children, &SyntaxNode::is_expression); i > 0; --i) nulls += i > 1 ? "NULL, " : "NULL";
   return known->second = fails_with(db_, fmt::format("SELECT {}({})", s_.at(token), nulls), "no such function");
 }
 
@@ -144,36 +147,18 @@ LoadedOnce VolatileCalls::loaded_once(const DmlHead& change) {
   return once;
 }
 
-std::vector<TokenSpan> VolatileCalls::results_of(size_t select) {
-  const Syntax& s = syntax();
-  const size_t first = select + (s.is_any(select + 1, {"DISTINCT", "ALL"}) ? 2 : 1);
-  return s.list({first, s.find({first, s.tokens.size()}, {")", ";", "FROM", "WHERE", "UNION", "EXCEPT", "INTERSECT"})});
-}
-
 void VolatileCalls::find_names() {
   if (std::exchange(has_names_, true)) return;
-  for (size_t i = 1; i < s_.tokens.size(); ++i) {
-    if (s_.is(i - 1, "SELECT")) {
-      for (const TokenSpan result : results_of(i - 1)) {
-        const size_t alias = result.last - 1;
-        const bool says_as = s_.is(alias - 1, "AS");
-        if (alias > result.first && s_.is_name(alias) && (says_as || syntax().ends_operand(alias - 1)))
-          results_.push_back({s_.name(alias), {result.first, says_as ? alias - 1 : alias}});
-      }
-    }
-    // name [(columns)] AS [[NOT] MATERIALIZED] (body), or the head of a view
-    if (!s_.is(i, "AS")) continue;
-    const size_t open = i + (s_.is(i + 1, "NOT") ? 3 : s_.is(i + 1, "MATERIALIZED") ? 2 : 1);
-    const size_t body = s_.symbol(open, "(") ? open + 1 : open;
-    if (!syntax().begins_query(body)) continue;
-    size_t list = i - 1;
-    while (s_.symbol(i - 1, ")") && list > 1 && !s_.symbol(list, "(")) --list;
-    const bool has_list = list < i - 1;
-    const TokenSpan query{body, body > open ? syntax().skip(open) - 1 : s_.tokens.size()};
-    if (body > open) common_tables_.push_back({s_.name(has_list ? list - 1 : list), query});
-    const auto results = has_list ? results_of(syntax().find(query, {"SELECT"})) : std::vector<TokenSpan>{};
-    for (size_t n = 0; n < results.size() && list + 2 * n + 2 < i; ++n)
-      results_.push_back({s_.name(list + 2 * n + 1), results[n]});
+  for (const SyntaxNode& node : syntax().tree().nodes()) {
+    if (node.is(NodeKind::result) && node.token != SyntaxNode::no_token && node.parent->parent->is(NodeKind::select))
+      results_.push_back({s_.name(node.token), node[0].span});
+    if (node.is(NodeKind::common_table)) common_tables_.push_back({s_.name(node.token), node.span_of(NodeKind::query)});
+    if (!node.is(NodeKind::names) || !(node.parent->is(NodeKind::common_table) || node.parent->is(NodeKind::definition)))
+      continue;
+    const SyntaxNode* const select = (*node.parent)[1].child(NodeKind::select);
+    for (size_t i = 0; select != nullptr && i < std::min(node.children.size(), (*select)[0].children.size()); ++i)
+      if (const SyntaxNode& result = (*select)[0][i]; result.is(NodeKind::result))
+        results_.push_back({s_.name(node[i].token), result[0].span});
   }
 }
 
@@ -184,16 +169,15 @@ VolatileCalls::Operand VolatileCalls::result_named(std::string_view name) {
   find_names();
   Operand found = Operand::stable;
   for (const Named& result : results_)
-    if (same_name(result.name, name)) found = std::max(found, operand(result.span));
+    if (same_name(result.name, name)) found = std::max(found, operand(*syntax().tree().expression(result.span)));
   for (size_t i = 0; i < s_.tokens.size(); ++i)
     if (VolatileCalls* const view = view_at(i)) found = std::max(found, view->result_named(name));
   return known->second = found;
 }
 
-VolatileCalls::Operand VolatileCalls::operand(TokenSpan span) {
-  span = syntax().unwrap(span);
-  if (syntax().is_reference(span)) return result_named(s_.name(span.last - 1));
-  return !varies(span) ? Operand::stable : has_affinity(span) ? Operand::any_affinity : Operand::no_affinity;
+VolatileCalls::Operand VolatileCalls::operand(const SyntaxNode& value) {
+  if (value.unwrapped().is(NodeKind::column)) return result_named(s_.name(value.unwrapped().token));
+  return !varies(value.span) ? Operand::stable : has_affinity(value) ? Operand::any_affinity : Operand::no_affinity;
 }
 
 /// A second evaluation for the same row may give another value.
@@ -206,7 +190,7 @@ bool VolatileCalls::varies(TokenSpan span) {
       i = query.last - 1;
       continue;
     }
-    const bool is_column = s.is_reference({i, i + 1}) || (s.symbol(i - 1, ".") && s.is_name(i));
+    const bool is_column = s.tree().at(i)->is(NodeKind::column) && s.tree().at(i)->token == i;
     if (is_call(i) || (is_column && result_named(s.name(i)) != Operand::stable)) return true;
   }
   return false;
@@ -215,7 +199,6 @@ bool VolatileCalls::varies(TokenSpan span) {
 /// Or it may be. SQLite tells, by what it misses when the query stands alone.
 bool VolatileCalls::is_correlated(TokenSpan query) {
   const Syntax& s = syntax();
-  const size_t verb = s.is(0, "WITH") ? s.find(s.all(), {"SELECT", "INSERT", "REPLACE", "UPDATE", "DELETE", "VALUES"}) : 0;
   std::string text;
   const auto add = [&](TokenSpan span) {
     for (size_t i = span.first; i < span.last; ++i) {
@@ -223,103 +206,82 @@ bool VolatileCalls::is_correlated(TokenSpan query) {
       text += may_be_text ? fmt::format("`{}` ", s.name(i)) : fmt::format("{} ", s.at(i));
     }
   };
-  add({0, verb});
+  add(s.tree().root()->span_of(NodeKind::with));
   text += "SELECT EXISTS ";
   add(query);
   return !Query::prepare(db_, text);
 }
 
 /// One that would matter beside a column of TEXT or without a type.
-bool VolatileCalls::has_affinity(TokenSpan span) {
-  const Syntax& s = syntax();
-  span = s.unwrap(span);
-  if (s.is(span.last - 2, "COLLATE")) return has_affinity({span.first, span.last - 2});
-  if (s.is_call_of(span, {"CAST"})) return !s.is(span.last - 2, "TEXT");
-  if (!s.symbol(span.first, "(") || s.skip(span.first) != span.last) return s.is_reference(span);
-  if (!s.is(span.first + 1, "SELECT")) return true;
-  const auto results = results_of(span.first + 1);
-  if (results.empty()) return true;
-  TokenSpan result = results.front();
-  if (s.is(result.last - 2, "AS")) result.last -= 2;
-  if (s.is_reference(result)) return !is_text_column(s, span, schema_, s.name(result.last - 1));
-  return s.symbol(result.last - 1, "*") || s.is_name(result.last - 1) || has_affinity(result);
-}
-
-/// Those that one side of a comparison consists of: one, or the parts of a row value.
-std::vector<TokenSpan> VolatileCalls::columns_in(TokenSpan side) {
-  const Syntax& s = syntax();
-  side = s.unwrap(side);
-  if (side.empty()) return {};
-  if (s.is(side.last - 2, "COLLATE")) return columns_in({side.first, side.last - 2});
-  if (s.is_reference(side)) return {side};
-  std::vector<TokenSpan> columns;
-  if (!s.symbol(side.first, "(") || s.skip(side.first) != side.last || s.begins_query(side.first + 1)) return columns;
-  for (const TokenSpan part : s.list({side.first + 1, side.last - 1}))
-    std::ranges::copy(columns_in(part), std::back_inserter(columns));
-  return columns;
+bool VolatileCalls::has_affinity(const SyntaxNode& value) {
+  if (value.is(NodeKind::parentheses) || value.is(NodeKind::collate)) return has_affinity(value[0]);
+  if (value.is(NodeKind::cast)) return !s_.is(value.span.last - 2, "TEXT");
+  if (!value.is(NodeKind::subquery)) return value.is(NodeKind::column) || value.is(NodeKind::row) || value.is(NodeKind::table);
+  const SyntaxNode& select = value[0][0];
+  if (!select.is(NodeKind::select) || select[0][0].is(NodeKind::star)) return true;
+  const SyntaxNode& result = select[0][0][0];
+  return result.is(NodeKind::column) ? !is_text_column(syntax(), value.span, schema_, s_.name(result.token))
+                                     : has_affinity(result);
 }
 
 /// `side` is compared with each of `others`. `seeks`: in a way that a key can serve without SQLite's own check.
-std::string VolatileCalls::marks_for(TokenSpan side, const std::vector<TokenSpan>& others, bool seeks) {
+std::string VolatileCalls::marks_for(const SyntaxNode& side, const std::vector<const SyntaxNode*>& others, bool seeks) {
   const Syntax& s = syntax();
-  const std::vector<TokenSpan> columns = columns_in(side);
-  if (columns.empty() || std::ranges::all_of(others, [&](TokenSpan one) { return operand(one) == Operand::stable; })) return {};
+  std::vector<TokenSpan> columns;
+  add_compared_columns(side, columns);
+  if (columns.empty() || std::ranges::all_of(others, [&](const SyntaxNode* one) { return operand(*one) == Operand::stable; }))
+    return {};
   const DmlHead& change = s_.head.dml;
   std::string marks;
   for (const TokenSpan column : columns) {
     // In RETURNING that name may stand for the stage, whose rows SQLite reads itself.
     const bool is_returned = column.first >= change.returning.first && column.first < change.returning.last;
     if (is_returned && s.symbol(column.first + 1, ".") && same_name(s.name(column.first), change.table)) continue;
-    for (const TokenSpan other : others) {
-      const bool is_list = s.is(other.first - 1, "IN") && !s.begins_query(other.first + 1);
+    for (const SyntaxNode* const other : others) {
+      const bool is_list = other->parent->is(NodeKind::in) && other->is(NodeKind::row);
       const int flags =
-          (is_list || operand(other) == Operand::no_affinity || !has_affinity(other) ? VolatileMark::no_affinity : 0) |
-          (s.references(other).empty() ? 0 : VolatileMark::joins) | (seeks ? 0 : VolatileMark::each_row);
+          (is_list || operand(*other) == Operand::no_affinity || !has_affinity(*other) ? VolatileMark::no_affinity : 0) |
+          (s.references(other->span).empty() ? 0 : VolatileMark::joins) | (seeks ? 0 : VolatileMark::each_row);
       marks += fmt::format("\"{}\"({}, {}) AND ", internal::volatile_function, s.cut(column), flags);
     }
   }
   return marks;
 }
 
-std::string VolatileCalls::marks_for(TokenSpan term) {
+std::string VolatileCalls::marks_for(const SyntaxNode& term) {
   const Syntax& s = syntax();
-  if (s.is_call_of(term, {"likely", "unlikely", "likelihood"}) && !s.arguments(term.first).empty()) {
+  if (s.is_call_of(term.span, {"likely", "unlikely", "likelihood"}) && !term.children.empty()) {
     std::string marks;
-    for (const TokenSpan inner : s.conjuncts(s.arguments(term.first).front())) marks += marks_for(inner);
+    for (const SyntaxNode* const inner : term[0].operands(NodeKind::conjunction)) marks += marks_for(*inner);
     return marks;
   }
-  const size_t op = s.find(term, {"=", "==", "<", "<=", ">", ">=", "<>", "!=", "IS", "IN", "BETWEEN"});
-  if (op == term.first || op + 1 >= term.last) return {};
-  const TokenSpan left{term.first, op};
-  TokenSpan right{op + 1, term.last};
-  while (s.is(op, "IS") && s.is_any(right.first, {"NOT", "DISTINCT", "FROM"})) ++right.first;
-  if (right.empty()) return {};
+  if (term.kind < NodeKind::binary || term.is_negated() ||
+      !s.is_any(term.token, {"=", "==", "<", "<=", ">", ">=", "<>", "!=", "IS", "IN", "BETWEEN"}))
+    return {};
+  const SyntaxNode &left = term[0], &right = term[1];
   // SQLite checks row values again, unless it has split an equality into one for each part.
-  const auto seeks = [&](TokenSpan side) { return !s.symbol(s.unwrap(side).first, "(") || s.is_any(op, {"=", "==", "IS"}); };
-  if (s.is(op, "IN")) return marks_for(left, {right}, seeks(left));
-  if (!s.is(op, "BETWEEN")) return marks_for(left, {right}, seeks(left)) + marks_for(right, {left}, seeks(right));
-  const size_t middle = s.find(right, {"AND"});
-  const TokenSpan low{right.first, middle}, high{middle + 1, right.last};
-  if (low.empty() || high.empty()) return {};
-  return marks_for(left, {low, high}, seeks(left)) + marks_for(low, {left}, false) + marks_for(high, {left}, false);
+  const auto seeks = [&](const SyntaxNode& side) {
+    return !side.unwrapped().is(NodeKind::row) || s.is_any(term.token, {"=", "==", "IS"});
+  };
+  if (term.is(NodeKind::in)) return marks_for(left, {&right}, seeks(left));
+  if (!term.is(NodeKind::between)) return marks_for(left, {&right}, seeks(left)) + marks_for(right, {&left}, seeks(right));
+  return marks_for(left, {&right, &term[2]}, seeks(left)) + marks_for(right, {&left}, false) + marks_for(term[2], {&left}, false);
 }
 
-void VolatileCalls::mark_terms(TokenSpan condition, Edits& edits) {
-  for (const TokenSpan alternative : syntax().disjuncts(condition)) {
-    const std::vector<TokenSpan> terms = syntax().conjuncts(alternative);
-    for (const TokenSpan term : terms) {
-      if (terms.size() > 1 && syntax().find(term, {"OR"}) < term.last) mark_terms(term, edits);
-      else if (std::string marks = marks_for(term); !marks.empty()) edits.insert(s_.tokens[term.first].offset, std::move(marks));
-    }
+void VolatileCalls::mark_terms(const SyntaxNode& condition, Edits& edits) {
+  if (condition.is(NodeKind::parentheses) || condition.is(NodeKind::conjunction) || condition.is(NodeKind::disjunction)) {
+    for (const SyntaxNode* const part : condition.children) mark_terms(*part, edits);
+  } else if (std::string marks = marks_for(condition); !marks.empty()) {
+    edits.insert(s_.tokens[condition.span.first].offset, std::move(marks));
   }
 }
 
 void VolatileCalls::mark_comparisons(Edits& edits) {
-  std::vector<size_t> conditions;
-  for (size_t i = 0; i < s_.tokens.size(); ++i)
-    if (s_.is(i, "WHERE") || (s_.is(i, "ON") && !s_.is(i + 1, "CONFLICT"))) conditions.push_back(i + 1);
-  if (conditions.empty() || !in({0, s_.tokens.size()})) return;
-  for (const size_t first : conditions) mark_terms({first, syntax().condition_end(first)}, edits);
+  bool has_condition = false;
+  for (size_t i = 0; i < s_.tokens.size() && !has_condition; ++i) has_condition = s_.is(i, "WHERE") || s_.is(i, "ON");
+  if (!has_condition || !in({0, s_.tokens.size()})) return;
+  for (const SyntaxNode& node : syntax().tree().nodes())
+    if (node.is(NodeKind::where) || node.is(NodeKind::on)) mark_terms(node[0], edits);
 }
 
 std::string with_volatile_marks(sqlite3* db, const Schema& schema, std::string sql) {

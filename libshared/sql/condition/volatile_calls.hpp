@@ -56,16 +56,14 @@ class VolatileCalls {
   VolatileCalls* view_at(size_t token);
   bool in_common_table(TokenSpan span);
   void find_names();
-  std::vector<TokenSpan> results_of(size_t select);
   Operand result_named(std::string_view name);
-  Operand operand(TokenSpan span);
+  Operand operand(const SyntaxNode& value);
   bool varies(TokenSpan span);
   bool is_correlated(TokenSpan query);
-  bool has_affinity(TokenSpan span);
-  std::vector<TokenSpan> columns_in(TokenSpan side);
-  std::string marks_for(TokenSpan side, const std::vector<TokenSpan>& others, bool seeks);
-  std::string marks_for(TokenSpan term);
-  void mark_terms(TokenSpan condition, Edits& edits);
+  bool has_affinity(const SyntaxNode& value);
+  std::string marks_for(const SyntaxNode& side, const std::vector<const SyntaxNode*>& others, bool seeks);
+  std::string marks_for(const SyntaxNode& term);
+  void mark_terms(const SyntaxNode& condition, Edits& edits);
 
   sqlite3* db_;
   const Schema& schema_;

@@ -14,6 +14,7 @@
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/upsert.hpp"
 #include "sql/read/long_conditions.hpp"
 #include "sql/write/new_values.hpp"
@@ -172,24 +173,16 @@ bool Planner::may_call(const ParsedStatement& s, int depth) const {
   return std::ranges::any_of(views, [&](const View* view) { return view->sql != s.text && may_call(parse_statement(view->sql), depth + 1); });
 }
 
-/// name [(columns)] AS [[NOT] MATERIALIZED] (
-static bool is_common_table(const ParsedStatement& s, std::string_view name) {
-  for (size_t i = 1; s.is(0, "WITH") && i < s.tokens.size(); ++i) {
-    if (!s.is_name(i) || !same_name(s.name(i), name)) continue;
-    const size_t as = s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : i + 1;
-    if (s.is(as, "AS") && (s.symbol(as + 1, "(") || s.is(as + 1, "MATERIALIZED") || s.is(as + 1, "NOT"))) return true;
-  }
-  return false;
-}
-
 void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
   plan.calls = plan.kind <= StatementKind::erase && may_call(s);
   if (!plan.calls) return;
   plan.has_cursors = plan.reads_relations = false;
+  const SyntaxTree tree{s};
+  const bool has_with = tree.root() != nullptr && tree.root()->child(NodeKind::with) != nullptr;
   for (const SourceName& source : sources_of(s)) {
     if (s.is(source.name, "SELECT") || s.is(source.name, "VALUES")) continue;
     const std::string name = s.name(source.name);
-    plan.has_cursors |= !is_common_table(s, name);
+    plan.has_cursors |= !has_with || tree.common_table_at(source.name) == nullptr;
     plan.reads_relations |= schema_->find_table(name) != nullptr || schema_->find_view(name) != nullptr || temporary_.owns({}, name);
   }
   plan.reads_relations |= has_word(s, "IN") && std::ranges::any_of(schema_->tables, [&](const auto& table) { return has_word(s, table.second.name); });

@@ -55,7 +55,7 @@ class KeyQueryWriter {
   KeyQueryWriter(sqlite3* db, std::string_view sql, const Names& names, FunctionTraits& functions)
       : db_{db}, s_{sql}, blocks_{s_, names}, functions_{functions}, resolver_{s_, blocks_, functions} {
     const DmlHead& change = s_.head.dml;
-    if (s_.is(0, "WITH")) with_ = {0, s_.find(s_.all(), {"SELECT", "INSERT", "REPLACE", "UPDATE", "DELETE"})};
+    if (const SyntaxNode* const root = s_.tree().root()) with_ = root->span_of(NodeKind::with);
     if (s_.head.kind == StatementKind::update || s_.head.kind == StatementKind::erase)
       target_ = {.item = change.target, .label = change.alias.empty() ? change.table : change.alias};
   }
@@ -180,10 +180,8 @@ class KeyQueryWriter {
       }
     }
     for (size_t i = span.first; i < span.last; ++i) {
-      const size_t next = s_.skip(i + 1);
-      const bool defines = s_.is(next, "AS") && s_.symbol(next + (s_.is(next + 1, "MATERIALIZED") ? 2 : 1), "(");  // t(a, b) AS (
       if (s_.is(i, "IN") && !s_.symbol(i + 1, "(")) return false;
-      if (lists.contains(i) || defines || s_.is(i, "VALUES")) continue;
+      if (lists.contains(i)) continue;
       if (functions_.of_span(s_, {i, i + 1}) == FunctionKind::other) return false;
     }
     return true;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sql/parse/sources.hpp"
 #include "sql/read/virtual_table.hpp"
 
 namespace ddb::sql::optimize {
@@ -15,10 +14,14 @@ std::vector<TokenSpan> Block::conditions() const {
 }
 
 QueryBlocks::QueryBlocks(const Syntax& s, const Names& names) : s_{s}, names_{names} {
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is(i, "WITH")) find_common_tables(i);
-  for (size_t i = s.tokens.size(); i-- > 0;)
-    if (s.is(i, "SELECT")) parse_block(i, blocks_.emplace_back());
+  std::vector<const SyntaxNode*> selects;
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    if (node.is(NodeKind::common_table)) common_.insert(to_lower(s.name(node.token)));
+    if (node.is(NodeKind::table)) ++reads_[s.tree().common_table_at(node.token)];
+    if (node.is(NodeKind::select)) selects.push_back(&node);
+  }
+  std::ranges::sort(selects, std::greater{}, [](const SyntaxNode* select) { return select->span.first; });
+  for (const SyntaxNode* const select : selects) add_block(*select);
   for (Block& block : blocks_)
     for (Source& source : block.sources) link(source);
 }
@@ -28,115 +31,73 @@ const Block* QueryBlocks::find(TokenSpan span) const {
   return found != blocks_.end() && found->whole.last == span.last ? &*found : nullptr;
 }
 
-void QueryBlocks::find_common_tables(size_t with) {
-  for (size_t name = with + (s_.is(with + 1, "RECURSIVE") ? 2 : 1); s_.is_name(name);) {
-    const bool renames = s_.symbol(name + 1, "(");
-    const size_t as = renames ? s_.skip(name + 1) : name + 1;
-    const size_t open = s_.find({as, s_.tokens.size()}, {"("});
-    const size_t end = s_.skip(open);
-    common_.emplace(to_lower(s_.name(name)),
-                    renames || s_.is(as + 1, "MATERIALIZED") ? TokenSpan{} : TokenSpan{open + 1, end - 1});
-    if (!s_.symbol(end, ",")) return;
-    name = end + 1;
+void QueryBlocks::add_block(const SyntaxNode& select) {
+  const SyntaxNode& query = *select.parent;
+  Block& block = blocks_.emplace_back();
+  block.distinct = s_.is(select.span.first + 1, "DISTINCT");
+  block.compound = std::ranges::any_of(query.children, [&](const SyntaxNode* one) {
+    return one != &select && (one->is(NodeKind::select) || one->is(NodeKind::values));
+  });
+  block.whole = {select.span.first, block.compound ? select.span.last : query.span.last};
+  block.select_list = select[0].span;
+  block.from = select.span_of(NodeKind::from);
+  block.where = select.span_of(NodeKind::where);
+  block.group_by = select.span_of(NodeKind::group_by);
+  block.having = select.span_of(NodeKind::having);
+  for (const SyntaxNode* const result : select[0].children) block.results.push_back(result_of(*result));
+  if (const SyntaxNode* const from = select.child(NodeKind::from)) add_sources(*from, block);
+  if (block.compound) return;
+  if (const SyntaxNode* const order = query.child(NodeKind::order_by))
+    for (const SyntaxNode* const term : order->children) block.order.push_back(sort_term_of(*term));
+  if (const SyntaxNode* const limit = query.child(NodeKind::limit)) {
+    block.limit = (*limit)[0].span;
+    if (limit->children.size() > 1) block.offset = (*limit)[1].span;
+    if (s_.symbol(limit->token, ",")) std::swap(block.limit, block.offset);
   }
 }
 
-/// The keyword of the next clause, or the end of the block.
-size_t QueryBlocks::next_clause(size_t from) const {
-  for (size_t i = from; i < s_.tokens.size(); i = s_.skip(i)) {
-    if (s_.is_any(i, {")", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "UNION", "EXCEPT", "INTERSECT", "RETURNING"})) return i;
-    if (s_.is(i, "FROM") && !s_.is(i - 1, "DISTINCT")) return i;
-    if (s_.is(i, "WINDOW") && s_.is(i + 2, "AS")) return i;
-    if (s_.is(i, "ON") && s_.is(i + 1, "CONFLICT") && s_.is_any(i + 2, {"(", "DO"})) return i;
-  }
-  return s_.tokens.size();
+ResultColumn QueryBlocks::result_of(const SyntaxNode& result) const {
+  if (result.is(NodeKind::star)) return {.expression = result.span, .is_star = true};
+  const SyntaxNode& value = result[0];
+  if (result.token != SyntaxNode::no_token) return {.expression = value.span, .name = s_.name(result.token), .has_alias = true};
+  return {.expression = value.span, .name = value.is(NodeKind::column) ? s_.name(value.token) : ""};
 }
 
-void QueryBlocks::parse_block(size_t select, Block& block) const {
-  block.distinct = s_.is(select + 1, "DISTINCT");
-  block.compound = s_.is_any(select - 1, {"UNION", "ALL", "EXCEPT", "INTERSECT"});
-  size_t at = next_clause(select + 1);
-  block.select_list = {select + (block.distinct || s_.is(select + 1, "ALL") ? 2 : 1), at};
-  while (s_.is_any(at, {"FROM", "WHERE", "GROUP", "HAVING", "WINDOW"}) ||
-         (!block.compound && s_.is_any(at, {"ORDER", "LIMIT"}))) {
-    const TokenSpan clause{at + (s_.is_any(at, {"GROUP", "ORDER"}) ? 2 : 1), next_clause(at + 1)};
-    if (s_.is(at, "FROM")) block.from = clause;
-    if (s_.is(at, "WHERE")) block.where = clause;
-    if (s_.is(at, "GROUP")) block.group_by = clause;
-    if (s_.is(at, "HAVING")) block.having = clause;
-    if (s_.is(at, "LIMIT")) parse_limit(clause, block);
-    if (s_.is(at, "ORDER"))
-      for (const TokenSpan term : s_.list(clause)) block.order.push_back(parse_sort_term(term));
-    at = clause.last;
-  }
-  block.whole = {select, at};
-  block.compound |= s_.is_any(at, {"UNION", "EXCEPT", "INTERSECT"});
-  for (const TokenSpan result : s_.list(block.select_list)) block.results.push_back(parse_result(result));
-  parse_from(block);
+SortTerm QueryBlocks::sort_term_of(const SyntaxNode& term) const {
+  const TokenSpan words{term[0].span.last, term.span.last};
+  const bool descending = s_.contains(words, "DESC");
+  return {.whole = term.span,
+          .expression = term[0].span,
+          .descending = descending,
+          .nulls_high = s_.contains(words, descending ? "FIRST" : "LAST")};
 }
 
-void QueryBlocks::parse_limit(TokenSpan span, Block& block) const {
-  const size_t cut = s_.find(span, {"OFFSET", ","});
-  block.limit = {span.first, cut};
-  if (cut == span.last) return;
-  block.offset = {cut + 1, span.last};
-  if (s_.symbol(cut, ",")) std::swap(block.limit, block.offset);
-}
-
-ResultColumn QueryBlocks::parse_result(TokenSpan span) const {
-  size_t last = span.first;  // where its last token, parentheses or CASE begin
-  while (s_.skip(last) < span.last) last = s_.skip(last);
-  if (s_.symbol(last, "*")) return {.expression = span, .is_star = true};
-  const bool says_as = s_.is(last - 1, "AS");
-  if (says_as || (s_.is_name(last) && s_.ends_operand(last - 1) && !s_.is_any(last, {"ISNULL", "NOTNULL"})))
-    return {.expression = {span.first, says_as ? last - 1 : last}, .name = s_.name(last), .has_alias = true};
-  return {.expression = span, .name = s_.is_reference(span) ? s_.name(last) : ""};
-}
-
-SortTerm QueryBlocks::parse_sort_term(TokenSpan span) const {
-  SortTerm term{.whole = span, .expression = span};
-  size_t& end = term.expression.last;
-  const bool places_nulls = s_.is(end - 2, "NULLS") && s_.is_any(end - 1, {"FIRST", "LAST"});
-  if (places_nulls) end -= 2;
-  if (s_.is_any(end - 1, {"ASC", "DESC"}) && s_.ends_operand(end - 2)) term.descending = s_.is(--end, "DESC");
-  term.nulls_high = places_nulls && s_.is(span.last - 1, "FIRST") == term.descending;
-  return term;
-}
-
-void QueryBlocks::parse_from(Block& block) const {
+void QueryBlocks::add_sources(const SyntaxNode& from, Block& block) const {
   bool pinned = false, all_optional = false;
-  TokenSpan join;  // the keywords before the next source
-  for (size_t first = block.from.first; first < block.from.last; first = join.last + 1) {
+  for (size_t i = 0; i < from.children.size(); i += 2) {
+    const TokenSpan join = i > 0 ? from[i - 1].span : TokenSpan{};
     Source& source = block.sources.emplace_back(&block);
     source.optional = s_.contains(join, "LEFT");
     source.pinned = pinned = pinned || source.optional || s_.contains(join, "CROSS");
+    source.on = from[i].span_of(NodeKind::on);
     all_optional |= s_.contains(join, "RIGHT") || s_.contains(join, "FULL");
-    block.merges_columns |= s_.contains(join, "NATURAL");
-    join.first = join.last = s_.find({first, block.from.last}, {",", "JOIN"});
-    while (s_.is(join.last, "JOIN") &&
-           s_.is_any(join.first - 1, {"NATURAL", "LEFT", "RIGHT", "FULL", "OUTER", "INNER", "CROSS"}) &&
-           s_.ends_operand(join.first - 2))
-      --join.first;
-    const size_t on = s_.find({first, join.first}, {"ON", "USING"});
-    block.merges_columns |= s_.is(on, "USING");
-    if (on < join.first && s_.is(on, "ON")) source.on = {on + 1, join.first};
-    parse_source({first, on}, source);
+    block.merges_columns |= s_.contains(join, "NATURAL") || from[i].child(NodeKind::names) != nullptr;
+    bind(from[i], source);
   }
   for (Source& source : block.sources) source.optional |= all_optional;
 }
 
-void QueryBlocks::parse_source(TokenSpan span, Source& source) const {
-  const bool qualified = s_.symbol(span.first + 1, ".");
-  const size_t name = span.first + (qualified ? 2 : 0);
-  source.is_function = s_.is_name(name) && s_.symbol(name + 1, "(");
+void QueryBlocks::bind(const SyntaxNode& node, Source& source) const {
+  const SyntaxNode& item = node[0];
+  const size_t name = item.token;
+  source.item = item.span;
+  source.is_function = item.is(NodeKind::table_call);
   source.is_list =
       source.is_function && (s_.is_any(name, {"json_each", "generate_series"}) || s_.name(name).starts_with("pg_unnest_"));
-  source.item = {span.first, s_.skip(source.is_function ? name + 1 : name)};
-  const size_t alias = source.item.last + (s_.is(source.item.last, "AS") ? 1 : 0);
-  source.has_alias = alias < span.last && !s_.is_any(alias, {"NOT", "INDEXED"});
-  if (source.has_alias || s_.is_name(name)) source.label = s_.name(source.has_alias ? alias : name);
-  if (!s_.is_name(name) || source.is_function) return;
-  if (qualified ? !same_name(s_.name(span.first), "main") : is_shadowed(s_.name(name))) return;
+  source.has_alias = node.token != SyntaxNode::no_token;
+  if (source.has_alias || name != SyntaxNode::no_token) source.label = s_.name(source.has_alias ? node.token : name);
+  if (!item.is(NodeKind::table)) return;
+  if (name > item.span.first ? !same_name(s_.name(item.span.first), "main") : is_shadowed(s_.name(name))) return;
   if (const View* view = names_.schema.find_view(s_.name(name)); view != nullptr && !module_table(*view)) source.view = view;
   if (const Table* table = names_.schema.find_table(s_.name(name)); table != nullptr && !table->text) source.table = table;
 }
@@ -144,13 +105,11 @@ void QueryBlocks::parse_source(TokenSpan span, Source& source) const {
 void QueryBlocks::link(Source& source) {
   TokenSpan body{source.item.first + 1, source.item.last - 1};
   if (!s_.symbol(source.item.first, "(")) {
-    // Scopes need no tracking if the name can mean nothing else.
-    const std::string name = to_lower(s_.name(source.item.first));
-    if (source.item.last != source.item.first + 1 || common_.count(name) != 1 || names_.is_temporary(name)) return;
-    if (names_.schema.find_table(name) != nullptr || names_.schema.find_view(name) != nullptr) return;
-    body = common_.find(name)->second;
-    const auto reads_it = [&](const SourceName& one) { return same_name(s_.name(one.name), name); };
-    if (body.last > source.item.first || std::ranges::count_if(sources_of(s_), reads_it) != 1) return;
+    const SyntaxNode* const part = s_.tree().common_table_at(source.item.first);
+    if (part == nullptr || reads_.at(part) != 1) return;
+    body = part->children.back()->span;
+    const bool stays_apart = part->child(NodeKind::names) != nullptr || s_.is(part->token + 2, "MATERIALIZED");
+    if (stays_apart || body.last > source.item.first) return;
   }
   source.query = find(body);
   for (Block& block : blocks_)

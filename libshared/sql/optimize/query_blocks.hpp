@@ -4,6 +4,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -83,19 +84,17 @@ class QueryBlocks {
   bool is_shadowed(std::string_view name) const { return common_.contains(to_lower(name)) || names_.is_temporary(name); }
 
  private:
-  void find_common_tables(size_t with);
-  size_t next_clause(size_t from) const;
-  void parse_block(size_t select, Block& block) const;
-  void parse_limit(TokenSpan span, Block& block) const;
-  ResultColumn parse_result(TokenSpan span) const;
-  SortTerm parse_sort_term(TokenSpan span) const;
-  void parse_from(Block& block) const;
-  void parse_source(TokenSpan span, Source& source) const;
+  void add_block(const SyntaxNode& select);
+  ResultColumn result_of(const SyntaxNode& result) const;
+  SortTerm sort_term_of(const SyntaxNode& term) const;
+  void add_sources(const SyntaxNode& from, Block& block) const;
+  void bind(const SyntaxNode& node, Source& source) const;
   void link(Source& source);
 
   const Syntax& s_;
   const Names& names_;
-  std::multimap<std::string, TokenSpan> common_;  // parts of WITH by their lower-case names; empty: SQLite will not merge it
+  std::set<std::string> common_;               // the names of all parts of WITH, in lower case
+  std::map<const SyntaxNode*, size_t> reads_;  // of each part; never iterated
   std::deque<Block> blocks_;
 };
 

@@ -1,0 +1,140 @@
+// The tree of a statement or expression in SQLite's dialect. Its nodes are spans of tokens, so a rewrite edits the text and keeps the rest.
+//
+// The parser knows all queries and changes, and the queries and expressions within CREATE VIEW, TRIGGER and TABLE. It accepts more than
+// SQLite, which still decides what is valid. Anything else has an empty tree, and runs without rewrites.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <vector>
+
+#include "sql/parse/head.hpp"
+
+namespace ddb::sql {
+
+/// Each line names the children in their order, and then what SyntaxNode::token is. The span of a clause lacks its keywords.
+enum class NodeKind : uint8_t {
+  definition,    // [names], and its queries, changes and expressions
+  change,        // [with], target, and its clauses; the verb
+  query,         // [with], a select or values for each arm, [order_by], [limit]
+  select,        // results, [from], [where], [group_by], [having], windows
+  values,        // rows
+  with,          // common_tables; the span has the keyword
+  common_table,  // [names], query; its name
+  names,         // a name for each
+  name,
+  target,   // the name of the changed table
+  results,  // a result or star for each; also of RETURNING
+  result,   // an expression; its alias
+  star,
+  from,         // sources, with a join between each two
+  join,         // a comma, or the keywords
+  source,       // a table, table_call, subquery or nested_join, and [on or names]; its alias
+  table,        // the name without its schema
+  table_call,   // arguments; the same
+  nested_join,  // from
+  on,           // an expression
+  where,        // an expression; also of FILTER and ON CONFLICT
+  having,       // an expression
+  group_by,     // expressions
+  window,       // [name], expressions and [order_by]
+  order_by,     // sort_terms; also the key of ON CONFLICT
+  sort_term,    // an expression
+  limit,        // one expression or two, as they are written; the comma or OFFSET between them
+  assignment,   // [names], an expression
+
+  // Expressions.
+  literal,      // also a parameter
+  column,       // the name without its qualifiers
+  call,         // arguments, [order_by], [where], [window]; the name
+  cast,         // an expression
+  cases,        // [operand], and conditions and outcomes
+  outcome,      // the expression behind THEN or ELSE
+  parentheses,  // an expression
+  row,          // expressions; also the list of IN
+  subquery,     // query
+  exists,       // subquery
+
+  // Operators. Their token is their word without any NOT before it.
+  unary,        // an expression
+  binary,       // two expressions, and that of ESCAPE
+  collate,      // an expression
+  null_test,    // an expression, before ISNULL, NOTNULL or NOT NULL
+  between,      // three expressions
+  in,           // an expression, and a row, subquery, table or table_call
+  conjunction,  // all operands of AND in a row
+  disjunction,  // the same of OR
+};
+
+/// How strongly an operator binds.
+enum class Precedence : uint8_t {
+  none,
+  ors,
+  ands,
+  nots,
+  equality,
+  order,
+  bits,
+  sums,
+  products,
+  concatenation,
+  collation,
+  sign,
+  atom
+};
+
+struct SyntaxNode {
+  static constexpr size_t no_token = SIZE_MAX;
+
+  NodeKind kind = NodeKind::literal;
+  Precedence loosest = Precedence::atom;  // of all its operators outside parentheses, calls and CASE
+  TokenSpan span = {};
+  size_t token = no_token;
+  const SyntaxNode* parent = nullptr;
+  std::vector<const SyntaxNode*> children = {};
+
+  bool is(NodeKind wanted) const { return kind == wanted; }
+  bool is_expression() const { return kind >= NodeKind::literal; }
+  const SyntaxNode& operator[](size_t place) const { return *children[place]; }
+  /// The first one of this kind; nullptr: there is none.
+  const SyntaxNode* child(NodeKind wanted) const;
+  /// The span of that child, or an empty one.
+  TokenSpan span_of(NodeKind wanted) const;
+  /// The expression within its parentheses.
+  const SyntaxNode& unwrapped() const;
+  /// The nearest node around an expression that is none itself, or else the root.
+  const SyntaxNode& clause() const;
+  /// True if that is WHERE, ON or HAVING.
+  bool is_in_condition() const;
+  /// Of an operator: NOT stands before its word.
+  bool is_negated() const { return token > children.front()->span.last; }
+  /// The operands of a conjunction or disjunction, unwrapped and flattened. Another expression is its only operand.
+  std::vector<const SyntaxNode*> operands(NodeKind connective) const;
+};
+
+/// Borrows the statement. Parsing takes linear time, and gives up beyond 1000 levels of nesting, or as many operators in a row other than AND and OR.
+class SyntaxTree {
+ public:
+  explicit SyntaxTree(const ParsedStatement& s);
+  SyntaxTree(const SyntaxTree&) = delete;
+  SyntaxTree& operator=(const SyntaxTree&) = delete;
+
+  /// nullptr: the parser does not know the statement.
+  const SyntaxNode* root() const { return nodes_.empty() ? nullptr : &nodes_.back(); }
+  /// Each node comes after its children.
+  const std::deque<SyntaxNode>& nodes() const { return nodes_; }
+  /// The innermost node that has this token; nullptr: none has.
+  const SyntaxNode* at(size_t token) const { return token < owners_.size() ? owners_[token] : nullptr; }
+  /// The expression with exactly this span; nullptr: there is none.
+  const SyntaxNode* expression(TokenSpan span) const;
+  /// The part of a WITH that the name at this token reads, by SQLite's scopes; nullptr: it means something else.
+  const SyntaxNode* common_table_at(size_t token) const;
+
+ private:
+  const ParsedStatement& s_;
+  std::deque<SyntaxNode> nodes_;
+  std::vector<const SyntaxNode*> owners_;  // what at() returns
+};
+
+}  // namespace ddb::sql

@@ -1,0 +1,164 @@
+// Stock SQLite judges the tree: with parentheses around each operator's node, a statement has to compile to the same program.
+#include "sql/parse/syntax_tree.hpp"
+
+#include <doctest/doctest.h>
+#include <sqlite3.h>
+
+#include <filesystem>
+#include <fstream>
+#include <optional>
+#include <random>
+
+#include "unit/sql/database.hpp"
+
+using namespace ddb::sql;
+
+namespace {
+
+void print_node(const ParsedStatement& s, const SyntaxNode& node, std::string& out) {
+  const bool is_operator = node.kind >= NodeKind::unary;
+  if (is_operator) out += "( ";
+  size_t token = node.span.first;
+  for (const SyntaxNode* const child : node.children) {
+    while (token < child->span.first) (out += s.at(token++)) += ' ';
+    print_node(s, *child, out);
+    token = child->span.last;
+  }
+  while (token < node.span.last) (out += s.at(token++)) += ' ';
+  if (is_operator) out += ") ";
+}
+
+std::string printed_from_tree(std::string_view sql) {
+  const ParsedStatement s = parse_statement(sql);
+  std::string out;
+  if (const SyntaxTree tree{s}; tree.root() != nullptr) print_node(s, *tree.root(), out);
+  return out;
+}
+
+class StockCompiler {
+ public:
+  StockCompiler() { sqlite3_open(":memory:", &db_); }
+  ~StockCompiler() { sqlite3_close(db_); }
+  StockCompiler(const StockCompiler&) = delete;
+  StockCompiler& operator=(const StockCompiler&) = delete;
+
+  void run(const std::string& sql) { sqlite3_exec(db_, sql.c_str(), nullptr, nullptr, nullptr); }
+
+  /// False: SQLite refuses the statement.
+  bool agrees(const std::string& sql) {
+    const std::string printed = printed_from_tree(sql);
+    const auto wanted = program(sql);
+    if (!wanted) return false;
+    const bool is_same = program(printed) == wanted;
+    const bool is_too_deep = std::string_view{sqlite3_errmsg(db_)} == "parser stack overflow";
+    REQUIRE_MESSAGE((is_same || is_too_deep), (sql + "\nbecame " + printed));
+    return true;
+  }
+
+ private:
+  /// The opcodes and their first three operands.
+  std::optional<std::string> program(const std::string& sql) {
+    sqlite3_stmt* stmt = nullptr;
+    if (sqlite3_prepare_v2(db_, ("EXPLAIN " + sql).c_str(), -1, &stmt, nullptr) != SQLITE_OK) return std::nullopt;
+    std::string out;
+    while (sqlite3_step(stmt) == SQLITE_ROW)
+      for (int column = 1; column <= 4; ++column)
+        (out += static_cast<const char*>(static_cast<const void*>(sqlite3_column_text(stmt, column)))) += ' ';
+    sqlite3_finalize(stmt);
+    return out;
+  }
+
+  sqlite3* db_ = nullptr;
+};
+
+const std::vector<std::string> statement_forms{
+    "SELECT a + b * - c || 'x' COLLATE nocase < 1 << 2 = NOT b OR a NOT BETWEEN b AND c AND ~ c NOT NULL FROM t",
+    "SELECT a IS NOT DISTINCT FROM b , a NOT LIKE b ESCAPE c , a ISNULL , a IN v , a IN ( ) , a ->> ? FROM t",
+    "SELECT CASE end WHEN left THEN end ELSE like END end , CAST ( a AS big int ( 1 , 2 ) ) window , abs ( a ) over FROM t",
+    "SELECT DISTINCT t . * , 'u' . x filter FROM main . t NOT INDEXED NATURAL LEFT OUTER JOIN ( u INDEXED BY i , v w ) LIMIT 1 , "
+    "2",
+    "SELECT * FROM t JOIN t AS o USING ( a ) CROSS JOIN json_each ( o . b ) ON ( t . b , 1 ) IN ( VALUES ( 1 , 2 ) )",
+    "SELECT sum ( a ) FILTER ( WHERE b ) OVER ( w ORDER BY c ROWS BETWEEN 1 PRECEDING AND CURRENT ROW EXCLUDE TIES ) FROM t "
+    "WINDOW w AS ( PARTITION BY b )",
+    "WITH RECURSIVE r ( n ) AS NOT MATERIALIZED ( VALUES ( 1 ) UNION ALL SELECT n FROM r ) SELECT count ( * ) FROM r GROUP BY n "
+    "HAVING n ORDER BY 1 DESC NULLS LAST",
+    "INSERT OR FAIL INTO t AS o ( a ) SELECT x FROM u WHERE 1 ON CONFLICT ( a ) WHERE b DO UPDATE SET ( b , c ) = ( 1 , 2 ) "
+    "WHERE c ON CONFLICT DO NOTHING RETURNING * , a z",
+    "WITH w AS ( SELECT 1 ) UPDATE OR IGNORE t SET a = b = c , b = 2 FROM u WHERE NOT EXISTS ( SELECT * FROM w )",
+    "REPLACE INTO t DEFAULT VALUES",
+    "CREATE TEMP VIEW IF NOT EXISTS w ( n ) AS SELECT a - b - c FROM t",
+    "CREATE TABLE n ( a DEFAULT ( 1 + 2 ) CHECK ( a > 0 ) , b AS ( a * 2 ) )",
+    "CREATE TRIGGER g AFTER UPDATE OF a ON t FOR EACH ROW WHEN new . a BEGIN DELETE FROM u WHERE x ; SELECT RAISE ( ABORT , 'no' "
+    ") ; END"};
+
+size_t check_corpus(size_t every) {
+  size_t count = 0, agreed = 0;
+  std::error_code absent;
+  for (const auto& file : std::filesystem::recursive_directory_iterator{ddb::test::shared_path("slt"), absent}) {
+    if (file.path().extension() != ".test") continue;
+    StockCompiler stock;
+    std::ifstream lines{file.path()};
+    for (std::string line; std::getline(lines, line);) {
+      if (!line.starts_with("query") && !line.starts_with("statement")) continue;
+      std::string sql;
+      while (std::getline(lines, line) && line.size() > 1 && !line.starts_with("----")) sql += line + "\n";
+      const StatementKind kind = parse_statement(sql).head.kind;
+      if (kind < StatementKind::select || kind > StatementKind::erase) stock.run(sql);
+      else if (++count % every == 0 && stock.agrees(sql)) ++agreed;
+    }
+  }
+  return agreed;
+}
+
+}  // namespace
+
+TEST_CASE("the tree has SQLite's structure for each form, and for each random variant of it that SQLite accepts") {
+  StockCompiler stock;
+  stock.run("CREATE TABLE t (a UNIQUE, b, c, end, left, like); CREATE TABLE u (x); CREATE INDEX i ON u (x); CREATE TABLE v (y)");
+  std::vector<std::string> accepted = statement_forms;
+  for (const std::string& sql : accepted) REQUIRE_MESSAGE(stock.agrees(sql), sql);
+  std::mt19937 random{1};
+  const auto some_words = [&](const std::string& text) {
+    const size_t first = std::min(text.find(' ', random() % text.size()), text.size());
+    size_t last = first;
+    for (size_t left = random() % 4; left > 0; --left) last = std::min(text.find(' ', last + 1), text.size());
+    return std::pair{first, last - first};
+  };
+  for (int round = 0; round < 30'000; ++round) {
+    std::string sql = accepted[random() % accepted.size()];
+    const std::string& other = statement_forms[random() % statement_forms.size()];
+    const auto [at, size] = some_words(sql);
+    const auto [from, taken] = some_words(other);
+    sql.replace(at, size, other, from, taken);
+    const bool has_tail = sql.starts_with("CREATE T") && sql.contains("END ;");
+    if (size + taken > 0 && !has_tail && stock.agrees(sql)) accepted.push_back(std::move(sql));
+  }
+  CHECK(accepted.size() > 1000);
+}
+
+TEST_CASE("the tree has SQLite's structure for a sample of sqllogictest") {
+  if (check_corpus(100) == 0) MESSAGE("skipped: no corpus (set DDB_SHARED)");
+}
+
+TEST_CASE("the whole sqllogictest corpus, printed from the tree" * doctest::skip()) { MESSAGE(check_corpus(1), " statements"); }
+
+TEST_CASE("what is nested too deeply has no tree, and a long chain has one") {
+  for (const std::string_view level : {"(", "NOT ", "(SELECT ", "* FROM (SELECT ", "(WITH w AS ", "f(", "CASE "}) {
+    std::string sql = "SELECT ";
+    for (int i = 0; i < 100'000; ++i) sql += level;
+    CHECK(printed_from_tree(sql + "1").empty());
+  }
+  std::string chain = "SELECT 1";
+  for (int i = 0; i < 100'000; ++i) chain += " OR a AND b";
+  CHECK(printed_from_tree(chain).ends_with("OR ( a AND b ) ) "));
+}
+
+TEST_CASE("a name means a part of WITH only within its scope") {
+  const ParsedStatement s =
+      parse_statement("SELECT (WITH a AS (SELECT * FROM t), t AS (VALUES (1)) SELECT 1 IN t FROM main.t) FROM t");
+  const SyntaxTree tree{s};
+  std::string found;
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is(i, "t")) found += tree.common_table_at(i) != nullptr ? 'w' : '-';
+  CHECK(found == "w-w--");
+}
