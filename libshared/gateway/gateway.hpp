@@ -42,7 +42,6 @@ class Gateway {
   /// In place of open(), for a program that works in another database: returns that, as others().find(). It sends all that the first
   /// statement needs in few round trips, and takes no lease on the main database. open() may follow.
   Result<std::shared_ptr<OpenDatabase>> open_other(const std::string& database);
-  bool has_main() const { return main_ != nullptr; }
   /// Gives the lease back, and waits a little for what transactions leave to be cleared up after the client has heard:
   /// others would meet their locks. Sessions must be gone.
   void close();

@@ -13,8 +13,8 @@ struct Gathered {
   Timestamp now;
 };
 
-/// Of what is worth a word, or of all ranges. Nodes that do not answer are silent, and no error.
-enum class Extent : uint8_t { worth_a_word, all };
+/// Of the ranges that may need upkeep, or of all. Nodes that do not answer are silent, and no error.
+enum class Extent : uint8_t { noteworthy, all };
 Result<Gathered> gather(Cluster& cluster, Extent extent);
 Result<policy::Memory> recall(Cluster& cluster);
 

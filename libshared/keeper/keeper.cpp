@@ -111,7 +111,7 @@ Result<void> Keeper::take_over() {
 }
 
 Result<void> Keeper::look() {
-  auto found = gather(cluster_, Extent::worth_a_word);
+  auto found = gather(cluster_, Extent::noteworthy);
   if (!found) return std::unexpected(found.error());
   auto rules = read_rules(cluster_);
   if (!rules) return std::unexpected(rules.error());

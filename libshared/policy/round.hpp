@@ -15,7 +15,7 @@ class Round {
         now{time},
         memory{known},
         history{seen},
-        picture{figures, thresholds, seen.loads},
+        snapshot{figures, thresholds, seen.loads},
         places{rules, regions_of(figures.nodes)},
         replacements{find_replacements(figures)},
         asked_{asked} {}
@@ -25,7 +25,7 @@ class Round {
   const Timestamp now;
   Memory& memory;
   History& history;
-  ClusterSnapshot picture;
+  ClusterSnapshot snapshot;
   const Places places;
   const Replacements replacements;
   std::vector<Decision> decisions;
@@ -40,7 +40,7 @@ class Round {
     if (is_asked(range)) tell(job, range, reason);
   }
   void act(Job job, RangeView& range, std::string reason, Action action);
-  /// The picture as it is once the action is done: what comes next goes by that.
+  /// The snapshot as it is once the action is done: what comes next goes by that.
   void foresee(RangeView& range, const Action& action);
 
   /// The range takes a change now; if not, that is said where somebody wants to know, or where `urgent`.
@@ -72,7 +72,7 @@ Place idlest_heir(const Round& round, const RangeView& range, const Load& load);
 Duration hold_left(const Round& round, const std::map<RangeId, Moves>& known, const RangeView& range);
 /// U16: prepares a minute in `range` whose anchors are in `other`; zero if they are too few to tie the two.
 double tying_prepares(const RangeView& range, const RangeView& other);
-/// U17: the range, which is one of the picture's, is about to be merged with a neighbour, if it stays as quiet as it is.
+/// U17: the range, which is one of the snapshot's, is about to be merged with a neighbour, if it stays as quiet as it is.
 bool awaits_merge(const Round& round, const RangeView& range);
 
 void repair_ranges(Round& round);

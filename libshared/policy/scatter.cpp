@@ -25,9 +25,9 @@ void apply_move(proto::RangeDescriptor& range, const Change& move) {
 
 }  // namespace
 
-Scatter::Scatter(const Round& round) : round_{round}, stores_{round.picture.stores()} {
-  for (const auto& [id, node] : round.picture.nodes) usage_[id].led = usage_[id].stored = node.unlisted.most();
-  for (const RangeView& range : round.picture.ranges) {
+Scatter::Scatter(const Round& round) : round_{round}, stores_{round.snapshot.stores()} {
+  for (const auto& [id, node] : round.snapshot.nodes) usage_[id].led = usage_[id].stored = node.unlisted.most();
+  for (const RangeView& range : round.snapshot.ranges) {
     if (!range.scattering) count(range.range, range.led_by(), recent_load(range));
   }
   for (const SplitAction* split : round.splits_under_way) {
@@ -75,24 +75,24 @@ void Scatter::count(const proto::RangeDescriptor& range, NodeId leader, double l
 /// A move would drop the range's readers, and with a silent replica it could cost the quorum.
 bool Scatter::may_copy(const RangeView& range) const {
   return DDB_KEEPS("GR3.move") && std::ranges::all_of(range.range.replicas, [&](const auto& replica) {
-           const auto node = round_.picture.nodes.find(replica.node);
-           return replica.role == proto::ReplicaRole::voter && node != round_.picture.nodes.end() && node->second.store.answers;
+           const auto node = round_.snapshot.nodes.find(replica.node);
+           return replica.role == proto::ReplicaRole::voter && node != round_.snapshot.nodes.end() && node->second.store.answers;
          });
 }
 
 /// Y1, Y5. A replica stays in its region, which satisfies any rule (Y2) and leaves the latency of commits as it is.
 bool Scatter::may_move(const RangeState& state, const proto::ReplicaInfo& from, const StoreState& to) const {
-  const NodeView& target = round_.picture.nodes.at(to.place.node);
+  const NodeView& target = round_.snapshot.nodes.at(to.place.node);
   return takes_replicas(to) && target.snapshots < snapshots_max && proto::find_replica(state.range, to.place.store) == nullptr &&
-         target.region == round_.picture.nodes.at(from.node).region && keeps_apart(state, from.store, to.place.store, stores_);
+         target.region == round_.snapshot.nodes.at(from.node).region && keeps_apart(state, from.store, to.place.store, stores_);
 }
 
 void Scatter::choose_leader(RangeState& state, NodeId present, bool copies, SplitPart& part) {
-  const NodeView& old = round_.picture.nodes.at(present);
+  const NodeView& old = round_.snapshot.nodes.at(present);
   const bool has_rule = round_.places.at(state.range.span.start).rule.has_value();
   part.leader = old.store.place;
   double least = usage_[present].led;
-  for (const auto& [id, node] : round_.picture.nodes) {
+  for (const auto& [id, node] : round_.snapshot.nodes) {
     const auto* replica = proto::find_replica(state.range, node.store.place.store);
     const double cost = usage_[id].led + part.load * (replica != nullptr ? transfer_cost : copy_cost);
     if (cost >= least || !takes_leaders(node.store) || (has_rule && node.region != old.region)) continue;

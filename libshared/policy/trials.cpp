@@ -67,7 +67,7 @@ bool judge_trial(const Round& round, Trial& trial) {
   const env::KeySpan span = trial.span();
   std::vector<const RangeView*> parts;
   bool measured = true;
-  for (const RangeView& range : round.picture.ranges) {
+  for (const RangeView& range : round.snapshot.ranges) {
     if (!env::contains(span, range.range.span)) continue;
     if (range.scattering) return true;
     parts.push_back(&range);

@@ -31,7 +31,7 @@ Duration pause_after(const Failure& failure) {
 /// U13. An upkeep that was stopped, or begins, has seen nobody silent meanwhile.
 void notice_silence(Round& round) {
   auto& silent = round.memory.silent;
-  for (auto& [id, node] : round.picture.nodes) {
+  for (auto& [id, node] : round.snapshot.nodes) {
     if (node.store.answers) {
       silent.erase(id);
       continue;
@@ -42,18 +42,18 @@ void notice_silence(Round& round) {
     if (unseen >= seen_precision) silence.seen = round.now;
     node.silent = std::max<Duration>(time_since(silence.since, round.now), std::chrono::milliseconds{1});
   }
-  std::erase_if(silent, [&](const auto& entry) { return !round.picture.nodes.contains(entry.first); });
+  std::erase_if(silent, [&](const auto& entry) { return !round.snapshot.nodes.contains(entry.first); });
 }
 
 /// A range that nobody has told of this time may only have been worth no word.
 void notice_spans(Round& round) {
   auto& spans = round.history.spans;
-  for (const RangeView& view : round.picture.ranges) {
+  for (const RangeView& view : round.snapshot.ranges) {
     History::Span& span = spans[view.range.id];
     if (!span.since || span.split != view.range.epoch.split) span = {view.range.epoch.split, round.now};
     span.told = round.now;
   }
-  const Duration patience = round.picture.whole ? Duration{} : untold_max;
+  const Duration patience = round.snapshot.whole ? Duration{} : untold_max;
   std::erase_if(spans, [&](const auto& entry) {
     return entry.second.told != round.now && time_since(entry.second.told, round.now) >= patience;
   });
@@ -64,7 +64,7 @@ void notice_spans(Round& round) {
 void notice_scattering(Round& round, const SplitAction& split) {
   if (split.parts.empty()) return;
   round.splits_under_way.push_back(&split);
-  for (RangeView& range : round.picture.ranges) {
+  for (RangeView& range : round.snapshot.ranges) {
     if (env::contains(split.span, range.range.span)) range.busy = range.scattering = true;
   }
 }
@@ -106,7 +106,7 @@ std::vector<Decision> Upkeep::decide(const Figures& figures, const Thresholds& l
   notice_silence(round);
   notice_spans(round);
   for (const auto& [id, decision] : under_way_) {
-    RangeView* range = round.picture.find(id);
+    RangeView* range = round.snapshot.find(id);
     if (range == nullptr) continue;
     if (id == asked) round.tell(decision.job, *range, "under way: " + decision.reason);
     round.foresee(*range, decision.action);
@@ -126,7 +126,7 @@ std::vector<Decision> Upkeep::decide(const Figures& figures, const Thresholds& l
   part_replicas(round);
   balance_nodes(round);
   merge_ranges(round);
-  if (const RangeView* range = round.picture.find(asked)) answer_all(round, *range);
+  if (const RangeView* range = round.snapshot.find(asked)) answer_all(round, *range);
   return std::move(round.decisions);
 }
 
@@ -177,16 +177,16 @@ void Round::foresee(RangeView& range, const Action& action) {
   range.busy = true;
   const auto receive = [&](const std::vector<Place>& heirs) {
     for (const Place& place : heirs) {
-      const auto node = picture.nodes.find(place.node);
-      if (node == picture.nodes.end() || range.has(place.node)) continue;
+      const auto node = snapshot.nodes.find(place.node);
+      if (node == snapshot.nodes.end() || range.has(place.node)) continue;
       ++node->second.snapshots;
       ++node->second.store.replicas;
       node->second.weight += range.weight;
     }
   };
   const auto hand_over = [&](NodeId from, NodeId to) {
-    const auto old = picture.nodes.find(from), heir = picture.nodes.find(to);
-    if (old == picture.nodes.end() || heir == picture.nodes.end() || from == to) return;
+    const auto old = snapshot.nodes.find(from), heir = snapshot.nodes.find(to);
+    if (old == snapshot.nodes.end() || heir == snapshot.nodes.end() || from == to) return;
     --old->second.leaders;
     ++heir->second.leaders;
     if (!range.load) return;
@@ -195,20 +195,20 @@ void Round::foresee(RangeView& range, const Action& action) {
   };
   std::visit(Overloaded{[](const std::monostate&) {},
                         [&](const SplitAction& split) {
-                          if (const auto heir = picture.nodes.find(split.last_led_by.node); heir != picture.nodes.end())
+                          if (const auto heir = snapshot.nodes.find(split.last_led_by.node); heir != snapshot.nodes.end())
                             ++heir->second.leaders;
                         },
                         [&](const LeadAction& lead) { hand_over(range.led_by(), lead.node); },
                         [&](const MoveAction& move) {
-                          const auto source = picture.nodes.find(range.led_by()), target = picture.nodes.find(move.to.node),
-                                     old = picture.nodes.find(move.from.node);
-                          if (source != picture.nodes.end()) ++source->second.snapshots;
-                          if (target != picture.nodes.end()) {
+                          const auto source = snapshot.nodes.find(range.led_by()), target = snapshot.nodes.find(move.to.node),
+                                     old = snapshot.nodes.find(move.from.node);
+                          if (source != snapshot.nodes.end()) ++source->second.snapshots;
+                          if (target != snapshot.nodes.end()) {
                             ++target->second.snapshots;
                             if (!range.has(move.to.node)) ++target->second.store.replicas;
                             target->second.weight += range.weight;
                           }
-                          if (old != picture.nodes.end()) old->second.weight -= range.weight;
+                          if (old != snapshot.nodes.end()) old->second.weight -= range.weight;
                         },
                         [&](const ReadersAction& readers) { receive(readers.places); },
                         [&](const PlaceAction& place) {
@@ -217,7 +217,7 @@ void Round::foresee(RangeView& range, const Action& action) {
                         },
                         [](const BorderAction&) {},
                         [&](const MergeAction& merge) {
-                          if (RangeView* right = picture.find(merge.right)) right->busy = true;
+                          if (RangeView* right = snapshot.find(merge.right)) right->busy = true;
                         }},
              action);
 }
@@ -239,14 +239,14 @@ bool Round::is_free(Job job, const RangeView& range, bool urgent) {
 
 bool Round::can_copy(const RangeView& range, NodeId to) {
   const auto is_calm = [&](NodeId id) {
-    const auto node = picture.nodes.find(id);
-    return node != picture.nodes.end() && node->second.snapshots < snapshots_max;
+    const auto node = snapshot.nodes.find(id);
+    return node != snapshot.nodes.end() && node->second.snapshots < snapshots_max;
   };
   return is_calm(range.led_by()) && is_calm(to);
 }
 
 const NodeView* find_doubtful(const Round& round) {
-  for (const auto& [id, node] : round.picture.nodes) {
+  for (const auto& [id, node] : round.snapshot.nodes) {
     if (!node.store.answers && node.silent < round.limits.repair_after) return &node;
   }
   return nullptr;

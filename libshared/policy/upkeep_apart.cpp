@@ -12,21 +12,21 @@ namespace {
 
 constexpr int parted_max = 2;  // begun in one round: nobody waits for them
 
-std::string locality_of(const Round& round, NodeId node) { return round.picture.nodes.at(node).store.locality; }
+std::string locality_of(const Round& round, NodeId node) { return round.snapshot.nodes.at(node).store.locality; }
 
 }  // namespace
 
 void part_replicas(Round& round) {
-  const std::vector<StoreState> stores = round.picture.stores();
+  const std::vector<StoreState> stores = round.snapshot.stores();
   const bool labelled = std::ranges::any_of(stores, [](const StoreState& store) { return !store.locality.empty(); });
   if (!labelled) {
-    for (const RangeView& range : round.picture.ranges) round.explain(Job::apart, range, "no: nodes have no --locality");
+    for (const RangeView& range : round.snapshot.ranges) round.explain(Job::apart, range, "no: nodes have no --locality");
     return;
   }
   // Very many ranges stand on the same few nodes, by the same rule.
   std::map<std::pair<std::vector<StoreId>, Bytes>, std::optional<Change>> known;
   int moves = 0;
-  for (RangeView& range : round.picture.ranges) {
+  for (RangeView& range : round.snapshot.ranges) {
     if (range.busy && !round.is_asked(range)) continue;
     std::vector<StoreId> on;
     for (const auto& replica : range.range.replicas) on.push_back(replica.store);

@@ -53,7 +53,7 @@ std::vector<Pool> pools_of(const Round& round) {
   std::vector<Pool> pools{{}};
   std::set<std::string> regions;
   std::map<Locality, size_t> nodes;
-  for (const auto& [id, node] : round.picture.nodes) {
+  for (const auto& [id, node] : round.snapshot.nodes) {
     if (!round.places.empty()) regions.insert(region_of(node.store.locality));
     ++nodes[node.store.locality];
   }
@@ -79,7 +79,7 @@ struct Gap {
 template <class Takes>
 Gap find_gap(Round& round, const Pool& pool, Measure measure, double min, Takes takes) {
   Gap gap;
-  for (auto& [id, node] : round.picture.nodes) {
+  for (auto& [id, node] : round.snapshot.nodes) {
     if (!node.store.answers || !pool.has(node)) continue;
     if (gap.from == nullptr || measure(node) > measure(*gap.from)) gap.from = &node;
     if (takes(node) && (gap.to == nullptr || measure(node) < measure(*gap.to))) gap.to = &node;
@@ -98,7 +98,7 @@ bool votes_on(const RangeView& range, NodeId node) {
 
 /// Y1: whose replica may go from one node to the other without standing closer to the rest.
 auto apart(const Round& round, const Place& from, const Place& to) {
-  return [stores = round.picture.stores(), from, to](const RangeView& range) {
+  return [stores = round.snapshot.stores(), from, to](const RangeView& range) {
     return keeps_apart({range.range, range.leader, {}, {}}, from.store, to.store, stores);
   };
 }
@@ -110,7 +110,7 @@ RangeView* choose(
     Round& round, const Pool& pool, const std::map<RangeId, Moves>& known, const Gap& gap, RangeMeasure measure, double mean,
     Fits fits, const std::function<bool(const RangeView&)>& suits = [](const RangeView&) { return true; }) {
   RangeView* best = nullptr;
-  for (RangeView& range : round.picture.ranges) {
+  for (RangeView& range : round.snapshot.ranges) {
     const double size = measure(range);
     if (size <= mean / 10 || size > gap.excess / 2 || !fits(range) || (best != nullptr && size <= measure(*best))) continue;
     if (hold_left(round, known, range) == Duration{} && pool.has(round, range) && suits(range) &&
@@ -146,9 +146,9 @@ const NodeView* find_leaver(const Round& round, const Pool& pool, const RangeVie
                             const std::vector<StoreState>& stores) {
   const NodeView* leaver = nullptr;
   for (const auto& replica : range.range.replicas) {
-    const auto node = round.picture.nodes.find(replica.node);
+    const auto node = round.snapshot.nodes.find(replica.node);
     const bool stays = replica.node == range.led_by() && range.range.replicas.size() > 1 && !pool.is_process();
-    if (node == round.picture.nodes.end() || stays) continue;
+    if (node == round.snapshot.nodes.end() || stays) continue;
     if (!pool.has(node->second) || (leaver != nullptr && node->second.weight <= leaver->weight)) continue;
     if (keeps_apart({range.range, range.leader, {}, {}}, replica.store, to.store, stores)) leaver = &node->second;
   }
@@ -171,7 +171,7 @@ bool even_out_load(Round& round, const Pool& pool, const Kind& kind) {
     return true;
   }
   if (!takes_replicas(gap.to->store)) return false;
-  const auto stores = round.picture.stores();
+  const auto stores = round.snapshot.stores();
   const auto fits = [&](const RangeView& one) {
     return one.led_by() == from && !one.together && !one.has(to.node) && round.can_copy(one, to.node);
   };
@@ -184,9 +184,9 @@ bool even_out_load(Round& round, const Pool& pool, const Kind& kind) {
 }
 
 /// U19: those that share a range with the node.
-std::set<NodeId> partner_nodes(const ClusterSnapshot& picture, NodeId node) {
+std::set<NodeId> partner_nodes(const ClusterSnapshot& snapshot, NodeId node) {
   std::set<NodeId> partners;
-  for (const RangeView& range : picture.ranges) {
+  for (const RangeView& range : snapshot.ranges) {
     if (!range.has(node)) continue;
     for (const auto& replica : range.range.replicas) partners.insert(replica.node);
   }
@@ -199,7 +199,7 @@ bool even_out_weight(Round& round, const Pool& pool) {
   const NodeId from = gap.from->store.place.node;
   const Place to = gap.to->store.place;
   // The fewest new partners first (U19), and then followers: nobody notices when they go.
-  const auto cost = [from, partners = partner_nodes(round.picture, to.node)](const RangeView& range) {
+  const auto cost = [from, partners = partner_nodes(round.snapshot, to.node)](const RangeView& range) {
     const auto is_new = [&](const auto& replica) { return replica.node != from && !partners.contains(replica.node); };
     return std::pair{std::ranges::count_if(range.range.replicas, is_new), range.led_by() == from};
   };
@@ -211,7 +211,7 @@ bool even_out_weight(Round& round, const Pool& pool) {
   };
   const double mean = gap.from->weight / static_cast<double>(std::max<uint64_t>(gap.from->store.replicas, 1));
   std::set<std::pair<std::ptrdiff_t, bool>> costs;
-  for (const RangeView& one : round.picture.ranges) {
+  for (const RangeView& one : round.snapshot.ranges) {
     if (fits(one)) costs.insert(cost(one));
   }
   RangeView* range = nullptr;
@@ -229,8 +229,8 @@ bool even_out_weight(Round& round, const Pool& pool) {
 
 void explain_balance(Round& round, const RangeView& range) {
   if (!round.is_asked(range) || range.busy || range.together) return;
-  const auto node = round.picture.nodes.find(range.led_by());
-  if (node == round.picture.nodes.end()) return round.tell(Job::balance, range, "no: nobody leads it");
+  const auto node = round.snapshot.nodes.find(range.led_by());
+  if (node == round.snapshot.nodes.end()) return round.tell(Job::balance, range, "no: nobody leads it");
   if (const Duration left = hold_left(round, round.memory.leads, range); left > Duration{}) {
     return round.tell(Job::balance, range, fmt::format("no: its leader has moved, and stays for {}", text_of(left)));
   }
@@ -243,7 +243,7 @@ void explain_balance(Round& round, const RangeView& range) {
 /// U4: whoever leads since a moment ago would look idle. Of very many ranges some always are: there those count that are asked much.
 bool matters(const Round& round, const RangeView& range) {
   if (!range.leader || range.load) return false;
-  return round.picture.whole ||
+  return round.snapshot.whole ||
          (range.figures != nullptr && range.figures->requests_per_1000s > 10 * round.limits.split_requests);
 }
 
@@ -252,12 +252,12 @@ std::string why_not_now(const Round& round) {
   if (const NodeView* doubtful = find_doubtful(round))
     return fmt::format("not now: node {} is silent for {}, and may be back", doubtful->store.place.node.value,
                        text_of(doubtful->silent));
-  for (const auto& [id, node] : round.picture.nodes) {
+  for (const auto& [id, node] : round.snapshot.nodes) {
     if (node.unmeasured > node.leaders / 20)
       return fmt::format("not now: the figures of {} ranges that node {} leads are younger than a minute", node.unmeasured,
                          id.value);
   }
-  for (const RangeView& range : round.picture.ranges) {
+  for (const RangeView& range : round.snapshot.ranges) {
     if (matters(round, range))
       return fmt::format("not now: the figures of range {} are younger than a minute", range.range.id.value);
   }
@@ -283,7 +283,7 @@ void balance_nodes(Round& round) {
     for (int i = 0; i < moves_max && find_doubtful(round) == nullptr && even_out_weight(round, pool); ++i) {
     }
   }
-  for (const RangeView& range : round.picture.ranges) {
+  for (const RangeView& range : round.snapshot.ranges) {
     if (!round.is_asked(range)) continue;
     if (wait.empty()) explain_balance(round, range);
     else round.tell(Job::balance, range, wait);

@@ -71,7 +71,7 @@ std::optional<Hot> find_hot(const Round& round, const RangeView& range) {
 
 void split_by_load(Round& round) {
   std::optional<Scatter> scatter;
-  for (RangeView& range : round.picture.ranges) {
+  for (RangeView& range : round.snapshot.ranges) {
     if (range.busy && !round.is_asked(range)) continue;
     auto hot = find_hot(round, range);
     if (!hot) {

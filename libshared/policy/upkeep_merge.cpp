@@ -36,15 +36,15 @@ bool grows(const proto::RangeFigures& figures) {
 
 bool all_answer(const Round& round, const RangeView& range) {
   return std::ranges::all_of(range.range.replicas, [&](const auto& replica) {
-    const auto node = round.picture.nodes.find(replica.node);
-    return node != round.picture.nodes.end() && node->second.store.answers;
+    const auto node = round.snapshot.nodes.find(replica.node);
+    return node != round.snapshot.nodes.end() && node->second.store.answers;
   });
 }
 
 bool any_full(const Round& round, const RangeView& range) {
   return std::ranges::any_of(range.range.replicas, [&](const auto& replica) {
-    const auto node = round.picture.nodes.find(replica.node);
-    return node != round.picture.nodes.end() && node->second.store.sheds;
+    const auto node = round.snapshot.nodes.find(replica.node);
+    return node != round.snapshot.nodes.end() && node->second.store.sheds;
   });
 }
 
@@ -54,9 +54,9 @@ std::string why_not_quiet(const Round& round, const proto::RangeFigures& a, cons
   if (const double most = peak(a.steps, b.steps, round.limits).most(); most >= share_max)
     return fmt::format("in the last 5 min they had up to {:.0f} % of what one range is to have, and 25 % is too much",
                        100 * most);
-  if ((a.bytes + b.bytes) * 4 >= round.picture.range_bytes)
+  if ((a.bytes + b.bytes) * 4 >= round.snapshot.range_bytes)
     return fmt::format("they have {}, and a quarter of {} is too much", text_of_bytes(a.bytes + b.bytes),
-                       text_of_bytes(round.picture.range_bytes));
+                       text_of_bytes(round.snapshot.range_bytes));
   return grows(a) || grows(b) ? "rows are being added there" : "";
 }
 
@@ -72,9 +72,9 @@ std::string why_too_much(const Round& round, const RangeView& left, const RangeV
   constexpr double requests_per_commit_max = 4;  // above 4.5, U6 would split two equal halves again
   const auto &a = *left.figures, &b = *right.figures;
   if (std::min(a.steps.size(), b.steps.size()) < steps_to_split) return "their figures go back less than a minute";
-  if ((a.bytes + b.bytes) * 2 >= round.picture.range_bytes)
+  if ((a.bytes + b.bytes) * 2 >= round.snapshot.range_bytes)
     return fmt::format("transactions write both, but they have {}, and half of {} is too much", text_of_bytes(a.bytes + b.bytes),
-                       text_of_bytes(round.picture.range_bytes));
+                       text_of_bytes(round.snapshot.range_bytes));
   Load load = peak(a.steps, b.steps, round.limits);
   const double quieter = std::min(requests_of_minute(a.steps), requests_of_minute(b.steps));
   if (quieter <= requests_per_commit_max * joint_commits(left, right) && !has_hot_key(a.sample) && !has_hot_key(b.sample))
@@ -93,7 +93,7 @@ std::string why_not(const Round& round, const RangeView& left, const RangeView& 
   const bool in_vain = is_taken_back(round.memory, cut->first);
   if (age < hold && !in_vain) return fmt::format("they were split {} ago, and stay so for {}", text_of(age), text_of(hold));
   if (left.figures == nullptr || right.figures == nullptr) return "their leaders do not report their load";
-  if (in_vain && left.figures->bytes + right.figures->bytes >= round.picture.range_bytes)
+  if (in_vain && left.figures->bytes + right.figures->bytes >= round.snapshot.range_bytes)
     return "their split brought no relief, but they have become too large for one range";
   std::string why = in_vain                 ? ""
                     : are_tied(left, right) ? why_too_much(round, left, right)
@@ -113,7 +113,7 @@ std::expected<Change, std::string> next_move(const Round& round, const RangeView
   if (!has_only_voters(left) || !has_only_voters(right) || left.range.replicas.size() != right.range.replicas.size())
     return std::unexpected("they are on different nodes, and have readers or different numbers of replicas");
   const auto is_barred = [&](const auto& to) {
-    return !right.has(to.node) && !takes_replicas(round.picture.nodes.at(to.node).store);
+    return !right.has(to.node) && !takes_replicas(round.snapshot.nodes.at(to.node).store);
   };
   if (std::ranges::any_of(left.range.replicas, is_barred))
     return std::unexpected("they are on different nodes, and one of these takes no replicas");
@@ -122,7 +122,7 @@ std::expected<Change, std::string> next_move(const Round& round, const RangeView
   std::ranges::stable_partition(leavers, [&](const auto& replica) { return replica.id != right.leader; });
   for (const proto::ReplicaInfo& from : leavers) {
     if (left.has(from.node)) continue;
-    const auto stores = bar_others(round.picture.stores(), rule, from.store);
+    const auto stores = bar_others(round.snapshot.stores(), rule, from.store);
     for (const StoreState& to : stores) {
       const bool is_missing = left.has(to.place.node) && !right.has(to.place.node);
       if (is_missing && !to.barred && keeps_apart({right.range, right.leader, {}, {}}, from.store, to.place.store, stores))
@@ -163,7 +163,7 @@ bool are_neighbours(const RangeView& left, const RangeView& right) {
 
 /// Each merge, and each move of a leader, begins the figures anew, so young ones will do.
 bool awaits_merge(const Round& round, const RangeView& range) {
-  const auto& ranges = round.picture.ranges;
+  const auto& ranges = round.snapshot.ranges;
   const auto will_merge = [&](const RangeView& left, const RangeView& right) {
     return are_neighbours(left, right) && why_not(round, left, right, 0).empty() &&
            (proto::same_places(left.range, right.range) || next_move(round, left, right));
@@ -173,7 +173,7 @@ bool awaits_merge(const Round& round, const RangeView& range) {
 }
 
 void merge_ranges(Round& round) {
-  auto& ranges = round.picture.ranges;
+  auto& ranges = round.snapshot.ranges;
   const RangeView* moving = nullptr;  // to its left neighbour: the next range would follow it in vain
   for (size_t i = 0; i < ranges.size(); ++i) {
     RangeView& left = ranges[i];

@@ -12,10 +12,10 @@ namespace {
 
 constexpr Duration region_patience = std::chrono::hours{1};
 
-uint64_t count_living(const ClusterSnapshot& picture, const proto::RangeDescriptor& range) {
+uint64_t count_living(const ClusterSnapshot& snapshot, const proto::RangeDescriptor& range) {
   return static_cast<uint64_t>(std::ranges::count_if(range.replicas, [&](const proto::ReplicaInfo& replica) {
-    const auto node = picture.nodes.find(replica.node);
-    return replica.role != proto::ReplicaRole::learner && node != picture.nodes.end() && node->second.store.answers;
+    const auto node = snapshot.nodes.find(replica.node);
+    return replica.role != proto::ReplicaRole::learner && node != snapshot.nodes.end() && node->second.store.answers;
   }));
 }
 
@@ -25,10 +25,10 @@ uint64_t count_voters(const proto::RangeDescriptor& range) {
 }
 
 /// U13: a whole region that is silent is more likely cut off than lost, and its copies would fill what is left.
-bool is_region_silent(const ClusterSnapshot& picture, const NodeView& node) {
+bool is_region_silent(const ClusterSnapshot& snapshot, const NodeView& node) {
   if (node.region.empty()) return false;
   bool others = false;
-  for (const auto& [id, other] : picture.nodes) {
+  for (const auto& [id, other] : snapshot.nodes) {
     if (other.region == node.region && other.store.answers) return false;
     others = others || other.region != node.region;
   }
@@ -40,7 +40,7 @@ bool replace(Round& round, Job job, RangeView& range, const NodeView& from, cons
   const RangeState state{range.range, range.leader, {}, {}};
   const auto& rule = round.places.at(range.range.span.start).rule;
   const StoreId leaver = from.store.place.store;
-  const auto goal = evacuate(state, leaver, bar_others(round.picture.stores(), rule, leaver));
+  const auto goal = evacuate(state, leaver, bar_others(round.snapshot.stores(), rule, leaver));
   if (!goal) {
     round.tell(job, range, fmt::format("{}: {}: {}", why, goal.error().message, goal.error().hint));
     return false;
@@ -57,17 +57,17 @@ bool replace(Round& round, Job job, RangeView& range, const NodeView& from, cons
 
 void repair_one(Round& round, RangeView& range) {
   for (const auto& replica : range.range.replicas) {
-    const auto found = round.picture.nodes.find(replica.node);
-    if (found == round.picture.nodes.end() || found->second.store.answers || replica.role == proto::ReplicaRole::learner)
+    const auto found = round.snapshot.nodes.find(replica.node);
+    if (found == round.snapshot.nodes.end() || found->second.store.answers || replica.role == proto::ReplicaRole::learner)
       continue;
     const NodeView& node = found->second;
     const Duration patience =
-        is_region_silent(round.picture, node) ? std::max(region_patience, round.limits.repair_after) : round.limits.repair_after;
+        is_region_silent(round.snapshot, node) ? std::max(region_patience, round.limits.repair_after) : round.limits.repair_after;
     const bool replaced = round.replacements.contains(replica.node);  // U20
     const std::string silent =
         replaced ? fmt::format("node {} is replaced by node {}", replica.node.value, round.replacements.at(replica.node).value)
                  : fmt::format("node {} is silent for {}", replica.node.value, text_of(node.silent));
-    const uint64_t living = count_living(round.picture, range.range), voters = count_voters(range.range);
+    const uint64_t living = count_living(round.snapshot, range.range), voters = count_voters(range.range);
     if (node.silent < patience && !replaced) {
       if (round.is_asked(range))
         round.tell(Job::repair, range, fmt::format("{}: copied elsewhere in {}", silent, text_of(patience - node.silent)));
@@ -89,8 +89,8 @@ void forget_learner(Round& round, RangeView& range) {
   const NodeView* gone = nullptr;
   for (const auto& replica : range.range.replicas) {
     if (replica.role != proto::ReplicaRole::learner) continue;
-    const auto found = round.picture.nodes.find(replica.node);
-    if (found == round.picture.nodes.end()) return;
+    const auto found = round.snapshot.nodes.find(replica.node);
+    if (found == round.snapshot.nodes.end()) return;
     if (found->second.silent < round.limits.repair_after && !round.replacements.contains(replica.node))
       return;  // somebody may be at it
     gone = &found->second;
@@ -104,7 +104,7 @@ void forget_learner(Round& round, RangeView& range) {
 /// The coldest first.
 std::vector<RangeView*> ranges_on(Round& round, NodeId node) {
   std::vector<RangeView*> ranges;
-  for (RangeView& range : round.picture.ranges) {
+  for (RangeView& range : round.snapshot.ranges) {
     if (range.has(node)) ranges.push_back(&range);
   }
   std::ranges::stable_sort(ranges, {}, [](const RangeView* range) { return range->load.value_or(Load{}).most(); });
@@ -115,8 +115,8 @@ std::vector<RangeView*> ranges_on(Round& round, NodeId node) {
 
 void repair_ranges(Round& round) {
   std::vector<std::pair<uint64_t, RangeView*>> order;
-  for (RangeView& range : round.picture.ranges) {
-    const uint64_t living = count_living(round.picture, range.range);
+  for (RangeView& range : round.snapshot.ranges) {
+    const uint64_t living = count_living(round.snapshot, range.range);
     if (living < count_voters(range.range)) {
       order.emplace_back(living, &range);
       continue;
@@ -129,7 +129,7 @@ void repair_ranges(Round& round) {
 }
 
 void make_room(Round& round) {
-  for (const auto& [id, node] : round.picture.nodes) {
+  for (const auto& [id, node] : round.snapshot.nodes) {
     if (!node.store.answers || !node.store.full) continue;
     const std::string why = fmt::format("the disk of node {} is nearly full", id.value);
     for (RangeView* range : ranges_on(round, id)) {
@@ -141,7 +141,7 @@ void make_room(Round& round) {
 }
 
 void drain_nodes(Round& round) {
-  for (const auto& [id, node] : round.picture.nodes) {
+  for (const auto& [id, node] : round.snapshot.nodes) {
     if (!node.store.draining || !node.store.answers) continue;
     for (RangeView* range : ranges_on(round, id)) {
       if (round.is_free(Job::drain, *range))

@@ -22,7 +22,7 @@ bool is_read_mostly(const proto::RangeFigures& figures) {
 std::vector<Place> places_of_readers(const Round& round, const RangeView& range) {
   std::vector<Place> places;
   for (const StoreId store : readers_of(round, range)) {
-    for (const auto& [id, node] : round.picture.nodes) {
+    for (const auto& [id, node] : round.snapshot.nodes) {
       const bool may_be_back = !node.store.answers && node.silent < round.limits.repair_after;
       if (node.store.place.store == store && (may_be_back || takes_replicas(node.store))) places.push_back(node.store.place);
     }
@@ -33,7 +33,7 @@ std::vector<Place> places_of_readers(const Round& round, const RangeView& range)
 /// Those that have least to do.
 std::vector<Place> idlest_places(Round& round, const RangeView& range, size_t count) {
   std::vector<std::tuple<double, double, Place>> order;
-  for (const auto& [id, node] : round.picture.nodes) {
+  for (const auto& [id, node] : round.snapshot.nodes) {
     if (takes_replicas(node.store) && !range.has(id) && round.can_copy(range, id))
       order.emplace_back(node.load.most(), node.weight, node.store.place);
   }
@@ -87,7 +87,7 @@ std::vector<StoreId> readers_of(const Round& round, const RangeView& range) {
 }
 
 void change_readers(Round& round) {
-  for (RangeView& range : round.picture.ranges) {
+  for (RangeView& range : round.snapshot.ranges) {
     if (range.busy) continue;
     if (const auto& rule = round.places.at(range.range.span.start).rule; rule && !rule->readers.empty()) {
       round.explain(Job::readers, range, "no: its rule says where it is read");

@@ -79,7 +79,7 @@ void follow(Round& round, RangeView& range, const PlaceRule& rule, const std::ve
       return round.explain(Job::place, range, "no: it stands as its rule says");
     }
     if (round.is_free(Job::place, range))
-      round.act(Job::place, range, "its rule has it led in " + region_of(round.picture.nodes.at(heir->node).store.locality),
+      round.act(Job::place, range, "its rule has it led in " + region_of(round.snapshot.nodes.at(heir->node).store.locality),
                 LeadAction{heir->id, heir->node});
     return;
   }
@@ -95,9 +95,9 @@ void follow(Round& round, RangeView& range, const PlaceRule& rule, const std::ve
 }  // namespace
 
 void follow_rules(Round& round) {
-  const std::vector<StoreState> stores = round.picture.stores();
+  const std::vector<StoreState> stores = round.snapshot.stores();
   int placed = 0;
-  for (RangeView& range : round.picture.ranges) {
+  for (RangeView& range : round.snapshot.ranges) {
     if (range.busy && !round.is_asked(range)) continue;
     if (auto borders = round.places.borders(range.range.span); !borders.empty()) {
       if (round.is_free(Job::place, range))

@@ -36,7 +36,7 @@ uint64_t* size_at_first(Memory& memory, const env::KeySpan& span) {
 
 /// Sizes are estimates after a cut: whoever went by them would cut again what is not full. Zero: it may be cut.
 uint64_t next_size(Round& round, const RangeView& range) {
-  const uint64_t full = round.picture.range_bytes, now = range.figures->bytes;
+  const uint64_t full = round.snapshot.range_bytes, now = range.figures->bytes;
   uint64_t* first = size_at_first(round.memory, range.range.span);
   if (first == nullptr) return 0;
   if (*first == 0) *first = std::max<uint64_t>(now, 1);
@@ -47,15 +47,15 @@ uint64_t next_size(Round& round, const RangeView& range) {
 }  // namespace
 
 Place idlest_heir(const Round& round, const RangeView& range, const Load& load) {
-  const auto old = round.picture.nodes.find(range.led_by());
-  if (old == round.picture.nodes.end()) return {};
+  const auto old = round.snapshot.nodes.find(range.led_by());
+  if (old == round.snapshot.nodes.end()) return {};
   const auto rank = [&](const NodeView& node, const Load& more) {
     return std::pair{node.load.most() + more.most(), node.leaders};
   };
   const NodeView* best = &old->second;
   for (const auto& replica : range.range.replicas) {
-    const auto node = round.picture.nodes.find(replica.node);
-    if (replica.role != proto::ReplicaRole::voter || node == round.picture.nodes.end() || node == old) continue;
+    const auto node = round.snapshot.nodes.find(replica.node);
+    if (replica.role != proto::ReplicaRole::voter || node == round.snapshot.nodes.end() || node == old) continue;
     if (!takes_leaders(node->second.store)) continue;
     if (rank(node->second, load) < rank(*best, {})) best = &node->second;
   }
@@ -63,8 +63,8 @@ Place idlest_heir(const Round& round, const RangeView& range, const Load& load) 
 }
 
 void split_by_size(Round& round) {
-  const uint64_t full = round.picture.range_bytes;
-  for (RangeView& range : round.picture.ranges) {
+  const uint64_t full = round.snapshot.range_bytes;
+  for (RangeView& range : round.snapshot.ranges) {
     if (range.figures == nullptr) {
       round.explain(Job::size, range, "its leader does not report its size");
       continue;

@@ -38,7 +38,7 @@ std::set<size_t> partners_of(const std::vector<RangeView>& ranges, const RangeVi
 
 /// Rules say themselves where ranges are led (Y2).
 std::map<size_t, Group> find_groups(Round& round) {
-  std::vector<RangeView>& ranges = round.picture.ranges;
+  std::vector<RangeView>& ranges = round.snapshot.ranges;
   std::vector<size_t> parent(ranges.size());
   std::iota(parent.begin(), parent.end(), size_t{0});
   const auto root = [&](size_t at) {
@@ -69,7 +69,7 @@ const proto::ReplicaInfo* voter_on(const RangeView& range, NodeId node) {
 NodeId find_host(const Round& round, const Group& group) {
   NodeId best;
   double least = 0;
-  for (const auto& [id, node] : round.picture.nodes) {
+  for (const auto& [id, node] : round.snapshot.nodes) {
     bool votes = takes_leaders(node.store);
     bool leads_all = true;
     double more = 0;

@@ -10,8 +10,8 @@ namespace ddb::replica {
 
 namespace {
 
-constexpr double worth_a_word = 0.5;  // of a limit
-constexpr double cold = 0.25;         // two that come to less could be one
+constexpr double noteworthy = 0.5;  // of a limit
+constexpr double cold = 0.25;       // two that come to less could be one
 constexpr size_t busiest_told = 100;
 constexpr uint64_t steps_in_minute = 6;
 constexpr size_t told_max = 1'000;  // of any other kind
@@ -95,9 +95,9 @@ std::set<RangeId> Figures::worth_telling(const proto::FiguresRequest& of, Instan
     const uint64_t requests = replica->measured().idle() ? 0 : replica->requests_per_1000s(now);
     const double size = share_of(replica->size().bytes, limits_.size), load = share_of_load(*replica, limits_, now);
     // U10: a follower that is asked much tells so, too.
-    if (load < worth_a_word && ((on_stores == 0 && requests == 0 && size < 1) || !is_to_tell(*replica, of.stores))) continue;
+    if (load < noteworthy && ((on_stores == 0 && requests == 0 && size < 1) || !is_to_tell(*replica, of.stores))) continue;
     // Nearly every range is above half of its size in the end, and nothing is to be done for those.
-    if (size >= 1 || load >= worth_a_word) full.emplace_back(std::max(size, load / worth_a_word), range);
+    if (size >= 1 || load >= noteworthy) full.emplace_back(std::max(size, load / noteworthy), range);
     if (requests > 0) busiest.emplace_back(requests, range);
     // Those with fewest replicas elsewhere, and of these the coldest.
     if (on_stores > 0) away.emplace_back(static_cast<double>(on_stores) - load / (1 + load), range);

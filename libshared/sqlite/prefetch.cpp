@@ -89,7 +89,7 @@ uint64_t table_read_by(const ReadRequest& request) {
 /// Fibers that wait for changes share it, because the query may go on without them.
 struct Prefetch::TableRequests {
   struct Table {
-    TableCache::Fetch fetch;
+    TableCopies::Fetch fetch;
     std::optional<Result<ReadResult>> result{};
   };
 
@@ -139,13 +139,13 @@ bool Prefetch::may_read_now() {
 }
 
 /// A query of one table whose earlier runs have read only once gets no copy before it reads again.
-std::vector<TableCache::Fetch> Prefetch::plan_tables(const Snapshot& snapshot) {
+std::vector<TableCopies::Fetch> Prefetch::plan_tables(const Snapshot& snapshot) {
   const auto schema = context_.session.present_schema();
-  TableCache::Query& query = context_.cache.query(text_, *schema);
+  TableCopies::Query& query = context_.cache.query(text_, *schema);
   if (reads_made_ > 1) query.reads_again = true;
   if (std::exchange(query.has_run, true) && !query.names_several && !query.reads_again) return {};
   has_planned_ = true;
-  std::vector<TableCache::Fetch> fetches;
+  std::vector<TableCopies::Fetch> fetches;
   for (const uint64_t id : query.tables) {
     const auto table = schema->tables.find(id);
     if (table == schema->tables.end()) continue;
@@ -158,7 +158,7 @@ std::vector<TableCache::Fetch> Prefetch::plan_tables(const Snapshot& snapshot) {
 }
 
 /// All wait for their timestamps, which come in one answer, and leave together. The query's transaction asks first, so its own is lower.
-void Prefetch::fetch_all(Snapshot& snapshot, const ReadRequest& needed, std::vector<TableCache::Fetch> tables) {
+void Prefetch::fetch_all(Snapshot& snapshot, const ReadRequest& needed, std::vector<TableCopies::Fetch> tables) {
   if (tables.empty() && (fetched_.empty() || reads_made_ > 1)) return;
   if (reads_made_ > 1) fetched_.clear();
   const bool is_guessed = std::ranges::any_of(fetched_, [&](const Fetched& one) { return is_same(one.request, needed); });
@@ -175,7 +175,7 @@ void Prefetch::fetch_all(Snapshot& snapshot, const ReadRequest& needed, std::vec
         } -> wake();
     });
   };
-  for (TableCache::Fetch& fetch : tables) requests->tables.push_back({std::move(fetch)});
+  for (TableCopies::Fetch& fetch : tables) requests->tables.push_back({std::move(fetch)});
   for (Fetched& one : fetched_) send(snapshot.txn, one.request, one.result, requests->own_left);
   for (auto& [fetch, result] : requests->tables) {
     if (fetch.copy) continue;
@@ -207,7 +207,7 @@ void Prefetch::fetch_all(Snapshot& snapshot, const ReadRequest& needed, std::vec
 void Prefetch::keep_copies(Snapshot& snapshot, TableRequests& requests) {
   const Timestamp at = snapshot.txn.read_ts();
   if (std::exchange(snapshot.copied_at, at) != at) snapshot.copies.clear();
-  TableCache& cache = context_.cache;
+  TableCopies& cache = context_.cache;
   for (auto& [fetch, result] : requests.tables) {
     if (!at || !result || !*result) {
       cache.failed(fetch);

@@ -44,7 +44,7 @@ class Prefetch {
     net::Loop& loop;
     client::Fibers& fibers;
     KnownReads& known;
-    TableCache& cache;
+    TableCopies& cache;
     const sql::Session& session;
   };
   /// `run`: the digest for KnownReads; zero in a transaction, where a wrong guess would join the read set.
@@ -67,8 +67,8 @@ class Prefetch {
   };
   struct TableRequests;
 
-  std::vector<TableCache::Fetch> plan_tables(const Snapshot& snapshot);
-  void fetch_all(Snapshot& snapshot, const ReadRequest& needed, std::vector<TableCache::Fetch> tables);
+  std::vector<TableCopies::Fetch> plan_tables(const Snapshot& snapshot);
+  void fetch_all(Snapshot& snapshot, const ReadRequest& needed, std::vector<TableCopies::Fetch> tables);
   void keep_copies(Snapshot& snapshot, TableRequests& requests);
   std::optional<ReadResult> read_copy(Snapshot& snapshot, const ReadRequest& request) const;
   void remember(ReadRequest request, const Result<ReadResult>& result);

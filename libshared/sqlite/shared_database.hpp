@@ -28,7 +28,7 @@ struct SharedDatabase {
   std::set<uint64_t> begins_readers{};     // digests of first queries whose last transaction did not write
   std::set<std::string> reported_paths{};  // of copied stubs
   KnownReads known_reads{};
-  TableCache tables{};
+  TableCopies tables{};
 };
 
 }  // namespace ddb::sqlite

@@ -40,11 +40,11 @@ void add_named_tables(std::string_view text, const sql::Schema& schema, std::set
   }
 }
 
-bool fits(const TableCopy& copy, TableCache::Limit limit) { return copy.keys() <= limit.keys && copy.bytes() <= limit.bytes; }
+bool fits(const TableCopy& copy, TableCopies::Limit limit) { return copy.keys() <= limit.keys && copy.bytes() <= limit.bytes; }
 
 }  // namespace
 
-TableCache::Query& TableCache::query(std::string_view text, const sql::Schema& schema) {
+TableCopies::Query& TableCopies::query(std::string_view text, const sql::Schema& schema) {
   const uint64_t digest = std::hash<std::string_view>{}(text);
   if (queries_.size() >= cached_queries_max && !queries_.contains(digest)) queries_.clear();
   const auto [found, is_new] = queries_.try_emplace(digest);
@@ -63,7 +63,7 @@ TableCache::Query& TableCache::query(std::string_view text, const sql::Schema& s
   return query;
 }
 
-std::optional<TableCache::Fetch> TableCache::plan(const sql::Table& table, Timestamp at, Instant now) {
+std::optional<TableCopies::Fetch> TableCopies::plan(const sql::Table& table, Timestamp at, Instant now) {
   Entry& entry = tables_[table.id];
   if (table.version < entry.version) return std::nullopt;
   if (table.version > entry.version) entry = {.version = table.version};  // TC3
@@ -79,7 +79,7 @@ std::optional<TableCache::Fetch> TableCache::plan(const sql::Table& table, Times
   return fetch;
 }
 
-std::shared_ptr<const TableCopy> TableCache::loaded(const Fetch& fetch, env::BatchPage page, Timestamp at, Instant now) {
+std::shared_ptr<const TableCopy> TableCopies::loaded(const Fetch& fetch, env::BatchPage page, Timestamp at, Instant now) {
   Entry* const entry = entry_of(fetch);
   if (entry == nullptr) return nullptr;
   if (!page.spans.front().is_read) return failed(fetch), nullptr;
@@ -98,7 +98,7 @@ std::shared_ptr<const TableCopy> TableCache::loaded(const Fetch& fetch, env::Bat
   return copy;
 }
 
-std::shared_ptr<const TableCopy> TableCache::refreshed(Fetch fetch, const env::ScanPage& changes, Timestamp at, Instant now) {
+std::shared_ptr<const TableCopy> TableCopies::refreshed(Fetch fetch, const env::ScanPage& changes, Timestamp at, Instant now) {
   Entry* const entry = entry_of(fetch);
   if (entry == nullptr || at < fetch.since) return nullptr;
   std::vector<std::pair<Bytes, std::optional<Bytes>>> newest;
@@ -122,23 +122,23 @@ std::shared_ptr<const TableCopy> TableCache::refreshed(Fetch fetch, const env::S
   return fetch.copy;
 }
 
-void TableCache::failed(const Fetch& fetch) {
+void TableCopies::failed(const Fetch& fetch) {
   Entry* const entry = entry_of(fetch);
   if (entry == nullptr) return;
   drop_copy(*entry);
   entry->misses_due = std::max(entry->misses_due, misses_after_failure);
 }
 
-void TableCache::missed(uint64_t table) {
+void TableCopies::missed(uint64_t table) {
   if (const auto found = tables_.find(table); found != tables_.end() && found->second.misses_due > 0) --found->second.misses_due;
 }
 
-TableCache::Entry* TableCache::entry_of(const Fetch& fetch) {
+TableCopies::Entry* TableCopies::entry_of(const Fetch& fetch) {
   const auto found = tables_.find(fetch.table);
   return found != tables_.end() && found->second.version == fetch.version ? &found->second : nullptr;
 }
 
-void TableCache::drop_copy(Entry& entry) {
+void TableCopies::drop_copy(Entry& entry) {
   if (!entry.copy) return;
   entry.is_small = fits(*entry.copy, first_limit);
   entry.misses_due = entry.is_small ? 0 : misses_for_higher_limit;
@@ -146,7 +146,7 @@ void TableCache::drop_copy(Entry& entry) {
 }
 
 /// Drops the copies that were used least recently.
-void TableCache::make_room(Instant now) {
+void TableCopies::make_room(Instant now) {
   std::vector<Entry*> copied;
   for (auto& [id, entry] : tables_)
     if (entry.copy) copied.push_back(&entry);

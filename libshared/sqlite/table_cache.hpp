@@ -22,7 +22,7 @@
 namespace ddb::sqlite {
 
 /// Not thread-safe. It sends nothing itself.
-class TableCache {
+class TableCopies {
  public:
   /// Keys are rows and index entries.
   struct Limit {

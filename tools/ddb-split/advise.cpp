@@ -88,7 +88,7 @@ void print_advice(cli::Output& out, const GroupCandidate& candidate, const Evide
 Result<void> advise(Session& session) {
   const auto schema = session.schema();
   if (!schema) return std::unexpected(schema.error());
-  const auto gathered = keeper::gather(session.hands, keeper::Extent::worth_a_word);
+  const auto gathered = keeper::gather(session.hands, keeper::Extent::noteworthy);
   if (!gathered) return std::unexpected(gathered.error());
   const auto commits = sampled_commits(gathered->figures);
   std::multimap<std::pair<uint64_t, size_t>, GroupCandidate, std::greater<>> best_first;

@@ -23,16 +23,16 @@ std::vector<Setting> make_settings() {
   const auto add = [&](std::string_view category, std::initializer_list<Setting> settings) {
     for (const Setting& one : settings) all.emplace_back(one).category = category;
   };
-  add("",
-      {
-          {.name = "autovacuum_naptime", .idle_value = "1min"},
-          {.name = "autovacuum_vacuum_scale_factor", .idle_value = "0.2"},
-          {.name = "autovacuum_vacuum_threshold", .idle_value = "50"},
-          {.name = "deadlock_timeout", .idle_value = "1s"},
-          {.name = "default_with_oids", .idle_value = "off"},  // dumps before PostgreSQL 12 turn it off; it cannot be turned on
-          {.name = "transaction_timeout",
-           .idle_value = "0"},  // of PostgreSQL 17, whose dumps turn it off; it cannot be turned on
-      });
+  add("", {
+              {.name = "autovacuum_naptime", .ignored_value = "1min"},
+              {.name = "autovacuum_vacuum_scale_factor", .ignored_value = "0.2"},
+              {.name = "autovacuum_vacuum_threshold", .ignored_value = "50"},
+              {.name = "deadlock_timeout", .ignored_value = "1s"},
+              {.name = "default_with_oids",
+               .ignored_value = "off"},  // dumps before PostgreSQL 12 turn it off; it cannot be turned on
+              {.name = "transaction_timeout",
+               .ignored_value = "0"},  // of PostgreSQL 17, whose dumps turn it off; it cannot be turned on
+          });
   add("Client Connection Defaults / Locale and Formatting",
       {{"client_encoding", any_text, "Sets the client's character set encoding."},
        {"DateStyle", any_text, "Sets the display format for date and time values."},
@@ -214,9 +214,9 @@ std::span<const Setting> described_settings() {
   return all;
 }
 
-std::optional<std::string_view> idle_setting(std::string_view name) {
+std::optional<std::string_view> ignored_setting(std::string_view name) {
   for (const Setting& one : described_settings())
-    if (sql::equal_nocase(one.name, name)) return one.idle_value;
+    if (sql::equal_nocase(one.name, name)) return one.ignored_value;
   return std::nullopt;
 }
 

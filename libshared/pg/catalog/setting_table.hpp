@@ -19,8 +19,8 @@ struct SettingType {
 struct Setting {
   std::string_view name;
   SettingType type = {};
-  std::string_view description = {};                // empty: pg_settings lacks it
-  std::optional<std::string_view> idle_value = {};  // see idle_setting()
+  std::string_view description = {};                   // empty: pg_settings lacks it
+  std::optional<std::string_view> ignored_value = {};  // see ignored_setting()
   std::string_view context = "user";
   std::string_view category = {};
 };
@@ -29,6 +29,6 @@ struct Setting {
 std::span<const Setting> described_settings();
 /// The first value of a parameter of PostgreSQL's planner, its memory or its upkeep: nothing here goes by it, and a session has it
 /// only once it is set. Names compare without case. nullopt: it is no such parameter.
-std::optional<std::string_view> idle_setting(std::string_view name);
+std::optional<std::string_view> ignored_setting(std::string_view name);
 
 }  // namespace ddb::pg

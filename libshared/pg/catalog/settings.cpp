@@ -187,7 +187,7 @@ SqlResult<void> Settings::set(std::string_view name, std::string_view text, bool
   const std::string key = sql::to_lower(name);
   auto found = state_->values.find(key);
   if (found == state_->values.end()) {
-    const auto idle = idle_setting(name);
+    const auto idle = ignored_setting(name);
     if (!idle && !name.contains('.')) return unrecognized(name);
     const std::string begun{idle.value_or("")};
     found = state_->values.try_emplace(key, Value{idle ? key : std::string{name}, begun, begun, false, false}).first;
@@ -260,7 +260,7 @@ SqlResult<std::vector<std::pair<std::string, std::string>>> command_line(std::st
 SqlResult<void> Settings::reset(std::string_view name) {
   const std::string key = sql::to_lower(name);
   const bool known = state_->values.contains(key);
-  if (!known && idle_setting(name)) return {};
+  if (!known && ignored_setting(name)) return {};
   if (!known) return unrecognized(name);
   touch();
   Value& value = state_->values.at(key);
@@ -288,7 +288,7 @@ void Settings::reset_all(std::string_view kept) {
 std::optional<std::string> Settings::get(std::string_view name) const {
   const auto found = state_->values.find(sql::to_lower(name));
   if (found != state_->values.end()) return found->second.value;
-  const auto idle = idle_setting(name);
+  const auto idle = ignored_setting(name);
   return idle ? std::optional{std::string{*idle}} : std::nullopt;
 }
 

@@ -239,7 +239,8 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
     std::erase_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(place_of(schema_, one.name).name, name); });
     checks_.erase(name), checks_.erase(beside(text.schema(), table.name, name));
   } else if (kind.ends_with("TrigAll") || kind.ends_with("TrigUser")) {
-    action.relief = DisableTriggers{.of_keys = kind == "AT_DisableTrigAll", .of_triggers = kind.starts_with("AT_Disable")};
+    action.trigger_switch =
+        DisableTriggers{.of_keys = kind == "AT_DisableTrigAll", .of_triggers = kind.starts_with("AT_Disable")};
   } else if (kind.ends_with("Trig")) {
     unsupported("ALTER TABLE ... TRIGGER of one trigger", part.begin, "say ALL, or USER");
   } else if (std::ranges::count(idle_changes, kind) == 0) {

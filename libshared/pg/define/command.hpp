@@ -139,19 +139,19 @@ struct DisableTriggers {
 /// ALTER TABLE, one change after the other.
 struct AlterCommand {
   struct Action {
-    std::string sql;                             // empty: it changes nothing here
-    std::string column;                          // with IF EXISTS or IF NOT EXISTS: which, or which constraint
-    bool wanted = true;                          // whether it has to be there
-    std::string constraint = {};                 // to be dropped; a UNIQUE one is an index
-    std::string dropped = {};                    // a column
-    std::string new_name = {};                   // of the constraint, which stays then
-    std::optional<DisableTriggers> relief = {};  // instead of all that
-    std::string index = {};                      // that `sql` makes, from its ON on; a number behind its name if that is taken
-    std::vector<std::string> retyped = {};       // columns
-    std::string renamed = {};                    // a column
-    std::string renamed_to = {};                 // the new name of that column, or else of the table
-    bool cascades = false;                       // to what needs the dropped column
-    bool deferrable = false;                     // `index` is, and so it is not unique to SQLite
+    std::string sql;                                     // empty: it changes nothing here
+    std::string column;                                  // with IF EXISTS or IF NOT EXISTS: which, or which constraint
+    bool wanted = true;                                  // whether it has to be there
+    std::string constraint = {};                         // to be dropped; a UNIQUE one is an index
+    std::string dropped = {};                            // a column
+    std::string new_name = {};                           // of the constraint, which stays then
+    std::optional<DisableTriggers> trigger_switch = {};  // instead of all that
+    std::string index = {};                 // that `sql` makes, from its ON on; a number behind its name if that is taken
+    std::vector<std::string> retyped = {};  // columns
+    std::string renamed = {};               // a column
+    std::string renamed_to = {};            // the new name of that column, or else of the table
+    bool cascades = false;                  // to what needs the dropped column
+    bool deferrable = false;                // `index` is, and so it is not unique to SQLite
   };
   std::string table;
   bool if_exists = false;

@@ -133,7 +133,7 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
 
 /// `sole`: it is all that the statement does.
 void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& action, bool sole) {
-  if (action.relief) return switch_triggers(command.table, *action.relief);
+  if (action.trigger_switch) return switch_triggers(command.table, *action.trigger_switch);
   const std::string &column = action.column, &called = action.constraint, &dropped = action.dropped, &new_name = action.new_name,
                     &makes = action.index;
   const bool temporary = command.table.starts_with(temporary_prefix);

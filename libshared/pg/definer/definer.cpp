@@ -74,12 +74,12 @@ void Definer::lock(const std::string& name, bool alone) {
   must(locked);
 }
 
-void Definer::switch_triggers(const std::string& table, const DisableTriggers& relief) {
+void Definer::switch_triggers(const std::string& table, const DisableTriggers& trigger_switch) {
   const auto schema = with_temporaries();
   const sql::Table* const found = schema->find_table(table);
   if (found == nullptr) stop("42P01", is_missing("relation", table));
   check_owner(*found, "table");
-  switches_.set(table, {relief.of_keys, relief.of_triggers, state_.environment.role}, transaction_.is_open());
+  switches_.set(table, {trigger_switch.of_keys, trigger_switch.of_triggers, state_.environment.role}, transaction_.is_open());
 }
 
 void Definer::move_rows(const std::string& sql, bool checks_keys) {

@@ -93,7 +93,7 @@ class Definer {
   /// Waits for other definitions of a table (SC13). `alone`: one statement follows, which needs no transaction around it.
   void lock(const std::string& name, bool alone = false);
   /// ENABLE and DISABLE TRIGGER, for this session. 42P01, 42501.
-  void switch_triggers(const std::string& table, const DisableTriggers& relief);
+  void switch_triggers(const std::string& table, const DisableTriggers& trigger_switch);
   /// No trigger fires: to clients these rows stay where they are, or vanish with their table.
   void move_rows(const std::string& sql, bool checks_keys = true);
   /// Calls this after the commit, with access to all rows or none.

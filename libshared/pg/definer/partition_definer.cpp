@@ -362,7 +362,7 @@ std::string PartitionDefiner::truncate(const TruncateCommand& command, bool alon
 
 void PartitionDefiner::alter_one(const Partition& partition, const AlterCommand::Action& action) {
   using Change = sql::AlterTable::Change;
-  if (action.relief) return switch_triggers(partition.name, *action.relief);
+  if (action.trigger_switch) return switch_triggers(partition.name, *action.trigger_switch);
   if (action.sql.empty()) return;
   const auto schema = this->schema();
   const sql::Table& parent = *schema->find_table(partition.parent);

@@ -96,7 +96,7 @@ class RowFiller {
         alike_{alike},
         pace_{kv, target, rows_per_txn, alike},
         watch_{watch},
-        asking_{watch},
+        control_{watch},
         wanted_{wanted} {}
 
   Result<void> run() {
@@ -106,7 +106,7 @@ class RowFiller {
     int attempts = 0;
     for (Rest rest = rows->rest; rest;) {
       auto next = send(*rest);
-      if (!next && !pipeline_.failed() && asking_.repeats(next.error()) && ++attempts < small_txn_attempts_max) continue;
+      if (!next && !pipeline_.failed() && control_.repeats(next.error()) && ++attempts < small_txn_attempts_max) continue;
       if (!next) return std::unexpected(next.error());
       attempts = 0;
       rest = *std::move(next);
@@ -123,7 +123,7 @@ class RowFiller {
 
   Result<void> went_on(uint64_t rows) {
     checkpoint_.rows += rows;
-    return asking_.went_on(rows);
+    return control_.went_on(rows);
   }
 
   /// Of the span's first rows, without a look at what they have already.
@@ -147,13 +147,13 @@ class RowFiller {
 
   Result<Rest> send(std::unique_ptr<env::KvTxn> txn, std::vector<env::Write> writes, const env::KeySpan& seen,
                     const env::ScanPage& page) {
-    if (auto may = asking_.guard(); !may) return std::unexpected(may.error());
+    if (auto may = control_.guard(); !may) return std::unexpected(may.error());
     pace_.passed();
     auto sent =
         pipeline_.add(std::move(txn), std::move(writes), [this, seen, rows = page.rows.size()](const Result<Timestamp>& outcome) {
           const auto done = without_exists(outcome);
           if (done) return went_on(rows);
-          return asking_.repeats(done.error()) ? with_care(seen) : done;
+          return control_.repeats(done.error()) ? with_care(seen) : done;
         });
     return sent ? Result<Rest>{page.rest} : std::unexpected(sent.error());
   }
@@ -198,7 +198,7 @@ class RowFiller {
   }
 
   Result<void> with_care(const env::KeySpan& rows) {
-    return walk(kv_, rows, asking_, [&](env::KvTxn& txn, const env::KeySpan& span) -> Result<Rest> {
+    return walk(kv_, rows, control_, [&](env::KvTxn& txn, const env::KeySpan& span) -> Result<Rest> {
       const auto page = txn.scan({.span = span, .reverse = false, .rows_max = pace_.rows});
       if (!page) return std::unexpected(page.error());
       if (auto done = write_missing(txn, page->rows); !done) {
@@ -215,7 +215,7 @@ class RowFiller {
     if (!entries) return std::unexpected(entries.error());
     auto missing = missing_writes(schema_, table_, target_, txn, *std::move(entries));
     if (!missing) return std::unexpected(missing.error());
-    if (auto may = asking_.guard(); !may) return may;
+    if (auto may = control_.guard(); !may) return may;
     return commit_small(txn, *std::move(missing));
   }
 
@@ -226,7 +226,7 @@ class RowFiller {
   const bool alike_;
   Pace pace_;
   const WorkWatch& watch_;
-  Asking asking_;
+  WorkControl control_;
   const WantedRows& wanted_;
   BackfillCheckpoint checkpoint_;
   uint64_t pages_ = 0;

@@ -65,7 +65,7 @@ class IndexFiller {
         maker_{maker},
         rows_per_txn_{rows_per_txn},
         watch_{watch},
-        asking_{watch} {}
+        control_{watch} {}
 
   /// A unique index may hide duplicates while it is filled, and whoever deletes one of them erases the entry of the other. So
   /// unless all entries were written as of one timestamp, they are counted at the end.
@@ -117,7 +117,7 @@ class IndexFiller {
     auto rest = read_rows(**snapshot, span, section_rows(done), [&](const auto& rows) {
       done += rows.size();
       const auto added = maker_.add(rows, sorted);
-      return added ? asking_.went_on(rows.size()) : added;
+      return added ? control_.went_on(rows.size()) : added;
     });
     if (!rest) return rest;
     const auto written = write_all(sorted, (*snapshot)->read_ts());
@@ -160,7 +160,7 @@ class IndexFiller {
         if (!entries) return std::unexpected(entries.error());
         count += entries->size();
       }
-      return asking_.went_on(0);
+      return control_.went_on(0);
     });
     return read ? Result<uint64_t>{count} : std::unexpected(read.error());
   }
@@ -191,16 +191,16 @@ class IndexFiller {
 
   Result<void> write(const Batch& batch, Timestamp at) {
     const auto landed = [this, batch, at](const Result<void>& done) -> Result<void> {
-      if (done) return asking_.went_on(batch->size());
-      if (!asking_.repeats(done.error()) && done.error().code != Code::too_old) return done;
+      if (done) return control_.went_on(batch->size());
+      if (!control_.repeats(done.error()) && done.error().code != Code::too_old) return done;
       if (auto written = write_in_parts(*batch, at); !written) return written;
-      return asking_.went_on(batch->size());
+      return control_.went_on(batch->size());
     };
     auto txn = kv_.begin({.read_ts = at, .isolation = env::Isolation::snapshot});
     if (!txn) return std::unexpected(txn.error());
     auto missing = writes_as_of(**txn, *batch);
     if (!missing) return landed(std::unexpected(missing.error()));
-    if (auto may = asking_.guard(); !may) return may;
+    if (auto may = control_.guard(); !may) return may;
     return pipeline_.add(*std::move(txn), *std::move(missing),
                          [landed](const Result<Timestamp>& outcome) { return landed(without_exists(outcome)); });
   }
@@ -212,7 +212,7 @@ class IndexFiller {
       const Entries part = batch.first(std::min<size_t>(rows_per_txn_, batch.size()));
       batch = batch.subspan(part.size());
       auto done = write_as_of(part, at);
-      if (!done && (asking_.repeats(done.error()) || done.error().code == Code::too_old)) done = write_by_rows(part);
+      if (!done && (control_.repeats(done.error()) || done.error().code == Code::too_old)) done = write_by_rows(part);
       if (!done) return done;
     }
     return {};
@@ -223,7 +223,7 @@ class IndexFiller {
     if (!txn) return std::unexpected(txn.error());
     auto writes = writes_as_of(**txn, part);
     if (!writes) return std::unexpected(writes.error());
-    if (auto may = asking_.guard(); !may) return may;
+    if (auto may = control_.guard(); !may) return may;
     return commit_small(**txn, *std::move(writes));
   }
 
@@ -234,7 +234,7 @@ class IndexFiller {
       if (const auto written = write_with_care(some)) {
         batch = batch.subspan(some.size());
         attempts = 0;
-      } else if (!asking_.repeats(written.error()) || ++attempts == small_txn_attempts_max) {
+      } else if (!control_.repeats(written.error()) || ++attempts == small_txn_attempts_max) {
         return written;
       } else {
         step = std::max<size_t>(step / 4, 1);
@@ -292,7 +292,7 @@ class IndexFiller {
     }
     auto missing = missing_writes(schema_, table_, table_, **txn, std::move(kept));
     if (!missing) return std::unexpected(missing.error());
-    if (auto may = asking_.guard(); !may) return may;
+    if (auto may = control_.guard(); !may) return may;
     return commit_small(**txn, *std::move(missing));
   }
 
@@ -303,7 +303,7 @@ class IndexFiller {
   EntryMaker& maker_;
   const uint32_t rows_per_txn_;
   const WorkWatch& watch_;
-  Asking asking_;
+  WorkControl control_;
   bool is_of_one_timestamp_ = true;  // there was one section, without conflicts
   PipelinedCommits pipeline_;
 };
@@ -342,13 +342,13 @@ Result<void> mend_index(env::Kv& kv, const Schema& schema, const Table& table, c
                         const WorkWatch& watch) {
   const auto maker = EntryMaker::open(table, index);
   if (!maker) return std::unexpected(maker.error());
-  Asking asking{watch};
-  auto swept = walk(kv, index_span(table, index), asking, [&](env::KvTxn& txn, const env::KeySpan& span) -> Result<Rest> {
+  WorkControl control{watch};
+  auto swept = walk(kv, index_span(table, index), control, [&](env::KvTxn& txn, const env::KeySpan& span) -> Result<Rest> {
     const auto page = txn.scan({.span = span, .reverse = false, .rows_max = rows_per_txn});
     if (!page) return std::unexpected(page.error());
     auto writes = strays(txn, table, index, **maker, page->rows);
     if (!writes) return std::unexpected(writes.error());
-    if (auto may = asking.guard(); !may) return std::unexpected(may.error());
+    if (auto may = control.guard(); !may) return std::unexpected(may.error());
     if (auto done = commit_small(txn, *std::move(writes)); !done) return std::unexpected(done.error());
     return page->rest;
   });

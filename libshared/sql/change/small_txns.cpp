@@ -6,13 +6,13 @@ namespace {
 constexpr int silences_max = 3;  // each takes as long as a request may
 }
 
-bool Asking::repeats(const Error& error) {
+bool WorkControl::repeats(const Error& error) {
   if (was_refused_) return false;
   if (error.code == Code::unavailable) return ++silences_ < silences_max;  // a node is gone, and soon replaced
   return error.code == Code::conflict || error.code == Code::unknown_outcome || error.code == Code::try_again;
 }
 
-Result<void> walk(env::Kv& kv, env::KeySpan span, Asking& asking, const Step& step) {
+Result<void> walk(env::Kv& kv, env::KeySpan span, WorkControl& control, const Step& step) {
   for (int attempts = 0;;) {
     auto txn = kv.begin({});
     if (!txn) return std::unexpected(txn.error());
@@ -21,7 +21,7 @@ Result<void> walk(env::Kv& kv, env::KeySpan span, Asking& asking, const Step& st
     if (rest) {
       span = std::move(**rest);
       attempts = 0;
-    } else if (!asking.repeats(rest.error()) || ++attempts == small_txn_attempts_max) {
+    } else if (!control.repeats(rest.error()) || ++attempts == small_txn_attempts_max) {
       return std::unexpected(rest.error());
     }
   }

@@ -13,10 +13,10 @@ namespace ddb::sql {
 
 constexpr int small_txn_attempts_max = 100;  // of one small transaction, against its neighbours
 
-/// Asks whoever has a say, and remembers a no: that is not tried again, whatever its code.
-class Asking {
+/// Asks the WorkWatch whether the work may go on. After a refusal, no error is retried.
+class WorkControl {
  public:
-  explicit Asking(const WorkWatch& watch) : watch_{watch} {}
+  explicit WorkControl(const WorkWatch& watch) : watch_{watch} {}
   Result<void> guard() { return noted(watch_.guard()); }
   Result<void> went_on(uint64_t rows) { return noted(watch_.went_on(rows)); }
   /// Another try makes sense.
@@ -37,7 +37,7 @@ class Asking {
 using Rest = std::optional<env::KeySpan>;
 using Step = std::function<Result<Rest>(env::KvTxn&, const env::KeySpan&)>;
 
-Result<void> walk(env::Kv& kv, env::KeySpan span, Asking& asking, const Step& step);
+Result<void> walk(env::Kv& kv, env::KeySpan span, WorkControl& control, const Step& step);
 
 /// A key that appeared since it was looked for is a conflict like any other here.
 Result<void> without_exists(const Result<Timestamp>& committed);

@@ -60,7 +60,6 @@ Result<std::vector<std::optional<Bytes>>> Reader::get(std::span<const Bytes> key
   std::vector<size_t> where;
   for (size_t i = 0; i < keys.size(); ++i) {
     if (const auto* own = own_.find(keys[i])) {
-      saw_own_ = true;
       if (own->kind != env::WriteKind::erase) values[i] = own->value;
     } else {
       unknown.push_back(keys[i]);
@@ -108,7 +107,6 @@ Result<std::vector<std::optional<Bytes>>> Reader::get_locked(std::span<const Byt
   std::vector<std::optional<Bytes>> values;
   for (const Bytes& key : keys) {
     const auto* own = own_.find(key);
-    saw_own_ = saw_own_ || own != nullptr;
     if (own == nullptr) values.push_back((*locked)[static_cast<size_t>(std::ranges::lower_bound(others, key) - others.begin())]);
     else values.push_back(own->kind == env::WriteKind::erase ? std::nullopt : std::optional{own->value});
   }
@@ -218,7 +216,6 @@ bool Reader::has_own(const env::KeySpan& span) const { return own_.has_any(env::
 void Reader::add_own_writes(const env::ScanRequest& request, env::ScanPage& page) {
   const env::KeySpan span = env::covered(request.span, request.reverse, page.rest);
   if (!has_own(span)) return;
-  saw_own_ = true;
   overlay(request, span, own_, page);
 }
 

@@ -60,9 +60,6 @@ class Reader {
   }
   /// From now on, a scan locks each key that it passes, also those that its selection leaves out, up to locked_max (K13).
   void lock_scans() { locks_scans_ = true; }
-  /// What it has read since forget_own() is partly, or fails to be, as the transaction has left it.
-  bool saw_own() const { return saw_own_; }
-  void forget_own() { saw_own_ = false; }
   /// Some are kept: the commit has something to write.
   bool keeps_rows() const { return keeps_rows_; }
   /// Of what is likely to be all that the transaction reads: see env::KvTxn.
@@ -116,7 +113,6 @@ class Reader {
   bool refers_ = false;
   bool keeps_rows_ = false;
   bool locks_scans_ = false;
-  bool saw_own_ = false;
 };
 
 }  // namespace ddb::sql

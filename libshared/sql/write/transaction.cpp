@@ -159,7 +159,6 @@ void Transaction::validate_reads(bool on) {
 /// What is dropped was read at the time of the one before.
 void Transaction::next_statement(bool again) {
   reader_.drop_prefetched();
-  reader_.forget_own();
   reader_.forget_parents();
   buffer_.read_by(&txn_);
   txn_.next_statement(again);
