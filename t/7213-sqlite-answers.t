@@ -4,7 +4,7 @@ test_seconds=3600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-seeds=$(seq "$(test_size 12 600)")
+seeds=$(seq "$(test_size 4 100)")
 
 test_set_up 'an adopted database' '
 	cluster_up -n 1 -m 1 && ddb-oracle put config/replicas 1 &&

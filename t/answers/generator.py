@@ -181,9 +181,9 @@ class Generator:
         scope = [(f"{table}.{column}", kind) for column, kind in self.columns[table]]
         column, kind = self.choose(self.columns[table][1:])
         source, own = self.table(table)
-        # The same goes for the WHERE of an UPDATE.
+        # The same goes for the WHERE of an UPDATE. Without the plus, SQLite 3.40 would search an index while it changes it.
         reads = self.subquery("bool", scope, table)
-        stable = reads if self.is_postgresql else f"id IN (SELECT {own[1][0]} FROM {source})"
+        stable = reads if self.is_postgresql else f"id IN (SELECT +{own[1][0]} FROM {source})"
         moved = f"({own[0][0]} + {self.random.randrange(KEYS_MAX)}) % {KEYS_MAX}"
         values = ", ".join([moved] + [self.stored(one, own, table) for _, one in self.columns[table][1:]])
         insert = f"INSERT INTO {table} SELECT {values} FROM {source} WHERE {self.condition(own)} ON CONFLICT (id) DO"
