@@ -78,6 +78,8 @@ Value AggregateWriter::aggregate_call(const Node& node, Scope& scope) {
   // These functions take numbers of any scale, which the result gets at the end.
   const bool adds_column =
       (name == "sum" || name == "avg") && first.type == oid::numeric && !first.exact && given.front().form == Form::column;
+  const bool averages_integers = name == "avg" && is_integer(first.type) && given.front().form == Form::column && !distinct &&
+                                 !context_.view && !context_.is_stored();
   if (adds_column) given.front().kind.modifier = -1;
   Resolved resolved = resolve(name, std::move(given), conversions_, node.offset());
   std::vector<Value>& arguments = resolved.arguments;
@@ -120,6 +122,8 @@ Value AggregateWriter::aggregate_call(const Node& node, Scope& scope) {
   const std::string clauses =
       filters_argument ? fmt::format(" OVER ({})", window(node["over"], scope)) : filter_and_window(node, scope);
   Value out = resolved.result(fmt::format("{}({}){}", function, list, clauses));
+  // Nodes can compute these two.
+  if (averages_integers && clauses.empty()) out.sql = fmt::format("pg_numeric_divide(pg_integer_sum({0}), count({0}))", list);
   out.kind.nullable = name != "count" && name != "row_number" && !name.ends_with("rank");
   if (function == "sum") out.kind.exact = false;
   if (out.type() == oid::varchar)

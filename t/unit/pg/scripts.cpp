@@ -140,6 +140,7 @@ TEST_CASE("ranges add up bigints, and cut by a LIMIT that may be NULL") {
   Talk talk;
   REQUIRE(does(talk, "CREATE TABLE t (k int PRIMARY KEY, g int NOT NULL, v bigint)"));
   CHECK(talk.sql("EXPLAIN ROUTE SELECT g, sum(v) FROM t GROUP BY g HAVING sum(v) > 1 ORDER BY 2").contains("totals"));
+  CHECK(talk.sql("EXPLAIN ROUTE SELECT g, avg(v), avg(k) FROM t GROUP BY g").contains("totals"));
   const std::string sorted = parse("", "EXPLAIN ROUTE SELECT k FROM t ORDER BY g LIMIT $1 OFFSET $2");
   CHECK(talk.ask(sorted + bound("", "", {"2", "1"}) + execute("") + sync_point()).contains("; limit"));
 }
