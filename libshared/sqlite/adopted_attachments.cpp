@@ -26,6 +26,7 @@ class AttachedStatement {
     const ReentrancyGuard outside{false};
     call::sqlite3_prepare_v2(db_, sql.c_str(), -1, &stmt_, nullptr);
   }
+  // NOLINTNEXTLINE(bugprone-exception-escape): an exception in a call of the C interface ends the program wherever it is made
   ~AttachedStatement() {
     const ReentrancyGuard outside{false};
     call::sqlite3_finalize(stmt_);

@@ -63,7 +63,8 @@ class StockCompiler {
     std::string out;
     while (sqlite3_step(stmt) == SQLITE_ROW)
       for (int column = 1; column <= 4; ++column)
-        (out += static_cast<const char*>(static_cast<const void*>(sqlite3_column_text(stmt, column)))) += ' ';
+        out.append(static_cast<const char*>(sqlite3_column_blob(stmt, column)),
+                   static_cast<size_t>(sqlite3_column_bytes(stmt, column))) += ' ';
     sqlite3_finalize(stmt);
     return out;
   }
@@ -75,21 +76,23 @@ const std::vector<std::string> statement_forms{
     "SELECT a + b * - c || 'x' COLLATE nocase < 1 << 2 = NOT b OR a NOT BETWEEN b AND c AND ~ c NOT NULL FROM t",
     "SELECT a IS NOT DISTINCT FROM b , a NOT LIKE b ESCAPE c , a ISNULL , a IN v , a IN ( ) , a ->> ? FROM t",
     "SELECT CASE end WHEN left THEN end ELSE like END end , CAST ( a AS big int ( 1 , 2 ) ) window , abs ( a ) over FROM t",
-    "SELECT DISTINCT t . * , 'u' . x filter FROM main . t NOT INDEXED NATURAL LEFT OUTER JOIN ( u INDEXED BY i , v w ) LIMIT 1 , "
-    "2",
+    ("SELECT DISTINCT t . * , 'u' . x filter FROM main . t NOT INDEXED NATURAL LEFT OUTER JOIN ( u INDEXED BY i , v w ) LIMIT 1 "
+     ", "
+     "2"),
     "SELECT * FROM t JOIN t AS o USING ( a ) CROSS JOIN json_each ( o . b ) ON ( t . b , 1 ) IN ( VALUES ( 1 , 2 ) )",
-    "SELECT sum ( a ) FILTER ( WHERE b ) OVER ( w ORDER BY c ROWS BETWEEN 1 PRECEDING AND CURRENT ROW EXCLUDE TIES ) FROM t "
-    "WINDOW w AS ( PARTITION BY b )",
-    "WITH RECURSIVE r ( n ) AS NOT MATERIALIZED ( VALUES ( 1 ) UNION ALL SELECT n FROM r ) SELECT count ( * ) FROM r GROUP BY n "
-    "HAVING n ORDER BY 1 DESC NULLS LAST",
-    "INSERT OR FAIL INTO t AS o ( a ) SELECT x FROM u WHERE 1 ON CONFLICT ( a ) WHERE b DO UPDATE SET ( b , c ) = ( 1 , 2 ) "
-    "WHERE c ON CONFLICT DO NOTHING RETURNING * , a z",
+    ("SELECT sum ( a ) FILTER ( WHERE b ) OVER ( w ORDER BY c ROWS BETWEEN 1 PRECEDING AND CURRENT ROW EXCLUDE TIES ) FROM t "
+     "WINDOW w AS ( PARTITION BY b )"),
+    ("WITH RECURSIVE r ( n ) AS NOT MATERIALIZED ( VALUES ( 1 ) UNION ALL SELECT n FROM r ) SELECT count ( * ) FROM r GROUP BY n "
+     "HAVING n ORDER BY 1 DESC NULLS LAST"),
+    ("INSERT OR FAIL INTO t AS o ( a ) SELECT x FROM u WHERE 1 ON CONFLICT ( a ) WHERE b DO UPDATE SET ( b , c ) = ( 1 , 2 ) "
+     "WHERE c ON CONFLICT DO NOTHING RETURNING * , a z"),
     "WITH w AS ( SELECT 1 ) UPDATE OR IGNORE t SET a = b = c , b = 2 FROM u WHERE NOT EXISTS ( SELECT * FROM w )",
     "REPLACE INTO t DEFAULT VALUES",
     "CREATE TEMP VIEW IF NOT EXISTS w ( n ) AS SELECT a - b - c FROM t",
     "CREATE TABLE n ( a DEFAULT ( 1 + 2 ) CHECK ( a > 0 ) , b AS ( a * 2 ) )",
-    "CREATE TRIGGER g AFTER UPDATE OF a ON t FOR EACH ROW WHEN new . a BEGIN DELETE FROM u WHERE x ; SELECT RAISE ( ABORT , 'no' "
-    ") ; END"};
+    ("CREATE TRIGGER g AFTER UPDATE OF a ON t FOR EACH ROW WHEN new . a BEGIN DELETE FROM u WHERE x ; SELECT RAISE ( ABORT , "
+     "'no' "
+     ") ; END")};
 
 size_t check_corpus(size_t every) {
   size_t count = 0, agreed = 0;
