@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/query/conversions.hpp"
+#include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg::define {

@@ -14,6 +14,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg::depend {
