@@ -381,7 +381,7 @@ class Taker {
         continue;
       }
       const bool calls = at + 1 < span.last && s_.symbol(at + 1, "(");
-      if (s_.is_name(at) && calls && !is_one_of(s_.at(at), plain_words)) return false;
+      if (s_.is_name(at) && calls && !is_one_of(s_.at(at), plain_words) && !s_.is(at, "pg_numeric_divide")) return false;
       if (s_.symbol(at, "*") && (at == span.first || !is_operand(at - 1))) return false;
       if (s_.is_name(at) && !is_of_group(at)) return false;
       ++at;
