@@ -48,6 +48,7 @@ std::set<uint64_t> Replay::unexplained(const Head& next) const {
   std::set<uint64_t> databases;
   if (!next.definitions) return databases;
   Replay replayed = *this, end;
+  end.pass(next);
   std::set<Revision> told;
   for (const sql::JournalRecord* record : pending(next)) {
     const proto::JournalEntry& entry = record->entry;
@@ -56,8 +57,9 @@ std::set<uint64_t> Replay::unexplained(const Head& next) const {
     }
     told.insert(record->revision);
     replayed.apply(entry);
+    // The definitions are read in several requests, and the journal after them. So they may lack what was written meanwhile.
+    if (next.revision && record->revision > next.revision && !record->with_rows) end.apply(entry);
   }
-  end.pass(next);
   std::vector<std::pair<Bytes, Bytes>> different;
   std::ranges::set_symmetric_difference(replayed.keys_, end.keys_, std::back_inserter(different));
   for (const auto& [key, value] : different) {

@@ -74,3 +74,15 @@ TEST_CASE("J14: a change without an entry concerns its own database, and the clu
   end.insert(end.begin(), {{"config/replicas", "5"}, {"database/" + proto::meta_id(7) + "/setting/user_version", "1"}});
   CHECK(replay.unexplained(changes.next) == std::set<uint64_t>{7});
 }
+
+TEST_CASE("J14: a write between the reading of the definitions and that of the journal leaves no gap") {
+  Changes changes{1};
+  backup::Replay replay;
+  replay.pass(changes.first);
+  changes.next.revision = Revision{125};
+  const env::MetaOp late{"database/" + proto::meta_id(7) + "/schema/view/1", "1", {}, {}};
+  changes.next.journal.push_back({Revision{130}, {.at = Timestamp{13}, .ops = {late}}});
+  CHECK(replay.unexplained(changes.next).empty());
+  changes.next.revision = Revision{130};
+  CHECK(replay.unexplained(changes.next) == std::set<uint64_t>{7});
+}
