@@ -82,6 +82,10 @@ class FiberTxn : public env::KvTxn {
 
   void validate_reads(bool on) override { txn().validate_reads(on); }
   void next_statement(bool again) override { txn().next_statement(again); }
+  void choose_snapshot(env::Snapshot source) override { txn().choose_snapshot(source); }
+  bool reuses_snapshot() const override { return txn_ && txn_->reuses_snapshot(); }
+  env::ReadSet read_set() override { return txn().read_set(); }
+  void add_reads(env::ReadSet reads) override { txn().add_reads(std::move(reads)); }
   void lock_timeout(std::optional<Duration> most) override {
     lock_timeout_ = most;
     if (txn_) txn_->lock_timeout(most);
@@ -194,8 +198,9 @@ Result<std::vector<env::RangePlace>> KvClient::places(const env::KeySpan& logica
     if (!overlap(descriptor.span, span)) continue;
     env::RangePlace& place = places.emplace_back(descriptor.id, descriptor.span);
     for (const auto& replica : descriptor.replicas) {
-      if (replica.id != route.leader) continue;
       const std::string* address = map.address(replica.node);
+      if (replica.id != route.leader && address != nullptr) place.followers.push_back(*address);
+      if (replica.id != route.leader) continue;
       place.node = replica.node;
       place.address = address != nullptr ? *address : std::string{};
     }

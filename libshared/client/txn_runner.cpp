@@ -21,6 +21,7 @@ constexpr int regroupings_max = 16;  // times that ranges may change under one r
 constexpr Duration renew_interval = std::chrono::seconds{1};  // V4: well below what the ranges' patience is
 constexpr Duration postpone_interval = std::chrono::milliseconds{100};  // J3: below the time that a reader waits in a range (K1)
 constexpr Duration keep_interval = std::chrono::seconds{2};   // K10: the same
+constexpr Duration reuse_age_max = std::chrono::seconds{2};   // P16: the older a timestamp, the more reads have to move
 constexpr size_t locked_together_max = 1'024;  // keys of one request
 
 struct Get {
@@ -152,6 +153,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   std::optional<Duration> lock_patience;  // nullopt: without end
   std::optional<Instant> waits_until;     // for locks, at most
   Instant kept{};                         // when its locks were last kept
+  Instant reusable_until{};               // its last timestamp (P16)
   bool watched = false;
   bool may_lock = false;  // it has made a call that locks or waits
   std::optional<Bytes> repeated;     // the key of the last request that was sent again, since the clock was started, until it is answered
@@ -270,6 +272,7 @@ bool Txn::Impl::give_spare() {
 
 /// SC5: a commit takes only timestamps that were given under its lease.
 void Txn::Impl::give_timestamp(Result<Timestamp> ts) {
+  if (!writes) reusable_until = net::Loop::now() + reuse_age_max;
   if (!ts || !writes || ended || lease == nullptr) return coordinator.timestamp(std::move(ts));
   const Duration left = cluster.oracle().clock().usable(lease->left());
   if (left > Duration{}) return coordinator.timestamp(*ts, env::last_before_end(*ts, left));
@@ -586,6 +589,16 @@ void Txn::next_statement(bool again) {
   impl_->scans.leave_all();
   impl_->coordinator.next_statement(again);
 }
+
+/// A regional clock gives fresh timestamps for nothing.
+void Txn::choose_snapshot(env::Snapshot source) {
+  if (source == env::Snapshot::reused && (impl_->cluster.oracle().clock().is_on() || net::Loop::now() > impl_->reusable_until)) return;
+  impl_->coordinator.choose_snapshot(source);
+}
+
+bool Txn::reuses_snapshot() const { return impl_->coordinator.reuses_snapshot(); }
+env::ReadSet Txn::read_set() { return impl_->coordinator.read_set(); }
+void Txn::add_reads(env::ReadSet reads) { impl_->coordinator.add_reads(std::move(reads)); }
 
 void Txn::keep(std::span<const Bytes> keys, bool alone) { impl_->coordinator.keep(keys, alone); }
 

@@ -48,6 +48,10 @@ class Txn {
   void run_for(std::shared_ptr<StatementState> statement);
   void validate_reads(bool on);
   void next_statement(bool again);
+  void choose_snapshot(env::Snapshot source);
+  bool reuses_snapshot() const;
+  env::ReadSet read_set();
+  void add_reads(env::ReadSet reads);
   void keep(std::span<const Bytes> keys, bool alone);
   void leave(const env::KeySpan& rest);
   void trace(std::vector<env::ReadTrace>* to);

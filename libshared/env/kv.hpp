@@ -113,6 +113,7 @@ struct RangePlace {
   KeySpan span;
   NodeId node;          // zero: unknown
   std::string address;  // of the node; empty: unknown
+  std::vector<std::string> followers{};  // the addresses of the nodes with its other replicas
 };
 
 /// A request of a transaction that a range has answered.
@@ -175,6 +176,21 @@ struct HeldLocks {
   uint32_t requests = 0;  // for locks, so far
 };
 
+/// What a transaction has read, for another one that reads at the same timestamp. On the wire: append fields only.
+struct ReadSet {
+  std::vector<KeySpan> spans{};
+  std::vector<Bytes> steps{};  // where long pages have ended, so that a validation can go step by step
+
+  static constexpr auto fields() { return FieldList<&ReadSet::spans, &ReadSet::steps>{}; }
+};
+
+/// Where a statement at read committed gets its timestamp.
+enum class Snapshot : uint8_t {
+  fresh,   // from the oracle
+  reused,  // from the statement before, as long as leaders confirm that each row is still the newest (P16)
+  shared,  // the same without that check: both are parts of one statement, and the earlier one has read
+};
+
 struct SpilledWrites;
 
 /// One transaction: reads one snapshot, at read_ts(); remembers every span it read (empty gaps
@@ -231,6 +247,17 @@ class KvTxn {
   /// Under read committed (P13): the next statement begins, and reads at a time of its own. Between calls. `again`: it is the last one
   /// once more, and what that has read does not count.
   virtual void next_statement(bool /*again*/) {}
+  /// Follows next_statement(). `fresh` may also come between later calls, and ends the reuse as read_anew() would at other levels.
+  /// While it reuses a timestamp, any read can raise read_ts(), or fail with conflict if the statement's earlier reads have changed.
+  virtual void choose_snapshot(Snapshot /*source*/) {}
+  /// False also once a read has needed a fresh timestamp, such as a scan.
+  virtual bool reuses_snapshot() const { return false; }
+  /// All that the transaction has read; at read committed, its statement.
+  virtual ReadSet read_set() { return {.spans = {KeySpan{}}}; }
+  /// Another transaction has read this at read_ts(), on behalf of this one.
+  virtual void add_reads(ReadSet reads) {
+    for (KeySpan& span : reads.spans) note_read(std::move(span));
+  }
   /// Under read committed: these, which the statement has read, are to be unchanged when the transaction commits, and no other that keeps
   /// them commits in between, unless neither wants them `alone`.
   virtual void keep(std::span<const Bytes> /*keys*/, bool /*alone*/) {}

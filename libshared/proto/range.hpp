@@ -117,6 +117,7 @@ struct ReadRequest {
   std::optional<ReadIndex> index{};  // of a scan without keys: one that the leader has given for all of it, at this read_ts
   std::vector<env::KeySpan> spans{};  // R7, instead of keys and scan; rows_max is for each. Older nodes ignore them
   std::optional<env::Follow> follow{};  // R8, with spans
+  bool wants_newest = false;  // of keys: read_ts may be old, and the read moves unless it finds the newest versions (P16)
 
   bool operator==(const ReadRequest&) const = default;
   static constexpr bool omits_defaults = true;
@@ -125,7 +126,8 @@ struct ReadRequest {
                      &ReadRequest::bytes_max, &ReadRequest::update_id, &ReadRequest::holds_turns, &ReadRequest::select,
                      &ReadRequest::anywhere, &ReadRequest::newest, &ReadRequest::lock, &ReadRequest::waits, &ReadRequest::number,
                      &ReadRequest::session, &ReadRequest::absent_lock, &ReadRequest::postponed, &ReadRequest::earlier,
-                     &ReadRequest::parts, &ReadRequest::index, &ReadRequest::spans, &ReadRequest::follow>{};
+                     &ReadRequest::parts, &ReadRequest::index, &ReadRequest::spans, &ReadRequest::follow,
+                     &ReadRequest::wants_newest>{};
   }
 };
 
@@ -154,6 +156,7 @@ struct ReadReply {
   std::vector<env::SpanResult> spans{};  // these two, with `rows`, as in env::BatchPage
   std::vector<std::optional<Bytes>> followed{};
   std::optional<ReadLease> lease{};
+  bool is_newest = false;   // as the request wanted; older nodes never say so
   bool from_cache = false;  // of the gateway (E6); not sent
 
   bool operator==(const ReadReply&) const = default;
@@ -161,7 +164,7 @@ struct ReadReply {
   static constexpr auto fields() {
     return FieldList<&ReadReply::values, &ReadReply::rows, &ReadReply::rest, &ReadReply::read_ts, &ReadReply::ahead,
                      &ReadReply::busy, &ReadReply::validated, &ReadReply::cuts, &ReadReply::index, &ReadReply::skipped,
-                     &ReadReply::spans, &ReadReply::followed, &ReadReply::lease>{};
+                     &ReadReply::spans, &ReadReply::followed, &ReadReply::lease, &ReadReply::is_newest>{};
   }
 };
 

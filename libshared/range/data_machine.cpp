@@ -545,6 +545,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
       if (!floor_known_ && is_news(read->read_ts)) return timestamps_.joined.push_back(id);
       offer_lease(std::get<proto::ReadRequest>(task.request.body), *read);
       read->busy = task.busy;
+      read->is_newest = std::get<proto::ReadRequest>(task.request.body).wants_newest;
       if (task.moved_from) tell_move(task, *read);
       share_rest(std::get<proto::ReadRequest>(task.request.body), *read);
     }

@@ -100,6 +100,7 @@ class DataMachine : public replica::Machine {
   bool answer_at_rest(replica::RequestToken from, BytesView body) override;
   bool close(Timestamp ts) override;
   void look_ahead(Timestamp fresh, bool leased) override;
+  bool looks_ahead() const override { return record().ahead_ms > 0; }
   void told(ReplicaId from, const proto::PeerBody& body) override;
   std::optional<proto::PeerBody> bequest(Heir heir) override;
   Timestamp highest_used() const override;

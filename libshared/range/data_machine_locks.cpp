@@ -29,6 +29,9 @@ env::LockMode mode_of(const env::Write& write) {
   return write.kind == env::WriteKind::put ? env::LockMode::no_key_update : env::LockMode::update;
 }
 
+/// K6, P16.
+bool may_move(const proto::ReadRequest& read) { return read.update_id || read.wants_newest; }
+
 /// Of a commit or a prepare.
 const std::vector<env::Write>* writes_of(const proto::RangeRequestBody& body, proto::Attempt& attempt, bool& minds_locks) {
   if (const auto* commit = std::get_if<proto::CommitRequest>(&body)) {
@@ -114,7 +117,7 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
 /// K6: the read starts again at the later timestamp, and waits for latches like any other (R1).
 void DataMachine::move_read(TaskId id, Task& task, Timestamp to) {
   auto& read = std::get<proto::ReadRequest>(task.request.body);
-  if (read.update_id && !task.moved_from) task.moved_from = read.read_ts;
+  if (may_move(read) && !task.moved_from) task.moved_from = read.read_ts;
   read.read_ts = to;
   latch(id, task);
 }
@@ -123,7 +126,7 @@ void DataMachine::move_read(TaskId id, Task& task, Timestamp to) {
 /// moved before.
 bool DataMachine::catches_up(TaskId id, Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
-  if (read == nullptr || !read->update_id || task.moved_from || last_commit_ <= read->read_ts) return false;
+  if (read == nullptr || !may_move(*read) || task.moved_from || last_commit_ <= read->read_ts) return false;
   move_read(id, task, last_commit_);
   return true;
 }

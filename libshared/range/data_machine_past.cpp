@@ -9,8 +9,8 @@ namespace ddb::range {
 
 namespace {
 
-/// X2. The next range that the same transaction reads may be closed a little less far.
-constexpr uint64_t newest_margin = Timestamp::of(25, 0).value;
+/// X2. The next range that the same transaction reads may be closed less far, by the interval of F5 and F11.
+constexpr uint64_t newest_margin = Timestamp::of(100, 0).value;
 constexpr int locks_evaded_max = 4;
 
 }  // namespace
@@ -37,7 +37,7 @@ bool DataMachine::has_reached(const std::optional<proto::ReadIndex>& index) cons
 /// Whether it can be answered by what is closed here: at the leader any read can.
 bool DataMachine::asks_the_past(const proto::RangeRequestBody& body) const {
   const auto* read = std::get_if<proto::ReadRequest>(&body);
-  return read != nullptr && read->read_ts && !read->update_id && (read->anywhere || host_.leads());
+  return read != nullptr && read->read_ts && !read->update_id && !read->wants_newest && (read->anywhere || host_.leads());
 }
 
 /// Behind: not here, or not yet. Else it is what any leader would say, now or later. A frozen range can tell its past as well: whoever

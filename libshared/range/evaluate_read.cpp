@@ -108,6 +108,16 @@ Result<bool> changed_since(mvcc::Reader& reader, mvcc::RecentWrites* recent, con
   return false;
 }
 
+/// P16: an acknowledged commit has a version or a lock at each of its keys. Such a lock may be of any timestamp.
+Result<bool> any_locked(mvcc::LockReader reader, const std::vector<Bytes>& keys) {
+  for (const Bytes& key : keys) {
+    const auto lock = reader.at(key);
+    if (!lock) return std::unexpected(lock.error());
+    if (*lock) return true;
+  }
+  return false;
+}
+
 Result<void> read_rows(mvcc::Reader reader, const proto::ReadRequest& request, const ReadLimits& limits, mvcc::TimestampCache* floor,
                        proto::ReadReply& reply) {
   auto opened = selector_of(request);
@@ -193,13 +203,16 @@ std::optional<Error> too_old(const proto::ReadRequest& request, const replica::D
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
                       Timestamp fresh, mvcc::TimestampCache& floor, mvcc::KeySampler* passed, mvcc::RecentWrites* recent) {
   if (!request.read_ts) return read_now(state, request.keys.front(), record, floor);
-  if (auto error = too_old(request, record)) return *std::move(error);
+  const bool may_be_stale = request.wants_newest && !fresh && DDB_KEEPS("P16");
+  if (auto error = too_old(request, record)) return may_be_stale ? Verdict{NeedsTimestamp{}} : Verdict{*std::move(error)};
   proto::RangeReply reply = read_at(state, request, record, limits, &floor, passed, recent);
   auto* read = std::get_if<proto::ReadReply>(&reply);
   if (read != nullptr) read->read_ts = request.newest ? request.read_ts : fresh;
-  if (!reads_newest(request) || read == nullptr) return reply;
+  if ((!reads_newest(request) && !may_be_stale) || read == nullptr) return reply;
   mvcc::Reader reader = reader_of(state, record, request.read_ts);
-  const auto changed = fresh ? Result<bool>{false} : changed_since(reader, recent, request);
+  auto changed = fresh ? Result<bool>{false} : changed_since(reader, recent, request);
+  if (may_be_stale && changed == false && record.may_have_locks() && DDB_KEEPS("P16.lock"))
+    changed = any_locked(locks_of(state, record), request.keys);
   if (!changed) return changed.error();
   if (*changed) return NeedsTimestamp{};
   return reply;

@@ -53,6 +53,8 @@ Result<void> check(const proto::ReadRequest& request, size_t) {
   if (std::max(request.lock, request.absent_lock.value_or(request.lock)) > env::LockMode::update) return usage("a lock is of an unknown mode");
   if (!request.read_ts && (!one_key || request.update_id)) return usage("a read without a timestamp is of one key");
   if (!request.read_ts && !request.select.empty()) return usage("a selection takes a timestamp");
+  if (request.wants_newest && (!request.read_ts || request.keys.empty() || request.scan || request.newest))
+    return usage("a read of the newest versions is of keys, and has a timestamp");
   const bool only_scans = request.scan && request.keys.empty();
   if ((request.parts > 0 || request.index) && !only_scans) return usage("only a scan without keys is read in parts");
   if (!request.spans.empty()) return check_batch(request);

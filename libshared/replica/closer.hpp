@@ -20,6 +20,7 @@ class Closer {
 
  private:
   bool any_leader() const;
+  bool needs_fresh_timestamps() const;
   void read_lag(Instant now);
   void close(Timestamp fresh);
 
@@ -30,7 +31,9 @@ class Closer {
   const Duration default_lag_;
   Duration lag_;
   bool asking_ = false;
+  Timestamp used_;
   Instant next_{};
+  Instant next_request_{};
   Instant next_look_{};  // at the setting
 };
 

@@ -209,6 +209,8 @@ class Machine {
   /// Of a leader, every now and then: the oracle has given `fresh`. `leased`: after that came, the lease was still valid. Where other
   /// replicas are to tell the present, they get promises for that (E1).
   virtual void look_ahead(Timestamp /*fresh*/, bool /*leased*/) {}
+  /// It makes such promises, and so needs that call often.
+  virtual bool looks_ahead() const { return false; }
   /// What the machine of another member has to say, or that of the range that this one was split from (from zero).
   virtual void told(ReplicaId /*from*/, const proto::PeerBody&) {}
   /// Who serves keys of a range next: a leader's successor, the half that it has just split off, or the neighbour that has just absorbed it.

@@ -133,6 +133,7 @@ class Replica final : public MachineHost {
   // Closed timestamps.
   /// F5: promises `ts`, if it leads, and what may be promised ahead of time (E1). The oracle has given `fresh` by now, which is higher.
   void close(Timestamp ts, Timestamp fresh);
+  bool looks_ahead() const { return announced_ && machine_->looks_ahead(); }
   void told(ReplicaId from, const proto::PeerBody& body) { machine_->told(from, body); }
   std::optional<proto::PeerBody> bequest(Machine::Heir heir) { return machine_->bequest(heir); }
   /// RC10: this is the right half of `left`, just split.

@@ -68,6 +68,7 @@ void TimestampQueue::answered(const regional::Clock::Question& question, std::ve
     return;
   }
   clock_.hear(question, *got, now_);
+  latest_ = got->first;
   Timestamp next = got->first;
   for (const Done& done : waiters) {
     done(next);

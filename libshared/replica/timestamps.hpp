@@ -35,6 +35,8 @@ class TimestampQueue {
   /// To be called before an answer of the oracle is passed on.
   void set_time(Instant now) { now_ = now; }
 
+  /// The last one that the oracle has given, to whoever had asked; zero: none yet.
+  Timestamp latest() const { return latest_; }
   /// RC4: `ts`, or the highest timestamp that is past if that is lower.
   Timestamp past_part(Timestamp ts) const;
   regional::Clock& clock() { return clock_; }
@@ -54,6 +56,7 @@ class TimestampQueue {
   regional::Clock clock_;
   std::vector<RegionalWaiter> regional_;
   std::deque<Done> queued_;
+  Timestamp latest_;
   bool in_flight_ = false;
   Instant not_before_{};
   Instant now_{};

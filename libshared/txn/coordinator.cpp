@@ -96,6 +96,7 @@ Timestamp Coordinator::highest_used() const {
 
 void Coordinator::timestamp(Result<Timestamp> ts, Timestamp latest) {
   if (!std::exchange(timestamp_wanted_, false)) return;  // given up
+  if (std::exchange(is_timestamp_stale_, false) && phase_ == Phase::open) return reads_.empty() ? void() : want_timestamp();
   latest_ = latest;
   switch (phase_) {
     case Phase::starting: return ts ? start_attempt(*ts) : finish(std::unexpected(std::move(ts.error())));
@@ -104,6 +105,7 @@ void Coordinator::timestamp(Result<Timestamp> ts, Timestamp latest) {
     default: DDB_ASSERT(phase_ == Phase::open);
   }
   if (!ts) {
+    moving_ = false;
     while (!reads_.empty()) finish_read(reads_.begin()->first, std::unexpected(ts.error()));
     return;
   }
@@ -123,14 +125,16 @@ void Coordinator::spare_timestamp(Timestamp spare, Timestamp latest) {
 /// K2, for what was read without a timestamp.
 void Coordinator::settle_now(Timestamp at) {
   moving_ = true;
-  const auto passed = [this, at] {
+  const auto passed = [this, at, statement = statement_] {
+    if (statement != statement_) return;
     moving_ = false;
     if (phase_ != Phase::open) return;
     read_ts_ = at;
     now_since_.reset();
     send_waiting_reads();
   };
-  const auto failed = [this](const Error& error) {
+  const auto failed = [this, statement = statement_](const Error& error) {
+    if (statement != statement_) return;
     moving_ = false;
     while (phase_ == Phase::open && !reads_.empty()) finish_read(reads_.begin()->first, std::unexpected(error));
   };
@@ -179,7 +183,7 @@ uint64_t Coordinator::read_now(Bytes key, bool asked) {
   proto::ReadRequest request;
   request.keys = {key};
   const bool is_near = !asked && (ranges_.reads_near(key) || (cache() != nullptr && cache()->knows(key)));
-  if (has_read_ || read_ts_ || is_near) return read(std::move(key), std::move(request));
+  if (has_read_ || read_ts_ || is_near || snapshot_ != env::Snapshot::fresh) return read(std::move(key), std::move(request));
   has_read_ = true;
   reads_[++last_read_] = {.key = std::move(key), .request = std::move(request), .validated = validates_};
   send_read(last_read_);
@@ -188,7 +192,7 @@ uint64_t Coordinator::read_now(Bytes key, bool asked) {
 
 Coordinator::ReadId Coordinator::add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock) {
   DDB_ASSERT(phase_ == Phase::open);
-  has_read_ = true;
+  if (!std::exchange(has_read_, true) && snapshot_ != env::Snapshot::fresh) read_ts_ = latest_read_;
   const ReadId id = ++last_read_;
   reads_.try_emplace(id, std::move(key), std::move(request), lock).first->second.validated = validates_;
   if (moving_) return id;
@@ -208,8 +212,14 @@ void Coordinator::drop(ReadId id) {
 
 void Coordinator::send_read(ReadId id) {
   Read& read = reads_.at(id);
+  if (now_since_) return void(read.call = 0);  // settle_now() sends it
   if (choosing_ && chooser_ != 0 && chooser_ != id) return;
   if (choosing_) chooser_ = id;
+  if (reuses_snapshot() && !leader_can_confirm(read)) {
+    read.call = 0;
+    return moving_ ? void() : end_reuse();
+  }
+  read.request.wants_newest = reuses_snapshot();
   read.request.newest = choosing_;
   read.request.read_ts = read_ts_;
   const bool locks = read.lock != env::LockMode::none;
@@ -236,8 +246,23 @@ void Coordinator::send_read(ReadId id) {
 
 void Coordinator::send_waiting_reads() {
   for (const auto& [id, read] : reads_) {
-    if (read.call == 0) send_read(id);
+    if (read.call == 0 && !moving_) send_read(id);
   }
+}
+
+/// P16. With a fresh timestamp, a near replica or the cache would spare the trip to the leader.
+bool Coordinator::leader_can_confirm(const Read& read) const {
+  if (read.request.scan || read.request.keys.empty() || ranges_.reads_near(read.key)) return false;
+  return cache() == nullptr || !cache()->knows(read.key);
+}
+
+/// P16: all reads that are under way start again at a fresh timestamp, once K2 has validated the answered ones there.
+void Coordinator::end_reuse() {
+  snapshot_ = env::Snapshot::fresh;
+  if (!read_ts_) return;
+  now_since_ = std::exchange(read_ts_, {});
+  moving_ = !reads_.empty();
+  if (moving_) want_timestamp();
 }
 
 /// Reads change nothing that a repetition could double: they are repeated until someone answers.
@@ -268,6 +293,10 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
     read->second.call = 0;
     if (!moving_) send_read(id);
     return;
+  }
+  if (asked.wants_newest && !done->is_newest) {  // UP4
+    read->second.call = 0;
+    return end_reuse();
   }
   if (!read_ts_) now_since_ = done->read_ts;
   const bool moves = read_ts_ && done->read_ts > read_ts_;
@@ -302,14 +331,16 @@ void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
   moving_ = true;
   const Timestamp at = reply.read_ts;
   const bool validated = reply.validated && reads_.at(id).request.earlier == few_keys_read();  // K16: another read may have come between
-  const auto passed = [this, id, at, reply = std::move(reply)] {
+  const auto passed = [this, id, at, statement = statement_, reply = std::move(reply)] {
+    if (statement != statement_) return;
     moving_ = false;
     if (phase_ != Phase::open) return;
     read_ts_ = at;
     if (reads_.contains(id)) take_read(id, proto::ReadReply{reply});
     send_waiting_reads();
   };
-  const auto failed = [this, id](Error error) {
+  const auto failed = [this, id, statement = statement_](Error error) {
+    if (statement != statement_) return;
     moving_ = false;
     if (phase_ != Phase::open) return;
     if (reads_.contains(id)) finish_read(id, std::unexpected(std::move(error)));
@@ -346,7 +377,11 @@ void Coordinator::validate(Timestamp since, Timestamp at, std::vector<env::KeySp
 void Coordinator::next_statement(bool again) {
   DDB_ASSERT(phase_ == Phase::open);
   DDB_ASSERT(reads_.empty());
+  snapshot_ = env::Snapshot::fresh;
   if (isolation_ != env::Isolation::read_committed || !has_read_ || read_ts_given_) return;
+  ++statement_;  // a failed statement may leave a validation or a request for a timestamp behind
+  moving_ = false;
+  is_timestamp_stale_ = timestamp_wanted_;
   const Timestamp read_ts = now_since_.value_or(read_ts_);
   again ? statements_.repeat() : statements_.end(read_ts, validated_.spans());
   latest_read_ = std::max(latest_read_, read_ts);
@@ -354,6 +389,17 @@ void Coordinator::next_statement(bool again) {
   has_read_ = false;
   now_since_.reset();
   read_ts_ = {};
+}
+
+void Coordinator::choose_snapshot(env::Snapshot source) {
+  if (source == env::Snapshot::fresh) return reuses_snapshot() ? end_reuse() : void();
+  const bool has_earlier = isolation_ == env::Isolation::read_committed && latest_read_ && id_.id && !read_ts_given_;
+  if (has_earlier && !has_read_ && !timestamp_wanted_) snapshot_ = source;
+}
+
+void Coordinator::add_reads(env::ReadSet reads) {
+  for (env::KeySpan& span : reads.spans) note_read(std::move(span));
+  for (Bytes& step : reads.steps) steps_.add(std::move(step));
 }
 
 void Coordinator::keep(std::span<const Bytes> keys, bool alone) {

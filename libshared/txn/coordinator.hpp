@@ -1,6 +1,6 @@
 // The coordinator of one transaction: which requests to send, and what their answers mean.
 //
-// The rules are in README.md. Kept here: P1, P8 (one range), P11, P12 to P14, K2; attempt.hpp and its two kinds have P2 to P7 and K1,
+// The rules are in README.md. Kept here: P1, P8 (one range), P11, P12 to P14, P16, K2; attempt.hpp and its two kinds have P2 to P7 and K1,
 // recovery.hpp V1 to V3, calls.hpp of V5 the sender's half, and
 // coordinator_locks.cpp K5 to K11. Deterministic: no clock, no randomness, no I/O; the client and the simulator run it
 // unchanged.
@@ -87,6 +87,9 @@ class Coordinator {
   /// R7: the same, but nothing joins the read set before note_read().
   uint64_t read_speculatively(Bytes key, proto::ReadRequest request);
   void note_read(env::KeySpan span) { note_span(std::move(span), validates_); }
+  /// As env::KvTxn.
+  env::ReadSet read_set() { return {spans_.spans(), steps_.keys()}; }
+  void add_reads(env::ReadSet reads);
   /// Reads one key as it is now, without a timestamp: the first read of a transaction that is likely to read and write nothing
   /// else. If it does, it takes a timestamp then, at which the key has to be unchanged (K2). `asked`: the caller has sent this request
   /// already, as the transaction's first, and will answer the one that is to be sent with what came.
@@ -113,6 +116,9 @@ class Coordinator {
   bool validates_reads() const { return validates_; }
   /// P13: as env::KvTxn. No read may be under way.
   void next_statement(bool again);
+  /// P16: as env::KvTxn. No read may be under way.
+  void choose_snapshot(env::Snapshot source);
+  bool reuses_snapshot() const { return snapshot_ == env::Snapshot::reused; }
   void keep(std::span<const Bytes> keys, bool alone);
   /// Nobody wants its answer any more. An id that was answered: nothing.
   void drop(uint64_t id);
@@ -198,6 +204,8 @@ class Coordinator {
   proto::Errand errand() const { return begun_ || restarts_ > 0 ? proto::Errand::goes_on : proto::Errand::begins; }
   void send_read(ReadId id);
   void send_waiting_reads();
+  bool leader_can_confirm(const Read& read) const;
+  void end_reuse();
   void read_answered(ReadId id, proto::RangeReply&& reply);
   void take_read(ReadId id, proto::ReadReply&& reply);
   void move_reads(ReadId id, proto::ReadReply reply);
@@ -254,6 +262,7 @@ class Coordinator {
   const Options options_;
   Timestamp read_ts_;
   bool timestamp_wanted_ = false;
+  bool is_timestamp_stale_ = false;  // the wanted one was requested before the present statement began
   Effects effects_;
   Calls calls_;
   Recovery recovery_{calls_, ranges_};
@@ -269,6 +278,8 @@ class Coordinator {
   bool validates_ = false;
   Statements statements_;    // P13: those that are over
   Timestamp latest_read_;    // of these
+  uint32_t statement_ = 0;   // counts them
+  env::Snapshot snapshot_ = env::Snapshot::fresh;  // of the present one
   bool has_read_ = false;
   bool begun_ = false;       // there is an answer already: to refuse what follows would waste that (U11)
   std::optional<Timestamp> now_since_;  // since when, at least, holds what was read as of now; nullopt: nothing was, or read_ts is known

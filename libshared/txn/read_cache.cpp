@@ -15,7 +15,8 @@ constexpr size_t cache_entry_overhead = 128;  // bytes
 constexpr size_t cache_entries_min = 32;      // a reply that takes a larger share is not cached
 
 bool is_cacheable(const proto::ReadRequest& request, const proto::ReadLease& lease) {
-  return !request.update_id && request.read_ts >= lease.since && (request.read_ts <= lease.until || !DDB_KEEPS("E6.read"));
+  return !request.update_id && !request.wants_newest && request.read_ts >= lease.since &&
+         (request.read_ts <= lease.until || !DDB_KEEPS("E6.read"));
 }
 
 Bytes cache_key(proto::ReadRequest request) {

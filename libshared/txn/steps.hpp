@@ -16,6 +16,7 @@ class Steps {
 
   /// A long page ended here.
   void add(Bytes key);
+  std::vector<Bytes> keys() const { return {keys_.begin(), keys_.end()}; }
   size_t size() const { return keys_.size(); }
 
   /// Spans that are in order and disjoint, in parts: at least one, and none empty unless there are no spans.

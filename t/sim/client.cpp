@@ -26,6 +26,7 @@ Client::Client(World& world, Network& network, Endpoint self, const Directory& d
 void Client::begin(Duration limit, const ddb::env::Past& past) {
   vanish();
   must_pass_ = world_.acknowledged;
+  reads_past_ = static_cast<bool>(past);
   ddb::txn::Options options{.read_ts = past.at, .newest = past.newest, .isolation = isolation_, .ranges = &router_.map(), .cache = cache_.get()};
   if (world_.chance(0.2)) {  // P2: some are too large to be staged, or for one request
     options.staging_keys_max = 1;
@@ -74,7 +75,9 @@ void Client::later(Duration delay, std::function<void()> f) {
 
 /// Each read is one.
 void Client::next_statement() {
-  if (isolation_ == ddb::env::Isolation::read_committed && reads_.empty()) coordinator_->next_statement(false);
+  if (isolation_ != ddb::env::Isolation::read_committed || !reads_.empty()) return;
+  coordinator_->next_statement(false);
+  if (!reads_past_ && world_.chance(0.8)) coordinator_->choose_snapshot(ddb::env::Snapshot::reused);
 }
 
 void Client::note_read(const ddb::Bytes& key) {
@@ -125,19 +128,23 @@ void Client::unlock_since(ddb::env::LockMark mark) {
 void Client::read(const std::vector<ddb::Bytes>& keys, ReadDone done) {
   if (keys.empty()) return done(Values{});
   next_statement();
+  ddb::Timestamp must_see;
+  if (coordinator_->reuses_snapshot() && is_in_real_time())
+    for (const ddb::Bytes& key : keys) must_see = std::max(must_see, world_.acknowledged_by_key[key]);
   const auto gather = std::make_shared<Gather>();
   gather->values.resize(keys.size());
   gather->left = keys.size();
   gather->done = std::move(done);
   const size_t locked = world_.chance(0.5) ? world_.random().below(keys.size()) : keys.size();  // K11: it waits at one place at a time
   for (size_t i = 0; i < keys.size(); ++i) {
-    read_key(keys[i], i == locked, [this, keys, gather, i](ddb::Result<ddb::proto::ReadReply> reply) {
+    read_key(keys[i], i == locked, [this, keys, gather, i, must_see](ddb::Result<ddb::proto::ReadReply> reply) {
       if (gather->failed) return;
       gather->failed = !reply;
       if (!reply) return gather->done(std::unexpected(reply.error()));
       gather->values[i] = std::move(reply->values.at(0));
       if (gather->values[i]) note_seen(keys[i], *gather->values[i]);
       if (--gather->left > 0) return;
+      require(coordinator_->read_ts() >= must_see, "a statement has missed a commit that had ended before it began (P16)");
       for (const ddb::Bytes& key : keys) note_read(key);
       for (size_t n = 0; real_time_ != nullptr && n < keys.size(); ++n)
         if (gather->values[n]) real_time_->read(keys[n], *gather->values[n], coordinator_->read_ts());
@@ -201,6 +208,10 @@ void Client::commit(std::vector<ddb::env::Write> writes, CommitDone done) {
       require(*outcome > must_pass_ || !is_in_real_time(), "a transaction has committed below one that had ended before it began");
       require(*outcome > scanned, "an element was added to the set below a scan that had ended");
       world_.acknowledged = std::max(world_.acknowledged, *outcome);
+      for (const ddb::env::Write& write : written) {
+        ddb::Timestamp& highest = world_.acknowledged_by_key[write.key];
+        highest = std::max(highest, *outcome);
+      }
       if (real_time_ != nullptr) real_time_->committed(written, *outcome);
     }
     done(std::move(outcome));

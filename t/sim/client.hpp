@@ -122,6 +122,7 @@ class Client {
   std::map<uint64_t, PieceDone> reads_;
   CommitDone commit_;
   bool dawdles_ = false;
+  bool reads_past_ = false;
   const ddb::env::Lease* lease_ = nullptr;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -159,6 +159,12 @@ class BankClient final : public Loop {
  private:
   void operate() override {
     client().begin();
+    if (client().isolation() != ddb::env::Isolation::read_committed || world().chance(0.5)) return audit();
+    // P16: the audit reuses a timestamp that transfers have passed.
+    client().read({"branch"}, [this](const ddb::Result<Client::Values>& values) { values ? think([this] { audit(); }) : done(false); });
+  }
+
+  void audit() {
     std::vector<Bytes> keys;
     for (size_t i = 0; i < Bank::accounts; ++i) keys.push_back(account_key(i));
     client().read(keys, [this](const ddb::Result<Client::Values>& values) {

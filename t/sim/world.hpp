@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -64,7 +65,8 @@ class World {
   uint64_t steps() const { return steps_; }
   uint64_t fresh_id() { return ++last_id_; }  // never given twice in a run
 
-  ddb::Timestamp acknowledged;  // the highest commit timestamp that a client has been told
+  ddb::Timestamp acknowledged;                               // the highest commit timestamp that a client has been told
+  std::map<ddb::Bytes, ddb::Timestamp> acknowledged_by_key;  // the same for each written key
 
   /// Mixed from everything that matters as the run goes on: equal for equal seeds, or replay is broken.
   void note(uint64_t fact) { digest_ = (digest_ ^ fact) * 0x100000001b3; }

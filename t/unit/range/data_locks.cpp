@@ -99,6 +99,32 @@ TEST_CASE("K16: a read that moves validates the earlier keys that its request na
   }
 }
 
+TEST_CASE("P16: a read at a reused timestamp returns the newest version") {
+  DataGroup group;
+  group.commit_now({DataGroup::put("k", "old")});
+  proto::ReadRequest request = DataGroup::get(group.next_timestamp(), {"k"});
+  request.wants_newest = true;
+  SUBCASE("it stays there if its key has not changed") {
+    group.commit_now({DataGroup::put("other", "new")});
+    const auto reply = group.answer<proto::ReadReply>(group.send(request));
+    CHECK(reply.is_newest);
+    CHECK(reply.read_ts == Timestamp{});
+  }
+  SUBCASE("it moves to the last commit without the oracle") {
+    const Timestamp last = group.commit_now({DataGroup::put("k", "new")});
+    const auto reply = group.answer<proto::ReadReply>(group.send(request));
+    CHECK(reply.values[0] == "new");
+    CHECK(reply.read_ts == last);
+  }
+  SUBCASE("it waits for a later lock, whose commit may have been acknowledged") {
+    const auto txn = group.txn({DataGroup::put("k", "new")});
+    group.ask<proto::PrepareReply>(prepare(txn, "k", proto::RecordKind::staging, {"k"}));
+    const uint64_t read = group.send(request);
+    group.ask<proto::Done>(proto::ResolveRequest{txn.attempt, txn.attempt.c0, {"k"}});
+    CHECK(group.answer<proto::ReadReply>(read).values[0] == "new");
+  }
+}
+
 TEST_CASE("K17: who has waited for a row reads the lock of its holder once that is known to be committed") {
   DataGroup group;
   group.commit_now({DataGroup::put("k", "old")});

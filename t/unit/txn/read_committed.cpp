@@ -86,3 +86,65 @@ TEST_CASE(
     CHECK(world.outcome() == Timestamp{20});
   }
 }
+
+TEST_CASE("P16: a statement reuses the last timestamp while leaders confirm its reads") {
+  World world{{.isolation = env::Isolation::read_committed}};
+  const auto confirmed = [](uint64_t moved_to) {
+    ReadReply reply = values({"row"});
+    reply.is_newest = true;
+    reply.read_ts = Timestamp{moved_to};
+    return reply;
+  };
+  const auto validates_b_at = [&](uint64_t at) {
+    const auto request = world.sent_as<proto::ValidateRequest>();
+    CHECK(request.read_ts == Timestamp{10});
+    CHECK(request.at == Timestamp{at});
+    CHECK(request.read_spans == std::vector{span_of("b")});
+  };
+  world.read("a", 10);
+  world.coordinator.next_statement(false);
+  world.coordinator.choose_snapshot(env::Snapshot::reused);
+  world.coordinator.read("b", point("b"));
+  const auto first = world.sent_as<ReadRequest>();
+  CHECK(first.read_ts == Timestamp{10});
+  CHECK(first.wants_newest);
+  world.reply(confirmed(0));
+  CHECK(world.read_done());
+  SUBCASE("a read that moves fails if an earlier one has changed") {
+    world.coordinator.read("c", point("c"));
+    world.sent();
+    world.reply(confirmed(15));
+    validates_b_at(15);
+    world.reply(Error{Code::conflict, "a newer version of b", {}, "b"});
+    CHECK(world.read_done().error().code == Code::conflict);
+  }
+  SUBCASE("a validation that outlives its statement moves no later one") {
+    const uint64_t read = world.coordinator.read("c", point("c"));
+    world.sent();
+    world.reply(confirmed(15));
+    validates_b_at(15);
+    world.coordinator.drop(read);
+    world.coordinator.next_statement(false);
+    world.reply(proto::Done{});
+    CHECK(world.coordinator.read_ts() == Timestamp{});
+  }
+  SUBCASE("a fresh timestamp ends the reuse") {
+    SUBCASE("for a scan") {
+      ReadRequest scan;
+      scan.scan = env::KeySpan{"c", "d"};
+      world.coordinator.read("c", scan);
+    }
+    SUBCASE("for an older node") {
+      world.coordinator.read("c", point("c"));
+      world.sent();
+      world.reply(values({"stale"}));
+    }
+    world.give_timestamp(20);
+    validates_b_at(20);
+    world.reply(proto::Done{});
+    const auto again = world.sent_as<ReadRequest>();
+    CHECK(again.read_ts == Timestamp{20});
+    CHECK_FALSE(again.wants_newest);
+    CHECK_FALSE(world.coordinator.reuses_snapshot());
+  }
+}
