@@ -53,7 +53,9 @@ Likeness matches(std::string_view text, std::string_view pattern, std::string_vi
         pattern.remove_prefix(1);
       }
       if (pattern.empty()) return Likeness::yes;
+      const bool is_plain = static_cast<signed char>(pattern.front()) > 0 && !escape.starts_with(pattern.front());
       for (;; (void)take_utf8(text)) {
+        if (is_plain) text.remove_prefix(std::min(text.find(pattern.front()), text.size()));
         const Likeness found = matches(text, pattern, escape);
         if (found != Likeness::no) return found;
         if (text.empty()) return Likeness::never;

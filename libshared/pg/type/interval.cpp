@@ -40,6 +40,8 @@ constexpr std::array units{
 };
 
 const Unit* unit_of(std::string_view word) {
+  // date_trunc() and extract() ask for each row, mostly by the full name.
+  if (const auto* const named = std::ranges::find(units, word, &Unit::name); named != units.end()) return named;
   constexpr size_t letters = 10;
   const std::string wanted = " " + std::string{word.substr(0, letters)} + " ";
   const auto found = std::ranges::find_if(units, [&](const Unit& unit) { return unit.spellings.contains(wanted); });
