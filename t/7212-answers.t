@@ -9,10 +9,13 @@ test_seconds=3600
 agree() {
 	kind=$1 && shift &&
 		/usr/bin/python3 -B "$top/t/answers/run.py" "$kind" "$postgresql" "$@" >wanted 2>errors && test -s wanted &&
-		/usr/bin/python3 -B "$top/t/answers/run.py" "$kind" user=ddb "$@" >got 2>own-errors && test_cmp wanted got
+		BEFORE="PRAGMA disabled_mechanisms = '${disabled-}'" /usr/bin/python3 -B "$top/t/answers/run.py" "$kind" user=ddb "$@" >got 2>own-errors && test_cmp wanted got
 }
 
 test_set_up 'both servers' 'postgresql_up C.UTF-8 && pg_up pg --data db'
 test_expect_success 'each type has one order, in queries, indexes and constraints' 'agree matrix'
-test_expect_success 'random queries and changes' 'agree postgresql 250 $(seq "$(test_size 12 600)") && test_cmp /dev/null errors'
+test_expect_success 'random queries and changes' 'agree postgresql 250 $(seq "$(test_size 9 600)") && test_cmp /dev/null errors'
+test_expect_success 'the same when two threads share every query that can be split' '
+	pg_up threads --data shared --threads 2 --spin 0 && disabled=fragment_costs && agree postgresql 250 $(seq 1001 "$(test_size 1003 1100)")
+'
 test_done

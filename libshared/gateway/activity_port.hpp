@@ -1,4 +1,4 @@
-// The port at which a gateway tells other programs of its cluster what its clients do. It speaks net::Link, as nodes do.
+// The port at which a gateway tells other programs of its cluster what its clients do, and takes their fragments. It speaks net::Link, as nodes do.
 #pragma once
 
 #include <functional>
@@ -13,16 +13,24 @@
 namespace ddb::gateway {
 
 /// On the wire: append only.
-enum class Topic : uint8_t { sessions, statements, traffic };
+enum class Topic : uint8_t { sessions, statements, traffic, fragment };
+
+/// In the metadata: behind this, a gateway's name; the value is the address of its port.
+constexpr std::string_view ports_prefix = "activity/at/";
 
 /// Used on its loop's thread.
 class ActivityPort {
  public:
+  /// Called once, at any time; it does nothing if the peer is gone.
+  using Reply = std::function<void(Result<Bytes>)>;
+  using FragmentHandler = std::function<void(BytesView request, Reply reply)>;
+
   struct Options {
     net::Address listen;
     bool insecure = false;               // as in net::ListenOptions
     std::string gateway;                 // its name: a question for another one is refused
     std::function<Bytes(Topic)> answer;  // must not wait
+    FragmentHandler fragments{};         // the same; empty: it takes none
   };
 
   /// With keys it answers only peers with a certificate above a user's (SE3), also on its own machine: the users there may have no
@@ -33,12 +41,12 @@ class ActivityPort {
  private:
   ActivityPort(net::Loop& loop, Options options) : loop_{loop}, options_{std::move(options)} {}
   void accept(net::ConnectionPtr connection);
-  Result<Bytes> answer(BytesView question) const;
+  void answer(BytesView question, bool is_member, Reply reply) const;
 
   net::Loop& loop_;
   const Options options_;
   net::Identity identity_;
-  std::list<std::unique_ptr<net::Link>> links_;
+  std::list<std::shared_ptr<net::Link>> links_;
   std::unique_ptr<net::Listener> listener_;
 };
 
@@ -46,6 +54,10 @@ struct GatewayPort {
   std::string gateway;  // its name
   std::string address;
 };
+
+/// The body of a request to the port of this gateway, and what its answer says.
+Bytes port_question(const std::string& gateway, Topic topic, Bytes details = {});
+Result<Bytes> read_port_answer(const Result<Bytes>& body);
 
 /// Asks all at the same time, and returns an answer for each, in their order. Errors: as of client::Channel; refused.
 std::vector<Result<Bytes>> ask_ports(net::Loop& loop, client::Scheduler& scheduler, const std::vector<GatewayPort>& ports,

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "codec/archive.hpp"
-#include "gateway/activity_port.hpp"
 #include "proto/gateways.hpp"
 #include "proto/meta_keys.hpp"
 #include "sql/parse/lexer.hpp"
@@ -28,7 +27,6 @@ struct AllGateways::Question {
 namespace {
 
 constexpr std::string_view question_key = "activity/asked";
-constexpr std::string_view ports_prefix = "activity/at/";
 constexpr std::string_view sessions_prefix = "activity/of/";
 constexpr std::string_view totals_prefix = "activity/statements/";
 constexpr Duration answer_wait_max = std::chrono::seconds{1};
@@ -95,8 +93,9 @@ void AllGateways::serve(Here here) {
   });
 }
 
-Result<void> AllGateways::open_port(const net::Address& listen, bool insecure) {
-  auto port = ActivityPort::open(room_.loop, {listen, insecure, here_->name, [this](Topic topic) { return answer_to(topic); }});
+Result<void> AllGateways::open_port(const net::Address& listen, bool insecure, ActivityPort::FragmentHandler fragments) {
+  auto port = ActivityPort::open(
+      room_.loop, {listen, insecure, here_->name, [this](Topic topic) { return answer_to(topic); }, std::move(fragments)});
   if (!port) return std::unexpected(port.error());
   port_ = *std::move(port);
   traffic_.emplace(room_.loop, here_->statements);

@@ -18,14 +18,12 @@
 
 #include "client/scheduler.hpp"
 #include "env/meta.hpp"
+#include "gateway/activity_port.hpp"
 #include "gateway/sessions.hpp"
 #include "gateway/statements.hpp"
 #include "gateway/traffic.hpp"
 
 namespace ddb::gateway {
-
-class ActivityPort;
-enum class Topic : uint8_t;
 
 /// Of one gateway's answer. The oracle keeps its last 10 000 changes, whatever their size.
 constexpr size_t totals_bytes_max = 128 << 10;
@@ -66,7 +64,7 @@ class AllGateways {
   void serve(Here here);
   /// Right after serve(): opens the gateway's port. `listen` must be an address that others can connect to. Errors: as
   /// ActivityPort::open; it goes on answering through the oracle.
-  Result<void> open_port(const net::Address& listen, bool insecure);
+  Result<void> open_port(const net::Address& listen, bool insecure, ActivityPort::FragmentHandler fragments = {});
   /// Answers no more. `done` is called once no fiber is at work.
   void stop(std::function<void()> done);
 

@@ -8,6 +8,7 @@
 #include "client/admin_client.hpp"
 #include "client/row_locks.hpp"
 #include "codec/database_keys.hpp"
+#include "gateway/fragment_client.hpp"
 #include "gateway/transaction_limit.hpp"
 #include "gateway/writer_turn.hpp"
 #include "keeper/space.hpp"
@@ -52,6 +53,8 @@ Gateway::Gateway(net::Loop& loop, const client::ClusterOptions& options, std::fu
 
 Gateway::~Gateway() = default;
 
+void Gateway::use_fragments() { workers_ = std::make_unique<FragmentClient>(cluster_, fibers_); }
+
 Result<void> Gateway::run(std::function<Result<void>()> body) {
   std::optional<Result<void>> done;
   fibers_.spawn([&] { done = body(); });
@@ -67,6 +70,7 @@ sql::CatalogOptions Gateway::catalog_options() {
   options.sleep = [this](Duration time) { sleep(time); };
   options.warning = cluster_.options().warning;
   options.journal = &meta_;
+  options.workers = workers_.get();
   options.spawn = [this](std::function<void()> job) { fibers_.spawn(std::move(job)); };
   return options;
 }

@@ -31,6 +31,9 @@ class Gateway {
   Gateway(const Gateway&) = delete;
   Gateway& operator=(const Gateway&) = delete;
 
+  /// Before open(): other gateways share large queries and indexes. Not for a program that adds SQL functions of its own.
+  void use_fragments();
+
   /// Runs `body` in a fiber, and the loop until it is done.
   Result<void> run(std::function<Result<void>()> body);
 
@@ -50,6 +53,7 @@ class Gateway {
   /// One whose transactions go through `kv`, which outlives it and leads to kv().
   Result<std::unique_ptr<sql::Session>> session(env::Kv& kv, sql::SessionOptions options);
   bool sleep(Duration time);  // false: not to the end, the program is stopping
+  void yield();               // to other fibers
   /// The newest that this gateway knows. Only between open() and close(); anywhere.
   std::shared_ptr<const sql::Schema> schema() { return catalog().schema(); }
 
@@ -78,7 +82,6 @@ class Gateway {
   env::Meta& meta() { return meta_; }
 
  private:
-  void yield();
   sql::CatalogOptions catalog_options();
   sql::SessionOptions completed(sql::SessionOptions options);
   Result<std::unique_ptr<sql::Session>> with_turns(OpenDatabase& database, Result<std::unique_ptr<sql::Session>> session);
@@ -94,6 +97,7 @@ class Gateway {
   client::KvClient kv_;
   client::MetaClient oracle_meta_;
   sql::JournaledMeta meta_;
+  std::unique_ptr<sql::FragmentWorkers> workers_;
   std::string address_;
   std::unique_ptr<OpenDatabase> main_;
   std::unique_ptr<OpenDatabase> roles_;  // the main database, if main_ is not, from when a session first needs a role

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "sql/access/grants.hpp"
-#include "sql/catalog/definition_locks.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/session/dispatcher.hpp"
+#include "sql/session/fragment_query.hpp"
 #include "sql/session/pragma_tables.hpp"
 
 namespace ddb::sql {
@@ -64,6 +64,10 @@ SqlResult<StatementResult> Session::execute(std::string_view sql) {
 SqlResult<void> Session::start_query(std::string_view sql, std::span<const Parameter> parameters,
                                      const std::shared_ptr<PausingRows>& rows, StatementOptions options) {
   return impl_->dispatcher.start_query({sql, parameters, nullptr, options}, rows);
+}
+
+Result<FragmentSummary> Session::run_fragment(const QueryFragment& fragment, Timestamp read_ts, FragmentSink& sink) {
+  return run_query_fragment(impl_->executor, fragment, read_ts, sink);
 }
 
 void Session::go_on() { (void)impl_->dispatcher.resume_query(false); }
@@ -174,10 +178,8 @@ bool Session::isolation(env::Isolation level) {
 Result<Timestamp> Session::snapshot() {
   if (!impl_->txn()) return impl_->kv.now();
   note_effect();
-  Reader& reader = impl_->txn()->reader();
-  if (!reader.read_ts())  // the first read takes the timestamp; nothing is stored under this key
-    if (const auto read = reader.get(definition_key(1)); !read) return std::unexpected(read.error());
-  return reader.read_ts() ? reader.read_ts() : impl_->kv.now();
+  const auto at = impl_->txn()->fix_snapshot();
+  return !at || *at ? at : impl_->kv.now();
 }
 
 // Constraints and triggers.

@@ -20,9 +20,12 @@
 namespace ddb::sql {
 
 class AttemptWatcher;
+class FragmentSink;
 class PausingRows;
 class Rights;
 class WriteTurn;
+struct FragmentSummary;
+struct QueryFragment;
 struct Restatement;
 struct Schema;
 
@@ -55,6 +58,8 @@ class Session {
   void go_on();
   /// The same for statements whose rows nobody wants.
   SqlResult<StatementResult> execute(std::string_view sql);
+  /// Runs a part of another gateway's query, outside a transaction and without checking rights. Errors: as run_query_fragment().
+  Result<FragmentSummary> run_fragment(const QueryFragment& fragment, Timestamp read_ts, FragmentSink& sink);
 
   /// What a statement would return, and how many parameters it takes, without running it.
   struct Description {

@@ -87,6 +87,16 @@ def typed_keys(world: World, random: Random) -> None:
     world.cluster.pg_sql("DROP TABLE IF EXISTS spans")
 
 
+def fragments(world: World, random: Random) -> None:
+    """The comparison is one transaction, so both forms read the same rows."""
+    table = random.choice(["account", "sale", "audit", "visit"])
+    query = f"SELECT json_array(count(*), sum(t.shop * 3), count(DISTINCT step)) FROM {table} t LEFT JOIN client USING (shop)"
+    script = "".join(f"PRAGMA disabled_mechanisms = {one}; {query}; " for one in ("fragment_costs", "fragments") * 3)
+    answers = world.cluster.run("ddb-route", "--no-header", "-c", f"BEGIN; {script} COMMIT").splitlines()
+    if len(answers) != 6 or len(set(answers)) != 1:
+        raise Fault(f"with and without fragments, {query} gives {answers}")
+
+
 def join_statement(group: str, tables: Sequence[str]) -> str:
     return f"PRAGMA group_tables = '{group}({', '.join(f'{table}.shop' for table in tables)})'"
 
@@ -285,6 +295,7 @@ OPERATIONS = {
     "migrate": Operation(migrate, "start a migration that copies a table, switch a gateway, and finish or abort"),
     "bulk": Operation(bulk, "load and change a table in transactions that spill, and drop it"),
     "typed-keys": Operation(typed_keys, "index intervals, and insert equal ones that have other texts"),
+    "fragments": Operation(fragments, "run a query in fragments and unsplit, at one timestamp"),
     "group": Operation(group, "move tables into a group"),
     "ungroup": Operation(ungroup, "move tables out of their groups"),
     "spread": Operation(spread, "spread a table over buckets"),

@@ -3,10 +3,13 @@
 run.py matrix ADDRESS [TYPE...]              each type in each operation
 run.py postgresql ADDRESS COUNT SEED...      so many random statements for each seed
 run.py sqlite FILE COUNT SEED...             the same in SQLite's dialect
+
+$BEFORE is a statement to run first, without a line of output.
 """
 
 import decimal
 import hashlib
+import os
 import sqlite3
 import sys
 
@@ -57,6 +60,8 @@ def main(kind, address, *arguments):
     else:
         parts = ((seed, Generator(kind, int(seed)).statements(int(arguments[0]))) for seed in arguments[1:])
     cursor = (sqlite3.connect(address, isolation_level=None) if kind == "sqlite" else new_database(address, kind)).cursor()
+    if "BEFORE" in os.environ:
+        cursor.execute(os.environ["BEFORE"])
     for label, statements in parts:
         for statement in statements:
             print(f"{label}: {statement} => {answer(cursor, statement)}")

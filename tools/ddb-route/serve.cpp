@@ -20,6 +20,7 @@
 #include "gateway/all_gateways.hpp"
 #include "gateway/database_lock.hpp"
 #include "gateway/default_limits.hpp"
+#include "gateway/fragment_server.hpp"
 #include "gateway/gateway.hpp"
 #include "gateway/gateway_metrics.hpp"
 #include "gateway/rpc_server.hpp"
@@ -29,7 +30,9 @@
 #include "net/metrics_server.hpp"
 #include "net/shared_port.hpp"
 #include "own_node.hpp"
+#include "pg/function/fragment_context.hpp"
 #include "pg/server.hpp"
+#include "policy/locality.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::route {
@@ -107,6 +110,7 @@ class Daemon {
  private:
   Result<void> open_and_serve() {
     loop_.set_spin(options_.spin);
+    gateway_.use_fragments();
     const auto opened = gateway_.run([this, name = registered_address()] { return open_patiently(name); });
     if (!opened) return stopping_ ? Result<void>{} : opened;
     const auto served = stopping_ ? Result<void>{} : serve();
@@ -322,18 +326,25 @@ class Daemon {
     loop_.run_until([this] { return stopping_ && leaving_.empty(); });
     lose_patience();
     gateways_.stop([this] { answering_ = false; });
-    loop_.run_until([this] { return !answering_; });
+    fragments_.stop();
+    loop_.run_until([this] { return !answering_ && fragments_.running() == 0; });
     return {};
   }
 
   /// On the network by which the gateway reaches the oracle, whatever its clients use. A database in a directory gets none: the
-  /// directory's permissions protect it, and would not protect a port.
+  /// directory's permissions protect it, and would not protect a port. Its threads reach each other by sockets beside the oracle's.
   Result<void> open_activity_port() {
-    if (std::ranges::all_of(cluster_.oracles, &net::Address::is_local)) return {};
+    const auto fragments = std::bind_front(&gateway::FragmentServer::answer, &fragments_);
+    if (std::ranges::all_of(cluster_.oracles, &net::Address::is_local)) {
+      const net::Address socket{fmt::format("{}.thread-{}", cluster_.oracles.front().host, number_)};
+      // Another gateway may have these names, and then runs the fragments of both.
+      if (options_.threads > 1 && socket.host.size() <= net::local_path_max) (void)gateways_.open_port(socket, false, fragments);
+      return {};
+    }
     const auto port = static_cast<uint16_t>(options_.activity_port == 0 ? 0 : options_.activity_port + number_ - 1);
     const bool v6 = std::ranges::any_of(cluster_.oracles, [](const net::Address& oracle) { return oracle.host.contains(':'); });
     const auto address = net::advertised_address({v6 ? "::" : "0.0.0.0", port}, {}, cluster_.oracles);
-    const auto opened = address ? gateways_.open_port(*address, options_.insecure) : std::unexpected(address.error());
+    const auto opened = address ? gateways_.open_port(*address, options_.insecure, fragments) : std::unexpected(address.error());
     if (opened) return {};
     return fail(opened.error().code, "ddb-console cannot ask this gateway: " + opened.error().message, "see --activity-port in ddb-gateway(7)");
   }
@@ -428,6 +439,8 @@ class Daemon {
     gate_.add_to(out);
     gateway::add_session_metrics(out, sessions_);
     gateway::add_cluster_metrics(out, gateway_.figures());
+    out.counter("ddb_fragments_total", "Fragments of queries and indexes that this gateway has computed.", fragments_.finished());
+    out.gauge("ddb_fragments_running", "Fragments that it is computing.", static_cast<double>(fragments_.running()));
     out.counter("ddb_connections_refused_total", "Connections that were refused before a log-in.", refused_);
     out.counter("ddb_log_ins_failed_total", "Log-ins that failed.", log_ins_ ? log_ins_->failed() : 0);
   }
@@ -497,6 +510,7 @@ class Daemon {
   gateway::Sessions sessions_{secret()};
   gateway::Statements statements_{loop_, slow_log()};
   gateway::Gate gate_{loop_, gateway_.fibers(), statements_};
+  gateway::FragmentServer fragments_{loop_, gateway_, policy::region_of(cluster_.locality), pg::make_restored_context};
   gateway::AllGateways gateways_{{.meta = gateway_.meta(), .loop = loop_, .scheduler = gateway_.fibers(), .sleep = [this](Duration time) { gateway_.sleep(time); }}};
   gateway::DefaultLimits limits_{gateway_.meta(), [this](std::function<void()> changed) {
                                    gateway_.main().watch(gateway::session_defaults_key, {}, [changed](BytesView) { changed(); });

@@ -277,6 +277,11 @@ void Settings::initialize(std::string_view name, std::string value) {
   follow_defaults();
 }
 
+void Settings::restore(std::string_view name, std::string value) {
+  touch();
+  state_->values[sql::to_lower(name)] = {.name = std::string{name}, .value = std::move(value), .initial = {}};
+}
+
 void Settings::reset_all(std::string_view kept) {
   touch();
   for (auto& [key, value] : state_->values)

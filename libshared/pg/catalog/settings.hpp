@@ -40,6 +40,8 @@ class Settings {
   void reset_all(std::string_view kept = {});
   /// For the server's own use: of any parameter that there is, as if it had begun so.
   void initialize(std::string_view name, std::string value);
+  /// Takes a value from all() of another session, without checking it.
+  void restore(std::string_view name, std::string value);
   /// nullopt: there is none.
   std::optional<std::string> get(std::string_view name) const;
   /// What RESET returns to; nullopt: there is none of this name.

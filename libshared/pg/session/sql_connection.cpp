@@ -36,6 +36,7 @@ sql::SessionOptions SqlConnection::common_options() {
   sql::SessionOptions options;
   options.role = state_.login_role;
   options.policies = &policies_;
+  options.fragment_context = &fragment_context_;
   if (state_.surroundings.log_ins != nullptr) options.audit = state_.surroundings.log_ins->audit_of(state_.login);
   options.extend_for = [](sqlite3* db, std::string_view sql) { TableFunctions{db}.add_for(sql); };
   return options;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "pg/define/command.hpp"
+#include "pg/function/fragment_context.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/session/policies.hpp"
 #include "pg/session/state.hpp"
@@ -85,6 +86,7 @@ class SqlConnection {
   sql::Routines* routines_ = nullptr;
   sql::AttemptWatcher* attempt_watcher_ = nullptr;
   Policies policies_;
+  const FragmentContext fragment_context_{state_.environment};
   std::unique_ptr<sql::Session> session_;
   std::optional<TableFunctions> table_functions_;  // of its connection
   std::unique_ptr<sql::Session> scout_;

@@ -36,7 +36,7 @@ struct Catalog::Impl {
         clients{meta},
         use{meta},
         row_ids{meta, kv, static_cast<uint64_t>(options.now().time_since_epoch().count())},
-        changer{kv, gateway, drafts, row_ids, options} {}
+        changer{kv, gateway, drafts, row_ids, statistics, options} {}
 
   static Result<SchemaPin> hold(Catalog& catalog, Result<GatewaySchema::Pinned> pinned) {
     if (!pinned) return std::unexpected(pinned.error());
@@ -66,11 +66,11 @@ struct Catalog::Impl {
   RowIds row_ids;
   RowidFloors rowid_floors{metadata, gateway, drafts, row_ids};
   OpenWriters open_writers{metadata, gateway, options};
+  Statistics statistics{{metadata, key_space, [this] { return gateway.schema(); }, options.now, options.sleep, options.spawn}};
   SchemaChanger changer;
   Regrouper regrouper{{key_space, options.journal != nullptr ? *options.journal : metadata, gateway, changer, rowid_floors,
                        options.backfill_rows}};
   DroppedTables dropped;
-  Statistics statistics{{metadata, key_space, [this] { return gateway.schema(); }, options.now, options.sleep, options.spawn}};
   std::atomic<bool> ticking = false;
   std::atomic<bool> used = true;  // since the last rest()
   std::function<void()> wake;     // while it rests
@@ -197,6 +197,8 @@ Result<std::shared_ptr<const Schema>> Catalog::with_dropped(const std::shared_pt
                                                             const std::function<bool(uint64_t table)>& may_read) {
   return impl_->options.journal == nullptr ? present : impl_->dropped.add_to(*impl_->options.journal, present, at, may_read);
 }
+
+FragmentWorkers* Catalog::workers() const { return impl_->options.workers; }
 
 void Catalog::note_emptied(Timestamp at, std::vector<uint64_t> tables) {
   if (impl_->options.journal != nullptr) (void)impl_->options.journal->note_emptied(at, std::move(tables));

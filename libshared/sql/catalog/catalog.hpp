@@ -64,6 +64,7 @@ struct WorkProgress {
   Bytes copies{};      // the same of copies that have the rest of the key in common; else empty
 };
 
+class FragmentWorkers;
 class JournaledMeta;
 
 struct CatalogOptions {
@@ -84,6 +85,8 @@ struct CatalogOptions {
   JournaledMeta* journal = nullptr;
   /// Runs a job in the background, where it may wait. Empty: only ANALYZE gathers statistics.
   std::function<void(std::function<void()>)> spawn = {};
+  /// Outlives the catalog. nullptr: all work stays in this process, as it must if a program has functions of its own.
+  FragmentWorkers* workers = nullptr;
 };
 
 class Catalog;
@@ -242,6 +245,8 @@ class Catalog {
   OpenWriters& open_writers();
   Regrouper& regrouper();
   Statistics& statistics();
+  /// As the option.
+  FragmentWorkers* workers() const;
   DatabaseNumbers numbers();
 
   struct Impl;

@@ -266,6 +266,9 @@ class NamedKv::Txn final : public env::KvTxn {
   Result<bool> get_together(std::span<env::KeyGroup> groups) override { return txn_->get_together(groups); }
   void validate_reads(bool on) override { txn_->validate_reads(on); }
   void next_statement(bool again) override { txn_->next_statement(again); }
+  void choose_snapshot(env::Snapshot source) override { txn_->choose_snapshot(source); }
+  bool reuses_snapshot() const override { return txn_->reuses_snapshot(); }
+  void add_reads(env::ReadSet reads) override { txn_->add_reads(std::move(reads)); }
   env::LockMark lock_mark() const override { return txn_->lock_mark(); }
   void unlock_since(env::LockMark mark) override { txn_->unlock_since(mark); }
   env::HeldLocks pass_locks() override { return txn_->pass_locks(); }

@@ -47,6 +47,8 @@ class OwnTables final : public env::KvTxn {
   /// SC15: those of them of which more than a sample was read, and when each was first scanned, if it was.
   std::set<uint64_t> used() const;
   const std::map<uint64_t, Timestamp>& scanned() const { return scanned_; }
+  /// Another gateway has scanned the table for this transaction.
+  void note_scan(uint64_t table) { touch(table), scanned_.try_emplace(table, shared_.read_ts()); }
   /// Whether what is read from now on is a sample, from which no row is made.
   void sample(bool on) { samples_ = on; }
 

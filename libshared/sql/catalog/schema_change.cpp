@@ -15,6 +15,7 @@
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/group_layout.hpp"
 #include "sql/schema/sides.hpp"
+#include "sql/statistics/statistics.hpp"
 
 namespace ddb::sql {
 
@@ -454,8 +455,11 @@ Result<void> SchemaChanger::fill(IndexRef ref) {
     const Schema next = is_next ? migrated(schema) : Schema{};
     const Schema& has_it = is_next ? next : schema;
     const Table& table = has_it.tables.at(ref.table);
-    const auto watch = resumed("index " + index->name, table, 2, guard, index->id, index->moved);  // rows are read, then entries are written
+    auto watch = resumed("index " + index->name, table, 2, guard, index->id, index->moved);  // rows are read, then entries are written
     if (!watch) return std::unexpected(watch.error());
+    const std::atomic<bool> interrupted = false;
+    watch->workers = options_.workers;
+    watch->statistics = [&] { return statistics_.of(table, &interrupted); };
     if (auto done = backfill_index(kv_, has_it, table, *index, options_.backfill_rows, *watch); !done) return done;
   }
   return open(ref, index->moved);

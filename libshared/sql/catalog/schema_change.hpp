@@ -61,8 +61,8 @@ bool is_lasting_failure(const Error& error);
 /// Thread-safe: statements take turns.
 class SchemaChanger {
  public:
-  SchemaChanger(env::Kv& kv, GatewaySchema& gateway, Drafts& drafts, RowIds& row_ids, const CatalogOptions& options)
-      : kv_{kv}, gateway_{gateway}, drafts_{drafts}, row_ids_{row_ids}, options_{options} {}
+  SchemaChanger(env::Kv& kv, GatewaySchema& gateway, Drafts& drafts, RowIds& row_ids, Statistics& statistics, const CatalogOptions& options)
+      : kv_{kv}, gateway_{gateway}, drafts_{drafts}, row_ids_{row_ids}, statistics_{statistics}, options_{options} {}
 
   /// As Catalog::execute and Catalog::with_shadow.
   Result<void> execute(std::string_view ddl);
@@ -175,6 +175,7 @@ class SchemaChanger {
   GatewaySchema& gateway_;
   Drafts& drafts_;
   RowIds& row_ids_;
+  Statistics& statistics_;
   const CatalogOptions& options_;
   std::atomic<bool> changing_ = false;     // guards what follows but shadow_
   std::atomic<bool> shadow_busy_ = false;  // guards shadow_

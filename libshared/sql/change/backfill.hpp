@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -15,14 +16,19 @@
 
 namespace ddb::sql {
 
+class FragmentWorkers;
+struct TableStatistics;
+
 /// Who has a say in such work. An error of either ends it.
 struct WorkWatch {
   std::function<Result<void>()> guard;  // right before each commit
   /// After each, and now and then before the first one: so many rows have been read or written since; those that had to be gone through
   /// again count twice. May wait.
   std::function<Result<void>(uint64_t rows)> went_on = [](uint64_t) { return Result<void>{}; };
-  BackfillCheckpoint from{};                              // where the work begins
-  std::function<void(const BackfillCheckpoint&)> save{};  // may wait; empty: nobody will resume the work
+  BackfillCheckpoint from{};                                             // where the work begins
+  std::function<void(const BackfillCheckpoint&)> save{};                 // may wait; empty: nobody will resume the work
+  FragmentWorkers* workers = nullptr;                                    // that share the scan for an index; nullptr: none
+  std::function<std::shared_ptr<const TableStatistics>()> statistics{};  // with these: of the table, or nullptr; may wait
 };
 
 /// Returns `from` if it has begun. Otherwise its rest ends with the last row that exists now: the writers of later rows do the

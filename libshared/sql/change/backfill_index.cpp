@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sql/change/backfill.hpp"
+#include "sql/change/index_fragments.hpp"
 #include "sql/change/missing_writes.hpp"
 #include "sql/change/pipelined_commits.hpp"
 #include "sql/change/small_txns.hpp"
@@ -86,6 +87,7 @@ class IndexFiller {
   using TakeRows = std::function<Result<void>(const std::vector<env::KeyValue>&)>;
   static constexpr int passes_max = 5;
   static constexpr uint64_t page_rows = 4096;
+  static constexpr uint64_t unshared_rows = 4 * page_rows;
   static constexpr uint32_t batch_growth = 16;  // without a look at rows, so many times rows_per_txn are written
   static constexpr size_t batch_bytes = 1 << 20;
 
@@ -114,14 +116,42 @@ class IndexFiller {
     const auto snapshot = kv_.begin({.isolation = env::Isolation::snapshot});  // keeps the versions since T to the end
     if (!snapshot) return std::unexpected(snapshot.error());
     Sorter sorted;
-    auto rest = read_rows(**snapshot, span, section_rows(done), [&](const auto& rows) {
+    const auto take = [&](const auto& rows) {
       done += rows.size();
       const auto added = maker_.add(rows, sorted);
       return added ? control_.went_on(rows.size()) : added;
-    });
+    };
+    // The first rows give the timestamp, and spare a small table the search for workers.
+    const uint64_t before = done, wanted = section_rows(done);
+    auto rest = read_rows(**snapshot, span, std::min(wanted, unshared_rows), take);
+    const auto left = [&] { return rest && *rest ? wanted - std::min(wanted, done - before) : 0; };
+    const auto shared = left() > 0 ? share(*rest, (*snapshot)->read_ts(), left(), done) : nullptr;
+    if (!shared) return std::unexpected(shared.error());
+    if (*shared == nullptr && left() > 0) rest = read_rows(**snapshot, *rest, left(), take);
     if (!rest) return rest;
-    const auto written = write_all(sorted, (*snapshot)->read_ts());
+    MergedEntries entries{sorted, shared->get()};
+    const auto written = write_all(entries, (*snapshot)->read_ts());
     return written ? rest : std::unexpected(written.error());
+  }
+
+  /// Has other gateways read about so many rows, and moves `rest` and `done` on. nullptr: this one has to (FR5).
+  Result<std::unique_ptr<FragmentOutput>> share(Rest& rest, Timestamp at, uint64_t rows, uint64_t& done) {
+    const size_t workers = watch_.workers != nullptr ? watch_.workers->count(true) : 0;
+    const auto statistics = workers > 1 ? watch_.statistics() : nullptr;
+    if (statistics == nullptr) return nullptr;
+    const auto fragments = cut_index_fragments(kv_, {table_, index_.id, *rest}, at, *statistics, rows, workers);
+    if (!fragments || fragments->empty()) return nullptr;
+    auto output = std::make_unique<FragmentOutput>(fragments->size());
+    Result<void> goes_on;
+    if (!watch_.workers->run(*fragments, *output, [&] { return goes_on = control_.went_on(0); })) output.reset();
+    for (size_t i = 0; output != nullptr && goes_on && i < fragments->size(); ++i) {
+      done += output->parts()[i].summary.rows_examined;
+      goes_on = control_.went_on(output->parts()[i].summary.rows_examined);
+      rest->start = std::get<IndexFragment>((*fragments)[i].work).rows.end;
+    }
+    if (!goes_on) return std::unexpected(goes_on.error());
+    if (rest->start == rest->end) rest.reset();
+    return output;
   }
 
   /// Ends with the page that reaches `rows_max`.
@@ -165,7 +195,7 @@ class IndexFiller {
     return read ? Result<uint64_t>{count} : std::unexpected(read.error());
   }
 
-  Result<void> write_all(Sorter& sorted, Timestamp at) {
+  Result<void> write_all(MergedEntries& sorted, Timestamp at) {
     for (;;) {
       auto batch = next_batch(sorted);
       if (!batch) return std::unexpected(batch.error());
@@ -174,7 +204,7 @@ class IndexFiller {
     }
   }
 
-  Result<std::vector<env::KeyValue>> next_batch(Sorter& sorted) const {
+  Result<std::vector<env::KeyValue>> next_batch(MergedEntries& sorted) const {
     std::vector<env::KeyValue> batch;
     batch.reserve(std::min<size_t>(size_t{rows_per_txn_} * batch_growth, batch_bytes / sizeof(env::KeyValue)));
     for (size_t bytes = 0; batch.size() < size_t{rows_per_txn_} * batch_growth && bytes < batch_bytes;) {

@@ -48,6 +48,7 @@ class CurrentTransaction {
   }
   /// Reports all reads to `log`, which must outlive that; nullptr: no longer.
   void trace(RouteLog* log);
+  RouteLog* route_log() const { return log_; }
   bool is_traced() const { return log_ != nullptr; }
   /// X3: the highest timestamp that the session has read or committed at; unknown_commit: ask the oracle.
   Timestamp seen() const { return txn_ ? std::max(seen_, txn_->seen()) : seen_; }

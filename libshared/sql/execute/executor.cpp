@@ -58,7 +58,7 @@ SqlResult<Outcome> Executor::run_outermost(const Request& request, RowSink& sink
   if (settings_.is_read_committed()) txn_->next_statement(attempt.is_retry);
   work_.random().forget();
   work_.tables().take_error();
-  return plan_and_run(request, sink);
+  return plan_and_run(request, sink, attempt);
 }
 
 SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink, Attempt attempt) {
@@ -86,10 +86,10 @@ SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink, A
   const auto cursor = queries_.without_cursor();
   const ChangeCounters::Saved counted{counters_};
   counters_.end_change();
-  return plan_and_run(request, sink);
+  return plan_and_run(request, sink, attempt);
 }
 
-SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink) {
+SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink, Attempt attempt) {
   ReadTables& tables = work_.tables();
   const env::LockMode locks = request.options.locks;
   tables.lock_several(stack_.statement().locks_found_rows);
@@ -109,13 +109,28 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink)
   const bool kept =
       plan.calls && plan.reads_temporary && !work_.stages().keep_temporary(true);  // a ROLLBACK TO would end its scan
   const auto& parts = is_nested ? work_.triggers().statement().parts : work_.triggers().parts(false);
-  auto outcome =
-      parts != nullptr && parts->with != nullptr ? run_part(*bound, locks, sink, *parts) : run_bound(*bound, locks, sink);
+  WithParts* const with = parts != nullptr ? parts->with.get() : nullptr;
+  const bool reuses = settings_.is_read_committed() && txn_->begun() && !attempt.is_retry && choose_snapshot(plan, with);
+  auto outcome = with != nullptr ? run_part(*bound, locks, sink, *parts) : run_bound(*bound, locks, sink);
+  if (reuses && txn_) plan.reuses_snapshot = txn_->reuses_snapshot();
+  if (outcome && plan.kind == StatementKind::explain && !plan.calls && !queries_.is_suspended())
+    outcome->rows = queries_.explain_fragments(request);
   if (kept) work_.stages().keep_temporary(false);
   tables.lock_rows(env::LockMode::none);
   if (!queries_.is_suspended() && !is_nested) tables.end_statement();
   if (!txn_.is_one_statement()) privileges_.watched() = {};
   return outcome;
+}
+
+/// P16, SN3. True: the statement reuses a timestamp. It must then be possible to retry it by itself.
+bool Executor::choose_snapshot(const Plan& plan, const WithParts* with) {
+  if (stack_.is_nested() && !stack_.renews_snapshot()) return false;
+  if (with != nullptr && with->has_read) txn_->choose_snapshot(env::Snapshot::shared);
+  const bool may_fire = plan.changes() && plan.kind != StatementKind::insert && !plan.by_key && work_.triggers().any();
+  if (with != nullptr || !plan.reuses_snapshot || may_fire || (!plan.by_key && queries_.may_suspend()) || txn_.draft() != nullptr)
+    return false;
+  txn_->choose_snapshot(env::Snapshot::reused);
+  return txn_->reuses_snapshot();
 }
 
 /// The checks that each run needs, even of a cached plan.
@@ -151,6 +166,7 @@ SqlResult<Outcome> Executor::run_part(const BoundPlan& bound, env::LockMode lock
     return refuse("the foreign keys of an earlier part of WITH wait for a change that does not come", Code::internal);
   const Restore part{stack_.frame().with, with.get()};
   auto outcome = run_bound(bound, locks, sink);
+  with->has_read |= txn_ && txn_->reader().read_ts();
   if (!outcome || !with->has_later_change) with->held.truncate(outcome ? 0 : held);
   return outcome;
 }

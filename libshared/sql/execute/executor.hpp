@@ -58,7 +58,8 @@ class Executor {
   void apply_options(const Request& request);
   SqlResult<Outcome> run_outermost(const Request& request, RowSink& sink, Attempt attempt);
   SqlResult<Outcome> run_nested(const Request& request, RowSink& sink, Attempt attempt);
-  SqlResult<Outcome> plan_and_run(const Request& request, RowSink& sink);
+  SqlResult<Outcome> plan_and_run(const Request& request, RowSink& sink, Attempt attempt);
+  bool choose_snapshot(const Plan& plan, const WithParts* with);
   SqlResult<void> admit(const Request& request, Plan& plan);
   SqlResult<Outcome> run_part(const BoundPlan& bound, env::LockMode locks, RowSink& sink, const ProgramTriggers::Parts& parts);
   SqlResult<Outcome> run_bound(const BoundPlan& bound, env::LockMode locks, RowSink& sink);

@@ -7,27 +7,22 @@
 
 namespace ddb::sql {
 
-namespace {
-
-optimize::Names names_in_from(const ReadTables& tables, const Temporary& temporary) {
-  return {*tables.schema(), [&temporary](std::string_view name) { return temporary.owns({}, name); }};
-}
-
-}  // namespace
-
 Optimizer::Optimizer(sqlite3* db, ReadTables& tables, const Temporary& temporary, Statistics& statistics)
     : db_{db}, tables_{tables}, temporary_{temporary}, statistics_{statistics}, functions_{db} {
   optimize::add_prefix_function(db);
-  tables.key_queries().derive_by([this](sqlite3_stmt* statement) {
-    return optimize::derive_key_queries(statement, names_in_from(tables_, temporary_), functions_);
-  });
+  tables.key_queries().derive_by(
+      [this](sqlite3_stmt* statement) { return optimize::derive_key_queries(statement, names(), functions_); });
+}
+
+optimize::Names Optimizer::names() const {
+  return {*tables_.schema(), [this](std::string_view name) { return temporary_.owns({}, name); }};
 }
 
 void Optimizer::choose(Plan& plan, const Run& run) {
   const bool defines = plan.kind > StatementKind::erase && plan.kind != StatementKind::explain;
   if (defines || (plan.variants && plan.variants->tables().empty())) return;
-  const optimize::Names names = names_in_from(tables_, temporary_);
-  const optimize::Connection connection{db_, tables_, functions_, names};
+  const optimize::Names known = names();
+  const optimize::Connection connection{db_, tables_, functions_, known};
   if (!plan.variants) {
     std::vector<Query*> queries{&plan.load, plan.source ? &plan.source : &plan.main};
     if (plan.totals) queries.push_back(&plan.totals->probe());

@@ -7,6 +7,7 @@
 
 #include "sql/execute/plan.hpp"
 #include "sql/optimize/function_traits.hpp"
+#include "sql/optimize/query_blocks.hpp"
 #include "sql/read/read_table.hpp"
 #include "sql/statistics/statistics.hpp"
 
@@ -26,6 +27,10 @@ class Optimizer {
   void choose(Plan& plan, const Run& run);
   /// Before one of these queries is stepped.
   void before_step(const Plan& plan, const Query& query);
+
+  /// What names in FROM mean under the read tables' schema.
+  optimize::Names names() const;
+  optimize::FunctionTraits& functions() { return functions_; }
 
   /// The open transaction has changed so many rows of the table.
   void note_changes(uint64_t table, uint64_t rows);

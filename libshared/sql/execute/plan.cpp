@@ -75,6 +75,17 @@ bool has_volatile_query(const ParsedStatement& s, const DmlHead& change, Volatil
   return false;
 }
 
+/// P16: each key that the change writes belongs to a row that it has read, unless it has read nothing yet. Another key would count as
+/// unchanged since the reused timestamp, and an earlier commit there would fail the transaction.
+bool reads_before_it_writes(const ParsedStatement& s, const Table& table) {
+  if (table.text || (s.head.kind == StatementKind::insert && has_word(s, "SELECT"))) return false;
+  const Assigned assigned = assigned_by(s);
+  return assigned == nullptr || std::ranges::all_of(*assigned, [&](const std::string& name) {
+           const Column* const column = table.find_column(name);
+           return column != nullptr && std::ranges::count(table.key_columns(), column->id, &KeyColumn::column) == 0;
+         });
+}
+
 /// RT5. These are called once, so they need not see the rows that the statement writes.
 bool has_only_marked_calls(std::string_view sql) {
   const auto count = [&](std::string_view part) { return std::ranges::distance(std::views::split(sql, part)); };
@@ -324,6 +335,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_query(const ParsedStatement& s, E
       return std::unexpected(noted.error());
   }
   if (plan.kind == StatementKind::select && !plan.calls) {
+    plan.reuses_snapshot = true;
     if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
     auto totals = take_apart(s, *schema_, std::string{internal::totals_table} + std::to_string(next_totals_));
     if (totals && !temporary_.owns({}, totals->table->name)) plan.totals = TotalsQuery::prepare(db_, *std::move(totals), plan.main.columns());
@@ -456,6 +468,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   }
   if (auto noted = note_programs(s, RowChange::Target::table, &table, plan); !noted) return std::unexpected(noted.error());
   if (plan.rows || is_one_row_) return keep(said, std::move(plan));
+  plan.reuses_snapshot = !plan.calls && schema_->triggers_of(table.name).empty() && reads_before_it_writes(s, table);
   take_rows_apart(s, head, table, plan);
   plan.plain_insert = PlainInsert::of(s, table, *schema_);
   if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);

@@ -25,6 +25,8 @@
 
 namespace ddb::sql {
 
+class FragmentPlan;
+
 namespace optimize {
 class PlanVariants;
 }
@@ -65,6 +67,9 @@ struct Plan {
   std::vector<std::string> audited{};   // tables that it uses, and that ask to be told of
   std::shared_ptr<optimize::PlanVariants> variants{};  // of its queries, from its first run on (optimizer.hpp)
   bool skips_totals = false;            // `main` now reads less than `totals` would
+  std::shared_ptr<FragmentPlan> fragments{};  // once it has met a large table (fragment_runner.hpp)
+  bool is_part = false;                 // it is a fragment itself, or merges some
+  bool reuses_snapshot = false;         // P16 is safe for it, and it has read only by key so far
 
   // Stored functions and their triggers (write/routines.hpp).
   bool calls = false;                           // it may call some
@@ -82,6 +87,7 @@ struct Plan {
   std::shared_ptr<Plan> next{};                 // of the same text: for another role, or for a run within this one's
 
   bool is_busy() const;
+  bool may_have_fragments() const { return kind == StatementKind::select && variants != nullptr && !is_part; }
   bool changes() const { return kind != StatementKind::select && kind != StatementKind::explain; }
   /// Of the rows that an UPDATE or DELETE finds (K5).
   env::LockMode lock_mode() const { return kind == StatementKind::erase ? env::LockMode::update : env::LockMode::no_key_update; }

@@ -104,8 +104,26 @@ SqlResult<void> Preparer::authorize(const ParsedStatement& s) {
 
 SqlResult<BoundPlan> Preparer::bind(const Request& request) {
   if (auto found = work_.planner().find(request.sql)) return bind(std::move(found), request.parameters);
+  if (request.is_fragment) return bind_fragment(request);
   if (request.parsed != nullptr) return bind_new(*request.parsed, request.parameters);
   return bind_new(parse_statement(request.sql), request.parameters);
+}
+
+/// It waits for statistics although its timestamp is given: the sender has planned with them.
+SqlResult<BoundPlan> Preparer::bind_fragment(const Request& request) {
+  const ParsedStatement s = parse_statement(request.sql);
+  if (s.head.kind != StatementKind::select) return refuse("a fragment must be a query");
+  BoundPlan bound{std::make_shared<Plan>()};
+  Plan& plan = *bound.plan;
+  plan.is_part = true;
+  plan.outer_joins = work_.planner().may_join_outer(s);
+  work_.tables().expect_outer_joins(plan.outer_joins);
+  auto query = Query::prepare(work_.db(), request.sql);
+  if (!query) return std::unexpected(to_sql_error(query.error()));
+  plan.main = *std::move(query);
+  for (const Parameter& one : request.parameters) bound.values.push_back(codec::to_view(one.value));
+  work_.optimizer().choose(plan, {bound.values, false, &settings_.lock_limits.interrupted});
+  return bound;
 }
 
 SqlResult<BoundPlan> Preparer::bind_new(const ParsedStatement& s, std::span<const Parameter> parameters) {

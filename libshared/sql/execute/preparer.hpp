@@ -40,6 +40,7 @@ class Preparer {
   bool changes_shadow_table(const ParsedStatement& s) const;
 
  private:
+  SqlResult<BoundPlan> bind_fragment(const Request& request);
   SqlResult<std::shared_ptr<Plan>> make_checked(const ParsedStatement& s);
   SqlResult<std::shared_ptr<Plan>> make_unchecked(const ParsedStatement& s);
   SqlResult<std::shared_ptr<Plan>> make_with_policies(const ParsedStatement& s, SqlError refusal);

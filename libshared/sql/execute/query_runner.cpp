@@ -4,15 +4,18 @@
 
 #include <utility>
 
+#include "sql/execute/fragment_runner.hpp"
+#include "sql/read/route.hpp"
+
 namespace ddb::sql {
 
 namespace {
 
-/// Holds the first rows of a query back, so that it can still be retried after a conflict at its commit.
+/// Holds the first rows of a query back, so that it can still be retried after a conflict.
 class HeldBack final : public RowSink {
  public:
   /// `on_overflow`: called before the first row is passed on.
-  HeldBack(RowSink& to, size_t rows_max, std::function<void()> on_overflow)
+  HeldBack(RowSink& to, size_t rows_max, std::function<Result<void>()> on_overflow)
       : to_{to}, rows_max_{rows_max}, on_overflow_{std::move(on_overflow)} {}
 
   Result<void> columns(std::span<const ColumnInfo> columns) override {
@@ -24,7 +27,7 @@ class HeldBack final : public RowSink {
       for (const ValueView& value : values) held.push_back(codec::to_owned(value));
       return {};
     }
-    if (!std::exchange(has_overflowed_, true)) on_overflow_();
+    if (auto may = std::exchange(has_overflowed_, true) ? Result<void>{} : on_overflow_(); !may) return may;
     for (const std::vector<Value>& held : take()) {
       std::vector<ValueView> views;
       for (const Value& value : held) views.push_back(codec::to_view(value));
@@ -37,7 +40,7 @@ class HeldBack final : public RowSink {
  private:
   RowSink& to_;
   const size_t rows_max_;
-  const std::function<void()> on_overflow_;
+  const std::function<Result<void>()> on_overflow_;
   OwnedRows rows_;
   bool has_columns_ = false;
   bool has_overflowed_ = false;
@@ -47,7 +50,20 @@ class HeldBack final : public RowSink {
 
 SqlResult<Outcome> QueryRunner::run(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
   const bool has_calls = bound.plan->calls || work_.triggers().is_part(stack_.is_nested());
-  return has_calls ? run_with_calls(bound, locks, sink) : run_plain(bound, locks, sink);
+  if (has_calls) return run_with_calls(bound, locks, sink);
+  return !bound.plan->by_key && txn_->reuses_snapshot() ? run_held_back(bound, locks, sink) : run_plain(bound, locks, sink);
+}
+
+/// P16: any read may find that an earlier one is outdated.
+SqlResult<Outcome> QueryRunner::run_held_back(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
+  constexpr size_t rows_max = 32;
+  HeldBack held{sink, rows_max, [this] {
+                  const auto fixed = txn_->fix_snapshot();
+                  return fixed ? Result<void>{} : std::unexpected(fixed.error());
+                }};
+  auto outcome = run_plain(bound, locks, held);
+  if (outcome) outcome->rows = held.take();
+  return outcome;
 }
 
 /// It is never suspended, because functions need a running statement. If it fails, it undoes what they have written.
@@ -57,7 +73,8 @@ SqlResult<Outcome> QueryRunner::run_with_calls(const BoundPlan& whole, env::Lock
   const Restore checks{frame.check_unique, true};
   const auto schema = txn_.present_schema();  // a function may replace it
   const WriteBuffer::Mark mark = txn_->buffer().mark();
-  HeldBack held{sink, whole.plan->behind.contains(once_mark) ? 100'000U : 100U, [&frame] { frame.marked->may_stop = false; }};
+  HeldBack held{sink, whole.plan->behind.contains(once_mark) ? 100'000U : 100U,
+                [&frame] { return frame.marked->may_stop = false, Result<void>{}; }};
   SqlResult<Outcome> outcome;
   auto stepped = calls_.step_with_calls({whole.plan, whole.values}, [&](const BoundPlan& bound) -> SqlResult<void> {
     const WriteBuffer::Past::View view{frame.with != nullptr ? &*frame.with->snapshot : nullptr};
@@ -80,6 +97,13 @@ SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode 
   const Plan& plan = *bound.plan;
   const auto totals = read_totals(bound);
   if (!totals) return std::unexpected(totals.error());
+  if (*totals == nullptr && plan.may_have_fragments() && catalog_.workers() != nullptr) {
+    const auto merge = FragmentRunner{*this, bound, locks}.run();
+    // SQLite forgets an interrupt that came during a wait.
+    if (auto goes_on = merge ? progress_.check_interrupt() : std::unexpected(merge.error()); !goes_on)
+      return std::unexpected(goes_on.error());
+    if (*merge) return run_plain(**merge, locks, sink);
+  }
   const auto outcome_with = [&, rowid = counters_.values().last_insert_rowid](uint64_t rows) {
     return SqlResult<Outcome>{Outcome{{plan.kind, plan.tag, rows, 0, rowid}}};
   };
@@ -104,6 +128,21 @@ SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode 
   if (!*ended) (void)guard.release(), suspend(bound.plan);
   else if (plan.totals) plan.totals->forget();
   return outcome_with(count);
+}
+
+OwnedRows QueryRunner::explain_fragments(const Request& request) {
+  const ParsedStatement s = parse_statement(request.sql);
+  constexpr size_t query = 3;  // behind EXPLAIN QUERY PLAN
+  if (catalog_.workers() == nullptr || !s.is(1, "QUERY") || s.tokens.size() <= query) return {};
+  const auto bound = preparer_.bind({s.text.substr(s.tokens[query].offset), request.parameters});
+  if (!bound) return {};
+  RouteLog log;
+  FragmentRunner{*this, *bound, request.options.locks}.explain(log);
+  if (bound->plan->totals && work_.uses(Mechanism::fragment_costs) && !log.fragments.empty()) {
+    log.fragments.clear();
+    log.unsplit = "the nodes add it up, unless they meet floats or too many groups";
+  }
+  return fragment_plan_rows(log);
 }
 
 SqlResult<uint64_t> QueryRunner::read_by_key(ByKey& plan, const Bytes& key, RowSink& sink) {
@@ -143,7 +182,8 @@ std::optional<FirstRead> QueryRunner::first_read(const BoundPlan& bound) {
 }
 
 SqlResult<const Query*> QueryRunner::read_totals(const BoundPlan& bound) {
-  TotalsQuery* const totals = bound.plan->skips_totals ? nullptr : bound.plan->totals.get();
+  TotalsQuery* const totals =
+      bound.plan->skips_totals || !work_.uses(Mechanism::fragment_costs) ? nullptr : bound.plan->totals.get();
   if (totals == nullptr) return nullptr;
   auto read = totals->start([&](const Query& query) { stepper_.bind(query, bound); });
   if (!read) return nullptr;

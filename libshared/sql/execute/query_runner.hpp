@@ -32,11 +32,15 @@ class QueryRunner : private ExecutionContext {
   SqlResult<Outcome> run(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
   /// Has the ranges compute the plan's totals, and returns the query that merges them; nullptr: the plan needs the rows themselves.
   SqlResult<const Query*> read_totals(const BoundPlan& bound);
+  /// Returns the rows that follow those of SQLite if the request is an EXPLAIN QUERY PLAN.
+  OwnedRows explain_fragments(const Request& request);
 
   /// Lets the query that runs next suspend itself whenever `rows` is full. Returns a copy of the parameters to run it with.
   std::span<const Parameter> open_cursor(const std::shared_ptr<PausingRows>& rows, std::span<const Parameter> parameters);
   /// Ends a suspended query, and tells its rows the error, which may be nullptr.
   void close_cursor(const SqlError* error = nullptr);
+  /// True if the query that runs next may be asked for only some of its rows.
+  bool may_suspend() const { return cursor_.has_value(); }
   /// True while a query is suspended between rows. Only resume() and a rollback are allowed then.
   bool is_suspended() const { return cursor_ && cursor_->plan != nullptr; }
   /// Continues that query until its rows are full again, or with `all` to its end. The rows hear of an error too.
@@ -46,6 +50,7 @@ class QueryRunner : private ExecutionContext {
 
  private:
   SqlResult<Outcome> run_with_calls(const BoundPlan& whole, env::LockMode locks, RowSink& sink);
+  SqlResult<Outcome> run_held_back(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
   SqlResult<Outcome> run_plain(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
   SqlResult<uint64_t> read_by_key(ByKey& plan, const Bytes& key, RowSink& sink);
   SqlResult<bool> stream(const Query& query, RowSink& sink, uint64_t& count, PausingRows* pausing);

@@ -17,6 +17,7 @@ struct sqlite3;
 namespace ddb::sql {
 
 class Catalog;
+class FragmentContext;
 class PolicyReader;
 class Routines;
 class RowWatcher;
@@ -84,6 +85,7 @@ struct SessionOptions {
   RowWatcher* watcher = nullptr;     // outlives the session
   Routines* routines = nullptr;      // the same; nullptr: as make_routines() says
   PolicyReader* policies = nullptr;  // the same; nullptr: statements that row-level security applies to are refused (SE13)
+  const FragmentContext* fragment_context = nullptr;  // the same; nullptr: `extend` replaces no function of SQLite
 };
 
 }  // namespace ddb::sql

@@ -26,6 +26,8 @@ struct Request {
   std::string_view truncated_table = {};
   /// The caller has checked the TRUNCATE privilege, so the DELETE needs none, and policies do not apply to it.
   bool has_truncate_privilege = false;
+  /// Another gateway has checked and rewritten the query, which may have more values than parameters.
+  bool is_fragment = false;
 };
 
 /// What a statement has done. The rows of RETURNING wait here until the statement can no longer be retried.

@@ -139,6 +139,7 @@ void Estimator::add_block(const Block& block, bool optional, bool pinned, Estima
   const auto add = [&](TokenSpan conditions, bool removes) {
     Estimate ignored = removes || conditions.empty() ? Estimate{} : estimate;
     add_conditions(block, conditions, removes ? estimate : ignored);
+    for (size_t i = 0; i < ignored.relations.size(); ++i) estimate.relations[i].joined = std::move(ignored.relations[i].joined);
   };
   add(block.where, !optional);
   for (const Source& source : block.sources) add(source.on, !optional && !source.optional);
@@ -152,8 +153,10 @@ void Estimator::add_conditions(const Block& block, TokenSpan conditions, Estimat
     const auto mirrored = comparison ? comparison->mirrored() : std::nullopt;
     if (!mirrored || !add_comparison(block, *mirrored, ranges, estimate)) add_other(block, condition, estimate);
   }
-  for (const Bounds& bounds : ranges)
+  for (const Bounds& bounds : ranges) {
     restrict_to(estimate, bounds.column, raise_to(hints_of(bounds.column).range_share, range_share(bounds)));
+    relation_of(estimate, bounds.column.source).ranges[bounds.column.id] = {bounds.lower, bounds.upper};
+  }
 }
 
 /// False: its left side is no column, or its right side is of the same table.
@@ -196,6 +199,8 @@ void Estimator::add_join(const Block& block, const StoredColumn& column, const C
   const auto other = resolver_.column(block, comparison.right);
   hints_of(column).joined = true;
   if (other) hints_of(*other).joined = true;
+  if (equals) relation_of(estimate, column.source).joined.insert(column.id);
+  if (equals && other) relation_of(estimate, other->source).joined.insert(other->id);
   if (!other && resolver_.only_table(block, comparison.right) == nullptr) {
     estimate.correlated = true;
     if (equals) relation_of(estimate, column.source).fixed.insert(column.id);

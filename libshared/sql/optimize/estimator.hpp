@@ -16,6 +16,11 @@ using StatisticsByTable = std::map<uint64_t, std::shared_ptr<const TableStatisti
 
 /// One table of a block. A share is the fraction of its rows that pass some conditions.
 struct Relation {
+  /// An empty bound is open.
+  struct Range {
+    TokenSpan lower = {}, upper = {};
+  };
+
   const Source* source = nullptr;
   double rows = 0;  // of the whole table
   bool optional = false;
@@ -23,6 +28,8 @@ struct Relation {
   std::map<uint32_t, double> shares = {};  // of comparisons with constants, by column
   double other_share = 1;                  // of all other conditions on this table alone
   std::set<uint32_t> fixed = {};           // columns that equal a constant or a value of an outer block
+  std::set<uint32_t> joined = {};          // columns that equal one of another table
+  std::map<uint32_t, Range> ranges = {};
 
   double share() const;
   /// Of reading the rows that pass, by a scan or by the best index.

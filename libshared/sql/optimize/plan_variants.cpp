@@ -84,6 +84,11 @@ void PlanVariants::add_slot(const Connection& connection, Query& query) {
   slots_.push_back({&query, std::string{written}, text->sql, is_editable, joins_stage});
 }
 
+const std::string* PlanVariants::editable_text() const {
+  const bool is_editable = !slots_.empty() && slots_.front().is_editable && slots_.front().expanded.size() <= rewritten_bytes_max;
+  return is_editable ? &slots_.front().expanded : nullptr;
+}
+
 void PlanVariants::use_statistics(StatisticsByTable statistics) {
   swap_queries();
   variants_.clear();

@@ -27,6 +27,8 @@ class PlanVariants {
 
   /// Those that it reads, also through views. None: there is nothing to choose.
   const std::vector<const Table*>& tables() const { return tables_; }
+  /// The text of its first query, with numbered parameters and the queries of its views; nullptr: no rule may edit it.
+  const std::string* editable_text() const;
   /// There is more than one way to read them.
   bool needs_statistics() const { return needs_statistics_; }
   const StatisticsByTable& statistics() const { return statistics_; }

@@ -62,6 +62,10 @@ struct Block {
   std::vector<TokenSpan> conditions() const;
 };
 
+inline bool is_rowid_name(std::string_view name) {
+  return same_name(name, "rowid") || same_name(name, "_rowid_") || same_name(name, "oid");
+}
+
 /// What the names in FROM can mean.
 struct Names {
   const Schema& schema;

@@ -10,10 +10,6 @@ namespace ddb::sql::optimize {
 
 namespace {
 
-bool is_rowid_name(std::string_view name) {
-  return same_name(name, "rowid") || same_name(name, "_rowid_") || same_name(name, "oid");
-}
-
 /// An expression with ids in place of its columns. nullopt: a name is no column, or a collation has a say in its comparisons.
 std::optional<std::string> normal_form(const Syntax& s, TokenSpan span,
                                        const std::function<const Column*(TokenSpan)>& column_at) {

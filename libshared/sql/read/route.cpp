@@ -1,5 +1,7 @@
 #include "sql/read/route.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <charconv>
 #include <ranges>
@@ -127,7 +129,20 @@ RouteAccess merged_accesses(const RouteLog& log, const Owner& place) {
   return all;
 }
 
+std::vector<Value> fragment_cells(const RouteFragment& one) {
+  return {one.table, fmt::format("fragment {} of {} by {}", one.number, one.count, one.column), one.pushed, Value{}, text_or_null(one.result.gateway)};
+}
+
 }  // namespace
+
+RouteRows fragment_plan_rows(const RouteLog& log) {
+  RouteRows rows;
+  const auto add = [&](std::string detail) { rows.push_back({count(INT32_MAX - rows.size()), count(0), count(0), std::move(detail)}); };
+  for (const RouteFragment& one : log.fragments)
+    if (one.number == 1) add(fmt::format("{} FRAGMENTS OF {} BY {}: {}", one.count, one.table, one.column, one.pushed));
+  if (!log.unsplit.empty()) add("NO FRAGMENTS: " + log.unsplit);
+  return rows;
+}
 
 std::string pushed_parts(const Table& table, const ReadPlan& plan, bool totals) {
   std::string text;
@@ -215,6 +230,7 @@ Result<RouteRows> route_rows(env::Kv& kv, const Schema& schema, const RouteLog& 
     }
     if (named.empty()) add(nullptr);
   }
+  std::ranges::transform(log.fragments, std::back_inserter(rows), fragment_cells);
   return rows;
 }
 
@@ -247,7 +263,16 @@ Result<RouteRows> analyzed_rows(env::Kv& kv, const Schema& schema, const RouteLo
     total.rows += answers.rows;
     total.bytes += answers.bytes;
   }
-  rows.push_back({Value{"total"}, Value{}, Value{}, Value{}, Value{}, count(total.requests), count(total.rows), count(total.bytes), Value{ms}, Value{},
+  for (const RouteFragment& one : log.fragments) {
+    auto& row = rows.emplace_back(fragment_cells(one));
+    row.insert(row.end(), {count(1), count(one.result.rows), count(one.result.bytes), {}, {}, {}, {}, count(one.result.examined), {}});
+    ++total.requests;
+    total.rows += one.result.rows;
+    total.bytes += one.result.bytes;
+    total.examined += one.result.examined;
+  }
+  const Value reason = log.unsplit.empty() ? Value{} : "no fragments: " + log.unsplit;
+  rows.push_back({Value{"total"}, Value{}, Value{}, Value{}, Value{}, count(total.requests), count(total.rows), count(total.bytes), Value{ms}, reason,
                   Value{}, Value{}, count(total.examined), count(log.round_trips)});
   return rows;
 }

@@ -36,6 +36,23 @@ struct RouteAccess {
   uint64_t loops = 0;              // how often SQLite has begun it
 };
 
+/// A part of the statement that some gateway runs by itself.
+struct RouteFragment {
+  struct Result {
+    std::string gateway;
+    uint64_t rows = 0;
+    uint64_t bytes = 0;
+    uint64_t examined = 0;
+  };
+
+  std::string table;  // which the fragments divide,
+  std::string column;  // by this
+  size_t number = 0;  // from 1
+  size_t count = 0;
+  std::string pushed;
+  Result result{};  // once it has run
+};
+
 /// What a statement's cursors tell while they run.
 struct RouteLog {
   static constexpr size_t spans_max = 1000;  // of one access
@@ -45,6 +62,8 @@ struct RouteLog {
   std::vector<env::ReadTrace> reads;
   std::set<uint64_t> loaded;  // tables that were read whole, to serve look-ups from memory
   uint64_t round_trips = 0;  // sequential ones, of the whole statement
+  std::vector<RouteFragment> fragments;
+  std::string unsplit;  // why a query of a large table has none
 
   void note(const Table& table, const ReadPlan& plan, const std::vector<KeyPiece>& pieces, bool totals);
   /// After note(), or in its place if the statement had the rows in memory.
@@ -65,6 +84,8 @@ using RouteRows = std::vector<std::vector<codec::Value>>;
 std::vector<ColumnInfo> route_columns(bool analyze);
 /// A row per access and range. `kv` knows the ranges.
 Result<RouteRows> route_rows(env::Kv& kv, const Schema& schema, const RouteLog& log);
+/// The rows that EXPLAIN QUERY PLAN has for fragments, after SQLite's own.
+RouteRows fragment_plan_rows(const RouteLog& log);
 /// A row per table or index and range that was asked, then their total. `ms`: how long all of it took.
 Result<RouteRows> analyzed_rows(env::Kv& kv, const Schema& schema, const RouteLog& log, double ms);
 

@@ -5,7 +5,8 @@
 //   SN2. Foreign keys act when the statement has written all rows. Otherwise a cascade would delete rows before RETURNING has shown them.
 //   SN3. The parts of a WITH that changes rows run as statements of their own, but share the snapshot of the first one, and their foreign keys
 //        wait for the last change. Otherwise a part that archives the lines of deleted orders would find none. A part fails if it would change a row
-//        that an earlier one has changed, because it has read the old version.
+//        that an earlier one has changed, because it has read the old version. At read committed the parts share one timestamp too; only
+//        a row that another transaction has changed meanwhile moves it (K6).
 //
 // The bodies of triggers in SQLite's dialect must see the present, and run within the same step as the change's own queries. So a change of a view,
 // or of a table with such triggers, follows SQLite's rules.

@@ -7,6 +7,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <type_traits>
 
 #include "sql/row/program_collations.hpp"
 
@@ -17,7 +18,7 @@ namespace ddb::sql {
 ///   int best_index(sqlite3_index_info& info);
 /// Cursor derives from sqlite3_vtab_cursor, stands at the first row after filter(), and has
 ///   int filter(int plan, std::span<sqlite3_value*> arguments);
-///   void next();
+///   void next();  // or int
 ///   bool at_end() const;
 ///   void column(sqlite3_context* context, int column) const;
 ///   int64_t rowid() const;
@@ -49,8 +50,9 @@ inline const sqlite3_module table_module = [] {
     return static_cast<Cursor*>(cursor)->filter(plan, {values, static_cast<size_t>(count)});
   };
   module.xNext = [](sqlite3_vtab_cursor* cursor) {
-    static_cast<Cursor*>(cursor)->next();
-    return SQLITE_OK;
+    Cursor& own = *static_cast<Cursor*>(cursor);
+    if constexpr (std::is_void_v<decltype(own.next())>) return own.next(), SQLITE_OK;
+    else return own.next();
   };
   module.xEof = [](sqlite3_vtab_cursor* cursor) -> int { return static_cast<Cursor*>(cursor)->at_end(); };
   module.xColumn = [](sqlite3_vtab_cursor* cursor, sqlite3_context* context, int column) {

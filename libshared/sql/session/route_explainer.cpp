@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "sql/execute/fragment_runner.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/read/table_cache.hpp"
 #include "sql/row/index_entries.hpp"
@@ -78,6 +79,7 @@ SqlResult<void> RouteExplainer::run_dry(const Request& request, RouteLog& log) {
   const Plan& plan = *bound->plan;
   // What an INSERT would look up depends on what its SELECT finds.
   if (*totals != nullptr || (plan.changes() && !plan.load)) return {};
+  FragmentRunner{executor_.context(), *bound, env::LockMode::none}.explain(log);
   if (auto done = stepper_.run(plan.load ? plan.load : plan.main, *bound); !done) return done;
   return add_unread_tables(request, log);
 }

@@ -75,6 +75,7 @@ void LazyTxn::validate_reads(bool on) {
 }
 
 void LazyTxn::next_statement(bool again) {
+  vouched_at_ = {};  // the next one may have the same timestamp (P16)
   if (txn_) txn_->next_statement(again);
 }
 
@@ -162,6 +163,27 @@ void Transaction::next_statement(bool again) {
   reader_.forget_parents();
   buffer_.read_by(&txn_);
   txn_.next_statement(again);
+}
+
+/// SC12: only a fresh timestamp tells whether definitions in doubt have been committed.
+void Transaction::choose_snapshot(env::Snapshot source) {
+  if (source != env::Snapshot::reused || (txn_.begun() && pin_.doubt() == nullptr)) txn_.choose_snapshot(source);
+}
+
+Result<Timestamp> Transaction::fix_snapshot(const Table* near) {
+  txn_.choose_snapshot(env::Snapshot::fresh);
+  if (!txn_.read_ts())  // the first read takes the timestamp; nothing is stored under these keys
+    if (const auto read = reader_.get(near != nullptr ? row_prefix(*near) : definition_key(1)); !read)
+      return std::unexpected(read.error());
+  return txn_.read_ts();
+}
+
+Result<void> Transaction::add_reads(std::span<const uint64_t> tables, env::ReadSet reads) {
+  if (as_of_) return {};
+  for (const uint64_t table : tables) reads_.note_scan(table);
+  txn_.add_reads(std::move(reads));
+  const auto vouched = vouch();
+  return vouched ? Result<void>{} : std::unexpected(vouched.error());
 }
 
 void Transaction::unlock_since_savepoint() {

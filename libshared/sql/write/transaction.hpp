@@ -56,6 +56,12 @@ class LazyTxn final : public env::KvTxn {
   void lock_timeout(std::optional<Duration> most) override { timeout_ = most; }
   void validate_reads(bool on) override;
   void next_statement(bool again) override;
+  void choose_snapshot(env::Snapshot source) override {
+    if (txn_) txn_->choose_snapshot(source);
+  }
+  bool reuses_snapshot() const override { return txn_ && txn_->reuses_snapshot(); }
+  env::ReadSet read_set() override { return txn_ ? txn_->read_set() : env::ReadSet{}; }
+  void add_reads(env::ReadSet reads) override { txn_->add_reads(std::move(reads)); }
   void keep(std::span<const Bytes> keys, bool alone) override {
     if (txn_) txn_->keep(keys, alone);
   }
@@ -189,6 +195,15 @@ class Transaction {
   /// As env::KvTxn. Between statements, or at the end of one.
   void validate_reads(bool on);
   void next_statement(bool again);
+  /// As env::KvTxn, right after next_statement().
+  void choose_snapshot(env::Snapshot source);
+  bool reuses_snapshot() const { return txn_.reuses_snapshot(); }
+  /// Returns the statement's timestamp, which only a lock can move from now on. It may have to read for that, and does so in the
+  /// first range of `near`, which must not be in a group. Errors: of env::KvTxn.
+  Result<Timestamp> fix_snapshot(const Table* near = nullptr);
+  env::ReadSet read_set() { return txn_.read_set(); }
+  /// FR2: another gateway has read this from these tables, at that timestamp. conflict: the schema has changed.
+  Result<void> add_reads(std::span<const uint64_t> tables, env::ReadSet reads);
   /// K13: the locks of a transaction that is repeated pass to the repetition, before that reads.
   env::HeldLocks pass_locks() { return txn_.pass_locks(); }
   Result<void> take_locks(env::HeldLocks locks) {

@@ -14,6 +14,7 @@ namespace ddb::sql {
 struct WithParts {
   std::optional<WriteBuffer::Past> snapshot;  // nullopt: the first part has not begun
   HeldChanges held;
+  bool has_read = false;          // an earlier part has taken a timestamp
   bool has_later_change = false;  // than the running part
 };
 

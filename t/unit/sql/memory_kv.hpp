@@ -224,6 +224,11 @@ class MemoryKv final : public env::Kv {
       count(request.spans.front().start, kv_.counters_.rows - rows_before, examined);
       return batch;
     }
+    env::ReadSet read_set() override {
+      env::ReadSet all;
+      for (const auto& [span, at] : read_spans_) all.spans.push_back(span);
+      return all;
+    }
     void note_read(env::KeySpan span) override {
       if (is_validated()) read_spans_.push_back({std::move(span), read_ts_});
     }
@@ -253,7 +258,10 @@ class MemoryKv final : public env::Kv {
       if (isolation_ != env::Isolation::read_committed || given_) return;
       if (again) std::erase_if(read_spans_, [&](const Read& read) { return read.at == read_ts_; });
       const std::lock_guard lock{kv_.mutex_};
-      read_ts_ = Timestamp{kv_.clock_};
+      read_before_ = std::exchange(read_ts_, Timestamp{kv_.clock_});
+    }
+    void choose_snapshot(env::Snapshot source) override {
+      if (source == env::Snapshot::shared && read_before_) read_ts_ = read_before_;
     }
     void keep(std::span<const Bytes> keys, bool alone) override {
       for (const Bytes& key : keys) {
@@ -332,6 +340,7 @@ class MemoryKv final : public env::Kv {
 
     MemoryKv& kv_;
     Timestamp read_ts_;  // zero: fresh at the first request
+    Timestamp read_before_{};
     const bool given_;
     const env::Isolation isolation_;
     const env::Lease* const lease_;

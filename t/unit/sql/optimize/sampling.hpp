@@ -8,8 +8,9 @@
 namespace ddb::test {
 
 /// Its background jobs run at once.
-inline std::unique_ptr<sql::Catalog> sampling_gateway(Database& database) {
+inline std::unique_ptr<sql::Catalog> sampling_gateway(Database& database, sql::FragmentWorkers* workers = nullptr) {
   sql::CatalogOptions options;
+  options.workers = workers;
   options.lease_ttl = std::chrono::hours{1};
   options.now = [&] { return database.meta.now(); };
   options.sleep = [&](Duration by) { database.meta.advance(by); };

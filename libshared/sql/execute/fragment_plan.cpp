@@ -1,0 +1,57 @@
+#include "sql/execute/fragment_plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+
+#include "sql/parse/hidden_names.hpp"
+
+namespace ddb::sql {
+
+FragmentPlan::Choice FragmentPlan::choose(const optimize::Connection& connection, const Plan& plan,
+                                          std::span<const ValueView> parameters, optimize::SplitOptions options) {
+  constexpr size_t variants_max = 8;
+  static std::atomic<uint64_t> outputs = 0;
+  constants_.bind(parameters);
+  for (const Variant& variant : variants_)
+    if (std::ranges::all_of(variant.guards, [&](const auto& guard) { return constants_.holds(guard); })) return variant.choice;
+  if (variants_.size() == variants_max) variants_.pop_back();
+  options.output = hidden_name(fmt::format("$fragments{}", ++outputs));
+  Choice choice = make(connection, plan, options);
+  variants_.push_front({constants_.take_guards(), choice});
+  return choice;
+}
+
+FragmentPlan::Choice FragmentPlan::make(const optimize::Connection& connection, const Plan& plan,
+                                        const optimize::SplitOptions& options) {
+  const auto refused = [](const Error& why) {
+    return std::unexpected("SQLite refuses their text: " + without_drawn(why.message));
+  };
+  const optimize::Knowledge knowledge{connection.names, connection.functions, constants_, statistics_};
+  // ?1 IS NULL OR id = ?1 reads one row, and (j AND x) OR (j AND y) is a join.
+  std::optional<optimize::Rewrite> rewrite{std::in_place, *plan.variants->editable_text(), knowledge};
+  for (optimize::Rule* const rule : {optimize::fold_conditions, optimize::add_implied_conditions, optimize::turn_semi_joins}) {
+    for (const optimize::Block& block : rewrite->blocks.all()) rule(*rewrite, block);
+    if (rewrite->changed()) rewrite.emplace(rewrite->result(), knowledge);
+  }
+  auto texts = optimize::split_query(*rewrite, options);
+  if (!texts) return std::unexpected(texts.error());
+  const auto split = std::make_shared<Split>();
+  for (optimize::SplitSelect& one : texts->selects) {
+    if (const auto tried = Query::prepare(connection.db, one.before + one.reference + one.after); !tried)
+      return refused(tried.error());
+    auto bounds = Query::prepare(connection.db, one.bounds, true);
+    if (!bounds) return refused(bounds.error());
+    split->selects.emplace_back(connection.db, std::move(one)).bounds = *std::move(bounds);
+  }
+  auto merge = Query::prepare(connection.db, texts->merge, true);
+  if (!merge) return refused(merge.error());
+  split->merge.tag = plan.tag;
+  split->merge.columns = plan.columns;
+  split->merge.main = *std::move(merge);
+  split->merge.is_part = true;
+  return split;
+}
+
+}  // namespace ddb::sql

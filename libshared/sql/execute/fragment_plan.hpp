@@ -1,0 +1,53 @@
+// The ways in which one statement is split into fragments: one for each class of parameter values that it has been run with.
+#pragma once
+
+#include <deque>
+#include <list>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sql/execute/plan.hpp"
+#include "sql/fragment/output_table.hpp"
+#include "sql/optimize/plan_variants.hpp"
+#include "sql/optimize/query_split.hpp"
+
+namespace ddb::sql {
+
+/// Belongs to a Plan. Not thread-safe.
+class FragmentPlan {
+ public:
+  struct Select {
+    Select(sqlite3* db, optimize::SplitSelect given) : split{std::move(given)}, output{db, split.output, split.columns} {}
+
+    const optimize::SplitSelect split;
+    OutputTable output;
+    Query bounds;
+  };
+  struct Split {
+    std::deque<Select> selects;
+    Plan merge;
+  };
+  using Choice = optimize::Splittable<std::shared_ptr<Split>>;
+
+  FragmentPlan(sqlite3* db, optimize::StatisticsByTable statistics) : constants_{db}, statistics_{std::move(statistics)} {}
+
+  const optimize::StatisticsByTable& statistics() const { return statistics_; }
+  /// `plan` must have an editable text.
+  Choice choose(const optimize::Connection& connection, const Plan& plan, std::span<const ValueView> parameters,
+                optimize::SplitOptions options);
+
+ private:
+  struct Variant {
+    std::vector<optimize::Constants::Guard> guards;
+    Choice choice;
+  };
+
+  Choice make(const optimize::Connection& connection, const Plan& plan, const optimize::SplitOptions& options);
+
+  optimize::Constants constants_;
+  const optimize::StatisticsByTable statistics_;
+  std::list<Variant> variants_;  // newest first
+};
+
+}  // namespace ddb::sql
