@@ -10,7 +10,7 @@ TMPDIR=$trash/tmp
 export TMPDIR
 
 with_modules() {
-	PYTHONPATH=$top/scripts/speed.d/cold:$top/scripts/speed.d/nodes /usr/bin/python3 -B -
+	PYTHONPATH=$top/scripts/speed.d/cold:$top/scripts/speed.d/nodes:$top/scripts/speed.d/queries /usr/bin/python3 -B -
 }
 # A crowded machine may cause elections and long waits, so only the verdicts on results and on kills count here.
 scenario() {

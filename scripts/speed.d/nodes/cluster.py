@@ -9,6 +9,7 @@ import random
 import re
 import socket
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -57,8 +58,8 @@ def processor_us(pid: int) -> float:
 
 
 class Cluster:
-    def __init__(self, programs: Path, directory: Path, nodes: int) -> None:
-        self.programs, self.directory, self.nodes = programs, directory, nodes
+    def __init__(self, programs: Path, directory: Path, nodes: int, delay_us: int = 0) -> None:
+        self.programs, self.directory, self.nodes, self.delay_us = programs, directory, nodes, delay_us
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.metrics: dict[str, str] = {}
         self.launchers: dict[str, list[str]] = {}  # the words before the command of a process
@@ -88,6 +89,11 @@ class Cluster:
     def serve(self, name: str, address: str, *command: str) -> None:
         """Servers do not poll, because that would count as work."""
         self.metrics[name] = self.new_address()
+        if self.delay_us and command[0] != "ddb-route":
+            relayed, address = address, self.new_address()
+            ports = (one.rpartition(":")[2] for one in (relayed, address))
+            self.spawn(f"relay-{name}", sys.executable, str(Path(__file__).with_name("relay.py")), str(self.delay_us), *ports)
+            command = (*command, f"--advertise={relayed}")
         self.spawn(name, *command, f"--listen={address}", f"--metrics={self.metrics[name]}", "--spin=0")
 
     def spawn(self, name: str, program: str, *arguments: str) -> None:

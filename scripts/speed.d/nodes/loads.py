@@ -42,6 +42,11 @@ def grouped_tpcc(cluster: Cluster, scale: int) -> list[str]:
     return arguments
 
 
+def committed_tpcc(cluster: Cluster, scale: int) -> list[str]:
+    command, step, *servers = grouped_tpcc(cluster, scale)
+    return [command, step, "--isolation=read-committed", *servers]
+
+
 def databases(cluster: Cluster, scale: int) -> list[str]:
     cluster.run("psql", "-Xq", cluster.url(0), *(f"--command=CREATE DATABASE tenant{i}" for i in range(scale)))
     servers = [f"--pg={cluster.url(i, f'tenant{i}')}" for i in range(scale)]
@@ -64,6 +69,7 @@ def inserts(cluster: Cluster, scale: int) -> list[str]:
 
 LOADS = [
     Load("tpcc", grouped_tpcc),
+    Load("committed", committed_tpcc),
     Load("databases", databases),
     Load("ycsb-a", ycsb_a, rate_factor=4, adds_clients=True),
     Load("inserts", inserts, rate_factor=4, parts_max=16, adds_clients=True),

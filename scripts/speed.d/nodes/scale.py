@@ -11,6 +11,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import report_run
 from cluster import Cluster, Counters, Failure
 from cpu_limit import cpu_limit
 from loads import LOADS, Load
@@ -136,7 +137,7 @@ def benchmark(options: argparse.Namespace, loads: list[Load]) -> None:
         runs: list[Run] = []
         for load in loads:
             for nodes in options.nodes.split(","):
-                cluster = Cluster(options.programs, directory / str(len(runs)), int(nodes))
+                cluster = Cluster(options.programs, directory / str(len(runs)), int(nodes), options.delay)
                 undo.callback(cluster.close)
                 cluster.start()
                 runs.append(Run(load, cluster, options))
@@ -159,25 +160,38 @@ def benchmark(options: argparse.Namespace, loads: list[Load]) -> None:
             raise Failure("; ".join(failures))
 
 
+def benchmark_reports(options: argparse.Namespace) -> None:
+    rows = []
+    for nodes in options.nodes.split(","):
+        with tempfile.TemporaryDirectory() as directory:
+            with contextlib.closing(Cluster(options.programs, Path(directory) / nodes, int(nodes), options.delay)) as cluster:
+                cluster.start()
+                report_run.load(cluster, options.scale)
+                rows += report_run.measure(cluster, options.only)
+    print_rows(rows, options.tsv)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser()
     parser.add_argument("programs", type=Path)
     parser.add_argument("--nodes", required=True)
     parser.add_argument("--only", default="")
     parser.add_argument("--tsv", action="store_true")
-    for name, default in {"scale": 24, "rate": 24, "settle": 240, "seconds": 5, "cpu-limit": 0}.items():
+    parser.add_argument("--reports", action="store_true")
+    for name, default in {"scale": 24, "rate": 24, "settle": 240, "seconds": 5, "cpu-limit": 0, "delay": 0}.items():
         parser.add_argument(f"--{name}", type=int, default=default)
     options = parser.parse_args()
-    loads = []
+    loads, queries = [], []
     with contextlib.suppress(re.error):
         loads = [load for load in LOADS if (re.search(options.only, load.name) if options.only else load.by_default)]
-    if not loads:
+        queries = report_run.queries(options.only)
+    if not (queries if options.reports else loads):
         print(f"speed: --only {options.only} matches no workload: see scripts/speed --help", file=sys.stderr)
         return os.EX_USAGE
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda caught, _: sys.exit(128 + caught))
     try:
-        benchmark(options, loads)
+        benchmark_reports(options) if options.reports else benchmark(options, loads)
     except (Failure, OSError) as error:
         print(f"speed: {error}", file=sys.stderr)
         return 1

@@ -17,11 +17,12 @@ from itertools import islice
 from pathlib import Path
 
 import helpdesk
+import reports
 import tpch
 from engines import DATABASE_ERRORS, Engine, PgEngine, Row, SqliteEngine, connect_postgresql
 from sqlfile import Statement, read_statements
 
-WORKLOADS = {"helpdesk": helpdesk.generate, "tpch": tpch.generate}
+WORKLOADS = {"helpdesk": helpdesk.generate, "reports": reports.generate, "tpch": tpch.generate}
 LOAD_BATCH_ROWS = 20_000
 PEERS = ("pg", "sqlite")
 COUNTS = ("rows", "examined", "requests", "trips")

@@ -1,0 +1,1 @@
+-- Reports scan their tables, and need no indexes.
