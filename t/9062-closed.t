@@ -22,6 +22,9 @@ page() {
 as_ada() {
 	psql -XAtw "user=ada sslmode=require sslcert=$1/ada.crt sslkey=$1/ada.key"
 }
+is_shared() {
+	echo "PRAGMA disabled_mechanisms = fragment_costs; EXPLAIN ROUTE ANALYZE $1" | as_ada keys | grep "fragment 2 of"
+}
 
 test_set_up 'servers with keys, which trust this machine' '
 	ddb-keys -d keys -t 2 authority && ddb-keys -d keys member m 127.0.0.1 && ddb-keys -d keys gateway g 127.0.0.1 &&
@@ -31,7 +34,8 @@ test_set_up 'servers with keys, which trust this machine' '
 	test_start route ddb-route --certs keys/g --spin 0 --threads 2 --pg 127.0.0.1:$PGPORT --metrics 127.0.0.1:$((base + 4)) &&
 	test_within 60 grep event=started route.err && test_start console ddb-console --certs keys/g -l 127.0.0.1:$((base + 3)) &&
 	test_start auto ddb-split auto --certs keys/m && for name in $servers; do test_within 60 grep event=started $name.err || return; done &&
-	ddb-oracle time && psql -Xw -U guest -c "CREATE ROLE ada LOGIN PASSWORD '\''secret'\''; CREATE TABLE t AS SELECT 7 AS a"
+	ddb-oracle time && psql -Xw -U guest -c "CREATE ROLE ada LOGIN PASSWORD '\''secret'\''; CREATE TABLE t AS SELECT 7 AS a" &&
+	psql -Xw -U guest -c "CREATE TABLE many AS SELECT generate_series(1, 2000) AS a; GRANT SELECT ON many TO ada"
 '
 
 test_expect_success 'the key of a gateway is enough to copy a database' '
@@ -42,6 +46,10 @@ test_expect_success 'once TLS is required, this machine needs a key or a passwor
 	after touch keys/required && test_expect_code 69 ddb-oracle time --timeout 1s && ! ddb-node status 127.0.0.1:$((base + 1)) &&
 	test_within 10 grep "speaks no TLS" node.err && test_expect_code 2 psql -Xw -U guest -c "" &&
 	PGPASSWORD=secret psql -Xw "user=ada sslmode=disable" -c "" && ddb-oracle time --certs keys/op
+'
+
+test_expect_success 'the threads of the gateway still share queries (FR3)' '
+	test_within 60 is_shared "SELECT sum(a * 2) FROM many"
 '
 
 test_expect_success 'each server shows its renewed certificate' '

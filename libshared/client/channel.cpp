@@ -244,6 +244,7 @@ uint64_t Channel::open_stream(RangeId range, Bytes body, Stream stream) {
 }
 
 void Channel::cancel(uint64_t id) { impl_->waiters.erase(id); }
+void Channel::expect_gateway() { impl_->link->expect_gateway(); }
 bool Channel::up() const { return impl_->link->up(); }
 bool Channel::responsive() const { return impl_->responsive; }
 const std::optional<Error>& Channel::refusal() const { return impl_->refusal; }

@@ -46,6 +46,9 @@ class Channel {
   /// Forgets a stream; no more calls.
   void cancel(uint64_t id);
 
+  /// As net::PeerLink.
+  void expect_gateway();
+
   bool up() const;
   /// False from when it broke, could not be made or was given up as hung, until it is up again.
   bool responsive() const;

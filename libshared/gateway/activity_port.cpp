@@ -95,7 +95,8 @@ std::vector<Result<Bytes>> ask_ports(net::Loop& loop, client::Scheduler& schedul
     waits.emplace_back(client::begin_wait<Bytes>(scheduler, [&](client::Done<Bytes> done) {
       const auto address = net::parse_address(port.address);
       if (!address) return done(std::unexpected(address.error()));
-      channels.emplace_back(loop, self, *address).request({}, port_question(port.gateway, topic), timeout, std::move(done));
+      channels.emplace_back(loop, self, *address).expect_gateway();
+      channels.back().request({}, port_question(port.gateway, topic), timeout, std::move(done));
     }));
   }
   std::vector<Result<Bytes>> answers;

@@ -161,7 +161,7 @@ Result<void> FragmentClient::run(std::span<const sql::Fragment> fragments, sql::
   std::ranges::shuffle(workers, random_);  // or all queries with few fragments would go to the same ones
   std::vector<sql::FragmentSchedule::Worker> described;
   for (const auto& worker : workers) {
-    if (!worker->channel) worker->channel.emplace(cluster_.loop(), identity_, worker->address);
+    if (!worker->channel) worker->channel.emplace(cluster_.loop(), identity_, worker->address).expect_gateway();
     described.push_back({net::to_string(worker->address), worker->is_far});
   }
   std::vector<env::RangePlace> places;

@@ -79,6 +79,8 @@ class PeerLink {
   bool send(proto::Packet&& packet);  // false: down, dropped
   bool up() const;
   void retry_now();  // skips what is left of a back-off
+  /// The peer may have a gateway's or an operator's certificate, not only a member's. Call it right after the constructor.
+  void expect_gateway();
   void redial();     // gives up the present connection and dials anew, without `down`: the peer is hung
   size_t output_bytes() const;
   const Address& address() const;

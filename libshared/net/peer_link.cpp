@@ -22,7 +22,7 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
                    [self = shared_from_this()](Result<ConnectionPtr> connection) {
                      if (!connection) return self->failed(connection.error());
                      const auto& party = (*connection)->party();
-                     if (party && party->rank != proto::PeerRole::member)
+                     if (party && party->rank < self->rank_min)
                        return self->failed({Code::refused, (*connection)->peer() + " has the certificate of a " + std::string{proto::to_string(party->rank)} + ", and no member's", {}, {}});
                      self->greet(std::move(*connection));
                    });
@@ -69,6 +69,7 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
   Timer retry;
   std::optional<Dialer> dialer;
   std::unique_ptr<Link> link;
+  proto::PeerRole rank_min = proto::PeerRole::member;
   bool up = false;
 };
 
@@ -89,6 +90,7 @@ bool PeerLink::up() const { return impl_->up; }
 void PeerLink::retry_now() {
   if (impl_->retry.pending()) impl_->dial();
 }
+void PeerLink::expect_gateway() { impl_->rank_min = proto::PeerRole::gateway; }
 void PeerLink::redial() { impl_->dial(); }
 size_t PeerLink::output_bytes() const { return impl_->link ? impl_->link->output_bytes() : 0; }
 const Address& PeerLink::address() const { return impl_->address; }
