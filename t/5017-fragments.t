@@ -131,6 +131,15 @@ test_expect_success 'each statement there sees what others have committed' '
 	EOF
 '
 
+test_expect_success 'but the parts of one statement share a snapshot' '
+	answer "CREATE TABLE counter (n int); CREATE TABLE seen (n int, pause text); INSERT INTO counter VALUES (0)" &&
+	printf "UPDATE counter SET n = n + 1 \\\\watch 0.05\n" >count.sql && test_start count psql -X -f count.sql &&
+	test_within 30 eval "answer \"SELECT n > 1 FROM counter\" | grep -x t" &&
+	answer "BEGIN ISOLATION LEVEL READ COMMITTED;
+		WITH first AS (INSERT INTO seen SELECT n, pg_sleep(1)::text FROM counter RETURNING n)
+		SELECT counter.n - first.n FROM first, counter" | grep -x 0
+'
+
 test_expect_success 'a fragment that loses its gateway and its range runs again, and counts once' '
 	{ answer "$slow" >got & } && query=$! && test_within 60 is_busy 3 &&
 	kill -KILL "$(cat gateway-3.pid)" && ddb-split at sale 15 45 80 && cluster_kill node-2 &&

@@ -190,9 +190,12 @@ Result<std::unique_ptr<sql::Session>> Gateway::session_without_turns(OpenDatabas
 
 /// With what this gateway gives all of its sessions.
 sql::SessionOptions Gateway::completed(sql::SessionOptions options) {
-  options.yield = [this, more = std::move(options.yield)] {
+  options.yield = [this, more = std::move(options.yield), resumed = Instant{}]() mutable {
+    constexpr std::chrono::microseconds turn_min{500};
     if (more) more();
+    if (net::Loop::now() - resumed < turn_min) return;
     yield();
+    resumed = net::Loop::now();
   };
   options.extend = [region = policy::region_of(cluster_.options().locality), more = std::move(options.extend)](sqlite3* db) {
     sql::add_region(db, region);

@@ -22,8 +22,13 @@ void ProgressHandler::install() {
     yield();
     return settings_.lock_limits.interrupted ? fail(Code::failed, "interrupted") : Result<void>{};
   });
+  yield_every(steps_per_yield);
+}
+
+void ProgressHandler::yield_every(int steps) {
+  steps_ = static_cast<size_t>(steps);
   const auto handler = [](void* self) { return static_cast<ProgressHandler*>(self)->must_stop() ? 1 : 0; };
-  sqlite3_progress_handler(work_.db(), steps_per_yield, handler, this);
+  sqlite3_progress_handler(work_.db(), steps, handler, this);
 }
 
 void ProgressHandler::yield() const {
@@ -34,7 +39,7 @@ bool ProgressHandler::must_stop() {
   constexpr size_t bytes_per_step = 32;  // a guess, which only decides how often memory is measured
   yield();
   if (!stack_.is_running()) return false;
-  const auto fits = work_.memory().check(steps_per_yield * bytes_per_step);
+  const auto fits = work_.memory().check(steps_ * bytes_per_step);
   if (!fits) error_ = fits.error();
   return !fits || (may_nest_ && settings_.lock_limits.interrupted);
 }

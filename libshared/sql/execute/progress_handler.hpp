@@ -16,6 +16,8 @@ class ProgressHandler {
       : settings_{settings}, work_{work}, stack_{stack} {}
   /// Installs it in SQLite, in the read tables and in all that spills.
   void install();
+  /// From now on SQLite calls it after so many steps of its machine.
+  void yield_every(int steps);
 
   /// Makes the running statement fail with "interrupted", soon.
   void interrupt();
@@ -42,6 +44,7 @@ class ProgressHandler {
   Workspace& work_;
   const CallStack& stack_;
   std::optional<Error> error_;
+  size_t steps_ = 0;
   size_t rows_since_yield_ = 0;
   std::atomic<bool> may_nest_ = false;
   std::atomic<bool> ignores_ = false;

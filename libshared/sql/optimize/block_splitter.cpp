@@ -97,9 +97,9 @@ class BlockSplitter {
 
   const PartialAggregate* partial_form(const SyntaxNode& call) const {
     const auto* const found = std::ranges::find(partial_aggregates, to_lower(s_.name(call.token)), &PartialAggregate::name);
-    const bool is_plain =
+    const bool has_usual_form =
         std::ranges::count_if(call.children, &SyntaxNode::is_expression) <= 1 && call.child(NodeKind::order_by) == nullptr;
-    return found != partial_aggregates.end() && is_plain ? found : nullptr;
+    return found != partial_aggregates.end() && has_usual_form ? found : nullptr;
   }
 
   void find_aggregates(const SyntaxNode& node) {
