@@ -37,7 +37,7 @@ FragmentPlan::Choice FragmentPlan::make(const optimize::Connection& connection, 
   }
   auto texts = optimize::split_query(*rewrite, options);
   if (!texts) return std::unexpected(texts.error());
-  const auto split = std::make_shared<Split>();
+  auto split = std::make_shared<Split>();
   for (optimize::SplitSelect& one : texts->selects) {
     if (const auto tried = Query::prepare(connection.db, one.before + one.reference + one.after); !tried)
       return refused(tried.error());

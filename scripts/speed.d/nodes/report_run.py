@@ -43,7 +43,8 @@ def load(cluster: Cluster, scale: int) -> None:
             csv.writer(file, lineterminator="\n").writerows(rows)
         psql(cluster, f"\\copy {table} FROM '{file.name}' (FORMAT csv)")
     psql(cluster, "ANALYZE")
-    cluster.wait_until("the nodes do not come to rest", lambda: sum(c["us"] for c in cluster.count_for(2).values()) < 200_000)
+    idle_us = 50_000 * cluster.nodes
+    cluster.wait_until("the nodes do not come to rest", lambda: sum(c["us"] for c in cluster.count_for(2).values()) < idle_us)
 
 
 def timed(cluster: Cluster, *commands: str) -> tuple[list[dict[str, str]], dict[str, float]]:

@@ -118,7 +118,7 @@ TEST_CASE("P16: a read at a reused timestamp returns the newest version") {
   }
   SUBCASE("it waits for a later lock, whose commit may have been acknowledged") {
     const auto txn = group.txn({DataGroup::put("k", "new")});
-    group.ask<proto::PrepareReply>(prepare(txn, "k", proto::RecordKind::staging, {"k"}));
+    group.ask<proto::PrepareReply>(range::test::prepare(txn, "k", proto::RecordKind::staging, {"k"}));
     const uint64_t read = group.send(request);
     group.ask<proto::Done>(proto::ResolveRequest{txn.attempt, txn.attempt.c0, {"k"}});
     CHECK(group.answer<proto::ReadReply>(read).values[0] == "new");
