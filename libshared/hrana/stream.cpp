@@ -9,6 +9,7 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
 
@@ -26,8 +27,7 @@ std::unexpected<sql::SqlError> too_long() { return std::unexpected(sql::to_sql_e
 void complete_names(std::string_view text, std::vector<sql::Parameter>& arguments) {
   if (arguments.empty() || arguments.back().name.empty()) return;
   std::set<std::string_view> used;
-  for (const sql::Token& token : sql::tokenize(text))
-    if (token.kind == sql::TokenKind::parameter) used.insert(text.substr(token.offset, token.size));
+  for (const sql::ParameterUse& use : sql::parameter_uses(sql::parse_statement(text))) used.insert(use.text);
   std::vector<sql::Parameter> completed;
   for (sql::Parameter& argument : arguments) {
     const size_t before = completed.size();
@@ -40,12 +40,8 @@ void complete_names(std::string_view text, std::vector<sql::Parameter>& argument
 
 /// As in sqlite3_bind_parameter_name(), the name of ?2 is "?2".
 void name_numbered_parameters(std::string_view text, std::vector<std::string>& names) {
-  for (const sql::Token& token : sql::tokenize(text)) {
-    if (token.kind != sql::TokenKind::parameter || text[token.offset] != '?') continue;
-    const std::string name{text.substr(token.offset, token.size)};
-    const size_t number = std::strtoul(name.c_str() + 1, nullptr, 10);
-    if (number > 0 && number <= names.size() && names[number - 1].empty()) names[number - 1] = name;
-  }
+  for (const auto& [offset, name, number] : sql::parameter_uses(sql::parse_statement(text)))
+    if (name != "?" && number > 0 && number <= names.size() && names[number - 1].empty()) names[number - 1] = name;
 }
 
 /// As sqlite3_stmt_readonly(), but a PRAGMA that sets something counts as a change.

@@ -1,5 +1,5 @@
 // What a prepared statement is, and what it returns: for SQLite it is the SELECT that stands for it.
-#include "sql/parse/lexer.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/endless_queries.hpp"
@@ -42,7 +42,7 @@ bool only_reads(const Statement& statement) {
 /// The opposite of sqlite3_stmt_readonly(), which answers for what EXPLAIN explains.
 bool may_change_file(const sql::ParsedStatement& s) {
   using enum sql::StatementKind;
-  const size_t explained = s.is(1, "QUERY") ? 3 : 1;
+  const size_t explained = s.head.explained;
   if (s.head.kind == explain && explained < s.tokens.size())
     return may_change_file(sql::parse_statement(s.text.substr(s.tokens[explained].offset)));
   if (s.is(0, "ATTACH") || s.is(0, "DETACH")) return false;
@@ -114,11 +114,7 @@ int sqlite3_stmt_isexplain(sqlite3_stmt* stmt) {
   const Statement* const statement = Connection::find(stmt);
   if (statement == nullptr) return own.sqlite3_stmt_isexplain(stmt);
   if (statement->about.kind != sql::StatementKind::explain) return 0;
-  const auto tokens = sql::tokenize(statement->sql);
-  return tokens.size() > 1 &&
-                 sql::equal_nocase(std::string_view{statement->sql}.substr(tokens[1].offset, tokens[1].size), "QUERY")
-             ? 2
-             : 1;
+  return sql::parse_statement(statement->sql).head.explains_plan ? 2 : 1;
 }
 
 /// The SELECT has a number where the program has a bare question mark.
@@ -126,9 +122,8 @@ const char* sqlite3_bind_parameter_name(sqlite3_stmt* stmt, int parameter) {
   const Statement* const statement = Connection::find(stmt);
   const char* const name = own.sqlite3_bind_parameter_name(stmt, parameter);
   if (statement == nullptr || name == nullptr || *name != '?') return name;
-  for (const sql::Token& token : sql::tokenize(statement->sql))
-    if (token.kind == sql::TokenKind::parameter && std::string_view{statement->sql}.substr(token.offset, token.size) == name)
-      return name;
+  for (const sql::ParameterUse& use : sql::parameter_uses(sql::parse_statement(statement->sql)))
+    if (use.text == name) return name;
   return nullptr;
 }
 

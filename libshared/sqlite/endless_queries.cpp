@@ -12,16 +12,10 @@ namespace ddb::sqlite {
 
 namespace {
 
-bool has_keyword(const sql::ParsedStatement& s, std::string_view word) {
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is(i, word)) return true;
-  return false;
-}
-
 /// LIKE depends on PRAGMA case_sensitive_like.
 bool uses_session_state(const sql::ParsedStatement& s) {
   constexpr std::array<std::string_view, 4> words{"LIKE", "changes", "total_changes", "last_insert_rowid"};
-  return std::ranges::any_of(words, [&](std::string_view word) { return has_keyword(s, word); });
+  return std::ranges::any_of(words, [&](std::string_view word) { return s.contains(s.all(), word); });
 }
 
 /// REGEXP, MATCH, LIKE and GLOB call functions without parentheses.
@@ -36,9 +30,9 @@ bool calls_any(const sql::ParsedStatement& s, const std::set<std::string>& funct
 }  // namespace
 
 bool may_be_endless(const sql::ParsedStatement& s) {
-  if (has_keyword(s, "generate_series")) return true;
-  if (!has_keyword(s, "UNION")) return false;
-  const sql::SyntaxTree tree{s};
+  if (s.contains(s.all(), "generate_series")) return true;
+  if (!s.contains(s.all(), "UNION")) return false;
+  const sql::SyntaxTree& tree = s.tree();
   return std::ranges::any_of(tree.nodes(), [&](const sql::SyntaxNode& node) {
     const sql::SyntaxNode* const part = tree.common_table_at(node.token);
     return part != nullptr && node.token > part->span.first && node.token < part->span.last;
@@ -47,17 +41,14 @@ bool may_be_endless(const sql::ParsedStatement& s) {
 
 bool is_generator(const sql::ParsedStatement& s) {
   if (s.head.kind != sql::StatementKind::select || !s.is(0, "WITH") || !may_be_endless(s) || uses_session_state(s)) return false;
-  const sql::SyntaxTree tree{s};
+  const sql::SyntaxTree& tree = s.tree();
   return tree.root() != nullptr && std::ranges::none_of(tree.nodes(), [&](const sql::SyntaxNode& node) {
            return node.is(sql::NodeKind::table_call) ||
                   (node.is(sql::NodeKind::table) && tree.common_table_at(node.token) == nullptr);
          });
 }
 
-bool begins_like_generator(std::string_view sql) {
-  const sql::Token first = sql::Lexer{sql}.next();
-  return sql::equal_nocase(sql.substr(first.offset, first.size), "WITH");
-}
+bool begins_like_generator(std::string_view sql) { return sql::begins_with_word(sql, "WITH"); }
 
 QueryTraits traits_of(std::string_view sql, const sql::Schema& schema, const std::set<std::string>& functions) {
   std::vector<std::string_view> texts{sql};

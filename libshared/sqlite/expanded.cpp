@@ -30,17 +30,7 @@ std::vector<std::string> literals(std::string_view select) {
 std::string expand(std::string_view sql, std::string_view select) {
   if (!select.contains(arguments_call)) return std::string{sql};
   const std::vector<std::string> values = literals(select);
-  const sql::ParsedStatement s = sql::parse_statement(sql);
-  sql::Edits numbered{sql};
-  sql::number_parameters(s, numbered);
-  const std::string by_number = numbered.apply();
-  sql::Edits edits{by_number};
-  for (const sql::Token& token : sql::tokenize(by_number)) {
-    if (token.kind != sql::TokenKind::parameter) continue;
-    const size_t number = std::stoul(by_number.substr(token.offset + 1, token.size - 1));
-    if (number >= 1 && number <= values.size()) edits.replace(token.offset, token.end(), values[number - 1]);
-  }
-  return edits.apply();
+  return sql::with_parameters(sql, [&](size_t number) { return number <= values.size() ? values[number - 1] : ""; });
 }
 
 }  // namespace ddb::sqlite

@@ -123,7 +123,7 @@ Result<std::string> LocalMain::with_shown_tables(const sql::ParsedStatement& s) 
   sql::Edits edits{s.text};
   // A stored view or trigger can only name the tables of its own database.
   if (s.head.kind == sql::StatementKind::create && !s.head.temporary && s.head.create_as.select.empty()) return edits.apply();
-  const sql::SyntaxTree tree{s};
+  const sql::SyntaxTree& tree = s.tree();
   for (const sql::SourceName& source : sql::sources_of(s)) {
     const std::string table = s.name(source.name);
     const bool is_qualified = source.schema != source.name;

@@ -1,16 +1,20 @@
 #include "sqlite/lone_call.hpp"
 
+#include "sql/parse/syntax_tree.hpp"
 #include "sqlite/query_rows.hpp"
 
 namespace ddb::sqlite {
 
 bool is_lone_call(const Connection& connection, const sql::ParsedStatement& s) {
-  if (!s.is(0, "SELECT") || !s.symbol(2, "(")) return false;
+  if (s.head.kind != sql::StatementKind::select || !s.is_identifier(1)) return false;
   if (!connection.function_names.contains(sql::to_lower(s.name(1))) && !s.is(1, "rtreecheck")) return false;
-  const size_t end = sql::skip_parentheses(s, 2, s.tokens.size());
-  for (size_t i = 3; i < end; ++i)
+  const sql::SyntaxNode* const call = s.tree().at(1);
+  if (call == nullptr || !call->is(sql::NodeKind::call) || !call->parent->is(sql::NodeKind::result) ||
+      call->parent->span.last != s.tokens.size())
+    return false;
+  for (size_t i = call->token + 1; i < call->span.last; ++i)
     if (s.is_identifier(i) && !s.is(i, "NULL")) return false;
-  return end == s.tokens.size() || (s.is(end, "AS") && end + 2 == s.tokens.size());
+  return true;
 }
 
 sql::SqlResult<sql::StatementResult> run_lone_call(const Statement& statement, Answer& answer) {

@@ -46,15 +46,8 @@ BoundPointers::Run::Run(const BoundPointers& pointers, std::string_view text, st
     running()[numbers_.emplace_back(++last_number)] = pointer;
     arguments[position].value = numbers_.back();
   }
-  sql::Edits numbering{text};
-  sql::number_parameters(sql::parse_statement(text), numbering);
-  const std::string numbered = numbering.apply();
-  sql::Edits calls{numbered};
-  for (const sql::Token& token : sql::tokenize(numbered)) {
-    if (token.kind == sql::TokenKind::parameter && is_pointer(std::strtoul(numbered.c_str() + token.offset + 1, nullptr, 10) - 1))
-      calls.replace(token.offset, token.end(), "ddb_pointer(" + numbered.substr(token.offset, token.size) + ")");
-  }
-  sql = calls.apply();
+  sql = sql::with_parameters(
+      text, [&](size_t number) { return is_pointer(number - 1) ? "ddb_pointer(?" + std::to_string(number) + ")" : ""; });
 }
 
 BoundPointers::Run::~Run() {

@@ -86,20 +86,14 @@ std::optional<sql::SqlError> syntax_error(Connection& connection, const sql::Par
 
 /// The session changes SQLite's own tables by itself, without a plan, and takes no parameters for them.
 sql::SqlResult<sql::StatementResult> change_own_table(const Statement& statement, Answer& answer) {
-  sql::Edits numbering{statement.sql};
-  sql::number_parameters(sql::parse_statement(statement.sql), numbering);
-  const std::string numbered = numbering.apply();
-  sql::Edits values{numbered};
   const shell::Literals literals;
-  for (const sql::Token& token : sql::tokenize(numbered)) {
-    if (token.kind != sql::TokenKind::parameter) continue;
-    const size_t position = std::strtoul(numbered.c_str() + token.offset + 1, nullptr, 10);
-    if (position == 0 || position > statement.arguments.size()) continue;
+  const auto literal_of = [&](size_t number) {
+    if (number > statement.arguments.size()) return std::string{};
     std::string literal = "(";
-    literals.append(literal, codec::to_view(statement.arguments[position - 1].value));
-    values.replace(token.offset, token.end(), literal + ")");
-  }
-  return statement.connection.run(values.apply(), {}, answer);
+    literals.append(literal, codec::to_view(statement.arguments[number - 1].value));
+    return literal + ")";
+  };
+  return statement.connection.run(sql::with_parameters(statement.sql, literal_of), {}, answer);
 }
 
 /// SQLite's VACUUM would empty the database then.

@@ -8,7 +8,7 @@
 #include "codec/archive.hpp"
 #include "proto/changes.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/lexer.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sqlite/endless_queries.hpp"
 
 namespace ddb::sqlite {
@@ -26,14 +26,13 @@ constexpr uint32_t misses_after_failure = 8;
 constexpr uint32_t misses_for_higher_limit = 32;
 constexpr uint32_t misses_of_large_table = 4096;
 
-/// Appends a table for each time that it is named. A column with the name of a table only wastes a read.
+/// Appends a table for each time that it is named.
 void add_named_tables(std::string_view text, const sql::Schema& schema, std::set<uint64_t>& views,
                       std::vector<const sql::Table*>& tables) {
-  const std::vector<sql::Token> tokens = sql::tokenize(text);
-  for (size_t i = 0; i + 1 < tokens.size(); ++i) {
-    const bool is_name = tokens[i].kind == sql::TokenKind::word || tokens[i].kind == sql::TokenKind::quoted;
-    if (!is_name || text.substr(tokens[i + 1].offset, tokens[i + 1].size) == ".") continue;
-    const std::string name = sql::unquote(text.substr(tokens[i].offset, tokens[i].size));
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  for (const sql::SyntaxNode& node : s.tree().nodes()) {
+    if (!node.is_relation() && !node.is(sql::NodeKind::target)) continue;
+    const std::string name = s.name(node.token);
     if (const sql::Table* table = schema.find_table(name)) tables.push_back(table);
     else if (const sql::View* view = schema.find_view(name); view != nullptr && views.insert(view->id).second)
       add_named_tables(view->sql, schema, views, tables);

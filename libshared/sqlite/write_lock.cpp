@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/parse/lexer.hpp"
+#include "sql/parse/head.hpp"
 #include "sqlite/answer.hpp"
 
 namespace ddb::sqlite {
@@ -18,9 +18,9 @@ constexpr Duration idle_before_stalled = std::chrono::seconds{3};
 /// Queries that differ only in their literals have the same.
 uint64_t digest_of_shape(std::string_view query) {
   uint64_t digest = 1;
-  for (const sql::Token& token : sql::tokenize(query))
-    if (token.kind == sql::TokenKind::word || token.kind == sql::TokenKind::quoted)
-      digest = mix(digest, query.substr(token.offset, token.size));
+  const sql::ParsedStatement s = sql::parse_statement(query);
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.is_identifier(i)) digest = mix(digest, s.at(i));
   return digest;
 }
 

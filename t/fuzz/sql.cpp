@@ -3,12 +3,14 @@
 
 #include "fuzz/fuzz.hpp"
 #include "sql/optimize/query_blocks.hpp"
+#include "sql/parse/assignments.hpp"
 #include "sql/parse/decimal_results.hpp"
 #include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/read/pushdown.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/key_order_text.hpp"
@@ -95,6 +97,9 @@ void check_tree(const ParsedStatement& s, const Schema& schema) {
   }
   const optimize::Names names{schema, [](std::string_view) { return false; }};
   (void)optimize::QueryBlocks{syntax, names};
+  (void)take_apart(s, schema, "totals");
+  (void)first_rows_of(s, schema);
+  for (const TokenSpan set : set_lists(s, s.head.dml)) (void)set_terms(s, set);
   Edits edits{s.text};
   keep_row_lists_whole(s, schema, edits);
   keep_explicit_collations(s, edits);

@@ -1,7 +1,6 @@
 #include "sql/access/harmless_conditions.hpp"
 
 #include <algorithm>
-#include <initializer_list>
 #include <utility>
 
 #include "sql/parse/lexer.hpp"
@@ -12,38 +11,13 @@ namespace ddb::sql {
 
 namespace {
 
-using Spellings = std::initializer_list<std::string_view>;
-
-bool is_spelled(const ParsedStatement& s, size_t token, Spellings all) {
-  return std::ranges::any_of(all, [&](std::string_view one) { return s.is(token, one) || s.symbol(token, one); });
-}
-
 bool is_given_value(const ParsedStatement& s, size_t token) {
   const TokenKind kind = token < s.tokens.size() ? s.tokens[token].kind : TokenKind::end;
   return kind == TokenKind::integer || kind == TokenKind::real || kind == TokenKind::blob || kind == TokenKind::parameter ||
          (kind == TokenKind::string && !s.symbol(token + 1, "."));
 }
 
-bool is_comparing(const ParsedStatement& s, size_t token) { return is_spelled(s, token, {"=", "<>", "<", "<=", ">", ">="}); }
-
-size_t step_over(const ParsedStatement& s, size_t token) {
-  return s.symbol(token, "(") ? skip_parentheses(s, token, s.tokens.size()) : token + 1;
-}
-
-/// The next of these words within the same parentheses, or else their end.
-size_t next_of(const ParsedStatement& s, size_t token, Spellings words) {
-  while (token < s.tokens.size() && !s.symbol(token, ")") && !is_spelled(s, token, words)) token = step_over(s, token);
-  return token;
-}
-
-/// The first token within the parentheses that this one is in.
-size_t level_start(const ParsedStatement& s, size_t token) {
-  for (size_t depth = 0; token > 0; --token) {
-    if (s.symbol(token - 1, ")")) ++depth;
-    if (s.symbol(token - 1, "(") && depth-- == 0) break;
-  }
-  return token;
-}
+bool is_comparing(const ParsedStatement& s, size_t token) { return s.is_any(token, {"=", "<>", "<", "<=", ">", ">="}); }
 
 }  // namespace
 
@@ -65,13 +39,17 @@ HarmlessConditions::HarmlessConditions(const ParsedStatement& s, std::vector<Sou
     if (std::string label = to_lower(s.name(table.alias)); uses[label] == 1) labels_.emplace(std::move(label), table.alias);
 }
 
-bool HarmlessConditions::surround(const Source& source, size_t first) const {
-  const size_t from = next_of(s_, first, {"FROM"}), end = next_of(s_, from, {"GROUP", "ORDER", "LIMIT"});
-  if (!s_.is(first, "SELECT") || source.name < from || source.name >= end) return false;
-  if (next_of(s_, first, {"HAVING", "UNION", "EXCEPT", "INTERSECT"}) < s_.tokens.size()) return false;
+bool HarmlessConditions::surround(const Source& source) const {
+  const SyntaxNode* const query = s_.tree().root();
+  if (query == nullptr || !query->is(NodeKind::query) || (*query)[0].child(NodeKind::from) == nullptr) return false;
+  const SyntaxNode& select = (*query)[0];
+  const auto is_arm = [](const SyntaxNode* one) { return one->is(NodeKind::select) || one->is(NodeKind::values); };
+  if (select.child(NodeKind::having) != nullptr || std::ranges::count_if(query->children, is_arm) > 1) return false;
+  const size_t from = select[1].span.first, end = std::max(select[1].span.last, select.span_of(NodeKind::where).last);
+  if (source.name < from || source.name >= end) return false;
   for (size_t i = from; i < end; ++i) {
-    const bool compares = is_comparing(s_, i) || is_spelled(s_, i, {"(", ")", ",", ".", "-"});
-    if (!compares && !is_given_value(s_, i) && !is_harmless_word(i, {first, from})) return false;
+    const bool compares = is_comparing(s_, i) || s_.is_any(i, {"(", ")", ",", ".", "-"});
+    if (!compares && !is_given_value(s_, i) && !is_harmless_word(i, select[0].span)) return false;
   }
   return std::ranges::all_of(sources_of(s_), [&](const SourceName& one) {
     return one.name < from || one.name >= end || table_tokens_.contains(one.name);
@@ -79,22 +57,24 @@ bool HarmlessConditions::surround(const Source& source, size_t first) const {
 }
 
 bool HarmlessConditions::is_harmless_word(size_t token, TokenSpan results) const {
-  if (is_spelled(s_, token, {"FROM", "JOIN", "ON", "WHERE", "AND", "OR", "NOT", "NULL", "IS", "IN", "BETWEEN", "AS", "COLLATE"}))
+  if (s_.is_any(token, {"FROM", "JOIN", "ON", "WHERE", "AND", "OR", "NOT", "NULL", "IS", "IN", "BETWEEN", "AS", "COLLATE"}))
     return true;
   if (!s_.is_name(token) || s_.symbol(token + 1, "(")) return false;
-  if (table_tokens_.contains(token) || s_.symbol(token + 1, ".") || is_spelled(s_, token - 1, {".", "COLLATE"})) return true;
+  if (table_tokens_.contains(token) || s_.symbol(token + 1, ".") || s_.is_any(token - 1, {".", "COLLATE"})) return true;
   // A name without a table may stand for a result, and these words may be names.
   for (size_t i = results.first; i < results.last; ++i)
     if (s_.is_name(i) && same_name(s_.name(i), s_.name(token))) return false;
-  return is_spelled(s_, token, {"LEFT", "INNER", "CROSS", "TRUE", "FALSE"});
+  return s_.is_any(token, {"LEFT", "INNER", "CROSS", "TRUE", "FALSE"});
 }
 
 std::string HarmlessConditions::of_source(const Source& source, std::string_view alias) const {
-  const Spellings ends{"WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "UNION", "EXCEPT", "INTERSECT", "RETURNING", "DO"};
-  const size_t where = next_of(s_, source.alias + 1, ends);
-  if (!s_.is(where, "WHERE")) return {};
-  const size_t end = std::min(next_of(s_, where + 1, ends), next_of(s_, where + 1, {"ON"}));
-  return chosen(source, alias, {where + 1, end}, {level_start(s_, source.name), where});
+  const SyntaxNode* const table = s_.tree().at(source.name);
+  if (table == nullptr || !table->parent->is(NodeKind::source)) return {};
+  const SyntaxNode& reader = *table->parent->parent->parent;
+  const TokenSpan where = reader.span_of(NodeKind::where);
+  const SyntaxNode* statement = reader.is(NodeKind::select) ? reader.parent : &reader;
+  if (statement->parent != nullptr && statement->parent->is(NodeKind::change)) statement = statement->parent;
+  return chosen(source, alias, where, {statement->span.first, where.first});
 }
 
 std::string HarmlessConditions::of_target(const Source& target, TokenSpan where) const {
@@ -108,13 +88,13 @@ std::string HarmlessConditions::chosen(const Source& source, std::string_view al
     const auto table = labels_.find(to_lower(s_.name(label)));
     return is_own(label) || (table != labels_.end() && (table->second < beside.first || table->second >= beside.last));
   };
-  const SyntaxNode* const condition = tree_.expression(where);
+  const SyntaxNode* const condition = s_.tree().expression(where);
   if (condition == nullptr) return {};
   std::string out;
   for (const SyntaxNode* const term : condition->operands(NodeKind::conjunction)) {
     const TokenSpan span = term->span;
     Comparison one;
-    if (!is_comparison(span, one) || std::ranges::none_of(one.labels, is_own) || !std::ranges::all_of(one.labels, is_stored))
+    if (!is_comparison(*term, one) || std::ranges::none_of(one.labels, is_own) || !std::ranges::all_of(one.labels, is_stored))
       continue;
     // SQLite tests a constant before it reads any row, so no row decides whether a cast fails.
     for (const TokenSpan cast : one.casts) out.append(" AND typeof(").append(s_.cut(cast)).append(") <> ''");
@@ -124,34 +104,28 @@ std::string HarmlessConditions::chosen(const Source& source, std::string_view al
   return out;
 }
 
-bool HarmlessConditions::is_comparison(TokenSpan span, Comparison& out) const {
-  size_t at = span.first;
-  const auto takes = [&](std::string_view word) { return is_spelled(s_, at, {word}) && ++at > 0; };
-  if (!takes_operand(at, out)) return false;
-  if (is_comparing(s_, at)) return takes_operand(++at, out) && at == span.last;
+bool HarmlessConditions::is_comparison(const SyntaxNode& term, Comparison& out) const {
+  const auto takes_all = [&](const SyntaxNode& list) {
+    return std::ranges::all_of(list.children, [&](const SyntaxNode* one) { return takes_operand(*one, out); });
+  };
+  if (term.is(NodeKind::binary)) return is_comparing(s_, term.token) && takes_all(term);
+  if (term.is(NodeKind::between)) return !term.is_negated() && takes_all(term);
+  if (!term.is(NodeKind::in) || term.is_negated() || !term[1].is(NodeKind::row) || !takes_operand(term[0], out)) return false;
   const size_t columns = out.labels.size();
-  if (takes("BETWEEN")) return takes_operand(at, out) && takes("AND") && takes_operand(at, out) && at == span.last;
-  if (!takes("IN") || !takes("(")) return false;
-  for (bool more = true; more; more = takes(","))
-    if (!takes_operand(at, out)) return false;
-  return takes(")") && at == span.last && out.labels.size() == columns;
+  return takes_all(term[1]) && out.labels.size() == columns;
 }
 
-bool HarmlessConditions::takes_operand(size_t& at, Comparison& out) const {
-  if (s_.symbol(at, "-") && is_given_value(s_, at + 1)) ++at;
-  if (is_given_value(s_, at)) {
-    ++at;
-  } else if (s_.is_identifier(at) && s_.symbol(at + 1, ".") && s_.is_identifier(at + 2)) {
-    out.labels.push_back(at);
-    at += 3;
-  } else if (s_.symbol(at + 1, "(") && is_given_value(s_, at + 2) && s_.symbol(at + 3, ")") && is_cast_(s_.at(at))) {
-    out.casts.push_back({at, at + 4});
-    at += 4;
-  } else {
-    return false;
+bool HarmlessConditions::takes_operand(const SyntaxNode& node, Comparison& out) const {
+  const auto is_given = [&](const SyntaxNode& one) { return one.is(NodeKind::literal) && is_given_value(s_, one.token); };
+  if (node.is(NodeKind::collate)) return takes_operand(node[0], out);
+  if (node.is(NodeKind::unary)) return s_.symbol(node.token, "-") && is_given(node[0]);
+  if (node.is(NodeKind::column) && node.token == node.span.first + 2) {
+    out.labels.push_back(node.span.first);
+    return s_.is_identifier(node.span.first) && s_.is_identifier(node.token);
   }
-  if (s_.is(at, "COLLATE")) at += 2;
-  return true;
+  if (!node.is(NodeKind::call)) return is_given(node);
+  out.casts.push_back(node.span);
+  return node.children.size() == 1 && is_given(node[0]) && is_cast_(s_.at(node.token));
 }
 
 }  // namespace ddb::sql

@@ -26,8 +26,8 @@ class HarmlessConditions {
   /// `tables`: the sources that are stored tables. A column of any other may stand for an expression.
   HarmlessConditions(const ParsedStatement& s, std::vector<Source> tables, std::function<bool(std::string_view)> is_cast);
 
-  /// Whether the source is in the outermost SELECT, which begins at token `first` and has only such conditions.
-  bool surround(const Source& source, size_t first) const;
+  /// Whether the source is in the outermost SELECT, which has only such conditions.
+  bool surround(const Source& source) const;
   /// Those in the WHERE of the source's query that concern it alone, each as " AND ...", with `alias` for its own.
   std::string of_source(const Source& source, std::string_view alias) const;
   /// The same of the table that the statement changes; they may also name its other tables.
@@ -36,12 +36,11 @@ class HarmlessConditions {
  private:
   struct Comparison;
   std::string chosen(const Source& source, std::string_view alias, TokenSpan where, TokenSpan beside) const;
-  bool is_comparison(TokenSpan span, Comparison& out) const;
-  bool takes_operand(size_t& at, Comparison& out) const;
+  bool is_comparison(const SyntaxNode& term, Comparison& out) const;
+  bool takes_operand(const SyntaxNode& node, Comparison& out) const;
   bool is_harmless_word(size_t token, TokenSpan results) const;
 
   const ParsedStatement& s_;
-  const SyntaxTree tree_{s_};
   std::vector<Source> tables_;
   std::function<bool(std::string_view)> is_cast_;
   std::set<size_t> table_tokens_;

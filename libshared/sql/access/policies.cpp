@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sql/access/harmless_conditions.hpp"
+#include "sql/parse/assignments.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
@@ -77,8 +78,8 @@ std::string violations(const RowTests& tests, const Table& table, std::string_vi
 /// For one statement. After the first error, what it returns means nothing.
 class Securer {
  public:
-  Securer(const Schema& schema, const Access& roles, Examiner& judge, PolicyReader& reader)
-      : schema_{schema}, roles_{roles}, judge_{judge}, reader_{reader} {}
+  Securer(const Schema& schema, const Access& roles, Examiner& examiner, PolicyReader& reader)
+      : schema_{schema}, roles_{roles}, examiner_{examiner}, reader_{reader} {}
 
   SqlResult<Secured> statement(const ParsedStatement& said, const Rights& rights) {
     // Conditions are copied, and a parameter without a number would become another one.
@@ -86,11 +87,10 @@ class Securer {
     number_parameters(said, numbered);
     const std::string text = numbered.apply();
     const ParsedStatement s = parse_statement(text);
-    const size_t first = !s.is(0, "EXPLAIN") ? 0 : s.is(1, "QUERY") ? 3 : 1;
-    const Head head = parse_head(s, {first, s.tokens.size()});
+    const Head head = explained_head(s);
     changed_ = head.dml.table;
-    out_.sql = secured({.s = s, .head = head, .rights = rights, .first = first});
-    out_.has_check = out_.has_check && first == 0;
+    out_.sql = secured({.s = s, .head = head, .rights = rights});
+    out_.has_check = out_.has_check && s.head.kind != StatementKind::explain;
     return error_ ? SqlResult<Secured>{std::unexpect, *std::move(error_)} : std::move(out_);
   }
 
@@ -100,7 +100,6 @@ class Securer {
     const ParsedStatement& s;
     Head head = {};
     const Rights& rights;
-    size_t first = 0;     // token, behind EXPLAIN
     bool stored = false;  // its sources have "main." before them
   };
 
@@ -127,7 +126,7 @@ class Securer {
   /// Tables and views of the schema that a name in FROM certainly means. A statement that says "main." is one of ddb's own, and needs all rows.
   std::vector<ReadSource> named_sources(const Text& text, const std::set<Touch>& touched) const {
     const ParsedStatement& s = text.s;
-    const SyntaxTree tree{s};
+    const SyntaxTree& tree = s.tree();
     std::vector<ReadSource> out;
     for (const auto& [schema, name] : sources_of(s)) {
       const bool is_target = !text.head.dml.target.empty() && name == text.head.dml.target.last - 1;
@@ -143,7 +142,7 @@ class Securer {
     if (error_) return {};
     const ParsedStatement& s = text.s;
     const DmlHead& change = text.head.dml;
-    const std::set<Touch> touched = found(judge_.touched_by(std::string{s.text}));
+    const std::set<Touch> touched = found(examiner_.touched_by(std::string{s.text}));
     const std::vector<ReadSource> sources = named_sources(text, touched);
     const auto changes_it = [&](const Touch& touch) {
       return touch.right != Right::select && same_name(touch.object, change.table);
@@ -163,11 +162,11 @@ class Securer {
     Edits edits{s.text}, probe = restricts_target ? stand_in_for_target(text, *target) : Edits{s.text};
     for (const ReadSource& source : sources) secure_source(text, source, harmless, edits, probe);
     if (error_) return {};
-    const std::set<Touch> left = found(judge_.touched_by(probe.apply()));
-    require(judge_.check_unrestricted(left, text.rights));
+    const std::set<Touch> left = found(examiner_.touched_by(probe.apply()));
+    require(examiner_.check_unrestricted(left, text.rights));
     if (!restricts_target) return edits.apply();
     for (const Touch& touch : touched)
-      if (changes_it(touch)) require(judge_.check_triggers(touch, text.rights));
+      if (changes_it(touch)) require(examiner_.check_triggers(touch, text.rights));
     const auto reads_it = [&](const Touch& touch) {
       return touch.right == Right::select && touch.object == stage_name(target->name) && !touch.column.empty();
     };
@@ -183,13 +182,13 @@ class Securer {
     const Table* const table = schema_.find_table(name);
     const View* const view = table == nullptr ? schema_.find_view(name) : nullptr;
     const size_t begin = s.tokens[source.name - (text.stored ? 2 : 0)].offset, end = s.tokens[source.name].end();
-    if (view != nullptr ? judge_.check_unrestricted({{Right::select, name, {}}}, text.rights).has_value()
+    if (view != nullptr ? examiner_.check_unrestricted({{Right::select, name, {}}}, text.rights).has_value()
                         : !is_restricted(table, text.rights)) {
       if (!text.stored && table != nullptr) edits.insert(begin, "main.");  // it is taken for a table from now on
       return;
     }
     const std::string& object = table != nullptr ? table->name : view->name;
-    const std::string columns = found(judge_.add_stand_in(read_stand_in(object), object));
+    const std::string columns = found(examiner_.add_stand_in(read_stand_in(object), object));
     const std::string alias = source.alias == source.name ? " AS " + quote_name(name) : "";
     const std::string rows = table != nullptr ? visible_rows(text, source, *table, harmless) : rows_of_view(*view, columns);
     // There the name of the changed table means the changed row, at any depth: see rewrite_dml().
@@ -212,14 +211,14 @@ class Securer {
     RowTests tests = tests_of(table, "select", false, alias, text.rights);
     if (s.text.substr(s.tokens[source.name].end()).starts_with(locked_mark))
       std::ranges::move(tests_of(table, "update", false, alias, text.rights), std::back_inserter(tests));
-    const bool merges = !text.stored && harmless.surround(source, text.first);
+    const bool merges = !text.stored && harmless.surround(source);
     return fmt::format("SELECT * FROM main.{} AS {} WHERE {}{}", quote_name(table.name), alias, all_met(tests),
                        merges ? "" : harmless.of_source(source, alias) + " LIMIT -1 OFFSET 0");
   }
 
   /// As in PostgreSQL, the policies within a view are those for its owner, or with security_invoker for the caller.
   std::string rows_of_view(const View& view, const std::string& columns) {
-    const auto owner = judge_.rights_of_view(view.id);
+    const auto owner = examiner_.rights_of_view(view.id);
     const std::string runnable = runnable_sql(view);
     const ParsedStatement create = parse_statement(runnable);
     const size_t as = find_word(create, {0, create.tokens.size()}, "AS");
@@ -272,12 +271,12 @@ class Securer {
     if (!takes_step()) return {};
     const auto read = reader_.condition(schema_, table, expression, fmt::format("policy{}_", ++names_));
     if (!read) return require(std::unexpected(read.error())), "";
-    (void)found(judge_.add_stand_in(read_stand_in(table.name), table.name));
+    (void)found(examiner_.add_stand_in(read_stand_in(table.name), table.name));
     const std::string head =
         fmt::format("SELECT 1 FROM main.{} AS {} WHERE ", quote_name(read_stand_in(table.name)), read->alias);
     const std::string query = without_truth_words(in_main(head + read->sql));
-    const std::set<Touch> touched = found(judge_.touched_by(query));
-    require(judge_.check_rights(touched, rights));
+    const std::set<Touch> touched = found(examiner_.touched_by(query));
+    require(examiner_.check_rights(touched, rights));
     const std::string whole = secured({.s = parse_statement(query), .rights = rights, .stored = true});
     if (error_) return {};
     const std::string sql = whole.substr(head.size());
@@ -294,23 +293,18 @@ class Securer {
 
   // Changes.
 
-  /// Of an upsert: the token NOTHING or UPDATE. `upsert.last`: there is none.
-  static size_t action_of(const ParsedStatement& s, TokenSpan upsert) {
-    return std::min(find_word(s, upsert, "NOTHING"), find_word(s, upsert, "UPDATE"));
-  }
-
   /// A stand-in has no indexes, so an upsert names none.
   Edits stand_in_for_target(const Text& text, const Table& table) {
     const ParsedStatement& s = text.s;
     const DmlHead& change = text.head.dml;
     const bool resolves = change.on_conflict != OnConflict::none || has_name(parse_statement(table.sql), "CONFLICT");
-    if (resolves ||
-        (!change.upsert.empty() && find_word(s, {change.upsert.first + 1, change.upsert.last}, "ON") < change.upsert.last))
+    const std::vector<UpsertClause> upserts = upsert_clauses(s, change);
+    if (resolves || upserts.size() > 1)
       cannot("table " + table.name, "SQLite's own ways to resolve conflicts cannot follow policies");
-    (void)found(judge_.add_stand_in(stage_name(table.name), table.name));
+    (void)found(examiner_.add_stand_in(stage_name(table.name), table.name));
     Edits probe = rename_target(s, change, table);
     if (!change.upsert.empty() && !error_)
-      probe.replace(s.tokens[change.upsert.first + 1].end(), s.tokens[action_of(s, change.upsert) - 1].offset, " ");
+      probe.replace(s.tokens[change.upsert.first + 1].end(), s.tokens[upserts.front().key.last].offset, " ");
     return probe;
   }
 
@@ -343,10 +337,10 @@ class Securer {
   void secure_change(const Text& text, const Table& table, bool reads, const std::string& comparisons, Edits& edits) {
     const DmlHead& change = text.head.dml;
     const bool inserts = text.head.kind == StatementKind::insert, deletes = text.head.kind == StatementKind::erase;
-    const size_t action = action_of(text.s, change.upsert);
-    const bool upserts = !change.upsert.empty() && text.s.is(action, "UPDATE");
-    reads = reads || upserts || (!change.upsert.empty() && action > change.upsert.first + 3);
-    if (!change.upsert.empty()) secure_conflicts(text, table, reads, edits);
+    const UpsertClause upsert = change.upsert.empty() ? UpsertClause{} : upsert_clauses(text.s, change).front();
+    const bool upserts = !upsert.set.empty();
+    reads = reads || upserts || !upsert.key.empty();
+    if (!change.upsert.empty()) secure_conflicts(text, upsert, table, reads, edits);
     if (!inserts) {
       const std::string& alias = change.alias.empty() ? table.name : change.alias;
       const std::string met = all_met(tests_of_change(text, table, reads, deletes ? "delete" : "update", false, alias));
@@ -364,31 +358,29 @@ class Securer {
 
   /// A row that is refused is so whether or not it meets another one, or its keys would tell which hidden rows there are. So every conflict
   /// leads to a DO UPDATE, whose WHERE checks the proposed row.
-  void secure_conflicts(const Text& text, const Table& table, bool reads, Edits& edits) {
+  void secure_conflicts(const Text& text, const UpsertClause& upsert, const Table& table, bool reads, Edits& edits) {
     const ParsedStatement& s = text.s;
-    const TokenSpan upsert = text.head.dml.upsert;
     const std::string& alias = text.head.dml.alias.empty() ? table.name : text.head.dml.alias;
     if (same_name(alias, "excluded")) cannot("table " + table.name, "a policy needs the name excluded");
     const std::string proposed = "CASE" + violations(tests_of_change(text, table, reads, "insert", true, "excluded"), table);
     const std::string column = quote_name(std::ranges::find(table.columns, Generated::no, &Column::generated)->name);
     const std::string checking = fmt::format("UPDATE SET {0} = {0} WHERE {1} ELSE", column, proposed);
-    const size_t action = action_of(s, upsert);
-    if (s.is(action, "NOTHING")) {
-      edits.replace(s.tokens[action].offset, s.tokens[action].end(), checking + " 0 END");
+    if (upsert.set.empty()) {
+      edits.replace(s.tokens[upsert.action].offset, s.tokens[upsert.action].end(), checking + " 0 END");
     } else {
       const std::string found =
           violations(tests_of_change(text, table, reads, "update", false, alias), table, " (USING expression)");
-      guard(text, {find_word(s, {action, upsert.last}, "WHERE") + 1, upsert.last}, proposed + found + " ELSE", edits);
+      guard(text, upsert.where, proposed + found + " ELSE", edits);
     }
     const std::string message = fmt::format("duplicate key value violates a unique constraint of table \"{}\"", table.name);
-    if (action > upsert.first + 3)  // it names one key
+    if (!upsert.key.empty())
       edits.insert(end_of_body(text),
                    fmt::format(" ON CONFLICT DO {} raise_error({}, '23505') END ", checking, quote_text(message)));
   }
 
   const Schema& schema_;
   const Access& roles_;
-  Examiner& judge_;
+  Examiner& examiner_;
   PolicyReader& reader_;
   Secured out_;
   std::optional<SqlError> error_;
@@ -401,16 +393,16 @@ class Securer {
 }  // namespace
 
 SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema, const Access& roles, const Rights& rights,
-                                 Examiner& judge, PolicyReader& reader) {
-  return Securer{schema, roles, judge, reader}.statement(s, rights);
+                                 Examiner& examiner, PolicyReader& reader) {
+  return Securer{schema, roles, examiner, reader}.statement(s, rights);
 }
 
 std::string in_main(std::string_view query) {
   const ParsedStatement s = parse_statement(query);
-  const SyntaxTree tree{s};
+  const SyntaxTree& tree = s.tree();
   Edits edits{query};
   for (const auto& [schema, name] : sources_of(s))
-    if (schema == name && !s.is(name, "WITH") && !s.symbol(name + 1, "(") && tree.common_table_at(name) == nullptr)
+    if (schema == name && !s.symbol(name + 1, "(") && tree.common_table_at(name) == nullptr)
       edits.insert(s.tokens[name].offset, " main.");
   return edits.apply();
 }

@@ -7,7 +7,7 @@
 //       conditions of one query as it likes, so the LIMIT and the CASE keep the statement's own apart. Plain comparisons are copied next to the
 //       policies, where an index can serve them; a query that has no others needs no LIMIT.
 //
-// A mistake here must not show rows. So the judge is shown each text with stand-ins for the tables that have got their policies, and refuses it
+// A mistake here must not show rows. So the examiner is shown each text with stand-ins for the tables that have got their policies, and refuses it
 // if it touches a restricted table all the same.
 #pragma once
 
@@ -39,7 +39,7 @@ class PolicyReader {
   virtual SqlResult<void> admits(const std::string& table) const = 0;
 };
 
-/// What the judge finds out about texts, in its database without rows.
+/// What the examiner finds out about texts, in its database without rows.
 class Examiner {
  public:
   virtual ~Examiner() = default;
@@ -60,7 +60,7 @@ class Examiner {
 /// Of a query or a change whose rights have been checked. 42501: it touches a restricted table where no policies can be put; 42P17: they need
 /// each other; 54001: they are too many.
 SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema, const Access& roles, const Rights& rights,
-                                 Examiner& judge, PolicyReader& reader);
+                                 Examiner& examiner, PolicyReader& reader);
 
 /// A stored query, with "main." before its tables and views: no temporary table and no part of a WITH around it can take their place.
 std::string in_main(std::string_view query);

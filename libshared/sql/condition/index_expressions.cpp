@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/condition/partial_index.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
@@ -29,34 +30,27 @@ ExpressionMatch match_expression(const ParsedStatement& s, size_t at, const Pars
 
 namespace {
 
-/// Of an outer join, the tables that may give a row of NULLs. There coalesce(c, 0) is 0, and the hidden column is NULL.
-std::vector<TokenSpan> optional_sources(const ParsedStatement& s) {
-  std::vector<TokenSpan> spans;
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (s.is(i, "RIGHT") || s.is(i, "FULL")) return {{0, s.tokens.size()}};
-    if (!s.is(i, "LEFT") || s.symbol(i + 1, "(")) continue;
-    const size_t source = s.is(i + 1, "OUTER") ? i + 3 : i + 2;  // behind JOIN
-    const bool qualified = s.symbol(source + 1, ".");
-    spans.push_back({source, s.symbol(source, "(") ? skip_parentheses(s, source, s.tokens.size()) : source + (qualified ? 3 : 1)});
-  }
-  return spans;
+/// An outer join may give a row of NULLs for this node. There coalesce(c, 0) is 0, and the hidden column is NULL.
+bool is_optional(const ParsedStatement& s, const SyntaxNode& node) {
+  const SyntaxNode* const source = node.parent;
+  if (source == nullptr) return false;
+  const SyntaxNode* const join = source->is(NodeKind::source) && !node.is(NodeKind::on) ? join_of(*source) : nullptr;
+  return (join != nullptr && s.contains(join->span, "LEFT")) || is_optional(s, *source);
 }
 
 }  // namespace
 
 std::vector<const Table*> tables_with_expressions(const ParsedStatement& s, const Schema& schema) {
-  std::vector<const Table*> tables;
-  const auto optional = optional_sources(s);
-  for (const auto& [id, table] : schema.tables) {
-    const auto has_column = [](const Index& index) { return index.has_expressions() || index.tokens != Tokens::none; };
-    if (std::ranges::none_of(table.indexes, has_column)) continue;
-    const auto is_named = [&, name = std::string_view{table.name}](TokenSpan span) {
-      for (size_t i = span.first; i < std::min(span.last, s.tokens.size()); ++i)
-        if (s.is_name(i) && same_name(s.name(i), name)) return true;
-      return false;
-    };
-    if (is_named({0, s.tokens.size()}) && std::ranges::none_of(optional, is_named)) tables.push_back(&table);
+  std::vector<const Table*> tables, optional;
+  const auto has_column = [](const Index& index) { return index.has_expressions() || index.tokens != Tokens::none; };
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    if (node.is(NodeKind::join) && (s.contains(node.span, "RIGHT") || s.contains(node.span, "FULL"))) return {};
+    const Table* const table = node.is_relation() || node.is(NodeKind::target) ? schema.find_table(s.name(node.token)) : nullptr;
+    if (table == nullptr || std::ranges::none_of(table->indexes, has_column)) continue;
+    if (is_optional(s, node)) optional.push_back(table);
+    if (std::ranges::count(tables, table) == 0) tables.push_back(table);
   }
+  for (const Table* const table : optional) std::erase(tables, table);
   return tables;
 }
 

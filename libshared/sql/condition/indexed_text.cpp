@@ -1,8 +1,8 @@
 #include "sql/condition/indexed_text.hpp"
 
 #include <algorithm>
-#include <array>
 
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/tsearch/config.hpp"
 
 namespace ddb::sql {
@@ -12,73 +12,54 @@ namespace {
 /// Everything it accepts uses its operands as texts and || is associative, so neither casts to text nor parentheses change a result.
 class TextSpeller {
  public:
-  TextSpeller(const ParsedStatement& s, size_t at, const Table& table) : s_{s}, table_{table}, at_{at} {}
+  TextSpeller(const ParsedStatement& s, const Table& table) : s_{s}, table_{table} {}
 
-  std::optional<IndexedText> read(size_t last) {
-    if (!joined(0) || at_ != last) return std::nullopt;
+  std::optional<IndexedText> read(const SyntaxNode& node) {
+    if (!spell(node)) return std::nullopt;
     out_.qualifier = qualifier_.value_or("");
     return out_;
   }
 
  private:
-  static constexpr int depth_max = 50;
-
-  bool accept(std::string_view text) {
-    const bool found = s_.symbol(at_, text) || s_.is(at_, text);
-    at_ += found ? 1 : 0;
-    return found;
-  }
-
-  bool joined(int depth) {
-    while (depth < depth_max && at_ < s_.tokens.size() && operand(depth)) {
-      if (!accept("||")) return true;
-      out_.spelling += "||";
+  bool spell(const SyntaxNode& node) {
+    switch (node.kind) {
+      case NodeKind::parentheses: return spell(node[0]);
+      case NodeKind::cast: return equal_nocase(s_.cut({node[0].span.last + 1, node.span.last - 1}), "text") && spell(node[0]);
+      case NodeKind::binary: return s_.symbol(node.token, "||") && spell(node[0]) && add("||") && spell(node[1]);
+      case NodeKind::literal: return is_string(node) && add(s_.at(node.token));
+      case NodeKind::column: return column(node);
+      case NodeKind::call: return call(node);
+      default: return false;
     }
-    return false;
   }
 
-  bool operand(int depth) {
-    if (accept("(")) return joined(depth + 1) && accept(")");
-    if (s_.tokens[at_].kind == TokenKind::string) return out_.spelling += s_.at(at_++), true;
-    if (!s_.symbol(at_ + 1, "(")) return column();
-    const std::string function = to_lower(s_.at(at_));
-    at_ += 2;
-    if (function == "cast") return joined(depth + 1) && accept("AS") && accept("text") && accept(")");
-    static constexpr std::array<std::string_view, 4> known{"coalesce", "to_tsvector", "setweight", "tsvector_concat"};
-    if (std::ranges::count(known, function) == 0) return false;
-    out_.spelling += function + "(";
-    if (function == "to_tsvector") config();
-    while (joined(depth + 1)) {
-      out_.spelling += s_.symbol(at_, ",") ? ',' : ')';
-      if (!accept(",")) return accept(")");
-    }
-    return false;
+  bool add(std::string_view text) { return out_.spelling += text, true; }
+  bool is_string(const SyntaxNode& node) const {
+    return node.is(NodeKind::literal) && s_.tokens[node.token].kind == TokenKind::string;
   }
 
-  /// 'pg_catalog.english', is 'english',
-  void config() {
-    if (!s_.symbol(at_ + 1, ",") || s_.tokens[at_].kind != TokenKind::string) return;
-    const auto named = tsearch::config_named(s_.name(at_));
-    if (!named) return;
-    out_.spelling += quote_text(named->name) + ",";
-    at_ += 2;
+  bool call(const SyntaxNode& node) {
+    if (!s_.is_any(node.token, {"coalesce", "to_tsvector", "setweight", "tsvector_concat"})) return false;
+    add(to_lower(s_.at(node.token)) + "(");
+    // 'pg_catalog.english' is 'english'.
+    const bool names_config = s_.is(node.token, "to_tsvector") && node.children.size() == 2 && is_string(node[0]);
+    if (names_config)
+      if (const auto config = tsearch::config_named(s_.name(node[0].token)))
+        return add(quote_text(config->name) + ",") && spell(node[1]) && add(")");
+    return std::ranges::all_of(
+        node.children, [&](const SyntaxNode* one) { return spell(*one) && add(one == node.children.back() ? ")" : ","); });
   }
 
-  bool column() {
-    const bool qualified = s_.is_name(at_) && s_.symbol(at_ + 1, ".");
-    const std::string qualifier = qualified ? quote_name(s_.name(at_)) + "." : "";
-    at_ += qualified ? 2 : 0;
-    const Column* const found = s_.is_identifier(at_) ? table_.find_column(s_.name(at_)) : nullptr;
+  bool column(const SyntaxNode& node) {
+    const std::string qualifier = node.span.first < node.token ? quote_name(s_.name(node.token - 2)) + "." : "";
+    const Column* const found = node.span.first + 2 >= node.token ? table_.find_column(s_.name(node.token)) : nullptr;
     if (found == nullptr || qualifier_.value_or(qualifier) != qualifier) return false;
     qualifier_ = qualifier;
-    out_.spelling += quote_name(found->name);
-    ++at_;
-    return true;
+    return add(quote_name(found->name));
   }
 
   const ParsedStatement& s_;
   const Table& table_;
-  size_t at_;
   std::optional<std::string> qualifier_;  // once a column has been read
   IndexedText out_;
 };
@@ -86,14 +67,13 @@ class TextSpeller {
 }  // namespace
 
 std::optional<IndexedText> indexed_text(const ParsedStatement& s, TokenSpan expression, const Table& table) {
-  const auto is_around = [&](size_t open) {
-    return s.symbol(open, "(") && skip_parentheses(s, open, expression.last) == expression.last;
-  };
-  while (is_around(expression.first)) expression = {expression.first + 1, expression.last - 1};
-  const size_t name = expression.first;
-  const bool lowered = is_around(name + 1) && (s.is(name, "lower") || s.is(name, "pg_lower"));
-  const bool raised = is_around(name + 1) && (s.is(name, "upper") || s.is(name, "pg_upper"));
-  auto out = TextSpeller{s, lowered || raised ? name + 1 : name, table}.read(expression.last);
+  const SyntaxNode* const whole = s.tree().expression(expression);
+  if (whole == nullptr) return std::nullopt;
+  const SyntaxNode& node = whole->unwrapped();
+  const bool is_unary_call = node.is(NodeKind::call) && node.children.size() == 1;
+  const bool lowered = is_unary_call && s.is_any(node.token, {"lower", "pg_lower"});
+  const bool raised = is_unary_call && s.is_any(node.token, {"upper", "pg_upper"});
+  auto out = TextSpeller{s, table}.read(lowered || raised ? node[0] : node);
   if (out) out->changes_case = lowered || raised, out->raised = raised;
   return out;
 }

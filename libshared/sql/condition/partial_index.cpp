@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/table_query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
@@ -29,35 +30,19 @@ std::optional<codec::Value> value_of(const ParsedStatement& s, TokenSpan span) {
 }
 
 /// "c IS NULL", "c NOT NULL", "c > 5" and their like.
-std::optional<PartialTerm> term_of(const ParsedStatement& s, TokenSpan span, const Table& table) {
-  while (s.symbol(span.first, "(") && skip_parentheses(s, span.first, span.last) == span.last) span = {span.first + 1, span.last - 1};
-  const Column* column = span.last > span.first + 1 && s.is_identifier(span.first) ? table.find_column(s.name(span.first)) : nullptr;
+std::optional<PartialTerm> term_of(const TableScope& scope, const SyntaxNode& node) {
+  const ParsedStatement& s = scope.s;
+  const Column* column = node.is(NodeKind::binary) || node.is(NodeKind::null_test) ? scope.column(node[0]) : nullptr;
   if (column == nullptr) return std::nullopt;
-  size_t at = span.first + 1;
-  PartialTerm term{.op = ConstraintOp::eq, .column = column->id, .value = {}};
-  const auto takes = [&](const char* word) {
-    const bool there = at < span.last && s.is(at, word);
-    at += there ? 1 : 0;
-    return there;
-  };
-  if (takes("ISNULL")) {
-    term.op = ConstraintOp::is_null;
-  } else if (takes("NOTNULL")) {
-    term.op = ConstraintOp::not_null;
-  } else if (takes("IS")) {
-    term.op = takes("NOT") ? ConstraintOp::is_not : ConstraintOp::is;
-  } else if (takes("NOT")) {
-    term.op = ConstraintOp::is_not;
-  } else if (const auto op = comparison(s.at(at))) {
-    term.op = *op;
-    ++at;
-  } else {
-    return std::nullopt;
-  }
-  if (term.op == ConstraintOp::is_null || term.op == ConstraintOp::not_null) return at == span.last ? std::optional{term} : std::nullopt;
+  PartialTerm term{.op = s.is(node.token, "ISNULL") ? ConstraintOp::is_null : ConstraintOp::not_null, .column = column->id, .value = {}};
+  if (node.is(NodeKind::null_test)) return term;
+  const size_t at = node[1].span.first;
+  const auto op = s.is(at - 1, "IS") ? ConstraintOp::is : s.is(at - 1, "NOT") ? ConstraintOp::is_not : comparison(s.at(at - 1));
+  if (!op) return std::nullopt;
+  term.op = *op;
   const bool is_truth = s.is(at, "TRUE") || s.is(at, "FALSE");
-  if (is_truth && (term.op == ConstraintOp::is_not || table.find_column(s.name(at)) != nullptr)) return std::nullopt;  // 2 IS TRUE, too
-  auto value = value_of(s, {at, span.last});
+  if (is_truth && (term.op == ConstraintOp::is_not || scope.table.find_column(s.name(at)) != nullptr)) return std::nullopt;  // 2 IS TRUE, too
+  auto value = value_of(s, node[1].span);
   if (!value) return std::nullopt;
   term.value = *std::move(value);
   if (codec::is_null(term.value) && term.op == ConstraintOp::is) term.op = ConstraintOp::is_null;
@@ -100,14 +85,14 @@ std::optional<std::vector<PartialTerm>> readable_where(const Table& table, const
   if (index.tokens != Tokens::none) return std::nullopt;  // its keys are not the values
   if (!can_evaluate(index)) return std::nullopt;
   if (!index.knows_generated && hangs_on_generated(table, index)) return std::nullopt;
-  const ParsedStatement s = parse_statement(index.where);
   std::vector<PartialTerm> terms;
-  for (size_t first = 0; first < s.tokens.size();) {
-    const size_t last = find_word(s, {first, s.tokens.size()}, "AND");
-    const auto term = term_of(s, {first, last}, table);
+  if (index.where.empty()) return terms;
+  const ParsedStatement s = parse_statement(index.where);
+  if (s.tree().root() == nullptr) return std::nullopt;
+  for (const SyntaxNode* const node : s.tree().root()->operands(NodeKind::conjunction)) {
+    const auto term = term_of({s, table, table.name}, *node);
     if (!term) return std::nullopt;
     terms.push_back(*term);
-    first = last + 1;
   }
   return terms;
 }

@@ -24,19 +24,6 @@ Syntax::Syntax(ParsedStatement parsed) : ParsedStatement{std::move(parsed)}, end
     if (node.is(NodeKind::cases)) ends_[node.span.first] = node.span.last;
 }
 
-bool Syntax::is_any(size_t token, std::initializer_list<std::string_view> words) const {
-  const std::string_view own = at(token);  // with its quotes, if it has any
-  for (const std::string_view word : words)
-    if (word.size() == own.size() && equal_nocase(word, own)) return true;
-  return false;
-}
-
-bool Syntax::contains(TokenSpan span, std::string_view word) const {
-  for (size_t i = span.first; i < span.last; ++i)
-    if (is_any(i, {word})) return true;
-  return false;
-}
-
 size_t Syntax::find(TokenSpan span, std::initializer_list<std::string_view> words) const {
   size_t i = span.first;
   while (i < span.last && (!is_any(i, words) || symbol(i - 1, "."))) i = skip(i);

@@ -27,12 +27,6 @@ class Syntax : public ParsedStatement {
   explicit Syntax(std::string_view sql) : Syntax{parse_statement(sql)} {}
   explicit Syntax(ParsedStatement parsed);
 
-  const SyntaxTree& tree() const { return tree_; }
-  TokenSpan all() const { return {0, tokens.size()}; }
-  /// One of these keywords or symbols.
-  bool is_any(size_t token, std::initializer_list<std::string_view> words) const;
-  /// At any depth.
-  bool contains(TokenSpan span, std::string_view word) const;
   /// Behind a token, or behind the parentheses or the CASE that it opens.
   size_t skip(size_t token) const { return token < ends_.size() ? ends_[token] : token + 1; }
   /// The first of these outside parentheses and CASE; span.last: none.
@@ -61,7 +55,7 @@ class Syntax : public ParsedStatement {
  private:
   std::vector<TokenSpan> operands(TokenSpan span, NodeKind connective) const;
 
-  SyntaxTree tree_{*this};
+  const SyntaxTree& tree_{tree()};
   std::vector<size_t> ends_;  // what skip() returns
 };
 

@@ -11,6 +11,7 @@
 #include "sql/condition/indexed_text.hpp"
 #include "sql/parse/function_traits.hpp"
 #include "sql/parse/hidden_names.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sql {
 
@@ -18,44 +19,10 @@ namespace {
 
 struct FoundCondition {
   TokenCondition kind;
-  TokenSpan whole;
   TokenSpan pattern;
   std::string qualifier = {};  // of the value's columns
   bool raised = false;         // the value is put in upper case first
 };
-
-bool is_one_of(const ParsedStatement& s, size_t token, std::initializer_list<std::string_view> words) {
-  return std::ranges::any_of(words, [&](std::string_view word) { return s.is(token, word) || s.symbol(token, word); });
-}
-
-/// After a literal, parameter, column, call, or something in parentheses.
-size_t after_operand(const ParsedStatement& s, size_t at) {
-  const size_t last = s.tokens.size();
-  if (s.symbol(at, "(")) return skip_parentheses(s, at, last);
-  if (s.symbol(at + 1, "(")) return skip_parentheses(s, at + 1, last);
-  return std::min(s.symbol(at + 1, ".") ? at + 3 : at + 1, last);
-}
-
-/// The AND of a BETWEEN binds tighter than LIKE does.
-bool begins_condition(const ParsedStatement& s, size_t at) {
-  if (!is_one_of(s, at - 1, {"WHERE", "AND", "OR", "ON", "("})) return false;
-  for (size_t i = 0; i < at; ++i)
-    if (s.is(i, "BETWEEN") && find_word(s, {i, at}, "AND") == at - 1) return false;
-  return true;
-}
-
-/// `value`: where E stands.
-std::optional<FoundCondition> operator_condition(const ParsedStatement& s, TokenSpan value) {
-  if (!is_one_of(s, value.last, {"LIKE", "GLOB"}) || after_operand(s, value.first) != value.last ||
-      !begins_condition(s, value.first))
-    return std::nullopt;
-  TokenSpan pattern{value.last + 1, after_operand(s, value.last + 1)};
-  while (s.symbol(pattern.last, "||")) pattern.last = after_operand(s, pattern.last + 1);
-  const size_t end = s.is(pattern.last, "ESCAPE") && s.at(pattern.last + 1) == "'\\'" ? pattern.last + 2 : pattern.last;
-  if (end < s.tokens.size() && !is_one_of(s, end, {"AND", "OR", ")", "GROUP", "ORDER", "LIMIT", "RETURNING", "UNION"}))
-    return std::nullopt;
-  return FoundCondition{s.is(value.last, "LIKE") ? TokenCondition::like : TokenCondition::glob, {value.first, end}, pattern};
-}
 
 /// What a token index is on.
 struct IndexedValue {
@@ -104,27 +71,19 @@ constexpr std::array indexed_calls{
     IndexedCall{"pg_array_overlaps", 1, Tokens::elements, TokenCondition::has_any},
 };
 
-std::optional<FoundCondition> call_condition(const ParsedStatement& s, size_t name, const IndexedValue& indexed,
-                                             const IndexedCall& call) {
-  const size_t end = skip_parentheses(s, name + 1, s.tokens.size());
-  if (end < name + 4) return std::nullopt;
-  const std::vector<TokenSpan> arguments = split_row(s, {name + 2, end - 1});
-  if (arguments.size() != 2 && (arguments.size() != 3 || s.cut(arguments[2]) != "'\\'")) return std::nullopt;
-  const auto value = as_indexed(s, arguments[call.argument], indexed);
-  if (!value) return std::nullopt;
-  return FoundCondition{call.kind, {name, end}, arguments[1 - call.argument], value->qualifier, value->raised};
-}
-
-std::optional<FoundCondition> condition_at(const ParsedStatement& s, size_t at, const IndexedValue& indexed) {
+std::optional<FoundCondition> condition_at(const ParsedStatement& s, const SyntaxNode& node, const IndexedValue& indexed) {
+  if (node.children.size() != 2 && (node.children.size() != 3 || s.cut(node[2].span) != "'\\'")) return std::nullopt;  // ESCAPE
   for (const IndexedCall& call : indexed_calls) {
-    if (call.tokens != indexed.tokens || !s.is(at, call.function) || !s.symbol(at + 1, "(")) continue;
-    if (auto found = call_condition(s, at, indexed, call)) return found;
+    if (!node.is(NodeKind::call) || call.tokens != indexed.tokens || !s.is(node.token, call.function)) continue;
+    if (const auto value = as_indexed(s, node[call.argument].span, indexed))
+      return FoundCondition{call.kind, node[1 - call.argument].span, value->qualifier, value->raised};
   }
-  if (indexed.tokens != Tokens::trigrams) return std::nullopt;
-  const ExpressionMatch value = match_expression(s, at, indexed.expression, indexed.table);
-  auto found = value.end == 0 ? std::nullopt : operator_condition(s, {at, value.end});
-  if (found) found->qualifier = value.qualifier;
-  return found;
+  if (indexed.tokens != Tokens::trigrams || !node.is(NodeKind::binary) || node.is_negated() ||
+      !s.is_any(node.token, {"LIKE", "GLOB"}))
+    return std::nullopt;
+  const ExpressionMatch value = match_expression(s, node.span.first, indexed.expression, indexed.table);
+  if (value.end != node.token) return std::nullopt;
+  return FoundCondition{s.is(node.token, "LIKE") ? TokenCondition::like : TokenCondition::glob, node[1].span, value.qualifier};
 }
 
 /// For upper(E) LIKE Q. These capitals are also those of letters that the index does not fold to them: the dotless i, and U+1C80 to U+1C87.
@@ -136,27 +95,19 @@ std::string without_shared_capitals(std::string pattern) {
 
 /// It is computed twice.
 bool is_repeatable(const ParsedStatement& s, TokenSpan pattern) {
-  for (size_t i = pattern.first; i < pattern.last; ++i)
-    if (s.is(i, "SELECT") || s.is(i, "pg_call") || volatility_of(to_lower(s.at(i))) != Volatility::stable) return false;
-  return !pattern.empty();
+  return !s.tree().may_have(pattern, [&](const SyntaxNode& node) {
+    if (!node.is(NodeKind::call)) return node.is(NodeKind::subquery);
+    return s.is(node.token, "pg_call") || volatility_of(to_lower(s.name(node.token))) != Volatility::stable;
+  });
 }
 
 /// SQLite 3.40 lets a "$narrow" in the ON of an outer join filter the side that the join preserves, too.
-bool may_filter_preserved_side(const ParsedStatement& s, const FoundCondition& found) {
-  const auto previous = [&](size_t token, std::initializer_list<std::string_view> words) {
-    for (size_t depth = 0; token-- > 0;) {
-      if (depth == 0 && is_one_of(s, token, words)) return token;
-      if (s.symbol(token, ")")) ++depth;
-      if (s.symbol(token, "(") && depth > 0) --depth;
-    }
-    return s.tokens.size();
-  };
-  const size_t on = previous(found.whole.first, {"ON", "WHERE", "HAVING", "SELECT"});
-  if (!s.is(on, "ON")) return false;
-  const size_t join = previous(on, {"JOIN", ","}), kind = s.is(join - 1, "OUTER") ? join - 2 : join - 1;
-  if (!s.is(kind, "LEFT")) return is_one_of(s, kind, {"RIGHT", "FULL"});
-  const ParsedStatement qualifier = parse_statement(found.qualifier);
-  return qualifier.tokens.empty() || !same_name(qualifier.name(0), s.name(on - 1));
+bool may_filter_preserved_side(const ParsedStatement& s, const SyntaxNode& clause, const FoundCondition& found) {
+  const SyntaxNode* const join = clause.is(NodeKind::on) ? join_of(*clause.parent) : nullptr;
+  if (join == nullptr || !s.contains(join->span, "LEFT"))
+    return false;  // tables_with_expressions() has none beside RIGHT or FULL
+  const size_t label = label_of(*clause.parent);
+  return !s.is_name(label) || !same_name(found.qualifier, quote_name(s.name(label)) + ".");
 }
 
 }  // namespace
@@ -164,8 +115,6 @@ bool may_filter_preserved_side(const ParsedStatement& s, const FoundCondition& f
 bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits& edits) {
   const auto tables = tables_with_expressions(s, schema);
   if (tables.empty()) return false;
-  size_t first = 2;  // of where conditions may be: result columns are named by their texts
-  while (first < s.tokens.size() && !is_one_of(s, first - 1, {"FROM", "WHERE"})) ++first;
   Edits numbered{s.text};
   number_parameters(s, numbered);
   bool any = false;
@@ -179,14 +128,16 @@ bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits
       const ParsedStatement expression = parse_statement(text);
       const IndexedValue indexed{*table, index.tokens, expression,
                                  indexed_text(expression, {0, expression.tokens.size()}, *table)};
-      for (size_t i = first; i < s.tokens.size(); ++i) {
-        const auto found = condition_at(s, i, indexed);
-        if (!found || !is_repeatable(s, found->pattern) || may_filter_preserved_side(s, *found)) continue;
+      for (const SyntaxNode& node : s.tree().nodes()) {
+        const auto found = condition_at(s, node, indexed);
+        if (!found || !node.is_in_condition() || !is_repeatable(s, found->pattern) ||
+            may_filter_preserved_side(s, node.clause(), *found))
+          continue;
         if (!std::exchange(any, true)) number_parameters(s, edits);
         const std::string pattern =
             numbered.apply(s.tokens[found->pattern.first].offset, s.tokens[found->pattern.last - 1].end());
-        edits.insert(s.tokens[found->whole.first].offset, "(");
-        edits.insert(s.tokens[found->whole.last - 1].end(),
+        edits.insert(s.tokens[node.span.first].offset, "(");
+        edits.insert(s.tokens[node.span.last - 1].end(),
                      fmt::format(" AND {}({}{}, '{}' || ({})))", quote_name(internal::narrow_function), found->qualifier,
                                  quote_name(hidden_name(hidden.column)), static_cast<char>(found->kind),
                                  found->raised ? without_shared_capitals(pattern) : pattern));

@@ -77,6 +77,7 @@ VolatileCalls::VolatileCalls(sqlite3* db, const Schema& schema, const ParsedStat
 VolatileCalls::~VolatileCalls() = default;
 
 const Syntax& VolatileCalls::syntax() {
+  (void)s_.tree();  // so that the copy shares it
   if (!syntax_) syntax_ = std::make_unique<Syntax>(s_);
   return *syntax_;
 }
@@ -87,7 +88,7 @@ bool VolatileCalls::is_call(size_t token) {
   const std::string name = to_lower(s_.name(token));
   const bool is_volatile = VolatileNames::of_process().has(name);
   if (is_operator || (!is_volatile && s_.head.kind != StatementKind::create)) return is_volatile;
-  const SyntaxNode* const call = syntax().tree().at(token);
+  const SyntaxNode* const call = s_.tree().at(token);
   if (call != nullptr && (!call->is(NodeKind::call) || call->token != token)) return false;
   if (call == nullptr || is_volatile) return is_volatile;
   const auto [known, is_new] = calls_.try_emplace(name);
@@ -128,8 +129,7 @@ bool VolatileCalls::in(TokenSpan span) {
 }
 
 bool VolatileCalls::in_common_table(TokenSpan span) {
-  for (size_t i = 0; !has_names_ && i < s_.tokens.size(); ++i)
-    if (s_.is(i, "WITH")) find_names();
+  find_names();
   return std::ranges::any_of(common_tables_, [&](const Named& table) { return names(span, table.name) && in(table.span); });
 }
 
@@ -149,7 +149,7 @@ LoadedOnce VolatileCalls::loaded_once(const DmlHead& change) {
 
 void VolatileCalls::find_names() {
   if (std::exchange(has_names_, true)) return;
-  for (const SyntaxNode& node : syntax().tree().nodes()) {
+  for (const SyntaxNode& node : s_.tree().nodes()) {
     if (node.is(NodeKind::result) && node.token != SyntaxNode::no_token && node.parent->parent->is(NodeKind::select))
       results_.push_back({s_.name(node.token), node[0].span});
     if (node.is(NodeKind::common_table)) common_tables_.push_back({s_.name(node.token), node.span_of(NodeKind::query)});
@@ -169,7 +169,7 @@ VolatileCalls::Operand VolatileCalls::result_named(std::string_view name) {
   find_names();
   Operand found = Operand::stable;
   for (const Named& result : results_)
-    if (same_name(result.name, name)) found = std::max(found, operand(*syntax().tree().expression(result.span)));
+    if (same_name(result.name, name)) found = std::max(found, operand(*s_.tree().expression(result.span)));
   for (size_t i = 0; i < s_.tokens.size(); ++i)
     if (VolatileCalls* const view = view_at(i)) found = std::max(found, view->result_named(name));
   return known->second = found;
@@ -277,10 +277,8 @@ void VolatileCalls::mark_terms(const SyntaxNode& condition, Edits& edits) {
 }
 
 void VolatileCalls::mark_comparisons(Edits& edits) {
-  bool has_condition = false;
-  for (size_t i = 0; i < s_.tokens.size() && !has_condition; ++i) has_condition = s_.is(i, "WHERE") || s_.is(i, "ON");
-  if (!has_condition || !in({0, s_.tokens.size()})) return;
-  for (const SyntaxNode& node : syntax().tree().nodes())
+  if ((!s_.contains(s_.all(), "WHERE") && !s_.contains(s_.all(), "ON")) || !in(s_.all())) return;
+  for (const SyntaxNode& node : s_.tree().nodes())
     if (node.is(NodeKind::where) || node.is(NodeKind::on)) mark_terms(node[0], edits);
 }
 

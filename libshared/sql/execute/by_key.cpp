@@ -31,29 +31,34 @@ Value stored_under(Affinity affinity, sqlite3_value* given) {
 
 }  // namespace
 
+std::unique_ptr<ByKey> ByKey::of(const ParsedStatement& s, const Schema& schema, sqlite3* db) {
+  auto form = ByKeyForm::of(s, schema, db);
+  return form ? std::make_unique<ByKey>(*std::move(form)) : nullptr;
+}
+
 std::optional<Bytes> ByKey::key(std::span<const ValueView> parameters) {
-  if (limit_) {
-    const ValueView limit = limit_->in(parameters);
+  if (form_.limit) {
+    const ValueView limit = form_.limit->in(parameters);
     if (!std::holds_alternative<int64_t>(limit) || std::get<int64_t>(limit) == 0) return std::nullopt;
   }
   values_.clear();
-  for (size_t i = 0; i < key_.size(); ++i) {
-    const ValueView& value = values_.emplace_back(key_[i].in(parameters));
-    const Affinity affinity = affinity_of(table_, table_.key_columns()[i]);
+  for (size_t i = 0; i < form_.key.size(); ++i) {
+    const ValueView& value = values_.emplace_back(form_.key[i].in(parameters));
+    const Affinity affinity = affinity_of(form_.table, form_.table.key_columns()[i]);
     const bool reads_more = affinity == Affinity::blob && std::holds_alternative<int64_t>(value);  // BI1
     if (codec::is_null(value) || std::holds_alternative<double>(value) || reads_more || !stays_under(affinity, value))
       return std::nullopt;
   }
-  auto key = row_key_of(table_, values_);
+  auto key = row_key_of(form_.table, values_);
   return key ? std::optional{*std::move(key)} : std::nullopt;
 }
 
 Result<std::span<const ValueView>> ByKey::selected(BytesView key, BytesView value) {
-  const auto damaged = [&] { return fail(Code::bad_data, "a row of table " + table_.name + " is damaged"); };
+  const auto damaged = [&] { return fail(Code::bad_data, "a row of table " + form_.table.name + " is damaged"); };
   if (!stored_.open(key, value)) return damaged();
   values_.clear();
-  for (const size_t position : results_) {
-    const auto cell = stored_.value(table_.columns[position].id);
+  for (const size_t position : form_.results) {
+    const auto cell = stored_.value(form_.table.columns[position].id);
     if (!cell) return damaged();
     values_.push_back(*cell);
   }
@@ -61,28 +66,28 @@ Result<std::span<const ValueView>> ByKey::selected(BytesView key, BytesView valu
 }
 
 bool ByKey::assign(std::span<const ValueView> parameters, Row& row) const {
-  const ResetGuard guard{expressions_};
-  const int taken = expressions_.parameters();
+  const ResetGuard guard{form_.expressions};
+  const int taken = form_.expressions.parameters();
   int number = 0;
   for (const ValueView& value : parameters)
-    if (++number <= taken) expressions_.bind(number, value);
-  for (const size_t position : read_) expressions_.bind(++number, codec::to_view(row.values[position]));
-  if (expressions_.step() != SQLITE_ROW) return false;
+    if (++number <= taken) form_.expressions.bind(number, value);
+  for (const size_t position : form_.read) form_.expressions.bind(++number, codec::to_view(row.values[position]));
+  if (form_.expressions.step() != SQLITE_ROW) return false;
   std::vector<Value> results;  // all before any is assigned: they may borrow from the row
-  results.reserve(assigned_.size());
-  for (const size_t position : assigned_) {
-    sqlite3_value* const result = sqlite3_column_value(expressions_.get(), static_cast<int>(results.size()));
-    results.push_back(stored_under(table_.columns[position].affinity, result));
+  results.reserve(form_.assigned.size());
+  for (const size_t position : form_.assigned) {
+    sqlite3_value* const result = sqlite3_column_value(form_.expressions.get(), static_cast<int>(results.size()));
+    results.push_back(stored_under(form_.table.columns[position].affinity, result));
   }
-  for (size_t i = 0; i < results.size(); ++i) row.values[assigned_[i]] = std::move(results[i]);
+  for (size_t i = 0; i < results.size(); ++i) row.values[form_.assigned[i]] = std::move(results[i]);
   return true;
 }
 
 SqlResult<void> ByKey::check(const Row& row) const {
   for (size_t i = 0; i < row.values.size(); ++i) {
-    const Column& column = table_.columns[i];
+    const Column& column = form_.table.columns[i];
     if (!column.not_null || !codec::is_null(row.values[i])) continue;
-    Error error{Code::failed, "NOT NULL constraint failed: " + table_.name + "." + column.name, {}, {}};
+    Error error{Code::failed, "NOT NULL constraint failed: " + form_.table.name + "." + column.name, {}, {}};
     return std::unexpected(to_sql_error(std::move(error), SQLITE_CONSTRAINT_NOTNULL));
   }
   return {};
@@ -90,8 +95,8 @@ SqlResult<void> ByKey::check(const Row& row) const {
 
 std::vector<Value> ByKey::returned(const Row& row) const {
   std::vector<Value> values;
-  values.reserve(results_.size());
-  for (const size_t position : results_) values.push_back(row.values[position]);
+  values.reserve(form_.results.size());
+  for (const size_t position : form_.results) values.push_back(row.values[position]);
   return values;
 }
 

@@ -20,9 +20,8 @@
 #include <span>
 #include <vector>
 
+#include "sql/execute/by_key_form.hpp"
 #include "sql/parse/answer.hpp"
-#include "sql/parse/head.hpp"
-#include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/stored_columns.hpp"
 
@@ -31,11 +30,11 @@ namespace ddb::sql {
 /// Borrows its table. `parameters` are the values of all that the statement has. Not thread-safe.
 class ByKey {
  public:
-  /// Of a statement that SQLite has prepared on `db`, and that names no temporary object. nullptr: it has none of the forms above.
+  /// nullptr where ByKeyForm::of() has no form.
   static std::unique_ptr<ByKey> of(const ParsedStatement& s, const Schema& schema, sqlite3* db);
 
-  explicit ByKey(const Table& table) : table_{table}, stored_{table} {}
-  const Table& table() const { return table_; }
+  explicit ByKey(ByKeyForm form) : form_{std::move(form)}, stored_{form_.table} {}
+  const Table& table() const { return form_.table; }
 
   /// The key of the row; nullopt: BK2. Not of an INSERT.
   std::optional<Bytes> key(std::span<const ValueView> parameters);
@@ -50,23 +49,7 @@ class ByKey {
   std::vector<Value> returned(const Row& row) const;
 
  private:
-  class Parser;
-  struct Operand {
-    size_t parameter = 0;  // from 1; zero: the literal
-    Value literal{};
-
-    ValueView in(std::span<const ValueView> parameters) const {
-      return parameter > 0 ? parameters[parameter - 1] : codec::to_view(literal);
-    }
-  };
-
-  const Table& table_;
-  std::vector<Operand> key_;  // in the order of Table::key_columns()
-  std::optional<Operand> limit_;
-  std::vector<size_t> results_;   // positions of columns, as in the next two
-  std::vector<size_t> assigned_;  // in the order in which SQLite evaluates them
-  std::vector<size_t> read_;      // by the expressions, as parameters behind the statement's own
-  Query expressions_;             // SELECT of one for each of assigned_
+  const ByKeyForm form_;
   StoredColumns stored_;
   std::vector<ValueView> values_;  // of a key or a result
 };

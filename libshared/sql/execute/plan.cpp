@@ -8,6 +8,7 @@
 
 #include "sql/condition/token_conditions.hpp"
 #include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/assignments.hpp"
 #include "sql/parse/decimal_results.hpp"
 #include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/row_lists.hpp"
@@ -51,28 +52,14 @@ Plan plan_of(const ParsedStatement& s) {
   return plan;
 }
 
-/// The statement behind EXPLAIN [QUERY PLAN].
-Head explained(const ParsedStatement& s) {
-  const bool query_plan = s.tokens.size() > 2 && s.is(1, "QUERY") && s.is(2, "PLAN");
-  return parse_head(s, {query_plan ? size_t{3} : size_t{1}, s.tokens.size()});
-}
-
-bool has_word(const ParsedStatement& s, std::string_view word) {
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (s.is(i, word)) return true;
-  }
-  return false;
-}
+bool has_word(const ParsedStatement& s, std::string_view word) { return s.contains(s.all(), word); }
 
 bool has_outer_join(const ParsedStatement& s) { return has_word(s, "LEFT") || has_word(s, "RIGHT") || has_word(s, "FULL"); }
 
 /// SQLite runs a subquery of SET or RETURNING once if it does not depend on the row, but again for each piece.
 bool has_volatile_query(const ParsedStatement& s, const DmlHead& change, VolatileCalls&& calls) {
-  for (const TokenSpan part : {change.set, change.returning})
-    for (size_t i = part.first; i < part.last; ++i)
-      if (s.symbol(i, "(") && (s.is(i + 1, "SELECT") || s.is(i + 1, "WITH") || s.is(i + 1, "VALUES")) && calls.in({i, skip_parentheses(s, i, part.last)}))
-        return true;
-  return false;
+  const auto is_volatile = [&](const SyntaxNode& node) { return node.is(NodeKind::subquery) && calls.in(node.span); };
+  return s.tree().may_have(change.set, is_volatile) || s.tree().may_have(change.returning, is_volatile);
 }
 
 /// P16: each key that the change writes belongs to a row that it has read, unless it has read nothing yet. Another key would count as
@@ -188,24 +175,19 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
   plan.calls = plan.kind <= StatementKind::erase && may_call(s);
   if (!plan.calls) return;
   plan.has_cursors = plan.reads_relations = false;
-  const SyntaxTree tree{s};
+  const SyntaxTree& tree = s.tree();
   const bool has_with = tree.root() != nullptr && tree.root()->child(NodeKind::with) != nullptr;
   for (const SourceName& source : sources_of(s)) {
-    if (s.is(source.name, "SELECT") || s.is(source.name, "VALUES")) continue;
     const std::string name = s.name(source.name);
     plan.has_cursors |= !has_with || tree.common_table_at(source.name) == nullptr;
     plan.reads_relations |= schema_->find_table(name) != nullptr || schema_->find_view(name) != nullptr || temporary_.owns({}, name);
   }
-  plan.reads_relations |= has_word(s, "IN") && std::ranges::any_of(schema_->tables, [&](const auto& table) { return has_word(s, table.second.name); });
   plan.has_cursors |= plan.reads_relations;
-  const auto any_in = [&](size_t first, size_t last, std::string_view word) {
-    while (first < last && !s.is(first, word)) ++first;
-    return first < last;
-  };
   std::vector<TokenSpan> marks;  // inner ones first, and those that only read before all calls
-  for (size_t i = 0; plan.kind == StatementKind::select && i < s.tokens.size(); ++i) {
-    const size_t behind = s.is(i, internal::ahead_function) && s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : 0;
-    if (behind > 0 && !any_in(i + 1, behind, internal::ahead_function)) marks.insert(any_in(i, behind, call_function) ? marks.end() : marks.begin(), {i, behind});
+  for (const SyntaxNode& node : tree.nodes()) {
+    if (plan.kind != StatementKind::select || !node.is(NodeKind::call) || !s.is(node.token, internal::ahead_function)) continue;
+    if (!s.contains({node.token + 1, node.span.last}, internal::ahead_function))
+      marks.insert(s.contains(node.span, call_function) ? marks.end() : marks.begin(), node.span);
   }
   for (const auto [i, behind] : marks) {
     const size_t begin = s.tokens[i].offset, end = s.tokens[behind - 1].end();
@@ -215,7 +197,7 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
     if (!ahead) continue;  // it reads a part of WITH
     plan.ahead = *std::move(ahead);
     plan.behind = edits.apply(0, begin) + "?" + std::to_string(plan.parameters.size() + 1) + edits.apply(end, s.text.size());
-    plan.has_cursors = any_in(i, behind, "FROM");
+    plan.has_cursors = s.contains({i, behind}, "FROM");
     return;
   }
   if (s.text.contains(once_mark)) plan.behind = s.text;
@@ -257,7 +239,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
   if (selects > selects_max) {
     return std::unexpected(to_sql_error({Code::failed, "a statement takes at most " + std::to_string(selects_max) + " SELECTs", {}, {}}));
   }
-  const Head head = s.head.kind == StatementKind::explain ? explained(s) : s.head;
+  const Head head = explained_head(s);
   const DmlHead& dml = head.dml;
   if (const auto lost = misplaced_name(s, dml)) {
     const std::string name = s.name(lost->schema) + "." + s.name(lost->name);
@@ -358,11 +340,11 @@ bool Planner::is_decimal(const ParsedStatement& s, std::string_view column) cons
   return found;
 }
 
-void Planner::fit_read_tables(const ParsedStatement& s, Edits& edits, size_t target) const {
+void Planner::fit_read_tables(const ParsedStatement& s, Edits& edits) const {
   balance_conditions(s, edits);
   replace_names(s, *schema_, edits);
   temporary_.triggers().replace_names(s, edits);
-  replace_not_indexed(s, *schema_, edits, target);
+  replace_not_indexed(s, *schema_, edits);
   keep_row_lists_whole(s, *schema_, edits, temporary_.used());
   keep_explicit_collations(s, edits);
   VolatileCalls{db_, *schema_, s}.mark_comparisons(edits);
@@ -411,7 +393,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_on_view(const ParsedStatement& s,
 
 SqlResult<std::shared_ptr<Plan>> Planner::make_changed(const ParsedStatement& s, const std::string& text, const Table& table) {
   const ParsedStatement own = parse_statement(text);
-  auto plan = make_dml(own, own.head.kind == StatementKind::explain ? explained(own) : own.head, table, s);
+  auto plan = make_dml(own, explained_head(own), table, s);
   if (!plan) plan.error().position.reset();
   return plan;
 }
@@ -421,7 +403,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.reads_temporary = names_temporary(s);
   plan.table = table.id;
   plan.claims = head.kind != StatementKind::erase && needs_claims(head.dml, table);
-  plan.only_ignores = head.dml.upsert.empty() ? head.dml.on_conflict == OnConflict::ignore : find_word(s, head.dml.upsert, "UPDATE") == head.dml.upsert.last;
+  plan.only_ignores = head.dml.upsert.empty() ? head.dml.on_conflict == OnConflict::ignore : set_lists(s, head.dml).empty();
   if (schema_->triggers_of(table.name).empty()) plan.proposed = columns_set_as_proposed(s, head.dml, table);
   if (const Assigned names = head.dml.upsert.empty() ? nullptr : assigned_by(s))
     for (size_t i = 0; i < table.columns.size(); ++i)
@@ -440,7 +422,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   }
   Edits edits{s.text};
   number_parameters(s, edits);
-  fit_read_tables(s, edits, head.dml.indexed_clause.first);
+  fit_read_tables(s, edits);
   Edits with_tokens = head.kind != StatementKind::insert ? edits : Edits{s.text};
   LoadedOnce once = head.kind != StatementKind::insert ? VolatileCalls{db_, *schema_, s}.loaded_once(head.dml) : LoadedOnce{};
   if (head.kind != StatementKind::insert && plan.reads_temporary && temporary_.has_text("CREATE VIEW")) once.rows = true;
@@ -457,7 +439,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   if (!main) return std::unexpected(refused(head.dml, s, table, main.error()));
   plan.main = *std::move(main);
   plan.columns = columns_of(plan.main);
-  if (!rewritten.load.empty() && s.is(0, "EXPLAIN") && s.is(1, "QUERY")) {  // the load finds the rows, not the stage
+  if (!rewritten.load.empty() && s.head.explains_plan) {  // the load finds the rows, not the stage
     if (auto load = Query::prepare(db_, "EXPLAIN QUERY PLAN " + rewritten.load, true)) plan.main = *std::move(load);
   } else if (!rewritten.load.empty()) {
     auto load = Query::prepare(db_, rewritten.load, true);

@@ -128,8 +128,8 @@ class Planner {
   std::optional<SourceName> misplaced_name(const ParsedStatement& s, const DmlHead& change) const;
   /// So it is in every table that the statement names and that has such a column.
   bool is_decimal(const ParsedStatement& s, std::string_view column) const;
-  /// What read tables need in any text; `target` as in replace_not_indexed().
-  void fit_read_tables(const ParsedStatement& s, Edits& edits, size_t target = SIZE_MAX) const;
+  /// What read tables need in any text.
+  void fit_read_tables(const ParsedStatement& s, Edits& edits) const;
   SqlResult<std::shared_ptr<Plan>> make_select(const ParsedStatement& s);
   SqlResult<std::shared_ptr<Plan>> make_temporary(const ParsedStatement& s);
   /// `said`: the user's, which the plan is kept for.

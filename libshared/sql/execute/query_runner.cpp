@@ -132,8 +132,8 @@ SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode 
 
 OwnedRows QueryRunner::explain_fragments(const Request& request) {
   const ParsedStatement s = parse_statement(request.sql);
-  constexpr size_t query = 3;  // behind EXPLAIN QUERY PLAN
-  if (catalog_.workers() == nullptr || !s.is(1, "QUERY") || s.tokens.size() <= query) return {};
+  const size_t query = s.head.explained;
+  if (catalog_.workers() == nullptr || !s.head.explains_plan || s.tokens.size() <= query) return {};
   const auto bound = preparer_.bind({s.text.substr(s.tokens[query].offset), request.parameters});
   if (!bound) return {};
   RouteLog log;

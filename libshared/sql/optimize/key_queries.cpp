@@ -25,16 +25,15 @@ std::string with_bound_values(sqlite3_stmt* statement) {
   std::string_view rest = expanded ? expanded.get() : "";
   std::string text;
   size_t done = 0;
-  for (const Token& token : tokenize(sql)) {
-    if (token.kind != TokenKind::parameter) continue;
-    const std::string_view between = sql.substr(done, token.offset - done);
+  for (const ParameterUse& use : parameter_uses(parse_statement(sql))) {
+    const std::string_view between = sql.substr(done, use.offset - done);
     if (!rest.starts_with(between)) return {};
     rest.remove_prefix(between.size());
     const size_t sign = rest.starts_with('-') ? 1 : 0;
     const size_t size = sign + Lexer{rest.substr(sign)}.next().end();
     text.append(between).append("(").append(rest.substr(0, size)).append(")");
     rest.remove_prefix(size);
-    done = token.end();
+    done = use.end();
   }
   return rest == sql.substr(done) ? text.append(rest) : std::string{};
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/assignments.hpp"
 #include "sql/parse/hidden_names.hpp"
 
 namespace ddb::sql {
@@ -69,27 +70,19 @@ void ChosenChange::pack_values(Edits& edits) {
     if (!open.empty()) packs_.push_back(fmt::format("{}({})", chosen_names().pack, fmt::join(open, ", ")));
     open.clear();
   };
-  for (const TokenSpan part : split_row(s_, head_.set)) {
-    const size_t equals = s_.symbol(part.first, "(") ? skip_parentheses(s_, part.first, part.last) : part.first + 1;
-    const TokenSpan value{equals + 1, part.last};
-    if (value.empty()) continue;
-    const size_t width = s_.symbol(part.first, "(") ? split_row(s_, {part.first + 1, equals - 1}).size() : 1;
-    TokenSpan row = value;
-    while (width > 1 && s_.symbol(row.first + 1, "(") && skip_parentheses(s_, row.first + 1, row.last) == row.last - 1)
-      row = {row.first + 1, row.last - 1};
+  for (const SetTerm& term : set_terms(s_, head_.set)) {
     std::vector<std::string> cells;
-    if (width > 1 && (s_.is(row.first + 1, "SELECT") || s_.is(row.first + 1, "WITH") || s_.is(row.first + 1, "VALUES"))) {
+    if (!term.query.empty()) {
       close();
-      while (cells.size() < width) cells.push_back(next_cell(cells.size()));
-      packs_.push_back(pack_of_query(cut(row), width));
-    } else {
-      for (const TokenSpan one : width > 1 ? split_row(s_, {row.first + 1, row.last - 1}) : std::vector{value}) {
-        if (open.size() == packed_max) close();
-        cells.push_back(next_cell(open.size()));
-        open.push_back(one.empty() ? "" : cut(one));
-      }
+      while (cells.size() < term.columns.size()) cells.push_back(next_cell(cells.size()));
+      packs_.push_back(pack_of_query(cut(term.query), cells.size()));
     }
-    values_.push_back({value, fmt::format("({})", fmt::join(cells, ", "))});
+    for (const TokenSpan part : term.parts) {
+      if (open.size() == packed_max) close();
+      cells.push_back(next_cell(open.size()));
+      open.push_back(cut(part));
+    }
+    values_.push_back({term.value, fmt::format("({})", fmt::join(cells, ", "))});
   }
   close();
 }

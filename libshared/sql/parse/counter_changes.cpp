@@ -2,7 +2,15 @@
 
 #include <fmt/format.h>
 
+#include "sql/parse/assignments.hpp"
+
 namespace ddb::sql {
+
+TokenSpan new_counter_value(const ParsedStatement& s, const DmlHead& update) {
+  const std::vector<SetTerm> terms = set_terms(s, update.set);
+  const bool is_alone = !terms.empty() && terms.front().value.last == update.set.last && terms.front().columns.size() == 1;
+  return is_alone && same_name(s.name(update.set.first), "seq") ? terms.front().value : TokenSpan{};
+}
 
 void rewrite_counter_change(const ParsedStatement& s, TokenSpan span, const Head& head, Edits& edits) {
   const DmlHead& dml = head.dml;
@@ -15,8 +23,9 @@ void rewrite_counter_change(const ParsedStatement& s, TokenSpan span, const Head
     rows = fmt::format("(WITH counter({}) AS ({}) SELECT * FROM counter)", is_reversed ? "seq, name" : "name, seq",
                        text(dml.source));
   } else if (head.kind == StatementKind::update) {
-    if (split_row(s, dml.set).size() != 1 || !same_name(s.name(dml.set.first), "seq") || !dml.from.empty()) return;
-    number = text({dml.set.first + 2, dml.set.last});
+    const TokenSpan value = new_counter_value(s, dml);
+    if (value.empty() || !dml.from.empty()) return;
+    number = text(value);
   }
   if (!dml.where.empty()) rows += " WHERE " + text(dml.where);
   edits.overwrite(s.tokens[span.first].offset, s.tokens[span.last - 1].end(),

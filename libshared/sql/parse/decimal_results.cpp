@@ -46,7 +46,7 @@ bool is_compared(const ParsedStatement& s, const SyntaxNode& node) {
 }  // namespace
 
 void compare_as_numbers(const ParsedStatement& s, const Decimals& is_decimal, Edits& edits) {
-  for (const SyntaxTree tree{s}; const SyntaxNode& node : tree.nodes()) {
+  for (const SyntaxNode& node : s.tree().nodes()) {
     if (!returns_decimal(s, node, is_decimal) || !is_compared(s, node)) continue;
     edits.insert(s.tokens[node.span.first].offset, "CAST(");
     edits.insert(s.tokens[node.span.last - 1].end(), " AS NUMERIC)");

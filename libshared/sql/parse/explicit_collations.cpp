@@ -37,7 +37,7 @@ void keep_disjunction(const ParsedStatement& s, const SyntaxNode& any, Edits& ed
 
 void keep_explicit_collations(const ParsedStatement& s, Edits& edits) {
   if (!has_loose_collate(s, {0, s.tokens.size()})) return;
-  for (const SyntaxTree tree{s}; const SyntaxNode& node : tree.nodes()) {
+  for (const SyntaxNode& node : s.tree().nodes()) {
     if (node.is(NodeKind::in) && node.is_in_condition()) hide_collated_list(s, node, edits);
     if (node.is(NodeKind::disjunction) && node.is_in_condition()) keep_disjunction(s, node, edits);
   }

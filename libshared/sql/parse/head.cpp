@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/token_cursor.hpp"
 
 namespace ddb::sql {
@@ -30,6 +31,29 @@ bool ParsedStatement::is_name(size_t token) const {
 
 bool ParsedStatement::is_identifier(size_t token) const {
   return is_name(token) && tokens[token].kind != TokenKind::string;
+}
+
+bool ParsedStatement::is_any(size_t token, std::initializer_list<std::string_view> words) const {
+  const std::string_view own = at(token);  // with its quotes, if it has any
+  for (const std::string_view word : words)
+    if (word.size() == own.size() && equal_nocase(word, own)) return true;
+  return false;
+}
+
+bool ParsedStatement::contains(TokenSpan span, std::string_view word) const {
+  for (size_t i = span.first; i < span.last; ++i)
+    if (is_any(i, {word})) return true;
+  return false;
+}
+
+const SyntaxTree& ParsedStatement::tree() const {
+  if (!parsed_tree) parsed_tree = std::make_shared<SyntaxTree>(*this);
+  return *parsed_tree;
+}
+
+bool begins_with_word(std::string_view text, std::string_view keyword) {
+  const Token first = Lexer{text}.next();
+  return equal_nocase(text.substr(first.offset, first.size), keyword);
 }
 
 size_t skip_parentheses(const ParsedStatement& statement, size_t open, size_t last) {
@@ -73,6 +97,8 @@ class HeadParser : TokenCursor {
     head_.tag = upper();
     if (accept("EXPLAIN")) {
       head_.kind = StatementKind::explain;
+      head_.explains_plan = accept("QUERY") && accept("PLAN");
+      head_.explained = at_;
     } else if (word("SELECT") || word("VALUES")) {
       select();
     } else if (word("WITH")) {
@@ -325,6 +351,10 @@ class HeadParser : TokenCursor {
 }  // namespace
 
 Head parse_head(const ParsedStatement& statement, TokenSpan span) { return HeadParser{statement, span}.parse(); }
+
+Head explained_head(const ParsedStatement& s) {
+  return s.head.kind == StatementKind::explain ? parse_head(s, {s.head.explained, s.tokens.size()}) : s.head;
+}
 
 ParsedStatement parse_statement(std::string_view text) {
   ParsedStatement statement{.text = text, .tokens = tokenize(text), .tail = text.size(), .head = {}};

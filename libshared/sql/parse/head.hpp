@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstddef>
+#include <initializer_list>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +15,8 @@
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::sql {
+
+class SyntaxTree;
 
 /// Tokens [first, last) of a statement.
 struct TokenSpan {
@@ -77,6 +81,8 @@ struct Head {
   StatementKind kind = StatementKind::empty;
   std::string tag;
   bool temporary = false;         // CREATE TEMP ...
+  bool explains_plan = false;     // EXPLAIN QUERY PLAN
+  size_t explained = 0;           // of EXPLAIN: the first token of its statement
   DmlHead dml;
   TransactionHead transaction;
   PragmaHead pragma;
@@ -90,7 +96,11 @@ struct ParsedStatement {
   std::vector<Token> tokens;
   size_t tail = 0;        // offset behind the closing semicolon; text.size() without one
   Head head;
+  mutable std::shared_ptr<const SyntaxTree> parsed_tree = {};
 
+  /// The first call parses the statement, and is not thread-safe. Later copies of the statement share the tree.
+  const SyntaxTree& tree() const;
+  TokenSpan all() const { return {0, tokens.size()}; }
   std::string_view at(size_t token) const {  // empty behind the last one, because parsers look ahead
     return token < tokens.size() ? text.substr(tokens[token].offset, tokens[token].size) : std::string_view{};
   }
@@ -100,6 +110,8 @@ struct ParsedStatement {
   bool symbol(size_t token, std::string_view text) const;
   bool is_name(size_t token) const;                        // a word, quoted or not
   bool is_identifier(size_t token) const;                  // the same in an expression, where 'text' is a value
+  bool is_any(size_t token, std::initializer_list<std::string_view> words) const;  // keywords or symbols
+  bool contains(TokenSpan span, std::string_view word) const;                      // at any depth
   std::string name(size_t token) const { return unquote(at(token)); }
 };
 
@@ -107,6 +119,12 @@ ParsedStatement parse_statement(std::string_view text);
 
 /// The DML statement that fills `span`, as in a trigger's body; kind tells SELECT and others.
 Head parse_head(const ParsedStatement& statement, TokenSpan span);
+
+/// Of the statement that an EXPLAIN explains, and otherwise the statement's own.
+Head explained_head(const ParsedStatement& s);
+
+/// Reads only the first token.
+bool begins_with_word(std::string_view text, std::string_view keyword);
 
 /// The first token in `span` at parenthesis depth zero that is the bare word `keyword`; span.last: none.
 size_t find_word(const ParsedStatement& statement, TokenSpan span, std::string_view keyword);

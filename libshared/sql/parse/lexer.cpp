@@ -136,6 +136,14 @@ Token Lexer::parameter() {
   return n > 0 ? take(TokenKind::symbol, n) : take(TokenKind::illegal, 1);
 }
 
+std::ptrdiff_t parentheses_depth(std::string_view text) {
+  Lexer lexer{text};
+  std::ptrdiff_t depth = 0, most = 0;
+  for (Token token = lexer.next(); token.kind != TokenKind::end; token = lexer.next())
+    most = std::max(most, depth += text[token.offset] == '(' ? 1 : text[token.offset] == ')' ? -1 : 0);
+  return most;
+}
+
 std::vector<Token> tokenize(std::string_view text) {
   std::vector<Token> tokens;
   tokens.reserve(text.size() / 4 + 1);

@@ -55,6 +55,9 @@ class Lexer {
 /// All tokens of a text and the closing `end`.
 std::vector<Token> tokenize(std::string_view text);
 
+/// The most parentheses that are open at once.
+std::ptrdiff_t parentheses_depth(std::string_view text);
+
 /// ASCII case only, as SQLite compares keywords and names.
 bool equal_nocase(std::string_view a, std::string_view b);
 constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }

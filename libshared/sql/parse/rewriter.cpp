@@ -6,12 +6,14 @@
 #include <span>
 
 #include "base/assert.hpp"
+#include "sql/parse/assignments.hpp"
 #include "sql/parse/chosen_change.hpp"
 #include "sql/parse/counter_changes.hpp"
 #include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/text_definition.hpp"
 
 namespace ddb::sql {
@@ -102,37 +104,11 @@ bool names(const ParsedStatement& s, size_t token, std::string_view name) {
   return (kind == TokenKind::word || kind == TokenKind::quoted) && same_name(s.name(token), name);
 }
 
-/// The table named before this token has another name in its query.
-bool is_alias(const ParsedStatement& s, size_t token) {
-  constexpr std::string_view clauses[] = {"WHERE", "ON",    "USING", "JOIN",  "LEFT",   "RIGHT",   "FULL",  "INNER",  "CROSS",  "NATURAL",
-                                          "GROUP", "ORDER", "LIMIT", "UNION", "EXCEPT", "INTERSECT", "HAVING", "WINDOW", "INDEXED", "NOT"};
-  return s.is_name(token) && std::ranges::none_of(clauses, [&](std::string_view word) { return s.is(token, word); });
-}
-
-/// A sub-select in `span` that reads `table` under its own name: there `table.` means that.
-bool reads_by_name(const ParsedStatement& s, TokenSpan span, std::string_view table) {
-  for (size_t i = span.first + 1; i < span.last; ++i) {
-    const bool qualified = i >= span.first + 3 && s.symbol(i - 1, ".") && s.is_name(i - 2);  // FROM main.t
-    const size_t before = i - (qualified ? 3 : 1);
-    const bool source = s.is(before, "FROM") || s.is(before, "JOIN") || s.symbol(before, ",");
-    const bool qualifier = i + 1 < span.last && s.symbol(i + 1, ".");
-    if (source && !qualifier && names(s, i, table) && !(i + 1 < span.last && is_alias(s, i + 1))) return true;
-  }
-  return false;
-}
-
 /// `table.column` becomes `stage.column` where the statement's target is meant.
 void qualify_by_stage(const ParsedStatement& s, TokenSpan span, const Table& table, Edits& edits) {
   for (size_t i = span.first; i + 1 < span.last; ++i) {
-    if (s.symbol(i, "(") && (s.is(i + 1, "SELECT") || s.is(i + 1, "WITH"))) {
-      const size_t close = skip_parentheses(s, i, span.last);
-      if (reads_by_name(s, {i, close}, table.name)) {
-        i = close - 1;
-        continue;
-      }
-    }
     const bool column = i > 0 && s.symbol(i - 1, ".");
-    if (!column && s.symbol(i + 1, ".") && names(s, i, table.name)) {
+    if (!column && s.symbol(i + 1, ".") && names(s, i, table.name) && source_named_at(s, i) == nullptr) {
       edits.replace(s.tokens[i].offset, s.tokens[i].end(), quote_name(stage_name(table.name)));
     }
   }
@@ -191,13 +167,6 @@ bool rows_fit(const ParsedStatement& s, const DmlHead& head, const InsertColumns
   });
 }
 
-bool has_parentheses(const ParsedStatement& s, TokenSpan span) {
-  for (size_t i = span.first; i < span.last; ++i) {
-    if (s.symbol(i, "(")) return true;
-  }
-  return false;
-}
-
 void supply_rowids(const ParsedStatement& s, const DmlHead& head, const Table& table, const InsertColumns& columns,
                    Edits& edits) {
   const std::string fresh = call(internal::rowid_function, table.id);
@@ -211,7 +180,7 @@ void supply_rowids(const ParsedStatement& s, const DmlHead& head, const Table& t
       edits.replace(begin_of(s, part), end_of(s, part), fresh);
     } else {
       // SQLite computes the rowid of a single row before its BEFORE triggers and again behind them, but a subquery only once.
-      const bool may_call = head.rows.size() == 1 && has_parentheses(s, part);
+      const bool may_call = head.rows.size() == 1 && s.contains(part, "(");
       edits.insert(begin_of(s, part), may_call ? "coalesce((SELECT " : "coalesce(");
       edits.insert(end_of(s, part), (may_call ? "), " : ", ") + fresh + ")");
     }
@@ -236,13 +205,6 @@ void materialize_source(const ParsedStatement& s, const DmlHead& head, const Tab
   edits.insert(end_of(s, head.source), ") SELECT " + join(values) + " FROM " + source + " WHERE true");
 }
 
-bool has_subquery(const ParsedStatement& s, TokenSpan span) {
-  for (size_t i = span.first; i < span.last; ++i) {
-    if (s.is(i, "SELECT")) return true;
-  }
-  return false;
-}
-
 void rewrite_insert(const ParsedStatement& s, const DmlHead& head, const Table& table, Edits& edits) {
   const InsertColumns columns = insert_columns(head, table);
   const bool add = !columns.rowid_name.empty() && columns.rowid == columns.names.size();
@@ -254,7 +216,7 @@ void rewrite_insert(const ParsedStatement& s, const DmlHead& head, const Table& 
     return;
   }
   if (head.source.empty()) return;
-  const bool simple = !head.rows.empty() && (head.rows.size() == 1 || !has_subquery(s, head.source));
+  const bool simple = !head.rows.empty() && (head.rows.size() == 1 || !s.contains(head.source, "SELECT"));
   if (simple && (columns.rowid_name.empty() || !rows_fit(s, head, columns))) return;
   if (add && head.has_columns) {
     edits.insert(end_of(s, head.columns), ", " + quote_name(columns.rowid_name));
@@ -327,8 +289,8 @@ void take_found(const ParsedStatement& s, const DmlHead& head, const Table& tabl
 void require_all_columns(const ParsedStatement& s, const DmlHead& head, const Table& table, Edits& edits) {
   if (!table.text || head.set.empty() || !parse_text_definition(table.sql)->contentless_delete) return;
   std::set<const Column*> assigned;
-  for (const TokenSpan part : split_row(s, head.set))
-    for (size_t i = part.first; i < part.last && !s.symbol(i, "="); ++i) assigned.insert(table.find_column(s.name(i)));
+  for (const SetTerm& term : set_terms(s, head.set))
+    for (const std::string& column : term.columns) assigned.insert(table.find_column(column));
   for (uint32_t i = 0; i < table.columns.size(); ++i) {
     if (assigned.contains(&table.columns[i]) || std::ranges::count(table.text->unindexed, i) > 0) continue;
     const std::string why = "cannot UPDATE a subset of columns on fts5 contentless-delete table: " + table.name;
@@ -377,7 +339,8 @@ std::vector<std::string> parameter_names(const ParsedStatement& s) {
   return names;
 }
 
-void number_parameters(const ParsedStatement& s, Edits& edits) {
+std::vector<ParameterUse> parameter_uses(const ParsedStatement& s) {
+  std::vector<ParameterUse> uses;
   std::vector<std::string> names = parameter_names(s);
   size_t bare = 0;  // parameters so far: the next bare one is behind them
   for (const Token& token : s.tokens) {
@@ -390,8 +353,22 @@ void number_parameters(const ParsedStatement& s, Edits& edits) {
       number = static_cast<size_t>(std::ranges::find(names, text) - names.begin()) + 1;
     }
     bare = std::max(bare, number);
-    edits.replace(token.offset, token.end(), "?" + std::to_string(number));
+    uses.push_back({token.offset, text, number});
   }
+  return uses;
+}
+
+void number_parameters(const ParsedStatement& s, Edits& edits) {
+  for (const ParameterUse& use : parameter_uses(s)) edits.replace(use.offset, use.end(), "?" + std::to_string(use.number));
+}
+
+std::string with_parameters(std::string_view sql, const std::function<std::string(size_t)>& text_of) {
+  Edits edits{sql};
+  for (const ParameterUse& use : parameter_uses(parse_statement(sql))) {
+    std::string text = use.number > 0 ? text_of(use.number) : "";
+    edits.replace(use.offset, use.end(), text.empty() ? "?" + std::to_string(use.number) : std::move(text));
+  }
+  return edits.apply();
 }
 
 void replace_names(const ParsedStatement& s, const Schema& schema, Edits& edits) {
@@ -409,19 +386,15 @@ void replace_names(const ParsedStatement& s, const Schema& schema, Edits& edits)
   }
 }
 
-void replace_not_indexed(const ParsedStatement& s, const Schema& schema, Edits& edits, size_t target) {
-  for (size_t i = 2; i + 1 < s.tokens.size(); ++i) {
-    if (i == target || !s.is(i, "NOT") || !s.is(i + 1, "INDEXED")) continue;
-    size_t name = i - 1;  // of the table, or its alias
-    if (i > 3 && s.is(i - 2, "AS")) {
-      name = i - 3;
-    } else if (s.is_name(i - 2) && schema.find_table(s.name(i - 2)) != nullptr && !s.is(i - 2, "FROM") && !s.is(i - 2, "JOIN")) {
-      name = i - 2;
-    }
-    const Table* table = s.is_name(name) ? schema.find_table(s.name(name)) : nullptr;
+void replace_not_indexed(const ParsedStatement& s, const Schema& schema, Edits& edits) {
+  if (!s.contains(s.all(), "INDEXED")) return;
+  for (const SyntaxNode& source : s.tree().nodes()) {
+    if (!source.is(NodeKind::source) || !source[0].is(NodeKind::table) || source[0].common_table != nullptr) continue;
+    const size_t name = source[0].token, hint = label_of(source) + 1;
+    const Table* table = s.is(hint, "NOT") ? schema.find_table(s.name(name)) : nullptr;
     if (table == nullptr || table->indexes.empty() || table->text) continue;
     edits.replace(s.tokens[name].offset, s.tokens[name].end(), quote_name(table->name + std::string{internal::unindexed_suffix}));
-    edits.replace(s.tokens[i].offset, s.tokens[i + 1].end(), name == i - 1 ? "AS " + quote_name(s.name(name)) : "");
+    edits.replace(s.tokens[hint].offset, s.tokens[hint + 1].end(), hint == name + 1 ? "AS " + quote_name(s.name(name)) : "");
   }
 }
 
@@ -512,6 +485,13 @@ TriggerHead parse_trigger(const ParsedStatement& s) {
   TriggerHead head;
   const size_t last = s.tokens.size();
   const size_t on = find_word(s, {0, last}, "ON");
+  size_t verb = 0;
+  while (verb < on && !s.is_any(verb, {"INSERT", "UPDATE", "DELETE"})) ++verb;
+  head.event = s.is(verb, "INSERT") ? StatementKind::insert : s.is(verb, "UPDATE") ? StatementKind::update : StatementKind::erase;
+  const bool has_timing = !s.is_any(verb - 2, {"TRIGGER", "EXISTS", "."});  // or that word is its name
+  head.is_before = has_timing && s.is(verb - 1, "BEFORE");
+  head.is_after = has_timing && s.is(verb - 1, "AFTER");
+  for (size_t i = verb + 2; i < on; i += 2) head.columns.push_back(s.name(i));
   size_t name_end = on + 2;
   if (name_end + 1 < last && s.symbol(name_end, ".")) name_end += 2;
   head.table = {on + 1, name_end};

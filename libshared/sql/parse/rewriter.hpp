@@ -100,13 +100,24 @@ std::string unnumbered(std::string sql);
 /// Names of a statement's parameters, numbered by SQLite's rules: ":a", or "" for those without a name.
 std::vector<std::string> parameter_names(const ParsedStatement& s);
 
+struct ParameterUse {
+  size_t offset = 0;      // bytes
+  std::string_view text;  // as it is written, within the statement's text
+  size_t number = 0;      // from 1, if SQLite accepts it
+
+  size_t end() const { return offset + text.size(); }
+};
+/// From left to right.
+std::vector<ParameterUse> parameter_uses(const ParsedStatement& s);
+/// Replaces each parameter by the text for its number. Where that is empty, the parameter stays as ?N.
+std::string with_parameters(std::string_view sql, const std::function<std::string(size_t number)>& text_of);
+
 /// Gives every parameter its number, so that all texts made from the statement share them.
 void number_parameters(const ParsedStatement& s, Edits& edits);
 /// sqlite_schema and sqlite_master become "$schema"; INDEXED BY an index that exists goes: read tables choose themselves.
 void replace_names(const ParsedStatement& s, const Schema& schema, Edits& edits);
 /// "t NOT INDEXED" in a query becomes the read table of t that takes no index, under t's name.
-/// The clause that begins at token `target` stays: it is the changed table's.
-void replace_not_indexed(const ParsedStatement& s, const Schema& schema, Edits& edits, size_t target = SIZE_MAX);
+void replace_not_indexed(const ParsedStatement& s, const Schema& schema, Edits& edits);
 /// The first name that only rewritten statements may use.
 std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schema);
 
@@ -144,6 +155,9 @@ bool sets_new_values(const ParsedStatement& s, TokenSpan statement);
 
 /// The parts of CREATE TRIGGER.
 struct TriggerHead {
+  bool is_before = false, is_after = false;  // it says so
+  StatementKind event = StatementKind::insert;
+  std::vector<std::string> columns;  // of UPDATE OF
   TokenSpan table;             // behind ON
   TokenSpan when;              // behind WHEN
   size_t begin = 0;            // BEGIN

@@ -54,7 +54,7 @@ void keep_row_lists_whole(const ParsedStatement& s, const Schema& schema, Edits&
   bool may_have_one = false;
   for (size_t i = 1; i < s.tokens.size(); ++i) may_have_one |= s.is(i, "IN") && s.symbol(i - 1, ")");
   if (!may_have_one) return;
-  const SyntaxTree tree{s};
+  const SyntaxTree& tree = s.tree();
   const auto sources = temporary ? std::vector<const Table*>{} : plain_sources(s, tree, schema);
   for (const SyntaxNode& node : tree.nodes()) {
     if (!node.is(NodeKind::in) || node.is_negated() || !node[0].unwrapped().is(NodeKind::row)) continue;

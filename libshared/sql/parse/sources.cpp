@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "sql/parse/syntax_tree.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -16,9 +18,8 @@ bool ends_sources(const ParsedStatement& s, size_t i) {
   return s.is(i, "SET") || std::ranges::any_of(words, [&](std::string_view word) { return s.is(i, word); });
 }
 
-}  // namespace
-
-std::vector<SourceName> sources_of(const ParsedStatement& s) {
+/// Rights are checked by these names, so a statement without a tree needs them too.
+std::vector<SourceName> sources_by_tokens(const ParsedStatement& s) {
   std::vector<SourceName> found;
   std::vector<bool> lists{false};  // outside of parentheses, and in each that is open: a comma is followed by a source
   bool next = false;
@@ -44,6 +45,19 @@ std::vector<SourceName> sources_of(const ParsedStatement& s) {
       if (qualified) i += 2;
     }
   }
+  return found;
+}
+
+}  // namespace
+
+std::vector<SourceName> sources_of(const ParsedStatement& s) {
+  if (!s.contains(s.all(), "FROM") && !s.contains(s.all(), "IN")) return {};  // spares a long INSERT its tree
+  if (s.tree().root() == nullptr) return sources_by_tokens(s);
+  std::vector<SourceName> found;
+  for (const SyntaxNode& node : s.tree().nodes())
+    if (node.is_relation() || (node.is(NodeKind::target) && s.is(node.parent->token, "DELETE")))
+      found.push_back({node.span.first, node.token});
+  std::ranges::sort(found, {}, &SourceName::name);
   return found;
 }
 

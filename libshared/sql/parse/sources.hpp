@@ -14,7 +14,7 @@ struct SourceName {
   size_t name = 0;    // token: a word, quoted or not
 };
 
-/// Of the whole statement, sub-queries included, from left to right; and what DELETE is FROM. Words that begin a query may be among them.
+/// Of the whole statement, sub-queries included, from left to right; and what DELETE is FROM. Without a tree, other words may be among them.
 std::vector<SourceName> sources_of(const ParsedStatement& s);
 
 }  // namespace ddb::sql

@@ -13,10 +13,9 @@ namespace {
 /// ends every loop, so no rule has to test for it.
 class SyntaxParser : TokenCursor {
  public:
-  explicit SyntaxParser(const ParsedStatement& s) : TokenCursor{s, {0, s.tokens.size()}} {}
+  explicit SyntaxParser(const ParsedStatement& s) : TokenCursor{s, {s.head.explained, s.tokens.size()}} {}
 
   std::deque<SyntaxNode> run() && {
-    if (s_.head.kind == StatementKind::explain && accept("EXPLAIN") && accept("QUERY")) expect("PLAN");
     const bool is_replace = word("REPLACE") && word(1, "INTO");  // it is a function too
     if (word("CREATE")) definition();
     else if (begins_query() || is_replace || is_any({"INSERT", "UPDATE", "DELETE"})) statement();
@@ -53,10 +52,7 @@ class SyntaxParser : TokenCursor {
     if (++depth_ > depth_max) give_up();
   }
   /// Of keywords and symbols.
-  bool is_any(Words words, size_t ahead = 0) const {
-    const std::string_view own = s_.at(at_ + ahead);
-    return std::ranges::any_of(words, [&](std::string_view one) { return one.size() == own.size() && equal_nocase(one, own); });
-  }
+  bool is_any(Words words, size_t ahead = 0) const { return s_.is_any(at_ + ahead, words); }
   bool accept_any(Words words) { return is_any(words) && ++at_ > 0; }
   void expect(std::string_view text) {
     if (!accept_any({text})) give_up();

@@ -1,10 +1,36 @@
 #include "sql/parse/syntax_tree.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "sql/parse/syntax_parser.hpp"
 
 namespace ddb::sql {
+
+namespace {
+
+/// Each part of a WITH is visible in all others, and in itself.
+const SyntaxNode* bind_common_table(const ParsedStatement& s, const SyntaxNode& table) {
+  for (const SyntaxNode* scope = table.parent; scope != nullptr; scope = scope->parent) {
+    if (!(*scope)[0].is(NodeKind::with)) continue;
+    const std::string name = s.name(table.token);
+    for (const SyntaxNode* const part : (*scope)[0].children)
+      if (equal_nocase(s.name(part->token), name)) return part;
+  }
+  return nullptr;
+}
+
+const SyntaxNode* find_labelled(const ParsedStatement& s, const SyntaxNode& from, std::string_view label) {
+  for (const SyntaxNode* const source : from.children) {
+    if (!source->is(NodeKind::source)) continue;
+    if (s.is_name(label_of(*source)) && equal_nocase(s.name(label_of(*source)), label)) return source;
+    const SyntaxNode* const nested = source->child(NodeKind::nested_join);
+    if (const SyntaxNode* const inner = nested != nullptr ? find_labelled(s, (*nested)[0], label) : nullptr) return inner;
+  }
+  return nullptr;
+}
+
+}  // namespace
 
 const SyntaxNode* SyntaxNode::child(NodeKind wanted) const {
   const auto found = std::ranges::find(children, wanted, &SyntaxNode::kind);
@@ -40,8 +66,9 @@ std::vector<const SyntaxNode*> SyntaxNode::operands(NodeKind connective) const {
   return out;
 }
 
-SyntaxTree::SyntaxTree(const ParsedStatement& s) : s_{s}, nodes_{parse_nodes(s)}, owners_(s.tokens.size()) {
-  for (const SyntaxNode& node : nodes_) {
+SyntaxTree::SyntaxTree(const ParsedStatement& s) : nodes_{parse_nodes(s)}, owners_(s.tokens.size()) {
+  for (SyntaxNode& node : nodes_) {
+    if (node.is(NodeKind::table) && node.span.first == node.token) node.common_table = bind_common_table(s, node);
     size_t token = node.span.first;
     for (const SyntaxNode* const child : node.children) {
       while (token < child->span.first) owners_[token++] = &node;
@@ -58,15 +85,35 @@ const SyntaxNode* SyntaxTree::expression(TokenSpan span) const {
                                                                                                                     : nullptr;
 }
 
-/// Each part of a WITH is visible in all others, and in itself.
 const SyntaxNode* SyntaxTree::common_table_at(size_t token) const {
-  const SyntaxNode* const table = at(token);
-  if (table == nullptr || !table->is(NodeKind::table) || table->span.first != table->token) return nullptr;
-  const std::string name = s_.name(token);
-  for (const SyntaxNode* scope = table->parent; scope != nullptr; scope = scope->parent) {
-    if (!(*scope)[0].is(NodeKind::with)) continue;
-    for (const SyntaxNode* const part : (*scope)[0].children)
-      if (equal_nocase(s_.name(part->token), name)) return part;
+  return at(token) != nullptr ? at(token)->common_table : nullptr;
+}
+
+bool SyntaxTree::may_have(TokenSpan span, const std::function<bool(const SyntaxNode&)>& test) const {
+  if (nodes_.empty()) return !span.empty();
+  auto node = std::ranges::partition_point(nodes_, [&](const SyntaxNode& one) { return one.span.last <= span.first; });
+  for (; node != nodes_.end() && node->span.last <= span.last; ++node)
+    if (node->span.first >= span.first && test(*node)) return true;
+  return false;
+}
+
+size_t label_of(const SyntaxNode& source) { return source.token != SyntaxNode::no_token ? source.token : source[0].token; }
+
+const SyntaxNode* join_of(const SyntaxNode& source) {
+  const auto& all = source.parent->children;
+  return all.front() == &source ? nullptr : *std::prev(std::ranges::find(all, &source));
+}
+
+const SyntaxNode* source_named_at(const ParsedStatement& s, size_t qualifier) {
+  const std::string label = s.name(qualifier);
+  bool is_in_from = false;  // such a subquery does not see the sources beside it
+  for (const SyntaxNode* node = s.tree().at(qualifier); node != nullptr && node->parent != nullptr; node = node->parent) {
+    const SyntaxNode& around = *node->parent;
+    is_in_from |= node->is(NodeKind::subquery) && around.is(NodeKind::source);
+    const SyntaxNode* const select = node->is(NodeKind::order_by) ? around.child(NodeKind::select) : node;
+    if (select == nullptr || !select->is(NodeKind::select) || std::exchange(is_in_from, false)) continue;
+    const SyntaxNode* const from = select->child(NodeKind::from);
+    if (const SyntaxNode* const source = from != nullptr ? find_labelled(s, *from, label) : nullptr) return source;
   }
   return nullptr;
 }

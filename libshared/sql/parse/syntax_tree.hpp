@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <vector>
 
 #include "sql/parse/head.hpp"
@@ -93,9 +94,12 @@ struct SyntaxNode {
   size_t token = no_token;
   const SyntaxNode* parent = nullptr;
   std::vector<const SyntaxNode*> children = {};
+  const SyntaxNode* common_table = nullptr;  // of a table: the part of a WITH that its name means
 
   bool is(NodeKind wanted) const { return kind == wanted; }
   bool is_expression() const { return kind >= NodeKind::literal; }
+  /// It reads a table, a view, a part of a WITH or a table-valued function by its name.
+  bool is_relation() const { return kind == NodeKind::table || kind == NodeKind::table_call; }
   const SyntaxNode& operator[](size_t place) const { return *children[place]; }
   /// The first one of this kind; nullptr: there is none.
   const SyntaxNode* child(NodeKind wanted) const;
@@ -113,7 +117,7 @@ struct SyntaxNode {
   std::vector<const SyntaxNode*> operands(NodeKind connective) const;
 };
 
-/// Borrows the statement. Parsing takes linear time, and gives up beyond 1000 levels of nesting, or as many operators in a row other than AND and OR.
+/// Get it from ParsedStatement::tree(). Parsing takes linear time, and gives up beyond 1000 levels of nesting, or as many operators in a row other than AND and OR.
 class SyntaxTree {
  public:
   explicit SyntaxTree(const ParsedStatement& s);
@@ -130,11 +134,19 @@ class SyntaxTree {
   const SyntaxNode* expression(TokenSpan span) const;
   /// The part of a WITH that the name at this token reads, by SQLite's scopes; nullptr: it means something else.
   const SyntaxNode* common_table_at(size_t token) const;
+  /// True if a node within the span passes the test. Without a tree, any span that is not empty may have one.
+  bool may_have(TokenSpan span, const std::function<bool(const SyntaxNode&)>& test) const;
 
  private:
-  const ParsedStatement& s_;
   std::deque<SyntaxNode> nodes_;
   std::vector<const SyntaxNode*> owners_;  // what at() returns
 };
+
+/// The token by which columns name a source: its alias, or else its table's name. no_token: it has neither.
+size_t label_of(const SyntaxNode& source);
+/// The join before a source; nullptr: it is the first of its FROM.
+const SyntaxNode* join_of(const SyntaxNode& source);
+/// The source of a SELECT that the qualifier of a column means; nullptr: it means something else, such as the changed table.
+const SyntaxNode* source_named_at(const ParsedStatement& s, size_t qualifier);
 
 }  // namespace ddb::sql

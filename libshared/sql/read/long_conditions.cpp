@@ -26,7 +26,7 @@ void balance_conditions(const ParsedStatement& s, Edits& edits) {
   size_t words = 0;
   for (size_t i = 0; i < s.tokens.size(); ++i) words += s.is(i, "AND") || s.is(i, "OR") ? 1 : 0;
   if (words < terms_max) return;
-  for (const SyntaxTree tree{s}; const SyntaxNode& node : tree.nodes()) {
+  for (const SyntaxNode& node : s.tree().nodes()) {
     const bool names_result = node.parent != nullptr && node.parent->is(NodeKind::result);  // by its text
     if ((node.is(NodeKind::conjunction) || node.is(NodeKind::disjunction)) && !names_result)
       group_in_halves(s, node.children, edits);

@@ -35,11 +35,7 @@ bool is_nested_too_deeply(std::string_view sql) {
   if (std::ssize(sql) <= parentheses_max || sqlite3_libversion_number() < 3'046'000 ||
       std::ranges::count(sql, '(') <= parentheses_max)
     return false;
-  Lexer lexer{sql};
-  std::ptrdiff_t depth = 0;
-  for (Token token = lexer.next(); token.kind != TokenKind::end && depth <= parentheses_max; token = lexer.next())
-    depth += sql[token.offset] == '(' ? 1 : sql[token.offset] == ')' ? -1 : 0;
-  return depth > parentheses_max;
+  return parentheses_depth(sql) > parentheses_max;
 }
 
 bool is_about_limit(std::string_view message) {

@@ -28,8 +28,7 @@ std::string identifying_columns(sqlite3* db, const DmlHead& head, const std::str
 }  // namespace
 
 std::optional<std::string> with_limit_in_subquery(sqlite3* db, const ParsedStatement& s) {
-  const size_t first = !s.is(0, "EXPLAIN") ? 0 : s.is(1, "QUERY") ? 3 : 1;
-  const DmlHead head = parse_head(s, {first, s.tokens.size()}).dml;
+  const DmlHead head = explained_head(s).dml;
   if (head.target.empty() || find_word(s, head.order_limit, "LIMIT") >= head.order_limit.last) return std::nullopt;
   const std::string alias = quote_name(head.alias.empty() ? head.table : head.alias);
   const std::string key = identifying_columns(db, head, alias);

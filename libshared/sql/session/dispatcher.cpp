@@ -20,7 +20,11 @@ constexpr auto yield_interval = std::chrono::milliseconds{10};
 /// What drivers send around every transaction is parsed once. nullptr: it is something else.
 const ParsedStatement* usual_control(std::string_view sql) {
   // Never destroyed: programs commit while they end.
-  static const auto* const all = new std::array{parse_statement("BEGIN"), parse_statement("BEGIN "), parse_statement("COMMIT")};
+  static const auto* const all = [] {
+    const auto* const parsed = new std::array{parse_statement("BEGIN"), parse_statement("BEGIN "), parse_statement("COMMIT")};
+    for (const ParsedStatement& one : *parsed) (void)one.tree();  // before threads share them
+    return parsed;
+  }();
   const auto* const found = std::ranges::find(*all, sql, &ParsedStatement::text);
   return found != all->end() ? found : nullptr;
 }

@@ -77,9 +77,10 @@ SqlResult<Outcome> pragma_mechanisms(const ParsedStatement& s, Executor& executo
     return outcome;
   }
   Mechanisms on;
-  for (const Token& token : tokenize(pragma.value)) {
-    const std::string name = to_lower(pragma.value.substr(token.offset, token.size));
-    if (name.empty() || name == ",") continue;
+  const ParsedStatement list = parse_statement(pragma.value);
+  for (size_t i = 0; i < list.tokens.size(); ++i) {
+    const std::string name = to_lower(list.at(i));
+    if (name == ",") continue;
     const auto mechanism = find_mechanism(name);
     if (!mechanism)
       return std::unexpected(to_sql_error(

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/parse/counter_changes.hpp"
 #include "sql/read/virtual_table.hpp"
 
 namespace ddb::sql {
@@ -34,13 +35,8 @@ class NumberRows final : public RowSink {
 /// A query for the rows of sqlite_sequence that an UPDATE or DELETE changes, with their new numbers. Empty: it sets more than seq.
 std::string new_numbers(const ParsedStatement& s) {
   const DmlHead& head = s.head.dml;
-  std::string number = "0";
-  if (s.head.kind == StatementKind::update) {
-    const bool sets_seq =
-        split_row(s, head.set).size() == 1 && same_name(s.name(head.set.first), "seq") && s.symbol(head.set.first + 1, "=");
-    if (!sets_seq) return {};
-    number = s.cut({head.set.first + 2, head.set.last});
-  }
+  const std::string number{s.head.kind == StatementKind::update ? s.cut(new_counter_value(s, head)) : "0"};
+  if (number.empty()) return {};
   const std::string where = head.where.empty() ? "" : " WHERE " + std::string{s.cut(head.where)};
   return "SELECT name, CAST(" + number + " AS INTEGER) FROM sqlite_sequence" + where;
 }

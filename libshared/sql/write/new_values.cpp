@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/assignments.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -32,18 +33,9 @@ std::string joined(const std::string& a, const std::string& b) {
 }
 
 /// Whether a trigger is for a change that sets these columns; nullptr: for an INSERT.
-bool is_for(const ParsedStatement& s, size_t on, const std::vector<std::string>* set) {
-  bool before = false, fits = false;
-  size_t of = on;
-  for (size_t i = 0; i < on; ++i) {
-    before = before || s.is(i, "BEFORE");
-    fits = fits || s.is(i, set == nullptr ? "INSERT" : "UPDATE");
-    if (s.is(i, "OF")) of = i;
-  }
-  if (!before || !fits || of == on || set == nullptr) return before && fits;
-  for (size_t i = of + 1; i < on; ++i)
-    if (s.is_name(i) && std::ranges::any_of(*set, [&](const std::string& one) { return same_name(one, s.name(i)); })) return true;
-  return false;
+bool is_for(const TriggerHead& trigger, const std::vector<std::string>* set) {
+  if (!trigger.is_before || trigger.event != (set == nullptr ? StatementKind::insert : StatementKind::update)) return false;
+  return set == nullptr || trigger.columns.empty() || std::ranges::find_first_of(*set, trigger.columns, same_name) != set->end();
 }
 
 /// SELECT set_new('column', value), set_new(...) [WHERE condition]
@@ -65,17 +57,9 @@ std::vector<NewValues> values_for(const std::vector<const Trigger*>& triggers, c
   for (const Trigger* trigger : triggers) {
     const std::string sql = runnable_sql(*trigger);
     const ParsedStatement s = parse_statement(sql);
-    const size_t last = s.tokens.size();
-    const size_t on = find_word(s, {0, last}, "ON");
-    if (!is_for(s, on, set)) continue;
-    const size_t begin = find_word(s, {on, last}, "BEGIN");
-    const size_t when = find_word(s, {on, begin}, "WHEN");
-    const std::string condition = when < begin ? std::string{s.cut({when + 1, begin})} : "";
-    for (size_t first = begin + 1, i = first; i < last; ++i) {
-      if (s.tokens[i].kind != TokenKind::semicolon) continue;
-      read_statement(s, {first, i}, condition, out);
-      first = i + 1;
-    }
+    const TriggerHead head = parse_trigger(s);
+    if (!is_for(head, set)) continue;
+    for (const TokenSpan statement : head.body) read_statement(s, statement, std::string{s.cut(head.when)}, out);
   }
   return out;
 }
@@ -171,15 +155,12 @@ SqlResult<std::optional<std::string>> set_of(const ParsedStatement& s, TokenSpan
   std::vector<std::string> columns;
   std::map<std::string, std::string> values;
   bool plain = true;
-  for (const TokenSpan part : split_row(s, set)) {
-    if (!s.is_name(part.first) || !s.symbol(part.first + 1, "=") || part.first + 2 >= part.last) {
-      plain = false;
-      for (size_t i = part.first; i < part.last && !s.symbol(i, ")"); ++i)
-        if (s.is_name(i)) columns.push_back(s.name(i));
-      continue;
-    }
-    columns.push_back(s.name(part.first));
-    values[to_lower(columns.back())] = edits.apply(s.tokens[part.first + 2].offset, s.tokens[part.last - 1].end());
+  const std::vector<SetTerm> terms = set_terms(s, set);
+  if (terms.size() != split_row(s, set).size()) return std::nullopt;  // SQLite says what is wrong
+  for (const SetTerm& term : terms) {
+    plain &= term.columns.size() == 1;
+    columns.insert(columns.end(), term.columns.begin(), term.columns.end());
+    values[to_lower(columns.back())] = edits.apply(s.tokens[term.value.first].offset, s.tokens[term.value.last - 1].end());
   }
   const std::vector<NewValues> news = values_for(triggers, &columns);
   if (news.empty()) return std::nullopt;
@@ -214,18 +195,6 @@ SqlResult<std::optional<std::string>> set_of(const ParsedStatement& s, TokenSpan
   return source.empty() ? out : "(" + names + ") = (SELECT " + out + source + ")";
 }
 
-/// Each DO UPDATE SET, up to its WHERE or the next ON CONFLICT.
-std::vector<TokenSpan> upserts(const ParsedStatement& s, TokenSpan upsert) {
-  std::vector<TokenSpan> out;
-  for (size_t i = upsert.first; i + 2 < upsert.last; ++i) {
-    if (!s.is(i, "DO") || !s.is(i + 1, "UPDATE") || !s.is(i + 2, "SET")) continue;
-    const size_t next = find_word(s, {i, upsert.last}, "CONFLICT");
-    const size_t end = next < upsert.last ? next - 1 : upsert.last;
-    out.push_back({i + 3, std::min(find_word(s, {i, end}, "WHERE"), end)});
-  }
-  return out;
-}
-
 }  // namespace
 
 SqlResult<std::optional<std::string>> with_new_values(const ParsedStatement& s, const Head& head, const Table& table,
@@ -245,7 +214,7 @@ SqlResult<std::optional<std::string>> with_new_values(const ParsedStatement& s, 
     return VolatileCalls{db, schema, value}.in({0, value.tokens.size()});
   };
   bool changed = false;
-  for (const TokenSpan& set : inserts ? upserts(s, d.upsert) : std::vector{d.set}) {
+  for (const TokenSpan& set : set_lists(s, d)) {
     auto text = set_of(s, set, d, triggers, edits, is_volatile);
     if (!text) return std::unexpected(text.error());
     if (!*text) continue;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "sql/parse/assignments.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/write/plain_stage.hpp"
 
 namespace ddb::sql {
@@ -14,28 +16,22 @@ size_t byte_after(const ParsedStatement& s, TokenSpan span) { return s.tokens[sp
 
 /// SQLite takes the time once for each run of a statement: pieces would tell of several.
 bool tells_time(const ParsedStatement& s) {
-  static constexpr std::array words{"CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "date",     "time",
-                                    "datetime",          "julianday",    "unixepoch",    "strftime", "timediff"};
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (std::ranges::any_of(words, [&](const char* word) { return s.is(i, word); })) return true;
-  }
-  return false;
+  return s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
+    if (node.is(NodeKind::literal)) return s.is_any(node.token, {"CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME"});
+    static constexpr std::array functions{"date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff"};
+    return node.is(NodeKind::call) && std::ranges::count(functions, to_lower(s.name(node.token))) > 0;
+  });
 }
 
 /// Beside the change itself: by its name, or by way of a view.
-bool reads_own_table(const ParsedStatement& s, const DmlHead& head, TokenSpan part, const Table& table, const Schema& schema) {
-  for (size_t i = part.first; i < part.last; ++i) {
-    if (!s.is_name(i) || (i >= head.target.first && i < head.target.last)) continue;
-    if (schema.find_view(s.name(i)) != nullptr) return true;
-    if (same_name(s.name(i), table.name) && !s.symbol(i + 1, ".")) return true;
-  }
-  return false;
+bool reads_own_table(const ParsedStatement& s, TokenSpan part, const Table& table, const Schema& schema) {
+  return !part.empty() && s.tree().may_have(part, [&](const SyntaxNode& node) {
+    return node.is_relation() && (same_name(s.name(node.token), table.name) || schema.find_view(s.name(node.token)) != nullptr);
+  });
 }
 
 bool has_query(const ParsedStatement& s, TokenSpan part) {
-  for (size_t i = part.first; i < part.last; ++i)
-    if (s.is(i, "SELECT") || (s.is(i, "IN") && !s.symbol(i + 1, "("))) return true;
-  return false;
+  return !part.empty() && s.tree().may_have(part, [](const SyntaxNode& node) { return node.is(NodeKind::select) || node.is_relation(); });
 }
 
 bool is_in(const std::vector<KeyColumn>& key, const Column& column) {
@@ -46,8 +42,8 @@ bool is_in(const std::vector<KeyColumn>& key, const Column& column) {
 bool sets_key(const ParsedStatement& s, TokenSpan set, const Table& table) {
   const bool computed =
       std::ranges::any_of(table.columns, [](const Column& column) { return column.generated != Generated::no; });
-  for (const TokenSpan part : split_row(s, set)) {
-    const Column* column = s.is_name(part.first) ? table.find_column(s.name(part.first)) : nullptr;
+  for (const SetTerm& term : set_terms(s, set)) {
+    const Column* column = term.columns.size() == 1 ? table.find_column(term.columns.front()) : nullptr;
     if (column == nullptr || is_in(table.key_columns(), *column)) return true;
     for (const Index& index : table.indexes) {
       if (index.unique && (computed || index.has_expressions() || is_in(index.columns, *column))) return true;
@@ -56,26 +52,17 @@ bool sets_key(const ParsedStatement& s, TokenSpan set, const Table& table) {
   return false;
 }
 
-bool calls_function(const ParsedStatement& s, size_t at) {
-  static constexpr std::array words{"AND", "OR", "NOT", "IN", "IS", "BETWEEN", "CAST", "WHERE", "WHEN", "THEN", "ELSE"};
-  return s.is_name(at) && s.symbol(at + 1, "(") && std::ranges::none_of(words, [&](const char* word) { return s.is(at, word); });
-}
-
 /// The source goes once through one other table, and calls no function, which might read the target or tell of its rows. Joins and
 /// subqueries would lose what they have cached with each piece that is written.
 bool scans_one_table(const ParsedStatement& s, const DmlHead& head, const Table& target, const Schema& schema) {
-  size_t tables = 0;
-  for (size_t i = head.source.first + 1; i < head.source.last; ++i) {
-    if (calls_function(s, i) || s.is(i, "SELECT") || s.is(i, "JOIN") || (s.is(i, "IN") && !s.symbol(i + 1, "("))) return false;
-    if (!s.is(i, "FROM")) continue;
-    const size_t name = s.symbol(i + 2, ".") ? i + 3 : i + 1;
-    const Table* const table = s.is_name(name) ? schema.find_table(s.name(name)) : nullptr;
-    if (table == nullptr || table->id == target.id || table->text) return false;
-    const size_t where = find_word(s, {name, head.source.last}, "WHERE");
-    if (split_row(s, {name, where}).size() > 1) return false;
-    ++tables;
-  }
-  return tables == 1 && head.with.empty() && s.is(head.source.first, "SELECT");
+  size_t tables = 0, arms = 0;
+  const auto does_more = [&](const SyntaxNode& node) {
+    if (node.is(NodeKind::select) || node.is(NodeKind::values)) return ++arms > 1;
+    if (!node.is(NodeKind::table)) return node.is(NodeKind::call) || node.is(NodeKind::table_call);
+    const Table* const table = schema.find_table(s.name(node.token));
+    return ++tables > 1 || !node.parent->is(NodeKind::source) || table == nullptr || table->id == target.id || table->text;
+  };
+  return head.with.empty() && !s.tree().may_have(head.source, does_more) && tables == 1;
 }
 
 }  // namespace
@@ -85,7 +72,7 @@ bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& tab
   if (table.text && table.text->content != Content::own)
     return false;  // later pieces are read by their keys, and have no documents
   const bool alone = schema.triggers_of(table.name).empty() && d.from.empty() && d.order_limit.empty() && d.with.empty();
-  if (!alone || needs_claims(d, table) || tells_time(s) || reads_own_table(s, d, {0, s.tokens.size()}, table, schema))
+  if (!alone || needs_claims(d, table) || tells_time(s) || reads_own_table(s, s.all(), table, schema))
     return false;
   return head.kind == StatementKind::erase || (head.kind == StatementKind::update && !sets_key(s, d.set, table));
 }
@@ -95,8 +82,8 @@ bool may_go_row_by_row(const ParsedStatement& s, const Head& head, const Table& 
   if (table.text || d.on_conflict == OnConflict::fail || d.on_conflict == OnConflict::rollback) return false;
   // SQLite computes these parts between the rows, so their queries may see what was changed so far, or only run once.
   const auto sees_changes = [&](TokenSpan part) {
-    return has_query(s, part) && (!schema.triggers_of(table.name).empty() || reads_own_table(s, d, part, table, schema) ||
-                                  reads_own_table(s, d, d.with, table, schema));
+    return has_query(s, part) && (!schema.triggers_of(table.name).empty() || reads_own_table(s, part, table, schema) ||
+                                  reads_own_table(s, d.with, table, schema));
   };
   if (sees_changes(d.returning) || sees_changes(d.upsert)) return false;
   if (head.kind == StatementKind::insert) return !d.source.empty() && d.rows.empty() && needs_claims(d, table);
@@ -106,7 +93,7 @@ bool may_go_row_by_row(const ParsedStatement& s, const Head& head, const Table& 
 bool may_see_own_rows(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema) {
   const DmlHead& d = head.dml;
   const auto sees_them = [&](TokenSpan part) {
-    return has_query(s, part) && (reads_own_table(s, d, part, table, schema) || reads_own_table(s, d, d.with, table, schema));
+    return has_query(s, part) && (reads_own_table(s, part, table, schema) || reads_own_table(s, d.with, table, schema));
   };
   // SQLite computes the rows of INSERT ... SELECT, and the new values of UPDATE ... FROM, before it writes one.
   return sees_them(d.upsert) || sees_them(d.returning) || (d.from.empty() && (sees_them(d.where) || sees_them(d.set)));
@@ -117,7 +104,7 @@ std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& he
   const DmlHead& d = head.dml;
   const bool from_query = head.kind == StatementKind::insert && !d.source.empty() && d.rows.empty() && !d.default_values;
   if (!from_query || !d.upsert.empty() || needs_claims(d, table)) return std::nullopt;
-  if (!d.with.empty() && s.is(d.source.first, "WITH")) return std::nullopt;
+  if (!d.with.empty() && !s.is_any(d.source.first, {"SELECT", "VALUES"})) return std::nullopt;
   for (size_t i = d.source.last; i < s.tokens.size(); ++i) {
     if (s.tokens[i].kind == TokenKind::parameter) return std::nullopt;  // beside those of a row
   }

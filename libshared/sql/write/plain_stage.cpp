@@ -15,10 +15,8 @@ bool has_plain_stage(const Table& table, const Schema& schema) {
       (table.has_rowid() && rowid_name(table).empty()) || std::ranges::any_of(table.columns, generated) ||
       std::ranges::any_of(table.indexes, computed) || !schema.triggers_of(table.name).empty())
     return false;
-  return std::ranges::none_of(tokenize(table.sql), [&](const Token& token) {
-    const std::string_view word = std::string_view{table.sql}.substr(token.offset, token.size);
-    return equal_nocase(word, "CHECK") || equal_nocase(word, "CONFLICT");
-  });
+  const ParsedStatement create = parse_statement(table.sql);
+  return !create.contains(create.all(), "CHECK") && !create.contains(create.all(), "CONFLICT");
 }
 
 /// SQLite leaves the two ends of the range as they are.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema/alter_table.hpp"
@@ -24,15 +25,11 @@ bool is_fired_by(const TriggerSet::One& one, Timing timing, const Change& change
 /// With its timing and its event.
 TriggerSet::One head_of(const Trigger& trigger, Routines::Traits traits) {
   TriggerSet::One one{.trigger = trigger, .traits = std::move(traits), .timing = Timing::before};
-  const ParsedStatement s = parse_statement(trigger.sql);
-  const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
-  for (size_t i = 0; i < on; ++i) {
-    if (s.is(i, "AFTER")) one.timing = Timing::after;
-    if (s.is(i, "DELETE")) one.event = one.traits.on_truncate ? Event::truncate : Event::erase;
-    if (!s.is(i, "UPDATE")) continue;
-    one.event = Event::update;
-    for (i += 2; i < on; i += 2) one.columns.push_back(s.name(i));
-  }
+  TriggerHead head = parse_trigger(parse_statement(trigger.sql));
+  if (head.is_after) one.timing = Timing::after;
+  if (head.event == StatementKind::erase) one.event = one.traits.on_truncate ? Event::truncate : Event::erase;
+  if (head.event == StatementKind::update) one.event = Event::update;
+  one.columns = std::move(head.columns);
   return one;
 }
 

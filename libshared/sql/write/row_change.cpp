@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/assignments.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -36,22 +37,14 @@ class NumberedText {
 
   std::vector<Assignment> assignments(TokenSpan set) {
     std::vector<Assignment> out;
-    for (const TokenSpan part : split_row(s_, set)) {
-      if (!s_.symbol(part.first, "(")) {
-        out.push_back({s_.name(part.first), (*this)({part.first + 2, part.last})});
-        continue;
-      }
-      const size_t equals = skip_parentheses(s_, part.first, part.last);
-      const std::vector<TokenSpan> names = split_row(s_, {part.first + 1, equals - 1});
-      const bool is_query = s_.is(equals + 2, "SELECT") || s_.is(equals + 2, "WITH") || s_.is(equals + 2, "VALUES");
-      const std::vector<TokenSpan> values = split_row(s_, {equals + 2, part.last - 1});
+    for (const SetTerm& term : set_terms(s_, set)) {
+      const std::vector<std::string>& names = term.columns;
       std::vector<std::string> numbers;
       for (size_t i = 0; i < names.size(); ++i) numbers.push_back(fmt::format("\"${}\"", i + 1));
-      const std::string right = (*this)({equals + 1, part.last});
+      const std::string right = (*this)(term.query);
       for (size_t i = 0; i < names.size(); ++i) {
-        Assignment& one = out.emplace_back(Assignment{s_.name(names[i].first), "NULL"});
-        if (names.size() == 1 || !is_query) one.value = names.size() == 1 ? right : (*this)(values.at(i));
-        if (names.size() == 1 || !is_query || i % passed_values_max != 0) continue;
+        Assignment& one = out.emplace_back(Assignment{names[i], right.empty() ? (*this)(term.parts[i]) : "NULL"});
+        if (right.empty() || i % passed_values_max != 0) continue;
         one.shared_by = std::min(passed_values_max, names.size() - i);
         one.value = fmt::format("(WITH \"$set\"({}) AS {} SELECT {}({}) FROM \"$set\")", fmt::join(numbers, ", "), right,
                                 internal::encode_function, fmt::join(std::span{numbers}.subspan(i, one.shared_by), ", "));
@@ -64,15 +57,6 @@ class NumberedText {
   const ParsedStatement& s_;
   Edits edits_;
 };
-
-/// Behind DO UPDATE SET; empty: there is none.
-TokenSpan upserted_span(const ParsedStatement& s) {
-  const TokenSpan upsert = s.head.dml.upsert;
-  const size_t update = find_word(s, upsert, "UPDATE");
-  if (update >= upsert.last) return {};
-  const TokenSpan rest{update + 2, upsert.last};
-  return {rest.first, std::min(find_word(s, rest, "WHERE"), find_word(s, rest, "ON"))};
-}
 
 /// A DEFAULT that is a name is a text.
 std::string default_expression(const std::string& declared) {
@@ -199,12 +183,14 @@ std::string row_source(const RowChange& change, std::span<const Value> row, size
 
 SqlResult<void> plan_conflicts(RowChange& change, const ParsedStatement& s, const Table* table, NumberedText& cut) {
   const DmlHead& d = s.head.dml;
-  const TokenSpan set = upserted_span(s);
+  const std::vector<UpsertClause> clauses = upsert_clauses(s, d);
+  const auto update = std::ranges::find_if(clauses, [](const UpsertClause& one) { return !one.set.empty(); });
   change.upsert = " " + cut(d.upsert);
-  if (set.empty()) return {};
-  const size_t next = find_word(s, {set.last, d.upsert.last}, "ON");
+  if (update == clauses.end()) return {};
+  const TokenSpan set = update->set;
+  const size_t next = update->last;
   // Policies add one that ends with raise_error(message, state) END, and changes nothing (access/policies.cpp).
-  if (find_word(s, {next, d.upsert.last}, "UPDATE") < d.upsert.last && !s.is(d.upsert.last - 7, "raise_error"))
+  if (set_lists(s, d).size() > 1 && !s.is(d.upsert.last - 7, "raise_error"))
     return std::unexpected(SqlError{
         {Code::refused, "several DO UPDATE are not supported beside stored functions or their triggers", "write one", {}},
         "0A000",
@@ -216,7 +202,7 @@ SqlResult<void> plan_conflicts(RowChange& change, const ParsedStatement& s, cons
     change.shared_by.push_back(one.shared_by);
     assigned.push_back(one.value);
   }
-  std::string condition = set.last < next ? cut({set.last + 1, next}) : "1";
+  std::string condition = update->where.empty() ? "1" : cut(update->where);
   if (may_write(cut({set.first, next}))) {
     change.late_update = kept_values(std::exchange(assigned, {}));
     change.late_condition = std::exchange(condition, "1");
@@ -308,10 +294,10 @@ std::string RowChange::update_query(std::span<const Value> rows) const {
 }
 
 Assigned assigned_by(const ParsedStatement& s) {
-  const TokenSpan set = s.head.kind == StatementKind::update ? s.head.dml.set : upserted_span(s);
-  if (set.empty()) return nullptr;
+  const std::vector<TokenSpan> lists = set_lists(s, s.head.dml);
+  if (lists.empty()) return nullptr;
   std::vector<std::string> names;
-  for (Assignment& one : NumberedText{s}.assignments(set)) names.push_back(std::move(one.column));
+  for (const SetTerm& term : set_terms(s, lists.front())) names.insert(names.end(), term.columns.begin(), term.columns.end());
   return std::make_shared<const std::vector<std::string>>(std::move(names));
 }
 

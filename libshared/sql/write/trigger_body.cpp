@@ -18,12 +18,8 @@ namespace {
 
 bool is_rule(const Trigger& trigger) { return trigger.name.starts_with("rule ") && trigger.name.contains(" on "); }
 
-bool runs_before(const ParsedStatement& s, const TriggerHead& head) {
-  return find_word(s, {0, head.table.first}, "AFTER") == head.table.first;
-}
-
 bool replaces_change(const Trigger& trigger, const ParsedStatement& s, const TriggerHead& head) {
-  return is_rule(trigger) && (head.when.empty() || s.cut(head.when) == temporary_trigger_guard) && runs_before(s, head);
+  return is_rule(trigger) && (head.when.empty() || s.cut(head.when) == temporary_trigger_guard) && !head.is_after;
 }
 
 /// A parameter that compares as the column does. `converts`: the row has not been written yet, so its values lack their affinities.
@@ -54,7 +50,7 @@ TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std
   const std::string sql = runnable_sql(trigger);
   const ParsedStatement s = parse_statement(sql);
   const TriggerHead head = parse_trigger(s);
-  is_rule = sql::is_rule(trigger), is_before = runs_before(s, head), replaces = replaces_change(trigger, s, head);
+  is_rule = sql::is_rule(trigger), is_before = !head.is_after, replaces = replaces_change(trigger, s, head);
   const Table* const table = schema.find_table(trigger.table);
   Edits edits{s.text};
   const auto qualify = [&](size_t name) {

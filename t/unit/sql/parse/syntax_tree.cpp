@@ -165,3 +165,19 @@ TEST_CASE("a name means a part of WITH only within its scope") {
     if (s.is(i, "t")) found += tree.common_table_at(i) != nullptr ? 'w' : '-';
   CHECK(found == "w-w--");
 }
+
+TEST_CASE("a qualifier means the nearest source with that label, and otherwise the changed table") {
+  const ParsedStatement s = parse_statement(
+      "DELETE FROM t RETURNING t.a, (SELECT t.a FROM u AS t ORDER BY t.b), (SELECT t.a, (SELECT t.a FROM t) FROM t AS u), "
+      "(SELECT t.a FROM (u JOIN t), (SELECT t.a))");
+  std::string found;
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.symbol(i + 1, ".")) found += source_named_at(s, i) != nullptr ? 's' : '-';
+  CHECK(found == "-ss-ss-");
+}
+
+TEST_CASE("a statement is parsed once") {
+  const ParsedStatement s = parse_statement("SELECT 1");
+  const SyntaxTree* const tree = &s.tree();
+  CHECK(&ParsedStatement{s}.tree() == tree);
+}
