@@ -251,26 +251,31 @@ Result<void> Selector::rank(BytesView key, BytesView row) {
 }
 
 /// A row as short as can be: cells up to the last one wanted, NULL for those that are not.
-Result<BytesView> Selector::project() {
+[[gnu::flatten]] Result<BytesView> Selector::project() {
   const std::vector<uint32_t>& cells = *selection_.cells;
   const auto end = std::ranges::lower_bound(cells, row_.cells());
   const uint32_t count = end == cells.begin() ? 0 : *std::prev(end) + 1;
-  scratch_.clear();
-  Packer packer{scratch_};
-  packer.array(count + 1);
-  packer.u64(row_.version());
-  auto wanted = cells.begin();
-  for (uint32_t id = 0; id < count; ++id) {
-    if (*wanted != id) {
-      packer.nil();
-      continue;
-    }
+  // Nearly all rows have the header of the row before them.
+  if (projected_ != std::pair{count + 1, row_.version()}) {
+    projected_ = {count + 1, row_.version()};
+    scratch_.clear();
+    Packer packer{scratch_};
+    packer.array(projected_.first);
+    packer.u64(projected_.second);
+    header_bytes_ = scratch_.size();
+  }
+  constexpr char packed_nil = '\xc0';
+  size_t size = header_bytes_;
+  uint32_t next = 0;
+  for (const uint32_t id : std::span{cells.begin(), end}) {
+    if (id < next) continue;
     const BytesView cell = row_.encoded(id);
     if (cell.empty()) return damaged_cells();
-    scratch_ += cell;
-    while (wanted != cells.end() && *wanted == id) ++wanted;
+    const size_t skipped = id - std::exchange(next, id + 1), at = std::exchange(size, size + skipped + cell.size());
+    if (scratch_.size() < size) scratch_.resize(size);
+    std::ranges::copy(cell, std::fill_n(scratch_.data() + at, skipped, packed_nil));
   }
-  return scratch_;
+  return BytesView{scratch_.data(), size};
 }
 
 Result<void> Selector::add() {

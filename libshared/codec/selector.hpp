@@ -73,6 +73,8 @@ class Selector {
   std::vector<Truth> stack_;
   Bytes part_;
   Bytes scratch_;
+  std::pair<uint32_t, uint64_t> projected_;  // the items and the version in the header that scratch_ begins with
+  size_t header_bytes_ = 0;
 
   Groups groups_;
   std::vector<ValueView> group_values_;

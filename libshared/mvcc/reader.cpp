@@ -95,8 +95,10 @@ class Reader::PageWriter {
   }
 
  private:
-  Result<void> give(const BytesView& row) {
+  [[gnu::flatten]] Result<void> give(const BytesView& row) {
     bytes_ += key_.size() + row.size();
+    constexpr size_t few_rows = 256, reserved_max = 8192;  // a page that has a few mostly gets full
+    if (page_.rows.size() == few_rows) page_.rows.reserve(std::min<size_t>(bounds_.rows_max, reserved_max));
     env::KeyValue& given = page_.rows.emplace_back();
     given.key.append(key_);
     given.value.append(row);

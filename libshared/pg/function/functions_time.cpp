@@ -128,7 +128,29 @@ std::optional<Interval> truncated(std::string_view field, const Interval& interv
   return unit == Interval{} || field == "week" ? std::nullopt : std::optional{in_whole_units(interval, unit)};
 }
 
+/// Reports group many rows by a stored timestamp, whose text only has to be cut. nullopt: it is another unit or form.
+std::optional<std::string> truncated_as_text(std::string_view unit, std::string_view text) {
+  constexpr std::string_view earliest = "0000-01-01 00:00:00";
+  const size_t kept = unit == "month" ? 7 : unit == "day" ? 10 : unit == "year" ? 4 : 0;
+  const auto is_alike = [](char a, char b) { return sql::is_digit(b) ? sql::is_digit(a) : a == b; };
+  if (kept == 0 || !std::ranges::equal(text.substr(0, earliest.size()), earliest, is_alike)) return std::nullopt;
+  const std::string_view fraction = text.substr(earliest.size());
+  if (fraction.size() > 7 || !std::ranges::equal(fraction, std::string_view{".000000"}.substr(0, fraction.size()), is_alike))
+    return std::nullopt;
+  const auto is_in = [&](size_t at, int least, int most) {
+    const int number = 10 * (text[at] - '0') + text[at + 1] - '0';
+    return number >= least && number <= most;
+  };
+  const bool is_valid =
+      is_in(0, 10, 99) && is_in(5, 1, 12) && is_in(8, 1, 28) && is_in(11, 0, 23) && is_in(14, 0, 59) && is_in(17, 0, 59);
+  if (!is_valid) return std::nullopt;  // or only the calendar can tell
+  std::string out{earliest};
+  text.copy(out.data(), kept);
+  return out;
+}
+
 SqlResult<std::string> date_trunc(const Call& call, const std::string& word, const std::string& text) {
+  if (auto cut = call.count() == 2 ? truncated_as_text(word, text) : std::nullopt) return *std::move(cut);
   const std::string field = field_named(word);
   const auto no_unit = [&](const char* type) { return refuse("unit \"" + word + "\" not recognized for type " + type); };
   if (is_infinite(text)) return text;

@@ -10,13 +10,20 @@
 
 namespace ddb::sql {
 
-bool ReadCursor::read_cell(size_t position, ValueView& value) {
+[[gnu::flatten]] bool ReadCursor::read_cell(size_t position, ValueView& value) {
   if (adds_up_ || position >= table().columns.size() || !has_row(position_)) return false;
   const uint32_t id = table().columns[position].id;
   if (id == table().rowid_alias || (page_->some_columns && lacks_columns(position))) return false;
   ReadPage::Decoded& row = page_->decode(position_);
   row.open = row.open || (!whole_ && row.cells.open(row_value_at(position_)));
-  return row.open && row.cells.read(id, value) && !codec::is_null(value);
+  if (!row.open || !row.cells.read(id, value)) return false;
+  if (!codec::is_null(value)) return true;
+  const auto& key = table().key_columns();
+  const auto part = static_cast<size_t>(std::ranges::find(key, id, &KeyColumn::column) - key.begin());
+  if (part == key.size() || id >= row.cells.cells() || table().columns[position].unsure) return false;
+  if (row.key_values.empty() && !key_column(id)) return row.key_values.clear(), false;
+  value = to_view(row.key_values[part]);
+  return true;
 }
 
 Result<ValueView> ReadCursor::column(size_t position) {
@@ -93,7 +100,7 @@ Result<ValueView> ReadCursor::row_column(const Column& column, size_t position) 
   return in_key ? key_column(column.id) : cell;
 }
 
-Result<ValueView> ReadCursor::key_column(uint32_t id) {
+[[gnu::noinline]] Result<ValueView> ReadCursor::key_column(uint32_t id) {
   const auto& columns = table().key_columns();
   std::vector<Value>& values = page_->decode(position_).key_values;
   if (values.empty()) {
