@@ -39,6 +39,8 @@ ifneq ($(STATIC),)
 PROGRAM_LIBS := -Wl,--as-needed,-Bstatic $(ALLOCATOR:=_pic) $(SMALL_LIBS) -Wl,-Bdynamic $(SHARED_LIBS) -static-libstdc++ -static-libgcc
 # ICU brings a libstdc++ of its own, which must share no variables with this one.
 PROGRAM_LIBS += -Wl,--exclude-libs,libstdc++.a
+# See libshared/net/loop.cpp.
+PROGRAM_LIBS += -Wl,--wrap=_ZdlPv
 else
 PROGRAM_LIBS := $(LIBS)
 endif

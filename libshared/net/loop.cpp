@@ -19,6 +19,12 @@
 
 #include "net/spinning.hpp"
 
+/// Asio 1.74 deletes three null pointers for each event, and jemalloc takes its slow path for each. So programs get this as their unsized
+/// operator delete: see --wrap in the Makefile.
+extern "C" void __wrap__ZdlPv(void* block) {  // NOLINT(bugprone-reserved-identifier)
+  if (block != nullptr) std::free(block);
+}
+
 namespace ddb::net {
 
 namespace asio = boost::asio;

@@ -17,6 +17,7 @@ void Output::add(Bytes bytes) {
     room_for(bytes.size()) += bytes;
     return;
   }
+  if (size_ == 0) pieces_.clear();
   size_ += bytes.size();
   pieces_.push_back(std::move(bytes));
 }
@@ -24,7 +25,8 @@ void Output::add(Bytes bytes) {
 Bytes& Output::room_for(size_t size) {
   size_ += size;
   const bool has_open = pieces_.size() > (taken_ ? 1 : 0);
-  if (!has_open || pieces_.back().size() + size > piece_bytes) pieces_.push_back(std::exchange(spare_, {}));
+  if (!has_open || (!pieces_.back().empty() && pieces_.back().size() + size > piece_bytes))
+    pieces_.push_back(std::exchange(spare_, {}));
   return pieces_.back();
 }
 
@@ -39,13 +41,14 @@ void Output::drop(size_t size) {
   sent_ += size;
   size_ -= size;
   if (sent_ < pieces_.front().size()) return;
-  if (pieces_.front().capacity() <= 2 * piece_bytes) {
-    spare_ = std::move(pieces_.front());
-    spare_.clear();
-  }
-  pieces_.pop_front();
   sent_ = 0;
   taken_ = false;
+  if (pieces_.front().capacity() <= 2 * piece_bytes) {
+    pieces_.front().clear();
+    if (pieces_.size() == 1) return spare_.shrink_to_fit();  // the only piece stays, for the next message
+    spare_ = std::move(pieces_.front());
+  }
+  pieces_.pop_front();
 }
 
 }  // namespace ddb::net

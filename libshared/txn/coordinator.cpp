@@ -353,6 +353,7 @@ void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
 std::vector<Bytes> Coordinator::few_keys_read() {
   std::vector<Bytes> keys;
   if (!spans_.has_at_most(earlier_keys_max)) return keys;
+  keys.reserve(spans_.spans().size());
   for (const env::KeySpan& span : spans_.spans()) {
     if (!env::is_point(span) || span.start.size() > earlier_key_bytes_max) return {};
     keys.push_back(span.start);

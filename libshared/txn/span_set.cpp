@@ -44,16 +44,15 @@ void SpanSet::normalize() {
   if (normal_) return;
   const auto precedes = [](const env::KeySpan& a, const env::KeySpan& b) { return a.member != b.member ? a.member < b.member : a.start < b.start; };
   if (!std::ranges::is_sorted(spans_, precedes)) std::ranges::sort(spans_, precedes);
-  std::vector<env::KeySpan> united;
-  united.reserve(spans_.size());
+  size_t kept = 0;
   for (auto& span : spans_) {
-    if (!united.empty() && united.back().member == span.member && reaches(united.back(), span.start)) {
-      extend(united.back(), span.end);
-    } else {
-      united.push_back(std::move(span));
+    if (kept > 0 && spans_[kept - 1].member == span.member && reaches(spans_[kept - 1], span.start)) {
+      extend(spans_[kept - 1], span.end);
+    } else if (env::KeySpan& place = spans_[kept++]; &place != &span) {
+      place = std::move(span);
     }
   }
-  spans_ = std::move(united);
+  spans_.resize(kept);
   normal_ = true;
 }
 

@@ -59,7 +59,7 @@ cut_accounts() {
 start_counted() {
 	eval "from=\$programs_$1"
 	valgrind --tool=callgrind --callgrind-out-file="$work/$1.count" "$from/ddb-route" -o "unix:$work/$1/oracle-1/socket" \
-		--pg 127.0.0.1:0 --log "$work/$1-counted.log" </dev/null >"$work/$1.valgrind" 2>&1 &
+		--spin 0 --pg 127.0.0.1:0 --log "$work/$1-counted.log" </dev/null >"$work/$1.valgrind" 2>&1 &
 	pids="$! $pids"
 	await "$work/$1-counted.log" 'serves PostgreSQL clients'
 	eval "port_$1=$(log_port "$work/$1-counted.log") gateway_$1=$!"

@@ -198,6 +198,7 @@ Result<std::vector<TableLocks::Listed>> TableLocks::all() const {
 }
 
 Result<void> TableLocks::unlock_since(size_t kept) {
+  if (key_.empty()) return {};
   return give_back({held_.begin(), held_.begin() + static_cast<ptrdiff_t>(std::min(kept, held_.size()))});
 }
 

@@ -95,7 +95,10 @@ Tag Executor::run_alone(const Statement& statement, std::span<const sql::Paramet
   const Effects::Mark before = transaction_.effects().mark();
   state_.settings.begin();
   Tag tag = run_in_transaction(statement, parameters, rows);
-  if (!transaction_.is_open()) return transaction_.effects().end_transaction(tag.has_value()), tag;
+  if (!transaction_.is_open()) {
+    transaction_.effects().end_transaction(tag.has_value());
+    return tag;
+  }
   if (!rows.weak_from_this().expired()) return tag;  // it may have paused, and Sync commits
   if (const auto ended = tag ? transaction_.end_implicit() : SqlResult<void>{}; !ended) tag = std::unexpected(ended.error());
   if (tag || tag.error().sqlstate != "40001" || rows.sent() > 0) return tag;

@@ -16,9 +16,12 @@ template <class State>
 class Savepoints {
  public:
   /// Of several with one name the last counts.
-  void set(std::string_view name, State state) { all_.emplace_back(std::string{name}, std::move(state)); }
+  void set(std::string_view name, State state) { all_.emplace_back(name, std::move(state)); }
   /// It and those behind it are gone; what was done since stays.
-  void release(std::string_view name) { all_.erase(find(name), all_.end()); }
+  void release(std::string_view name) {
+    if (!all_.empty() && all_.back().first == name) all_.pop_back();  // the usual case, after each statement
+    else all_.erase(find(name), all_.end());
+  }
   /// Those behind it are gone. Until the next call; nullptr: there is none of that name.
   const State* roll_back_to(std::string_view name) {
     const auto found = find(name);

@@ -103,9 +103,9 @@ std::vector<ValueView> views(const Row& row) {
 }
 
 Bytes row_prefix(const Table& table) {
-  if (table.group) return codec::logical_prefix({table.group->id, table.id, table.rows, table.group->tenant == 0 ? 1U : 0U});
-  Bytes prefix;
-  codec::append_key_prefix(prefix, table.id, table.rows);
+  Bytes prefix;  // one named result needs no move
+  if (table.group) prefix = codec::logical_prefix({table.group->id, table.id, table.rows, table.group->tenant == 0 ? 1U : 0U});
+  else codec::append_key_prefix(prefix, table.id, table.rows);
   return prefix;
 }
 

@@ -65,9 +65,10 @@ Executed Dispatcher::execute(Request request, Delivery& delivery) {
 
 /// A client that has seen the rows of another gateway's transaction may ask for its tables before they are known here.
 Executed Dispatcher::execute_with_newest_schema(const Request& request, Delivery& delivery) {
-  const AttemptScope scope{runner_.watcher()};
+  const bool was_open = block_.is_open();
+  const AttemptScope scope{was_open ? nullptr : runner_.watcher()};
   auto answer = execute_in_turn(request, delivery);
-  if (answer || block_.is_open() || delivery.has_started() || !answer.error().error.message.starts_with("no such "))
+  if (answer || was_open || block_.is_open() || delivery.has_started() || !answer.error().error.message.starts_with("no such "))
     return answer;
   const auto before = catalog_.schema();
   if (catalog_.newest_schema() && catalog_.schema() != before && scope.undo()) answer = execute_in_turn(request, delivery);
