@@ -81,12 +81,19 @@ test_expect_success 'each class of a PostgreSQL session has one header and one s
 	test_cmp /dev/null found
 '
 
-test_expect_success 'in the executor, the SQL session and the query writers, only two classes are still spread over source files' '
+test_expect_success 'in the executor, the SQL session and the query writers, no class is spread over source files' '
 	for room in sql/execute sql/session pg/query; do
 		grep -oE "^([A-Za-z][^(]* )?[A-Z][A-Za-z]*::[A-Za-z_]*[(]" "$top/libshared/$room"/*.cpp | sed "s/:.* /:/; s/::.*//" | sort -u |
 			cut -d: -f2 | sort | uniq -d
 	done >found &&
-	printf "%s\n" ByKey Conversions >wanted && test_cmp wanted found
+	test_cmp /dev/null found
+'
+
+# The scanner of PostgreSQL's dialect is built on the lexer too. The three files read literals with it, and no statements.
+test_expect_success 'only the parser, the shell and the code that edits stored DDL run the lexer' '
+	(cd "$top/libshared" && grep -rlE --include="*pp" "\<(Lexer\>|tokenize[(])" .) |
+		grep -vE "^[.]/(sql/(parse|schema|schema_text)/|shell/|migrate/|backup/history_rows|pg/)" | LC_ALL=C sort >found &&
+	printf "./sql/%s.cpp\n" optimize/key_queries row/key_literal text/text_query >wanted && test_cmp wanted found
 '
 
 # What the linker would have to find for a clock, a thread, a socket, a file or chance.

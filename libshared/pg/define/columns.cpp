@@ -63,13 +63,15 @@ std::string type_declaration(const Text& text, const Node& type) {
   const std::string name{names.back().text()}, numbers = modifiers(type);
   const bool array = bool{type["arrayBounds"]}, own = names.at(0).text() == "pg_catalog";
   type["typmods"].skip();
-  if (std::string made = own ? "" : made_declaration(text.schema(), text.named(names), array); !made.empty()) return made;
+  if (std::string made = own ? "" : made_declaration(text.schema(), text.named(names), array); !made.empty())
+    return keeping_zeros(std::move(made));
   if (names.size() > 1 && !own && names.at(0).text() != "public" && checked_type(name) == oid::unknown)
     stop("42704", fmt::format("type \"{}.{}\" does not exist", names.at(0).text(), name), type.offset());
   if (needs_text_affinity(text, type) && !array)
     return declared_type(name).oid == oid::int8 ? "text" : plain_name(name) + " text";
   if (const std::string words{array ? array_type_named(name).name : ""}; array)
-    return declared_type(words + numbers).modifier < 0 ? words : words + numbers;
+    return declared_type(words + numbers).modifier < 0 ? keeping_zeros(words) : words + numbers;
+  if (name == "numrange") return keeping_zeros(name);
   if (is_renamed(type_of_cast(name))) return as_declared(name);
   if (name == "interval" && type["typmods"])
     return as_declared(type_words(oid::interval, queries::modifier_of_interval(type["typmods"])));

@@ -79,7 +79,7 @@ std::string stated_gin_class(uint32_t type, const sql::Column* column) {
   return type == oid::jsonb ? "jsonb_ops" : type_of(type).element != oid::unknown ? "array_ops" : "";
 }
 
-enum class KeyUse : uint8_t { plain, unique, equal_nulls, exclusion };
+enum class KeyUse : uint8_t { plain, unique, equal_nulls, exclusion, exclusion_of_equal };
 
 /// Of an IndexElem, which stands in `part`.
 queries::Value index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words,
@@ -139,9 +139,11 @@ Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table)
     const Node &key = node["exclusions"].at(i).at(0), &symbol = node["exclusions"].at(i).at(1);
     if (key["name"] && !table.columns.empty() && table.find_column(key["name"].text()) == nullptr)
       stop("42703", fmt::format("column \"{}\" named in key does not exist", key["name"].text()), parts[i].begin);
-    const queries::Value value = index_key(text, key, parts[i], table, words, KeyUse::exclusion);
+    const queries::Value value =
+        index_key(text, key, parts[i], table, words,
+                  key["name"] && symbol.back().text() == "=" ? KeyUse::exclusion_of_equal : KeyUse::exclusion);
     sql::Exclusion::Key made{.place = i, .symbol = std::string{symbol.back().text()}, .expression = value.sql};
-    // Stored ranges are equal if their texts are.
+    // Stored ranges are equal if their keys are.
     if (is_range(value.type()) && (made.symbol != "=" || !key["name"])) made.range = range_kind(value.type());
     if (made.symbol != "=" && made.symbol != "<>" && (made.range.empty() || (made.symbol != "&&" && made.symbol != "-|-")))
       unsupported(fmt::format("EXCLUDE of {} WITH {}", type_of(value.type()).words, made.symbol), parts[i].begin,

@@ -22,12 +22,13 @@ namespace {
 std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
   if (const auto made = made_type(schema, kind.type)) {
     const std::string words = made_declaration(schema, made->name, made->array);
-    return words.empty() ? "text" : words;
+    return words.empty() ? "text" : keeping_zeros(words);
   }
   if (kind.type == oid::name || kind.type == oid::record) return "text";
   if (kind.type == oid::numeric) return with_order(numeric_declaration(kind.modifier));
   if (is_bits(kind.type)) return bits_declaration(kind.type, kind.modifier);
   const Type& type = type_of(kind.type);
+  if (has_numeric_ends(kind.type)) return keeping_zeros(std::string{type.name});
   if (is_integer(kind.type) || is_real(kind.type) || type.category == 'A' || type.category == 'D') return std::string{type.name};
   std::string declared = as_declared(type_words(kind.type, kind.modifier));
   if (const std::string language = language_collation(kind.collation); !language.empty())

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "pg/query/conversions.hpp"
+#include "pg/query/records.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -10,8 +10,7 @@ namespace ddb::pg::define {
 
 std::string key_order(const sql::Schema& schema, Kind kind) {
   if (kind.type == oid::unknown || kind.type == oid::numeric || !kind.collation.empty()) return {};
-  const queries::Context context{schema};
-  kind.fields = queries::Conversions{context}.fields(kind);
+  kind.fields = queries::record_fields(schema, kind);
   if (!queries::has_several_texts(kind)) return {};
   const std::string order = sql::unquote(queries::order_of(kind));
   // Labels have no order that a key could keep. Such a key only tells which values are equal.

@@ -522,6 +522,12 @@ SqlResult<int64_t> address_distance(const Address& to, const Address& from) {
   return distance;
 }
 
+/// SQLite compares the keys of a RANGE as doubles once they are too large for its integers.
+SqlResult<codec::Value> frame_key(const Call& call) {
+  if (const double size = std::abs(call.real(0)); size < 1e15 || std::isinf(size)) return codec::to_owned(call.view(0));
+  return refuse("0A000", "a RANGE with an offset is not supported for numerics of more than 15 digits", "order by a bigint");
+}
+
 }  // namespace
 
 constinit const FunctionList numeric_functions{
@@ -532,6 +538,7 @@ constinit const FunctionList numeric_functions{
     Function{"pg_address_minus", strict<moved_address<-1>>},
     Function{"pg_address_distance", strict<address_distance>},
     Function{"pg_numeric", -1, entry<to_numeric>}.steadily(),
+    Function{"pg_frame_key", 1, strict<frame_key>},
     Function{"pg_cents", 1, strict<cents_of_argument>},
     Function{"pg_of_cents", 1, strict<rounded_money>},
     Function{"pg_number", 1, entry<to_number>},

@@ -24,6 +24,15 @@ SqlResult<Range> range_of_ends(const Call& call, uint32_t type) {
   return Range::of(type, {call.text_or_null(1), bounds[0] == '['}, {call.text_or_null(2), bounds[1] == ']'}, call.zone());
 }
 
+/// Stored indexes and views call these two, so their numerics have no zeros at the end. The exact ones keep them.
+std::string trimmed_range(uint32_t type, const Range& given) { return without_zeros(given.text(), type); }
+SqlResult<std::string> trimmed_range_of_ends(const Call& call, uint32_t type) {
+  const auto made = range_of_ends(call, type);
+  return made ? SqlResult<std::string>{trimmed_range(type, *made)} : std::unexpected(made.error());
+}
+
+std::optional<std::string> exact_range_end(uint32_t, const Range& of, bool upper) { return (upper ? of.upper : of.lower).value; }
+
 /// NULL if there is none.
 SqlResult<codec::Value> range_end(uint32_t type, const Range& of, bool upper) {
   const Range::End& end = upper ? of.upper : of.lower;
@@ -58,9 +67,16 @@ SqlResult<Range> range_join(uint32_t, const Range& a, std::string_view op, const
 }  // namespace
 
 constinit const FunctionList range_functions{
-    Function{"pg_range", 2, strict<range>},           Function{"pg_range_of", -1, entry<range_of_ends>},
-    Function{"pg_range_end", 3, strict<range_end>},   Function{"pg_range_is", 3, strict<range_is>},
-    Function{"pg_range_test", 4, strict<range_test>}, Function{"pg_range_join", 4, strict<range_join>},
+    Function{"pg_range", 2, strict<trimmed_range>},
+    Function{"pg_range_of", -1, entry<trimmed_range_of_ends>},
+    Function{"pg_exact_range", 2, strict<range>},
+    Function{"pg_exact_range_of", -1, entry<range_of_ends>},
+    Function{"pg_exact_range_end", 3, strict<exact_range_end>},
+    Function{"pg_without_zeros", 2, strict<without_zeros>},
+    Function{"pg_range_end", 3, strict<range_end>},
+    Function{"pg_range_is", 3, strict<range_is>},
+    Function{"pg_range_test", 4, strict<range_test>},
+    Function{"pg_range_join", 4, strict<range_join>},
 };
 
 }  // namespace ddb::pg

@@ -1,5 +1,6 @@
 #include "pg/query/aggregates.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/writers.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/interval.hpp"
@@ -17,6 +18,7 @@ constexpr int64_t frame_given = 0x1, frame_range = 0x2, frame_rows = 0x4, from_f
 constexpr int64_t range_units = 1'000'000;
 
 Value range_key(Value key) {
+  if (key.type() == oid::numeric) key.sql = called("pg_frame_key", key, oid::numeric).sql, key.level = Level::atom;
   if (is_time(key.type())) key = called("pg_extract", {.sql = "'epoch', " + key.sql, .kind = key.kind}, oid::numeric);
   if (key.type() != oid::numeric) return key;
   return as_number(called("pg_numeric_multiply", key, oid::numeric, fmt::format(", {}", range_units)));
@@ -90,7 +92,7 @@ Value AggregateWriter::aggregate_call(const Node& node, Scope& scope) {
     stop("42883", fmt::format("function {}({}) does not exist", name, words_of(first.type)), node.offset());
   if ((name == "lag" || name == "lead") && arguments.size() == 3) {
     std::array both{arguments[0], arguments[2]};
-    const Kind kind = conversions_.unify(both);
+    const Kind kind = Comparisons{conversions_}.unify(both);
     arguments[0] = both[0], arguments[0].kind = kind, arguments[2] = both[1];
   }
   // SQLite's lag() finds no row behind the present one. Its lead() looks both ways.
@@ -114,7 +116,7 @@ Value AggregateWriter::aggregate_call(const Node& node, Scope& scope) {
     for (const SortKey& key : keys) append(list, conversions_.resolved(key.value).sql);
   } else {
     if (!arguments.empty() && (distinct || name == "min" || name == "max"))
-      arguments.front() = ordered(conversions_.in_one_form(std::move(arguments.front())));
+      arguments.front() = ordered(Comparisons{conversions_}.in_one_form(std::move(arguments.front())));
     list = node["agg_star"] ? "*"
                             : fmt::format("{}{}{}", distinct ? "DISTINCT " : "", listed(arguments),
                                           within && keys.front().descending ? ", 1" : "");

@@ -1,5 +1,6 @@
 #include "pg/query/calls.hpp"
 
+#include "pg/query/records.hpp"
 #include "pg/query/writers.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
@@ -12,7 +13,7 @@ namespace {
 
 /// {id,name}
 Value field_names(const Value& record, const Conversions& conversions) {
-  const auto fields = is_record(record.type()) ? conversions.fields(record.kind) : nullptr;
+  const auto fields = is_record(record.type()) ? record_fields(conversions.schema(), record.kind) : nullptr;
   if (!fields) unsupported("a record whose fields are not known, beside an hstore,", record.offset);
   Array names;
   for (const NamedKind& field : *fields) names.emplace_back(field.name);
@@ -97,13 +98,15 @@ std::optional<Value> CallWriter::special_call(std::string_view name, std::vector
   const bool of_its_kind = name == "row_to_json" ? is_record(first.type()) : name == "array_to_json" && is_array(first.type());
   if (given.size() == 1 && (name == "to_json" || name == "to_jsonb" || of_its_kind)) {
     if (is_json(first.type())) return conversions_.convert(std::move(first), binary ? oid::jsonb : oid::json);
-    const Value json = conversions_.as_json(first);
+    const Value json = as_json(conversions_, first);
     return as_asked(first.kind.nullable ? formatted(oid::json, "nullif({}, 'null')", json.sql) : json);
   }
   if (name == "pg_typeof" && given.size() == 1 && first.type() != dynamic) {
-    const bool named =
-        is_object_number(first.type()) || is_bits(first.type()) || first.type() == jsonpath || first.type() == oid::unknown;
-    const std::string type = named ? sql::quote_text(words_of(first.type())) : std::to_string(first.type());
+    const bool has_records = first.type() == oid::text_array && first.kind.fields;
+    const bool named = has_records || is_object_number(first.type()) || is_bits(first.type()) || first.type() == jsonpath ||
+                       first.type() == oid::unknown;
+    const std::string type =
+        named ? sql::quote_text(has_records ? "record[]" : words_of(first.type())) : std::to_string(first.type());
     // The value is still computed: it may fail, or be an aggregate.
     return Value{.sql = fmt::format("iif({0} IS NULL, {1}, {1})", operand(checked(first)), type),
                  .kind = {.type = named ? oid::text : oid::regtype, .nullable = false}};
@@ -126,7 +129,8 @@ std::optional<Value> CallWriter::special_call(std::string_view name, std::vector
   if (is_range(type) && (given.size() == 2 || given.size() == 3)) {
     for (size_t i = 0; i < given.size(); ++i)
       given[i] = as_element(conversions_.convert(std::move(given[i]), i < 2 ? element_of_range(type) : oid::text));
-    return Value{.sql = fmt::format("pg_range_of({}, {})", type, listed(given)), .kind = {.type = type, .nullable = false}};
+    return Value{.sql = fmt::format("pg_{}range_of({}, {})", has_numeric_ends(type) ? "exact_" : "", type, listed(given)),
+                 .kind = {.type = type, .nullable = false}};
   }
   // text(1) is a cast. SQLite has its own time() and char().
   const bool casts = given.size() == 1 && type != oid::unknown && !made && name != "time" && name != "char";
@@ -139,7 +143,7 @@ std::optional<Value> CallWriter::special_call(std::string_view name, std::vector
 Value CallWriter::json_object(std::vector<Value> given, size_t offset) {
   if (given.size() % 2 == 1) stop("22023", "argument list must have even number of elements", offset);
   for (size_t i = 0; i < given.size(); ++i)
-    given[i] = i % 2 == 1 ? conversions_.as_json(std::move(given[i])) : as_text(conversions_.resolved(std::move(given[i])));
+    given[i] = i % 2 == 1 ? as_json(conversions_, std::move(given[i])) : as_text(conversions_.resolved(std::move(given[i])));
   return {.sql = fmt::format("pg_json_object({})", listed(given)), .kind = {.type = oid::json, .nullable = false}};
 }
 

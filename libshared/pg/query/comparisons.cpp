@@ -1,9 +1,10 @@
-// Values that meet: in a comparison, or as the results of a CASE or a UNION.
+#include "pg/query/comparisons.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "pg/query/conversions.hpp"
+#include "pg/query/records.hpp"
 #include "pg/query/refusal.hpp"
 #include "pg/type/canonical_text.hpp"
 #include "sql/parse/lexer.hpp"
@@ -26,13 +27,13 @@ Value as_tuple(Value row) {
 
 }  // namespace
 
-const sql::Column* Conversions::column_of(const Value& value) const {
+const sql::Column* Comparisons::column_of(const Value& value) const {
   const auto table = value.form == Form::column ? context_.schema.tables.find(value.kind.table) : context_.schema.tables.end();
   const auto place = static_cast<size_t>(value.kind.place) - 1;
   return table == context_.schema.tables.end() || place >= table->second.columns.size() ? nullptr : &table->second.columns[place];
 }
 
-bool Conversions::is_indexed(const Value& value) const {
+bool Comparisons::is_indexed(const Value& value) const {
   const sql::Column* const column = column_of(value);
   if (column == nullptr) return false;
   const sql::Table& table = context_.schema.tables.at(value.kind.table);
@@ -42,7 +43,7 @@ bool Conversions::is_indexed(const Value& value) const {
   return has_it(table.primary_key) || std::ranges::any_of(table.indexes, has_it, &sql::Index::columns);
 }
 
-bool Conversions::has_index_without_case(const Value& value) const {
+bool Comparisons::has_index_without_case(const Value& value) const {
   const sql::Column* const column = value.type() == oid::citext ? column_of(value) : nullptr;
   if (column == nullptr) return false;
   const sql::Table& table = context_.schema.tables.at(value.kind.table);
@@ -55,16 +56,16 @@ bool Conversions::has_index_without_case(const Value& value) const {
 }
 
 /// The first release stored arrays and addresses as they were written. Those in indexes have been converted (key_forms.hpp).
-Value Conversions::in_one_form(Value value) const {
+Value Comparisons::in_one_form(Value value) const {
   const uint32_t type = value.type();
   if (column_of(value) == nullptr || !has_canonical_text(type) || type == oid::interval || type == oid::jsonb) return value;
-  if (type == oid::timestamptz_array) return of_string(value, type);
+  if (type == oid::timestamptz_array) return conversions_.of_string(value, type);
   return is_indexed(value) || (value.kind.fields && has_several_texts(value.kind))
              ? value
              : called("pg_formed", value, type, fmt::format(", {}", type));
 }
 
-void Conversions::compare_numbers(Value& left, Value& right, bool equality) const {
+void Comparisons::compare_numbers(Value& left, Value& right, bool equality) const {
   // A table's column has the collation, and makes a text of a constant. NEW.a of a trigger does not.
   const auto has_digits_stored = [](const Value& value) {
     return value.form == Form::column && value.kind.exact && !value.sql.contains('.');
@@ -85,7 +86,7 @@ void Conversions::compare_numbers(Value& left, Value& right, bool equality) cons
   // SQLite compares an integer with a double exactly, where PostgreSQL rounds it first.
   for (auto [whole, other] : {std::pair{&left, &right}, std::pair{&right, &left}})
     if (whole->type() == oid::int8 && is_real(other->type()) && whole->form != Form::column)
-      *whole = to_number(std::move(*whole), oid::float8);
+      *whole = conversions_.convert(std::move(*whole), oid::float8);
   // Numbers of SQLite's are good enough beside a double. Beside a column they let its index, or its ranges, do the work.
   const auto wants_number = [&](const Value& column, const Value& other) {
     if (column.form != Form::column || column.kind.exact) return false;
@@ -114,7 +115,7 @@ void Conversions::compare_numbers(Value& left, Value& right, bool equality) cons
 }
 
 /// TY3. False: PostgreSQL has a comparison for them, or SQLite's would be false whatever the values are.
-bool Conversions::compare_as_sqlite(Value& left, Value& right, bool equality) {
+bool Comparisons::compare_as_sqlite(Value& left, Value& right, bool equality) {
   const auto is_month = [&](const Value& moment, const Value& literal) {  // at >= '2024-01'
     return !equality && is_time(moment.type()) && literal.form == Form::untyped && literal.said.size() == 7 &&
            literal.said[4] == '-';
@@ -137,11 +138,11 @@ bool Conversions::compare_as_sqlite(Value& left, Value& right, bool equality) {
            (!shared_type(one.type(), other.type()) && (is_text_for(one, other) || is_no_number_for(one, other)));
   };
   if (!fits(left, right) && !fits(right, left)) return false;
-  left = convert(std::move(left), dynamic), right = convert(std::move(right), dynamic);
+  left = conversions_.convert(std::move(left), dynamic), right = conversions_.convert(std::move(right), dynamic);
   return true;
 }
 
-void Conversions::compare(Value& left, Value& right, bool equality) {
+void Comparisons::compare(Value& left, Value& right, bool equality) {
   if (left.form == Form::row && right.form == Form::row) {
     if (left.parts.size() != right.parts.size()) stop("42601", "unequal number of entries in row expressions", left.offset);
     for (size_t i = 0; i < left.parts.size(); ++i) {
@@ -154,23 +155,26 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
   if (is_geometric(left.type()) || is_geometric(right.type()))  // PostgreSQL compares some, by area or length
     stop("42883", "operator does not exist: geometric values cannot be compared; use ~= or area()", left.offset);
   if (context_.is_loose() && (equality || (!is_enumeration(left.type()) && !is_enumeration(right.type())))) {
-    left = as_literal_of(checked(std::move(left)), right.type()), right = as_literal_of(checked(std::move(right)), left.type());
+    left = conversions_.as_literal_of(checked(std::move(left)), right.type()),
+    right = conversions_.as_literal_of(checked(std::move(right)), left.type());
     return;
   }
   // PostgreSQL compares no money, bit or tid with a number. Releases have.
   for (const auto& [one, other] : {std::pair{&left, &right}, std::pair{&right, &left}}) {
-    if (one->type() == oid::money && is_number(other->type())) *one = convert(std::move(*one), oid::numeric);
-    if (one->type() == oid::tid && is_number(other->type())) *one = convert(std::move(*one), oid::int8);
+    if (one->type() == oid::money && is_number(other->type())) *one = conversions_.convert(std::move(*one), oid::numeric);
+    if (one->type() == oid::tid && is_number(other->type())) *one = conversions_.convert(std::move(*one), oid::int8);
     if (is_one_bit(one->kind) && (is_integer(other->type()) || other->type() == oid::boolean))
-      *one = convert(std::move(*one), oid::int4);
+      *one = conversions_.convert(std::move(*one), oid::int4);
   }
   if (compare_as_sqlite(left, right, equality)) return;
-  if (left.type() == oid::unknown) left = convert(std::move(left), right.type() == oid::unknown ? oid::text : right.type());
-  if (right.type() == oid::unknown) right = convert(std::move(right), left.type());
+  if (left.type() == oid::unknown)
+    left = conversions_.convert(std::move(left), right.type() == oid::unknown ? oid::text : right.type());
+  if (right.type() == oid::unknown) right = conversions_.convert(std::move(right), left.type());
   if (is_number(left.type()) && is_number(right.type())) return compare_numbers(left, right, equality);
   const bool two_jsons = left.type() != right.type() && is_json(left.type()) && is_json(right.type());
   const auto type = two_jsons ? oid::jsonb : shared_type(left.type(), right.type());
-  const bool has_order = type && (!is_record(*type) || fields(left.kind)) && *type != oid::tsvector && *type != oid::tsquery;
+  const bool has_order =
+      type && (!is_record(*type) || record_fields(context_.schema, left.kind)) && *type != oid::tsvector && *type != oid::tsquery;
   if (!type || (!equality && !has_order))
     stop("42883",
          fmt::format("operator does not exist: {} {} {}", words_of(left.type()), equality ? "=" : "<", words_of(right.type())),
@@ -180,12 +184,13 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
   const bool padded =
       (left.type() == oid::bpchar || right.type() == oid::bpchar) && left.type() != oid::text && right.type() != oid::text;
   for (Value* const side : {&left, &right}) {
-    if (side->type() == oid::citext && *type != oid::citext) *side = convert(std::move(*side), oid::text);
+    if (side->type() == oid::citext && *type != oid::citext) *side = conversions_.convert(std::move(*side), oid::text);
     if (padded && side->type() == oid::varchar) side->kind = {.type = oid::bpchar, .nullable = side->kind.nullable};
-    *side = is_string(side->type()) ? without_spaces(std::move(*side)) : convert(in_one_form(checked(std::move(*side))), *type);
+    *side = is_string(side->type()) ? without_spaces(std::move(*side))
+                                    : conversions_.convert(in_one_form(checked(std::move(*side))), *type);
     if (side->type() == oid::bpchar) side->kind.type = oid::text;
   }
-  left.kind.collation = collation, left.kind.fields = fields(left.kind);
+  left.kind.collation = collation, left.kind.fields = record_fields(context_.schema, left.kind);
   if (*type == oid::jsonb) right = ordered(std::move(right));
   const bool by_order = !order_of(left.kind).empty() && (!equality || has_several_texts(left.kind));
   if (by_order) left = ordered(std::move(left));
@@ -193,7 +198,7 @@ void Conversions::compare(Value& left, Value& right, bool equality) {
     left = collated(std::move(left), "BINARY");
 }
 
-Kind Conversions::common(std::span<const Value> values, bool strictly) const {
+Kind Comparisons::common(std::span<const Value> values, bool strictly) const {
   Kind out{.nullable = false};
   const Value* first = nullptr;
   bool alike = true;
@@ -218,7 +223,7 @@ Kind Conversions::common(std::span<const Value> values, bool strictly) const {
   }
   const auto is_misfit = [&](const Value& value) {  // ifnull(n, 'none')
     try {
-      return value.form == Form::untyped && (literal(value, out.type), false);
+      return value.form == Form::untyped && (conversions_.literal(value, out.type), false);
     } catch (const Refusal&) {
       return true;
     }
@@ -234,8 +239,8 @@ Kind Conversions::common(std::span<const Value> values, bool strictly) const {
   return out;
 }
 
-Value Conversions::conform(Value value, const Kind& common) {
-  value = convert(std::move(value), common.type);
+Value Comparisons::conform(Value value, const Kind& common) {
+  value = conversions_.convert(std::move(value), common.type);
   if (common.exact) value = as_exact(std::move(value));
   if (common.modifier < 0 && value.form != Form::null) value = with_spaces(std::move(value));
   value = checked(std::move(value));
@@ -243,11 +248,11 @@ Value Conversions::conform(Value value, const Kind& common) {
   return value;
 }
 
-Kind Conversions::unify(std::span<Value> values, bool strictly) {
+Kind Comparisons::unify(std::span<Value> values, bool strictly) {
   if (context_.is_loose()) {
     const auto typed = std::ranges::find_if(values, [](const Value& value) { return value.type() != oid::unknown; });
     const uint32_t type = typed == values.end() ? oid::text : typed->type();
-    for (Value& value : values) value = as_literal_of(checked(std::move(value)), type);
+    for (Value& value : values) value = conversions_.as_literal_of(checked(std::move(value)), type);
     return {.type = type};
   }
   Kind kind = common(values, strictly);

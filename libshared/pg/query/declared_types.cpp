@@ -1,6 +1,7 @@
 #include "pg/query/declared_types.hpp"
 
 #include "pg/parse/scan.hpp"
+#include "pg/query/records.hpp"
 #include "pg/query/resolutions.hpp"
 #include "pg/query/writers.hpp"
 #include "pg/type/composite.hpp"
@@ -67,7 +68,7 @@ Declared TypeResolver::declared(std::string_view words) {
     if (!tokens.is(count - 1, "TYPE")) return declared(words.substr(0, tokens[count - 2].offset));
     if (count < 5) stop("42601", fmt::format("invalid type name \"{}\"", words));
     const Kind row = declared(words.substr(0, tokens[count - 4].offset)).kind;
-    return {variable_kind(conversions_.field({.sql = "", .kind = row}, tokens.name(count - 3)).kind)};
+    return {variable_kind(record_field(context_.schema, {.sql = "", .kind = row}, tokens.name(count - 3)).kind)};
   }
   const auto tree = kept_tree(fmt::format("SELECT NULL::{}", words));
   const Node* const type = tree == nullptr ? nullptr : &tree->root()["targetList"].at(0)["val"]["typeName"];

@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "pg/query/comparisons.hpp"
+#include "pg/query/records.hpp"
 #include "pg/query/resolutions.hpp"
 #include "pg/query/writers.hpp"
 #include "pg/type/collation.hpp"
@@ -98,7 +100,7 @@ Value ExpressionWriter::expression(const Node& node, Scope& scope) {
                                        : any_expression(node, scope);
   if (scope.grouping) scope.grouping->note_expression(node, value.sql);
   if (call_plan_.runs_ahead(node) && !node.is("FuncCall")) value = call_plan_.ahead(std::move(value));
-  value.kind.fields = conversions_.fields(value.kind);  // they decide which records are equal
+  value.kind.fields = record_fields(context_.schema, value.kind);  // they decide which records are equal
   if (context_.resolutions != nullptr) context_.resolutions->types.insert(value.type());
   limits_.check_size(value.sql);
   if (const size_t offset = node.offset(); offset != std::string_view::npos && !node.is("TypeCast")) value.offset = offset;
@@ -225,7 +227,7 @@ Value ExpressionWriter::array(const Node& node, Scope& scope, const Kind* wanted
   }
   if (items.empty() && wanted == nullptr) return {.sql = "'{}'", .form = Form::untyped, .said = "{}"};
   const bool nested = std::ranges::any_of(items, [](const Value& item) { return is_array(item.type()); });
-  const Kind kind = wanted == nullptr ? conversions_.common(items)
+  const Kind kind = wanted == nullptr ? Comparisons{conversions_}.common(items)
                     : nested          ? *wanted
                                       : Kind{.type = type_of(wanted->type).element, .modifier = wanted->modifier};
   for (Value& item : items)
@@ -247,8 +249,9 @@ std::vector<Value> ExpressionWriter::expanded_items(const Node& list, Scope& sco
   std::vector<Value> out;
   for (const Node& item : list) {
     Value value = expression(item, scope);
-    const auto fields = item["fields"].back().is("A_Star") && is_record(value.type()) ? conversions_.fields(value.kind) : nullptr;
-    for (size_t i = 0; fields && i < fields->size(); ++i) out.push_back(conversions_.field(value, i));
+    const auto fields =
+        item["fields"].back().is("A_Star") && is_record(value.type()) ? record_fields(context_.schema, value.kind) : nullptr;
+    for (size_t i = 0; fields && i < fields->size(); ++i) out.push_back(record_field(context_.schema, value, i));
     if (!fields) out.push_back(std::move(value));
   }
   return out;
@@ -270,7 +273,7 @@ Value ExpressionWriter::indirection(const Node& node, Scope& scope) {
   const Node& steps = node["indirection"];
   for (size_t i = 0; i < steps.size(); ++i) {
     if (steps.at(i).is("String") && context_.resolutions != nullptr) context_.resolutions->fields[&steps.at(i)] = value.type();
-    if (steps.at(i).is("String")) value = conversions_.field(value, steps.at(i).text());
+    if (steps.at(i).is("String")) value = record_field(context_.schema, value, steps.at(i).text());
     if (steps.at(i).is("A_Indices")) value = subscript(std::move(value), steps.at(i), scope, !steps.at(i + 1).is("A_Indices"));
     if (steps.at(i)["is_slice"] && steps.size() > 1 && (steps.at(i + 1).is("A_Indices") || steps.at(i - 1).is("A_Indices")))
       unsupported("a slice in several dimensions", node["arg"].offset());
@@ -328,7 +331,7 @@ Value ExpressionWriter::cases(const Node& node, Scope& scope) {
   results.insert(results.begin(),
                  node["defresult"] ? expression(node["defresult"], scope) : Value{.sql = "NULL", .form = Form::null});
   const auto shared = subject ? operators_.compare_each(*subject, tests, true) : std::nullopt;
-  Value out{.sql = shared ? "CASE " + shared->sql : "CASE", .kind = conversions_.unify(results)};
+  Value out{.sql = shared ? "CASE " + shared->sql : "CASE", .kind = Comparisons{conversions_}.unify(results)};
   for (size_t i = 0; i < tests.size(); ++i)
     out.sql += fmt::format(" WHEN {} THEN {}",
                            subject && !shared ? operators_.apply("=", *subject, tests[i], node.offset()).sql : tests[i].sql,
@@ -339,7 +342,7 @@ Value ExpressionWriter::cases(const Node& node, Scope& scope) {
 
 Value ExpressionWriter::coalesce(const Node& node, Scope& scope) {
   std::vector<Value> given = expressions(node["args"], scope);
-  Value out{.sql = "", .kind = conversions_.unify(given, true)};
+  Value out{.sql = "", .kind = Comparisons{conversions_}.unify(given, true)};
   if (given.size() == 1) return given.front();
   out.sql = fmt::format("coalesce({})", listed(given));
   out.kind.nullable = std::ranges::all_of(given, [](const Value& value) { return value.kind.nullable; });
@@ -349,8 +352,8 @@ Value ExpressionWriter::coalesce(const Node& node, Scope& scope) {
 Value ExpressionWriter::extreme(const Node& node, Scope& scope) {
   const std::string name = result_name(node);
   std::vector<Value> given = expressions(node["args"], scope);
-  Value out{.sql = "", .kind = conversions_.unify(given, true)};
-  out.kind.fields = conversions_.fields(out.kind);
+  Value out{.sql = "", .kind = Comparisons{conversions_}.unify(given, true)};
+  out.kind.fields = record_fields(context_.schema, out.kind);
   if (is_record(out.type()) && !out.kind.fields) unsupported(name + "() of records whose fields are not known", node.offset());
   if (out.type() == oid::jsonb)
     for (Value& value : given) value = ordered(std::move(value));

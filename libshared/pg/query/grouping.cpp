@@ -1,5 +1,6 @@
 #include "pg/query/grouping.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/writers.hpp"
 
 namespace ddb::pg::queries {
@@ -78,7 +79,7 @@ std::string GroupWriter::group_by(const Node& select, Scope& scope) {
   std::string out;
   for (const Node& item : select["groupClause"])
     for (const Node& key : is_key_list(item) ? std::span<const Node>{item["args"]} : std::span{&item, 1})
-      append(out, key_text(conversions_.in_one_form(group_key(key, select, scope).second)));
+      append(out, key_text(Comparisons{conversions_}.in_one_form(group_key(key, select, scope).second)));
   if (volatility_.varies(out)) scope.needs_groups = true;
   return out.empty() ? out : " GROUP BY " + out;
 }

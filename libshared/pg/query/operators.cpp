@@ -1,5 +1,6 @@
 #include "pg/query/operators.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/writers.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/interval.hpp"
@@ -63,7 +64,7 @@ Value OperatorWriter::operation(const Node& node, Scope& scope) {
     Value right{.sql = "", .form = Form::row};
     for (const Target& target : select.targets)
       right.parts.push_back(called("pg_sole", target.value, target.value.type())), right.parts.back().kind = target.value.kind;
-    conversions_.compare(left, right, symbol == "=" || symbol == "<>");
+    Comparisons{conversions_}.compare(left, right, symbol == "=" || symbol == "<>");
     right = {.sql = fmt::format("(SELECT {}{})", right.sql.substr(1, right.sql.size() - 2), select.body)};
     return infix(left, kind == "AEXPR_OP" ? symbol : kind == "AEXPR_DISTINCT" ? "IS NOT" : "IS", right, Level::equality);
   }
@@ -71,7 +72,7 @@ Value OperatorWriter::operation(const Node& node, Scope& scope) {
   if (!kind.ends_with("DISTINCT")) return apply(symbol, std::move(left), std::move(right), node.offset());
   if (left.form == Form::null) std::swap(left, right);
   if (right.form == Form::null) left = conversions_.resolved(std::move(left));
-  else conversions_.compare(left, right, true);
+  else Comparisons{conversions_}.compare(left, right, true);
   Value out = infix(left, kind == "AEXPR_DISTINCT" ? "IS NOT" : "IS", right, Level::equality);
   return out.kind.nullable = false, out;
 }
@@ -81,7 +82,7 @@ Value OperatorWriter::apply(std::string_view symbol, Value left, Value right, si
   if (is_comparison(symbol)) {
     if (left.type() != oid::unknown) left.offset = offset;
     if (symbol == "=") return equal(std::move(left), std::move(right));
-    conversions_.compare(left, right, equality);
+    Comparisons{conversions_}.compare(left, right, equality);
     return infix(left, symbol, right, equality ? Level::equality : Level::order);
   }
   const bool is_byte_order = symbol == "~<~" || symbol == "~<=~" || symbol == "~>~" || symbol == "~>=~";
@@ -120,13 +121,13 @@ Value OperatorWriter::apply(std::string_view symbol, Value left, Value right, si
 Value OperatorWriter::equal(Value left, Value right) {
   std::vector<Value> all;
   for (const auto& [column, other] : {std::pair{&left, &right}, std::pair{&right, &left}}) {
-    if (!conversions_.has_index_without_case(*column)) continue;
+    if (!Comparisons{conversions_}.has_index_without_case(*column)) continue;
     if (other->type() == oid::unknown) *other = conversions_.convert(std::move(*other), oid::citext);
     if (other->type() == oid::citext && other->form != Form::computed)
       all.push_back(truth(fmt::format("{0} BETWEEN pg_citext_bound({1}, 0) AND pg_citext_bound({1}, 1)", column->sql, other->sql),
                           Level::equality));
   }
-  conversions_.compare(left, right, true);
+  Comparisons{conversions_}.compare(left, right, true);
   all.push_back(infix(left, "=", right, Level::equality));
   return connected(all, Level::ands);
 }
@@ -196,7 +197,7 @@ std::optional<Value> OperatorWriter::compare_each(const Value& left, std::vector
   std::vector<Value> prepared = others;
   for (Value& other : prepared) {
     Value own = left;
-    conversions_.compare(own, other, equality);
+    Comparisons{conversions_}.compare(own, other, equality);
     if (shared && shared->sql != own.sql) return std::nullopt;
     if (!shared) shared = std::move(own);
   }
@@ -230,7 +231,7 @@ Value OperatorWriter::among(Value left, std::vector<Value> items, bool negate) {
   uint32_t shared_number = left.type();
   for (const Value& item : items)
     shared_number = mixed ? shared_type(shared_number, item.type()).value_or(shared_number) : shared_number;
-  if (left.type() == oid::unknown) left = conversions_.convert(std::move(left), conversions_.common(items).type);
+  if (left.type() == oid::unknown) left = conversions_.convert(std::move(left), Comparisons{conversions_}.common(items).type);
   for (Value& item : items)
     if (mixed && (item.form == Form::untyped || (item.form == Form::constant && shared_number == oid::float4)))
       item = conversions_.convert(std::move(item), shared_number);
@@ -242,7 +243,7 @@ Value OperatorWriter::among(Value left, std::vector<Value> items, bool negate) {
     for (Value& item : items)
       if (item.form != Form::column) item = conversions_.convert(std::move(item), oid::text);
   constexpr size_t lookups_max = 100;  // SQLite's expressions are not much deeper
-  const bool each = conversions_.has_index_without_case(left) && items.size() <= lookups_max;
+  const bool each = Comparisons{conversions_}.has_index_without_case(left) && items.size() <= lookups_max;
   if (const auto shared = each ? std::nullopt : compare_each(left, items, true))
     return truth(fmt::format("{} {}IN ({}{})", operand(*shared, Level::bits), negate ? "NOT " : "",
                              left.form == Form::row ? "VALUES " : "", listed(items)),
@@ -261,7 +262,7 @@ Value OperatorWriter::null_if(const Node& node, Scope& scope) {
   else if (!keeps_type) first = conversions_.convert(first, is_real(type) && first.type() != oid::unknown ? oid::float8 : type);
   first = conversions_.resolved(std::move(first));
   Value left = first, right = second;
-  conversions_.compare(left, right, true);
+  Comparisons{conversions_}.compare(left, right, true);
   const bool same_value = left.sql == first.sql || left.sql == ordered(first).sql;
   Value out{.sql = same_value ? fmt::format("nullif({}, {})", left.sql, right.sql)
                               : fmt::format("CASE WHEN {} THEN NULL ELSE {} END", infix(left, "=", right, Level::equality).sql,

@@ -1,6 +1,8 @@
 #include "pg/query/plain_select.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/marks.hpp"
+#include "pg/query/records.hpp"
 #include "pg/query/writers.hpp"
 #include "pg/type/identifier.hpp"
 
@@ -169,7 +171,7 @@ Select SelectWriter::clauses(const Node& node, Scope& scope, const std::string& 
   }
   for (size_t i = 0; out.distinct && i < out.targets.size(); ++i) {
     Value& value = out.targets[i].value;
-    value = conversions_.in_one_form(std::move(value));
+    value = Comparisons{conversions_}.in_one_form(std::move(value));
     value = ordered(conversions_.resolved(
         value.form == Form::parameter && value.type() == oid::unknown ? conversions_.convert(value, oid::text) : value));
   }
@@ -191,9 +193,10 @@ std::vector<Target> SelectWriter::targets(const Node& list, Scope& scope) {
     const size_t references = scope.references;
     Value value = expressions_.expression(node, scope);
     const bool is_own = scope.references > references, expands = has_star || node["indirection"].back().is("A_Star");
-    const auto fields = expands && is_record(value.type()) ? conversions_.fields(value.kind) : nullptr;
+    const auto fields = expands && is_record(value.type()) ? record_fields(context_.schema, value.kind) : nullptr;
     if (expands && !fields) stop("42809", fmt::format("type {} is not composite", words_of(value.type())), value.offset);
-    for (size_t i = 0; expands && i < fields->size(); ++i) out.push_back({(*fields)[i].name, conversions_.field(value, i)});
+    for (size_t i = 0; expands && i < fields->size(); ++i)
+      out.push_back({(*fields)[i].name, record_field(context_.schema, value, i)});
     if (!expands)
       out.push_back({.name = item["name"] ? std::string{item["name"].text()} : result_name(node),
                      .value = std::move(value),
@@ -220,7 +223,7 @@ void SelectWriter::star(const Node& reference, Scope& scope, std::vector<Target>
                      .column = column.sql,
                      .keeps_name = context_.view,
                      .is_own = &owner == &scope});
-      out.back().value.kind.fields = conversions_.fields(column.kind);
+      out.back().value.kind.fields = record_fields(context_.schema, column.kind);
       const std::string words = listed ? reference_to(column, owner) : "";
       words.empty() ? listed.reset() : append(*listed, words);
     }
@@ -249,7 +252,7 @@ SortKey SelectWriter::sort_key(const Node& node, Scope& scope, const std::vector
     return {.value = {.sql = std::string{node["ival"].text()}, .kind = {.type = dynamic}}, .target = no_target};
   const size_t target = targets == nullptr ? no_target : named_target(node, *targets);
   SortKey key{.value = target == no_target ? expressions_.expression(node, scope) : (*targets)[target].value, .target = target};
-  key.value = conversions_.in_one_form(std::move(key.value));
+  key.value = Comparisons{conversions_}.in_one_form(std::move(key.value));
   const uint32_t type = key.value.type();
   if (type == oid::tsvector || type == oid::tsquery)
     unsupported("sorting by a tsvector or a tsquery", node.offset(), "cast it to text");
@@ -259,12 +262,13 @@ SortKey SelectWriter::sort_key(const Node& node, Scope& scope, const std::vector
 std::vector<SortKey> SelectWriter::sort_keys(const Node& list, Scope& scope, const std::vector<Target>* targets) {
   std::vector<SortKey> out;
   const std::function<void(const SortKey&)> add = [&](const SortKey& key) {
-    const auto fields = is_record(key.value.type()) ? conversions_.fields(key.value.kind) : nullptr;
+    const auto fields = is_record(key.value.type()) ? record_fields(context_.schema, key.value.kind) : nullptr;
     if (!fields) return out.push_back(key);
     const Value whole = checked(key.value);
     if (whole.kind.nullable)
       out.push_back({truth(fmt::format("iif({} IS NULL, NULL, 1)", whole.sql), Level::atom), key.descending, key.nulls_first});
-    for (size_t i = 0; i < fields->size(); ++i) add({conversions_.field(key.value, i), key.descending, key.descending});
+    for (size_t i = 0; i < fields->size(); ++i)
+      add({record_field(context_.schema, key.value, i), key.descending, key.descending});
   };
   for (const Node& item : list) {
     SortKey key = sort_key(item["node"], scope, targets);

@@ -1,5 +1,6 @@
 #include "pg/query/portable.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/writers.hpp"
 #include "pg/type/bits.hpp"
 #include "pg/type/enumeration.hpp"
@@ -245,7 +246,7 @@ Value PortableWriter::portable_operation(const Node& node, Scope& scope) {
                     escapes ? std::optional{expressions_.expression(second["args"].at(1), scope)} : std::nullopt);
   }
   if (kind == "AEXPR_OP") return portable_operator(symbol, std::move(left), std::move(right), node.offset());
-  conversions_.compare(left, right, true);
+  Comparisons{conversions_}.compare(left, right, true);
   if (kind == "AEXPR_NULLIF")
     return {.sql = fmt::format("nullif({}, {})", left.sql, right.sql), .kind = conversions_.resolved(left).kind};
   return joined_by(left, kind == "AEXPR_DISTINCT" ? "IS DISTINCT FROM" : "IS NOT DISTINCT FROM", right, Level::equality,
@@ -333,17 +334,6 @@ Value PortableWriter::portable_cast(const Node& node, Scope& scope) {
   value = is_literal ? text_constant(std::move(value.said), type.type) : called("CAST", value, type.type, " AS text");
   if (type.modifier >= 4) value = called("substr", value, oid::text, fmt::format(", 1, {}", type.modifier - 4));
   return type.modifier >= 4 && type.type == oid::bpchar ? called("rtrim", value, oid::text, ", ' '") : value;
-}
-
-/// It stays as it is unless it is a value of the type: SQLite's dialect compares a date with ''.
-Value Conversions::as_literal_of(Value value, uint32_t type) {
-  if (value.form != Form::untyped || type == oid::unknown) return value;
-  try {
-    if (Value typed = convert(value, type); typed.form == Form::constant) return typed;
-    return is_bits(type) ? text_constant(value.said, type) : value;
-  } catch (const Refusal&) {
-    return value;
-  }
 }
 
 }  // namespace ddb::pg::queries

@@ -1,5 +1,6 @@
 #include "pg/query/queries.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/writers.hpp"
 
 namespace ddb::pg::queries {
@@ -54,7 +55,8 @@ Select QueryWriter::values(const Node& node, Scope* outer) {
   }
   Select out{.shape = Select::Shape::values, .single = lists.size() == 1};
   for (std::vector<Value>& column : columns) {
-    out.targets.push_back({fmt::format("column{}", out.targets.size() + 1), {.sql = "", .kind = conversions_.unify(column)}});
+    out.targets.push_back(
+        {fmt::format("column{}", out.targets.size() + 1), {.sql = "", .kind = Comparisons{conversions_}.unify(column)}});
     for (Value& value : column) value = without_collation(std::move(value));
     // SQLite would call the column as the first row's.
     Value& first = column.front();
@@ -87,14 +89,15 @@ Select QueryWriter::combine(const Node& operation, Select left, Select right) {
     stop("42601", fmt::format("each {} query must have the same number of columns", word));
   std::vector<Kind> kinds;
   for (size_t i = 0; !open && i < left.targets.size(); ++i) {
-    kinds.push_back(conversions_.common(std::array{left.targets[i].value, right.targets[i].value}));
+    kinds.push_back(Comparisons{conversions_}.common(std::array{left.targets[i].value, right.targets[i].value}));
   }
   // SQLite has no INTERSECT ALL or EXCEPT ALL: rows that are equal get numbers, and differ then.
   const bool numbered = all && !appends;
   if (open && numbered) unsupported(fmt::format("{} ALL with * of a table that does not exist", word), std::string_view::npos);
   for (Select* const side : {&left, &right}) {
     if (!open)
-      sources_.edit(*side, [&](Value value, size_t place) { return conversions_.conform(std::move(value), kinds[place]); });
+      sources_.edit(*side,
+                    [&](Value value, size_t place) { return Comparisons{conversions_}.conform(std::move(value), kinds[place]); });
     if (!side->compares)
       sources_.edit(*side, [&](Value value, size_t) { return appends ? std::move(value) : ordered(std::move(value)); });
     const bool is_term = side->shape == Select::Shape::plain || (side == &left && side->shape == Select::Shape::compound);

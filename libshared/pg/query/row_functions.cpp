@@ -1,5 +1,7 @@
 #include "pg/query/row_functions.hpp"
 
+#include "pg/query/comparisons.hpp"
+#include "pg/query/records.hpp"
 #include "pg/query/resolutions.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/query/writers.hpp"
@@ -139,7 +141,8 @@ std::optional<Source> RowFunctionWriter::json_records(const Node& call, const No
   std::vector<NamedKind> fields;
   for (const Node& column : definitions)
     fields.push_back({std::string{column["colname"].text()}, conversions_.named(column["typeName"])}), column.skip();
-  if (const auto of_type = populates && !given.empty() ? conversions_.fields(given.front().kind) : nullptr) fields = *of_type;
+  if (const auto of_type = populates && !given.empty() ? record_fields(context_.schema, given.front().kind) : nullptr)
+    fields = *of_type;
   if (given.size() != (populates ? 2 : 1) || fields.empty())
     stop("42601", "a column definition list is required for functions returning \"record\"", call.offset());
   const Value json = conversions_.convert(given.back(), name.starts_with("jsonb") ? oid::jsonb : oid::json);
@@ -152,8 +155,8 @@ std::optional<Source> RowFunctionWriter::json_records(const Node& call, const No
                            : called(is_array(kind.type) ? "pg_json_array_text" : "pg_json_words", member, oid::text);
     Value value = conversions_.cast(text, {.type = kind.type, .modifier = kind.modifier});
     if (populates && given.front().form != Form::null) {
-      std::array both{value, conversions_.field(given.front(), field)};
-      value.kind = conversions_.unify(both);
+      std::array both{value, record_field(context_.schema, given.front(), field)};
+      value.kind = Comparisons{conversions_}.unify(both);
       value.sql = fmt::format("iif({} IS NULL, {}, {})", member.sql, both[1].sql, both[0].sql);
     }
     out.columns.push_back({field, value.level < Level::atom ? operand(value) : value.sql, value.kind});
@@ -199,11 +202,11 @@ From RowFunctionWriter::function_source(const Node& node, Scope& scope) {
       const std::string column = fmt::format("{}.{}", alias, unnested_name(arrays.size()));
       const Value value = sql.empty() ? of_element(column, kind) : Value{.sql = column, .kind = kind};
       arrays.push_back(found.arrays[i]);
-      const auto fields = is_record(kind.type) ? conversions_.fields(kind) : nullptr;
+      const auto fields = is_record(kind.type) ? record_fields(context_.schema, kind) : nullptr;
       const auto record = context_.resolutions != nullptr ? made_type(context_.schema, kind.type) : std::nullopt;
       if (record) context_.resolutions->types.insert(kind.type);
       for (size_t place = 0; fields && place < fields->size(); ++place) {
-        const Value field = conversions_.field(value, place);
+        const Value field = record_field(context_.schema, value, place);
         if (record) context_.resolutions->origins[field.sql] = {&node, record->name, (*fields)[place].name};
         source.columns.push_back({(*fields)[place].name, field.sql, field.kind});
       }

@@ -9,6 +9,8 @@
 #include <optional>
 
 #include "base/assert.hpp"
+#include "pg/query/comparisons.hpp"
+#include "pg/query/records.hpp"
 #include "pg/query/refusal.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -227,12 +229,12 @@ Value argument_for(Value value, uint32_t wanted, const Fit& fit, Conversions& co
     case pseudo::any: return conversions.resolved(std::move(value));
     case pseudo::shown: return as_shown(typed());
     case pseudo::in_text: return as_text(typed());
-    case pseudo::in_json: return conversions.as_json(std::move(value));
+    case pseudo::in_json: return as_json(conversions, std::move(value));
     case pseudo::value: return conversions.resolved(conversions.convert(std::move(value), fit.element.type));
     case pseudo::element: return as_element(conversions.convert(std::move(value), fit.element.type));
     case pseudo::range: return conversions.convert(std::move(value), fit.range);
     case pseudo::array:
-      value = conversions.in_one_form(std::move(value));
+      value = Comparisons{conversions}.in_one_form(std::move(value));
       if (is_array(value.type()) && element_kind(value.kind).type == fit.element.type) return value;
       return conversions.convert(std::move(value), array_kind(fit.element).type);
     case oid::numeric: return as_digits(conversions.convert(std::move(value), wanted));
@@ -246,8 +248,7 @@ bool compares_by_value(std::string_view sql, const Kind& element) {
   static constexpr std::array<std::string_view, 7> functions{"pg_array_contains", "pg_array_within", "pg_array_overlaps",
                                                              "array_remove",      "array_replace",   "array_position",
                                                              "array_positions"};
-  return std::ranges::count(functions, sql) > 0 && has_several_texts({.type = element.type, .fields = element.fields}) &&
-         !is_range(element.type);
+  return std::ranges::count(functions, sql) > 0 && has_several_texts({.type = element.type, .fields = element.fields});
 }
 
 /// Whether the result depends on the session's time zone or on the date, or the SQL has the number of a user's type, which a dump changes.
@@ -338,6 +339,8 @@ std::string Resolved::filled(std::string_view sql) const {
       out += sql[i];
     } else if (sql[++i] == '*') {
       out += listed(arguments);
+    } else if (sql[i] == 'E') {
+      out += has_numeric_ends(range) ? "exact_" : "";
     } else if (sql[i] == 'T') {
       out += std::to_string(range);
     } else {

@@ -1,5 +1,6 @@
 #include "pg/query/sources.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/marks.hpp"
 #include "pg/query/resolutions.hpp"
 #include "pg/query/table_functions.hpp"
@@ -379,11 +380,12 @@ std::string SourceWriter::merge_columns(const Node& join, Source& left, Source& 
     std::array both{take(left, name), take(right, name)};
     if (context_.resolutions != nullptr) context_.resolutions->merged.insert({both[0].sql, both[1].sql});
     equalities.push_back(operators_.apply("=", both[0], both[1], std::string_view::npos));
-    const Kind common = conversions_.common(both);
+    const Kind common = Comparisons{conversions_}.common(both);
     const auto is_common = [&](const Value& side) { return side.type() == common.type && side.kind.modifier == common.modifier; };
     const Value& kept = both[type == "JOIN_RIGHT" || (type == "JOIN_INNER" && !is_common(both[0]) && is_common(both[1])) ? 1 : 0];
     Value merged = conversions_.convert(kept, common.type);
-    if (type == "JOIN_FULL") merged.kind = conversions_.unify(both), merged.sql = fmt::format("coalesce({})", listed(both));
+    if (type == "JOIN_FULL")
+      merged.kind = Comparisons{conversions_}.unify(both), merged.sql = fmt::format("coalesce({})", listed(both));
     joined.columns.push_back({name, operand(merged), merged.kind});
   }
   return connected(equalities, Level::ands).sql;

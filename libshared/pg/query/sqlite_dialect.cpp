@@ -1,5 +1,6 @@
 #include "pg/query/sqlite_dialect.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/marks.hpp"
 #include "pg/query/writers.hpp"
 
@@ -90,7 +91,7 @@ std::optional<Value> SqliteDialect::sqlite_call(std::string_view name, std::vect
   const bool chooses = (name == "iif" && given.size() == 3) || name == "ifnull", compares = name == "min" || name == "max";
   if (chooses || compares) {
     if (name == "iif") given.front() = conversions_.condition(std::move(given.front()));
-    Value out{.sql = "", .kind = conversions_.unify(std::span{given}.subspan(name == "iif" ? 1 : 0))};
+    Value out{.sql = "", .kind = Comparisons{conversions_}.unify(std::span{given}.subspan(name == "iif" ? 1 : 0))};
     if (compares) given.front() = ordered(std::move(given.front()));
     out.sql = fmt::format("{}({})", name, listed(given));
     return out;

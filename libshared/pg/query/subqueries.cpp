@@ -1,5 +1,6 @@
 #include "pg/query/subqueries.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/writers.hpp"
 
 namespace ddb::pg::queries {
@@ -104,7 +105,7 @@ Value SubqueryWriter::any_of_array(const Node& node, Scope& scope) {
     std::vector<Value> items = expressions_.expressions(right["elements"], scope);
     // Literals without a type would be texts, which no other type can be compared with.
     const bool typed = std::ranges::any_of(items, [](const Value& item) { return item.type() != oid::unknown; });
-    const uint32_t type = conversions_.common(items).type;
+    const uint32_t type = Comparisons{conversions_}.common(items).type;
     for (Value& item : items) item = typed ? conversions_.convert(std::move(item), type) : std::move(item);
     if (!is_array(type) && (is_in || !volatility_.varies(left.sql))) return each(std::move(items));
   }
@@ -138,8 +139,9 @@ Value SubqueryWriter::quantified(std::string_view symbol, bool all, Value left, 
     sources_.edit(select, [&](Value value, size_t) { return conversions_.resolved(std::move(value)); });
     std::vector<Value> lefts = left.form == Form::row ? std::move(left.parts) : std::vector{std::move(left)};
     const std::vector<Value> given = lefts;
-    sources_.edit(
-        select, [&](Value value, size_t place) { return conversions_.compare(lefts[place] = given[place], value, true), value; });
+    sources_.edit(select, [&](Value value, size_t place) {
+      return Comparisons{conversions_}.compare(lefts[place] = given[place], value, true), value;
+    });
     const std::string sides = lefts.size() == 1 ? operand(lefts.front(), Level::bits) : fmt::format("({})", listed(lefts));
     return truth(fmt::format("{} {}IN ({})", sides, all ? "NOT " : "", select.text()), Level::equality);
   }

@@ -1,6 +1,8 @@
 #include "pg/query/user_calls.hpp"
 
 #include "pg/parse/scan.hpp"
+#include "pg/query/comparisons.hpp"
+#include "pg/query/records.hpp"
 #include "pg/query/resolutions.hpp"
 #include "pg/query/writers.hpp"
 #include "pg/type/array.hpp"
@@ -166,7 +168,7 @@ std::vector<Value> UserCallWriter::arguments_for(const Callee& callee, const Nod
     } else {
       value = std::move(given[places[i].front()]);
     }
-    value = checked(conversions_.convert(conversions_.in_one_form(std::move(value)), type.kind.type));
+    value = checked(conversions_.convert(Comparisons{conversions_}.in_one_form(std::move(value)), type.kind.type));
     value = type.kind.type == oid::numeric ? as_exact(std::move(value)) : with_spaces(std::move(value));
     out.push_back(type.domain.empty() ? std::move(value) : types_.in_domain(std::move(value), type.domain, call.offset()));
   }
@@ -427,7 +429,7 @@ Select UserCallWriter::procedure_call(const Node& node) {
   Select out{.body = fmt::format(" FROM (SELECT {} AS value) AS pg_called", found->value.sql)};
   for (const NamedKind& field : *found->value.kind.fields)
     out.targets.push_back(
-        {field.name, conversions_.field({.sql = "pg_called.value", .kind = found->value.kind}, out.targets.size())});
+        {field.name, record_field(context_.schema, {.sql = "pg_called.value", .kind = found->value.kind}, out.targets.size())});
   const auto places = *places_for(found->callee, call);
   for (size_t i = 0; variables_.current() != nullptr && i < places.size(); ++i) {
     if (found->callee.modes[i] != 'o' && found->callee.modes[i] != 'b') continue;

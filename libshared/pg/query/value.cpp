@@ -252,7 +252,7 @@ bool has_several_texts(const Kind& kind) {
   const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
   const bool has_signed_zeros = is_array(kind.type) && is_real(type);
   return has_signed_zeros || type == oid::numeric || type == oid::interval || type == oid::jsonb || type == oid::citext ||
-         by_collation;
+         has_numeric_ends(type) || by_collation;
 }
 
 std::string order_of(const Kind& kind) {

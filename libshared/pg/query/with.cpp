@@ -1,5 +1,6 @@
 #include "pg/query/with.hpp"
 
+#include "pg/query/comparisons.hpp"
 #include "pg/query/writers.hpp"
 #include "pg/type/system_relations.hpp"
 
@@ -162,11 +163,12 @@ Select WithWriter::common_query(const Node& part, Common& common, Scope* outer, 
       if (recurs && (step.shape != Select::Shape::plain || !step.with.empty()))
         unsupported("a recursive term with a WITH or a set operation of its own", part.offset());
       for (size_t i = 0; recurs && i < start.targets.size(); ++i) {
-        const uint32_t type = conversions_.common(std::array{start.targets[i].value, step.targets[i].value}).type;
+        const uint32_t type = Comparisons{conversions_}.common(std::array{start.targets[i].value, step.targets[i].value}).type;
         if (type == start.targets[i].value.type()) continue;
         widens = true;
         sources_.edit(start, [&](Value value, size_t place) {
-          return place != i ? value : conversions_.conform(std::move(value), {.type = type, .exact = type == oid::numeric});
+          return place != i ? value
+                            : Comparisons{conversions_}.conform(std::move(value), {.type = type, .exact = type == oid::numeric});
         });
       }
     }
@@ -190,7 +192,7 @@ Select WithWriter::with_distinct_steps(const Node& node, const Common& common, S
   for (size_t i = 0; i < common.columns.size(); ++i) {
     append(names, common.columns[i].sql);
     start.targets[i].value = ordered(std::move(start.targets[i].value));
-    step.targets[i].value = conversions_.conform(std::move(step.targets[i].value), out.targets[i].value.kind);
+    step.targets[i].value = Comparisons{conversions_}.conform(std::move(step.targets[i].value), out.targets[i].value.kind);
     step.targets[i].star.clear();
   }
   start.targets.insert(start.targets.end(),

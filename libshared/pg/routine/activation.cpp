@@ -11,6 +11,7 @@
 #include "pg/query/table_functions.hpp"
 #include "pg/query/type_rules.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/range.hpp"
 
 namespace ddb::pg::routines {
 
@@ -91,10 +92,9 @@ bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) 
     scope_.add_table({name, trigger.row}, codec::Blob{packed_rows(firing.transitions->old_rows)});
   if (const std::string& name = trigger.command.new_table; !name.empty())
     scope_.add_table({name, trigger.row}, codec::Blob{packed_rows(firing.transitions->new_rows)});
-  std::vector<sql::Parameter> key;
-  for (const size_t place : trigger.key) key.push_back({{}, (firing.new_row.empty() ? firing.old_row : firing.new_row)[place]});
-  const int64_t relation = key.empty() ? 0 : std::get<int64_t>(rows_of(host_, *trigger.partition, key, nullptr).rows.at(0).at(0));
-  for (const Variable& variable : trigger.variables.at(static_cast<size_t>(relation))) scope_.add(variable);
+  const size_t relation =
+      trigger.asks_for_partition ? trigger.partition_of(host_, firing.old_row.empty() ? firing.new_row : firing.old_row) : 0;
+  for (const Variable& variable : trigger.variables.at(relation)) scope_.add(variable);
   scope_[declare("tg_op", {}, {{.type = oid::text}})].datum.value = operations.at(static_cast<size_t>(firing.event));
   if (run(*function_->block) != Flow::over) stop("2F005", "control reached end of trigger procedure without RETURN");
   if (!result_ || result_->is_null()) return false;
@@ -104,11 +104,12 @@ bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) 
     stop("42804", "returned row structure does not match the structure of the triggering table");
   if (result_->kind.fields != trigger.row.fields) result_ = values().converted(*std::move(result_), {trigger.row});
   std::ranges::move(result_->fields, firing.new_row.begin());
-  for (size_t i = 0; i < firing.new_row.size(); ++i) {  // as Conversions::stored() writes records
+  for (const size_t i : trigger.dropping_zeros) {  // as Conversions::stored() does
     auto* const text = std::get_if<std::string>(&firing.new_row[i]);
     const uint32_t type = (*trigger.row.fields)[i].kind.type;
     if (const auto composite = text != nullptr && is_composite(type) ? Composite::find(values().schema(), type) : std::nullopt)
       *text = composite->value(values().schema(), *text, Zeros::dropped).value_or(*text);
+    else if (text != nullptr) *text = without_zeros(*text, type);
   }
   return true;
 }

@@ -53,7 +53,8 @@ std::string with_tableoid(const std::string& condition, uint64_t relation) {
 void add_partitions(Cache::Trigger& trigger, const sql::Schema& schema, const sql::Table& table) {
   const std::string& body = trigger.function->routine.body;
   const auto key = PartitionKey::of(table);
-  if (!key || !trigger.command.each_row || (!sql::may_name(body, "tg_table_") && !sql::may_name(body, "tg_rel"))) return;
+  if (!key || !trigger.command.each_row) return;
+  trigger.asks_for_partition = sql::may_name(body, "tg_table_") || sql::may_name(body, "tg_rel");
   std::string cases = "WHEN 0 THEN 0", columns;
   for (const Partition& one : partitions_of(schema, table.name)) {
     cases += fmt::format(" WHEN {} THEN {}", one.condition, trigger.variables.size());
@@ -202,6 +203,8 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
     std::vector<NamedKind> fields;
     for (const queries::Column& column : source.columns) fields.push_back({column.name, queries::variable_kind(column.kind)});
     out->row = {.type = source.type, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))};
+    for (size_t i = 0; i < table->columns.size(); ++i)
+      if (declared_type(table->columns[i].type).drops_zeros) out->dropping_zeros.push_back(i);
   } else {
     out->row = cache.values.declared(bound_name(stored.table), {}).kind;
   }
@@ -222,6 +225,23 @@ SqlResult<bool> Interpreter::applies(const sql::Firing& firing) {
     const auto held = cache();
     const auto tested = trigger(*held, firing.trigger);
     return Activation{*this, tested->function}.applies(tested, firing);
+  });
+}
+
+size_t Cache::Trigger::partition_of(Host& host, std::span<const codec::Value> values) const {
+  std::vector<sql::Parameter> parameters;
+  for (const size_t place : key) parameters.push_back({{}, values[place]});
+  return static_cast<size_t>(std::get<int64_t>(rows_of(host, *partition, parameters, nullptr).rows.at(0).at(0)));
+}
+
+SqlResult<bool> Interpreter::changes_partition(const sql::Firing& firing) {
+  return attempt([&] {
+    const Level level{*this};
+    const auto held = cache();
+    const auto known = trigger(*held, firing.trigger);
+    const auto differs = [&](size_t place) { return firing.old_row[place] != firing.new_row[place]; };
+    return std::ranges::any_of(known->key, differs) &&
+           known->partition_of(host_, firing.old_row) != known->partition_of(host_, firing.new_row);
   });
 }
 

@@ -34,8 +34,13 @@ struct Cache {
     std::shared_ptr<const Function> function;
     Kind row;
     std::vector<std::vector<Variable>> variables;  // TG_NAME and its like: for the relation, then for each of its partitions
-    std::shared_ptr<Statement> partition = {};     // gives the place among these from `key`; nullptr: the function does not ask
+    std::shared_ptr<Statement> partition = {};     // gives the place among these from `key`; nullptr: there are no partitions
     std::vector<size_t> key = {};                  // places of columns
+    bool asks_for_partition = false;               // the function may read TG_TABLE_NAME or TG_RELID
+    std::vector<size_t> dropping_zeros = {};       // places of the columns with DeclaredType::drops_zeros
+
+    /// The place of a row's partition in `variables`. Throws.
+    size_t partition_of(Host& host, std::span<const codec::Value> values) const;
   };
 
   Values values;
@@ -52,6 +57,7 @@ class Interpreter final : public sql::Routines {
 
   std::optional<Traits> traits_of(const sql::Trigger& trigger) override;
   SqlResult<bool> applies(const sql::Firing& firing) override;
+  SqlResult<bool> changes_partition(const sql::Firing& firing) override;
   SqlResult<bool> fire(const sql::Firing& firing) override;
   SqlResult<Value> call(std::span<const codec::ValueView> arguments) override;
   /// DO.

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "pg/query/conversions.hpp"
+#include "pg/query/records.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
 
@@ -85,7 +86,7 @@ Kind Values::with_fields(Kind kind) {
   if (!is_composite(kind.type)) return kind;
   Columns& known = fields_[kind.type];
   const queries::Context context{.schema = *schema_};
-  if (const auto fields = known ? nullptr : queries::Conversions{context}.fields({.type = kind.type}))
+  if (const auto fields = known ? nullptr : queries::record_fields(context.schema, {.type = kind.type}))
     known = as_unpacked(*fields);
   kind.fields = known;
   return kind;

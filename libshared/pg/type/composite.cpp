@@ -20,6 +20,7 @@ SqlResult<std::string> attribute_value(const sql::Schema& schema, std::string_vi
                                        Zeros zeros) {
   DeclaredType type = type_written(schema, written);
   type.exact = type.oid == oid::numeric;  // a record is a text, which keeps all digits
+  type.drops_zeros = zeros == Zeros::dropped && is_range(type.oid);
   if (const auto composite = is_composite(type.oid) ? Composite::find(schema, type.oid) : std::nullopt)
     return composite->value(schema, text, zeros);
   if (type_of(type.oid).element != oid::unknown) return plain_array(text);

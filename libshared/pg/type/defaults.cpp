@@ -35,8 +35,8 @@ std::optional<std::string> typed_default(std::string_view declared, std::string_
   const uint32_t type = checked_type(declared);
   if (type == oid::unknown || is_enumeration(type) || type_of(type).category == 'S') return std::nullopt;
   const DeclaredType kind = declared_type(declared);
-  const auto value =
-      type == oid::numeric || is_time(type) ? take_fitted(text, kind, Format::text) : take_value(text, type, Format::text);
+  const auto value = type == oid::numeric || is_time(type) || kind.drops_zeros ? take_fitted(text, kind, Format::text)
+                                                                               : take_value(text, type, Format::text);
   if (!value) return std::nullopt;
   if (type == oid::boolean) return *value == codec::Value{int64_t{1}} ? "TRUE" : "FALSE";
   if (const auto* const blob = std::get_if<codec::Blob>(&*value)) return "x'" + to_hex(blob->bytes) + "'";

@@ -8,6 +8,7 @@
 
 #include "pg/type/array.hpp"
 #include "pg/type/bits.hpp"
+#include "pg/type/range.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/utf8.hpp"
 #include "pg/type/written_time.hpp"
@@ -100,6 +101,7 @@ SqlResult<int64_t> integer_value(const codec::ValueView& value, uint32_t type) {
 
 SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
   if (auto* const text = std::get_if<std::string>(&value)) {
+    if (type.drops_zeros) return without_zeros(*text, type.oid);
     if (type.oid == oid::varchar || type.oid == oid::bpchar) return text_of_length(std::move(*text), type);
     if (is_time(type.oid) && type.modifier >= 0) return in_places(std::move(*text), type.modifier);
     if (is_bits(type.oid)) return fitted_bits(std::move(*text), type.oid, type.modifier);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "codec/decimal_order.hpp"
+#include "pg/type/array.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/scan.hpp"
@@ -95,6 +96,20 @@ std::strong_ordering compare_elements(uint32_t type, std::string_view a, std::st
   return is_text(type) || type == oid::uuid ? a <=> b : with_rank(a) <=> with_rank(b);
 }
 
+std::string without_zeros(const std::string& text, uint32_t type) {
+  if (!has_numeric_ends(type)) return text;
+  const auto of_element = [](const std::string& one) { return SqlResult<std::string>{without_zeros(one, oid::numrange)}; };
+  if (!is_range(type)) return with_each_leaf(text, of_element).value_or(text);
+  auto range = Range::read(text, type);
+  if (!range) return text;
+  for (Range::End* const end : {&range->lower, &range->upper}) {
+    if (!end->value) continue;
+    if (const auto number = take_value(*end->value, oid::numeric, Format::text))
+      end->value = text_of_value(oid::numeric, codec::to_view(*number));
+  }
+  return range->text();
+}
+
 SqlResult<Range> Range::of(uint32_t type, End lower, End upper, const Zone& zone) {
   const uint32_t element = element_of_range(type);
   for (End* const end : {&lower, &upper}) {
@@ -102,7 +117,8 @@ SqlResult<Range> Range::of(uint32_t type, End lower, End upper, const Zone& zone
       end->inside = false;
       continue;
     }
-    const auto value = take_value(*end->value, element, Format::text, zone);
+    const auto value =
+        element == oid::numeric ? take_digits(*end->value, Format::text) : take_value(*end->value, element, Format::text, zone);
     if (!value) return std::unexpected(value.error());
     end->value = text_of_value(element, codec::to_view(*value));
   }

@@ -1,5 +1,5 @@
 // Ranges as text, [1,5) and empty: PostgreSQL's form (15 documentation, section 8.17), in which SQL here keeps them. Equal ranges are equal
-// texts: of PostgreSQL's own ranges of whole numbers and dates the lower end is in the range, and the upper one is not.
+// texts, but for the zeros of numerics: of PostgreSQL's own ranges of whole numbers and dates the lower end is in the range, and the upper one is not.
 #pragma once
 
 #include <compare>
@@ -63,6 +63,9 @@ struct RangeType {
   std::string create_text() const;
   uint32_t type() const;
 };
+
+/// For a column with DeclaredType::drops_zeros: a range of numerics, or an array of them. Any other text stays as it is.
+std::string without_zeros(const std::string& text, uint32_t type);
 
 /// Of two values of the type as they are stored.
 std::strong_ordering compare_elements(uint32_t type, std::string_view a, std::string_view b);

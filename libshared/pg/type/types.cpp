@@ -287,7 +287,19 @@ DeclaredType declared_type(std::string_view declared) {
   const uint32_t range = made_range_of(words);
   const uint32_t known = range != oid::unknown ? range : named(words.name);
   const uint32_t type = known != oid::unknown ? known : by_affinity(words.name);
-  return {type, modifier_of(type, words), words.name == long_numeric, words.collation};
+  const bool drops_zeros = words.fields.empty() && (is_composite(type) || is_composite_array(type) || has_numeric_ends(type));
+  return {type, modifier_of(type, words), words.name == long_numeric, words.collation, drops_zeros};
+}
+
+bool has_numeric_ends(uint32_t type) {
+  const uint32_t range = is_range(type) ? type : type_of(type).element;
+  return is_range(range) && element_of_range(range) == oid::numeric;
+}
+
+std::string keeping_zeros(std::string declaration) {
+  if (declared_type(declaration).drops_zeros)
+    declaration.insert(declaration.ends_with(')') ? declaration.rfind('(') : declaration.size(), sql::text_affinity_suffix);
+  return declaration;
 }
 
 std::string numeric_declaration(int32_t modifier) {

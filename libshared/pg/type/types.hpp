@@ -108,6 +108,7 @@ struct DeclaredType {
   int32_t modifier = -1;       // varchar(20), numeric(10,2)
   bool exact = false;          // a numeric that is stored as text, see long_numeric
   std::string collation = {};  // by which a text sorts, see collation.hpp; empty: by its bytes
+  bool drops_zeros = false;    // see keeping_zeros()
 };
 
 /// numeric, numeric(20,2) and numeric(38,18) are declared so: SQLite's numbers would lose digits of some values, or the zeros at their end,
@@ -123,6 +124,12 @@ std::string bits_declaration(uint32_t type, int32_t length);
 std::string as_declared(std::string_view words);
 /// As the text of a table has a declaration. Keys of citext are equal if they differ in the case of ASCII letters.
 std::string with_order(std::string declaration);
+
+/// A range of numerics, or an array of such ranges.
+bool has_numeric_ends(uint32_t type);
+/// The declaration of a new column. In records and ranges, a numeric keeps the zeros at its end only if the column has this mark: the keys and
+/// views that release 0.3.0 has made compare bytes, and so need one text for each value.
+std::string keeping_zeros(std::string declaration);
 
 /// Between a text type and the collation that it is declared with.
 constexpr std::string_view collation_word = " collated ";

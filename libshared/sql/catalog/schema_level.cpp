@@ -97,7 +97,12 @@ bool takes_level_13(const Table& table) {
   const auto has_type_order = [](const std::vector<KeyColumn>& key) {
     return std::ranges::count(key, Collation::of_type, &KeyColumn::collation) > 0;
   };
-  return std::ranges::count(table.columns, Collation::of_program, &Column::collation) > 0 || has_type_order(table.primary_key) ||
+  const auto has_exact_range = [](const ExpressionUses& uses) {
+    return std::ranges::any_of(
+        uses.functions, [](const std::string& name) { return name.starts_with("pg_exact_range") || name == "pg_without_zeros"; });
+  };
+  return any_expressions(table, has_exact_range) ||
+         std::ranges::count(table.columns, Collation::of_program, &Column::collation) > 0 || has_type_order(table.primary_key) ||
          std::ranges::any_of(table.indexes, has_type_order, &Index::columns) || std::ranges::any_of(table.second, takes_level_13);
 }
 

@@ -31,7 +31,8 @@ bool reads_own_table(const ParsedStatement& s, TokenSpan part, const Table& tabl
 }
 
 bool has_query(const ParsedStatement& s, TokenSpan part) {
-  return !part.empty() && s.tree().may_have(part, [](const SyntaxNode& node) { return node.is(NodeKind::select) || node.is_relation(); });
+  return !part.empty() &&
+         s.tree().may_have(part, [](const SyntaxNode& node) { return node.is(NodeKind::select) || node.is_relation(); });
 }
 
 bool is_in(const std::vector<KeyColumn>& key, const Column& column) {
@@ -72,8 +73,7 @@ bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& tab
   if (table.text && table.text->content != Content::own)
     return false;  // later pieces are read by their keys, and have no documents
   const bool alone = schema.triggers_of(table.name).empty() && d.from.empty() && d.order_limit.empty() && d.with.empty();
-  if (!alone || needs_claims(d, table) || tells_time(s) || reads_own_table(s, s.all(), table, schema))
-    return false;
+  if (!alone || needs_claims(d, table) || tells_time(s) || reads_own_table(s, s.all(), table, schema)) return false;
   return head.kind == StatementKind::erase || (head.kind == StatementKind::update && !sets_key(s, d.set, table));
 }
 
@@ -95,6 +95,8 @@ bool may_see_own_rows(const ParsedStatement& s, const Head& head, const Table& t
   const auto sees_them = [&](TokenSpan part) {
     return has_query(s, part) && (reads_own_table(s, part, table, schema) || reads_own_table(s, d.with, table, schema));
   };
+  if (!schema.triggers_of(table.name).empty() && (has_query(s, d.returning) || has_query(s, d.upsert)))
+    return true;  // theirs, too
   // SQLite computes the rows of INSERT ... SELECT, and the new values of UPDATE ... FROM, before it writes one.
   return sees_them(d.upsert) || sees_them(d.returning) || (d.from.empty() && (sees_them(d.where) || sees_them(d.set)));
 }

@@ -9,6 +9,7 @@
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -111,7 +112,7 @@ bool TriggerSet::One::is_for(Timing when, Event change, const Assigned& assigned
 }
 
 bool TriggerSet::needs_each_row(Event event) const {
-  return std::ranges::count(bodies, event, &One::event) > 0 || tests_each_row(event) ||
+  return std::ranges::count(bodies, event, &One::event) > 0 || tests_each_row(event) || has_for_rows(Timing::before, event) ||
          std::ranges::any_of(all, [&](const One& one) { return one.timing == Timing::before && one.event == event; });
 }
 
@@ -121,8 +122,9 @@ bool TriggerSet::tests_each_row(Event event) const {
 }
 
 bool TriggerSet::has_for_rows(Timing timing, Event event) const {
-  return std::ranges::any_of(all,
-                             [&](const One& one) { return one.timing == timing && one.event == event && one.traits.each_row; });
+  const bool may_move = is_partitioned && event == Event::update;
+  return std::ranges::any_of(
+      all, [&](const One& one) { return one.timing == timing && (one.event == event || may_move) && one.traits.each_row; });
 }
 
 void ProgramTriggers::use_schema(const Schema& schema, bool has_temporary, bool enabled) {
@@ -133,8 +135,12 @@ void ProgramTriggers::use_schema(const Schema& schema, bool has_temporary, bool 
   std::vector<const Trigger*> bodies;
   for (const auto& [id, trigger] : schema.triggers)
     if (!add_program(trigger, stored_)) bodies.push_back(&trigger);
-  for (const auto& [relation, set] : stored_)
-    if (const Table* const table = schema.find_table(relation)) follow_generated_columns(*set, *table);
+  for (const auto& [relation, set] : stored_) {
+    const Table* const table = schema.find_table(relation);
+    if (table == nullptr) continue;
+    follow_generated_columns(*set, *table);
+    set->is_partitioned = descriptor_of(*table).partition_key.has_value();
+  }
   const auto own =
       has_temporary ? Query::prepare(db_, "SELECT name, tbl_name, sql FROM temp.sqlite_schema WHERE type = 'trigger'") : Query{};
   std::deque<Trigger> temporary;
@@ -240,8 +246,27 @@ SqlResult<void> ProgramTriggers::begin(Change change) {
   return fired ? SqlResult<void>{} : std::unexpected(fired.error());
 }
 
+SqlResult<bool> ProgramTriggers::changes_partition(Change& change) {
+  if (!change.triggers->is_partitioned || change.event != Event::update) return false;
+  for (const TriggerSet::One& one : change.triggers->all)
+    if (one.traits.each_row) return routines_->changes_partition({one.trigger, change.event, change.old_row, change.new_row});
+  return false;
+}
+
 SqlResult<bool> ProgramTriggers::before_row(Change& change) {
-  return change.triggers == nullptr || truncation_ ? true : fire_before(change);
+  if (change.triggers == nullptr || truncation_) return true;
+  if (auto goes_on = fire_before(change); goes_on != true) return goes_on;
+  if (auto moves = changes_partition(change); moves != true) return moves ? true : moves;
+  Change erased{.triggers = change.triggers, .event = Event::erase, .old_row = change.old_row};
+  if (auto goes_on = fire_before(erased); goes_on != true) return goes_on;
+  Change inserted{.triggers = change.triggers, .event = Event::insert, .new_row = std::move(change.new_row)};
+  auto goes_on = fire_before(inserted);
+  change.new_row = std::move(inserted.new_row);
+  if (goes_on != false) return goes_on;
+  return std::unexpected(SqlError{
+      {Code::refused, "a BEFORE INSERT trigger cannot skip a row that moves to another partition", "delete the row instead", {}},
+      "0A000",
+      std::nullopt});
 }
 
 SqlResult<void> ProgramTriggers::test_conditions(Change& change) {
@@ -256,11 +281,23 @@ SqlResult<void> ProgramTriggers::test_conditions(Change& change) {
 
 SqlResult<void> ProgramTriggers::test_conditions() {
   TriggerQueue untested = std::exchange(statement_.untested, {});  // a nested statement replaces statement_
-  return untested.for_each([this](Change& change) {
-    auto tested = test_conditions(change);
+  return untested.for_each([this](Change& change) -> SqlResult<void> {
+    const auto moves = changes_partition(change);
+    if (!moves) return std::unexpected(moves.error());
+    if (!*moves) return queue_tested(std::move(change));
+    auto done = queue_tested({.triggers = change.triggers, .event = Event::erase, .old_row = change.old_row});
+    if (done) done = queue_tested({.triggers = change.triggers, .event = Event::insert, .new_row = change.new_row});
+    // The transition tables of the UPDATE still have the row.
+    for (size_t place = 0; place < change.triggers->all.size(); ++place) change.skipped.push_back(place);
     statement_.rows.push(std::move(change));
-    return tested;
+    return done;
   });
+}
+
+SqlResult<void> ProgramTriggers::queue_tested(Change change) {
+  auto tested = test_conditions(change);
+  statement_.rows.push(std::move(change));
+  return tested;
 }
 
 Assigned ProgramTriggers::assigned_in(const Change& change, std::span<const Column> columns) const {
@@ -294,14 +331,16 @@ void ProgramTriggers::note_row(std::string_view relation, bool temporary, std::s
   };
   if (std::ranges::none_of(statement_.begun, is_same)) statement_.begun.push_back(change);
   const auto needs_row = [&](const TriggerSet::One& one) {
-    return one.timing == Timing::after && one.event == change.event && (one.traits.each_row || one.traits.has_transitions);
+    return one.timing == Timing::after && one.event == change.event && one.traits.has_transitions;
   };
-  if (std::ranges::none_of(change.triggers->all, needs_row)) return;
+  if (!change.triggers->has_for_rows(Timing::after, change.event) && std::ranges::none_of(change.triggers->all, needs_row))
+    return;
   change.old_row = owned_values(before);
   change.new_row = owned_values(after);
   change.assigned = assigned_in(change, columns);
   const auto has_condition = [](const TriggerSet::One& one) { return one.traits.has_condition; };
-  const bool is_tested = statement_.untested.empty() && std::ranges::none_of(change.triggers->all, has_condition);
+  const bool may_move = change.triggers->is_partitioned && change.event == Event::update;
+  const bool is_tested = !may_move && statement_.untested.empty() && std::ranges::none_of(change.triggers->all, has_condition);
   (is_tested ? statement_.rows : statement_.untested).push(std::move(change));
 }
 

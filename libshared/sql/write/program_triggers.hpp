@@ -38,11 +38,13 @@ struct TriggerSet {
   std::string relation;
   std::vector<One> all = {};     // the programs
   std::vector<One> bodies = {};  // the newest first, as SQLite runs them; rules by name
+  bool is_partitioned = false;
 
   /// Some have to run between the rows of such a change (RT2).
   bool needs_each_row(Event event) const;
   /// The WHEN of some has to be evaluated as soon as a row is written.
   bool tests_each_row(Event event) const;
+  /// An UPDATE may also fire those of DELETE and INSERT, for a row that changes its partition.
   bool has_for_rows(Timing timing, Event event) const;
 };
 
@@ -136,7 +138,9 @@ class ProgramTriggers {
   SqlResult<bool> applies(const TriggerSet::One& one, Change& change);
   SqlResult<bool> fire(const TriggerSet::One& one, Change& change, const Transitions* transitions = nullptr);
   SqlResult<bool> fire_before(Change& change);
+  SqlResult<bool> changes_partition(Change& change);
   SqlResult<void> test_conditions(Change& change);
+  SqlResult<void> queue_tested(Change change);
   SqlResult<void> fire_after(Statement& ended, const Defers& defers);
   bool runs_phase(TruncatePhase phase) const;
 

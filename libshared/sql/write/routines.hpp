@@ -78,6 +78,8 @@ class Routines {
   virtual std::optional<Traits> traits_of(const Trigger& trigger) = 0;
   /// Evaluates the trigger's WHEN.
   virtual SqlResult<bool> applies(const Firing& firing) = 0;
+  /// Whether the new row of an UPDATE belongs to another partition than the old one. The trigger is any one for rows.
+  virtual SqlResult<bool> changes_partition(const Firing&) { return false; }
   /// Runs the trigger without regard to WHEN. False: a BEFORE or INSTEAD OF trigger skips the row.
   virtual SqlResult<bool> fire(const Firing& firing) = 0;
   /// With the arguments of pg_call().

@@ -49,6 +49,8 @@ TEST_CASE("script: triggers run for every writer, in PostgreSQL's order (RT2, RT
 TEST_CASE("script: functions write in RETURNING, DO UPDATE and rules, and define beside a query (RT1, RT2)") {
   run_script("within");
 }
+TEST_CASE("script: numerics in ranges and records keep their zeros") { run_script("zeros"); }
+TEST_CASE("script: a row that changes its partition fires the triggers of DELETE and INSERT") { run_script("moved-rows"); }
 TEST_CASE("script: CREATE AGGREGATE") { run_script("aggregates"); }
 TEST_CASE("script: GRANT and REVOKE of EXECUTE") { run_script("execute"); }
 TEST_CASE("script: what depends on functions, domains, row types, sequences and partitions") { run_script("dependents"); }
@@ -143,4 +145,32 @@ TEST_CASE("ranges add up bigints, and cut by a LIMIT that may be NULL") {
   CHECK(talk.sql("EXPLAIN ROUTE SELECT g, avg(v), avg(k) FROM t GROUP BY g").contains("totals"));
   const std::string sorted = parse("", "EXPLAIN ROUTE SELECT k FROM t ORDER BY g LIMIT $1 OFFSET $2");
   CHECK(talk.ask(sorted + bound("", "", {"2", "1"}) + execute("") + sync_point()).contains("; limit"));
+}
+
+TEST_CASE("columns of release 0.3.0, whose keys compare bytes, have one text for each range and record") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TYPE price AS (amount numeric, span numrange)"));
+  const auto native = sql::Session::open(talk.memory.kv, *talk.memory.catalog, {});
+  REQUIRE((*native)->execute(R"(CREATE TABLE t (r numrange UNIQUE, rs _numrange, p record_text "price"))"));
+  const char* const insert = R"x(INSERT INTO t VALUES (numrange(1.50, 2), '{"[1.0,2)"}', '(1.50,"[1.0,2)")') RETURNING *)x";
+  CHECK(rows(talk, insert) == R"x([1.5,2)|{"[1,2)"}|(1.5,"[1,2)"))x");
+  CHECK(outcome_of(talk, "INSERT INTO t VALUES ('[1.500,2.0)')") == "ERROR 23505");
+  CHECK(rows(talk, "DELETE FROM t WHERE r = '[1.50,2)' RETURNING r") == "[1.5,2)");
+  REQUIRE(does(talk, "ALTER TABLE t ALTER r TYPE numrange, ALTER rs TYPE numrange[], ALTER p TYPE price"));
+  CHECK(rows(talk, insert) == R"x([1.50,2)|{"[1.0,2)"}|(1.50,"[1.0,2)"))x");
+  CHECK(outcome_of(talk, "INSERT INTO t VALUES ('[1.500,2.0)')") == "ERROR 23505");
+}
+
+TEST_CASE("a RANGE refuses numerics that a double cannot tell apart") {
+  Talk talk;
+  CHECK(outcome_of(talk, "SELECT count(*) OVER (ORDER BY n RANGE 1 PRECEDING) FROM (VALUES (1e19), (1e19 + 5)) v (n)") ==
+        "ERROR 0A000");
+}
+
+TEST_CASE("date_trunc() gives the same whether it cuts the text or asks the calendar") {
+  Talk talk;
+  CHECK(rows(talk,
+             "SELECT count(*), count(*) FILTER (WHERE date_trunc(u, t) <> date_trunc(upper(u), t)) "
+             "FROM generate_series(timestamp '0999-01-01', '1002-01-01', '25 hours 0.25 seconds') t, "
+             "unnest('{day,month,year}'::text[]) u") == "3159|0");
 }

@@ -1,11 +1,12 @@
-// Literals, parameters, casts, and what a column makes of a value.
+#include "pg/query/conversions.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <cmath>
 
-#include "pg/query/conversions.hpp"
+#include "pg/query/records.hpp"
 #include "pg/query/refusal.hpp"
 #include "pg/query/resolutions.hpp"
 #include "pg/type/composite.hpp"
@@ -14,6 +15,7 @@
 #include "pg/type/interval.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/numbers.hpp"
+#include "pg/type/range.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -236,14 +238,29 @@ Value Conversions::literal(Value value, uint32_t type) const {
   return type == oid::numeric ? of_string(value, type) : placed(constant_of(read, type));
 }
 
-/// Its functions also take a value that has the type already.
+Value Conversions::as_literal_of(Value value, uint32_t type) {
+  if (value.form != Form::untyped || type == oid::unknown) return value;
+  try {
+    if (Value typed = convert(value, type); typed.form == Form::constant) return typed;
+    return is_bits(type) ? text_constant(value.said, type) : value;
+  } catch (const Refusal&) {
+    return value;
+  }
+}
+
+bool Conversions::has_loose_fields(uint32_t type) const {
+  return has_several_texts({.type = oid::record, .fields = record_fields(schema(), {.type = type})});
+}
+
 Value Conversions::of_string(const Value& value, uint32_t type) const {
   const std::string number = fmt::format(", {}", type);
   if (is_enumeration(type)) return called("pg_enum", value, type, number);
   if (is_composite(type) || is_composite_array(type))
     return called(is_array(type) ? "pg__composite" : "pg_composite", value, type,
                   has_loose_fields(type) ? number + ", 1" : number);
-  if (is_range(type)) return called("pg_range", {.sql = fmt::format("{}, {}", type, value.sql), .kind = value.kind}, type);
+  if (is_range(type))
+    return called(has_numeric_ends(type) ? "pg_exact_range" : "pg_range",
+                  {.sql = fmt::format("{}, {}", type, value.sql), .kind = value.kind}, type);
   if (is_search(type)) return called(type_of(type).name, value, type);
   if (is_object_number(type)) return called("pg_" + words_of(type), called("CAST", value, oid::text, " AS text"), type);
   if (is_bits(type)) return called("pg_bits", value, type);
@@ -437,8 +454,12 @@ Value Conversions::stored(Value value, const Kind& kind, const sql::Column& colu
   if (value.form == Form::null) return value;
   if (is_bits(type)) return called("pg_fitted_bits", value, type, fmt::format(", {}, {}", type, kind.modifier));
   if (type == oid::numeric) return stored_numeric(std::move(value), kind);
-  if (has_loose_fields(type))  // keys, and the views of earlier releases, compare bytes: so a column has one text for each value
-    return called(is_array(type) ? "pg__composite" : "pg_composite", checked(std::move(value)), type, fmt::format(", {}", type));
+  if (has_numeric_ends(type) && declared_type(column.type).drops_zeros)
+    return value.form == Form::constant ? text_constant(without_zeros(value.said, type), type)
+                                        : called("pg_without_zeros", value, type, fmt::format(", {}", type));
+  if (has_loose_fields(type))
+    return called(is_array(type) ? "pg__composite" : "pg_composite", checked(std::move(value)), type,
+                  fmt::format(", {}{}", type, declared_type(column.type).drops_zeros ? "" : ", 1"));
   if (kind.modifier < 0 || kind.modifier == value.kind.modifier) return checked(without_spaces(std::move(value)));
   if (is_time(type)) return in_precision_of_time(std::move(value), kind.modifier);
   if (value.form == Form::constant)
