@@ -251,7 +251,7 @@ Result<void> Selector::rank(BytesView key, BytesView row) {
 }
 
 /// A row as short as can be: cells up to the last one wanted, NULL for those that are not.
-[[gnu::flatten]] Result<BytesView> Selector::project() {
+Result<BytesView> Selector::project() {
   const std::vector<uint32_t>& cells = *selection_.cells;
   const auto end = std::ranges::lower_bound(cells, row_.cells());
   const uint32_t count = end == cells.begin() ? 0 : *std::prev(end) + 1;

@@ -95,7 +95,7 @@ class Reader::PageWriter {
   }
 
  private:
-  [[gnu::flatten]] Result<void> give(const BytesView& row) {
+  Result<void> give(const BytesView& row) {
     bytes_ += key_.size() + row.size();
     constexpr size_t few_rows = 256, reserved_max = 8192;  // a page that has a few mostly gets full
     if (page_.rows.size() == few_rows) page_.rows.reserve(std::min<size_t>(bounds_.rows_max, reserved_max));

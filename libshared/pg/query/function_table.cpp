@@ -7,7 +7,6 @@
 // repeated. Of lines that fit a call equally well, the first one counts.
 //
 // `a|b` takes either type. Functions that differ only in name share a line, `sin cos(float8)`, and $N in its SQL is the name.
-// $E is "exact_" for a range of numerics.
 //
 // A capital letter stands for each of several types: I for the integers, F for the floats, M for both timestamps, J for json and jsonb.
 // These take any type:
@@ -418,8 +417,8 @@ constexpr std::string_view scalar_lines[]{
     "trim_array(anyarray, int4) anyarray",
     "array_to_string(shown, text, text?) text",
     // Ranges. Their constructors are in calls.cpp.
-    "lower(anyrange) anyelement = pg_$Erange_end($T, $1, 0)",
-    "upper(anyrange) anyelement = pg_$Erange_end($T, $1, 1)",
+    "lower(anyrange) anyelement = pg_range_end($T, $1, 0)",
+    "upper(anyrange) anyelement = pg_range_end($T, $1, 1)",
     "isempty lower_inc upper_inc lower_inf upper_inf(anyrange) bool = pg_range_is($T, $1, '$N')",
     "range_merge(anyrange, anyrange) anyrange = pg_range_join($T, $1, 'merge', $2)",
     // Networks.

@@ -12,6 +12,7 @@
 #include "pg/query/comparisons.hpp"
 #include "pg/query/records.hpp"
 #include "pg/query/refusal.hpp"
+#include "pg/type/scan.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::queries {
@@ -334,13 +335,12 @@ std::string Resolved::filled(std::string_view sql) const {
                        element.fields ? sql::quote_text(order_of_field(element)) : std::to_string(element.type));
   if (!sql.contains('$') && !sql.contains('(')) return fmt::format("{}({})", sql, listed(arguments));
   std::string out;
+  if (has_numeric_ends(range) && take_prefix(sql, "pg_range_end")) out = "pg_exact_range_end";
   for (size_t i = 0; i < sql.size(); ++i) {
     if (sql[i] != '$') {
       out += sql[i];
     } else if (sql[++i] == '*') {
       out += listed(arguments);
-    } else if (sql[i] == 'E') {
-      out += has_numeric_ends(range) ? "exact_" : "";
     } else if (sql[i] == 'T') {
       out += std::to_string(range);
     } else {

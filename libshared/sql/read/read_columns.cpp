@@ -10,7 +10,7 @@
 
 namespace ddb::sql {
 
-[[gnu::flatten]] bool ReadCursor::read_cell(size_t position, ValueView& value) {
+bool ReadCursor::read_cell(size_t position, ValueView& value) {
   if (adds_up_ || position >= table().columns.size() || !has_row(position_)) return false;
   const uint32_t id = table().columns[position].id;
   if (id == table().rowid_alias || (page_->some_columns && lacks_columns(position))) return false;
@@ -100,7 +100,7 @@ Result<ValueView> ReadCursor::row_column(const Column& column, size_t position) 
   return in_key ? key_column(column.id) : cell;
 }
 
-[[gnu::noinline]] Result<ValueView> ReadCursor::key_column(uint32_t id) {
+Result<ValueView> ReadCursor::key_column(uint32_t id) {
   const auto& columns = table().key_columns();
   std::vector<Value>& values = page_->decode(position_).key_values;
   if (values.empty()) {

@@ -173,9 +173,7 @@ constexpr std::string_view known_differences[]{// PostgreSQL finds a literal mal
                                                // The value is equal, and has other spaces at its end.
                                                "SELECT a FROM c UNION SELECT 'ab'",
                                                // An array of records is one of texts.
-                                               "SELECT ARRAY(SELECT (id, name)",
-                                               // A RANGE counts in 15 digits.
-                                               "SELECT id, count(*) OVER (ORDER BY n RANGE 0.01 PRECEDING)"};
+                                               "SELECT ARRAY(SELECT (id, name)"};
 
 bool is_known_difference(std::string_view statement) {
   return std::ranges::any_of(known_differences, [&](std::string_view start) { return statement.starts_with(start); });

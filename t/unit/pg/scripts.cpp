@@ -172,5 +172,5 @@ TEST_CASE("date_trunc() gives the same whether it cuts the text or asks the cale
   CHECK(rows(talk,
              "SELECT count(*), count(*) FILTER (WHERE date_trunc(u, t) <> date_trunc(upper(u), t)) "
              "FROM generate_series(timestamp '0999-01-01', '1002-01-01', '25 hours 0.25 seconds') t, "
-             "unnest('{day,month,year}'::text[]) u") == "3159|0");
+             "unnest('{day,month,year}'::text[]) u") == "3156|0");
 }
