@@ -15,7 +15,7 @@ namespace {
 /// https://www.sqlite.org/fileformat.html: the versions that it takes to write and to read the file, 1 in rollback mode; a larger one is
 /// of the future. SQLite looks at them again when the change counter has moved.
 constexpr off_t versions_at = 18, counter_at = 24;
-constexpr std::array<char, 2> usual{1, 1}, with_wal{2, 2}, closed{'d', 'b'};
+constexpr std::array<char, 2> with_wal{2, 2}, closed{'d', 'b'};
 
 Result<void> mark(const std::string& path, const std::array<char, 2>& versions) {
   const int fd = ::open(path.c_str(), O_RDWR | O_CLOEXEC);
@@ -80,8 +80,6 @@ bool LockedFile::is_closed_to_all(const std::string& path) {
   ::close(fd);
   return size == static_cast<ssize_t>(versions.size()) && versions == closed;
 }
-
-Result<void> LockedFile::reopen_to_all(const std::string& path) { return mark(path, usual); }
 
 Result<void> LockedFile::use_wal(const std::string& path) { return mark(path, with_wal); }
 

@@ -24,10 +24,9 @@ class LockedFile {
   /// The file remains the database: it is unlocked, and gets its journal mode back.
   void give_up();
 
-  /// From now on SQLite calls the file "not a database", also in programs that have it open. Undone by reopen_to_all().
+  /// From now on SQLite calls the file "not a database", also in programs that have it open.
   /// `path`: where it is by now. Errors: io.
   static Result<void> close_to_all(const std::string& path);
-  static Result<void> reopen_to_all(const std::string& path);
   static bool is_closed_to_all(const std::string& path);
   /// Puts a file that nobody has open into WAL mode. Errors: io.
   static Result<void> use_wal(const std::string& path);

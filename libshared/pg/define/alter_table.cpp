@@ -1,5 +1,5 @@
 // ALTER TABLE, as one statement of ddb's for each change.
-#include "sql/schema/alter_table.hpp"
+#include "pg/define/alter_table.hpp"
 
 #include <fmt/format.h>
 
@@ -7,15 +7,20 @@
 #include <array>
 #include <ranges>
 
+#include "pg/define/columns.hpp"
+#include "pg/define/definition_readers.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/readers.hpp"
+#include "pg/define/options.hpp"
+#include "pg/define/sequence.hpp"
+#include "pg/define/table_elements.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/alter_table.hpp"
 
 namespace ddb::pg::define {
 

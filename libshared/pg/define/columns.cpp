@@ -1,10 +1,12 @@
 // The type and the DEFAULT of a column, in SQLite's words.
+#include "pg/define/columns.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "pg/define/expression_words.hpp"
-#include "pg/define/readers.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/query/conversions.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/type/array.hpp"

@@ -1,13 +1,17 @@
 // CREATE INDEX. What SQLite has no words for stands in a comment: see sql/schema_text/index_words.hpp.
+#include "pg/define/create_index.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 
+#include "pg/define/columns.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/readers.hpp"
+#include "pg/define/stored_expression.hpp"
+#include "pg/define/table_elements.hpp"
 #include "pg/query/expressions.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/type/namespaces.hpp"

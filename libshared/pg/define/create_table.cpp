@@ -1,7 +1,10 @@
 // CREATE TABLE.
+#include "pg/define/create_table.hpp"
+
 #include <fmt/format.h>
 
-#include "pg/define/readers.hpp"
+#include "pg/define/definition_readers.hpp"
+#include "pg/define/table_elements.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"
 

@@ -1,10 +1,12 @@
 // Relations that a query defines: views, materialized views, CREATE TABLE ... AS and SELECT ... INTO.
+#include "pg/define/create_view.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 
-#include "pg/define/readers.hpp"
+#include "pg/define/create_table.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/respelling.hpp"

@@ -5,7 +5,8 @@
 #include <string_view>
 #include <utility>
 
-#include "pg/define/readers.hpp"
+#include "pg/define/alter_table.hpp"
+#include "pg/define/definition_readers.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {

@@ -1,13 +1,20 @@
 // Definitions in SQLite's dialect, which PostgreSQL's grammar refuses. Their types, keys and DEFAULTs mean what they do in any other, so of each
 // column or constraint the grammar reads as much as it takes, and the rest is passed on: `id integer PRIMARY KEY`, then `AUTOINCREMENT`.
+#include "pg/define/dialect.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <list>
 
-#include "pg/define/readers.hpp"
+#include "pg/define/alter_table.hpp"
+#include "pg/define/create_table.hpp"
+#include "pg/define/create_view.hpp"
+#include "pg/define/stored_expression.hpp"
+#include "pg/define/table_elements.hpp"
 #include "pg/define/targets.hpp"
+#include "pg/define/trigger.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/values.hpp"

@@ -1,8 +1,12 @@
 // ALTER COLUMN, of its identity and its DEFAULT. sql/numbering/sequence.hpp says how an identity is stored.
+#include "pg/define/identity.hpp"
+
 #include <fmt/format.h>
 
+#include "pg/define/alter_table.hpp"
+#include "pg/define/columns.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/readers.hpp"
+#include "pg/define/sequence.hpp"
 #include "pg/type/defaults.hpp"
 
 namespace ddb::pg::define {

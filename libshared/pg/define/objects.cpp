@@ -1,10 +1,13 @@
 // Statements that only name relations: DROP, RENAME, SET SCHEMA, TRUNCATE and COMMENT.
+#include "pg/define/objects.hpp"
+
 #include <fmt/format.h>
 
+#include "pg/define/definition.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/object_kind.hpp"
-#include "pg/define/readers.hpp"
+#include "pg/define/sequence.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"

@@ -1,10 +1,11 @@
 // Options of tables and columns, in WITH (...) and SET (...). ddb accepts all of them, but only its own have an effect.
+#include "pg/define/options.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 
-#include "pg/define/readers.hpp"
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/lexer.hpp"
 

@@ -3,8 +3,17 @@
 #include <algorithm>
 #include <array>
 
-#include "pg/define/readers.hpp"
+#include "pg/define/alter_table.hpp"
+#include "pg/define/create_index.hpp"
+#include "pg/define/create_table.hpp"
+#include "pg/define/create_view.hpp"
+#include "pg/define/definition_readers.hpp"
+#include "pg/define/dialect.hpp"
+#include "pg/define/objects.hpp"
+#include "pg/define/options.hpp"
+#include "pg/define/sequence.hpp"
 #include "pg/define/targets.hpp"
+#include "pg/define/trigger.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/letters.hpp"
 #include "sql/parse/rewriter.hpp"

@@ -5,13 +5,14 @@
 #include <algorithm>
 #include <functional>
 
+#include "pg/define/columns.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
-#include "pg/define/readers.hpp"
 #include "pg/define/shown_expression.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/binding.hpp"
 #include "sql/row/sqlite_values.hpp"

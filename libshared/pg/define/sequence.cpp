@@ -1,7 +1,8 @@
 // CREATE and ALTER SEQUENCE, and the sequences of columns.
+#include "pg/define/sequence.hpp"
+
 #include <fmt/format.h>
 
-#include "pg/define/readers.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/scan.hpp"
 

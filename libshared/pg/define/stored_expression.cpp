@@ -1,10 +1,11 @@
 // What a schema stores for an expression. It computes what the same words compute in a query, on every connection (../query/portable.hpp).
+#include "pg/define/stored_expression.hpp"
+
 #include <fmt/format.h>
 
 #include <vector>
 
 #include "pg/define/expression_words.hpp"
-#include "pg/define/readers.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/query/portable.hpp"
 #include "pg/translate/folding.hpp"

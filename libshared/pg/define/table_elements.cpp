@@ -1,13 +1,19 @@
 // Columns and constraints, as CREATE TABLE and ALTER TABLE ... ADD have them.
+#include "pg/define/table_elements.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <list>
 
+#include "pg/define/columns.hpp"
+#include "pg/define/create_index.hpp"
+#include "pg/define/identity.hpp"
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
-#include "pg/define/readers.hpp"
+#include "pg/define/sequence.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"

@@ -1,10 +1,12 @@
 // SQLite's CREATE TRIGGER, as clients write it and as rules become. PostgreSQL's grammar reads its condition and each of its
 // statements; what that refuses is SQLite's already.
+#include "pg/define/trigger.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "pg/define/readers.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"

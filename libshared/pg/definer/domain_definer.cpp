@@ -4,8 +4,9 @@
 
 #include <algorithm>
 
+#include "pg/define/columns.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/readers.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 

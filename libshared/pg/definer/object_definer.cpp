@@ -4,16 +4,19 @@
 
 #include <algorithm>
 
+#include "pg/define/command.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/object_kind.hpp"
-#include "pg/define/readers.hpp"
+#include "pg/define/text.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/depend/dependencies.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"

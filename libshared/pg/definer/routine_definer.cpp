@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "pg/define/alter_table.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
-#include "pg/define/readers.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/definer/view_renewal.hpp"
 #include "pg/parse/block.hpp"

@@ -4,15 +4,18 @@
 
 #include <algorithm>
 
+#include "pg/define/columns.hpp"
+#include "pg/define/command.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/object_kind.hpp"
 #include "pg/define/partition_table.hpp"
-#include "pg/define/readers.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/depend/unbound.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
+#include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg::depend {

@@ -55,7 +55,8 @@ class ConditionReader {
     if (node.is(NodeKind::unary)) return s_.is(node.token, "NOT") && read(node[0]) && add(SelectOp::negate);
     if (node.kind < NodeKind::conjunction) return node.kind >= NodeKind::binary && comparison(node);
     const SelectOp op = node.is(NodeKind::conjunction) ? SelectOp::both : SelectOp::either;
-    return std::ranges::all_of(node.children, [&](const SyntaxNode* one) { return read(*one) && (one == node.children.front() || add(op)); });
+    return std::ranges::all_of(node.children,
+                               [&](const SyntaxNode* one) { return read(*one) && (one == node.children.front() || add(op)); });
   }
 
   /// A literal or a parameter, with signs.
@@ -78,13 +79,15 @@ class ConditionReader {
     const auto adds = [&](const SyntaxNode* one) { return add_constant(*one); };
     switch (node.kind) {
       case NodeKind::binary:
-        return equal_nocase(s_.cut(node[1].span), "NULL") && !s_.contains(node.span, "DISTINCT") && add(SelectOp::is_null, *column) &&
-               negate_if(s_.is(node.token + 1, "NOT"));
+        return equal_nocase(s_.cut(node[1].span), "NULL") && !s_.contains(node.span, "DISTINCT") &&
+               add(SelectOp::is_null, *column) && negate_if(s_.is(node.token + 1, "NOT"));
       case NodeKind::null_test: return add(SelectOp::is_null, *column) && negate_if(!s_.is(node.token, "ISNULL"));
       case NodeKind::between:
-        return compare(*column, SelectOp::ge, node[1]) && compare(*column, SelectOp::le, node[2]) && add(SelectOp::both) && negate_if(node.is_negated());
+        return compare(*column, SelectOp::ge, node[1]) && compare(*column, SelectOp::le, node[2]) && add(SelectOp::both) &&
+               negate_if(node.is_negated());
       case NodeKind::in:
-        return node[1].is(NodeKind::row) && add(SelectOp::in, *column) && std::ranges::all_of(node[1].children, adds) && negate_if(node.is_negated());
+        return node[1].is(NodeKind::row) && add(SelectOp::in, *column) && std::ranges::all_of(node[1].children, adds) &&
+               negate_if(node.is_negated());
       default: return false;
     }
   }
@@ -95,7 +98,8 @@ class ConditionReader {
       std::string_view symbol;
       SelectOp op, mirrored;
     };
-    static constexpr Operator operators[]{{"=", eq, eq}, {"==", eq, eq}, {"<>", ne, ne}, {"!=", ne, ne}, {"<", lt, gt}, {"<=", le, ge}, {">", gt, lt}, {">=", ge, le}};
+    static constexpr Operator operators[]{{"=", eq, eq}, {"==", eq, eq}, {"<>", ne, ne}, {"!=", ne, ne},
+                                          {"<", lt, gt}, {"<=", le, ge}, {">", gt, lt},  {">=", ge, le}};
     const auto* const found = std::ranges::find(operators, s_.at(node.token), &Operator::symbol);
     if (found == std::end(operators)) return false;
     if (left) return compare(*left, found->op, node[1]);
@@ -130,7 +134,9 @@ class Taker {
   }
 
   std::optional<FirstRows> first_rows() {
-    if (query_.is_distinct() || has(NodeKind::group_by) || has(NodeKind::having) || !has(NodeKind::order_by) || !has(NodeKind::limit)) return std::nullopt;
+    if (query_.is_distinct() || has(NodeKind::group_by) || has(NodeKind::having) || !has(NodeKind::order_by) ||
+        !has(NodeKind::limit))
+      return std::nullopt;
     ConditionReader condition{query_};
     if (!lists_columns() || !condition.run()) return std::nullopt;
     FirstRows first{.table = totals_.table, .condition = {std::move(condition.steps)}, .order = {}, .constants = "SELECT "};
@@ -153,8 +159,10 @@ class Taker {
   /// A number, a parameter, or ifnull(?1, -1), as PostgreSQL's clients have one.
   bool is_amount(const SyntaxNode& node) const {
     if (node.is(NodeKind::call))
-      return s_.is(node.token, "ifnull") && node.children.size() == 2 && is_amount(node[0]) && node[1].is(NodeKind::unary) && is_amount(node[1][0]);
-    return node.is(NodeKind::literal) && (s_.tokens[node.token].kind == TokenKind::integer || s_.tokens[node.token].kind == TokenKind::parameter);
+      return s_.is(node.token, "ifnull") && node.children.size() == 2 && is_amount(node[0]) && node[1].is(NodeKind::unary) &&
+             is_amount(node[1][0]);
+    return node.is(NodeKind::literal) &&
+           (s_.tokens[node.token].kind == TokenKind::integer || s_.tokens[node.token].kind == TokenKind::parameter);
   }
 
   /// Columns and nothing else, so one row gives one row. None has another's name, which ORDER BY would prefer.
@@ -219,8 +227,8 @@ class Taker {
   }
   /// Of a function of one row.
   bool is_plain_call(const SyntaxNode& call) const {
-    return s_.is_any(call.token, {"abs", "round", "coalesce", "ifnull", "nullif", "lower", "upper", "length", "substr", "typeof", "iif", "printf",
-                                  "format", "pg_numeric_divide"}) &&
+    return s_.is_any(call.token, {"abs", "round", "coalesce", "ifnull", "nullif", "lower", "upper", "length", "substr", "typeof",
+                                  "iif", "printf", "format", "pg_numeric_divide"}) &&
            std::ranges::all_of(call.children, &SyntaxNode::is_expression);
   }
   bool is_of_group(size_t at) const {
@@ -234,7 +242,8 @@ class Taker {
     const std::string function = to_lower(s_.at(call.token));
     const bool counts = function == "count";
     if (counts && call.children.empty()) return replace(call, "coalesce(sum(" + total(SelectTotal::rows, 0) + "), 0)");
-    const auto column = call.children.size() == 1 && !s_.is(call.token + 2, "DISTINCT") ? pushed_column(query_, call[0]) : std::nullopt;
+    const auto column =
+        call.children.size() == 1 && !s_.is(call.token + 2, "DISTINCT") ? pushed_column(query_, call[0]) : std::nullopt;
     if (!column) return false;
     if (counts) return replace(call, "coalesce(sum(" + total(SelectTotal::count, *column) + "), 0)");
     if (function == "min") return replace(call, "min(" + total(SelectTotal::min, *column) + ")");
@@ -278,14 +287,17 @@ class Taker {
     const std::string alias = " AS " + quote_name(query_.label);
     // Without a condition SQLite would choose an index, as the shorter way through all rows. Ranges add up only the rows themselves.
     const bool by_rows = where.empty() && !totals_.table->indexes.empty();
-    totals_.probe = "SELECT 1 FROM " + quote_name(totals_.table->name + std::string{by_rows ? internal::unindexed_suffix : ""}) + alias + where;
+    totals_.probe = "SELECT 1 FROM " + quote_name(totals_.table->name + std::string{by_rows ? internal::unindexed_suffix : ""}) +
+                    alias + where;
     for (const TokenSpan& constant : constants)
       totals_.constants += (totals_.constants.empty() ? "SELECT " : ", ") + text_of(constant);
     const size_t rest = query_.clause(has(NodeKind::where) ? NodeKind::where : NodeKind::from)->span.last;
-    totals_.merge = text_of({0, query_.results().span.last}) + " FROM " + quote_name(totals_.name) + alias + " " + text_of({rest, s_.tokens.size()});
+    totals_.merge = text_of({0, query_.results().span.last}) + " FROM " + quote_name(totals_.name) + alias + " " +
+                    text_of({rest, s_.tokens.size()});
     for (const uint32_t id : totals_.group_by) {
       const Column& column = *totals_.table->column(id);
-      totals_.declaration += (totals_.declaration.empty() ? "" : ", ") + quote_name(column.name) + " " + affinity_name(column.affinity);
+      totals_.declaration +=
+          (totals_.declaration.empty() ? "" : ", ") + quote_name(column.name) + " " + affinity_name(column.affinity);
     }
     totals_.declaration += totals_.group_by.empty() ? declared_.substr(2) : declared_;
   }
@@ -312,9 +324,11 @@ class Taker {
 
 bool Condition::add_to(RowSelection& rows, const Table& table, const Query& values) const {
   const auto constant = [&](const ConditionStep& step, size_t number) {
-    const Affinity affinity = affinity_of(table, KeyColumn{.column = step.column, .collation = {}, .descending = {}, .expression = {}});
+    const Affinity affinity =
+        affinity_of(table, KeyColumn{.column = step.column, .collation = {}, .descending = {}, .expression = {}});
     const UnrefusedMemory unrefused;
-    return constant_for(sqlite3_column_value(values.get(), static_cast<int>(step.constants[number])), affinity, Origin::literal, false);
+    return constant_for(sqlite3_column_value(values.get(), static_cast<int>(step.constants[number])), affinity, Origin::literal,
+                        false);
   };
   for (const ConditionStep& step : steps) {
     if (step.op == SelectOp::is_null) {

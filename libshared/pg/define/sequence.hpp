@@ -1,0 +1,44 @@
+// Translates the options and statements of sequences. Errors are thrown, as text.hpp says.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "pg/define/command.hpp"
+#include "pg/define/text.hpp"
+#include "sql/numbering/sequence.hpp"
+
+namespace ddb::pg::define {
+
+struct SequenceOptions {
+  /// By the grammar's names. nullopt: it has no number, as in NO MINVALUE. "as" is in bytes; "cycle" and "owned_by" are 0 or 1.
+  std::map<std::string, std::optional<int64_t>> values = {};
+  std::string name = {};  // SEQUENCE NAME
+
+  /// Of a list of DefElem.
+  static SequenceOptions of(const Text& text, const Node& list);
+  /// What they make of a sequence, or of nothing. 22023; 0A000: ddb's cannot count so.
+  sql::Sequence sequence(const std::optional<sql::Sequence>& before = {}) const;
+  /// Statements that do so to one that is there, and restart it.
+  std::vector<std::string> changes(const sql::Schema& schema, const sql::FoundSequence& found) const;
+};
+
+/// Of an identity column of this type.
+sql::Sequence identity_sequence(SequenceOptions options, uint32_t type);
+/// As an INTEGER PRIMARY KEY does without a sequence: by one from 1, to the end of its type.
+bool counts_as_key(const sql::Sequence& sequence);
+/// What stands behind DEFAULT. `sequence`: empty for such a key.
+std::string drawing_default(const std::string& sequence, sql::Identity identity);
+/// The one that an identity column or such a key draws from; nullopt: none.
+std::optional<sql::FoundSequence> sequence_of(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
+/// Statements after which such a key is a column like others. They rewrite the table.
+std::vector<std::string> without_numbering(const sql::Table& table);
+
+/// Of a CreateSeqStmt or an AlterSeqStmt.
+SequenceCommand sequence_command(const Text& text, const Node& root);
+/// Statements that rename it, and the DEFAULTs that draw from it.
+std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::FoundSequence& found, const std::string& name);
+
+}  // namespace ddb::pg::define
