@@ -21,7 +21,7 @@ bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& tab
 /// Of a change that does not go in pieces: whether it has the same effect as a RowChange, which computes all new values first.
 bool may_go_row_by_row(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema);
 
-/// Whether the change has a query that runs between its rows, and may read its table.
+/// Whether the change has a query that runs between its rows, and may read its table or what its triggers write.
 bool may_see_own_rows(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema);
 
 /// An INSERT from a query as two statements: one gives the rows, the other, a text of its own, takes them.
