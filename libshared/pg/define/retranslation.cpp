@@ -159,7 +159,10 @@ class Retranslator {
       if (column == nullptr || (retyped_ != nullptr && !is_retyped(column))) continue;
       if (retyped_ != nullptr) column = retyped_->column(column->id);
       const std::string order = define::key_order(reading_.schema, *column);
-      if (order == keys[i].type_order || (declared.exclusion && is_range(checked_type(column->type)))) continue;
+      // EXCLUDE compares ranges by a function, except with =. There the bytes suffice until a new type keeps the zeros of numerics.
+      const bool excludes_ranges = declared.exclusion && is_range(checked_type(column->type));
+      if (excludes_ranges && (retyped_ == nullptr || !declared.exclusion->keys[i].range.empty())) continue;
+      if (order == keys[i].type_order) continue;
       const std::string key =
           one.columns[i].expression.empty() ? queries::sql_name(column->name) : queries::with_equal_nulls(*column).sql;
       edits.replace(s.tokens[terms[i].first].offset, s.tokens[terms[i].last - 1].end(),
