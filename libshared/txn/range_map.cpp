@@ -27,7 +27,7 @@ bool older(const proto::Epoch& a, const proto::Epoch& b) { return a.conf < b.con
 }  // namespace
 
 const RangeMap::Route* RangeMap::find(BytesView key) const {
-  auto next = routes_.upper_bound(Bytes{key});
+  auto next = routes_.upper_bound(key);
   if (next == routes_.begin()) return nullptr;
   const Route& route = std::prev(next)->second;
   return codec::contains(route.descriptor.span, key) ? &route : nullptr;
@@ -35,7 +35,7 @@ const RangeMap::Route* RangeMap::find(BytesView key) const {
 
 env::KeySpan RangeMap::range_of(BytesView key) const {
   env::KeySpan gap;
-  const auto next = routes_.upper_bound(Bytes{key});
+  const auto next = routes_.upper_bound(key);
   if (next != routes_.end()) gap.end = next->first;
   if (next == routes_.begin()) return gap;
   const env::KeySpan& before = std::prev(next)->second.descriptor.span;

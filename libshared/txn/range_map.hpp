@@ -57,7 +57,7 @@ class RangeMap : public Ranges {
   std::vector<Route> routes() const;  // by key
 
  private:
-  using Routes = std::map<Bytes, Route>;  // by start key
+  using Routes = std::map<Bytes, Route, std::less<>>;  // by start key
 
   const Route* newest(RangeId range) const;
   template <class Change>

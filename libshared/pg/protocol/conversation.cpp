@@ -49,7 +49,8 @@ bool Conversation::work() {
   while (output_.is_open()) {
     const Message* next = reader_.peek();
     if (execute_ && next != nullptr) {  // TB2: what comes next is known
-      const Execute execute_now = *std::exchange(execute_, {});
+      const Execute execute_now = *std::move(execute_);
+      execute_.reset();
       answer(extended_.execute(execute_now, std::holds_alternative<Sync>(*next)));
       continue;
     }

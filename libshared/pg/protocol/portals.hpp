@@ -34,8 +34,9 @@ class Portals : private PortalsUses {
   bool contains(const std::string& name) const { return portals_.contains(name); }
   /// Replaces one of the same name.
   void put(const std::string& name, std::shared_ptr<Statement> statement, std::vector<sql::Parameter> values, Formats formats) {
-    erase(name);
-    portals_.try_emplace(name, std::move(statement), std::move(values), std::move(formats));
+    auto place = portals_.lower_bound(name);
+    if (place != portals_.end() && place->first == name) place = portals_.erase(place);
+    portals_.try_emplace(place, name, std::move(statement), std::move(values), std::move(formats));
   }
   void erase(const std::string& name) { portals_.erase(name); }
   /// Erases all but cursors WITH HOLD.

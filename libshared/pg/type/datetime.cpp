@@ -178,7 +178,7 @@ std::optional<int64_t> time_number(std::string_view text) {
 
 bool has_zone(std::string_view moment) {
   const size_t time = moment.find_first_of(" T", 10);
-  return time != moment.npos && moment.find_first_of("+-Z", time) != moment.npos;
+  return time != moment.npos && std::ranges::any_of(moment.substr(time), [](char c) { return c == '+' || c == '-' || c == 'Z'; });
 }
 
 bool is_named_moment(std::string_view text) {

@@ -337,9 +337,10 @@ bool fits_type(int64_t number, uint32_t type) {
 }
 
 std::string_view trimmed(std::string_view text) {
-  const size_t first = text.find_first_not_of(" \t\n\r\f\v");
-  if (first == text.npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\n\r\f\v") - first + 1);
+  const auto is_space = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
+  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
+  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
+  return text;
 }
 
 template <typename Real>

@@ -67,10 +67,12 @@ class FieldReader {
 
 /// False: a code that is neither text nor binary.
 bool take_formats(FieldReader& in, std::vector<Format>& formats) {
-  for (uint16_t count = in.u16(); count > 0 && in.ok(); --count) {
+  const uint16_t count = in.u16();
+  for (uint16_t i = 0; i < count && in.ok(); ++i) {
     const uint16_t code = in.u16();
     if (code > 1) return false;
-    formats.push_back(static_cast<Format>(code));
+    // libpq always sends one code for text, which means the same as none.
+    if (count > 1 || code != 0) formats.push_back(static_cast<Format>(code));
   }
   return true;
 }

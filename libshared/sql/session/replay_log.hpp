@@ -1,7 +1,9 @@
 // What an explicit transaction has done and shown, so that it can be replayed after a conflict (K13).
 #pragma once
 
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -31,10 +33,11 @@ class ReplayLog {
     counters_ = counters;
   }
   /// Gives up beyond bytes_max.
-  void add(Entry&& entry) {
-    bytes_ += sizeof(Entry) + entry.sql.size() + entry.parameters.size() * sizeof(Parameter) + entry.rows.size();
-    if (is_complete_ && bytes_ <= bytes_max) entries_.push_back(std::move(entry));
-    else clear();
+  void add(std::string_view sql, const StatementResult& result, std::span<const Parameter> parameters = {},
+           const StatementOptions& options = {}, Bytes&& rows = {}) {
+    bytes_ += sizeof(Entry) + sql.size() + parameters.size_bytes() + rows.size();
+    if (!is_complete_ || bytes_ > bytes_max) return clear();
+    entries_.emplace_back(std::string{sql}, result, std::vector(parameters.begin(), parameters.end()), options, std::move(rows));
   }
   /// Call it when the transaction does or shows something that a replay could not repeat. The entries stay for a running replay.
   void give_up() { is_complete_ = false; }

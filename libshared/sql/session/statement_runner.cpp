@@ -138,12 +138,7 @@ Executed StatementRunner::run_logged(const Request& request, Delivery& delivery,
   // At read committed a client may rely on its locks for more than the rows that it has seen.
   const bool relies_on_locks = settings_.is_read_committed() && (delivery.has_started() || result->kind == StatementKind::select);
   if (relies_on_locks || had_effect || executor_.queries().is_suspended() || !shown.is_whole()) log.give_up();
-  if (log.is_complete())
-    log.add({std::string{request.sql},
-             *result,
-             {request.parameters.begin(), request.parameters.end()},
-             request.options,
-             std::move(shown.bytes())});
+  if (log.is_complete()) log.add(request.sql, *result, request.parameters, request.options, std::move(shown.bytes()));
   return result;
 }
 

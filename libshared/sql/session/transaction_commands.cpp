@@ -70,7 +70,7 @@ Executed TransactionCommands::savepoint(const ParsedStatement& s) {
   // If a deferred foreign key refuses this commit, the savepoint stays.
   if (s.head.kind == StatementKind::release && block_.is_opened_by(by_savepoint) && txn_->is_outermost(name)) return commit(s);
   if (auto changed = block_.change_savepoints(s.head.kind, name); !changed) return std::unexpected(changed.error());
-  block_.log().add({name, result_of(s)});
+  block_.log().add(name, result_of(s));
   return result_of(s);
 }
 

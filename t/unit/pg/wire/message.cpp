@@ -60,7 +60,7 @@ TEST_CASE("messages come whole, however the stream is cut") {
   CHECK(parsed.types == std::vector<uint32_t>{23, 0});
   const auto bound = take<Bind>(reader);
   CHECK(bound.values == std::vector<std::optional<Bytes>>{"1", std::nullopt});
-  CHECK(bound.result_formats == std::vector<Format>{Format::text});
+  CHECK(bound.result_formats.empty());  // all text
   CHECK(take<Describe>(reader).target == Target::portal);
   REQUIRE(reader.peek() != nullptr);
   CHECK(std::holds_alternative<Execute>(*reader.peek()));
