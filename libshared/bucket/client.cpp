@@ -83,7 +83,7 @@ Result<Reply> Client::attempt(const Request& request, const Credentials& credent
   auto reply = transport->send(request, credentials);
   lock.lock();
   idle_.push_back(std::move(transport));
-  if (auto verdict = reply ? judge(request, *reply) : Result<void>{}; !verdict) return std::unexpected(verdict.error());
+  if (auto verdict = reply ? check_reply(request, *reply) : Result<void>{}; !verdict) return std::unexpected(verdict.error());
   return reply;
 }
 

@@ -11,7 +11,7 @@
 
 namespace ddb::bucket {
 
-/// Thread-safe; calls block. Errors name the file, and have the codes of judge(); all but not_found and exists have the detail
+/// Thread-safe; calls block. Errors name the file, and have the codes of check_reply(); all but not_found and exists have the detail
 /// backup::storage_away.
 class Client {
  public:

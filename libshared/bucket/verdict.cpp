@@ -51,7 +51,7 @@ std::string printable(std::string text) {
 
 }  // namespace
 
-Result<void> judge(const Request& request, const Reply& reply) {
+Result<void> check_reply(const Request& request, const Reply& reply) {
   if (reply.status / 100 == 2 && reply.xml.name != "Error") {
     if (request.result.empty() || reply.xml.name == request.result) return {};
     return fail(Code::unavailable, "the reply is cut off, or is not that of an S3 server", "check the endpoint");

@@ -13,6 +13,6 @@ namespace ddb::bucket {
 ///   exists        Request::if_absent does not hold
 ///   usage         the server does not implement Request::if_absent
 ///   io            anything else
-Result<void> judge(const Request& request, const Reply& reply);
+Result<void> check_reply(const Request& request, const Reply& reply);
 
 }  // namespace ddb::bucket

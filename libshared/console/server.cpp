@@ -74,7 +74,7 @@ class ConsoleServer {
   };
 
   void receive(const net::HttpRequest& request, const net::Connection& connection, const net::HttpReply& reply) {
-    auto visit = read_visit(request, gateway::newcomer_at(connection), has_keys(), connection.encrypted());
+    auto visit = read_visit(request, gateway::login_attempt_of(connection), has_keys(), connection.encrypted());
     if (!visit) return reply.send(std::move(visit.error()));
     const Instant now = net::Loop::now();
     if (snapshot_ && (now < watched_until_ || now < taken_at_ + options_.every)) return answer({*std::move(visit), reply});

@@ -4,7 +4,7 @@
 
 namespace ddb::gateway {
 
-LoginAttempt newcomer_at(const net::Connection& connection) {
+LoginAttempt login_attempt_of(const net::Connection& connection) {
   const auto address = net::parse_address(connection.peer());
   const bool local = !address || address->is_local();
   return {.role = {},
@@ -21,7 +21,7 @@ Result<std::optional<uint64_t>> LogIns::recognize(const LoginAttempt& who) {
   return known;
 }
 
-Result<uint64_t> LogIns::judge(const LoginAttempt& who, const Result<std::string>& proof) {
+Result<uint64_t> LogIns::finish(const LoginAttempt& who, const Result<std::string>& proof) {
   const Duration wait = failures_.wait(who.role, who.address, room_.now());
   if (wait > Duration::zero()) room_.sleep(wait);
   const auto admitted = proof ? door_.admit(who) : std::unexpected(Authenticator::turned_away(who.role));
@@ -45,8 +45,8 @@ Result<uint64_t> LogIns::log_in(const LoginAttempt& who, const std::optional<std
   if (!known) return std::unexpected(known.error());
   if (*known) return **known;
   if (!password) return fail(Code::refused, "this gateway needs a role and its password");
-  if (!door_.is_password(who.role, *password)) return judge(who, std::unexpected(Authenticator::turned_away(who.role)));
-  return judge(who, std::string{});
+  if (!door_.is_password(who.role, *password)) return finish(who, std::unexpected(Authenticator::turned_away(who.role)));
+  return finish(who, std::string{});
 }
 
 }  // namespace ddb::gateway

@@ -9,8 +9,8 @@ namespace ddb::gateway {
 
 class DefaultLimits;
 
-/// Who is at the other end of a connection, but for the role that he names.
-LoginAttempt newcomer_at(const net::Connection& connection);
+/// What a connection tells about its client. The caller adds the role.
+LoginAttempt login_attempt_of(const net::Connection& connection);
 
 /// Belongs to one loop and its thread.
 class LogIns {
@@ -36,7 +36,7 @@ class LogIns {
   sql::ScramServer challenge(const LoginAttempt& who) const { return door_.challenge(who); }
   std::optional<Authenticator::HashChallenge> hash_challenge(const LoginAttempt& who) const { return door_.hash_challenge(who); }
   /// The end of a log-in: `proof` is what ScramServer::last() has said, or any text, if his answer was the right one. May suspend the caller. refused: he does not come in.
-  Result<uint64_t> judge(const LoginAttempt& who, const Result<std::string>& proof);
+  Result<uint64_t> finish(const LoginAttempt& who, const Result<std::string>& proof);
   /// A whole log-in, for protocols that send the password itself; it is needed only if recognize() does not know the client.
   /// May suspend the caller. Errors: refused.
   Result<uint64_t> log_in(const LoginAttempt& who, const std::optional<std::string>& password);

@@ -194,23 +194,23 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     if (server_.options.log_ins == nullptr) return std::string{};
     LogIns& log_ins = *server_.options.log_ins;
     if (call.mechanism.empty()) {
-      newcomer_ = newcomer_at(*connection_);
-      newcomer_.role = call.role;
-      const auto known = log_ins.recognize(newcomer_);
+      login_ = login_attempt_of(*connection_);
+      login_.role = call.role;
+      const auto known = log_ins.recognize(login_);
       if (!known) return std::unexpected(known.error());
       role_ = *known;
       scram_.reset();
       if (*known) return std::string{};
-      if (log_ins.hash_challenge(newcomer_))
+      if (log_ins.hash_challenge(login_))
         return fail(Code::refused, "the password of \"" + call.role + "\" is kept as an MD5 hash, by which only PostgreSQL's clients log in",
                     "set it again: ALTER ROLE ... PASSWORD '...'");
-      scram_.emplace(log_ins.challenge(newcomer_), false);
-      return newcomer_.binding.empty() ? "SCRAM-SHA-256" : "SCRAM-SHA-256-PLUS SCRAM-SHA-256";
+      scram_.emplace(log_ins.challenge(login_), false);
+      return login_.binding.empty() ? "SCRAM-SHA-256" : "SCRAM-SHA-256-PLUS SCRAM-SHA-256";
     }
-    if (!scram_ || call.role != newcomer_.role) return fail(Code::usage, "login begins with the role alone");
+    if (!scram_ || call.role != login_.role) return fail(Code::usage, "login begins with the role alone");
     if (!std::exchange(scram_->second, true)) return scram_->first.first(call.message, call.mechanism == "SCRAM-SHA-256-PLUS");
     const auto proof = std::exchange(scram_, std::nullopt)->first.last(call.message);
-    const auto role = log_ins.judge(newcomer_, proof);
+    const auto role = log_ins.finish(login_, proof);
     if (!role) return std::unexpected(role.error());
     role_ = *role;
     return proof;
@@ -219,9 +219,9 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   /// Whoever does not log in is as good as his certificate, or his word.
   Result<uint64_t> role() {
     if (role_ || server_.options.log_ins == nullptr) return role_.value_or(sql::everybody);
-    newcomer_ = newcomer_at(*connection_);
-    if (newcomer_.party) newcomer_.role = newcomer_.party->name;
-    const auto known = server_.options.log_ins->recognize(newcomer_);
+    login_ = login_attempt_of(*connection_);
+    if (login_.party) login_.role = login_.party->name;
+    const auto known = server_.options.log_ins->recognize(login_);
     if (!known || !*known) return fail(Code::refused, "log in first", "see login in ddb-rpc(5)");
     role_ = **known;
     return *role_;
@@ -304,7 +304,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     const auto as = role();
     if (!as) return std::unexpected(sql_error(as.error()));
     if (!opener_) return std::unexpected(sql_error(opener_.error()));
-    session_.log_in(*as, newcomer_, database_, *opener_);
+    session_.log_in(*as, login_, database_, *opener_);
     return {};
   }
 
@@ -332,7 +332,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   std::string database_ = rpc_database;
   Result<SessionOpener> opener_ = server_.options.open_session;
   ServedSession session_{server_.context, id_, Protocol::rpc};
-  LoginAttempt newcomer_;
+  LoginAttempt login_;
   std::optional<std::pair<sql::ScramServer, bool>> scram_;  // and whether its first message has come
   std::optional<uint64_t> role_;
   bool working_ = false;  // a fiber is

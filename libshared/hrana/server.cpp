@@ -271,7 +271,7 @@ void Server::Impl::receive(const net::HttpRequest& request, const net::Connectio
   auto call = read_call(request, trusts && !options.insecure && !options.listen.is_local() && !connection.encrypted());
   if (!call) return reply.send(std::move(call.error()));
 
-  gateway::LoginAttempt who = gateway::newcomer_at(connection);
+  gateway::LoginAttempt who = gateway::login_attempt_of(connection);
   who.role = !call->role.empty() ? call->role : who.party ? who.party->name : who.local_user;
   const std::optional<std::string> baton = call->body.baton;
   Arrival arrival{*std::move(call), std::move(who), reply, now};

@@ -60,7 +60,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
                   .databases = server.options.databases,
                   .listen = [this](const LockContext& database) { return server_.listen(database); },
                   .log_ins = server.options.log_ins,
-                  .newcomer = [this] { return gateway::newcomer_at(*connection_); },
+                  .login_attempt = [this] { return gateway::login_attempt_of(*connection_); },
                   .isolation = server.options.isolation,
                   .gateways = server.options.gateways,
                   .statements = server.options.statements,

@@ -12,10 +12,10 @@ namespace ddb::policy {
 
 namespace {
 
-constexpr size_t trial_steps = 4;      // the newest of a minute; older ones may include the copying of replicas
-constexpr double relief_factor = 0.9;  // of the CPU time per row, at most
-constexpr double more_requests = 1.1;  // per row: prepares, validations and scans that the split has added
-constexpr uint32_t ban_doublings = 3;  // of U8's ten minutes
+constexpr size_t trial_steps = 4;       // the newest of a minute; older ones may include the copying of replicas
+constexpr double cost_ratio_max = 0.9;  // of the CPU time per row, at most
+constexpr double more_requests = 1.1;   // per row: prepares, validations and scans that the split has added
+constexpr uint32_t ban_doublings = 3;   // of U8's ten minutes
 constexpr Duration trial_patience = std::chrono::minutes{10};
 
 proto::LoadStep sum_of_trial(const std::vector<proto::LoadStep>& steps) {
@@ -59,7 +59,7 @@ bool has_failed(const Round& round, const Trial& trial, const std::vector<const 
   const bool adds_requests = per_row(requests, rows) > more_requests * per_row(trial.requests, trial.rows);
   if (rows == 0 || !(tied || (adds_requests && !trial.between_tenants))) return false;
   const uint64_t rows_now = DDB_KEEPS("GR2.per-row") ? rows : trial.rows;
-  return per_row(busiest_core_us(round.figures, trial.span()), rows_now) > relief_factor * per_row(trial.core_us, trial.rows);
+  return per_row(busiest_core_us(round.figures, trial.span()), rows_now) > cost_ratio_max * per_row(trial.core_us, trial.rows);
 }
 
 /// False: the trial is over, and can be forgotten.

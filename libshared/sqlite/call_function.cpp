@@ -4,7 +4,7 @@
 // for the loop lock itself.
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/row/program_collations.hpp"
-#include "sql/write/looking.hpp"
+#include "sql/write/dry_pass.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/utf16.hpp"
@@ -39,7 +39,7 @@ void call_program(sqlite3_context* context, Body body) {
   const auto& function = *static_cast<const Function*>(own.sqlite3_user_data(context));
   Connection& connection = function.connection;
   // The session does without that pass then, so the program's function is called once for a row.
-  if (connection.only_looks) return sqlite3_result_error(context, sql::not_while_looking.data(), -1);
+  if (connection.is_dry_pass) return sqlite3_result_error(context, sql::ends_dry_pass.data(), -1);
   {
     const LoopUnlock others{connection.home().loop_lock()};
     const Running now{context, function, running};

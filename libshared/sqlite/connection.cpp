@@ -271,7 +271,7 @@ Trouble Connection::enter(const Stub& stub) {
   options.read_only = read_only;
   options.watcher = &rows_;
   options.yield = [this] { ask_progress(); };
-  options.triggers_run = [this](sql::TriggerPass pass) { only_looks = pass == sql::TriggerPass::looks; };
+  options.triggers_run = [this](sql::TriggerPass pass) { is_dry_pass = pass == sql::TriggerPass::dry; };
   options.extend = [this](sqlite3* inner) -> Result<void> {
     inner_ = inner;
     list_schema(inner, [this] { return seat_.session->present_schema(); });

@@ -244,7 +244,7 @@ class Connection {
   /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
   std::optional<sql::SqlError> failed_within;
   int function_code = 0;              // what such a function has given to sqlite3_result_error_code() in the last statement
-  bool only_looks = false;            // the session runs a change only to learn which rows it needs
+  bool is_dry_pass = false;           // the session runs a change only to learn which rows it needs
   gateway::FilePragmas file_pragmas;  // also needs the loop lock
   std::optional<LocalMain> local;     // nullopt: the main database is adopted
   std::map<int, int> limits;          // by number: what the program has lowered

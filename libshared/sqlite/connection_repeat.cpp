@@ -277,7 +277,7 @@ Connection::Ran Connection::execute(const Request& request, Answer& answer) {
     if (const auto at = session.snapshot(); !at) answer.query->fail(sql::to_sql_error(at.error()));
   }
   if (answer.query && answer.query->waits()) open_queries.note_waiting(answer.query);
-  only_looks = false;
+  is_dry_pass = false;
   // As in SQLite, an INSERT that fails has set it, too.
   const bool has_inserted = result ? changes_rows(result->kind) : !is_passing(result.error());
   if (has_inserted && session.last_insert_rowid() != rowid) last_insert_rowid_ = session.last_insert_rowid();

@@ -22,12 +22,12 @@ int same(void*, int, const void*, int, const void*) { return 0; }
 std::string text_of(const char* text) { return text == nullptr ? "" : text; }
 
 /// Passes SQLite's questions on to the program, and notes what it wants ignored.
-struct Judge {
+struct AuthorizerProxy {
   Authorizer authorizer;
   bool hides = false;    // a part of the statement
   bool ignores = false;  // all of it
-  static int ask(void* judge, int action, const char* a, const char* b, const char* c, const char* trigger) {
-    auto& self = *static_cast<Judge*>(judge);
+  static int ask(void* proxy, int action, const char* a, const char* b, const char* c, const char* trigger) {
+    auto& self = *static_cast<AuthorizerProxy*>(proxy);
     const int said = self.authorizer.authorize(self.authorizer.app, action, a, b, c, trigger);
     if (said != SQLITE_IGNORE || action == SQLITE_DELETE) return said;  // SQLite deletes the rows all the same
     const bool part = action == SQLITE_READ || action == SQLITE_UPDATE || action == SQLITE_FUNCTION || action == SQLITE_SELECT ||
@@ -108,9 +108,9 @@ std::vector<Origin> Mirror::origins(const std::string& sql) const {
   return found;
 }
 
-Verdict Mirror::judge(const std::string& sql, const Authorizer& authorizer) const {
-  Judge judge{authorizer};
-  own.sqlite3_set_authorizer(db_, Judge::ask, &judge);
+Verdict Mirror::authorize(const std::string& sql, const Authorizer& authorizer) const {
+  AuthorizerProxy proxy{authorizer};
+  own.sqlite3_set_authorizer(db_, AuthorizerProxy::ask, &proxy);
   sqlite3_stmt* stmt = nullptr;
   const int code = own.sqlite3_prepare_v2(db_, sql.c_str(), -1, &stmt, nullptr);
   const std::string message = sqlite3_errmsg(db_);
@@ -119,10 +119,10 @@ Verdict Mirror::judge(const std::string& sql, const Authorizer& authorizer) cons
   if ((code & 0xff) == SQLITE_AUTH || message == "authorizer malfunction" || message.starts_with("not authorized to use"))
     return {.denied = Trouble{code, message}};
   // NULL in place of a column, or a change that is left out: the session has no such thing.
-  if (judge.hides)
+  if (proxy.hides)
     return {.denied =
                 Trouble{SQLITE_AUTH, "not authorized: an adopted database denies a statement of which a part is to be ignored"}};
-  return {.ignored = judge.ignores, .whole = code == SQLITE_OK};
+  return {.ignored = proxy.ignores, .whole = code == SQLITE_OK};
 }
 
 std::optional<Trouble> Mirror::beyond(const std::string& sql, const std::map<int, int>& limits) const {

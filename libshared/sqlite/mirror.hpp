@@ -50,7 +50,7 @@ class Mirror {
   void keep_foreign_keys(bool on) const { ::sqlite3_db_config(db_, SQLITE_DBCONFIG_ENABLE_FKEY, on ? 1 : 0, nullptr); }
 
   std::vector<Origin> origins(const std::string& sql) const;
-  Verdict judge(const std::string& sql, const Authorizer& authorizer) const;
+  Verdict authorize(const std::string& sql, const Authorizer& authorizer) const;
   /// The statement is too large for a limit that the program has set; by the limits' numbers.
   std::optional<Trouble> beyond(const std::string& sql, const std::map<int, int>& limits) const;
   sqlite3* db() const { return db_; }

@@ -57,9 +57,9 @@ int refuse(Connection& connection, const sql::SqlError& error, size_t begin) {
   return set_error(connection.outer(), trouble_of(error));
 }
 
-Verdict judge(Connection& connection, std::string_view text) {
+Verdict authorize(Connection& connection, std::string_view text) {
   const Authorizer& authorizer = connection.hooks.authorizer;
-  return authorizer.authorize == nullptr ? Verdict{} : connection.fitted_mirror().judge(std::string{text}, authorizer);
+  return authorizer.authorize == nullptr ? Verdict{} : connection.fitted_mirror().authorize(std::string{text}, authorizer);
 }
 
 /// A statement that the session would run although the authorizer has not heard all of it. Others fail when they run.
@@ -200,7 +200,7 @@ std::optional<int> prepare_local(Statement& statement, const sql::ParsedStatemen
 std::optional<int> prepare_for_module(Statement& statement, const sql::ParsedStatement& parsed, size_t begin) {
   Connection& connection = statement.connection;
   if (const auto wrong = syntax_error(connection, parsed)) return refuse(connection, *wrong, begin);
-  const Verdict verdict = judge(connection, parsed.text);
+  const Verdict verdict = authorize(connection, parsed.text);
   statement.ignored = verdict.ignored;
   const auto refused = verdict.denied ? verdict.denied : describe_for_module(statement, parsed);
   return refused ? std::optional{set_error(connection.outer(), *refused)} : std::nullopt;
@@ -210,7 +210,7 @@ std::optional<int> prepare_for_module(Statement& statement, const sql::ParsedSta
 std::optional<int> prepare_dumped(Statement& statement, const sql::ParsedStatement& parsed, size_t begin) {
   Connection& connection = statement.connection;
   if (const auto wrong = syntax_error(connection, parsed)) return refuse(connection, *wrong, begin);
-  const Verdict verdict = judge(connection, parsed.text);
+  const Verdict verdict = authorize(connection, parsed.text);
   if (verdict.denied) return set_error(connection.outer(), *verdict.denied);
   statement.ignored = verdict.ignored;
   statement.about = {parsed.head.kind, {}, {}};
@@ -236,7 +236,7 @@ std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flag
   const bool may_be_virtual = (flags & SQLITE_PREPARE_NO_VTAB) == 0;
   if (may_be_virtual && is_about_module_table(connection, parsed)) return prepare_for_module(statement, parsed, begin);
   if (connection.beside.is_named(connection, parsed)) return prepare_beside(statement, parsed, flags, stmt);
-  const Verdict verdict = judge(connection, parsed.text);
+  const Verdict verdict = authorize(connection, parsed.text);
   if (verdict.denied) return set_error(connection.outer(), *verdict.denied);
   statement.ignored = verdict.ignored;
   const bool of_file = parsed.head.kind == sql::StatementKind::pragma && is_of_outer(parsed.head.pragma);
@@ -265,7 +265,7 @@ std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flag
 std::optional<Trouble> judge_again(Statement& statement) {
   const unsigned present = statement.connection.hooks.authorizers;
   if (statement.authorizer == present) return std::nullopt;
-  const Verdict verdict = judge(statement.connection, statement.sql);
+  const Verdict verdict = authorize(statement.connection, statement.sql);
   if (verdict.denied) return verdict.denied;
   if (escapes(verdict, statement.about.kind)) return unjudged();
   statement.ignored = verdict.ignored;

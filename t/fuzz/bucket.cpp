@@ -9,7 +9,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   bucket::Reply reply{.region = bytes, .xml = bucket::parse_xml(bytes).value_or(bucket::Element{})};
   for (const long status : {200, 301, 400, 503}) {
     reply.status = status;
-    const auto verdict = bucket::judge({.method = "GET", .result = "ListBucketResult"}, reply);
+    const auto verdict = bucket::check_reply({.method = "GET", .result = "ListBucketResult"}, reply);
     DDB_ASSERT(verdict ? status == 200 && reply.xml.name == "ListBucketResult" : !verdict.error().message.contains('\n'));
   }
   const bucket::Environment environment{[](const char*) { return ""; },

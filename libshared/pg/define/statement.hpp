@@ -57,7 +57,7 @@ struct Statement {
   bool is_sql() const { return std::holds_alternative<SqlCommand>(command); }
   /// It says FOR UPDATE, or one of its weaker forms.
   bool locks() const { return written.lock_mode != env::LockMode::none; }
-  bool has_changing_with() const { return !written.changing_with.empty(); }
+  bool has_modifying_ctes() const { return !written.modifying_ctes.empty(); }
   /// An error whose place is one in sql() gets that of the same word in the text.
   SqlError placed(SqlError error) const;
 

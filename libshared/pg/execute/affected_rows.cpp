@@ -21,20 +21,20 @@ struct AffectedRows::Function {
 
   static void affects(sqlite3_context* context, int count, sqlite3_value** values) {
     const std::span key{values, static_cast<size_t>(count)};
-    if (self(context).looks_ || std::ranges::count(key, SQLITE_NULL, sqlite3_value_type) > 0)
+    if (self(context).is_dry_pass_ || std::ranges::count(key, SQLITE_NULL, sqlite3_value_type) > 0)
       return;  // NULL conflicts with nothing
     if (!self(context).now_.keys.insert(key_of(key)).second)
       sqlite3_result_error(context, "ON CONFLICT DO UPDATE command cannot affect row a second time", -1);
   }
   static void inserts(sqlite3_context* context, int count, sqlite3_value** values) {
-    if (!self(context).looks_) self(context).now_.keys.insert(key_of({values, static_cast<size_t>(count)}));
+    if (!self(context).is_dry_pass_) self(context).now_.keys.insert(key_of({values, static_cast<size_t>(count)}));
     sqlite3_result_int(context, 1);
   }
   static void inserted(sqlite3_context* context, int count, sqlite3_value** values) {
     sqlite3_result_int(context, self(context).now_.keys.contains(key_of({values, static_cast<size_t>(count)})) ? 1 : 0);
   }
   static void keep(sqlite3_context* context, int count, sqlite3_value** values) {
-    for (int i = 2; i + 1 < count && !self(context).looks_; i += 2)
+    for (int i = 2; i + 1 < count && !self(context).is_dry_pass_; i += 2)
       self(context).now_.kept.insert_or_assign({key_of({values + 1, 1}), sqlite3_value_int64(values[i])},
                                                codec::to_owned(sql::view_of(values[i + 1])));
     if (count > 0) sqlite3_result_value(context, values[0]);
@@ -44,7 +44,7 @@ struct AffectedRows::Function {
     const auto found = count < 2 ? all.end() : all.find({key_of({values, 1}), sqlite3_value_int64(values[1])});
     if (found != all.end()) sql::set_result(context, codec::to_view(found->second));
     else if (count > 2) sqlite3_result_value(context, values[2]);
-    else if (!self(context).looks_)
+    else if (!self(context).is_dry_pass_)
       sqlite3_result_error(context, "RETURNING of another table's column is not supported for this change", -1);
   }
 };
@@ -59,7 +59,7 @@ Result<void> AffectedRows::add_to(sqlite3* db) {
 }
 
 void AffectedRows::begin(sql::TriggerPass pass) {
-  looks_ = pass == sql::TriggerPass::looks;
+  is_dry_pass_ = pass == sql::TriggerPass::dry;
   if (pass == sql::TriggerPass::begins) of_callers_.push_back(std::exchange(now_, {}));
   if (pass != sql::TriggerPass::ends) return;
   now_ = std::move(of_callers_.back());

@@ -31,7 +31,7 @@ class AffectedRows {
   };
   Known now_;
   std::vector<Known> of_callers_;  // of the statements that this one is nested in
-  bool looks_ = false;             // the statement only finds out which rows it needs, and will run again
+  bool is_dry_pass_ = false;       // the statement only finds out which rows it needs, and will run again
 };
 
 }  // namespace ddb::pg

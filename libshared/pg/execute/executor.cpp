@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "pg/execute/changing_with.hpp"
+#include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "sql/parse/rewriter.hpp"
 
@@ -78,7 +78,7 @@ Executor::Executor(const ExecutorUses& uses) : ExecutorUses{uses} {
 }
 
 Tag Executor::run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  if (statement.has_changing_with()) return run_changing(statement, parameters, rows, alone);
+  if (statement.has_modifying_ctes()) return run_changing(statement, parameters, rows, alone);
   const bool savepoints = is_savepoint(statement);
   if (savepoints && !transaction_.in_block()) return refuse("25P01", "savepoints are for transaction blocks");
   if (savepoints && !connection_->in_transaction())

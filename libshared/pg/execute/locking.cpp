@@ -293,7 +293,7 @@ Tag Locking::run(const Statement& statement, std::span<const sql::Parameter> par
     const auto made = Statement::of(
         statement.text, {.sql = queries::with_conditions(statement.sql(), conditions),
                          .lock_mode = statement.written.locks_what_it_reads ? statement.written.lock_mode : env::LockMode::none,
-                         .changing_with = statement.written.changing_with});
+                         .modifying_ctes = statement.written.modifying_ctes});
     return executor_.run_sql(*made, all, rows, false);
   };
   auto tag = executor_.atomically(alone, once, &rows);

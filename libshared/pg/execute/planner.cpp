@@ -5,7 +5,7 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/checked_change.hpp"
 #include "pg/define/partition_table.hpp"
-#include "pg/execute/changing_with.hpp"
+#include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/read_statement.hpp"
 #include "pg/execute/setting_commands.hpp"
 #include "pg/execute/statement_traits.hpp"
@@ -154,7 +154,7 @@ SqlResult<void> Planner::describe(Statement& statement) {
   if (auto readied = transaction_.ready_session(); !readied) return readied;
   if (auto added = add_functions_for(statement); !added) return added;
   std::string sql = statement.sql();
-  if (statement.has_changing_with()) {
+  if (statement.has_modifying_ctes()) {
     const auto describe_part = [&](const std::string& part, sql::NextPart) -> SqlResult<ChangedRows> {
       auto described = describe_sql(part);
       if (!described) return std::unexpected(described.error());

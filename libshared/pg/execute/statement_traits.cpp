@@ -33,7 +33,7 @@ uint64_t rows_in_tag(std::string_view tag) {
 }
 
 bool writes(const Statement& statement) {
-  if (statement.has_changing_with()) return true;
+  if (statement.has_modifying_ctes()) return true;
   if (statement.is_sql() && (statement.kind == StatementKind::pragma || statement.kind == StatementKind::select ||
                              statement.kind == StatementKind::explain)) {
     const sql::ParsedStatement s = sql::parse_statement(statement.sql());

@@ -73,7 +73,7 @@ void Login::start(const Startup& message) {
 void Login::log_in() {
   state_.environment.login = state_.environment.user;
   if (state_.surroundings.log_ins == nullptr) return welcome(sql::everybody);
-  state_.login = state_.surroundings.newcomer();
+  state_.login = state_.surroundings.login_attempt();
   state_.login.role = state_.environment.user;
   const auto known = state_.surroundings.log_ins->recognize(state_.login);
   if (!known) return output_.say_goodbye("28000", known.error().message);
@@ -122,7 +122,7 @@ void Login::prove(const PasswordMessage& message) {
 
 /// `proof`: what SCRAM has the server say to the client in turn; empty: nothing.
 void Login::let_in(const Result<std::string>& proof) {
-  const auto role = state_.surroundings.log_ins->judge(state_.login, proof);
+  const auto role = state_.surroundings.log_ins->finish(state_.login, proof);
   if (!role) return output_.say_goodbye("28P01", role.error().message);
   if (!proof->empty()) put_sasl_data(output_.bytes(), true, *proof);
   welcome(*role);

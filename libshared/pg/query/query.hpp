@@ -71,10 +71,10 @@ struct Written {
   std::vector<LockingQuery> locking = {};         // those whose rows can be chosen first, inner ones before outer ones
   /// Of a view: the columns that each * stands for, in PostgreSQL's words, by where it begins in the text.
   std::map<size_t, std::string> stars = {};
-  bool is_call = false;                      // CALL: it has no rows if `columns` is empty
-  bool by_tree = true;                       // else SQLite reads it as the client wrote it, and nothing is known of it
-  std::vector<WithPart> changing_with = {};  // in the order of `sql`; empty: no part changes rows
-  std::vector<std::string> locked = {};      // the stored tables and views that FOR UPDATE and its weaker forms apply to
+  bool is_call = false;                       // CALL: it has no rows if `columns` is empty
+  bool by_tree = true;                        // else SQLite reads it as the client wrote it, and nothing is known of it
+  std::vector<WithPart> modifying_ctes = {};  // in the order of `sql`; empty: no part changes rows
+  std::vector<std::string> locked = {};       // the stored tables and views that FOR UPDATE and its weaker forms apply to
 };
 
 /// Of SELECT, VALUES, INSERT, UPDATE and DELETE. `size`: of its text, which bounds the work (54001). Any thread.

@@ -48,7 +48,7 @@ Written StatementWriter::statement(const Node& node) {
               .parameters = conversions_.parameters(),
               .stars = selects_.take_stars(),
               .is_call = calls,
-              .changing_with = with_.changing_with()};
+              .modifying_ctes = with_.modifying_ctes()};
   locks_.add_locks_to(out);
   if (calls && select.body.empty()) return out;
   for (Target& target : select.targets) {

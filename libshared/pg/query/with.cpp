@@ -90,7 +90,7 @@ std::string WithWriter::with(const Node& clause, Scope* outer) {
 
 /// After the whole statement. A query runs first if its rows may be wanted after a change of what it reads, or if it gives other values each
 /// time and several statements may read it.
-std::vector<WithPart> WithWriter::changing_with() const {
+std::vector<WithPart> WithWriter::modifying_ctes() const {
   std::vector<WithPart> out;
   for (const auto& [part, draws, names] : with_parts_) {
     WithPart& own = out.emplace_back(part);

@@ -32,8 +32,8 @@ class WithWriter {
 
   /// Returns "WITH ... ", and makes its parts visible; empty for an absent clause.
   std::string with(const Node& clause, Scope* outer);
-  /// Returns Written::changing_with. Call it after the whole statement.
-  std::vector<WithPart> changing_with() const;
+  /// Returns Written::modifying_ctes. Call it after the whole statement.
+  std::vector<WithPart> modifying_ctes() const;
   /// Returns a WITH of all visible parts, for a query that has to run by itself.
   std::string visible_definitions() const;
   /// Finds the innermost visible part of this name, and counts the use. nullptr: there is none. Valid until the next with().

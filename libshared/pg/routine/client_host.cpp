@@ -25,7 +25,7 @@ Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> pa
   if (std::holds_alternative<CopyCommand>(statement.command)) return refuse("0A000", "cannot COPY to/from client in a function");
   if (auto may = performer_.ready_to_run(statement); !may) return std::unexpected(may.error());
   const bool reads_or_changes = statement.is_sql() && (statement.kind == sql::StatementKind::select || changes_rows(statement));
-  const bool is_plain = reads_or_changes && !statement.locks() && !statement.has_changing_with();
+  const bool is_plain = reads_or_changes && !statement.locks() && !statement.has_modifying_ctes();
   if (is_plain) return executor_.run_sql(statement, parameters, rows, true);
   if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
   if (!reads_or_changes) connection_->note_effect();  // K13: the session cannot do it again

@@ -44,7 +44,7 @@ class PlainHost : public Host {
   SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override {
     auto statement = is_query(reading.text) ? read_statement(reading) : nullptr;
     if (!statement || (*statement != nullptr && (*statement)->is_sql() && !(*statement)->written.minds_locks &&
-                       !(*statement)->has_changing_with()))
+                       !(*statement)->has_modifying_ctes()))
       return statement;
     return needs_client(std::string{reading.text.substr(0, reading.text.find('\n'))});
   }

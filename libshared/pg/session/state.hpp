@@ -31,11 +31,11 @@ struct Surroundings {
   DatabaseRoom databases = {};
   /// Has hear() called, from then on, for what is notified in this database. May suspend the caller.
   std::function<Result<void>(const LockContext& database)> listen = {};
-  gateway::LogIns* log_ins = nullptr;                    // nullptr: nobody has to log in
-  std::function<gateway::LoginAttempt()> newcomer = {};  // who the client is, but for the role that he names
-  std::string isolation = {};                            // as ServerOptions has it
-  gateway::AllGateways* gateways = nullptr;              // nullptr: it knows of no session or statement
-  gateway::Statements* statements = nullptr;             // nullptr: they are not counted
+  gateway::LogIns* log_ins = nullptr;                         // nullptr: nobody has to log in
+  std::function<gateway::LoginAttempt()> login_attempt = {};  // as gateway::login_attempt_of()
+  std::string isolation = {};                                 // as ServerOptions has it
+  gateway::AllGateways* gateways = nullptr;                   // nullptr: it knows of no session or statement
+  gateway::Statements* statements = nullptr;                  // nullptr: they are not counted
   /// The roles that there are; may be empty, and give nullptr: none.
   std::function<std::shared_ptr<const sql::Access>()> access = {};
   bool full = false;              // there are too many clients: he is told so, once he has said what he speaks

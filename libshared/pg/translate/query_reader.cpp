@@ -200,7 +200,7 @@ class QueryReader {
     if (!written) return written;
     written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : tokens.is(1, "ROUTE") ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");
     written->columns.clear();
-    written->changing_with.clear();
+    written->modifying_ctes.clear();
     return written;
   }
 

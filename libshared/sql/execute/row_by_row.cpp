@@ -118,7 +118,7 @@ class RowByRow : private TriggerContext {
     const auto plan = enter(change_.insert_text(all_places(false)));
     if (!plan) return std::unexpected(plan.error());
     work_.stages().set_pass(Stages::Pass::dry);
-    settings_.announce(TriggerPass::looks);
+    settings_.announce(TriggerPass::dry);
     SqlResult<void> done;
     for (auto row = rows.begin(); done && row != rows.end(); ++row) {
       const Values whole = spread(*row);

@@ -33,7 +33,7 @@ enum class UniqueCheck : uint8_t {
 /// What triggers run for, as a statement changes rows.
 enum class TriggerPass : uint8_t {
   begins,   // the statement begins, maybe once more: what they have said so far is void
-  looks,    // only to learn which rows the statement needs
+  dry,      // only to learn which rows the statement needs
   changes,  // for good
   ends      // the statement is over; those of a nested one come between its begins and this
 };

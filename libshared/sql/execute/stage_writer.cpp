@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "sql/execute/draft_indexes.hpp"
-#include "sql/write/looking.hpp"
+#include "sql/write/dry_pass.hpp"
 #include "sql/write/pieces.hpp"
 
 namespace ddb::sql {
@@ -132,11 +132,11 @@ SqlResult<void> StageWriter::page_in_conflicts(const BoundPlan& bound) {
   if (settings_.foreign_keys && !settings_.defers_all_foreign_keys() && work_.uses(Mechanism::batch_checks))
     work_.stages().expect_parents(txn_.is_one_statement() ? plan.maybe_proposed : plan.proposed);
   work_.stages().set_pass(Stages::Pass::dry);
-  settings_.announce(TriggerPass::looks);
+  settings_.announce(TriggerPass::dry);
   for (size_t run = 0; run < bound.runs; ++run) {
     stepper_.bind(plan.main, bound, run);
     auto collected = stepper_.finish(plan.main);
-    if (!collected && collected.error().error.message == not_while_looking) break;
+    if (!collected && collected.error().error.message == ends_dry_pass) break;
     if (!collected) return collected;
   }
   if (auto resolved = work_.stages().resolve_claims(); !resolved) return errors_.of_store(resolved.error());

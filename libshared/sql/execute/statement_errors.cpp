@@ -10,7 +10,6 @@
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/key_literal.hpp"
-#include "sql/write/looking.hpp"
 
 namespace ddb::sql {
 

@@ -13,7 +13,7 @@
 
 #include "env/random.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/write/looking.hpp"
+#include "sql/write/dry_pass.hpp"
 #include "unit/sql/database.hpp"
 #include "unit/support/setting.hpp"
 
@@ -32,13 +32,13 @@ class CountingDie {
     sqlite3_create_function(db, "die", 2, SQLITE_UTF8, this, roll, nullptr, nullptr);
   }
   /// As the library for SQLite's programs does.
-  void begin_pass(sql::TriggerPass pass) { only_looks_ = pass == sql::TriggerPass::looks; }
+  void begin_pass(sql::TriggerPass pass) { is_dry_pass_ = pass == sql::TriggerPass::dry; }
   std::string take_calls() { return ++seed_, fmt::format("{}", std::exchange(calls_, {})); }
 
  private:
   static void roll(sqlite3_context* context, int, sqlite3_value** values) {
     auto& self = *static_cast<CountingDie*>(sqlite3_user_data(context));
-    if (self.only_looks_) return sqlite3_result_error(context, sql::not_while_looking.data(), -1);
+    if (self.is_dry_pass_) return sqlite3_result_error(context, sql::ends_dry_pass.data(), -1);
     const std::pair arguments{sqlite3_value_int(values[0]), sqlite3_value_int(values[1])};
     uint64_t seed = self.seed_;
     for (const int part : {arguments.first, arguments.second, self.calls_[arguments]++}) seed = Random{seed + part}.next();
@@ -46,7 +46,7 @@ class CountingDie {
   }
 
   uint64_t seed_;
-  bool only_looks_ = false;
+  bool is_dry_pass_ = false;
   std::map<std::pair<int, int>, int> calls_;
 };
 

@@ -1,4 +1,4 @@
-#include "pg/execute/changing_with.hpp"
+#include "pg/execute/modifying_ctes.hpp"
 
 #include <fmt/format.h>
 
@@ -64,12 +64,12 @@ class ChangedRelation {
 SqlResult<std::string> after_changes(const queries::Written& statement, const sql::Schema& schema, const RunPart& run) {
   const sql::ParsedStatement s = sql::parse_statement(statement.sql);
   std::vector<ChangedRelation> targets;
-  for (const queries::WithPart& part : statement.changing_with) targets.emplace_back(schema, sql::unquote(part.changed));
+  for (const queries::WithPart& part : statement.modifying_ctes) targets.emplace_back(schema, sql::unquote(part.changed));
   targets.emplace_back(schema, s.head.dml.table);
   std::span<const ChangedRelation> later{targets};
   std::string with;  // the parts so far
   size_t at = 0;
-  for (const queries::WithPart& part : statement.changing_with) {
+  for (const queries::WithPart& part : statement.modifying_ctes) {
     size_t open = sql::find_word(s, {at, s.tokens.size()}, "AS");
     while (!s.symbol(open, "(")) ++open;
     const size_t behind = sql::skip_parentheses(s, open, s.tokens.size());
