@@ -67,23 +67,16 @@ std::string content_query_of(const Table* table, const Schema& schema) {
 }
 
 /// A statement that fires the trigger and accesses only its table.
-std::string event_of(const ParsedStatement& trigger, const std::string& table, const std::string& column) {
-  for (size_t i = 0; i < trigger.tokens.size() && !trigger.is(i, "ON"); ++i) {
-    if (trigger.is(i, "INSERT")) return "INSERT INTO main." + quote_name(table) + " DEFAULT VALUES";
-    if (trigger.is(i, "DELETE")) return "DELETE FROM main." + quote_name(table);
-    if (trigger.is(i, "UPDATE"))
-      return "UPDATE main." + quote_name(table) + " SET " + quote_name(trigger.is(i + 1, "OF") ? trigger.name(i + 2) : column) +
-             " = NULL";
-  }
-  return {};
+std::string event_of(const TriggerHead& trigger, const std::string& table, const std::string& column) {
+  const std::string target = "main." + quote_name(table);
+  if (trigger.event == StatementKind::insert) return "INSERT INTO " + target + " DEFAULT VALUES";
+  if (trigger.event == StatementKind::erase) return "DELETE FROM " + target;
+  return "UPDATE " + target + " SET " + quote_name(trigger.columns.empty() ? column : trigger.columns.front()) + " = NULL";
 }
 
 Right fired_by(const ParsedStatement& trigger) {
-  for (size_t i = 0; i < trigger.tokens.size() && !trigger.is(i, "ON"); ++i) {
-    if (trigger.is(i, "INSERT")) return Right::insert;
-    if (trigger.is(i, "DELETE")) return Right::erase;
-  }
-  return Right::update;
+  const StatementKind event = parse_trigger(trigger).event;
+  return event == StatementKind::insert ? Right::insert : event == StatementKind::erase ? Right::erase : Right::update;
 }
 
 /// What the key's action does to the child's rows after this change of the parent's. nullopt: nothing.
@@ -176,11 +169,8 @@ struct Authorizer::Impl final : Examiner {
     return all;
   }
 
-  static bool joins_by_names(const ParsedStatement& s) {
-    for (size_t i = 0; i < s.tokens.size(); ++i)
-      if (s.is(i, "USING") || s.is(i, "NATURAL")) return true;
-    return false;
-  }
+  /// Goes by the words, because a check of rights must not miss a statement that has no tree.
+  static bool joins_by_names(const ParsedStatement& s) { return s.contains(s.all(), "USING") || s.contains(s.all(), "NATURAL"); }
 
   /// Adds the columns that SQLite's authorizer does not report. If SQLite cannot plan the statement on the empty tables, as for
   /// writes, all columns of the tables that it reads count.
@@ -475,17 +465,17 @@ struct Authorizer::Impl final : Examiner {
   /// The accesses of the trigger, as if it were defined on `table`.
   Result<std::set<Touch>> touched_by_trigger(const ParsedStatement& s, const Trigger& trigger, const std::string& table) {
     Edits edits{s.text};
-    const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
-    for (size_t i = 0; i < on; ++i)
-      if (s.is(i, "INSTEAD") && s.is(i + 1, "OF")) edits.replace(s.tokens[i].offset, s.tokens[i + 1].end(), "BEFORE");
-    edits.replace(s.tokens[on].end(), s.tokens[on + (s.symbol(on + 2, ".") ? 3 : 1)].end(), " main." + quote_name(table));
+    const TriggerHead head = parse_trigger(s);
+    if (!head.instead_of.empty())
+      edits.replace(s.tokens[head.instead_of.first].offset, s.tokens[head.instead_of.last - 1].end(), "BEFORE");
+    edits.replace(s.tokens[head.table.first].offset, s.tokens[head.table.last - 1].end(), " main." + quote_name(table));
     const std::string create = edits.apply(s.tokens.front().offset, s.tokens.back().end());
     const auto first = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(table));
     const std::string column = first && first->columns() > 0 ? sqlite3_column_name(first->get(), 0) : "";
     replaces = replaces || says_replace(create);
     if (auto made = db->run(create); !made) return std::unexpected(made.error());
     of_trigger_alone = true;
-    auto inside = touched_by(event_of(s, table, column));
+    auto inside = touched_by(event_of(head, table, column));
     of_trigger_alone = false;
     if (inside && joins_by_names(s))
       for (const SourceName& source : sources_of(s))

@@ -491,6 +491,7 @@ TriggerHead parse_trigger(const ParsedStatement& s) {
   const bool has_timing = !s.is_any(verb - 2, {"TRIGGER", "EXISTS", "."});  // or that word is its name
   head.is_before = has_timing && s.is(verb - 1, "BEFORE");
   head.is_after = has_timing && s.is(verb - 1, "AFTER");
+  if (s.is(verb - 2, "INSTEAD") && s.is(verb - 1, "OF")) head.instead_of = {verb - 2, verb};
   for (size_t i = verb + 2; i < on; i += 2) head.columns.push_back(s.name(i));
   size_t name_end = on + 2;
   if (name_end + 1 < last && s.symbol(name_end, ".")) name_end += 2;

@@ -158,6 +158,7 @@ struct TriggerHead {
   bool is_before = false, is_after = false;  // it says so
   StatementKind event = StatementKind::insert;
   std::vector<std::string> columns;  // of UPDATE OF
+  TokenSpan instead_of;        // these two words
   TokenSpan table;             // behind ON
   TokenSpan when;              // behind WHEN
   size_t begin = 0;            // BEGIN

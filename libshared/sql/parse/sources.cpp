@@ -48,6 +48,11 @@ std::vector<SourceName> sources_by_tokens(const ParsedStatement& s) {
   return found;
 }
 
+const SyntaxNode* innermost_query(const SyntaxNode* node) {
+  while (node != nullptr && !node->is(NodeKind::query)) node = node->parent;
+  return node;
+}
+
 }  // namespace
 
 std::vector<SourceName> sources_of(const ParsedStatement& s) {
@@ -58,6 +63,20 @@ std::vector<SourceName> sources_of(const ParsedStatement& s) {
     if (node.is_relation() || (node.is(NodeKind::target) && s.is(node.parent->token, "DELETE")))
       found.push_back({node.span.first, node.token});
   std::ranges::sort(found, {}, &SourceName::name);
+  return found;
+}
+
+std::vector<RowReference> row_references(const ParsedStatement& s, TokenSpan span) {
+  std::vector<RowReference> found;
+  for (size_t qualifier = span.first; qualifier < span.last; ++qualifier) {
+    const SyntaxNode* const node = s.tree().at(qualifier);
+    if (node == nullptr || !node->is(NodeKind::column) || node->span.first != qualifier || node->token != qualifier + 2) continue;
+    const bool is_new = equal_nocase(s.name(qualifier), "new");
+    if (!is_new && !equal_nocase(s.name(qualifier), "old")) continue;
+    const SyntaxNode* const source = source_named_at(s, qualifier);
+    if (source == nullptr || innermost_query(source) != innermost_query(node))
+      found.push_back({is_new, s.name(node->token), s.tokens[qualifier].offset, s.tokens[node->token].end()});
+  }
   return found;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <vector>
 
 #include "sql/parse/head.hpp"
@@ -16,5 +17,15 @@ struct SourceName {
 
 /// Of the whole statement, sub-queries included, from left to right; and what DELETE is FROM. Without a tree, other words may be among them.
 std::vector<SourceName> sources_of(const ParsedStatement& s);
+
+/// NEW.x or OLD.x in a trigger.
+struct RowReference {
+  bool is_new = false;
+  std::string column;
+  size_t begin = 0, end = 0;  // offsets in the text
+};
+
+/// Those within `span`, from left to right. As in SQLite, a source of the same SELECT that is called new or old hides the trigger's row.
+std::vector<RowReference> row_references(const ParsedStatement& s, TokenSpan span);
 
 }  // namespace ddb::sql

@@ -8,6 +8,7 @@
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
@@ -124,13 +125,10 @@ std::optional<std::string> rows_of(const ParsedStatement& s, const DmlHead& d, c
 std::string in_update(const std::string& text, const std::map<std::string, std::string>& set, const std::string& target) {
   const ParsedStatement s = parse_statement(text);
   Edits edits{s.text};
-  for (size_t i = 0; i + 2 < s.tokens.size(); ++i) {
-    const bool is_new = s.is(i, "NEW");
-    if ((!is_new && !s.is(i, "OLD")) || !s.symbol(i + 1, ".") || !s.is_name(i + 2)) continue;
-    const auto changed = set.find(to_lower(s.name(i + 2)));
-    const std::string column = target + "." + quote_name(s.name(i + 2));
-    edits.replace(s.tokens[i].offset, s.tokens[i + 2].end(),
-                  is_new && changed != set.end() ? "(" + changed->second + ")" : column);
+  for (const RowReference& field : row_references(s, s.all())) {
+    const auto changed = field.is_new ? set.find(to_lower(field.column)) : set.end();
+    edits.replace(field.begin, field.end,
+                  changed != set.end() ? "(" + changed->second + ")" : target + "." + quote_name(field.column));
   }
   return edits.apply();
 }

@@ -7,6 +7,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
@@ -58,6 +59,8 @@ TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std
   };
   for (const SourceName& source : sources_of(s))
     if (source.schema == source.name) qualify(source.name);
+  for (const SyntaxNode& node : s.tree().nodes())
+    if (node.is(NodeKind::call) && s.is(node.token, "RAISE")) replace_raise(s, node.token, edits);
   const auto step_of = [&](TokenSpan span, const Head& statement) {
     Step step{.kind = statement.kind, .verb = {}, .rest = {}, .fields = {}};
     if (step.kind == StatementKind::insert || step.kind == StatementKind::update) {
@@ -65,13 +68,10 @@ TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std
       step.verb = s.cut({std::exchange(span.first, behind), behind});
       qualify(statement.dml.target.first);
     }
-    for (size_t i = span.first; i + 2 < span.last; ++i) {
-      if (s.is(i, "RAISE") && s.symbol(i + 1, "(")) replace_raise(s, i, edits);
-      const bool is_new = s.is_name(i) && same_name(s.name(i), "new"), is_old = s.is_name(i) && same_name(s.name(i), "old");
-      if ((!is_new && !is_old) || !s.symbol(i + 1, ".")) continue;
-      step.fields.push_back({is_new, s.name(i + 2)});
-      const Column* const column = table == nullptr ? nullptr : table->find_column(s.name(i + 2));
-      edits.replace(s.tokens[i].offset, s.tokens[i + 2].end(), field_text(step.fields.size(), column, is_new && is_before));
+    for (const RowReference& field : row_references(s, span)) {
+      step.fields.push_back({field.is_new, field.column});
+      const Column* const column = table == nullptr ? nullptr : table->find_column(field.column);
+      edits.replace(field.begin, field.end, field_text(step.fields.size(), column, field.is_new && is_before));
     }
     step.rest = edits.apply(s.tokens[span.first].offset, s.tokens[span.last - 1].end());
     return step;
@@ -97,7 +97,7 @@ std::set<std::string> relations_with_bodies(const Schema& schema, const std::set
     const std::string host = to_lower(trigger->table);
     for (const TokenSpan span : head.body) writers.emplace(to_lower(parse_head(s, span).dml.table), host);
     // SQLite never sees the rows of a view that has a program.
-    const bool shares_view = with_programs.contains(host) && find_word(s, {0, head.table.first}, "INSTEAD") < head.table.first;
+    const bool shares_view = with_programs.contains(host) && !head.instead_of.empty();
     if (shares_view || trigger->sql.contains(fmt::format("{}(", call_function)) || replaces_change(*trigger, s, head))
       out.insert(host);
   }
