@@ -71,6 +71,7 @@ struct Environment {
   std::function<std::vector<gateway::StatementTotals>()> statements = {};
   std::function<void()> reset_statements = [] {};
   sql::Routines* routines = nullptr;  // calls users' functions
+  bool is_dry_pass = false;           // sql::TriggerPass::dry
   std::function<int64_t()> trigger_depth = [] { return 0; };
   /// Of a database, or of all without a name; measured once for a statement.
   std::function<const keeper::MeasuredSpace&(const std::string& database)> space = {};

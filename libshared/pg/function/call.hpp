@@ -21,6 +21,7 @@
 #include "pg/type/json.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/tsearch/missing_library.hpp"
+#include "sql/write/dry_pass.hpp"
 
 namespace ddb::pg {
 
@@ -185,6 +186,13 @@ void entry(sqlite3_context* context, int count, sqlite3_value** values) {
 template <auto body>
 void strict(sqlite3_context* context, int count, sqlite3_value** values) {
   if (!Call{context, count, values}.has_null()) entry<body>(context, count, values);
+}
+
+/// For an entry with an effect, which must happen once for a row: it ends a dry pass instead of running in it.
+template <auto function>
+void with_effect(sqlite3_context* context, int count, sqlite3_value** values) {
+  const Call call{context, count, values};
+  call.environment().is_dry_pass ? call.fail(std::string{sql::ends_dry_pass}) : function(context, count, values);
 }
 
 inline void always_null() {}

@@ -117,8 +117,8 @@ constinit const FunctionList client_functions{
     Function{"pg_blocking_pids", strict<blocking_pids>},
     Function{"pg_isolation_test_session_is_blocked", strict<session_is_blocked>},
     Function{"pg_export_snapshot", entry<export_snapshot>},
-    Function{"pg_cancel_backend", strict<signal_client<false>>},
-    Function{"pg_terminate_backend", strict<signal_client<true>>},
+    Function{"pg_cancel_backend", with_effect<strict<signal_client<false>>>},
+    Function{"pg_terminate_backend", with_effect<strict<signal_client<true>>>},
 };
 
 }  // namespace ddb::pg

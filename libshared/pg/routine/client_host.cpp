@@ -33,7 +33,10 @@ Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> pa
 }
 
 SqlResult<uint64_t> ClientHost::run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
+  // An exception block would catch the error that ends a dry pass.
+  const bool was_dry_pass = std::exchange(state_.environment.is_dry_pass, false);
   const Tag tag = perform(statement, parameters, rows);
+  state_.environment.is_dry_pass = was_dry_pass;
   if (tag) return rows_in_tag(*tag);
   // A violation is described now, while it is known which table the statement was to change.
   return std::unexpected(tag.error().sqlstate.starts_with("23") ? error_of(report_of(tag.error())) : tag.error());

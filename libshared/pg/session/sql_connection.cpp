@@ -62,6 +62,7 @@ SqlResult<void> SqlConnection::open() {
     return added ? add_catalogs(db, &state_.environment) : added;
   };
   options.triggers_run = [this](sql::TriggerPass pass) {
+    state_.environment.is_dry_pass = pass == sql::TriggerPass::dry;
     for (const Extension& extension : extensions_) extension.begin_pass(pass);
   };
   auto opened = state_.surroundings.open_session(std::move(options));

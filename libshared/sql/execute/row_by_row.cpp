@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "sql/read/statement_snapshot.hpp"
+#include "sql/write/dry_pass.hpp"
 #include "sql/write/pieces.hpp"
 
 namespace ddb::sql {
@@ -125,6 +126,7 @@ class RowByRow : private TriggerContext {
       bind((*plan)->main, whole, all_places(false), {});
       done = stepper_.finish((*plan)->main);
     }
+    if (!done && done.error().error.message == ends_dry_pass) done = {};
     settings_.announce(TriggerPass::changes);
     const bool draws = !plan_.rows;  // no program runs between the rows, which might draw rowids itself
     return done ? errors_.checked(work_.stages().resolve_claims(draws)) : done;
