@@ -75,7 +75,7 @@ void pg_cursors(Rows& out, const Schema&) {
 void pg_prepared_statements(Rows& out, const Schema&) {
   for (const Prepared& one : out.environment.prepared ? out.environment.prepared() : std::vector<Prepared>{}) {
     Array types;
-    for (const uint32_t type : one.parameter_types) types.emplace_back(std::string{type_of(type).words});
+    for (const uint32_t type : one.parameter_types) types.emplace_back(std::to_string(type));
     out.add({one.name, one.statement, null, types, one.by_sql, 0, 0});
   }
 }

@@ -15,6 +15,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/query/signatures.hpp"
 #include "pg/query/table_functions.hpp"
+#include "pg/query/value.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/array.hpp"
@@ -372,12 +373,6 @@ void regnamespace(const Call& call) {
   for (const auto& [name, oid] : namespaces_of(*schema))
     if (oid == call.integer(0)) return call.give(name);
 }
-SqlResult<Array> regnamespaces(const Call& call, Array names) {
-  return with_each(std::move(names), [&](const std::string& name) -> SqlResult<std::string> {
-    const auto number = namespace_number(*call.schema(), name);
-    return number ? SqlResult<std::string>{std::to_string(*number)} : std::unexpected(number.error());
-  });
-}
 /// a integer, m public.mood
 std::string shown_arguments(const Call& call, const std::string& list) {
   constexpr std::string_view head = "CREATE FUNCTION f(";
@@ -456,6 +451,44 @@ std::string words_of_type(const Call& call, uint32_t type) {
 void regtype(const Call& call, const std::string& text) {
   if (call.type(0) == SQLITE_INTEGER) return call_body(words_of_type, call);
   text.starts_with('{') ? call.give(numbers_of_types(*call.schema(), text)) : call.give(number_of_type(*call.schema(), text));
+}
+
+// Arrays of regclass and its like. `type` is that of the elements.
+
+SqlResult<int64_t> object_number(const Call& call, const std::string& name, uint32_t type) {
+  if (const auto number = number_in<int64_t>(name)) return *number;
+  if (type == queries::regnamespace) return namespace_number(*call.schema(), name);
+  const bool is_role = type == queries::regrole;
+  const auto found = is_role ? role_number(call.environment(), name.starts_with('"') ? sql::unquote(name) : sql::to_lower(name))
+                             : find_relation(call, name);
+  if (!found) return refuse(fmt::format("{} \"{}\" does not exist", is_role ? "role" : "relation", name));
+  return *found;
+}
+std::string object_name(const Call& call, int64_t number, uint32_t type) {
+  if (number == 0) return "-";
+  if (type == oid::regtype) return shown_type_words(call, static_cast<uint32_t>(number), -1);
+  if (type == queries::regrole) return shown_identifier(role_name(call.environment(), number));
+  if (type == queries::regclass) return shown_relation(call, number).value_or(std::to_string(number));
+  const auto schema = call.schema();
+  for (const auto& [name, oid] : namespaces_of(*schema))
+    if (oid == number) return shown_identifier(name);
+  return std::to_string(number);
+}
+SqlResult<std::string> object_numbers(const Call& call, std::string_view names, uint32_t type) {
+  return with_each_leaf(names, [&](const std::string& name) {
+    const auto number = object_number(call, name, type);
+    return number ? SqlResult<std::string>{std::to_string(*number)} : std::unexpected(number.error());
+  });
+}
+SqlResult<std::string> object_names(const Call& call, std::string_view numbers, uint32_t type) {
+  return with_each_leaf(numbers, [&](const std::string& text) -> SqlResult<std::string> {
+    const auto number = number_in<int64_t>(text);
+    return number ? object_name(call, *number, type) : text;
+  });
+}
+/// Stored views call it.
+SqlResult<std::string> regnamespaces(const Call& call, std::string_view names) {
+  return object_numbers(call, names, queries::regnamespace);
 }
 
 // Advisory locks.
@@ -574,6 +607,8 @@ constinit const FunctionList of_the_session{
     Function{"pg_regclass", 1, entry<regclass>}.steadily(),
     Function{"pg_regnamespace", 1, strict<regnamespace>}.steadily(),
     Function{"pg_regnamespaces", 1, strict<regnamespaces>}.steadily(),
+    Function{"pg_object_numbers", 2, strict<object_numbers>}.steadily(),
+    Function{"pg_object_names", 2, strict<object_names>}.steadily(),
     Function{"pg_relation", 1, strict<relation_words>}.steadily(),
     Function{"pg_type_words", 1, strict<words_of_type>}.steadily(),
     Function{"pg_regtype", 1, entry<regtype>}.steadily(),

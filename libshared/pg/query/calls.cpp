@@ -103,7 +103,7 @@ std::optional<Value> CallWriter::special_call(std::string_view name, std::vector
   }
   if (name == "pg_typeof" && given.size() == 1 && first.type() != dynamic) {
     const bool has_records = first.type() == oid::text_array && first.kind.fields;
-    const bool named = has_records || is_object_number(first.type()) || is_bits(first.type()) || first.type() == jsonpath ||
+    const bool named = has_records || has_object_numbers(first.type()) || is_bits(first.type()) || first.type() == jsonpath ||
                        first.type() == oid::unknown;
     const std::string type =
         named ? sql::quote_text(has_records ? "record[]" : words_of(first.type())) : std::to_string(first.type());

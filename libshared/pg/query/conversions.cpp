@@ -31,7 +31,7 @@ constexpr std::array widening{oid::int2, oid::int4, oid::int8, oid::numeric, oid
 bool is_made(uint32_t type) { return is_enumeration(type) || is_composite(type) || is_made_range(type); }
 
 /// Clients send its values as texts.
-bool is_read_by_cast(uint32_t type) { return is_object_number(type) || is_bits(type) || type == jsonpath || type == regproc; }
+bool is_read_by_cast(uint32_t type) { return has_object_numbers(type) || is_bits(type) || type == jsonpath || type == regproc; }
 
 /// "12:00+01"
 bool names_zone(std::string_view time) { return time.contains(':') && time.find_first_of("+-", time.find(':')) != time.npos; }
@@ -169,7 +169,7 @@ Value Conversions::parameter(size_t number) {
 
 Value Conversions::first_use(Value value, uint32_t type) {
   const size_t number = std::stoul(value.said), offset = value.offset;
-  parameters_.try_emplace(number, is_read_by_cast(type) ? oid::text : type);
+  parameters_.try_emplace(number, !is_read_by_cast(type) ? type : is_array(type) ? oid::text_array : oid::text);
   value = parameter(number);
   value.offset = offset;
   return convert(std::move(value), type);
@@ -202,9 +202,9 @@ Kind Conversions::named(const Node& type) const {
   else if (kind.type == oid::interval && !numbers.empty()) kind.modifier = modifier_of_interval(type["typmods"]);
   else if (!numbers.empty()) kind.modifier = declared_type(fmt::format("{}({})", name, numbers)).modifier;
   if (!type["arrayBounds"]) return kind;
-  if (array_type_of(kind.type).element != kind.type)
+  if (array_type_in_expression(kind.type).element != kind.type)
     stop("42704", fmt::format("type \"{}[]\" does not exist", name), type.offset());
-  return {.type = array_type_of(kind.type).oid, .modifier = kind.modifier};
+  return {.type = array_type_in_expression(kind.type).oid, .modifier = kind.modifier};
 }
 
 Value Conversions::literal(Value value, uint32_t type) const {
@@ -267,6 +267,7 @@ Value Conversions::of_string(const Value& value, uint32_t type) const {
   if (is_renamed(type)) return called("pg_as", value, type, fmt::format(", '{}'", type_of(type).name));
   if (type == oid::int2vector || type == oid::oidvector) return called("pg_vector", value, type);
   if (type == oid::regtype_array) return called("pg_regtype", value, type);
+  if (has_object_numbers(type)) return called("pg_object_numbers", value, type, fmt::format(", {}", type_of(type).element));
   if (is_array(type)) return called(fmt::format("pg_{}", type_of(type).name), value, type, number);
   if (type == oid::oid) return called("pg_int8", value, type);
   if (type == oid::record) unsupported("input of anonymous composite types", value.offset);
@@ -314,6 +315,7 @@ Value Conversions::to_number(Value value, uint32_t type) const {
 
 Value Conversions::to_array(Value value, uint32_t type) const {
   const uint32_t from = type_of(value.type()).element, to = type_of(type).element;
+  if (is_object_number(from) && is_string(to)) return retyped(as_shown(std::move(value)), type);
   const bool vector = value.type() == oid::int2vector || value.type() == oid::oidvector;  // counts from 0, and stays so
   const bool same_texts =
       (is_integer(from) && (vector || is_implicit(from, to))) || (is_string(from) && is_string(to) && from != oid::bpchar);

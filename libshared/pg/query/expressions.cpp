@@ -201,10 +201,6 @@ Value ExpressionWriter::cast(const Node& node, Scope& scope) {
     return called("pg_numeric_round", as_digits(expression_as(oid::numeric, given, scope)), oid::numeric,
                   fmt::format(", {}", scale.number()));
   }
-  if (const Node& type = node["typeName"]; type["arrayBounds"] && type["names"].back().text() == "regnamespace") {
-    type.skip();
-    return called("pg_regnamespaces", expression_as(oid::text_array, given, scope), oid::oid_array);
-  }
   const Kind type = conversions_.named(node["typeName"]);
   if (given.is("A_ArrayExpr") && is_array(type.type) && type.type != oid::regtype_array) return array(given, scope, &type);
   const bool of_bits = given["bsval"] && (is_bits(type.type) || is_integer(type.type));

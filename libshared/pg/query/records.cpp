@@ -65,7 +65,7 @@ Value as_json(Conversions& conversions, Value value) {
     return json(fmt::format("pg_record_json({}, {})", value.sql, sql::quote_text(shape)));
   if (value.type() == oid::record && value.form != Form::null)
     unsupported("JSON of a record whose fields are not known", value.offset);
-  if (is_object_number(value.type())) value = as_shown(std::move(value));
+  if (has_object_numbers(value.type())) value = as_shown(std::move(value));
   value = value.type() == oid::numeric ? as_exact(std::move(value)) : with_spaces(std::move(value));
   return json(fmt::format("pg_to_json({}, {})", value.sql, value.type() == dynamic ? oid::unknown : value.type()));
 }

@@ -78,7 +78,7 @@ std::string ReturningWriter::returning(const Node& node, const sql::Table& table
     if (const auto column = bare.find(target.value.sql); column != bare.end())
       target.column = target.value.sql = column->second, target.value.form = Form::column;
     target.value = conversions_.resolved(std::move(target.value));
-    if (limits_.is_at_top() && is_object_number(target.value.type())) target.value = as_shown(std::move(target.value));
+    if (limits_.is_at_top() && has_object_numbers(target.value.type())) target.value = as_shown(std::move(target.value));
   }
   if (state.passes_new_rows) {
     Value& first = out.targets.front().value;

@@ -39,7 +39,7 @@ Written StatementWriter::statement(const Node& node) {
       // Clients of SQLite's dialect sort a view's numeric by this collation.
       if (context_.view)
         return value.kind.exact && value.kind.table == 0 ? ordered(std::move(value)) : without_collation(std::move(value));
-      return is_object_number(value.type()) ? as_shown(std::move(value)) : value;
+      return has_object_numbers(value.type()) ? as_shown(std::move(value)) : value;
     });
   }
   if (const std::string_view clause = node.unread(); !clause.empty())  // TY2

@@ -48,6 +48,8 @@ std::string full_order_of(const Kind& kind) {
 
 bool is_array(uint32_t type) { return type != oid::unknown && type_of(type).category == 'A'; }
 
+bool has_object_numbers(uint32_t type) { return is_object_number(type) || is_object_number(type_of(type).element); }
+
 /// An array of anonymous records is one of texts that knows their fields.
 Kind element_kind(const Kind& array) {
   const uint32_t type = array.fields && array.type == oid::text_array ? oid::record : type_of(array.type).element;
@@ -55,7 +57,7 @@ Kind element_kind(const Kind& array) {
 }
 
 Kind array_kind(const Kind& element) {
-  return {.type = is_array(element.type) ? element.type : array_type_of(element.type).oid, .fields = element.fields};
+  return {.type = is_array(element.type) ? element.type : array_type_in_expression(element.type).oid, .fields = element.fields};
 }
 
 Kind record_kind(std::vector<NamedKind> fields, bool nullable) {
@@ -206,7 +208,7 @@ Value of_element(std::string sql, const Kind& kind) {
   Value value{.sql = std::move(sql), .kind = kind};
   value.kind.nullable = true, value.kind.table = 0, value.kind.exact = kind.type == oid::numeric;
   if (kind.type == oid::bpchar) value.kind.modifier = -1;
-  const uint32_t type = kind.type == oid::oid || kind.type == oid::regtype ? oid::int8 : kind.type;
+  const uint32_t type = kind.type == oid::oid || is_object_number(kind.type) ? oid::int8 : kind.type;
   const bool is_read = is_integer(type) || is_real(type) || type == oid::boolean || type == oid::bytea ||
                        type == oid::timestamptz || type == oid::tid;
   if (is_read) value.sql = fmt::format("pg_{}({})", type_of(type).name, value.sql);
@@ -223,6 +225,8 @@ Value as_shown(Value value) {
     return called("pg_local", value, oid::text, fmt::format(", {}", type));
   if (type == regclass) return called("pg_relation", value, oid::text);
   if (is_object_number(type)) return called(type == oid::regtype ? "pg_type_words" : "pg_" + words_of(type), value, oid::text);
+  if (has_object_numbers(type))
+    return called("pg_object_names", value, oid::text_array, fmt::format(", {}", type_of(type).element));
   return as_element(std::move(value));
 }
 

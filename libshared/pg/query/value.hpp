@@ -65,6 +65,8 @@ constexpr bool is_object_number(uint32_t type) {
 /// Releases have taken numbers and truth values for it.
 inline bool is_one_bit(const Kind& kind) { return kind.type == oid::bit && kind.modifier == 1; }
 bool is_array(uint32_t type);
+/// An object's number, or an array of them.
+bool has_object_numbers(uint32_t type);
 Kind element_kind(const Kind& array);
 Kind array_kind(const Kind& element);
 Kind record_kind(std::vector<NamedKind> fields, bool nullable = true);

@@ -122,7 +122,7 @@ Value Values::packed(const Datum& datum) {
   RecordFields texts;
   for (size_t i = 0; i < datum.fields.size(); ++i) {
     const Kind& kind = (*datum.kind.fields)[i].kind;
-    texts.push_back(text_of(datum.fields[i], kind, !queries::is_object_number(kind.type)));
+    texts.push_back(text_of(datum.fields[i], kind, !queries::has_object_numbers(kind.type)));
   }
   return record_text(texts);
 }

@@ -15,6 +15,13 @@ namespace ddb::pg {
 
 namespace {
 
+/// Only expressions have these, so neither declarations nor the catalogs know them.
+constexpr std::array object_arrays{
+    Type{2210, "_regclass", "regclass[]", -1, 'A', 2205},
+    Type{4090, "_regnamespace", "regnamespace[]", -1, 'A', 4089},
+    Type{4097, "_regrole", "regrole[]", -1, 'A', 4096},
+};
+
 constexpr std::array type_table{
     Type{oid::boolean, "bool", "boolean", 1, 'B'},
     Type{oid::bytea, "bytea", "bytea", -1, 'U'},
@@ -270,7 +277,9 @@ const Type& type_of(uint32_t wanted) {
   if (is_made_range(wanted)) return range;
   if (is_enumeration_array(wanted) || is_composite_array(wanted) || is_made_range_array(wanted)) return array_of_made(wanted);
   const auto found = std::ranges::find(type_table, wanted, &Type::oid);
-  return found == type_table.end() ? type_of(oid::text) : *found;
+  if (found != type_table.end()) return *found;
+  const auto* const array = std::ranges::find(object_arrays, wanted, &Type::oid);
+  return array == object_arrays.end() ? type_of(oid::text) : *array;
 }
 
 const Type& array_type_of(uint32_t element) {
@@ -279,6 +288,11 @@ const Type& array_type_of(uint32_t element) {
   if (is_made_range(element)) return type_of(element - range_arrays);
   const auto found = std::ranges::find(type_table, element, &Type::element);
   return element == oid::unknown || found == type_table.end() ? type_of(oid::text_array) : *found;
+}
+
+const Type& array_type_in_expression(uint32_t element) {
+  const auto* const array = std::ranges::find(object_arrays, element, &Type::element);
+  return array == object_arrays.end() ? array_type_of(element) : *array;
 }
 
 DeclaredType declared_type(std::string_view declared) {

@@ -102,6 +102,8 @@ std::span<const Type> types();
 const Type& type_of(uint32_t oid);
 /// Of what has no array of its own: that of text.
 const Type& array_type_of(uint32_t element);
+/// The same within an expression, which may also have arrays of regclass, regnamespace and regrole.
+const Type& array_type_in_expression(uint32_t element);
 
 struct DeclaredType {
   uint32_t oid = oid::unknown;
