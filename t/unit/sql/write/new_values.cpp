@@ -63,3 +63,15 @@ TEST_CASE("one trigger's values are the next one's, in the order of their names"
   CHECK(run(*session, "INSERT INTO t VALUES(1, 0) RETURNING a, b") == "2|20\n");
   CHECK(run(*session, "INSERT INTO t VALUES(100, 0)") == "Error: too much\n");
 }
+
+TEST_CASE("set_new() finds NEW in quotes, and a source that is called old is not the trigger's row") {
+  Database database;
+  const auto session = database.session();
+  CHECK(script(*session,
+               "CREATE TABLE t(id INTEGER PRIMARY KEY, n, m); INSERT INTO t VALUES (1, 1, 0);"
+               "CREATE TABLE u(n); INSERT INTO u VALUES (700);"
+               "CREATE TRIGGER b BEFORE UPDATE ON t BEGIN "
+               "SELECT set_new('m', (SELECT old.n FROM u AS old) + (SELECT old.n FROM u) + [new].n); END;")
+            .empty());
+  CHECK(run(*session, "UPDATE t SET n = 20 RETURNING m") == "721\n");
+}
