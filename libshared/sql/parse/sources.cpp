@@ -53,6 +53,15 @@ const SyntaxNode* innermost_query(const SyntaxNode* node) {
   return node;
 }
 
+/// Whether a qualifier means a table of its own query, or a schema. Without a tree it is taken for the trigger's row.
+bool hides_row(const ParsedStatement& s, size_t qualifier) {
+  const SyntaxNode* const node = s.tree().at(qualifier);
+  if (node == nullptr) return false;
+  if (!node->is(NodeKind::column) || node->token != node->span.first + 2) return true;
+  const SyntaxNode* const source = source_named_at(s, qualifier);
+  return source != nullptr && innermost_query(source) == innermost_query(node);
+}
+
 }  // namespace
 
 std::vector<SourceName> sources_of(const ParsedStatement& s) {
@@ -68,14 +77,11 @@ std::vector<SourceName> sources_of(const ParsedStatement& s) {
 
 std::vector<RowReference> row_references(const ParsedStatement& s, TokenSpan span) {
   std::vector<RowReference> found;
-  for (size_t qualifier = span.first; qualifier < span.last; ++qualifier) {
-    const SyntaxNode* const node = s.tree().at(qualifier);
-    if (node == nullptr || !node->is(NodeKind::column) || node->span.first != qualifier || node->token != qualifier + 2) continue;
+  for (size_t qualifier = span.first; qualifier + 2 < span.last; ++qualifier) {
+    if (!s.symbol(qualifier + 1, ".")) continue;
     const bool is_new = equal_nocase(s.name(qualifier), "new");
-    if (!is_new && !equal_nocase(s.name(qualifier), "old")) continue;
-    const SyntaxNode* const source = source_named_at(s, qualifier);
-    if (source == nullptr || innermost_query(source) != innermost_query(node))
-      found.push_back({is_new, s.name(node->token), s.tokens[qualifier].offset, s.tokens[node->token].end()});
+    if ((is_new || equal_nocase(s.name(qualifier), "old")) && !hides_row(s, qualifier))
+      found.push_back({is_new, s.name(qualifier + 2), s.tokens[qualifier].offset, s.tokens[qualifier + 2].end()});
   }
   return found;
 }
