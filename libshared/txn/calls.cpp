@@ -54,7 +54,8 @@ void Calls::reply(uint64_t token, proto::RangeReply&& reply) {
   auto* error = std::get_if<Error>(&reply);
   const bool refused = error != nullptr && proto::time_to_come_back(*error);  // U11: whoever sends has repeated it, or must not
   if (error != nullptr && worth_repeating(error->code) && !refused) return repeat(at, std::move(*error));
-  Call call = std::move(calls_.extract(at).mapped());
+  const auto node = calls_.extract(at);
+  Call& call = node.mapped();
   call.done({std::move(reply), call.trouble.in_doubt});
 }
 
