@@ -105,7 +105,12 @@ bool StatementSplitter::next(std::string_view& statement) {
   if (!skip_blanks()) return false;
   Lexer lexer{text_, scanned_};
   for (;;) {
-    const Token token = lexer.next();
+    Token token = lexer.next();
+    if (token.kind == TokenKind::parameter) {
+      // As for sqlite3_complete(), $name(suffix) hides no semicolon: its parenthesis may close in any later piece.
+      token.size = std::min(token.size, std::string_view{text_}.substr(token.offset, token.size).find('('));
+      lexer = Lexer{text_, token.end()};
+    }
     // A token that touches the end of the text may go on in the next piece.
     if (token.end() == text_.size() && token.kind != TokenKind::semicolon) return suspend(token), false;
     scanned_ = token.end();

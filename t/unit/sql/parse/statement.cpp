@@ -90,7 +90,7 @@ TEST_CASE("a line that begins with a dot is a command, where a statement could b
 TEST_CASE("a text is split alike however it is cut into pieces") {
   const std::string long_word(300, 'x');
   const std::string_view parts[] = {"'", "''", "\"", "`", "[", "]", "x'", ";", ";", "--", "-", "/*", "*/", "*", "/", "\n", " ", "a",
-                                    " END", " CREATE TRIGGER ", "\xef\xbb\xbf", long_word};
+                                    " END", " CREATE TRIGGER ", "\xef\xbb\xbf", long_word, " $a(", ")"};
   std::mt19937 random{1};
   for (int round = 0; round < 2000; ++round) {
     std::string text;
