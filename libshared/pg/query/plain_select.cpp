@@ -293,7 +293,8 @@ std::string SelectWriter::sorting(const std::vector<SortKey>& keys, Select* sele
     if (select != nullptr && key.target != no_target && value.sql.contains("SELECT ") && value.type() != oid::jsonb) {
       for (Target& target : select->targets) target.value = conversions_.resolved(std::move(target.value));
       select->by_position = true;
-      const std::string order = order_of(value.kind);
+      std::string order = order_of(value.kind);
+      if (order.empty() && value.level == Level::collation) order = "BINARY";  // or it inherits that of a comparison within it
       value.sql = fmt::format("{}{}{}", key.target + 1, order.empty() ? "" : " COLLATE ", order);
     }
     const bool as_sqlite = !key.value.kind.nullable || key.nulls_first != key.descending;
