@@ -7,6 +7,23 @@
 
 namespace ddb::sql {
 
+namespace {
+
+constexpr size_t word_bytes_max = 256;  // a longer one is no keyword, and its two parts mean the same as the whole
+
+/// The size of a parameter, by a bounded lookahead. Tcl's $name(suffix) may hold semicolons and quotes, but no blank.
+/// A suffix that the next piece may still close reaches the end of the text.
+size_t parameter_size(std::string_view text, const Token& token) {
+  const std::string_view ahead = text.substr(token.offset, word_bytes_max);
+  const size_t name = std::min(token.size, text.substr(token.offset, token.size).find('('));
+  if (ahead.front() == '?' || name >= ahead.size() || ahead[name] != '(') return name;
+  const size_t stop = ahead.find_first_of(") \n\t\r\f", name);
+  if (stop == std::string_view::npos) return ahead.size() < word_bytes_max ? ahead.size() : name;
+  return ahead[stop] == ')' ? stop + 1 : name;
+}
+
+}  // namespace
+
 void StatementSplitter::feed(std::string_view text) {
   if (begin_ > 0) before_ = text_[begin_ - 1];
   text_.erase(0, begin_);
@@ -89,7 +106,6 @@ bool StatementSplitter::skip_blanks() {
 
 /// `token` touches the end of the text. It is read again with the next piece only if it is short.
 void StatementSplitter::suspend(const Token& token) {
-  constexpr size_t word_bytes_max = 256;  // a longer one is no keyword, and its two parts mean the same as the whole
   constexpr std::string_view openers = "'\"`[", closers = "'\"`]";
   if (!skip_blanks()) return;
   const size_t quote = token.offset + (token.size > 1 && lower(text_[token.offset]) == 'x' && text_[token.offset + 1] == '\'' ? 1 : 0);
@@ -107,8 +123,7 @@ bool StatementSplitter::next(std::string_view& statement) {
   for (;;) {
     Token token = lexer.next();
     if (token.kind == TokenKind::parameter) {
-      // As for sqlite3_complete(), $name(suffix) hides no semicolon: its parenthesis may close in any later piece.
-      token.size = std::min(token.size, std::string_view{text_}.substr(token.offset, token.size).find('('));
+      token.size = parameter_size(text_, token);
       lexer = Lexer{text_, token.end()};
     }
     // A token that touches the end of the text may go on in the next piece.

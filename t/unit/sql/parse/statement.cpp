@@ -32,6 +32,13 @@ TEST_CASE("semicolons end statements, but not in strings, names and comments") {
   CHECK(split(";;") == Texts{";", ";", ""});
 }
 
+TEST_CASE("the suffix of a Tcl parameter may hold semicolons and quotes, but no blank") {
+  for (const size_t piece : {1, 3, 1000}) {
+    CHECK(split("SELECT $a(x;y); SELECT $b::c(it's);", piece) == Texts{"SELECT $a(x;y);", " SELECT $b::c(it's);", ""});
+    CHECK(split("SELECT $a(x; SELECT (1);", piece) == Texts{"SELECT $a(x;", " SELECT (1);", ""});
+  }
+}
+
 TEST_CASE("a trigger ends with END;") {
   const std::string trigger = "CREATE TRIGGER x AFTER INSERT ON t BEGIN SELECT 1; SELECT CASE 1 WHEN 1 THEN 2 END; END;";
   CHECK(split(trigger + "SELECT 1;") == Texts{trigger, "SELECT 1;", ""});
