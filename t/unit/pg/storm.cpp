@@ -21,7 +21,11 @@ namespace {
 
 constexpr uint64_t seeds = 6;
 constexpr size_t steps_each = 400;
+#ifdef __SANITIZE_ADDRESS__
+constexpr size_t stack_bytes = 32 << 20;  // its frames have red zones, and their variables share no slots
+#else
 constexpr size_t stack_bytes = 2 << 20;  // as a gateway's sessions have
+#endif
 
 /// Some statements have no end: their client cancels them.
 class Patience {
