@@ -67,11 +67,11 @@ test_expect_success 'pages in the place of others' 'settle && fails swap first &
 # A change lets the pages of before go, and a later one writes to them: which one puts rows where there were rows is the store's
 # choice.
 test_expect_success 'pages as they once were' '
-	settle && mkdir old && for node in node-1 node-2 node-3; do cp "$(state_of $node)" old/$node || return; done &&
-	before=first && for now in second third fourth fifth sixth seventh; do
+	settle && before=first && for now in $(seq -f round%02g 20); do
+		mkdir "old-$before" && for node in node-1 node-2 node-3; do cp "$(state_of $node)" "old-$before/$node" || return; done &&
 		ddb-route -c "UPDATE t SET text = replace(text, '\''$before'\'', '\''$now'\'')" && settle || return
 		before=$now
-		fails old $now old && break
+		for copy in old-*; do fails old $now "$copy" && break 2; done
 	done && is_mended $now
 '
 
