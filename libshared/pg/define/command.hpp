@@ -176,6 +176,7 @@ struct DatabaseCommand {
   bool if_exists = false;
   bool alters = false;      // gives it to the owner
   std::string source = {};  // the TEMPLATE to copy; empty: none
+  std::string locale = {};  // a language's order that was asked for, and is ignored; empty: none
 };
 /// CREATE or DROP EXTENSION, of those in type/extensions.hpp.
 struct ExtensionCommand {

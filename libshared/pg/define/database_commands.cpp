@@ -20,10 +20,29 @@ void name_relation(const Node& relation, const Reading& reading, sql::Edits& edi
     edits.replace(relation.offset(), source_of(reading).behind_name(relation.offset()), sql::quote_name(stored));
 }
 
-bool has_option(const Node& node, std::string_view name) { return std::ranges::count(node["options"], name, option_name) > 0; }
+/// Empty if the option is absent or DEFAULT.
+std::string database_option(const Node& node, std::string_view name) {
+  for (const Node& option : node["options"])
+    if (option_name(option) == name) return text_of(option, "arg");
+  return {};
+}
+
+/// The locale that would order the texts, unless it orders by bytes, as ddb does. Users choose ICU for its order, so it is
+/// refused. Nearly every dump names a locale of libc that its server has inherited, and must still load.
+std::string ignored_locale(const Node& node, const Reading& reading) {
+  const std::string provider = sql::to_lower(database_option(node, "locale_provider"));
+  const bool is_icu = provider == "icu" || !database_option(node, "icu_locale").empty();
+  std::string locale = database_option(node, is_icu ? "icu_locale" : "lc_collate");
+  if (locale.empty()) locale = database_option(node, "locale");
+  const std::string name = sql::to_lower(locale);
+  if (provider == "builtin" || name.empty() || name == "c" || name == "posix" || name.starts_with("c.")) return {};
+  if (is_icu || reading.strict)
+    unsupported("a database with the locale " + locale, "leave the locale out, and give columns a COLLATE");
+  return locale;
+}
 
 Command create_database(const Node& node, const Reading& reading) {
-  DatabaseCommand out{.name = text_of(node, "dbname"), .creates = true};
+  DatabaseCommand out{.name = text_of(node, "dbname"), .creates = true, .locale = ignored_locale(node, reading)};
   for (const Node& option : node["options"]) {
     const std::string_view name = option_name(option);
     const std::string value = sql::to_lower(option["arg"].text());
@@ -31,10 +50,6 @@ Command create_database(const Node& node, const Reading& reading) {
     if (value.empty()) continue;  // DEFAULT
     if (name == "template" && value != "template0" && value != "template1") out.source = option["arg"].text();
     if (name == "encoding" && value != "utf8" && value != "utf-8" && value != "unicode") unsupported("an encoding but UTF8");
-    const bool sorts_by_bytes = value == "c" || value == "posix" || value.starts_with("c.");
-    const bool is_order = name == "lc_collate" || name == "icu_locale" || (name == "locale" && !has_option(node, "lc_collate"));
-    if (reading.strict && is_order && !sorts_by_bytes)
-      unsupported("a database with the locale " + text_of(option, "arg"), "use C.UTF-8, and give columns a COLLATE");
   }
   return out;
 }

@@ -42,6 +42,9 @@ void ClusterDefiner::create_database(const DatabaseCommand& command) {
   else if (const auto done = state().surroundings.databases.create(command.name); !done) stop(database_error(done.error()));
   const sql::Role* const owner = named == nullptr ? present_role(access) : named;
   if (owner != nullptr && !owner->superuser) own_database(command.name, owner->id);
+  if (!command.locale.empty())
+    notice(Severity::warning, "01000",
+           fmt::format("the locale {} is ignored: texts sort by their bytes, unless their column has a COLLATE", command.locale));
 }
 
 void ClusterDefiner::copy_database(const DatabaseCommand& command) {
