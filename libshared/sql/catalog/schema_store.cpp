@@ -12,6 +12,7 @@
 #include "sql/schema/group_layout.hpp"
 #include "proto/migration.hpp"
 #include "sql/catalog/rowid_floors.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -68,11 +69,6 @@ Result<void> read_entry(const env::MetaEntry& entry, StoredSchema& stored) {
   if (entry.key.starts_with(table_prefix)) return read_object(entry, stored.schema.tables);
   if (entry.key.starts_with(view_prefix)) return read_object(entry, stored.schema.views);
   if (entry.key.starts_with(trigger_prefix)) return read_object(entry, stored.schema.triggers);
-  if (entry.key == SchemaStore::access_key) {
-    auto access = codec::decode<Access>(entry.value);
-    if (!access) return damaged(entry.key);
-    stored.schema.access = std::make_shared<const Access>(*std::move(access));
-  }
   if (entry.key.starts_with(migration_prefix)) {
     auto open = codec::decode<OpenMigration>(entry.value);
     if (!open) return damaged(entry.key);
@@ -99,9 +95,16 @@ void write_open(const Schema& before, const Schema& after, std::vector<env::Meta
   for (const OpenMigration& open : after.open) ops.push_back(put(migration_key(open), codec::encode(open)));
 }
 
-bool same_access(const Schema& a, const Schema& b) { return a.access == b.access || (a.access && b.access && *a.access == *b.access); }
-
 }  // namespace
+
+bool saves_split_access(const StoredSchema& before, const Schema& after) {
+  if (before.has_split_access) return after.access != nullptr;
+  return before.level.number >= split_access_level().number && should_split_access(before.schema, after);
+}
+
+SchemaLevel SchemaStore::level_of(const Schema& schema, bool has_split_access) {
+  return std::ranges::max(level_of(schema), has_split_access ? split_access_level() : SchemaLevel{}, {}, &SchemaLevel::number);
+}
 
 bool same_objects(const Schema& a, const Schema& b) {
   return a.tables == b.tables && a.views == b.views && a.triggers == b.triggers && a.open == b.open && same_access(a, b);
@@ -118,8 +121,15 @@ Result<StoredSchema> decode_schema(const std::vector<env::MetaEntry>& entries) {
   const auto head = std::ranges::find(entries, SchemaStore::version_key, &env::MetaEntry::key);
   if (head != entries.end())  // what else there is may be beyond this program
     if (auto done = read_entry(*head, stored); !done) return std::unexpected(done.error());
-  for (const auto& entry : entries)
-    if (auto done = read_entry(entry, stored); !done) return std::unexpected(done.error());
+  std::vector<env::MetaOp> access_keys;
+  for (const auto& entry : entries) {
+    if (is_access_key(entry.key)) access_keys.push_back(put(entry.key, entry.value));
+    else if (auto done = read_entry(entry, stored); !done) return std::unexpected(done.error());
+  }
+  const auto access = changed_access({stored.schema.access, stored.has_split_access}, access_keys);
+  if (!access) return std::unexpected(access.error());
+  stored.schema.access = access->access;
+  stored.has_split_access = access->is_split;
   return stored;
 }
 
@@ -150,12 +160,13 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
   if (!places) return std::unexpected(places.error());
   std::vector<env::MetaOp> ops = std::move(also.ops);
   std::ranges::move(*places, std::back_inserter(ops));
-  ops.push_back(put(version_key, codec::encode(SchemaHead{after.version, after.next_id, {}, level_of(after)})));
+  const bool splits = saves_split_access(before, after);
+  ops.push_back(put(version_key, codec::encode(SchemaHead{after.version, after.next_id, {}, level_of(after, splits)})));
   write_difference(table_prefix, before.schema.tables, after.tables, ops);
   write_difference(view_prefix, before.schema.views, after.views, ops);
   write_difference(trigger_prefix, before.schema.triggers, after.triggers, ops);
   write_open(before.schema, after, ops);
-  if (!same_access(before.schema, after)) ops.push_back(after.access ? put(Bytes{access_key}, codec::encode(*after.access)) : erase(Bytes{access_key}));
+  std::ranges::move(access_changes({before.schema.access, before.has_split_access}, {after.access, splits}), std::back_inserter(ops));
   for (const auto& span : dropped) {
     ops.push_back(drop_span(span, after.version));
     const Bytes rules = policy::place_key(prefix_of(span));  // and of all keys that begin so
@@ -173,7 +184,7 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
 }
 
 Result<Revision> SchemaStore::save_head(const StoredSchema& before, const StoredSchema& after, AlsoInMeta also) {
-  SchemaLevel level = level_of(after.schema);
+  SchemaLevel level = level_of(after.schema, before.has_split_access);
   // What is being committed may take more than what is there.
   if (!after.committing.empty() && before.level.number > level.number) level = before.level;
   return write_head(before, {after.schema.version, after.schema.next_id, after.committing, std::move(level)}, std::move(also));

@@ -21,7 +21,11 @@ struct StoredSchema {
   SchemaLevel level{};  // that who goes by it has to know: higher than that of `schema` for a moment, while that rises (SC11)
   /// N7: the oracle was recovered at this version, and may have missed later ones. SchemaCopy::recover() comes before any use of rows.
   std::optional<uint64_t> doubted_since{};
+  bool has_split_access = false;  // the form in which `schema.access` is stored (stored_access.hpp)
 };
+
+/// True if the access of `after` is saved in the split form. GatewaySchema::make_way() allows that by raising the level.
+bool saves_split_access(const StoredSchema& before, const Schema& after);
 
 /// The schema that these keys of the metadata hold; others are ignored. Errors: as SchemaStore::load().
 Result<StoredSchema> decode_schema(const std::vector<env::MetaEntry>& entries);
@@ -55,6 +59,8 @@ class SchemaStore {
 
   /// As sql::level_of().
   SchemaLevel level_of(const Schema& schema) { return levels_.of(schema); }
+  /// The level that the schema needs in its stored form.
+  SchemaLevel level_of(const Schema& schema, bool has_split_access);
 
   /// A dropped table's leased rowids, and its statistics.
   Result<void> forget_row_ids(uint64_t table);
