@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "client/cluster_level.hpp"
 #include "proto/schema_head.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/session.hpp"
@@ -77,6 +78,7 @@ sql::CatalogOptions Connection::catalog_options() {
   options.sleep = [this](Duration time) { sleep(time); };
   options.warning = [this](const std::string& line) { note(line); };
   options.journal = &meta_;
+  options.cluster_level = [this] { return client::ask_cluster_level(client_.oracle(), fibers_); };
   return options;
 }
 

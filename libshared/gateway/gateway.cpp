@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/admin_client.hpp"
+#include "client/cluster_level.hpp"
 #include "client/row_locks.hpp"
 #include "codec/database_keys.hpp"
 #include "gateway/fragment_client.hpp"
@@ -70,6 +71,7 @@ sql::CatalogOptions Gateway::catalog_options() {
   options.sleep = [this](Duration time) { sleep(time); };
   options.warning = cluster_.options().warning;
   options.journal = &meta_;
+  options.cluster_level = [this] { return client::ask_cluster_level(cluster_.oracle(), fibers_); };
   options.workers = workers_.get();
   options.spawn = [this](std::function<void()> job) { fibers_.spawn(std::move(job)); };
   return options;

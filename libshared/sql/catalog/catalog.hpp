@@ -87,6 +87,8 @@ struct CatalogOptions {
   std::function<void(std::function<void()>)> spawn = {};
   /// Outlives the catalog. nullptr: all work stays in this process, as it must if a program has functions of its own.
   FragmentWorkers* workers = nullptr;
+  /// Returns the cluster's level (UP1), and may wait. Empty: optional new formats are not used.
+  std::function<uint32_t()> cluster_level = {};
 };
 
 class Catalog;

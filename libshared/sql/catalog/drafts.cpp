@@ -10,6 +10,7 @@
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/frozen_tables.hpp"
 #include "sql/catalog/named_txn.hpp"
+#include "sql/catalog/stored_access.hpp"
 
 namespace ddb::sql {
 
@@ -203,7 +204,8 @@ Result<bool> Drafts::prepare(DraftTicket& ticket, const StoredSchema& seen, cons
   DraftTicket next = ticket;
   next.record.changes = difference(before.schema, after);
   next.record.dropped = dropped;
-  if (after.access && after.access != before.schema.access) next.record.access = {*after.access};
+  if (before.has_split_access) next.record.access_keys = access_changes({before.schema.access, true}, {after.access, true});
+  else if (after.access && after.access != before.schema.access) next.record.access = {*after.access};
   StoredSchema committing = before;
   ++committing.schema.version;  // SC12
   // Ids that it has not used are a gap: the record stands under the first of them, in the way of whoever would take them next.
@@ -292,6 +294,9 @@ Result<void> Drafts::await_outcome() {
 Result<bool> Drafts::define(const DraftTicket& ticket, const StoredSchema& now) {
   Schema after = changed(now.schema, ticket.record.changes);
   if (!ticket.record.access.empty()) after.access = std::make_shared<const Access>(ticket.record.access.front());
+  const auto access = changed_access({after.access, true}, ticket.record.access_keys);
+  if (!access) return std::unexpected(access.error());
+  after.access = access->access;
   ++after.version;
   return gateway_.save(now, after, ticket.record.dropped, {{}, {erase(ticket)}});
 }

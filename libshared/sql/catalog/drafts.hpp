@@ -56,11 +56,12 @@ struct DraftRecord {
   // While it is being committed:
   SchemaChanges changes{};
   std::vector<env::KeySpan> dropped{};
-  std::vector<Access> access{};  // roles' rights after it; empty: they do not change
+  std::vector<Access> access{};            // roles' rights after it; empty: they do not change
+  std::vector<env::MetaOp> access_keys{};  // instead of `access`, if that is stored split: the keys that change
 
   static constexpr auto fields() {
-    return FieldList<&DraftRecord::gateway, &DraftRecord::ids, &DraftRecord::changes, &DraftRecord::dropped,
-                     &DraftRecord::access>{};
+    return FieldList<&DraftRecord::gateway, &DraftRecord::ids, &DraftRecord::changes, &DraftRecord::dropped, &DraftRecord::access,
+                     &DraftRecord::access_keys>{};
   }
 };
 

@@ -9,6 +9,7 @@
 #include "sql/catalog/journal.hpp"
 #include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_level.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/schema/schema_merge.hpp"
 
 namespace ddb::sql {
@@ -42,7 +43,7 @@ std::shared_ptr<const Schema> GatewaySchema::schema() const {
 
 StoredSchema GatewaySchema::current() const {
   const std::lock_guard lock{mutex_};
-  StoredSchema stored{*schema_, revision_, committing_, level_};
+  StoredSchema stored{*schema_, revision_, committing_, level_, {}, has_split_access_};
   stored.schema.next_id = next_id_;
   return stored;
 }
@@ -86,6 +87,7 @@ void GatewaySchema::take_over(StoredSchema stored, const std::set<uint64_t>& fro
   committing_ = std::move(stored.committing);
   in_doubt_ = !committing_.empty();
   level_ = std::move(stored.level);
+  has_split_access_ = stored.has_split_access;
   // Sessions make everything anew for another schema: not for the same objects.
   if (stored.schema.version == schema_->version) return;
   schema_ = sealed(std::move(stored.schema));
@@ -316,9 +318,16 @@ Result<Revision> GatewaySchema::save_head(const StoredSchema& before, StoredSche
   return saved;
 }
 
+/// While an earlier release may run, a large list of roles stays whole, so that changing it never fails for that reason.
+bool GatewaySchema::may_split_access(const StoredSchema& before, const Schema& after) {
+  return !before.has_split_access && options_.cluster_level && should_split_access(before.schema, after) &&
+         options_.cluster_level() >= split_access_cluster_level && lease_.all_know(split_access_level().number);
+}
+
 /// SC11. Who does not know `after` is kept out first, and then looked for: else he could come in between.
 Result<std::optional<StoredSchema>> GatewaySchema::make_way(StoredSchema before, const Schema& after) {
-  const SchemaLevel now = store_.level_of(before.schema), wanted = store_.level_of(after);
+  const SchemaLevel now = store_.level_of(before.schema, before.has_split_access);
+  const SchemaLevel wanted = store_.level_of(after, may_split_access(before, after));
   if (wanted.number <= now.number) return before;
   if (before.level.number < wanted.number) {
     const auto raised = store_.raise_level(before, wanted);
@@ -344,7 +353,10 @@ Result<bool> GatewaySchema::save(const StoredSchema& before, const Schema& after
   const auto saved = store_.save(**open, after, dropped, std::move(also));
   if (!saved) return std::unexpected(saved.error());
   if (!*saved) return false;
-  take_over({after, *saved, {}, store_.level_of(after)});
+  const bool is_split = saves_split_access(**open, after);
+  StoredSchema stored{after, *saved, {}, store_.level_of(after, is_split), {}, is_split};
+  if (is_split && after.access != before.schema.access) stored.schema.access = in_split_order(*after.access);
+  take_over(std::move(stored));
   if (invalidates_schema(before.schema, after)) copy_to_nodes();
   return true;
 }

@@ -107,6 +107,7 @@ class GatewaySchema {
   };
 
   Result<StoredSchema> load();
+  bool may_split_access(const StoredSchema& before, const Schema& after);
   void copy_to_nodes();
   Result<void> enter();
   Result<void> refresh();
@@ -139,6 +140,7 @@ class GatewaySchema {
   uint64_t next_id_ = 1;  // may be ahead of schema_'s: of ids that are given out and not in it yet
   Bytes committing_;
   SchemaLevel level_;
+  bool has_split_access_ = false;
   std::map<uint64_t, Pin> pins_;
   std::map<uint64_t, uint64_t>
       changed_;                        // by table id: the version since which who touches it has something else to see or to do
