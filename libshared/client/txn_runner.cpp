@@ -306,8 +306,10 @@ void Txn::Impl::answered(uint64_t token, Result<proto::RangeReply>&& reply) {
   if (counts != nullptr) count_answer(token, reply);
   if (statement && is_blocked(reply)) statement->was_blocked = true;
   const bool unanswered = !reply || std::holds_alternative<proto::Redirect>(*reply);
-  const auto* page = reply ? std::get_if<proto::ReadReply>(&*reply) : nullptr;
-  if (page != nullptr && page->rest) extend_clock();  // a scan gets on, even if its caller gets no row yet
+  // A call over many ranges makes progress with each answer, even if its caller gets no row yet.
+  const auto* const search = reply ? std::get_if<proto::FindLocksReply>(&*reply) : nullptr;
+  const bool is_page = reply && !reads.empty() && std::holds_alternative<proto::ReadReply>(*reply);
+  if (is_page || (search != nullptr && search->keys.empty())) extend_clock();
   if (!unanswered && token == repeated_token) repeated.reset();
   if (reply) {
     coordinator.reply(token, std::move(*reply));
