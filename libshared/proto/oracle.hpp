@@ -19,28 +19,61 @@ namespace ddb::proto {
 struct TimestampRequest {
   uint32_t count = 1;
   std::optional<ClockReport> clock{};  // asks for a grant (RC1)
+  bool wants_revision = false;         // O3
 
   bool operator==(const TimestampRequest&) const = default;
   static constexpr bool omits_defaults = true;
-  static constexpr auto fields() { return FieldList<&TimestampRequest::count, &TimestampRequest::clock>{}; }
+  static constexpr auto fields() {
+    return FieldList<&TimestampRequest::count, &TimestampRequest::clock, &TimestampRequest::wants_revision>{};
+  }
 };
 
 /// first, first + 1, ... first + count - 1: above all given before, and given to nobody else.
 struct TimestampReply {
   Timestamp first;
   std::optional<RegionalTime> regional{};
+  Revision revision{};  // these two as in env::MetaStamp, if they were asked for
+  uint64_t leadership = 0;
 
   bool operator==(const TimestampReply&) const = default;
   static constexpr bool omits_defaults = true;
-  static constexpr auto fields() { return FieldList<&TimestampReply::first, &TimestampReply::regional>{}; }
+  static constexpr auto fields() {
+    return FieldList<&TimestampReply::first, &TimestampReply::regional, &TimestampReply::revision, &TimestampReply::leadership>{};
+  }
 };
 
+/// An oracle before release 0.5.0 ignores the last two fields, and always answers with a whole env::MetaRange (UP4).
 struct MetaRangeRequest {
   Bytes key;
   Bytes end;  // empty: the one key
+  bool is_paged = false;                           // the answer may be a MetaPage
+  std::optional<env::MetaChangesQuery> changes{};  // asks for a MetaChangesPage instead of the keys
 
   bool operator==(const MetaRangeRequest&) const = default;
-  static constexpr auto fields() { return FieldList<&MetaRangeRequest::key, &MetaRangeRequest::end>{}; }
+  static constexpr bool omits_defaults = true;
+  static constexpr auto fields() {
+    return FieldList<&MetaRangeRequest::key, &MetaRangeRequest::end, &MetaRangeRequest::is_paged, &MetaRangeRequest::changes>{};
+  }
+};
+
+/// A page of keys, changes or staged operations ends once it has this size.
+constexpr size_t meta_page_bytes = 1 << 20;
+
+/// The beginning of a range that is larger than a page (O2).
+struct MetaPage {
+  env::MetaRange range;
+  Bytes next;  // the first key that is left out
+
+  bool operator==(const MetaPage&) const = default;
+  static constexpr auto fields() { return FieldList<&MetaPage::range, &MetaPage::next>{}; }
+};
+
+struct MetaChangesPage {
+  env::MetaChanges changes;
+  Revision through;  // where the query ends; more pages follow while `changes.revision` is lower
+
+  bool operator==(const MetaChangesPage&) const = default;
+  static constexpr auto fields() { return FieldList<&MetaChangesPage::changes, &MetaChangesPage::through>{}; }
 };
 
 /// `request_id` (drawn by the client, zero: none) makes a retry find its first outcome.
@@ -52,6 +85,22 @@ struct MetaTxnRequest {
   bool operator==(const MetaTxnRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&MetaTxnRequest::compares, &MetaTxnRequest::ops, &MetaTxnRequest::request_id>{};
+  }
+};
+
+constexpr uint32_t level_of_staged_txns = 9;
+
+/// One page of a transaction of any size (O4). The oracle keeps the pages until their lease ends, and answers with an
+/// env::MetaTxnResult. not_found: the lease has run out.
+struct MetaStageRequest {
+  LeaseId lease;         // serves this transaction alone
+  uint64_t page = 0;     // counted from zero
+  MetaTxnRequest txn{};  // within the limits of one transaction
+  bool commits = false;  // decides the pages before this one, whose `txn` has only a request id
+
+  bool operator==(const MetaStageRequest&) const = default;
+  static constexpr auto fields() {
+    return FieldList<&MetaStageRequest::lease, &MetaStageRequest::page, &MetaStageRequest::txn, &MetaStageRequest::commits>{};
   }
 };
 
@@ -268,7 +317,8 @@ struct OracleStatusReply {
 using OracleRequest =
     std::variant<TimestampRequest, MetaRangeRequest, MetaTxnRequest, LeaseGrantRequest, LeaseKeepAliveRequest,
                  LeaseRevokeRequest, WatchRequest, WatchCancelRequest, RegisterStoreRequest, StoreHeartbeatRequest,
-                 OracleStatusRequest, RegisterMemberRequest, AddMemberRequest, RemoveMemberRequest, LevelRequest>;
+                 OracleStatusRequest, RegisterMemberRequest, AddMemberRequest, RemoveMemberRequest, LevelRequest,
+                 MetaStageRequest>;
 
 /// Not the leader: ask there. Empty: unknown, try the others.
 struct OracleRedirect {
@@ -279,6 +329,7 @@ struct OracleRedirect {
 };
 
 using OracleReply = std::variant<Error, OracleRedirect, TimestampReply, env::MetaRange, env::MetaTxnResult,
-                                 LeaseReply, WatchReply, RegisterStoreReply, DoneReply, OracleStatusReply, LevelReply>;
+                                 LeaseReply, WatchReply, RegisterStoreReply, DoneReply, OracleStatusReply, LevelReply, MetaPage,
+                                 MetaChangesPage>;
 
 }  // namespace ddb::proto
