@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/cluster_level.hpp"
 #include "client/load.hpp"
+#include "client/meta_pages.hpp"
 #include "codec/grouped_txn.hpp"
 #include "env/span.hpp"
 
@@ -221,6 +223,46 @@ Result<env::MetaTxnResult> MetaClient::txn(std::vector<env::MetaCompare> compare
   });
   if (result) follow_revision(oracle_, scheduler_, result->revision);
   return result;
+}
+
+Result<env::MetaChanges> MetaClient::changes(env::MetaChangesQuery query) {
+  auto read = await<env::MetaChanges>(scheduler_, [&](Done<env::MetaChanges> done) { oracle_.changes(std::move(query), std::move(done)); });
+  if (read) follow_revision(oracle_, scheduler_, read->revision);
+  return read;
+}
+
+Result<env::MetaStamp> MetaClient::stamp() {
+  if (auto passed = let_oracle_pass(oracle_, scheduler_); !passed) return std::unexpected(passed.error());
+  const auto given = await<proto::TimestampReply>(scheduler_, [&](Done<proto::TimestampReply> done) { oracle_.stamp(std::move(done)); });
+  if (!given) return std::unexpected(given.error());
+  return env::MetaStamp{given->first, given->revision, given->leadership};
+}
+
+Result<env::MetaTxnResult> MetaClient::large_txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
+  constexpr uint64_t staging_ttl_ms = 60'000;  // how long the pages outlast a client that was killed
+  if (env::fits_one_txn(compares, ops)) return txn(std::move(compares), std::move(ops));
+  const auto lease = grant(staging_ttl_ms);
+  if (!lease) return std::unexpected(lease.error());
+  auto result = ask_cluster_level(oracle_, scheduler_) >= proto::level_of_staged_txns
+                    ? commit_pages(*lease, cut_into_pages(std::move(compares), std::move(ops)))
+                    : fail(Code::too_long, "the definitions exceed one transaction of the oracle, and the cluster is not upgraded",
+                           "once all machines have this release, run ddb-oracle upgrade");
+  (void)revoke(*lease);  // otherwise it runs out
+  if (!result && result.error().code == Code::not_found)
+    return fail(Code::try_again, "the oracle has discarded a large transaction that paused for too long", "try again");
+  return result;
+}
+
+Result<env::MetaTxnResult> MetaClient::commit_pages(LeaseId lease, std::vector<proto::MetaTxnRequest> pages) {
+  const auto send = [&](proto::MetaStageRequest request) {
+    return await<env::MetaTxnResult>(scheduler_, [&](Done<env::MetaTxnResult> done) { oracle_.stage(std::move(request), std::move(done)); });
+  };
+  for (size_t page = 0; page < pages.size(); ++page) {
+    if (auto staged = send({lease, page, std::move(pages[page])}); !staged) return staged;
+    if (auto kept = keep_alive(lease); !kept) return std::unexpected(kept.error());
+  }
+  if (auto passed = let_oracle_pass(oracle_, scheduler_); !passed) return std::unexpected(passed.error());
+  return send({.lease = lease, .page = pages.size(), .commits = true});
 }
 
 /// The caller of grant() counts its lease from that call (SC3), so one that is asked for earlier lasts longer by so much.

@@ -37,6 +37,9 @@ class MetaClient : public env::Meta {
   Result<LeaseId> grant(uint64_t ttl_ms) override;
   Result<void> keep_alive(LeaseId lease) override;
   Result<void> revoke(LeaseId lease) override;
+  Result<env::MetaChanges> changes(env::MetaChangesQuery query) override;
+  Result<env::MetaStamp> stamp() override;
+  Result<env::MetaTxnResult> large_txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) override;
   /// Asks now for the lease that a grant() will soon want, so that the request leaves together with others. If none does, it runs out.
   void grant_ahead(uint64_t ttl_ms);
 
@@ -46,6 +49,8 @@ class MetaClient : public env::Meta {
     Instant asked{};
     std::function<Result<proto::LeaseReply>()> reply;
   };
+
+  Result<env::MetaTxnResult> commit_pages(LeaseId lease, std::vector<proto::MetaTxnRequest> pages);
 
   OracleClient& oracle_;
   Scheduler& scheduler_;

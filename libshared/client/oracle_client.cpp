@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "client/meta_pages.hpp"
 #include "codec/archive.hpp"
 #include "net/entropy.hpp"
 #include "net/wall_clock.hpp"
@@ -35,8 +36,13 @@ constexpr Duration members_delay = std::chrono::seconds{1};  // who is done by t
 
 /// Repeating these could do them twice: when the last attempt ends without an answer, their outcome is unknown.
 bool changes_metadata(const OracleRequest& request) {
+  if (const auto* page = std::get_if<proto::MetaStageRequest>(&request)) return page->commits;
   return std::holds_alternative<proto::MetaTxnRequest>(request) || std::holds_alternative<proto::LeaseGrantRequest>(request) ||
          std::holds_alternative<proto::LeaseRevokeRequest>(request);
+}
+
+AskOracle asking(OracleClient& oracle) {
+  return [&oracle](OracleRequest request, Done<OracleReply> done) { oracle.call(std::move(request), std::move(done)); };
 }
 
 /// The one kind of reply that a kind of request has.
@@ -580,7 +586,20 @@ void OracleClient::call(OracleRequest request, Done<OracleReply> done, Duration 
 }
 
 void OracleClient::range(Bytes key, Bytes end, Done<env::MetaRange> done) {
-  call(proto::MetaRangeRequest{std::move(key), std::move(end)}, expecting(std::move(done)));
+  read_in_pages(asking(*this), {std::move(key), std::move(end)}, std::move(done));
+}
+
+void OracleClient::changes(env::MetaChangesQuery query, Done<env::MetaChanges> done) {
+  read_changes_in_pages(asking(*this), std::move(query), std::move(done));
+}
+
+void OracleClient::stamp(Done<proto::TimestampReply> done) {
+  call(proto::TimestampRequest{.wants_revision = true}, expecting(std::move(done)));
+}
+
+void OracleClient::stage(proto::MetaStageRequest request, Done<env::MetaTxnResult> done) {
+  request.txn.request_id = impl_->request_id++;
+  call(std::move(request), expecting(std::move(done)));
 }
 
 void OracleClient::txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops, Done<env::MetaTxnResult> done) {

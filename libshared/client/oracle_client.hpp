@@ -52,8 +52,13 @@ class OracleClient {
   /// Any request but a watch. The reply is neither Error nor OracleRedirect. `timeout` zero: as in the options.
   void call(proto::OracleRequest request, Done<proto::OracleReply> done, Duration timeout = {});
 
-  // call() for one kind of request each.
+  // As env::Meta. These two read in pages (O2), and the timeout applies to each page.
   void range(Bytes key, Bytes end, Done<env::MetaRange> done);
+  void changes(env::MetaChangesQuery query, Done<env::MetaChanges> done);
+
+  // call() for one kind of request each.
+  void stamp(Done<proto::TimestampReply> done);
+  void stage(proto::MetaStageRequest request, Done<env::MetaTxnResult> done);
   void txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops, Done<env::MetaTxnResult> done);
   void grant(uint64_t ttl_ms, Done<proto::LeaseReply> done);
   void keep_alive(LeaseId lease, Done<proto::LeaseReply> done);

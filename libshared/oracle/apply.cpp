@@ -5,6 +5,7 @@
 #include "base/rule.hpp"
 #include "oracle/given_ids.hpp"
 #include "oracle/machine.hpp"
+#include "oracle/staging.hpp"
 #include "proto/recovery.hpp"
 
 namespace ddb::oracle {
@@ -80,12 +81,14 @@ void Machine::apply(LogIndex index, Term, BytesView command, std::optional<uint6
 void Machine::applied() {
   note_needed();
   if (host_.leads()) watches_.publish(record_.revision, record_.compacted, tell());
+  if (host_.leads()) apply_pages();
 }
 
 /// A command of this leader's own has been applied.
 void Machine::settled(uint64_t cookie, const OracleReply& outcome) {
   if (const auto found = pending_.extract(cookie)) reply(found.mapped(), outcome);
   if (cookie == compaction_) compaction_ = 0;
+  if (cookie == page_) page_ = 0;
   if (cookie == clocks_note_) clocks_note_ = 0;
   if (cookie != extension_) return;
   extension_ = 0;
@@ -111,16 +114,35 @@ Machine::Outcome Machine::run(const RaiseMark& command, env::WriteBatch& out) {
 }
 
 Machine::Outcome Machine::run(const proto::MetaTxnRequest& command, env::WriteBatch& out) {
-  if (command.request_id != 0 && DDB_KEEPS("oracle.once")) {
-    const Bytes row = row_key(remembered_rows, command.request_id);
+  return run_once(command.request_id, out, [&] { return run_txn(command, out); });
+}
+
+Machine::Outcome Machine::run(const proto::MetaStageRequest& command, env::WriteBatch& out) {
+  needed_ = std::max(needed_, proto::level_of_staged_txns);
+  return run_once(command.txn.request_id, out, [&]() -> Outcome {
+    if (!lease_exists(host_.state(), command.lease)) return {no_such_lease(command.lease), {}};
+    const auto held = stage(host_.state(), command, out);
+    if (!held) return {held.error(), {}};
+    return {env::MetaTxnResult{*held, record_.revision}, {}};
+  });
+}
+
+Machine::Outcome Machine::run(const ApplyPage&, env::WriteBatch& out) {
+  return {proto::DoneReply{}, change(take_page(host_.state(), out), out)};
+}
+
+Machine::Outcome Machine::run_once(uint64_t request_id, env::WriteBatch& out, const std::function<Outcome()>& write) {
+  if (request_id != 0 && DDB_KEEPS("oracle.once")) {
+    const Bytes row = row_key(remembered_rows, request_id);
     if (const auto known = get_row<Remembered>(host_.state(), Table::range, row)) {
       auto earlier = codec::decode<OracleReply>(known->reply);
       DDB_ASSERT(earlier);
       return {std::move(*earlier), {}};
     }
   }
-  Outcome outcome = run_txn(command, out);
-  if (command.request_id != 0) remember(command.request_id, outcome.reply, out);
+  if (auto whole = check_whole(); !whole) return {whole.error(), {}};  // not remembered: the client repeats it
+  Outcome outcome = write();
+  if (request_id != 0) remember(request_id, outcome.reply, out);
   return outcome;
 }
 
@@ -165,6 +187,7 @@ Machine::Outcome Machine::run(const EndLease& command, env::WriteBatch& out) {
   if (!lease_exists(host_.state(), command.lease)) return {no_such_lease(command.lease), {}};
   auto events = change(end_of_lease(host_.state(), command.lease), out);
   out.erase(Table::range, row_key(lease_rows, command.lease.value));
+  discard_pages(host_.state(), command.lease, out);
   leases_.erase(command.lease);
   return {proto::DoneReply{}, std::move(events)};
 }

@@ -32,8 +32,13 @@ struct Compact {
   static constexpr auto fields() { return FieldList<&Compact::revision>{}; }
 };
 
+/// Applies the next page of the staged transaction that is committed (O4).
+struct ApplyPage {
+  static constexpr auto fields() { return FieldList<>{}; }
+};
+
 using Command = std::variant<RaiseMark, proto::MetaTxnRequest, proto::LeaseGrantRequest, EndLease, Compact,
                              proto::RegisterStoreRequest, proto::RegisterMemberRequest, proto::AddMemberRequest,
-                             proto::RemoveMemberRequest>;
+                             proto::RemoveMemberRequest, proto::MetaStageRequest, ApplyPage>;
 
 }  // namespace ddb::oracle

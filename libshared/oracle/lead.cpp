@@ -3,6 +3,7 @@
 
 #include "base/assert.hpp"
 #include "oracle/machine.hpp"
+#include "oracle/staging.hpp"
 #include "proto/meta_keys.hpp"
 
 namespace ddb::oracle {
@@ -48,7 +49,7 @@ void Machine::lost_leadership() {
   for (auto* waiters : {&gathered_, &confirming_, &beyond_mark_}) {
     for (const auto& waiting : std::exchange(*waiters, {})) reply(waiting.from, redirect());
   }
-  confirmation_ = extension_ = compaction_ = 0;
+  confirmation_ = extension_ = compaction_ = page_ = 0;
   raising_ = 0;
 }
 
@@ -75,6 +76,7 @@ void Machine::tick() {
   if ((wanted && clock_.low(now, host_.wall_millis())) || !beyond_mark_.empty()) extend_mark();
   end_leases();
   compact();
+  apply_pages();
   change_members();
   go_home();
   note_levels();
@@ -113,6 +115,12 @@ void Machine::end_leases() {
   for (const LeaseId lease : leases_.end(host_.now())) {
     if (!host_.propose(codec::encode(Command{EndLease{lease}}), ++last_cookie_)) leases_.reprieve(lease);
   }
+}
+
+/// O4. One page at a time, so that heartbeats, timestamps and leases are served in between.
+void Machine::apply_pages() {
+  if (page_ != 0 || !is_applying_pages(host_.state())) return;
+  if (host_.propose(codec::encode(Command{ApplyPage{}}), ++last_cookie_)) page_ = last_cookie_;
 }
 
 void Machine::compact() {

@@ -5,8 +5,10 @@
 #include "base/assert.hpp"
 #include "base/overloaded.hpp"
 #include "base/rule.hpp"
+#include "oracle/changes.hpp"
 #include "oracle/gateways.hpp"
 #include "oracle/levels.hpp"
+#include "oracle/staging.hpp"
 #include "proto/meta_list.hpp"
 #include "proto/recovery.hpp"
 #include "proto/version.hpp"
@@ -99,16 +101,13 @@ Result<void> Machine::check_request(const proto::OracleRequest& request) const {
     return fail(Code::usage, std::to_string(want->count) + " timestamps are asked for",
                 "ask for 1 to " + std::to_string(timestamps_max));
   }
-  if (const auto* txn = std::get_if<proto::MetaTxnRequest>(&request)) {
-    if (record_.next_remembered - record_.first_remembered >= options_.remembered_max) {
-      return fail(Code::try_again, "the oracle remembers too many transactions already");
-    }
-    if (std::ranges::any_of(txn->ops, [](const env::MetaOp& op) { return op.value && !op.lease && proto::find_meta_key(op.key) == nullptr; })) {
-      if (auto room = check_space(); !room) return room;
-    }
-    if (auto given = check_ids(*txn); !given) return given;
-    auto sound = check_txn(*txn);
-    return sound ? check_gateways(host_.state(), level(), *txn) : sound;
+  if (const auto* txn = std::get_if<proto::MetaTxnRequest>(&request)) return check_write(*txn);
+  if (const auto* page = std::get_if<proto::MetaStageRequest>(&request)) {
+    if (level() < proto::level_of_staged_txns)
+      return fail(Code::refused, "the cluster may go back to a release without staged transactions", "run ddb-oracle upgrade");
+    if (auto room = page->commits ? Result<void>{} : check_space(); !room) return room;
+    auto sound = check_stage(*page);
+    return sound ? check_write(page->txn) : sound;
   }
   if (const auto* store = std::get_if<proto::RegisterStoreRequest>(&request)) {
     auto named = check_name(store->store, store->incarnation, store->address, store->locality);
@@ -125,6 +124,25 @@ Result<void> Machine::check_request(const proto::OracleRequest& request) const {
     return check_removal(host_.descriptor(), ReplicaId{member->member}, host_.followers(), host_.id());
   }
   return {};
+}
+
+Result<void> Machine::check_write(const proto::MetaTxnRequest& txn) const {
+  if (auto whole = check_whole(); !whole) return whole;
+  if (record_.next_remembered - record_.first_remembered >= options_.remembered_max) {
+    return fail(Code::try_again, "the oracle remembers too many transactions already");
+  }
+  if (std::ranges::any_of(txn.ops, [](const env::MetaOp& op) { return op.value && !op.lease && proto::find_meta_key(op.key) == nullptr; })) {
+    if (auto room = check_space(); !room) return room;
+  }
+  if (auto given = check_ids(txn); !given) return given;
+  auto sound = check_txn(txn);
+  return sound ? check_gateways(host_.state(), level(), txn) : sound;
+}
+
+/// O4: no read or compare sees a part of a staged transaction.
+Result<void> Machine::check_whole() const {
+  if (!is_applying_pages(host_.state())) return {};
+  return fail(Code::try_again, "the oracle is applying a large transaction");
 }
 
 /// A11: ddb's own keys are still taken: they are small, and DROP and the removal of old versions need them. So is what goes with its
@@ -146,6 +164,7 @@ void Machine::request(RequestToken from, BytesView body) {
             const auto heard = hear(txn);
             heard ? propose_txn(from, *heard) : reply(from, env::MetaTxnResult{false, record_.revision});
           },
+          [&](const proto::MetaStageRequest& page) { propose(from, page); },
           [&](const proto::LeaseGrantRequest& grant) { propose(from, grant); },
           [&](const proto::LeaseRevokeRequest& revoke) { propose(from, EndLease{revoke.lease}); },
           [&](const proto::RegisterStoreRequest& store) {
@@ -225,14 +244,22 @@ void Machine::serve(const Waiting& waiting) {
 }
 
 void Machine::serve_timestamps(RequestToken from, const proto::TimestampRequest& request) {
+  if (request.wants_revision) {
+    if (auto whole = check_whole(); !whole) return reply(from, whole.error());
+  }
   const bool is_regional = grants_.is_active();
   if (is_regional) {
     if (auto ready = prepare_timestamps(from, request); !ready) return reply(from, ready.error());
   }
   if (const auto first = clock_.take(request.count, host_.now(), host_.wall_millis())) {
     drawn_ = true;
-    if (is_regional) return reply(from, proto::TimestampReply{*first, regional_time(request, *first)});
-    return reply(from, proto::TimestampReply{*first});
+    proto::TimestampReply given{*first};
+    if (is_regional) given.regional = regional_time(request, *first);
+    if (request.wants_revision) {
+      given.revision = record_.revision;
+      given.leadership = static_cast<uint64_t>(leads_since_.time_since_epoch().count());  // a term may be used again after a snapshot
+    }
+    return reply(from, given);
   }
   if (beyond_mark_.size() >= options_.waiting_max) {
     return reply(from, error(Code::try_again, "more timestamps are requested than the current time allows"));
@@ -242,6 +269,19 @@ void Machine::serve_timestamps(RequestToken from, const proto::TimestampRequest&
 }
 
 OracleReply Machine::range(const proto::MetaRangeRequest& request) {
+  if (auto whole = check_whole(); !whole) return whole.error();
+  if (request.changes) {
+    auto page = read_changes(host_.state(), record_, *request.changes);
+    if (!page) return page.error();
+    page->changes.cluster_level = options_.alone ? needed_ : level();  // an earlier program may open an embedded database
+    return *std::move(page);
+  }
+  if (request.is_paged && !request.end.empty()) {
+    proto::MetaPage page = read_page(host_.state(), request.key, request.end, proto::meta_page_bytes);
+    page.range.revision = record_.revision;
+    if (page.next.empty()) return std::move(page.range);
+    return page;
+  }
   auto entries = read_entries(host_.state(), request.key, request.end);
   if (!entries) return entries.error();
   return env::MetaRange{record_.revision, std::move(*entries)};

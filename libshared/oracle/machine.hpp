@@ -1,6 +1,6 @@
 // The oracle's state machine: time (timestamps.hpp), metadata (metadata.hpp), leases, watches, who is who.
 //
-// Kept here: L1, L2, O1, A6, D5, N5, N6, Z1-Z3, RC7; etcd's semantics of revisions, leases, watches.
+// Kept here: L1, L2, O1-O4, A6, D5, N5, N6, Z1-Z3, RC7; etcd's semantics of revisions, leases, watches.
 //
 //   answered by the leader under its lease, or once a quorum has confirmed it (ReadIndex):
 //                               timestamps, ranges, keep-alives, heartbeats, the start of a watch
@@ -108,6 +108,8 @@ class Machine final : public replica::Machine {
 
   // Requests.
   Result<void> check_request(const proto::OracleRequest& request) const;
+  Result<void> check_write(const proto::MetaTxnRequest& txn) const;
+  Result<void> check_whole() const;
   Result<void> check_space() const;
   void propose(replica::RequestToken from, const Command& command);
   void propose_txn(replica::RequestToken from, proto::MetaTxnRequest txn);
@@ -152,6 +154,7 @@ class Machine final : public replica::Machine {
   void extend_mark();
   void end_leases();
   void compact();
+  void apply_pages();
   void change_members();
   void go_home();
 
@@ -165,6 +168,9 @@ class Machine final : public replica::Machine {
   Outcome run(const proto::RegisterMemberRequest& command, env::WriteBatch& out);
   Outcome run(const proto::AddMemberRequest& command, env::WriteBatch& out);
   Outcome run(const proto::RemoveMemberRequest& command, env::WriteBatch& out);
+  Outcome run(const proto::MetaStageRequest& command, env::WriteBatch& out);
+  Outcome run(const ApplyPage& command, env::WriteBatch& out);
+  Outcome run_once(uint64_t request_id, env::WriteBatch& out, const std::function<Outcome()>& write);
   Outcome take_over(const proto::RegisterStoreRequest& command, const std::optional<StoreRow>& known, env::WriteBatch& out);
   Outcome let_in(const proto::RegisterStoreRequest& command, env::WriteBatch& out);
   Outcome keep_store(const proto::RegisterStoreRequest& command, NodeId node, env::WriteBatch& out, std::vector<env::MetaOp> also = {});
@@ -213,6 +219,7 @@ class Machine final : public replica::Machine {
   Instant mark_due_{};                               // it is raised anyway, if there are outcomes to be forgotten
   uint64_t extension_ = 0;                           // cookie of the mark on its way; zero: none
   uint64_t compaction_ = 0;                          // the same of a compaction
+  uint64_t page_ = 0;                                // the same of an ApplyPage
   Instant last_tick_{};
   Instant leads_since_{};
   Instant home_due_{};  // when it is looked at where the oracle is led

@@ -98,9 +98,9 @@ Result<void> check_txn(const proto::MetaTxnRequest& request) {
     if (!is_span(op)) {
       if (auto ok = check_key(op.key); !ok) return ok;
     }
-    bytes += op.key.size() + op.end.size() + (op.value ? op.value->size() : 0);
+    bytes += env::txn_bytes(op);
   }
-  for (const auto& compare : request.compares) bytes += compare.key.size();
+  for (const auto& compare : request.compares) bytes += env::txn_bytes(compare);
   if (bytes > meta_txn_bytes_max) {
     return fail(Code::too_long, "a metadata transaction has " + std::to_string(bytes) + " bytes",
                 "the limit is " + std::to_string(meta_txn_bytes_max) + ": define less in one transaction");
@@ -120,17 +120,25 @@ Result<std::vector<MetaEntry>> read_entries(env::State& state, BytesView key, By
     if (auto entry = read_entry(state, key)) entries.push_back(std::move(*entry));
     return entries;
   }
+  proto::MetaPage page = read_page(state, key, end, meta_range_bytes_max);
+  if (page.next.empty()) return std::move(page.range.entries);
+  return fail(Code::too_long, "the metadata in the range has more than " + std::to_string(meta_range_bytes_max) + " bytes",
+              "read it in parts");
+}
+
+proto::MetaPage read_page(env::State& state, BytesView key, BytesView end, size_t bytes_max) {
+  proto::MetaPage page;
   size_t bytes = 0;
   const auto cursor = state.cursor(Table::data);
   for (bool on = cursor->seek(key); on && cursor->key() < end; on = cursor->next()) {
-    entries.push_back(open_entry(cursor->key(), cursor->value()));
     bytes += cursor->key().size() + cursor->value().size();
-    if (bytes > meta_range_bytes_max) {
-      return fail(Code::too_long, "the metadata in the range has more than " +
-                                      std::to_string(meta_range_bytes_max) + " bytes", "read it in parts");
+    if (bytes > bytes_max && !page.range.entries.empty()) {
+      page.next = cursor->key();
+      break;
     }
+    page.range.entries.push_back(open_entry(cursor->key(), cursor->value()));
   }
-  return entries;
+  return page;
 }
 
 std::vector<Bytes> databases(env::State& state) {

@@ -12,10 +12,9 @@ namespace ddb::oracle {
 /// Longest key: a row of "mk" adds ten bytes, within LMDB's 511. Keys do not begin with byte 0xff, so
 /// that "\xff" is an end for all.
 constexpr size_t meta_key_bytes_max = 500;
-/// Of one transaction, as what defines 3000 tables: a watch event may hold several, and has to fit a frame.
-constexpr size_t meta_txn_bytes_max = 4 << 20;
-constexpr size_t meta_txn_ops_max = 16384;  // operations, and compares
-/// Of the answer to one range read.
+using env::meta_txn_bytes_max;
+using env::meta_txn_ops_max;
+/// Of the answer to a range read that is not paged.
 constexpr size_t meta_range_bytes_max = 32 << 20;
 
 /// usage, too_long: what a transaction may not hold, named.
@@ -24,6 +23,8 @@ Result<void> check_txn(const proto::MetaTxnRequest& request);
 std::optional<env::MetaEntry> read_entry(env::State& state, BytesView key);
 /// [key, end), or the one key. too_long: the answer would be above meta_range_bytes_max.
 Result<std::vector<env::MetaEntry>> read_entries(env::State& state, BytesView key, BytesView end);
+/// The first entries of [key, end) within `bytes_max`, at least one; `next` is empty if none is left out. Sets no revision.
+proto::MetaPage read_page(env::State& state, BytesView key, BytesView end, size_t bytes_max);
 
 /// What stands before the keys of each database, the main one's first.
 std::vector<Bytes> databases(env::State& state);

@@ -8,6 +8,9 @@
 //   range  "mk" + lease id + key  nothing: the key is under that lease
 //   range  "mt" + request id      Remembered: what a transaction was answered
 //   range  "mq" + number          Forgettable: the same in order of age
+//   range  "mc" + lease id + page the compares of a staged page (staging.hpp)
+//   range  "mo" + lease id + page its operations
+//   range  "ma"                   Applying
 //   data   key                    env::MetaEntry, its key left empty
 //   txn    revision               Events
 // Ids are 8 bytes, big-endian. Every value ends in the CRC32C of key and value, for LMDB has none.
@@ -92,6 +95,14 @@ struct Forgettable {
   static constexpr auto fields() { return FieldList<&Forgettable::request_id, &Forgettable::since>{}; }
 };
 
+/// A staged transaction that is committed, and not yet applied in full.
+struct Applying {
+  LeaseId lease;
+  uint64_t next_page = 0;
+  uint64_t pages = 0;
+  static constexpr auto fields() { return FieldList<&Applying::lease, &Applying::next_page, &Applying::pages>{}; }
+};
+
 struct Events {
   std::vector<env::MetaEvent> list;
   static constexpr auto fields() { return FieldList<&Events::list>{}; }
@@ -105,6 +116,9 @@ inline constexpr BytesView lease_rows = "ml";
 inline constexpr BytesView lease_key_rows = "mk";
 inline constexpr BytesView remembered_rows = "mt";
 inline constexpr BytesView forgettable_rows = "mq";
+inline constexpr BytesView staged_compare_rows = "mc";
+inline constexpr BytesView staged_op_rows = "mo";
+inline constexpr BytesView applying_key = "ma";
 
 /// `prefix` + `id`, as 8 bytes that sort as the number does.
 Bytes row_key(BytesView prefix, uint64_t id);

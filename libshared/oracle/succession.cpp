@@ -57,7 +57,12 @@ void succeed(env::State& state, const Succession& next, StoreId self, ReplicaId 
   forget_history(state, out);
   auto ops = skip_ids(state, stores_to_hear(state));
   ops.push_back({.key = proto::oracles_key, .value = addresses_of(members->list), .end = {}, .lease = {}});
+  ops.push_back(
+      {.key = proto::former_cluster_prefix + proto::meta_id(record->formers.back()), .value = "", .end = {}, .lease = {}});
   write(state, ops, record->revision, out);
+  // This revision rewrites every table, so its one row of history might not fit a message of a snapshot.
+  out.erase(env::Table::txn, history_key(record->revision));
+  record->compacted = record->revision;
   put_row(out, env::Table::range, Bytes{record_key}, *record);
 }
 

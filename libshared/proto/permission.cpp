@@ -31,6 +31,7 @@ struct ForOracle {
   PeerRole operator()(const MetaTxnRequest& txn) const {
     return std::ranges::any_of(txn.ops, concerns_operators) ? PeerRole::operator_ : PeerRole::gateway;
   }
+  PeerRole operator()(const MetaStageRequest& page) const { return (*this)(page.txn); }
   PeerRole operator()(const AddMemberRequest&) const { return PeerRole::operator_; }
   PeerRole operator()(const RemoveMemberRequest&) const { return PeerRole::operator_; }
   PeerRole operator()(const RegisterStoreRequest&) const { return PeerRole::member; }

@@ -14,6 +14,7 @@
 namespace ddb::proto {
 
 inline constexpr const char* written_off_prefix = "written_off/";
+inline constexpr const char* former_cluster_prefix = "cluster/former/";  // then an id that this cluster had before its oracle was recovered (N5)
 inline constexpr const char* recovered_prefix = "recovered/";
 inline constexpr const char* go_alone_prefix = "go_alone/";
 

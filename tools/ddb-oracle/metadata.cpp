@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "cli/text.hpp"
+#include "client/scheduler.hpp"
 #include "proto/meta_list.hpp"
 #include "settings.hpp"
 
@@ -77,7 +78,9 @@ Result<void> get(cli::Context& context, const ClientOptions& client, const KeyOp
   if (!span) return std::unexpected(span.error());
   auto session = Session::open(context, client);
   if (!session) return std::unexpected(session.error());
-  const auto range = (*session)->ask<env::MetaRange>(proto::MetaRangeRequest{span->key, span->end});
+  client::LoopScheduler scheduler{(*session)->loop};
+  const auto range = client::await<env::MetaRange>(
+      scheduler, [&](client::Done<env::MetaRange> done) { (*session)->oracle.range(span->key, span->end, std::move(done)); });
   if (!range) return std::unexpected(range.error());
   auto& out = context.out();
   out.columns({"key", "value", "revision", "created", "version", "lease"});

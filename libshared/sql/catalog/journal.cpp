@@ -30,7 +30,7 @@ bool is_table_or_trigger_key(BytesView key) {
   return name.starts_with("schema/table/") || name.starts_with("schema/trigger/");
 }
 
-/// Halves the interval while the oracle refuses to tell so much at once. Each half is read at a revision of its own.
+/// Halves the interval while an oracle before 0.5.0 refuses to tell so much at once. Each half is read at a revision of its own.
 Result<void> read_journal_between(env::Meta& meta, uint64_t from, uint64_t end, std::vector<JournalRecord>& records) {
   const auto range = meta.range(proto::journal_key(Timestamp{from}), proto::journal_key(Timestamp{end}));
   if (!range && range.error().code == Code::too_long && end - from > 1) {
@@ -72,6 +72,11 @@ Result<env::MetaTxnResult> JournaledMeta::txn(std::vector<env::MetaCompare> comp
   auto done = meta_.txn(compares, std::move(with_entry));
   if (done || done.error().code != Code::too_long) return done;
   return meta_.txn(std::move(compares), std::move(ops));
+}
+
+Result<env::MetaTxnResult> JournaledMeta::large_txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
+  if (env::fits_one_txn(compares, ops)) return txn(std::move(compares), std::move(ops));
+  return meta_.large_txn(std::move(compares), std::move(ops));
 }
 
 Result<void> JournaledMeta::note_emptied(Timestamp at, std::vector<uint64_t> tables) {

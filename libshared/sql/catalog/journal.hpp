@@ -42,6 +42,9 @@ class JournaledMeta final : public env::Meta {
   Result<LeaseId> grant(uint64_t ttl_ms) override { return meta_.grant(ttl_ms); }
   Result<void> keep_alive(LeaseId lease) override { return meta_.keep_alive(lease); }
   Result<void> revoke(LeaseId lease) override { return meta_.revoke(lease); }
+  Result<env::MetaChanges> changes(env::MetaChangesQuery query) override { return meta_.changes(std::move(query)); }
+  Result<env::MetaStamp> stamp() override { return meta_.stamp(); }
+  Result<env::MetaTxnResult> large_txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) override;
 
   env::Kv& kv() const { return kv_; }
 
