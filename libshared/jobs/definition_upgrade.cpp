@@ -1,15 +1,12 @@
 #include "jobs/definition_upgrade.hpp"
 
 #include "pg/depend/earlier_definitions.hpp"
-#include "sql/catalog/schema_store.hpp"
 
 namespace ddb::jobs {
 
 /// An open migration allows no other definition, and its end is another version of the schema.
-Result<bool> has_unbound_definitions(env::Meta& meta) {
-  auto stored = sql::SchemaStore{meta}.load();
-  if (!stored) return std::unexpected(stored.error());
-  const auto schema = sql::sealed(std::move(stored->schema));
+bool has_unbound_definitions(sql::Schema stored) {
+  const auto schema = sql::sealed(std::move(stored));
   return schema->open.empty() && !pg::depend::find_earlier_definitions(*schema).bound.empty();
 }
 

@@ -7,8 +7,8 @@
 
 namespace ddb::jobs {
 
-/// Whether bind_definitions() has work to do. `meta` is the database's, and is only read. Errors: as sql::SchemaStore::load().
-Result<bool> has_unbound_definitions(env::Meta& meta);
+/// Whether bind_definitions() has work to do.
+bool has_unbound_definitions(sql::Schema stored);
 
 /// Binds them in one transaction, and returns their number. `database`: empty for the main one. Call it in a fiber of the open gateway.
 /// conflict: a client has changed one of them meanwhile.

@@ -29,9 +29,10 @@ std::vector<sql::Job> jobs_in_state(const sql::JobList& list, sql::JobState stat
 void Scheduler::start_round() {
   if (rounds_.is_busy()) return;
   if (!rounds_.gateway) rounds_.gateway = std::make_unique<gateway::Gateway>(loop_, cluster_);
-  rounds_.is_stopping = false;
+  if (std::exchange(rounds_.is_stopping, false)) lister_.reset();
   rounds_.gateway->fibers().spawn([this] {
     const auto done = round();
+    if (!done) lister_.reset();  // the oracle may come back from a snapshot of its disks
     if (!done && !rounds_.is_stopping) log_.warning(cli::as_event("trouble", "upkeep of tables: " + to_string(done.error())));
   });
 }
@@ -55,7 +56,8 @@ Result<void> Scheduler::round() {
   const Duration rest = std::max<Duration>(settings->interval, expiry_rest_factor * expiry_search_time_);
   const bool expires = !is_off && !expiry_.gateway && (!expired_at_ || began >= *expired_at_ + rest);
   const bool is_full = expires || began >= full_search_due_;
-  const auto list = sql::list_jobs(meta, is_full ? sql::JobSearch::all : sql::JobSearch::recorded, unix_millis());
+  if (!lister_) lister_.emplace(meta);
+  const auto list = lister_->list(is_full ? sql::JobSearch::all : sql::JobSearch::recorded, unix_millis());
   if (!list) return std::unexpected(list.error());
   if (rounds_.is_stopping) return {};
   if (is_full) full_search_due_ = began + search_rest_factor * (net::Loop::now() - began);
@@ -92,10 +94,9 @@ Result<void> Scheduler::start_binding(const sql::JobList& list) {
   std::vector<sql::JobList::Database> due;
   for (const sql::JobList::Database& database : list.databases) {
     if (database.has_only_tables || rounds_.is_stopping || bound_versions_[database.number] == database.schema_version) continue;
-    sql::DatabaseMeta own{meta, database.number};
-    const auto is_due = has_unbound_definitions(database.number == 0 ? meta : own);
-    if (!is_due && is_due.error().code != Code::not_found) return std::unexpected(is_due.error());
-    if (is_due.value_or(false)) due.push_back(database);
+    auto stored = lister_->load(database.number);
+    if (!stored && stored.error().code != Code::not_found) return std::unexpected(stored.error());
+    if (stored && has_unbound_definitions(std::move(stored->schema))) due.push_back(database);
     else bound_versions_[database.number] = database.schema_version;
   }
   if (due.empty()) return {};

@@ -58,6 +58,7 @@ class Scheduler {
   const Duties duties_;
   net::Timer timer_{loop_};
   Lane rounds_, changes_, expiry_;
+  std::optional<sql::JobLister> lister_;  // on the gateway of `rounds_`
   Instant full_search_due_{};
   std::optional<Instant> expired_at_;             // when the last run of all rules ended
   Duration expiry_search_time_{};                 // of that run

@@ -37,7 +37,7 @@ struct DatabaseRecord {
 struct NamedDatabase {
   std::string name;
   DatabaseRecord record;
-  bool is_new = false;  // the name was never heard of before, though others have been created
+  bool is_new = false;  // it has just become an alias, and may be misspelt: other names exist
 };
 
 /// What becomes of a name that was never created.
@@ -54,7 +54,7 @@ class Databases {
 
   /// By name; without those that were dropped.
   Result<std::vector<NamedDatabase>> list();
-  /// What a program that asks for it works in (DB1). not_found: DB2.
+  /// What a program that asks for it works in (DB1). not_found: DB2, or the name is unknown and config/strict is on.
   Result<NamedDatabase> find(std::string_view name, UnknownName unknown = UnknownName::alias);
   /// Whether the name has been created or asked for, and not dropped.
   Result<bool> has(std::string_view name);
@@ -85,8 +85,13 @@ class DatabaseMeta final : public env::Meta {
   Result<LeaseId> grant(uint64_t ttl_ms) override { return meta_.grant(ttl_ms); }
   Result<void> keep_alive(LeaseId lease) override { return meta_.keep_alive(lease); }
   Result<void> revoke(LeaseId lease) override { return meta_.revoke(lease); }
+  /// The spans must not have placement rules or jobs, which all databases share.
+  Result<env::MetaChanges> changes(env::MetaChangesQuery query) override;
+  Result<env::MetaTxnResult> large_txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) override;
 
  private:
+  void add_prefix(std::vector<env::MetaCompare>& compares, std::vector<env::MetaOp>& ops) const;
+
   env::Meta& meta_;
   const Bytes prefix_;
 };

@@ -39,11 +39,28 @@ env::KeySpan span_of(const IdBlock& ids) {
   return span;
 }
 
+/// Ids are decimal in these keys, so only those of one length sort as numbers.
+env::MetaSpan counters_around(const std::vector<IdBlock>& ids) {
+  const Bytes first = Bytes{rowid_prefix} + std::to_string(ids.front().first),
+              end = Bytes{rowid_prefix} + std::to_string(ids.back().end);
+  return first.size() == end.size() ? env::MetaSpan{first, end} : env::MetaSpan::of_prefix(rowid_prefix);
+}
+
 }  // namespace
 
 std::unexpected<Error> out_of_touch() {
   return fail(Code::conflict, "the gateway was out of touch for too long: another one has given its transaction up",
               "restart the transaction");
+}
+
+Result<Schema> committed_schema(const Schema& announced, const DraftRecord& record) {
+  Schema after = changed(announced, record.changes);
+  if (!record.access.empty()) after.access = std::make_shared<const Access>(record.access.front());
+  const auto access = changed_access({after.access, true}, record.access_keys);
+  if (!access) return std::unexpected(access.error());
+  after.access = access->access;
+  ++after.version;
+  return after;
 }
 
 bool DraftTicket::owns(uint64_t id) const {
@@ -101,7 +118,8 @@ Result<void> Drafts::discard(const DraftTicket& ticket, uint64_t next_id, bool w
   if (!before) return std::unexpected(before.error());
   if (before->committing == ticket.key()) return settle(*before);  // for whom the schema waits has to say so
   std::vector<env::MetaOp> ops{erase(ticket)};
-  const auto sequences = meta_.range(rowid_prefix, prefix_end(rowid_prefix));
+  const env::MetaSpan counters = counters_around(ticket.record.ids);
+  const auto sequences = meta_.range(counters.key, counters.end);
   if (!sequences) return std::unexpected(sequences.error());
   for (const auto& entry : sequences->entries) {
     const std::string id = entry.key.substr(rowid_prefix.size());
@@ -292,13 +310,9 @@ Result<void> Drafts::await_outcome() {
 
 /// False: another change came first.
 Result<bool> Drafts::define(const DraftTicket& ticket, const StoredSchema& now) {
-  Schema after = changed(now.schema, ticket.record.changes);
-  if (!ticket.record.access.empty()) after.access = std::make_shared<const Access>(ticket.record.access.front());
-  const auto access = changed_access({after.access, true}, ticket.record.access_keys);
-  if (!access) return std::unexpected(access.error());
-  after.access = access->access;
-  ++after.version;
-  return gateway_.save(now, after, ticket.record.dropped, {{}, {erase(ticket)}});
+  const auto after = committed_schema(now.schema, ticket.record);
+  if (!after) return std::unexpected(after.error());
+  return gateway_.save(now, *after, ticket.record.dropped, {{}, {erase(ticket)}});
 }
 
 /// The same.

@@ -65,6 +65,9 @@ struct DraftRecord {
   }
 };
 
+/// Returns the version that follows `announced` if the rows of the committing draft commit. bad_data: the record is damaged.
+Result<Schema> committed_schema(const Schema& announced, const DraftRecord& record);
+
 /// One transaction's record, as its gateway knows it. Without ids: there is none.
 struct DraftTicket {
   DraftRecord record;

@@ -111,6 +111,7 @@ void GatewaySchema::copy_to_nodes() {
 }
 
 Result<void> GatewaySchema::enter() {
+  store_.forget();
   for (int attempt = 0; attempt < entry_attempts_max; ++attempt) {
     auto stored = load();
     if (!stored) return std::unexpected(stored.error());
@@ -356,6 +357,7 @@ Result<bool> GatewaySchema::save(const StoredSchema& before, const Schema& after
   const bool is_split = saves_split_access(**open, after);
   StoredSchema stored{after, *saved, {}, store_.level_of(after, is_split), {}, is_split};
   if (is_split && after.access != before.schema.access) stored.schema.access = in_split_order(*after.access);
+  store_.note_saved(stored);
   take_over(std::move(stored));
   if (invalidates_schema(before.schema, after)) copy_to_nodes();
   return true;

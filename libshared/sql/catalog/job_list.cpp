@@ -1,11 +1,13 @@
 #include "sql/catalog/job_list.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 #include <set>
 
 #include "codec/archive.hpp"
 #include "codec/database_keys.hpp"
+#include "proto/meta_list.hpp"
 #include "proto/version.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/job_claims.hpp"
@@ -20,6 +22,7 @@ namespace {
 
 constexpr uint64_t undone_job_shown_ms = 86'400'000;
 constexpr uint64_t unclaimed_job_patience_ms = 3'600'000;  // JB2
+constexpr size_t kept_schema_objects_min = 200;  // thousands of small schemas would take more memory than they are worth
 
 using JobEntries = std::map<Bytes, env::MetaEntry>;
 
@@ -63,17 +66,15 @@ class JobFinder {
   JobFinder(env::Meta& meta, const NamedDatabase& database, uint64_t unix_millis, JobList& list)
       : meta_{meta}, database_{database}, now_ms_{unix_millis}, list_{list} {}
 
-  Result<void> run() {
+  Result<void> run(const StoredSchema& stored) {
     const uint64_t number = database_.record.number;
-    const auto stored = SchemaStore{meta_}.load();
-    if (!stored) return std::unexpected(stored.error());
     auto entries = read_job_entries(meta_, first_job_key(number), first_job_key(number + 1));
     if (!entries) return std::unexpected(entries.error());
     entries_ = *std::move(entries);
-    const Schema& schema = stored->schema;
+    const Schema& schema = stored.schema;
     const bool has_changes =
         std::ranges::any_of(schema.tables, [](const auto& one) { return has_unfinished_change(one.second); });
-    if (auto read = has_changes || !entries_.empty() ? read_gateways(stored->revision) : Result<void>{}; !read) return read;
+    if (auto read = has_changes || !entries_.empty() ? read_gateways(stored.revision) : Result<void>{}; !read) return read;
     list_.databases.push_back({number, schema.version, database_.name, schema.views.empty() && schema.triggers.empty()});
     for (const auto& [id, table] : schema.tables) {
       const bool is_migrating = !schema.open.empty() && std::ranges::count(schema.open.front().next.tables, id, &Table::id) > 0;
@@ -179,19 +180,75 @@ Result<bool> runs_other_release(env::Meta& meta) {
 }
 
 Result<JobList> list_jobs(env::Meta& meta, JobSearch search, uint64_t unix_millis) {
-  auto entries = read_job_entries(meta, job_prefix, prefix_end(job_prefix));
-  auto databases = entries ? Databases{meta}.list() : std::unexpected(entries.error());
-  if (!databases) return std::unexpected(databases.error());
-  std::erase_if(*databases, [](const NamedDatabase& one) { return one.record.kind != DatabaseKind::own; });
-  databases->insert(databases->begin(), NamedDatabase{});
+  return JobLister{meta}.list(search, unix_millis);
+}
+
+Result<StoredSchema> JobLister::load(uint64_t database) {
+  auto stored = large_.try_emplace(database, meta_, database).first->second.store.load();
+  const size_t objects = stored ? stored->schema.tables.size() + stored->schema.views.size() + stored->schema.triggers.size() : 0;
+  if (database != 0 && objects < kept_schema_objects_min) large_.erase(database);
+  return stored;
+}
+
+/// Forgets what no longer holds.
+Result<void> JobLister::note_changes() {
+  const env::MetaSpan own_keys = env::MetaSpan::of_prefix("database/"), names = env::MetaSpan::of_prefix("databases/name/");
+  const auto now = meta_.range(proto::schema_head_key, {});
+  if (!now) return std::unexpected(now.error());
+  const bool continues = revision_ && revision_ <= now->revision;
+  const auto changes = continues ? meta_.changes({{own_keys, names}, revision_, now->revision}) : fail(Code::too_old, {});
+  if (!changes && changes.error().code != Code::too_old) return std::unexpected(changes.error());
+  revision_ = now->revision;
+  if (!changes) {
+    databases_.clear();
+    without_jobs_.clear();
+    large_.clear();
+    return {};
+  }
+  for (const auto& [deleted, entry] : changes->events) {
+    if (names.contains(entry.key)) databases_.clear();
+    if (proto::key_in_database(entry.key) != proto::schema_head_key) continue;
+    const uint64_t number = std::strtoull(entry.key.c_str() + own_keys.key.size(), nullptr, 10);
+    without_jobs_.erase(number);
+    if (deleted) large_.erase(number);
+  }
+  return {};
+}
+
+Result<void> JobLister::add_jobs(const NamedDatabase& database, bool has_records, uint64_t unix_millis, JobList& list) {
+  const uint64_t number = database.record.number;
+  if (const auto known = without_jobs_.find(number); known != without_jobs_.end() && !has_records) {
+    list.databases.emplace_back(known->second).name = database.name;
+    return {};
+  }
+  const auto stored = load(number);
+  if (!stored) return std::unexpected(stored.error());
+  const size_t jobs_before = list.jobs.size();
+  DatabaseMeta own{meta_, number};
+  auto found = JobFinder{number == 0 ? meta_ : own, database, unix_millis, list}.run(*stored);
+  if (found && number != 0 && list.jobs.size() == jobs_before) without_jobs_[number] = list.databases.back();
+  return found;
+}
+
+Result<JobList> JobLister::list(JobSearch search, uint64_t unix_millis) {
+  // The records come first, or those of a database that is created meanwhile would count as obsolete.
+  auto entries = read_job_entries(meta_, job_prefix, prefix_end(job_prefix));
+  if (auto noted = entries ? note_changes() : std::unexpected(entries.error()); !noted) return std::unexpected(noted.error());
+  if (databases_.empty()) {
+    auto all = Databases{meta_}.list();
+    if (!all) return std::unexpected(all.error());
+    databases_ = *std::move(all);
+    std::erase_if(databases_, [](const NamedDatabase& one) { return one.record.kind != DatabaseKind::own; });
+    databases_.insert(databases_.begin(), NamedDatabase{});
+  }
   JobList list;
-  for (const NamedDatabase& database : *databases) {
+  for (const NamedDatabase& database : databases_) {
     const uint64_t number = database.record.number;
     const auto first = entries->lower_bound(first_job_key(number)), end = entries->lower_bound(first_job_key(number + 1));
-    if (search == JobSearch::recorded && number != 0 && first == end) continue;
+    const bool has_records = first != end;
+    if (search == JobSearch::recorded && number != 0 && !has_records) continue;
     entries->erase(first, end);
-    DatabaseMeta own{meta, number};
-    const auto found = JobFinder{number == 0 ? meta : own, database, unix_millis, list}.run();
+    const auto found = add_jobs(database, has_records, unix_millis, list);
     if (!found && found.error().code != Code::not_found) return std::unexpected(found.error());  // else it was dropped
   }
   for (const auto& [key, entry] : *entries)  // of dropped databases

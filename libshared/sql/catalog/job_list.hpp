@@ -1,11 +1,14 @@
 // Finds the jobs of a cluster in its schemas and job records (JB1): for upkeep, which runs them, and ddb-status, which shows them.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "sql/catalog/databases.hpp"
 #include "sql/catalog/job_record.hpp"
+#include "sql/catalog/schema_store.hpp"
 #include "sql/schema_text/expiry_rule.hpp"
 
 namespace ddb::sql {
@@ -58,6 +61,32 @@ enum class JobSearch : uint8_t {
 
 /// Whether a gateway of another release is alive. Errors: of env::Meta.
 Result<bool> runs_other_release(env::Meta& meta);
+
+/// Lists the jobs again and again, and reads only what has changed in between. Not thread-safe. Errors: as SchemaStore::load().
+class JobLister {
+ public:
+  /// Borrows `meta`, which is the cluster's, and only reads it.
+  explicit JobLister(env::Meta& meta) : meta_{meta} {}
+
+  Result<JobList> list(JobSearch search, uint64_t unix_millis);
+  /// The newest schema of a database. Large schemas are kept, so that their next load reads only the changes.
+  Result<StoredSchema> load(uint64_t database);
+
+ private:
+  struct Loaded {
+    Loaded(env::Meta& meta, uint64_t number) : own{meta, number}, store{number == 0 ? meta : own} {}
+    DatabaseMeta own;
+    SchemaStore store;
+  };
+  Result<void> note_changes();
+  Result<void> add_jobs(const NamedDatabase& database, bool has_records, uint64_t unix_millis, JobList& list);
+
+  env::Meta& meta_;
+  Revision revision_;                                   // changes up to it are noted; zero: nothing is known
+  std::vector<NamedDatabase> databases_;                // the main one first; empty: they must be listed anew
+  std::map<uint64_t, JobList::Database> without_jobs_;  // as long as their schemas stand still
+  std::map<uint64_t, Loaded> large_;
+};
 
 /// Only reads `meta`, which is the cluster's. Errors: as SchemaStore::load().
 Result<JobList> list_jobs(env::Meta& meta, JobSearch search, uint64_t unix_millis);

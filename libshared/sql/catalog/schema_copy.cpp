@@ -1,6 +1,7 @@
 #include "sql/catalog/schema_copy.hpp"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <map>
 #include <utility>
@@ -24,14 +25,27 @@ constexpr int schema_copy_attempts_max = 20;  // against others that write the s
 constexpr BytesView rowid_marks_prefix = "rowid/";
 constexpr uint64_t rowids_spare = 1 << 16;  // the largest block that a gateway leases
 
-using Definitions = std::vector<env::MetaEntry>;
+using Definitions = std::vector<env::MetaEntry>;  // sorted by key
+
+/// The schema comes first: the copy has the revision of the first read.
+constexpr std::array<BytesView, 3> copied_prefixes{proto::schema_prefix, proto::migration_prefix, rowid_marks_prefix};
+
+/// Releases before 0.5.0 find the keys of a copy by a list. Once the cluster is upgraded, a long list is replaced by one name that
+/// no copy has: so a change does not rewrite the list, and those releases fail rather than recover an empty schema.
+constexpr size_t listed_keys_max = 64;
+constexpr uint32_t level_of_unlisted_copies = 9;
+constexpr const char* unlisted_mark = "a list for releases before 0.5.0";
 
 /// Stored: append fields only.
 struct SchemaManifest {
   uint64_t version = 0;
   std::vector<std::pair<Bytes, Revision>> keys{};
+  Revision revision{};  // the copy has all changes up to it; zero: an earlier release has written it
 
-  static constexpr auto fields() { return FieldList<&SchemaManifest::version, &SchemaManifest::keys>{}; }
+  bool is_listed() const { return keys.empty() || keys.front().first != unlisted_mark; }
+  static constexpr auto fields() {
+    return FieldList<&SchemaManifest::version, &SchemaManifest::keys, &SchemaManifest::revision>{};
+  }
 };
 
 /// Without a `name`, the key of the manifest.
@@ -44,8 +58,8 @@ Bytes schema_copy_key(uint64_t database, BytesView name = {}) {
 }
 
 const Bytes* definition_at(const Definitions& all, BytesView key) {
-  const auto found = std::ranges::find(all, key, &env::MetaEntry::key);
-  return found == all.end() ? nullptr : &found->value;
+  const auto found = std::ranges::lower_bound(all, key, {}, &env::MetaEntry::key);
+  return found == all.end() || found->key != key ? nullptr : &found->value;
 }
 
 Result<SchemaManifest> read_manifest(env::KvTxn& txn, uint64_t database) {
@@ -55,28 +69,124 @@ Result<SchemaManifest> read_manifest(env::KvTxn& txn, uint64_t database) {
   return values->front() ? codec::decode<SchemaManifest>(*values->front()) : SchemaManifest{};
 }
 
-/// Writes only the keys whose revisions have changed.
-Result<void> write_schema_copy(env::Kv& kv, const proto::SchemaHead& head, const Definitions& definitions) {
-  const uint64_t database = head.next_id >> codec::database_id_bits;
-  const auto txn = kv.begin({});
-  const auto before = txn ? read_manifest(**txn, database) : std::unexpected(txn.error());
-  if (!before) return std::unexpected(before.error());
-  if (before->version >= head.version) return {};
-  std::map<Bytes, Revision> copied{before->keys.begin(), before->keys.end()};
-  SchemaManifest after{head.version};
-  std::vector<env::Write> writes;
-  for (const env::MetaEntry& entry : definitions) {
-    after.keys.emplace_back(entry.key, entry.mod_revision);
-    const auto known = copied.extract(entry.key);
-    if (!known || known.mapped() != entry.mod_revision)
-      writes.push_back({env::WriteKind::put, schema_copy_key(database, entry.key), entry.value});
+/// The entries are sorted by key.
+Result<env::MetaRange> read_definitions(env::Meta& meta) {
+  env::MetaRange all;
+  for (const BytesView prefix : copied_prefixes) {
+    auto range = meta.range(prefix, prefix_end(prefix));
+    if (!range) return range;
+    if (!all.revision) all.revision = range->revision;
+    std::ranges::move(range->entries, std::back_inserter(all.entries));
   }
-  for (const auto& [key, revision] : copied) writes.push_back({env::WriteKind::erase, schema_copy_key(database, key), {}});
-  writes.push_back({env::WriteKind::put, schema_copy_key(database), codec::encode(after)});
-  std::ranges::sort(writes, {}, &env::Write::key);
-  const auto done = (*txn)->commit(std::move(writes));
-  return done ? Result<void>{} : std::unexpected(done.error());
+  std::ranges::sort(all.entries, {}, &env::MetaEntry::key);
+  return all;
 }
+
+/// Returns the stored values by their metadata keys, whether the manifest lists them or not.
+Result<std::map<Bytes, Bytes>> scan_schema_copy(env::KvTxn& txn, uint64_t database) {
+  const Bytes manifest = schema_copy_key(database);
+  std::map<Bytes, Bytes> values;
+  for (std::optional rest = SchemaCopy::span(database); rest;) {
+    auto page = txn.scan({.span = *rest});
+    if (!page) return std::unexpected(page.error());
+    for (env::KeyValue& pair : page->rows) {
+      if (pair.key == manifest) continue;
+      BytesView part = BytesView{pair.key}.substr(manifest.size());
+      const auto name = codec::take_key_part(part);
+      if (!name || !std::holds_alternative<std::string>(*name)) return fail(Code::bad_data, "the copy has a damaged key");
+      values.emplace(std::get<std::string>(*name), std::move(pair.value));
+    }
+    rest = std::move(page->rest);
+  }
+  return values;
+}
+
+Result<Definitions> read_schema_copy(env::Kv& kv, uint64_t database) {
+  const auto txn = kv.begin({.isolation = env::Isolation::snapshot});
+  const auto manifest = txn ? read_manifest(**txn, database) : std::unexpected(txn.error());
+  auto values = manifest ? scan_schema_copy(**txn, database) : std::unexpected(manifest.error());
+  if (!values) return std::unexpected(values.error());
+  std::map<Bytes, Revision> listed{manifest->keys.begin(), manifest->keys.end()};
+  Definitions all;
+  for (auto& [name, value] : *values)
+    if (listed.erase(name) > 0 || !manifest->is_listed()) all.push_back({name, std::move(value), {}, {}, 0, {}});
+  if (manifest->is_listed() && !listed.empty()) return fail(Code::bad_data, "the copy lacks " + listed.begin()->first);
+  return all;
+}
+
+/// One attempt to bring the copy up to date, in `txn`.
+class SchemaCopyUpdate {
+ public:
+  SchemaCopyUpdate(env::Meta& meta, env::KvTxn& txn, uint64_t database) : meta_{meta}, txn_{txn}, database_{database} {}
+
+  /// Does nothing if the copy has `version` already.
+  Result<void> run(uint64_t version) {
+    const auto before = read_manifest(txn_, database_);
+    if (!before) return std::unexpected(before.error());
+    if (before->version >= version) return {};
+    manifest_ = *before;
+    auto read = manifest_.revision ? add_changes() : add_differences();
+    if (!read && read.error().code == Code::too_old) read = add_differences();
+    if (!read) return read;
+    if (!before->is_listed() || (may_unlist_ && listed_.size() > listed_keys_max)) listed_ = {{unlisted_mark, {}}};
+    manifest_.keys.assign(listed_.begin(), listed_.end());
+    writes_.push_back({env::WriteKind::put, schema_copy_key(database_), codec::encode(manifest_)});
+    std::ranges::sort(writes_, {}, &env::Write::key);
+    const auto done = txn_.commit(std::move(writes_));
+    return done ? Result<void>{} : std::unexpected(done.error());
+  }
+
+ private:
+  Result<void> add_changes() {
+    env::MetaChangesQuery query{{}, manifest_.revision};
+    std::ranges::transform(copied_prefixes, std::back_inserter(query.spans), env::MetaSpan::of_prefix);
+    const auto changes = meta_.changes(std::move(query));
+    if (!changes) return std::unexpected(changes.error());
+    manifest_.revision = changes->revision;
+    may_unlist_ = changes->cluster_level >= level_of_unlisted_copies;
+    listed_.insert(manifest_.keys.begin(), manifest_.keys.end());
+    for (const auto& [deleted, entry] : changes->events) {
+      if (deleted && entry.key == proto::schema_head_key) return fail(Code::not_found, "the database was dropped");
+      if (deleted) erase(entry.key);
+      else put(entry);
+    }
+    return {};
+  }
+
+  Result<void> add_differences() {
+    const auto definitions = read_definitions(meta_);
+    auto copied = definitions ? scan_schema_copy(txn_, database_) : std::unexpected(definitions.error());
+    if (!copied) return std::unexpected(copied.error());
+    manifest_.revision = definitions->revision;
+    for (const env::MetaEntry& entry : definitions->entries) {
+      const auto known = copied->extract(entry.key);
+      if (known && known.mapped() == entry.value) listed_[entry.key] = entry.mod_revision;
+      else put(entry);
+    }
+    for (const auto& [key, value] : *copied) erase(key);
+    return {};
+  }
+
+  void put(const env::MetaEntry& entry) {
+    if (entry.key == proto::schema_head_key)
+      manifest_.version = codec::decode<proto::SchemaHead>(entry.value).value_or(proto::SchemaHead{}).version;
+    listed_[entry.key] = entry.mod_revision;
+    writes_.push_back({env::WriteKind::put, schema_copy_key(database_, entry.key), entry.value});
+  }
+
+  void erase(const Bytes& key) {
+    listed_.erase(key);
+    writes_.push_back({env::WriteKind::erase, schema_copy_key(database_, key), {}});
+  }
+
+  env::Meta& meta_;
+  env::KvTxn& txn_;
+  const uint64_t database_;
+  SchemaManifest manifest_;
+  std::map<Bytes, Revision> listed_;
+  bool may_unlist_ = false;
+  std::vector<env::Write> writes_;
+};
 
 bool invalidates_table(const Table& was, const Table& is) {
   const auto is_kept = [&](const Column& column) {
@@ -164,53 +274,30 @@ bool invalidates_schema(const Schema& before, const Schema& after) {
 
 env::KeySpan SchemaCopy::span(uint64_t database) { return span_of_prefix(schema_copy_key(database)); }
 
-Result<Definitions> SchemaCopy::read_definitions() {
-  Definitions all;
-  for (const BytesView prefix : {BytesView{proto::schema_prefix}, BytesView{proto::migration_prefix}, rowid_marks_prefix}) {
-    auto range = meta_.range(prefix, prefix_end(prefix));
-    if (!range) return std::unexpected(range.error());
-    std::ranges::move(range->entries, std::back_inserter(all));
-  }
-  return all;
-}
-
-Result<Definitions> SchemaCopy::read_copy(uint64_t database) {
-  const auto txn = kv_.begin({.isolation = env::Isolation::snapshot});
-  const auto manifest = txn ? read_manifest(**txn, database) : std::unexpected(txn.error());
-  if (!manifest) return std::unexpected(manifest.error());
-  Definitions all;
-  for (const auto& [name, revision] : manifest->keys) {
-    const Bytes key = schema_copy_key(database, name);
-    auto values = (*txn)->get({&key, 1});
-    if (!values) return std::unexpected(values.error());
-    if (!values->front()) return fail(Code::bad_data, "the copy lacks " + name);
-    all.push_back({name, *std::move(values->front()), {}, revision, 0, {}});
-  }
-  return all;
-}
-
 Result<void> SchemaCopy::update() {
-  const auto definitions = read_definitions();
-  if (!definitions) return std::unexpected(definitions.error());
-  if (definition_at(*definitions, proto::schema_doubt_key) != nullptr) return recover();
-  const Bytes* const stored = definition_at(*definitions, proto::schema_head_key);
+  const auto heads = meta_.range(proto::schema_head_key, prefix_end(proto::schema_doubt_key));
+  if (!heads) return std::unexpected(heads.error());
+  if (definition_at(heads->entries, proto::schema_doubt_key) != nullptr) return recover();
+  const Bytes* const stored = definition_at(heads->entries, proto::schema_head_key);
   if (stored == nullptr) return {};
   const auto head = codec::decode<proto::SchemaHead>(*stored);
   if (!head) return std::unexpected(head.error());
   for (int attempt = 1;; ++attempt) {
-    auto done = write_schema_copy(kv_, *head, *definitions);
+    const auto txn = kv_.begin({});
+    if (!txn) return std::unexpected(txn.error());
+    auto done = SchemaCopyUpdate{meta_, **txn, head->next_id >> codec::database_id_bits}.run(head->version);
     if (done || done.error().code != Code::conflict || attempt == schema_copy_attempts_max) return done;
   }
 }
 
 /// Returns false if another change came first.
 Result<bool> SchemaCopy::try_recover() {
-  const auto definitions = read_definitions();
-  const auto known = definitions ? decode_schema(*definitions) : std::unexpected(definitions.error());
+  const auto definitions = read_definitions(meta_);
+  const auto known = definitions ? decode_schema(definitions->entries) : std::unexpected(definitions.error());
   if (!known) return std::unexpected(known.error());
   if (!known->doubted_since) return true;
   const uint64_t database = known->schema.next_id >> codec::database_id_bits;
-  const auto copied = read_copy(database);
+  const auto copied = read_schema_copy(kv_, database);
   const auto copy = copied ? decode_schema(*copied) : std::unexpected(copied.error());
   if (!copy) return std::unexpected(copy.error());
   // A gateway of an earlier release may have changed the schema since the recovery: its tables must stay.
@@ -222,9 +309,9 @@ Result<bool> SchemaCopy::try_recover() {
   }
   if (has_diverged) return fail(Code::failed, "a gateway of an earlier release has changed tables since");
   const Schema after = with_skipped_ids(copy->schema, known->schema);
-  AlsoInMeta also{{}, writes_beside_copy(database, *definitions, *copied)};
+  AlsoInMeta also{{}, writes_beside_copy(database, definitions->entries, *copied), true};
   for (const auto& [id, table] : after.tables)
-    if (!known->schema.tables.contains(id) && !table.autoincrement) skip_rowids(id, *definitions, *copied, also);
+    if (!known->schema.tables.contains(id) && !table.autoincrement) skip_rowids(id, definitions->entries, *copied, also);
   const auto saved = SchemaStore{meta_}.save(*known, after, spans_left_behind(known->schema, after), std::move(also));
   return saved ? Result<bool>{static_cast<bool>(*saved)} : std::unexpected(saved.error());
 }

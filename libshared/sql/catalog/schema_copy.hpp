@@ -1,10 +1,8 @@
 // A copy of a database's definitions in the key space, for an oracle that has lost most of its members (N7).
 //
-//   key (system_table, 5, database)        the copy's schema version, and the revision of each of its keys
+//   key (system_table, 5, database)        the copy's schema version and revision, and for earlier releases a list of its keys
 //   key (system_table, 5, database, key)   the value of a metadata key under schema/, migration/ or rowid/
 #pragma once
-
-#include <vector>
 
 #include "env/kv.hpp"
 #include "env/meta.hpp"
@@ -21,7 +19,7 @@ class SchemaCopy {
   /// `meta`: as the database's catalog sees it. Borrows both arguments.
   SchemaCopy(env::Meta& meta, env::Kv& kv) : meta_{meta}, kv_{kv} {}
 
-  /// Brings the copy up to the newest schema. Calls recover() instead if the schema is in doubt.
+  /// Brings the copy up to the newest schema, by the changes since its revision. Calls recover() instead if the schema is in doubt.
   Result<void> update();
   /// If the schema is in doubt, replaces it by a newer copy, or else confirms it.
   Result<void> recover();
@@ -30,8 +28,6 @@ class SchemaCopy {
   static env::KeySpan span(uint64_t database);
 
  private:
-  Result<std::vector<env::MetaEntry>> read_definitions();
-  Result<std::vector<env::MetaEntry>> read_copy(uint64_t database);
   Result<bool> try_recover();
 
   env::Meta& meta_;

@@ -1,6 +1,7 @@
 #include "sql/catalog/schema_store.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <string>
 #include <utility>
 
@@ -49,16 +50,20 @@ Result<void> read_object(const env::MetaEntry& entry, Map& objects) {
   return {};
 }
 
+void take_head(const SchemaHead& head, Revision revision, StoredSchema& stored) {
+  stored.schema.version = head.version;
+  stored.schema.next_id = head.next_id;
+  stored.revision = revision;
+  stored.committing = head.committing;
+  stored.level = head.level;
+}
+
 Result<void> read_entry(const env::MetaEntry& entry, StoredSchema& stored) {
   if (entry.key == SchemaStore::version_key) {
     const auto head = codec::decode<SchemaHead>(entry.value);
     if (!head) return damaged(entry.key);
     if (auto may = can_use(head->level); !may) return may;
-    stored.schema.version = head->version;
-    stored.schema.next_id = head->next_id;
-    stored.revision = entry.mod_revision;
-    stored.committing = head->committing;
-    stored.level = head->level;
+    take_head(*head, entry.mod_revision, stored);
     return {};
   }
   if (entry.key == proto::schema_doubt_key) {
@@ -72,6 +77,7 @@ Result<void> read_entry(const env::MetaEntry& entry, StoredSchema& stored) {
   if (entry.key.starts_with(migration_prefix)) {
     auto open = codec::decode<OpenMigration>(entry.value);
     if (!open) return damaged(entry.key);
+    std::erase_if(stored.schema.open, [&](const OpenMigration& was) { return was.name == open->name; });
     stored.schema.open.push_back(*std::move(open));
   }
   return {};  // else a newer program's
@@ -88,6 +94,37 @@ void write_difference(std::string_view prefix, const Map& before, const Map& aft
 }
 
 Bytes migration_key(const OpenMigration& open) { return Bytes{migration_prefix} + open.name; }
+
+void drop_entry(const Bytes& key, StoredSchema& stored) {
+  const auto drop_object = [&](std::string_view prefix, auto& objects) {
+    if (key.starts_with(prefix)) objects.erase(std::strtoull(key.c_str() + prefix.size(), nullptr, 10));
+  };
+  drop_object(table_prefix, stored.schema.tables);
+  drop_object(view_prefix, stored.schema.views);
+  drop_object(trigger_prefix, stored.schema.triggers);
+  std::erase_if(stored.schema.open, [&](const OpenMigration& open) { return migration_key(open) == key; });
+  if (key == proto::schema_doubt_key) stored.doubted_since.reset();
+}
+
+Result<StoredSchema> with_changes(StoredSchema stored, const std::vector<env::MetaEntry>& written, const std::vector<Bytes>& deleted) {
+  const auto head = std::ranges::find(written, SchemaStore::version_key, &env::MetaEntry::key);
+  if (head != written.end())  // what else there is may be beyond this program
+    if (auto done = read_entry(*head, stored); !done) return std::unexpected(done.error());
+  std::vector<env::MetaOp> access_keys;
+  for (const Bytes& key : deleted) {
+    if (is_access_key(key)) access_keys.push_back(erase(key));
+    else drop_entry(key, stored);
+  }
+  for (const auto& entry : written) {
+    if (is_access_key(entry.key)) access_keys.push_back(put(entry.key, entry.value));
+    else if (auto done = read_entry(entry, stored); !done) return std::unexpected(done.error());
+  }
+  const auto access = changed_access({stored.schema.access, stored.has_split_access}, access_keys);
+  if (!access) return std::unexpected(access.error());
+  stored.schema.access = access->access;
+  stored.has_split_access = access->is_split;
+  return stored;
+}
 
 void write_open(const Schema& before, const Schema& after, std::vector<env::MetaOp>& ops) {
   if (before.open == after.open) return;
@@ -110,33 +147,66 @@ bool same_objects(const Schema& a, const Schema& b) {
   return a.tables == b.tables && a.views == b.views && a.triggers == b.triggers && a.open == b.open && same_access(a, b);
 }
 
-Result<StoredSchema> SchemaStore::load() {
-  const auto range = meta_.range(schema_prefix, prefix_end(schema_prefix));
-  if (!range) return std::unexpected(range.error());
-  return decode_schema(range->entries);
+Result<StoredSchema> decode_schema(const std::vector<env::MetaEntry>& entries) { return with_changes({}, entries, {}); }
+
+Result<std::shared_ptr<const Access>> load_access(env::Meta& meta) {
+  const auto range = meta.range(SchemaStore::access_key, prefix_end(SchemaStore::access_key));
+  const auto stored = range ? decode_schema(range->entries) : std::unexpected(range.error());
+  if (!stored) return std::unexpected(stored.error());
+  return stored->schema.access;
 }
 
-Result<StoredSchema> decode_schema(const std::vector<env::MetaEntry>& entries) {
-  StoredSchema stored;
-  const auto head = std::ranges::find(entries, SchemaStore::version_key, &env::MetaEntry::key);
-  if (head != entries.end())  // what else there is may be beyond this program
-    if (auto done = read_entry(*head, stored); !done) return std::unexpected(done.error());
-  std::vector<env::MetaOp> access_keys;
-  for (const auto& entry : entries) {
-    if (is_access_key(entry.key)) access_keys.push_back(put(entry.key, entry.value));
-    else if (auto done = read_entry(entry, stored); !done) return std::unexpected(done.error());
+SchemaStore::Known SchemaStore::known() const {
+  const std::lock_guard lock{mutex_};
+  return known_;
+}
+
+/// Concurrent calls may leave the older of two, which is as valid a base.
+void SchemaStore::remember(Known last) {
+  const std::lock_guard lock{mutex_};
+  std::swap(known_, last);
+}
+
+Result<StoredSchema> SchemaStore::load() {
+  const Known last = known();
+  const auto next = last.stored ? load_changes(last) : load_all();
+  if (!next) return std::unexpected(next.error());
+  remember(*next);
+  return *next->stored;
+}
+
+Result<SchemaStore::Known> SchemaStore::load_all() {
+  const auto range = meta_.range(schema_prefix, prefix_end(schema_prefix));
+  auto stored = range ? decode_schema(range->entries) : std::unexpected(range.error());
+  if (!stored) return std::unexpected(stored.error());
+  return Known{std::make_shared<const StoredSchema>(*std::move(stored)), range->revision};
+}
+
+Result<SchemaStore::Known> SchemaStore::load_changes(const Known& last) {
+  auto changes = meta_.changes({{env::MetaSpan::of_prefix(schema_prefix)}, last.at});
+  if (!changes) return changes.error().code == Code::too_old ? load_all() : std::unexpected(changes.error());
+  std::vector<env::MetaEntry> written;
+  std::vector<Bytes> deleted;
+  for (env::MetaEvent& event : changes->events) {
+    if (event.deleted && event.entry.key == version_key) return load_all();  // which tells that the database was dropped
+    if (event.deleted) deleted.push_back(std::move(event.entry.key));
+    else written.push_back(std::move(event.entry));
   }
-  const auto access = changed_access({stored.schema.access, stored.has_split_access}, access_keys);
-  if (!access) return std::unexpected(access.error());
-  stored.schema.access = access->access;
-  stored.has_split_access = access->is_split;
-  return stored;
+  auto stored = with_changes(*last.stored, written, deleted);
+  if (!stored) return std::unexpected(stored.error());
+  return Known{std::make_shared<const StoredSchema>(*std::move(stored)), changes->revision};
 }
 
 Result<Revision> SchemaStore::revision() {
+  const Known last = known();
   const auto range = meta_.range(version_key, {});
   if (!range) return std::unexpected(range.error());
-  return range->entries.empty() ? Revision{} : range->entries.front().mod_revision;
+  const Revision head = range->entries.empty() ? Revision{} : range->entries.front().mod_revision;
+  const std::lock_guard lock{mutex_};
+  // Every change writes the head, but for the end of a doubt. So a schema that stands still keeps up with the history.
+  if (range->revision < last.at) known_ = {};
+  else if (known_.stored && known_.stored->revision == head && !known_.stored->doubted_since) known_.at = range->revision;
+  return head;
 }
 
 env::MetaOp SchemaStore::drop_span(const env::KeySpan& span, uint64_t version) {
@@ -177,7 +247,8 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
     ops.push_back({.key = rules, .value = std::nullopt, .end = prefix_end(rules), .lease = {}});
   }
   also.compares.push_back({version_key, before.revision});
-  const auto done = meta_.txn(std::move(also.compares), std::move(ops));
+  const auto done = also.may_be_large ? meta_.large_txn(std::move(also.compares), std::move(ops))
+                                      : meta_.txn(std::move(also.compares), std::move(ops));
   if (done) return done->succeeded ? done->revision : Revision{};
   if (done.error().code != Code::unknown_outcome) return std::unexpected(done.error());
   return settle(after);
@@ -199,6 +270,11 @@ Result<Revision> SchemaStore::write_head(const StoredSchema& before, const Schem
   also.ops.push_back(put(version_key, codec::encode(head)));
   const auto done = meta_.txn(std::move(also.compares), std::move(also.ops));
   if (!done) return std::unexpected(done.error());
+  if (const Known last = known(); done->succeeded && last.stored && last.stored->revision == before.revision && !last.stored->doubted_since) {
+    StoredSchema saved = *last.stored;
+    take_head(head, done->revision, saved);
+    note_saved(saved);
+  }
   return done->succeeded ? done->revision : Revision{};
 }
 

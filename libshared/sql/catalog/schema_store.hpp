@@ -1,6 +1,8 @@
 // The schema in the metadata store: one key per object, one for the version, which every change compares and sets.
 #pragma once
 
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <vector>
 
@@ -27,6 +29,9 @@ struct StoredSchema {
 /// True if the access of `after` is saved in the split form. GatewaySchema::make_way() allows that by raising the level.
 bool saves_split_access(const StoredSchema& before, const Schema& after);
 
+/// Reads the roles and rights of a database without its other definitions; null: it has none. Errors: as SchemaStore::load().
+Result<std::shared_ptr<const Access>> load_access(env::Meta& meta);
+
 /// The schema that these keys of the metadata hold; others are ignored. Errors: as SchemaStore::load().
 Result<StoredSchema> decode_schema(const std::vector<env::MetaEntry>& entries);
 
@@ -37,8 +42,10 @@ bool same_objects(const Schema& a, const Schema& b);
 struct AlsoInMeta {
   std::vector<env::MetaCompare> compares;
   std::vector<env::MetaOp> ops;
+  bool may_be_large = false;  // SchemaStore::save() uses env::Meta::large_txn(), so its revision only tells of success
 };
 
+/// Remembers the last schema, and loads only what has changed since (O2). Thread-safe.
 class SchemaStore {
  public:
   explicit SchemaStore(env::Meta& meta) : meta_{meta} {}
@@ -47,6 +54,10 @@ class SchemaStore {
   Result<StoredSchema> load();
   /// Revision of schema/version, to tell whether a load is due.
   Result<Revision> revision();
+  /// Spares the next load what the caller has just saved.
+  void note_saved(const StoredSchema& stored) { remember({std::make_shared<const StoredSchema>(stored), stored.revision}); }
+  /// Makes the next load read everything: the oracle may have returned to a snapshot of its disks.
+  void forget() { remember({}); }
 
   /// Writes what differs, if nobody wrote since `before` was loaded; zero: somebody did. `dropped`: spans that the
   /// change makes unreachable. The stores clear them once no gateway uses the old version, and no reader (H3).
@@ -74,11 +85,21 @@ class SchemaStore {
   static env::MetaOp drop_span(const env::KeySpan& span, uint64_t version);
 
  private:
+  struct Known {
+    std::shared_ptr<const StoredSchema> stored;  // null: nothing is known
+    Revision at;                                 // of the metadata, when `stored` was last seen to be current
+  };
+  Known known() const;
+  void remember(Known last);
+  Result<Known> load_all();
+  Result<Known> load_changes(const Known& last);
   Result<Revision> settle(const Schema& after);
   Result<Revision> write_head(const StoredSchema& before, const proto::SchemaHead& head, AlsoInMeta also);
 
   env::Meta& meta_;
   LevelCache levels_;
+  mutable std::mutex mutex_;  // of what follows
+  Known known_;
 };
 
 }  // namespace ddb::sql
