@@ -2,17 +2,13 @@
 
 #include "backup/moment.hpp"
 #include "codec/archive.hpp"
-#include "sql/catalog/databases.hpp"
 
 namespace ddb::backup {
 
 namespace {
 
 constexpr uint64_t checkpoint_lease_ms = 24 * 3600 * 1000;
-
-Bytes key_in_cluster(env::Meta& meta, uint64_t database, const Bytes& key) {
-  return database == 0 ? key : sql::DatabaseMeta{meta, database}.outside(key);
-}
+constexpr size_t checkpoint_databases_max = 1000;  // of one transaction
 
 }  // namespace
 
@@ -26,8 +22,7 @@ Result<std::optional<Checkpoint>> Checkpoints::find(const Database& database, bo
   for (const env::MetaEntry& entry : all->entries) {
     const auto checkpoint = codec::decode<Checkpoint>(entry.value);
     const bool is_of_job = checkpoint && checkpoint->job == last_.job;
-    if (is_of_job || replaces_all)
-      removals.push_back({key_in_cluster(connection_.meta(), database.number, entry.key), std::nullopt, {}, {}});
+    if (is_of_job || replaces_all) removals.push_back({key_in_cluster(database.number, entry.key), std::nullopt, {}, {}});
     if (!is_of_job || checkpoint->at > last_.at) continue;
     const auto draft = own.get().range(entry.key.substr(sql::kept_draft_prefix.size()), {});
     if (!draft) return std::unexpected(draft.error());
@@ -48,16 +43,12 @@ Result<bool> Checkpoints::resume(bool replaces_all) {
     if (!checkpoint) return std::unexpected(checkpoint.error());
     if (*checkpoint) found.push_back(**checkpoint);
   }
-  const auto taken = found.size() == databases_.size()
-                         ? write({last_.job, last_.at, found.front().position, found.front().bytes}, true)
-                         : Revision{};
-  for (const Database& database : databases_) {
-    if (taken && *taken) database.ticket->seen = *taken;
-    else *database.ticket = {};
-  }
-  if (!taken) return std::unexpected(taken.error());
-  if (*taken || removals.empty()) return static_cast<bool>(*taken);
-  const auto removed = connection_.meta().txn({}, std::move(removals));
+  auto taken =
+      found.size() == databases_.size() ? write({last_.job, last_.at, found.front().position, found.front().bytes}, true) : false;
+  if (taken.value_or(false)) return true;
+  for (const Database& database : databases_) *database.ticket = {};
+  if (!taken || removals.empty()) return taken;
+  const auto removed = connection_.meta().large_txn({}, std::move(removals));
   return removed ? Result<bool>{false} : std::unexpected(removed.error());
 }
 
@@ -68,28 +59,37 @@ Result<void> Checkpoints::save(const Position& position, uint64_t bytes) {
   return fail(Code::try_again, "the restore was out of touch for too long, and was given up", "run it again");
 }
 
-/// Zero: a draft is no longer as its ticket says.
-Result<Revision> Checkpoints::write(const Checkpoint& checkpoint, bool with_drafts) {
+/// False: a draft is no longer as its ticket says. A kill may leave some databases at the previous checkpoint; both hold for all.
+Result<bool> Checkpoints::write(const Checkpoint& checkpoint, bool with_drafts) {
   env::Meta& meta = connection_.meta();
   if (!lease_ || !meta.keep_alive(lease_)) {
     const auto lease = meta.grant(checkpoint_lease_ms);
     if (!lease) return std::unexpected(lease.error());
     lease_ = *lease;
   }
+  for (std::span<const Database> rest = databases_; !rest.empty();) {
+    const auto some = rest.first(std::min(rest.size(), checkpoint_databases_max));
+    if (auto written = write_in(some, checkpoint, with_drafts); !written.value_or(false)) return written;
+    rest = rest.subspan(some.size());
+  }
+  last_ = checkpoint;
+  return true;
+}
+
+Result<bool> Checkpoints::write_in(std::span<const Database> databases, const Checkpoint& checkpoint, bool with_drafts) {
   std::vector<env::MetaCompare> compares;
   std::vector<env::MetaOp> ops;
-  for (const auto& [number, gateway, ticket] : databases_) {
-    const Bytes draft = key_in_cluster(meta, number, ticket->key());
+  for (const auto& [number, gateway, ticket] : databases) {
+    const Bytes draft = key_in_cluster(number, ticket->key());
     compares.push_back({draft, ticket->seen});
-    ops.push_back(
-        {key_in_cluster(meta, number, Bytes{sql::kept_draft_prefix} + ticket->key()), codec::encode(checkpoint), {}, lease_});
+    ops.push_back({key_in_cluster(number, Bytes{sql::kept_draft_prefix} + ticket->key()), codec::encode(checkpoint), {}, lease_});
     if (with_drafts) ops.push_back({draft, codec::encode(ticket->record), {}, {}});
   }
-  const auto written = meta.txn(std::move(compares), std::move(ops));
+  const auto written = connection_.meta().txn(std::move(compares), std::move(ops));
   if (!written) return std::unexpected(written.error());
-  if (!written->succeeded) return Revision{};
-  last_ = checkpoint;
-  return written->revision;
+  if (written->succeeded && with_drafts)
+    for (const Database& database : databases) database.ticket->seen = written->revision;
+  return written->succeeded;
 }
 
 void Checkpoints::forget() {

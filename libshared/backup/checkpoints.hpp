@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "backup/archive.hpp"
@@ -52,7 +53,8 @@ class Checkpoints {
     sql::DraftTicket* ticket;
   };
   Result<std::optional<Checkpoint>> find(const Database& database, bool replaces_all, std::vector<env::MetaOp>& removals);
-  Result<Revision> write(const Checkpoint& checkpoint, bool with_drafts);
+  Result<bool> write(const Checkpoint& checkpoint, bool with_drafts);
+  Result<bool> write_in(std::span<const Database> databases, const Checkpoint& checkpoint, bool with_drafts);
 
   Connection& connection_;
   std::vector<Database> databases_;

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "backup/cluster_lock.hpp"
-#include "backup/exact_numbers.hpp"
 #include "backup/markers.hpp"
 #include "backup/restore.hpp"
+#include "backup/saved_metadata.hpp"
 #include "backup/scan.hpp"
 #include "codec/database_keys.hpp"
 #include "sql/catalog/databases.hpp"
@@ -24,13 +24,30 @@ constexpr Duration release_patience = std::chrono::seconds{30};  // longer than 
 constexpr Duration release_poll_interval = std::chrono::milliseconds{200};
 constexpr size_t copied_bytes_between_pauses = 256 << 10;
 
+/// Writes only while a name means the database of this number. Otherwise a copy that was paused could publish, or drop, the half-filled
+/// database of its successor. The check need not be atomic: the writer has read the name before it, and numbers never return.
+class FencedByName final : public ReadOnlyMeta {
+ public:
+  FencedByName(env::Meta& meta, std::string name, uint64_t number) : meta_{meta}, name_{std::move(name)}, number_{number} {}
+
+  Result<env::MetaRange> range(BytesView key, BytesView end) override { return meta_.range(key, end); }
+  Result<env::MetaTxnResult> txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) override {
+    const auto now = database_number(meta_, name_);
+    if (!now) return std::unexpected(now.error());
+    if (*now != number_) return fail(Code::exists, "another gateway has taken over the copy", "wait until it has finished");
+    return meta_.txn(std::move(compares), std::move(ops));
+  }
+
+ private:
+  env::Meta& meta_;
+  const std::string name_;
+  const uint64_t number_;
+};
+
 class DatabaseCopy {
  public:
   DatabaseCopy(Connection& connection, const CopyRequest& request)
-      : connection_{connection},
-        request_{request},
-        unfinished_{request.to + " (unfinished copy)"},
-        databases_{connection.meta()} {}
+      : connection_{connection}, request_{request}, unfinished_{request.to + " (unfinished copy)"} {}
 
   Result<void> run() {
     ClusterLock lock{connection_, "copy/" + request_.to};
@@ -38,14 +55,18 @@ class DatabaseCopy {
       return taken.error().code == Code::busy ? fail(Code::exists, "database \"" + request_.to + "\" is being created") : taken;
     const auto number = database_number(connection_.meta(), request_.from);
     if (!number) return std::unexpected(number.error());
-    if (auto dropped = drop(unfinished_); !dropped && dropped.error().code != Code::not_found) return dropped;
+    env::Meta& meta = connection_.meta();
+    if (auto dropped = drop(meta, unfinished_); !dropped && dropped.error().code != Code::not_found) return dropped;
     // DB2: the new name means nothing from here on. An unknown name would lead clients to the main database.
-    if (auto created = databases_.create(request_.to); !created) return created;
-    if (auto hidden = rename(request_.to, unfinished_); !hidden) return (void)drop(request_.to), hidden;
+    if (auto created = sql::Databases{meta}.create(request_.to); !created) return created;
+    const auto own = database_number(meta, request_.to);
+    if (!own) return std::unexpected(own.error());
+    FencedByName created{meta, request_.to, *own}, unfinished{meta, unfinished_, *own};
+    if (auto hidden = rename(created, request_.to, unfinished_); !hidden) return (void)drop(created, request_.to), hidden;
     auto done = fill(*number);
     if (done) done = lock.try_take();
-    if (done) done = rename(unfinished_, request_.to);
-    if (!done && lock.try_take()) (void)drop(unfinished_);
+    if (done) done = rename(unfinished, unfinished_, request_.to);
+    if (!done) (void)drop(unfinished, unfinished_);
     return done;
   }
 
@@ -60,35 +81,28 @@ class DatabaseCopy {
     }
   }
 
-  Result<void> drop(const std::string& name) {
-    return when_unused([&] { return databases_.drop(name); });
+  Result<void> drop(env::Meta& meta, const std::string& name) {
+    return when_unused([&] { return sql::Databases{meta}.drop(name); });
   }
 
-  Result<void> rename(const std::string& from, const std::string& to) {
-    return when_unused([&] { return sql::rename_database(connection_.meta(), from, to); });
+  Result<void> rename(env::Meta& meta, const std::string& from, const std::string& to) {
+    return when_unused([&] { return sql::rename_database(meta, from, to); });
   }
 
   Result<void> fill(uint64_t number) {
-    Selected selected;
-    ExactNumbers exact;
-    const auto moment = take_moment(connection_, number, [&](const SchemaVersions& versions) -> Result<void> {
-      auto saved = read_saved_metadata(connection_.meta());
-      if (!saved) return std::unexpected(saved.error());
-      selected.definitions = std::move(saved->definitions);
-      selected.numbers = std::move(saved->numbers);
-      return exact.read_bases(connection_.meta(), connection_.kv(), versions, selected.definitions);
-    });
-    if (!moment) return std::unexpected(moment.error());
-    if (auto corrected = exact.correct(connection_, moment->at, selected.definitions); !corrected) return corrected;
-    MetadataView definitions{selected.definitions};
-    auto stored = sql::SchemaStore{MetaOfDatabase{definitions, number}.get()}.load();
+    SavedMirror saved{connection_, number};
+    const auto moment = saved.advance();
+    auto stored = moment ? sql::SchemaStore{MetaOfDatabase{saved.view(), number}.get()}.load() : std::unexpected(moment.error());
     if (!stored) return std::unexpected(stored.error());
+    Selected selected;
+    selected.definitions = saved.definitions();
+    selected.numbers = saved.numbers();
     selected.cluster = connection_.cluster();
     selected.at = selected.base = moment->at;
     selected.databases = {{unfinished_, number, without_owner(std::move(stored->schema))}};
     const bool is_embedded = std::ranges::all_of(connection_.client().options().oracles, &net::Address::is_local);
     const KeySource keys{"database " + request_.from, std::bind_front(&DatabaseCopy::walk, this, number, moment->at)};
-    return restore_database(connection_, selected, keys, {.splits = !is_embedded});
+    return restore_database(connection_, selected, keys, {.splits = !is_embedded, .has_same_roles = true});
   }
 
   static sql::Schema without_owner(sql::Schema schema) {
@@ -120,8 +134,7 @@ class DatabaseCopy {
   Connection& connection_;
   const CopyRequest& request_;
   const std::string unfinished_;  // the copy's name until it is complete
-  sql::Databases databases_;
-  Result<void> proceeds_;  // an error once it is cancelled
+  Result<void> proceeds_;         // an error once it is cancelled
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "proto/meta_list.hpp"
 #include "proto/recovery.hpp"
 #include "sql/catalog/databases.hpp"
+#include "sql/catalog/find_database.hpp"
 #include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_store.hpp"
 
@@ -85,12 +86,13 @@ MetaOfDatabase::MetaOfDatabase(env::Meta& meta, uint64_t number)
     : meta_{meta}, own_{number == 0 ? nullptr : std::make_unique<sql::DatabaseMeta>(meta, number)} {}
 
 Result<uint64_t> database_number(env::Meta& meta, const std::string& name) {
-  if (name.empty()) return 0;
-  const auto all = sql::Databases{meta}.list();
-  if (!all) return std::unexpected(all.error());
-  const auto found = std::ranges::find(*all, name, &sql::NamedDatabase::name);
-  if (found == all->end()) return fail(Code::not_found, "there is no database " + name, "leave --database out for the main one");
-  return found->record.kind == sql::DatabaseKind::own ? found->record.number : 0;
+  auto number = sql::find_database_number(meta, name);
+  if (!number && number.error().code == Code::not_found) number.error().hint = "leave --database out for the main one";
+  return number;
+}
+
+Bytes key_in_cluster(uint64_t database, BytesView key) {
+  return (database == 0 ? Bytes{} : "database/" + proto::meta_id(database) + "/").append(key);
 }
 
 Result<Moment> take_moment(Connection& connection, std::optional<uint64_t> database,

@@ -26,6 +26,9 @@ class MetaOfDatabase {
   std::unique_ptr<env::Meta> own_;
 };
 
+/// The name that a database's key has in the cluster's metadata.
+Bytes key_in_cluster(uint64_t database, BytesView key);
+
 /// Of a database that exists; zero for the empty name, and for names of the main one. not_found: there is none.
 Result<uint64_t> database_number(env::Meta& meta, const std::string& name);
 
@@ -33,6 +36,7 @@ struct Moment {
   Timestamp at;
   Revision recovered;               // of the last time that ranges went on without their quorum (J10); zero: never
   std::unique_ptr<env::KvTxn> pin;  // Connection::pin()
+  Revision revision{};              // of the metadata
 };
 
 /// Versions of the schemas, by the number of their database.
@@ -52,12 +56,9 @@ struct SavedMetadata {
 };
 Result<SavedMetadata> read_saved_metadata(env::Meta& meta);
 
-/// Saved metadata, for those who read the oracle's. Borrows it; nothing can be written.
-class MetadataView final : public env::Meta {
+/// Refuses all writes and leases, unless a derived class overrides them.
+class ReadOnlyMeta : public env::Meta {
  public:
-  explicit MetadataView(const Metadata& metadata) : metadata_{metadata} {}
-
-  Result<env::MetaRange> range(BytesView key, BytesView end) override;
   Result<env::MetaTxnResult> txn(std::vector<env::MetaCompare>, std::vector<env::MetaOp>) override { return read_only(); }
   Result<LeaseId> grant(uint64_t) override { return read_only(); }
   Result<void> keep_alive(LeaseId) override { return read_only(); }
@@ -65,7 +66,15 @@ class MetadataView final : public env::Meta {
 
  private:
   static std::unexpected<Error> read_only() { return fail(Code::internal, "the metadata of a backup cannot be written"); }
+};
 
+/// Saved metadata, for code that reads the oracle's. Borrows it.
+class MetadataView final : public ReadOnlyMeta {
+ public:
+  explicit MetadataView(const Metadata& metadata) : metadata_{metadata} {}
+  Result<env::MetaRange> range(BytesView key, BytesView end) override;
+
+ private:
   const Metadata& metadata_;
 };
 

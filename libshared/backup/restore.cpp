@@ -5,14 +5,15 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <iterator>
-#include <list>
+#include <deque>
+#include <map>
 #include <memory>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "backup/cluster_lock.hpp"
+#include "backup/gathered_txn.hpp"
 #include "backup/loader.hpp"
 #include "backup/objects.hpp"
 #include "backup/refill.hpp"
@@ -22,6 +23,7 @@
 #include "cli/progress.hpp"
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
+#include "codec/database_keys.hpp"
 #include "policy/place_rules.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/databases.hpp"
@@ -38,35 +40,54 @@ namespace {
 
 constexpr int publish_attempts_max = 20;  // against others' changes of the schema
 
-/// Gathers the transactions of several databases, to be sent as one.
-class Gathered final : public env::Meta {
- public:
-  Result<env::MetaTxnResult> txn(std::vector<env::MetaCompare> more_compares, std::vector<env::MetaOp> more_ops) override {
-    std::ranges::move(more_compares, std::back_inserter(compares));
-    std::ranges::move(more_ops, std::back_inserter(ops));
-    return env::MetaTxnResult{true, Revision{1}};
-  }
-  Result<env::MetaRange> range(BytesView, BytesView) override { return only_gathers(); }
-  Result<LeaseId> grant(uint64_t) override { return only_gathers(); }
-  Result<void> keep_alive(LeaseId) override { return only_gathers(); }
-  Result<void> revoke(LeaseId) override { return only_gathers(); }
+constexpr size_t ticked_targets_max = 16;  // in one refresh interval
 
-  std::vector<env::MetaCompare> compares;
-  std::vector<env::MetaOp> ops;
+/// Gives all gateways of a restore the same lease, so that one request renews it for any number of databases.
+class SharedLease final : public env::Meta {
+ public:
+  explicit SharedLease(env::Meta& meta) : meta_{meta} {}
+
+  Result<env::MetaRange> range(BytesView key, BytesView end) override { return meta_.range(key, end); }
+  Result<env::MetaChanges> changes(env::MetaChangesQuery query) override { return meta_.changes(std::move(query)); }
+  Result<env::MetaTxnResult> txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) override {
+    return meta_.txn(std::move(compares), std::move(ops));
+  }
+  Result<LeaseId> grant(uint64_t ttl_ms) override {
+    if (const LeaseId held = lease_; held) {
+      const auto kept = meta_.keep_alive(held);
+      if (kept) return held;
+      if (kept.error().code != Code::not_found) return std::unexpected(kept.error());
+    }
+    auto fresh = meta_.grant(ttl_ms);
+    if (fresh) lease_ = *fresh;
+    return fresh;
+  }
+  Result<void> keep_alive(LeaseId lease) override { return meta_.keep_alive(lease); }
+  /// The other gateways still need it.
+  Result<void> revoke(LeaseId) override { return {}; }
+
+  void renew() {
+    if (lease_) (void)meta_.keep_alive(lease_);
+  }
+  void end() {
+    if (lease_) (void)meta_.revoke(std::exchange(lease_, {}));
+  }
 
  private:
-  static std::unexpected<Error> only_gathers() { return fail(Code::internal, "a restore reads what it has yet to write"); }
+  env::Meta& meta_;
+  LeaseId lease_;
 };
 
 /// A database that is restored into. The restore is one of its gateways, with a transaction that makes tables: so others clear up after
 /// it if it dies (sql/catalog/drafts.hpp).
 struct Target {
-  Target(Connection& connection, const sql::CatalogOptions& options, const DatabaseSchema& the_saved, uint64_t the_number)
+  Target(env::Meta& cluster, env::Kv& kv, const sql::CatalogOptions& options, const DatabaseSchema& the_saved,
+         uint64_t the_number)
       : saved{the_saved},
         number{the_number},
-        meta{connection.meta(), number},
+        meta{cluster, number},
         gateway{meta.get(), options},
-        drafts{meta.get(), connection.kv(), gateway, options.sleep},
+        drafts{meta.get(), kv, gateway, options.sleep},
         ids{saved.schema} {}
 
   const DatabaseSchema& saved;
@@ -99,9 +120,9 @@ void rename_taken_groups(const sql::Schema& present, sql::Schema& restored) {
 
 /// The roles and rights of the main database.
 Result<sql::Access> read_roles(env::Meta& meta) {
-  const auto stored = sql::SchemaStore{meta}.load();
-  if (!stored) return std::unexpected(stored.error());
-  return stored->schema.access ? *stored->schema.access : sql::Access{};
+  const auto access = sql::load_access(meta);
+  if (!access) return std::unexpected(access.error());
+  return *access ? **access : sql::Access{};
 }
 
 /// Equal for restores that load the same keys from the same full backup, for the same names.
@@ -120,17 +141,21 @@ bool is_interruption(Code code) {
          code == Code::refused;
 }
 
+/// Then each further database would wait for a timeout of its own.
+bool is_away(const auto& result) { return !result && result.error().code == Code::unavailable; }
+
 class Restorer {
  public:
-  Restorer(Connection& connection, const Selected& selected, Scope scope)
+  Restorer(Connection& connection, const Selected& selected, Scope scope, const RestoreOptions& how)
       : connection_{connection},
         selected_{selected},
         scope_{scope},
+        how_{how},
         options_{connection.catalog_options()},
         checkpoints_{connection, job_of(selected), selected.at},
         lock_{connection, fmt::format("restore/{:016x}", checkpoints_.last().job)} {}
 
-  Result<void> run(const KeySource& keys, const RestoreOptions& options) {
+  Result<void> run(const KeySource& keys) {
     auto done = lock_.take();
     if (!done && done.error().code == Code::busy)
       return fail(Code::busy, done.error().message + " runs the same restore", "wait until it has finished, or stop it");
@@ -139,21 +164,21 @@ class Restorer {
     if (done) done = reserve_ids();
     if (done) done = publish(Publishing::rehearsal);
     const bool loads = done || checkpoints_.last().bytes > 0;
-    if (done) done = load(keys, options);
+    if (done) done = load(keys);
     if (done) done = publish(Publishing::for_good);
     const bool keeps_rows = !done && checkpoints_.last().bytes > 0 && is_interruption(done.error().code);
     if (keeps_rows && done.error().code == Code::unavailable) done.error().hint = "the same command continues the restore";
     if (!keeps_rows) checkpoints_.forget();
     for (Target& target : targets_) {
       // Where this fails, gateways do it.
-      if (!done && !keeps_rows) (void)target.drafts.discard(target.ticket, 0, loads);
-      if (done) (void)target.drafts.settled();  // whoever asks for the tables now finds them
+      if (!done && !keeps_rows && is_away(target.drafts.discard(target.ticket, 0, loads))) break;
+      if (done && is_away(target.drafts.settled())) break;  // whoever asks for the tables now finds them
     }
     if (done && !lacking_roles_.empty())
       connection_.note(fmt::format("the cluster has no role {}: what it owned belongs to superusers, and its rights are left out",
                                    fmt::join(lacking_roles_, ", no role ")));
     for (ending_ = true; !ended_;) connection_.sleep(options_.refresh_interval / 10);
-    for (Target& target : targets_) target.gateway.leave();
+    shared_.end();
     return done;
   }
 
@@ -161,10 +186,13 @@ class Restorer {
   /// A rehearsal changes no table. It finds out before the rows are loaded what the oracle would refuse: a name, a size, a certificate.
   enum class Publishing : uint8_t { rehearsal, for_good };
 
+  /// The gateways take turns in following their schemas, which only matters to others' DDL in these databases.
   void keep_leases() {
-    for (; !ending_; connection_.sleep(options_.refresh_interval)) {
-      for (Target& target : targets_) {
-        if (target.gateway.lease()) (void)target.gateway.tick();
+    for (size_t turn = 0; !ending_; connection_.sleep(options_.refresh_interval)) {
+      if (targets_.size() > ticked_targets_max) shared_.renew();
+      for (size_t left = std::min(targets_.size(), ticked_targets_max); left > 0 && !ending_; --left) {
+        sql::GatewaySchema& gateway = targets_[turn++ % targets_.size()].gateway;
+        if (gateway.lease()) (void)gateway.tick();
       }
     }
     ended_ = true;
@@ -198,7 +226,8 @@ class Restorer {
       if (auto known = has_groups ? sql::check_cluster_knows_groups(connection_.kv()) : Result<void>{}; !known) return known;
       const auto number = find_database(saved.name);
       if (!number) return std::unexpected(number.error());
-      Target& target = targets_.emplace_back(connection_, options_, saved, *number);
+      Target& target = targets_.emplace_back(shared_, connection_.kv(), options_, saved, *number);
+      ids_by_database_[saved.number] = &target.ids;
       if (auto held = target.gateway.ensure_lease(); !held) return held;
       checkpoints_.add(target.number, target.gateway.lease(), target.ticket);
     }
@@ -245,14 +274,21 @@ class Restorer {
       return std::unexpected(added.error());
     }
     if (auto alone = sql::leaves_migration_alone(before, schema); !alone) return std::unexpected(alone.error());
-    if (const auto shadow = sql::ShadowCatalog::open(schema); !shadow) return std::unexpected(shadow.error());
     return schema;
+  }
+
+  /// SQLite takes longer than a lease for ten thousand tables, so it runs on a thread.
+  Result<void> check_definitions(const sql::Schema& schema) {
+    return connection_.aside([&]() -> Result<void> {
+      const auto shadow = sql::ShadowCatalog::open(schema);
+      return shadow ? Result<void>{} : std::unexpected(shadow.error());
+    });
   }
 
   /// The cluster keeps its roles.
   Result<void> add_rights(const sql::Access& rights, sql::Schema& schema) {
     MetadataView definitions{selected_.definitions};
-    const auto saved = read_roles(definitions), present = read_roles(connection_.meta());
+    const auto present = read_roles(connection_.meta()), saved = how_.has_same_roles ? present : read_roles(definitions);
     if (!saved || !present) return std::unexpected(saved ? present.error() : saved.error());
     const sql::Access before = schema.access ? *schema.access : sql::Access{};
     sql::Access access = scope_ == Scope::tables ? before : sql::Access{before.next_role, before.secret, before.roles};
@@ -263,17 +299,21 @@ class Restorer {
     return {};
   }
 
-  std::optional<Bytes> key_of(BytesView saved) const {
-    for (const Target& target : targets_) {
-      if (auto key = target.ids.key(saved)) return key;
-    }
-    return std::nullopt;
+  /// Of the database that the saved key, or beginning of keys, belongs to; nullptr: that is not restored.
+  const Renumbering* ids_of(BytesView saved) const {
+    const auto found = ids_by_database_.find(codec::database_of_key(saved));
+    return found == ids_by_database_.end() ? nullptr : found->second;
   }
 
-  Result<void> load(const KeySource& keys, const RestoreOptions& options) {
+  std::optional<Bytes> key_of(BytesView saved) const {
+    const Renumbering* const ids = ids_of(saved);
+    return ids != nullptr ? ids->key(saved) : std::nullopt;
+  }
+
+  Result<void> load(const KeySource& keys) {
     Markers markers{scope_ == Scope::everything, selected_.cluster == connection_.cluster()};
     for (const Target& target : targets_) markers.add_database(target.saved.number, target.number);
-    Loader loader{connection_, options, checkpoints_, lock_.lease()};
+    Loader loader{connection_, how_, checkpoints_, lock_.lease()};
     return loader.run(keys, selected_, [this](BytesView saved) { return key_of(saved); }, markers);
   }
 
@@ -308,17 +348,16 @@ class Restorer {
     const auto rules = definitions.range(policy::place_prefix, prefix_end(policy::place_prefix));
     if (!rules) return std::unexpected(rules.error());
     for (const policy::PlaceRule& saved : policy::read_place_rules(*rules)) {
-      for (const Target& target : targets_) {
-        const auto prefix = target.ids.prefix(saved.prefix);
-        if (!prefix) continue;
-        policy::PlaceRule rule = saved;
-        rule.prefix = *prefix;
-        rule.by_region.clear();
-        for (const Bytes& one : saved.by_region) {
-          if (auto moved = target.ids.prefix(one)) rule.by_region.push_back(*std::move(moved));
-        }
-        ops.push_back({policy::place_key(rule.prefix), codec::encode(rule), {}, {}});
+      const Renumbering* const ids = ids_of(saved.prefix);
+      const auto prefix = ids != nullptr ? ids->prefix(saved.prefix) : std::nullopt;
+      if (!prefix) continue;
+      policy::PlaceRule rule = saved;
+      rule.prefix = *prefix;
+      rule.by_region.clear();
+      for (const Bytes& one : saved.by_region) {
+        if (auto moved = ids->prefix(one)) rule.by_region.push_back(*std::move(moved));
       }
+      ops.push_back({policy::place_key(rule.prefix), codec::encode(rule), {}, {}});
     }
     if (scope_ != Scope::everything) return ops;
     for (const BytesView prefix : {proto::config_prefix, "databases/name/"}) {
@@ -328,7 +367,7 @@ class Restorer {
       for (const env::MetaEntry& entry : saved->entries) {
         const auto record =
             prefix == proto::config_prefix ? sql::DatabaseRecord{} : codec::decode<sql::DatabaseRecord>(entry.value);
-        const bool is_free = std::ranges::count(present->entries, entry.key, &env::MetaEntry::key) == 0;
+        const bool is_free = !std::ranges::binary_search(present->entries, entry.key, {}, &env::MetaEntry::key);
         if (is_free && record && record->kind != sql::DatabaseKind::own) ops.push_back({entry.key, entry.value, {}, {}});
       }
     }
@@ -336,7 +375,7 @@ class Restorer {
   }
 
   /// False: another change of the schema came first.
-  Result<bool> gather(Target& target, Gathered& all) {
+  Result<bool> gather(Target& target, Publishing how, GatheredTxn& all) {
     const auto draft = target.meta.get().range(target.ticket.key(), {});
     if (!draft) return std::unexpected(draft.error());
     if (draft->entries.empty() || draft->entries.front().mod_revision != target.ticket.seen)
@@ -344,7 +383,10 @@ class Restorer {
     const auto before = target.drafts.settled();
     const auto now = before ? connection_.kv().now() : std::unexpected(before.error());
     const auto after = now ? joined(target, before->schema, *now) : std::unexpected(now.error());
-    const auto open = after ? target.gateway.make_way(*before, *after) : std::unexpected(after.error());
+    if (!after) return std::unexpected(after.error());
+    // An empty database gets the same objects as in the rehearsal.
+    const auto checked = how == Publishing::rehearsal || scope_ == Scope::tables ? check_definitions(*after) : Result<void>{};
+    const auto open = checked ? target.gateway.make_way(*before, *after) : std::unexpected(checked.error());
     auto ops = open ? own_keys(target) : std::unexpected(open.error());
     if (!ops) return std::unexpected(ops.error());
     if (!*open) return false;
@@ -357,20 +399,19 @@ class Restorer {
 
   Result<void> publish(Publishing how) {
     for (int attempt = 0; attempt < publish_attempts_max; ++attempt) {
-      Gathered all;
+      GatheredTxn all{connection_.meta()};
       auto ops = cluster_keys();
       if (!ops) return std::unexpected(ops.error());
       all.ops = *std::move(ops);
       Result<bool> ready = true;
       for (auto target = targets_.begin(); ready.value_or(false) && target != targets_.end(); ++target)
-        ready = gather(*target, all);
+        ready = gather(*target, how, all);
       if (!ready) return std::unexpected(ready.error());
       if (!*ready) continue;
       if (how == Publishing::rehearsal) all.compares.push_back({proto::schema_head_key, Revision{UINT64_MAX}});
-      auto done = connection_.meta().txn(std::move(all.compares), std::move(all.ops));
+      auto done = connection_.meta().large_txn(std::move(all.compares), std::move(all.ops));
       if (!done && done.error().code == Code::unknown_outcome)
         done.error().hint = "all tables are there, or none: look, before you run it again";
-      if (!done && done.error().code == Code::too_long) done.error().hint = "restore some tables at a time, with --table";
       if (!done) return std::unexpected(done.error());
       if (done->succeeded || how == Publishing::rehearsal) return {};
     }
@@ -380,11 +421,14 @@ class Restorer {
   Connection& connection_;
   const Selected& selected_;
   const Scope scope_;
+  const RestoreOptions& how_;
   const sql::CatalogOptions options_;
   Checkpoints checkpoints_;
   ClusterLock lock_;
   std::set<std::string> lacking_roles_;
-  std::list<Target> targets_;
+  SharedLease shared_{connection_.meta()};
+  std::deque<Target> targets_;
+  std::map<uint64_t, const Renumbering*> ids_by_database_;  // by the saved number
   bool ending_ = false;
   bool ended_ = false;
 };
@@ -441,7 +485,7 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   saved.schema = std::move(fitted->fresh);
   const bool publishes = has_objects(saved.schema);
   if (auto done =
-          publishes ? Restorer{connection, selected, Scope::tables}.run(keys_in(archive, selected), options) : Result<void>{};
+          publishes ? Restorer{connection, selected, Scope::tables, options}.run(keys_in(archive, selected)) : Result<void>{};
       !done)
     return std::unexpected(done.error());
   if (refilled.empty()) return restored;
@@ -471,7 +515,7 @@ Result<Restored> restore(Connection& connection, Archive& archive, const Wanted&
   if (!selected) return std::unexpected(selected.error());
   if (wanted.scope() == Scope::tables) note_expiry_rules(connection, *selected);
   if (wanted.scope() == Scope::tables) return restore_tables(connection, archive, wanted, options, *std::move(selected));
-  if (auto done = Restorer{connection, *selected, wanted.scope()}.run(keys_in(archive, *selected), options); !done)
+  if (auto done = Restorer{connection, *selected, wanted.scope(), options}.run(keys_in(archive, *selected)); !done)
     return std::unexpected(done.error());
   Restored restored{selected->at, selected->databases.size()};
   for (const DatabaseSchema& database : selected->databases) restored.tables += database.schema.tables.size();
@@ -480,7 +524,7 @@ Result<Restored> restore(Connection& connection, Archive& archive, const Wanted&
 
 Result<void> restore_database(Connection& connection, const Selected& selected, const KeySource& keys,
                               const RestoreOptions& options) {
-  return Restorer{connection, selected, Scope::database}.run(keys, options);
+  return Restorer{connection, selected, Scope::database, options}.run(keys);
 }
 
 }  // namespace ddb::backup

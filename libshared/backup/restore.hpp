@@ -12,8 +12,9 @@
 namespace ddb::backup {
 
 struct RestoreOptions {
-  uint64_t rate = 0;    // bytes of keys and values a second; zero: unlimited
-  bool splits = false;  // J25
+  uint64_t rate = 0;            // bytes of keys and values a second; zero: unlimited
+  bool splits = false;          // J25
+  bool has_same_roles = false;  // the saved rights name the present roles of this cluster by their ids
 };
 
 struct Restored {

@@ -6,8 +6,8 @@
 #include <set>
 #include <vector>
 
-#include "backup/exact_numbers.hpp"
 #include "backup/meta_mirror.hpp"
+#include "backup/number_mirror.hpp"
 
 namespace ddb::backup {
 
@@ -44,10 +44,14 @@ class SavedMirror {
   void mark_saved() { changed_.clear(); }
 
  private:
+  Result<std::vector<sql::JournalRecord>> read_journal(const Head& head, Revision seen);
+
   Connection& connection_;
   MetaMirror mirror_;
   NumberMirror exact_;
-  std::set<Bytes> changed_;
+  Revision recovered_;       // of the last moment
+  uint64_t leadership_ = 0;  // the same
+  std::set<Bytes> changed_;  // since mark_saved()
 };
 
 }  // namespace ddb::backup
