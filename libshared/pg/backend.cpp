@@ -43,6 +43,10 @@ Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std
   environment.routines = &parts.interpreter;
   environment.trigger_depth = [&parts] { return parts.interpreter.trigger_depth(); };
   environment.notify = std::bind_front(&Notifications::notify, &parts.notifications);
+  // A statement outside a transaction commits without returning here.
+  environment.note_lock = [&parts] {
+    if (parts.connection.is_open()) parts.connection->only_under(parts.state.locks.lease());
+  };
   environment.note_effect = [&parts] {
     if (parts.connection.is_open()) parts.connection->note_effect();
   };

@@ -33,7 +33,8 @@ Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
   if (!lease) return std::unexpected(lease.error());
   if (const auto held = held_.find(name); held != held_.end()) {
     if (held->second.lease == *lease) return hold(name, held->second, until_commit), true;
-    held_.erase(held);
+    if (!held->second.by_transaction) held_.erase(held);  // otherwise the commit has to fail, even if this error is caught
+    find_oldest();
     return fail(Code::conflict, "advisory lock " + name + " was lost: the gateway was out of touch for too long",
                 "restart the transaction");
   }
@@ -50,6 +51,7 @@ Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
   } else if (!put->succeeded) {
     return false;
   }
+  if (held_.empty()) oldest_ = *lease;
   hold(name, held_.try_emplace(name, Held{.revision = revision, .lease = *lease}).first->second, until_commit);
   return true;
 }
@@ -134,7 +136,13 @@ Result<bool> AdvisoryLocks::erase(std::map<std::string, Held>::iterator lock) {
   const Bytes key = key_of(lock->first);
   const auto done = room_.meta->txn({{key, lock->second.revision}}, {{.key = key, .value = {}, .end = {}, .lease = {}}});
   held_.erase(lock);
+  if (!done || !done->succeeded) find_oldest();
   return done ? Result<bool>{done->succeeded} : std::unexpected(done.error());
+}
+
+void AdvisoryLocks::find_oldest() {
+  const auto oldest = std::ranges::min_element(held_, {}, [](const auto& lock) { return lock.second.lease; });
+  if (oldest != held_.end()) oldest_ = oldest->second.lease;
 }
 
 uint64_t AdvisoryLocks::lasting() const {
@@ -148,6 +156,7 @@ Result<bool> AdvisoryLocks::has_lost() {
   const auto now = room_.lease();
   if (!now) return std::unexpected(now.error());
   const size_t lost = std::erase_if(held_, [&](const auto& lock) { return lock.second.lease != *now; });
+  oldest_ = *now;
   return lost > 0 || (tables_.lease() && tables_.lease() != *now);
 }
 

@@ -1,6 +1,7 @@
 // Advisory locks: numbers that one session at a time may have, on whichever gateway. Migrations keep each other out by them.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -73,8 +74,10 @@ class AdvisoryLocks {
 
   /// How often it holds locks that outlast transactions.
   uint64_t lasting() const;
-  /// The lease that all locks, including those of LOCK TABLE, depend on; zero: there are none.
-  LeaseId lease() const { return held_.empty() ? tables_.lease() : held_.begin()->second.lease; }
+  /// The oldest lease that a lock depends on, including those of LOCK TABLE; zero: there are none.
+  LeaseId lease() const {
+    return held_.empty() ? tables_.lease() : tables_.lease() ? std::min(oldest_, tables_.lease()) : oldest_;
+  }
   /// Some of these, or of LOCK TABLE's, are gone with a lease. From then on it does not have them.
   Result<bool> has_lost();
 
@@ -106,11 +109,13 @@ class AdvisoryLocks {
   Result<void> erase_unused();
   Result<void> wait_while(const std::function<Result<bool>()>& is_blocked, std::optional<Duration> patience);
   void erase_together();
+  void find_oldest();
   Result<bool> erase(std::map<std::string, Held>::iterator lock);
 
   LockContext room_;
   uint32_t owner_;
   std::map<std::string, Held> held_;
+  LeaseId oldest_;                                       // of these; the ids of leases rise
   std::vector<std::string> of_transaction_;              // names, in the order of taking
   std::vector<std::pair<std::string, int64_t>> counts_;  // what the running statement has added to Held::by_session
   TableLocks tables_;

@@ -62,6 +62,7 @@ struct Environment {
   uint64_t role = sql::everybody;                        // whose rights the client has; everybody: all
   std::function<std::vector<Activity>()> activity = {};  // of all clients of all gateways
   std::function<Result<std::vector<proto::RowLock>>(bool awaited)> row_locks = {};  // as LockContext's
+  std::function<void()> note_lock = [] {};                                          // the statement has taken an advisory lock
   std::function<void()> note_effect = [] {};                                        // as sql::Session's
   std::function<Result<Timestamp>()> snapshot = {};                                 // as sql::Session's
   /// Interrupts what one of them runs, or ends its connection. False: there is none of this process.

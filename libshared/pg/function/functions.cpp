@@ -501,11 +501,13 @@ template <bool until_commit>
 void lock_now(const Call& call) {
   if (!until_commit) call.environment().note_effect();  // these are counted
   call.give(call.environment().locks->take(lock_name(call), until_commit));
+  call.environment().note_lock();
 }
 template <bool until_commit>
 void lock_when_free(const Call& call) {
   if (!until_commit) call.environment().note_effect();
   call.give(call.environment().locks->wait_for(lock_name(call), until_commit, call.environment().settings->lock_timeout()));
+  call.environment().note_lock();
 }
 void unlock(const Call& call) {
   call.environment().note_effect();

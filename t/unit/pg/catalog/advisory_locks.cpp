@@ -115,6 +115,20 @@ TEST_CASE("whoever commits hears that locks were lost, whatever they were taken 
   }
 }
 
+TEST_CASE("neither a later lock nor a caught error hides a lost lock from the commit") {
+  Rooms rooms;
+  AdvisoryLocks one{rooms.at("a"), 1};
+  CHECK(*one.take("2", true));
+  const LeaseId first = one.lease();
+  rooms.meta.advance(std::chrono::seconds{11});
+  rooms.enter("a");
+  CHECK(*one.take("1", false));
+  CHECK(one.lease() == first);
+  CHECK(one.take("2", true).error().code == Code::conflict);
+  CHECK(*one.has_lost());
+  CHECK(one.lease() == rooms.leases.back());
+}
+
 TEST_CASE("an answer that does not come back is asked for again") {
   Rooms rooms;
   AdvisoryLocks one{rooms.at("a"), 1};
