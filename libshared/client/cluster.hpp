@@ -14,6 +14,8 @@ struct ClusterOptions {
   Duration attempt_timeout = std::chrono::milliseconds{1500};  // then another process is asked
   std::function<void(const std::string& line)> warning = {};   // see OracleClientOptions
   std::string locality{};                                      // see RouterOptions
+  // K10: row locks outlast their connection. For servers: the locks of a tool or a program are to end at once when it is killed.
+  bool leases_locks = false;
 };
 
 class ClusterClient {

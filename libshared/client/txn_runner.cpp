@@ -62,6 +62,7 @@ bool is_blocked(const Result<proto::RangeReply>& reply) {
 txn::Options with_ranges(txn::Options options, ClusterClient& cluster) {
   options.ranges = &cluster.ranges().map();
   options.cache = &cluster.read_cache();
+  options.leases_locks = cluster.options().leases_locks;
   return options;
 }
 

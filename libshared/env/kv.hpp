@@ -147,6 +147,9 @@ struct Write {
 /// How a row is locked, weakest first: PostgreSQL's four modes. Two of them exclude each other if their numbers add up to more than 4 (K5).
 enum class LockMode : uint8_t { none = 0, key_share = 1, share = 2, no_key_update = 3, update = 4 };
 
+/// K5: a write that erases a key, or is the first to write it, excludes references to it.
+inline LockMode lock_mode_of(const Write& write) { return write.kind == WriteKind::put ? LockMode::no_key_update : LockMode::update; }
+
 /// What a read locks (K5): keys with a committed row in `mode`, and the others in `absent`, which an INSERT needs.
 struct Lock {
   Lock(LockMode of_rows, LockMode of_others = LockMode::none) : mode{of_rows}, absent{of_others} {}
@@ -163,10 +166,11 @@ struct KeyGroup {
   std::vector<std::optional<Bytes>> values{};
 };
 
-/// How many rows a transaction had locked, and kept, at some point; zero: its beginning.
+/// A point in a transaction; zero: its beginning.
 struct LockMark {
-  size_t locked = 0;
-  size_t kept = 0;
+  size_t locked = 0;          // rows
+  uint32_t step = 0;          // counts what it has locked, kept and read
+  bool undoes_reads = false;  // KvTxn::unlock_since() also forgets the later reads that P12 would validate
 };
 
 /// Row locks on their way from a transaction to the one that repeats it.

@@ -118,6 +118,8 @@ struct ReadRequest {
   std::vector<env::KeySpan> spans{};  // R7, instead of keys and scan; rows_max is for each. Older nodes ignore them
   std::optional<env::Follow> follow{};  // R8, with spans
   bool wants_newest = false;  // of keys: read_ts may be old, and the read moves unless it finds the newest versions (P16)
+  bool is_leased = false;     // the locks outlast the connection (K10)
+  bool sees_holders = false;  // the read moves above the floors of its locks (K22)
 
   bool operator==(const ReadRequest&) const = default;
   static constexpr bool omits_defaults = true;
@@ -127,7 +129,7 @@ struct ReadRequest {
                      &ReadRequest::anywhere, &ReadRequest::newest, &ReadRequest::lock, &ReadRequest::waits, &ReadRequest::number,
                      &ReadRequest::session, &ReadRequest::absent_lock, &ReadRequest::postponed, &ReadRequest::earlier,
                      &ReadRequest::parts, &ReadRequest::index, &ReadRequest::spans, &ReadRequest::follow,
-                     &ReadRequest::wants_newest>{};
+                     &ReadRequest::wants_newest, &ReadRequest::is_leased, &ReadRequest::sees_holders>{};
   }
 };
 
@@ -158,14 +160,40 @@ struct ReadReply {
   std::optional<ReadLease> lease{};
   bool is_newest = false;   // as the request wanted; older nodes never say so
   bool from_cache = false;  // of the gateway (E6); not sent
+  Timestamp lock_floor{};   // the highest floor of the locks that it has taken, if that is above where it has read (K22)
 
   bool operator==(const ReadReply&) const = default;
   static constexpr bool omits_defaults = true;
   static constexpr auto fields() {
     return FieldList<&ReadReply::values, &ReadReply::rows, &ReadReply::rest, &ReadReply::read_ts, &ReadReply::ahead,
                      &ReadReply::busy, &ReadReply::validated, &ReadReply::cuts, &ReadReply::index, &ReadReply::skipped,
-                     &ReadReply::spans, &ReadReply::followed, &ReadReply::lease, &ReadReply::is_newest>{};
+                     &ReadReply::spans, &ReadReply::followed, &ReadReply::lease, &ReadReply::is_newest, &ReadReply::lock_floor>{};
   }
+};
+
+/// K21: a row lock on which a commit relies. Older nodes ignore it.
+struct LockProof {
+  Bytes key;
+  env::LockMode mode = env::LockMode::none;
+  Timestamp since{};  // no conflicting lock may have been proven above this; zero: only the time of the commit matters
+
+  bool operator==(const LockProof&) const = default;
+  static constexpr auto fields() { return FieldList<&LockProof::key, &LockProof::mode, &LockProof::since>{}; }
+};
+
+/// The answer to a request whose LockProof has failed. Nothing was done.
+struct UnprovenLock {
+  enum class Why : uint8_t {
+    taken = 1,  // another transaction has a conflicting lock now
+    lost = 2,   // another one may have committed with such a lock meanwhile
+    early = 3,  // the commit needs a timestamp above `floor`
+  };
+  Why why = Why::taken;
+  Bytes key;
+  Timestamp floor{};
+
+  bool operator==(const UnprovenLock&) const = default;
+  static constexpr auto fields() { return FieldList<&UnprovenLock::why, &UnprovenLock::key, &UnprovenLock::floor>{}; }
 };
 
 /// The read_ts of a blind commit (P14): it has read nothing, its C0 may be old, and the leader gets C. Older nodes refuse it (usage).
@@ -182,11 +210,13 @@ struct CommitRequest {
   std::vector<Bytes> there{};           // of the points in read_spans: those where it is enough that a row is there (P12)
   bool minds_locks = false;             // GiveWay, and nothing is done, where others have locked what it writes (K8)
   bool makes_room = false;              // the transaction deletes rows, and is taken on full disks (A11)
+  std::vector<LockProof> proofs{};      // of rows in writes and read_spans, sorted by key
 
   bool operator==(const CommitRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&CommitRequest::attempt, &CommitRequest::read_ts, &CommitRequest::writes, &CommitRequest::read_spans,
-                     &CommitRequest::latest, &CommitRequest::there, &CommitRequest::minds_locks, &CommitRequest::makes_room>{};
+                     &CommitRequest::latest, &CommitRequest::there, &CommitRequest::minds_locks, &CommitRequest::makes_room,
+                     &CommitRequest::proofs>{};
   }
 };
 
@@ -236,13 +266,15 @@ struct PrepareRequest {
   Timestamp min_commit_ts{};  // with a pending record: its coordinator will not commit below this (J3); zero: it does not say
   bool large = false;         // its record is never STAGING, and its C is above C0: the writes may be tentative versions (T1)
   bool makes_room = false;    // as CommitRequest's
+  std::vector<LockProof> proofs{};  // as CommitRequest's
+  bool keeps_locks = false;   // until the outcome is known, except those of written rows without a proof (K7)
 
   bool operator==(const PrepareRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&PrepareRequest::attempt, &PrepareRequest::anchor, &PrepareRequest::read_ts, &PrepareRequest::writes,
                      &PrepareRequest::read_spans, &PrepareRequest::record, &PrepareRequest::keys, &PrepareRequest::there,
                      &PrepareRequest::minds_locks, &PrepareRequest::min_commit_ts, &PrepareRequest::large,
-                     &PrepareRequest::makes_room>{};
+                     &PrepareRequest::makes_room, &PrepareRequest::proofs, &PrepareRequest::keeps_locks>{};
   }
 };
 
@@ -262,11 +294,12 @@ struct ValidateRequest {
   std::vector<env::KeySpan> read_spans;  // at least one
   bool anywhere = false;  // any replica may answer, or say that it is Behind (E1)
   std::vector<Bytes> there{};  // as CommitRequest's
+  std::vector<LockProof> proofs{};  // as CommitRequest's
 
   bool operator==(const ValidateRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&ValidateRequest::attempt, &ValidateRequest::read_ts, &ValidateRequest::at, &ValidateRequest::read_spans,
-                     &ValidateRequest::anywhere, &ValidateRequest::there>{};
+                     &ValidateRequest::anywhere, &ValidateRequest::there, &ValidateRequest::proofs>{};
   }
 };
 
@@ -402,10 +435,14 @@ struct RowLock {
   bool granted = false;   // else it waits
   uint32_t since_ms = 0;  // that it has it, or waits
   uint64_t session = 0;   // as ReadRequest's
+  bool is_leased = false;  // as ReadRequest's
+  bool is_copy = false;    // its leader goes on serving (K24)
+  std::vector<Timestamp> floors{};  // for a successor: of each mode from the weakest on, when it was granted (K22)
 
   bool operator==(const RowLock&) const = default;
   static constexpr auto fields() {
-    return FieldList<&RowLock::key, &RowLock::id, &RowLock::mode, &RowLock::granted, &RowLock::since_ms, &RowLock::session>{};
+    return FieldList<&RowLock::key, &RowLock::id, &RowLock::mode, &RowLock::granted, &RowLock::since_ms, &RowLock::session,
+                     &RowLock::is_leased, &RowLock::is_copy, &RowLock::floors>{};
   }
 };
 
@@ -629,6 +666,6 @@ struct Behind {
 };
 
 using RangeReply = std::variant<Error, Redirect, ReadReply, CommitReply, SettleReply, PrepareReply, RecoverReply, QueryLocksReply, Done,
-                                Locked, SplitReply, FindLocksReply, ChangeReplicasReply, GiveWay, Behind, ListLocksReply>;
+                                Locked, SplitReply, FindLocksReply, ChangeReplicasReply, GiveWay, Behind, ListLocksReply, UnprovenLock>;
 
 }  // namespace ddb::proto

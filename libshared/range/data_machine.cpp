@@ -408,6 +408,7 @@ void DataMachine::begin_term(Timestamp fresh) {
   floor_known_ = true;
   term_began_ = host_.now();
   term_floor_ = std::max(term_floor_, fresh);
+  if (DDB_KEEPS("K22.term")) row_locks_.raise_floors(fresh);
   if (DDB_KEEPS("L2")) {
     floor_.raise_all(fresh);
     record_floor_.raise_all(fresh);
@@ -431,7 +432,7 @@ void DataMachine::admit_known(const std::vector<TaskId>& waiting, bool asked) {
 
 void DataMachine::latch(TaskId id, Task& task) {
   if (clock_->is_on()) used_ = std::max(used_, replica::highest_timestamp(task.request.body));
-  if (awaits_rows(id, task)) return;
+  if (awaits_rows(id, task) || passes_holders(id, task)) return;
   bool granted = false;
   if (const auto reading = reading_of(task.request.body, task.moved_from && DDB_KEEPS("K16.latch"))) {
     const bool passes_key = committed_row(task).has_value();  // K17
@@ -545,6 +546,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
       if (!floor_known_ && is_news(read->read_ts)) return timestamps_.joined.push_back(id);
       offer_lease(std::get<proto::ReadRequest>(task.request.body), *read);
       read->busy = task.busy;
+      if (task.lock_floor > std::get<proto::ReadRequest>(task.request.body).read_ts) read->lock_floor = task.lock_floor;
       read->is_newest = std::get<proto::ReadRequest>(task.request.body).wants_newest;
       if (task.moved_from) tell_move(task, *read);
       share_rest(std::get<proto::ReadRequest>(task.request.body), *read);
@@ -552,6 +554,8 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     const auto* error = std::get_if<Error>(reply);
     auto way = error != nullptr && error->code == Code::exists ? held_up(task.request.body, &error->detail) : std::nullopt;  // it may not for long
     if (way) return answer(id, task, *std::move(way));
+    if (auto unproven = std::holds_alternative<proto::Done>(*reply) ? prove_locks(task.request.body, nullptr) : std::nullopt)
+      return answer(id, task, *std::move(unproven));
     if (const auto* locked = std::get_if<proto::Locked>(reply); locked && !task.waited && DDB_KEEPS("K1.wait")) return await_lock(id, task, *locked);
     if (std::holds_alternative<proto::PrepareReply>(*reply)) note_renewal(task.request.body);
     return answer(id, task, std::move(*reply));
@@ -562,6 +566,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   if (is_client_write(command)) {  // A7: what is decided may be finished
     if (auto full = makes_room(task.request.body) ? host_.no_room_to_delete() : host_.no_room()) return refuse_full(id, task, *std::move(full));
     if (auto way = held_up(task.request.body)) return answer(id, task, *std::move(way));
+    if (auto unproven = prove_locks(task.request.body, &command)) return answer(id, task, *std::move(unproven));
   }
   propose(id, task, std::move(command));
 }

@@ -44,6 +44,7 @@
 #include "range/evaluate_record.hpp"
 #include "range/growth.hpp"
 #include "range/latches.hpp"
+#include "range/lock_succession.hpp"
 #include "range/lock_waits.hpp"
 #include "range/merge.hpp"
 #include "range/row_locks.hpp"
@@ -107,8 +108,9 @@ class DataMachine : public replica::Machine {
   void split_above(Timestamp used) override { split_above_ = used; }
   void tell(proto::RangeFigures& out) const override;
   uint32_t level_wanted() const override;
-  /// Nobody renews promises while it rests, or erases what was aborted.
+  /// Nobody renews promises while it rests, or erases what was aborted, or copies row locks.
   bool busy() const override {
+    if (options_.row_locks.copies && (!row_locks_.empty() || succession_.has_copy())) return true;
     return !tasks_.empty() || !cold_reads_.empty() || record().ahead_ms > 0 || record().tentatives.any(mvcc::Tentative::State::aborted);
   }
   void fetched() override;
@@ -154,6 +156,7 @@ class DataMachine : public replica::Machine {
     std::vector<Bytes> busy{};
     std::vector<env::LockMode> modes{};  // in which it has locked its first keys, or waits to
     LogIndex modes_at{};                 // what was applied when it chose these
+    Timestamp lock_floor{};              // the highest of these locks (K22)
     bool waited = false;     // for others' locks, as long as it may
     std::optional<Instant> waits_until;  // for them; since it met the first
     bool confirmed = false;  // by a quorum, for the next step
@@ -242,6 +245,11 @@ class DataMachine : public replica::Machine {
   void tell_move(const Task& task, proto::ReadReply& reply);
   bool fit_rows(const Task& task);
   void inherit();
+  void hear_of_locks(ReplicaId from, const proto::LockTable& table);
+  void tell_followers(const proto::LockTable& table);
+  void copy_locks();
+  bool passes_holders(TaskId id, Task& task);
+  std::optional<proto::UnprovenLock> prove_locks(const proto::RangeRequestBody& request, const CommandBody* command);
   void follow_rows(const CommandBody& applied, bool own);
   std::vector<TaskId> shrink_rows();
   void unlock_written(const proto::RangeRequestBody& request, const proto::RangeReply& reply);
@@ -302,8 +310,7 @@ class DataMachine : public replica::Machine {
   DataState state_;
   Growth growth_;
   HeldReadLease held_;
-  std::vector<proto::RowLock> inherited_;  // K12: from whoever led before, if it leads next
-  Instant inherited_at_{};
+  LockSuccession succession_;
   env::DiskWait apply_disk_;
   std::vector<ColdRead> cold_reads_;
   Instant cold_until_ = Instant::min();  // scans have short pages until then

@@ -35,9 +35,7 @@ void DataMachine::told(ReplicaId from, const proto::PeerBody& body) {
     given_.answered(from, *answer);
     go_on_alone();
   } else if (const auto* table = std::get_if<proto::LockTable>(&body)) {
-    inherited_ = table->locks;
-    inherited_at_ = host_.now();
-    if (host_.leads()) inherit();
+    hear_of_locks(from, *table);
   }
 }
 

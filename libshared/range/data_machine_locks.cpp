@@ -1,4 +1,4 @@
-// Row locks (K5 to K12, K16, K17, K19), as far as requests have to do with them.
+// Row locks (K5 to K12, K16, K17, K19, K21, K22, K24), as far as requests have to do with them.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -10,23 +10,18 @@
 #include "mvcc/reader.hpp"
 #include "proto/level.hpp"
 #include "range/data_machine.hpp"
+#include "replica/record.hpp"
 
 namespace ddb::range {
 
 namespace {
 
-constexpr size_t bequeathed_max = 20'000;                    // locks that a successor hears of
-constexpr Duration bequest_lasts = std::chrono::seconds{5};  // an older one is of another leader
-constexpr Duration reclaim_time = std::chrono::seconds{1};   // K19
+constexpr size_t bequeathed_max = 20'000;                   // locks that a successor hears of
+constexpr Duration reclaim_time = std::chrono::seconds{1};  // K19
 
 Error long_queue(BytesView key) {
   return {Code::try_again, "too many transactions wait to lock key " + to_hex(key), "repeat the request a little later",
           Bytes{key}};
-}
-
-/// K5: who erases a key or is the first to write it excludes references to it.
-env::LockMode mode_of(const env::Write& write) {
-  return write.kind == env::WriteKind::put ? env::LockMode::no_key_update : env::LockMode::update;
 }
 
 /// K6, P16.
@@ -93,7 +88,8 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
                       .in_doubt = read->holds_turns,
                       .number = read->number,
                       .session = read->session,
-                      .from = task.from.connection};
+                      .from = task.from.connection,
+                      .is_leased = read->is_leased};
   for (size_t i = 0; i < read->keys.size(); ++i) {
     const Bytes& key = read->keys[i];
     // In their order, or two who want the same ones would wait in a circle.
@@ -112,6 +108,30 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
   }
   task.has_rows = true;
   return false;
+}
+
+/// K22, once the read has its locks. True: it moves to a fresh timestamp first, where it sees the commits of their earlier holders.
+bool DataMachine::passes_holders(TaskId id, Task& task) {
+  const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
+  if (read == nullptr || !read->update_id) return false;
+  for (size_t i = 0; floor_known_ && i < task.modes.size(); ++i) {
+    if (task.modes[i] != env::LockMode::none)
+      task.lock_floor = std::max(task.lock_floor, row_locks_.fix_floor(read->keys[i], read->update_id, task.modes[i]));
+  }
+  const bool moves = read->sees_holders && !task.fresh && (!floor_known_ || read->read_ts < task.lock_floor);
+  if (moves) want_fresh(id);
+  return moves;
+}
+
+/// K21, after all other checks of the request. `command`: what a commit or prepare is about to propose; null for a validation.
+std::optional<proto::UnprovenLock> DataMachine::prove_locks(const proto::RangeRequestBody& request, const CommandBody* command) {
+  if (const auto* validate = std::get_if<proto::ValidateRequest>(&request))
+    return row_locks_.prove(validate->proofs, validate->attempt.id, validate->at);
+  if (const auto* commit = std::get_if<CommitCommand>(command))
+    return row_locks_.prove(std::get<proto::CommitRequest>(request).proofs, commit->attempt.id, commit->commit_ts);
+  if (const auto* prepare = std::get_if<PrepareCommand>(command))
+    return row_locks_.prove(std::get<proto::PrepareRequest>(request).proofs, prepare->attempt.id, prepare->min_commit_ts);
+  return std::nullopt;
 }
 
 /// K6: the read starts again at the later timestamp, and waits for latches like any other (R1).
@@ -153,6 +173,7 @@ void DataMachine::note_committed(const proto::RangeRequestBody& request) {
   const auto note = [&](const proto::Attempt& attempt, Timestamp commit_ts, const std::vector<Bytes>& keys) {
     if (row_locks_.empty()) return;
     committed_.note(attempt, commit_ts);
+    pass_rows(row_locks_.committed(attempt.id, host_.now()));
     for (const Bytes& key : keys) lock_waits_.opened(key, waiters);
   };
   if (const auto* decide = std::get_if<proto::DecideRequest>(&request); decide != nullptr && decide->certain)
@@ -196,8 +217,15 @@ void DataMachine::pass_rows(RowLocks::Changes changes, bool committed) {
 void DataMachine::unlock_written(const proto::RangeRequestBody& request, const proto::RangeReply& reply) {
   proto::Attempt attempt;
   bool minds_locks = false;
-  if (row_locks_.empty() || writes_of(request, attempt, minds_locks) == nullptr) return;
+  if (row_locks_.empty()) return;
   const auto* verdict = std::get_if<proto::SettleReply>(&reply);
+  if (const auto* decide = std::get_if<proto::DecideRequest>(&request);
+      decide != nullptr && verdict != nullptr && verdict->commit_ts)
+    return pass_rows(row_locks_.committed(decide->attempt.id, host_.now()));
+  const auto* prepare = std::get_if<proto::PrepareRequest>(&request);
+  if (prepare != nullptr && prepare->keeps_locks && std::holds_alternative<proto::PrepareReply>(reply))
+    return pass_rows(row_locks_.prepared(*prepare, host_.now()));
+  if (writes_of(request, attempt, minds_locks) == nullptr) return;
   const bool written = std::holds_alternative<proto::CommitReply>(reply) || std::holds_alternative<proto::PrepareReply>(reply) ||
                        (verdict != nullptr && verdict->commit_ts);
   pass_rows(written ? row_locks_.leave(attempt.id, host_.now()) : row_locks_.leave_courtesy(attempt.id, host_.now()),
@@ -212,7 +240,7 @@ std::optional<proto::GiveWay> DataMachine::held_up(const proto::RangeRequestBody
   if (writes == nullptr || !minds_locks || !DDB_KEEPS("K8")) return std::nullopt;
   if (existing != nullptr) return row_locks_.way(*existing, attempt.id, env::LockMode::key_share);
   for (const env::Write& write : *writes) {
-    if (auto way = row_locks_.way(write.key, attempt.id, mode_of(write))) return way;
+    if (auto way = row_locks_.way(write.key, attempt.id, env::lock_mode_of(write))) return way;
   }
   return std::nullopt;
 }
@@ -235,19 +263,45 @@ std::optional<proto::RangeReply> DataMachine::about_rows(const proto::RangeReque
   return std::nullopt;
 }
 
+/// The table names the term after which its heir begins. A follower has the locks that its leader sent when the range was frozen.
 std::optional<proto::PeerBody> DataMachine::bequest(Heir heir) {
-  std::vector<proto::RowLock> locks;
-  if (heir == Heir::right_half) locks = std::exchange(split_off_, {});
-  else if (host_.leads()) locks = row_locks_.list(host_.descriptor().span, bequeathed_max, host_.now());
-  else if (host_.now() - inherited_at_ < bequest_lasts) locks = inherited_;
-  if (locks.empty() || !DDB_KEEPS("K12")) return std::nullopt;
-  return proto::LockTable{host_.term(), std::move(locks)};
+  const Instant now = host_.now();
+  proto::LockTable table{host_.term(), {}};
+  if (heir == Heir::right_half) {
+    table = {replica::initial_base.term, std::exchange(split_off_, {})};
+  } else if (host_.leads()) {
+    table.locks = row_locks_.hand_over(host_.descriptor().span, bequeathed_max, now, now + LockSuccession::lasts);
+    succession_.handed_over(now);
+  } else {
+    table.locks = succession_.take(host_.term().next(), now);
+  }
+  if (heir == Heir::left_neighbour) table.term = {};
+  if (table.locks.empty() || !DDB_KEEPS("K12")) return std::nullopt;
+  return table;
+}
+
+/// K12, K24. `from` is zero after a split or merge on this store. A copy that reaches a leader is from a deposed one.
+void DataMachine::hear_of_locks(ReplicaId from, const proto::LockTable& table) {
+  if (from && host_.leads() && (table.locks.empty() || table.locks.front().is_copy)) return;
+  const Term heir = table.term ? table.term.next() : host_.leads() ? host_.term() : Term{};
+  succession_.receive(table.locks, heir, host_.now());
+  if (host_.leads()) inherit();
 }
 
 /// K12.
-void DataMachine::inherit() {
-  if (!inherited_.empty() && host_.now() - inherited_at_ < bequest_lasts) row_locks_.adopt(inherited_, host_.now());
-  inherited_.clear();
+void DataMachine::inherit() { row_locks_.adopt(succession_.take(host_.term(), host_.now()), host_.now()); }
+
+/// K24.
+void DataMachine::copy_locks() {
+  std::vector<proto::RowLock> locks = row_locks_.copy(host_.now());
+  if (succession_.renews_copy(locks, host_.now())) tell_followers({host_.term(), std::move(locks)});
+}
+
+void DataMachine::tell_followers(const proto::LockTable& table) {
+  for (const auto& replica : host_.descriptor().replicas) {
+    if (replica.id != host_.id() && host_.level_of(replica.id).value_or(0) >= proto::level_said_since)
+      host_.tell(replica.id, table);
+  }
 }
 
 /// K12. `own`: this leader has proposed the entry. A commit that was in the log when the locks were handed over ends them at the heir, too.
@@ -257,21 +311,17 @@ void DataMachine::follow_rows(const CommandBody& applied, bool own) {
   const auto* prepare = std::get_if<PrepareCommand>(&applied);
   if (!own && (commit != nullptr || prepare != nullptr)) {
     const Timestamp id = commit != nullptr ? commit->attempt.id : prepare->attempt.id;
-    std::erase_if(inherited_, [&](const proto::RowLock& lock) { return lock.id == id; });
+    succession_.forget(id);
     pass_rows(row_locks_.leave(id, host_.now()));
   }
   const auto table = std::holds_alternative<FreezeCommand>(applied) && host_.leads() ? bequest(Heir::successor) : std::nullopt;
-  if (!table) return;
-  for (const auto& replica : host_.descriptor().replicas) {
-    if (replica.id != host_.id() && host_.level_of(replica.id).value_or(0) >= proto::level_said_since)
-      host_.tell(replica.id, *table);
-  }
+  if (table) tell_followers(std::get<proto::LockTable>(*table));
 }
 
 /// Who waits beyond the split.
 std::vector<DataMachine::TaskId> DataMachine::shrink_rows() {
   const env::KeySpan& left = host_.descriptor().span;
-  if (!left.end.empty()) split_off_ = row_locks_.list({left.end, {}}, bequeathed_max, host_.now());
+  if (!left.end.empty()) split_off_ = row_locks_.hand_over({left.end, {}}, bequeathed_max, host_.now(), {});
   return row_locks_.shrink(left);
 }
 

@@ -26,6 +26,7 @@ void DataMachine::tick() {
   lock_waits_.expire(host_.now(), waiters);
   relatch(waiters, true);
   if (!row_locks_.empty()) pass_rows(row_locks_.expire(host_.now()));
+  if (options_.row_locks.copies) copy_locks();
   run();
 }
 

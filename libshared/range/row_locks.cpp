@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <span>
 #include <utility>
 
 #include "base/rule.hpp"
@@ -12,8 +13,10 @@ namespace ddb::range {
 
 namespace {
 
-constexpr size_t waits_told_max = 256;  // in one answer
-constexpr size_t few_locks = 256;       // of one transaction in one range
+constexpr size_t waits_told_max = 256;                           // in one answer
+constexpr size_t few_locks = 256;                                // of one transaction in one range
+constexpr size_t copied_bytes_max = 1 << 20;                     // K24, by lock_bytes()
+constexpr Duration copied_age = std::chrono::milliseconds{100};  // most transactions have ended by then
 
 /// The key is in two trees, whose nodes take most of it.
 size_t lock_bytes(const Bytes& key) { return 2 * key.size() + 256; }
@@ -21,9 +24,6 @@ size_t lock_bytes(const Bytes& key) { return 2 * key.size() + 256; }
 void append(std::vector<RowLocks::TaskId>& to, std::vector<RowLocks::TaskId>&& more) {
   to.insert(to.end(), more.begin(), more.end());
 }
-
-/// K5.
-bool excludes(env::LockMode one, env::LockMode other) { return static_cast<int>(one) + static_cast<int>(other) > 4; }
 
 bool is_later(const proto::Waiting& one, const proto::Waiting& other) {
   return std::pair{one.wait, one.round} > std::pair{other.wait, other.round};
@@ -51,13 +51,18 @@ void RowLocks::Changes::operator+=(Changes&& more) {
 }
 
 bool RowLocks::fits(const Row& row, Timestamp id, env::LockMode mode) {
-  return std::ranges::none_of(row,
-                              [&](const Place& place) { return place.granted && place.id != id && excludes(place.mode, mode); });
+  return std::ranges::none_of(
+      row, [&](const Place& place) { return place.granted && place.id != id && modes_conflict(place.mode, mode); });
 }
 
 RowLocks::Place* RowLocks::held_by(Row& row, Timestamp id) {
   const auto held = std::ranges::find_if(row, [&](const Place& place) { return place.granted && place.id == id; });
   return held == row.end() ? nullptr : &*held;
+}
+
+RowLocks::Place* RowLocks::held_by(const Bytes& key, Timestamp id) {
+  const auto row = rows_.find(key);
+  return row == rows_.end() ? nullptr : held_by(row->second, id);
 }
 
 /// K9: who has the row locked and wants more goes before those who have nothing.
@@ -72,6 +77,7 @@ void RowLocks::add(const Bytes& key, Row& row, Place place) {
 }
 
 RowLocks::Answer RowLocks::lock(const Bytes& key, const Wish& wish, TaskId task, Instant now) {
+  if (rows_.empty()) awake_at_ = now;
   const bool lives = wish.mode != env::LockMode::none;
   const env::LockMode mode = lives ? wish.mode : env::LockMode::update;
   const auto known = rows_.find(key);
@@ -107,6 +113,7 @@ RowLocks::Answer RowLocks::lock(const Bytes& key, const Wish& wish, TaskId task,
     owners_.emplace(wish.id, Owner{.from = wish.from,
                                    .session = wish.session,
                                    .lives = lives,
+                                   .is_leased = wish.is_leased,
                                    .until = until,
                                    .memory = MemoryReservation{MemoryUse::transaction, *options_.memory}});
   }
@@ -124,11 +131,36 @@ std::optional<proto::GiveWay> RowLocks::way(const Bytes& key, Timestamp id, env:
   if (row == rows_.end() || fits(row->second, id, mode)) return std::nullopt;
   proto::GiveWay way{.key = key};
   for (const Place& place : row->second) {
-    if (!place.granted || place.id == id || !excludes(place.mode, mode)) continue;
+    if (!place.granted || place.id == id || !modes_conflict(place.mode, mode)) continue;
     way.blockers.push_back(place.id);
     add_waits(way.waits, owners_.at(place.id).waits);
   }
   return way;
+}
+
+Timestamp RowLocks::fix_floor(const Bytes& key, Timestamp id, env::LockMode mode) {
+  const ModeFloors present = floors_.of(key);
+  Place* const held = held_by(key, id);
+  if (held == nullptr || held->mode < mode) return present[mode_index(mode)];  // K20
+  for (size_t i = 0; i <= mode_index(mode); ++i) {
+    if (!held->floors[i]) held->floors[i] = present[i];
+  }
+  return held->floors[mode_index(mode)];
+}
+
+/// While a lock is held, no conflicting one can be proven. So the floor that its holder has is exact, whatever `floors_` has forgotten.
+std::optional<proto::UnprovenLock> RowLocks::prove(const std::vector<proto::LockProof>& proofs, Timestamp id, Timestamp at) {
+  using Why = proto::UnprovenLock::Why;
+  for (const auto& [key, mode, since] : proofs) {
+    if (way(key, id, mode) && DDB_KEEPS("K21.taken")) return proto::UnprovenLock{Why::taken, key};
+    const Place* const held = held_by(key, id);
+    const size_t i = mode_index(mode);
+    const Timestamp floor = held != nullptr && held->floors[i] ? held->floors[i] : floors_.of(key)[i];
+    if (since && floor > since && DDB_KEEPS("K21")) return proto::UnprovenLock{Why::lost, key, floor};
+    if (at < floor && DDB_KEEPS("K22.early")) return proto::UnprovenLock{Why::early, key, floor};
+  }
+  for (const proto::LockProof& proof : proofs) floors_.raise(proof.key, proof.mode, at);
+  return std::nullopt;
 }
 
 void RowLocks::keep(Timestamp id, std::vector<proto::Waiting> waits, Instant now) {
@@ -206,11 +238,11 @@ RowLocks::Changes RowLocks::drop_if(const Bytes& key, const auto& unwanted, Inst
 }
 
 RowLocks::Changes RowLocks::weaken(const Bytes& key, Timestamp id, env::LockMode mode, Instant now) {
-  const auto row = rows_.find(key);
-  Place* const held = row == rows_.end() ? nullptr : held_by(row->second, id);
+  Place* const held = held_by(key, id);
   if (held == nullptr || held->mode <= std::max(held->before, mode)) return {};
   if (std::max(held->before, mode) == env::LockMode::none) return leave(id, key, 0, now);
   held->mode = std::max(held->before, mode);
+  std::ranges::fill(std::span{held->floors}.subspan(mode_index(held->mode) + 1), Timestamp{});
   Changes out;
   serve(key, now, out);
   return out;
@@ -234,17 +266,53 @@ RowLocks::Changes RowLocks::leave(Timestamp id, const Bytes& key, uint32_t numbe
   return drop_if(key, [&](const Place& place) { return place.id == id && (number == 0 || place.number <= number); }, now);
 }
 
+RowLocks::Changes RowLocks::prepared(const proto::PrepareRequest& request, Instant now) {
+  Changes out;
+  const auto owner = owners_.find(request.attempt.id);
+  if (owner == owners_.end()) return out;
+  owner->second.is_prepared = true;
+  for (const env::Write& write : request.writes) {
+    if (!std::ranges::binary_search(request.proofs, write.key, {}, &proto::LockProof::key))
+      out += leave(request.attempt.id, write.key, 0, now);
+  }
+  return out;
+}
+
+/// An earlier leader may have prepared a leased transaction.
+RowLocks::Changes RowLocks::committed(Timestamp id, Instant now) {
+  const auto owner = owners_.find(id);
+  return owner != owners_.end() && (owner->second.is_prepared || owner->second.is_leased) ? leave(id, now) : Changes{};
+}
+
+/// K10: no gateway could renew its lease while this node stood still, and clients have given up their connections.
+void RowLocks::notice_pause(Instant now) {
+  const Duration gap = now - std::exchange(awake_at_, now);
+  if (gap <= options_.pause_min) return;
+  resuming_until_ = now + options_.pause_min;
+  for (auto& [id, owner] : owners_) {
+    if (owner.is_leased) owner.until = std::min(owner.until + gap, now + options_.silence);
+  }
+}
+
 RowLocks::Changes RowLocks::closed(replica::ConnectionId connection, Instant now) {
+  if (rows_.empty()) return {};
+  notice_pause(now);
   std::vector<Timestamp> lost;
   for (const auto& [id, owner] : owners_) {
     if (owner.from == connection) lost.push_back(id);
   }
   Changes out;
-  for (const Timestamp id : lost) out += leave(id, now);
+  for (const Bytes& key : lost.empty() ? std::set<Bytes>{} : awaited_)
+    out += drop_if(key, [&](const Place& place) { return !place.granted && std::ranges::binary_search(lost, place.id); }, now);
+  for (const Timestamp id : lost) {
+    const auto owner = owners_.find(id);
+    if (owner != owners_.end() && !owner->second.is_leased && now >= resuming_until_) out += leave(id, now);
+  }
   return out;
 }
 
 RowLocks::Changes RowLocks::expire(Instant now) {
+  notice_pause(now);
   std::vector<Timestamp> silent;
   for (const auto& [id, owner] : owners_) {
     if (now >= owner.until) silent.push_back(id);
@@ -288,6 +356,7 @@ std::vector<RowLocks::TaskId> RowLocks::clear() {
   awaited_.clear();
   owners_.clear();
   places_ = waiters_ = 0;
+  floors_ = {};
   return waiters;
 }
 
@@ -300,7 +369,8 @@ std::vector<proto::RowLock> RowLocks::list(const env::KeySpan& span, size_t most
                      .mode = row[i].mode,
                      .granted = row[i].granted,
                      .since_ms = milliseconds(now - row[i].since),
-                     .session = owners_.at(row[i].id).session});
+                     .session = owners_.at(row[i].id).session,
+                     .is_leased = owners_.at(row[i].id).is_leased});
     }
   };
   const auto wanted = [&](const Bytes& key) { return out.size() < most && codec::contains(span, key); };
@@ -312,10 +382,51 @@ std::vector<proto::RowLock> RowLocks::list(const env::KeySpan& span, size_t most
   return out;
 }
 
+std::vector<proto::RowLock> RowLocks::hand_over(const env::KeySpan& span, size_t most, Instant now, Instant valid_until) {
+  std::vector<proto::RowLock> locks = list(span, most, now);
+  for (proto::RowLock& lock : locks) {
+    if (!lock.granted || !lock.is_leased) continue;
+    const ModeFloors& floors = held_by(lock.key, lock.id)->floors;
+    lock.floors.assign(floors.begin(), floors.end());
+    Instant& until = owners_.at(lock.id).until;
+    until = std::max(until, valid_until);
+  }
+  return locks;
+}
+
+/// It leaves out whole transactions, so that a large one does not crowd out all others.
+std::vector<proto::RowLock> RowLocks::copy(Instant now) const {
+  std::vector<proto::RowLock> locks;
+  size_t bytes = 0;
+  for (const auto& [id, owner] : owners_) {
+    if (!owner.is_leased || owner.is_prepared || bytes + owner.memory.bytes() > copied_bytes_max) continue;
+    bytes += owner.memory.bytes();
+    for (const Bytes& key : owner.keys) {
+      for (const Place& place : rows_.at(key)) {
+        if (!place.granted) break;
+        if (place.id != id || now - place.since < copied_age) continue;
+        locks.push_back({.key = key,
+                         .id = id,
+                         .mode = place.mode,
+                         .granted = true,
+                         .session = owner.session,
+                         .is_leased = true,
+                         .is_copy = true});
+      }
+    }
+  }
+  return locks;
+}
+
 void RowLocks::adopt(const std::vector<proto::RowLock>& locks, Instant now) {
   for (const proto::RowLock& lock : locks) {
-    if (!lock.granted || lock.mode == env::LockMode::none) continue;
-    (void)this->lock(lock.key, {.id = lock.id, .mode = lock.mode, .session = lock.session, .from = {}}, 0, now);
+    if (!lock.granted || lock.mode == env::LockMode::none || lock.mode > env::LockMode::update) continue;
+    (void)this->lock(
+        lock.key, {.id = lock.id, .mode = lock.mode, .session = lock.session, .from = {}, .is_leased = lock.is_leased}, 0, now);
+    Place* const held = held_by(lock.key, lock.id);
+    // The locks may arrive after this leader has let another transaction commit.
+    if (held != nullptr && held->mode == lock.mode && lock.floors.size() == held->floors.size() && !floors_.has_risen(lock.key))
+      std::ranges::copy(lock.floors, held->floors.begin());
     const auto owner = owners_.find(lock.id);
     if (owner != owners_.end()) owner->second.until = now + options_.adopted_silence;
   }

@@ -5,8 +5,7 @@
 //    '--others--> waits --told from time to time whom it waits for, and back again--.
 //                    ^--------------------------------------------------------------'
 //
-// Locks make others wait, and nothing else rests on them: whoever has one, has lost one or has never asked for one reads under R1 to R4 and
-// commits under P3 to P5 all the same. A lost lock (a leader that crashed, a gateway out of touch) costs an error at worst.
+// A lock can be lost: its leader crashes, or its gateway is out of touch. So a commit proves the locks on which it relies (K21, K22).
 #pragma once
 
 #include <cstdint>
@@ -20,6 +19,7 @@
 #include "base/memory_budget.hpp"
 #include "env/clock.hpp"
 #include "proto/range.hpp"
+#include "range/lock_floors.hpp"
 #include "replica/machine.hpp"
 
 namespace ddb::range {
@@ -38,6 +38,9 @@ struct RowLockOptions {
   Duration patience_in_doubt = std::chrono::milliseconds{200};
   Duration patience = std::chrono::seconds{1};
   Duration absence = std::chrono::seconds{2};  // how long the place is kept of one that was told, and is to ask again
+  // K10: a longer gap between two calls of expire() is a pause of this node. Less than a client waits before it reconnects.
+  Duration pause_min = std::chrono::seconds{1};
+  bool copies = true;  // K24: followers get a copy of long-held locks
 };
 
 class RowLocks {
@@ -52,6 +55,7 @@ class RowLocks {
     uint32_t number = 0;                       // as ReadRequest's
     uint64_t session = 0;
     replica::ConnectionId from;
+    bool is_leased = false;  // as ReadRequest's
   };
 
   /// What became of those who waited.
@@ -72,6 +76,13 @@ class RowLocks {
   /// Whom the transaction waits for at that row, or would; nobody: nullopt.
   std::optional<proto::GiveWay> way(const Bytes& key, Timestamp id, env::LockMode mode) const;
 
+  /// K22: other leaders may have accepted any proof up to `ts`. It comes before the two calls below, in each term and after a merge.
+  void raise_floors(Timestamp ts) { floors_.raise_all(ts); }
+  /// K22: returns the floor of a lock that was granted. For its holder it stays the same from the first call on.
+  Timestamp fix_floor(const Bytes& key, Timestamp id, env::LockMode mode);
+  /// K21: checks the locks of a transaction that commits at `at` or later, and raises their floors. Returns the first failure.
+  std::optional<proto::UnprovenLock> prove(const std::vector<proto::LockProof>& proofs, Timestamp id, Timestamp at);
+
   /// The transaction lives, and waits for these. Who waits for it hears of that by the next expire().
   void keep(Timestamp id, std::vector<proto::Waiting> waits, Instant now);
   /// All that the transaction has here.
@@ -80,7 +91,10 @@ class RowLocks {
   Changes leave_courtesy(Timestamp id, Instant now);
   /// At one row, if it was locked by request `number` at the latest; zero: by any.
   Changes leave(Timestamp id, const Bytes& key, uint32_t number, Instant now);
-  /// Of all whose requests came over the connection.
+  /// K7: releases the written rows that have no proof. The transaction keeps the others until committed().
+  Changes prepared(const proto::PrepareRequest& request, Instant now);
+  Changes committed(Timestamp id, Instant now);
+  /// K10: ends the waits that came over the connection, and those of its locks that are not leased.
   Changes closed(replica::ConnectionId connection, Instant now);
   Changes expire(Instant now);
   /// Forgets what lies outside the span. Who waited there.
@@ -89,6 +103,10 @@ class RowLocks {
 
   /// In the order of keys; of one row in the order in which they come to it. `awaited`: only of rows that somebody waits for.
   std::vector<proto::RowLock> list(const env::KeySpan& span, size_t most, Instant now, bool awaited = false) const;
+  /// K12: as list(), with the floors of leased locks. These do not expire here before `valid_until`, so the floors stay true.
+  std::vector<proto::RowLock> hand_over(const env::KeySpan& span, size_t most, Instant now, Instant valid_until);
+  /// K24: a bounded number of the locks that have been held for a while.
+  std::vector<proto::RowLock> copy(Instant now) const;
   /// K12: as another leader had them. Who holds one here already keeps it.
   void adopt(const std::vector<proto::RowLock>& locks, Instant now);
 
@@ -106,6 +124,7 @@ class RowLocks {
     Instant since{};
     std::vector<TaskId> tasks{};     // who wait there: one, or more where the request was repeated
     std::optional<Instant> until{};  // with tasks: they are told then. Else it is to come back until then, or loses its place
+    ModeFloors floors{};             // K22: of each mode that it holds, when it got that; zero: unknown
   };
   /// Those who have it locked first, then the others in the order in which they are served.
   using Row = std::vector<Place>;
@@ -115,6 +134,8 @@ class RowLocks {
     replica::ConnectionId from;
     uint64_t session = 0;
     bool lives = false;  // its program says so
+    bool is_leased = false;
+    bool is_prepared = false;
     Instant until{};
     std::set<Bytes> keys{};  // where it has places
     std::vector<proto::Waiting> waits{};
@@ -123,6 +144,8 @@ class RowLocks {
 
   static bool fits(const Row& row, Timestamp id, env::LockMode mode);
   static Place* held_by(Row& row, Timestamp id);
+  Place* held_by(const Bytes& key, Timestamp id);
+  void notice_pause(Instant now);
   void add(const Bytes& key, Row& row, Place place);
   void serve(const Bytes& key, Instant now, Changes& out);
   Changes drop_if(const Bytes& key, const auto& unwanted, Instant now);
@@ -133,6 +156,9 @@ class RowLocks {
   std::map<Timestamp, Owner> owners_;  // each has a place
   size_t places_ = 0;
   size_t waiters_ = 0;  // places that are not granted
+  LockFloors floors_;
+  Instant awake_at_{};        // when this node was last seen running, while there are locks
+  Instant resuming_until_{};  // until then, connections close because of its last pause
 };
 
 }  // namespace ddb::range

@@ -9,9 +9,11 @@
 namespace ddb::txn {
 
 /// Of a part that is not the anchor's.
-proto::PrepareRequest Attempt::prepare_request(std::vector<env::Write> writes) const {
+proto::PrepareRequest Attempt::prepare_request(std::vector<env::Write> writes, std::vector<env::KeySpan> read_spans) const {
+  auto proofs = proofs_in(plan_.proofs, writes, read_spans);
   return {.attempt = plan_.attempt, .anchor = anchor(), .read_ts = plan_.read_ts, .writes = std::move(writes),
-          .read_spans = {}, .record = proto::RecordKind::none, .keys = {}, .makes_room = plan_.makes_room};
+          .read_spans = std::move(read_spans), .record = proto::RecordKind::none, .keys = {}, .makes_room = plan_.makes_room,
+          .proofs = std::move(proofs), .keeps_locks = plan_.proofs != nullptr};
 }
 
 /// The anchor's prepare again, of its first key alone: it changes nothing (P6), and is heard. Not before the record is there:
@@ -36,7 +38,7 @@ void Attempt::validate(std::vector<env::KeySpan> spans, Timestamp at, std::funct
       if (!self->over_) then(std::forward<decltype(with)>(with)...);
     };
   };
-  txn::validate(calls_, ranges_, {plan_.attempt, plan_.read_ts, at, std::move(spans), plan_.steps, plan_.there, plan_.cache},
+  txn::validate(calls_, ranges_, {plan_.attempt, plan_.read_ts, at, std::move(spans), plan_.steps, plan_.there, plan_.cache, plan_.proofs},
                 {.passed = unless_over(std::move(passed)),
                  .failed = unless_over([this](Error error) { fail(std::move(error)); }),
                  .met = unless_over([this](const proto::Locked& locked, std::function<void()> again) { meet(locked, std::move(again)); })});

@@ -15,6 +15,7 @@
 #include <memory>
 #include <vector>
 
+#include "txn/lock_proofs.hpp"
 #include "txn/pieces.hpp"
 #include "txn/read_cache.hpp"
 #include "txn/recovery.hpp"
@@ -33,6 +34,7 @@ struct AttemptPlan {
   bool makes_room = false;  // A11
   const ReadCache* cache = nullptr;  // E6
   Spilled spilled{};  // only of a LargeAttempt
+  ProofList proofs{};  // K21
 };
 
 class Attempt : public std::enable_shared_from_this<Attempt> {
@@ -71,7 +73,7 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
 
   virtual proto::DecideRequest decision(Timestamp commit_ts) const = 0;
 
-  proto::PrepareRequest prepare_request(std::vector<env::Write> writes) const;
+  proto::PrepareRequest prepare_request(std::vector<env::Write> writes, std::vector<env::KeySpan> read_spans = {}) const;
   void validate(std::vector<env::KeySpan> spans, Timestamp at, std::function<void()> passed);
   void decide(Timestamp commit_ts);
   void decided(const proto::RangeReply& reply);

@@ -19,7 +19,6 @@ namespace ddb::txn {
 namespace {
 
 constexpr uint32_t refreshes_max = 8;  // K2: then the conflict is heard of
-constexpr size_t there_max = 4'096;    // beyond, rows that others refer to are to be unchanged
 // K16: each request for a lock carries them, and most do not need them.
 constexpr size_t earlier_keys_max = 8;
 constexpr size_t earlier_key_bytes_max = 128;
@@ -141,7 +140,10 @@ void Coordinator::settle_now(Timestamp at) {
   validate_reads(*now_since_, at, passed, failed);
 }
 
-void Coordinator::reply(uint64_t token, RangeReply reply) { calls_.reply(token, std::move(reply)); }
+void Coordinator::reply(uint64_t token, RangeReply reply) {
+  if (const auto* lock = std::get_if<proto::UnprovenLock>(&reply)) return calls_.reply(token, note_unproven(*lock));
+  calls_.reply(token, std::move(reply));
+}
 
 void Coordinator::no_answer(uint64_t token, const Error& why) { calls_.no_answer(token, why); }
 
@@ -230,6 +232,8 @@ void Coordinator::send_read(ReadId id) {
     read.request.number = ++lock_requests_;
     read.request.session = options_.session;
     read.request.earlier = few_keys_read();
+    read.request.is_leased = options_.leases_locks;
+    read.request.sees_holders = options_.proves_locks && isolation_ == env::Isolation::read_committed;
   }
   if (read.request.parts > 0) read.request.index = indexes_.find(*read.request.scan, read_ts_);
   // It has passed, or E1, or F15.
@@ -322,6 +326,7 @@ void Coordinator::choose(ReadId id, proto::ReadReply reply) {
 void Coordinator::take_read(ReadId id, proto::ReadReply&& reply) {
   const Read& read = reads_.at(id);
   note_spans(read, reply);
+  note_proofs(read, reply);
   if (reply.index && reply.rest) indexes_.add(*reply.rest, read.request.read_ts, *reply.index);
   finish_read(id, std::move(reply));
 }
@@ -384,9 +389,12 @@ void Coordinator::next_statement(bool again) {
   moving_ = false;
   is_timestamp_stale_ = timestamp_wanted_;
   const Timestamp read_ts = now_since_.value_or(read_ts_);
-  again ? statements_.repeat() : statements_.end(read_ts, validated_.spans());
+  again ? statements_.repeat() : statements_.end(read_ts);
+  again ? checks_.repeat_statement() : checks_.end_statement(read_ts);
+  if (!again && reads_under_locks_) proofs_.note_reads(spans_.spans(), read_ts);
+  if (!again) reads_under_locks_ = proofs_.has_locks() || has_unprovable_lock_;
   latest_read_ = std::max(latest_read_, read_ts);
-  spans_ = validated_ = SpanSet{options_.read_spans_max};
+  spans_ = SpanSet{options_.read_spans_max};
   has_read_ = false;
   now_since_.reset();
   read_ts_ = {};
@@ -404,10 +412,15 @@ void Coordinator::add_reads(env::ReadSet reads) {
 }
 
 void Coordinator::keep(std::span<const Bytes> keys, bool alone) {
+  for (const Bytes& key : options_.proves_locks ? keys : std::span<const Bytes>{}) {
+    proofs_.note_explicit(key);
+    reads_under_locks_ = true;
+    has_unprovable_lock_ = has_unprovable_lock_ || ranges_.reads_near(key) || (cache() != nullptr && cache()->knows(key));
+  }
   if (isolation_ == env::Isolation::serializable) return;  // it keeps everything
   alone = alone && DDB_KEEPS("P13.locks");
   for (const Bytes& key : keys) {
-    isolation_ == env::Isolation::read_committed ? statements_.keep(key, alone) : validated_.add(kept_span(key, alone));
+    isolation_ == env::Isolation::read_committed ? statements_.keep(key, alone, next_step()) : checks_.add(kept_span(key, alone), next_step());
   }
 }
 
@@ -416,6 +429,12 @@ void Coordinator::read_anew() {
   DDB_ASSERT(reads_.empty());
   if (isolation_ == env::Isolation::read_committed) return next_statement(false);
   if (read_ts_ && !read_ts_given_) now_since_ = std::exchange(read_ts_, {});
+}
+
+/// The commit validates the span. `since` only counts at read committed, where rest_on_statements() has to follow.
+void Coordinator::depend_on(env::KeySpan span, Timestamp since) {
+  isolation_ == env::Isolation::read_committed ? statements_.add(std::move(span), since) : validated_.add(std::move(span));
+  commits_there_ = nullptr;
 }
 
 /// P13: what is to be unchanged is looked at since the oldest of it was read. Something may have changed before it was read itself:
@@ -483,8 +502,8 @@ void Coordinator::note_spans(const Read& read, const proto::ReadReply& reply) {
   }
   for (size_t i = 0; i < request.keys.size(); ++i) {
     if (i + reply.busy.size() >= request.keys.size()) break;  // the busy ones are the last, and are read once they are locked
-    const bool referred = read.lock == env::LockMode::key_share && request.absent_lock == env::LockMode::none && reply.values[i] && there_.size() < there_max;
-    referred ? void(there_.insert(request.keys[i])) : note_span(span_of(request.keys[i]), read.validated);
+    const bool referred = read.lock == env::LockMode::key_share && request.absent_lock == env::LockMode::none && reply.values[i];
+    if (!referred || !checks_.add_existing(request.keys[i], next_step())) note_span(span_of(request.keys[i]), read.validated);
   }
   if (!request.scan) return;
   if (is_long(request, reply)) steps_.add(request.reverse ? reply.rest->end : reply.rest->start);
@@ -501,18 +520,18 @@ bool Coordinator::is_long(const proto::ReadRequest& request, const proto::ReadRe
 }
 
 void Coordinator::note_span(env::KeySpan span, bool validated) {
-  if (DDB_KEEPS("P12") && validated && isolation_ != env::Isolation::serializable) validated_.add(span);
+  if (DDB_KEEPS("P12") && validated && isolation_ != env::Isolation::serializable) checks_.add(span, next_step());
   spans_.add(std::move(span));
 }
 
 /// What is read as a whole is to be unchanged, whoever refers to it.
 const std::vector<env::KeySpan>& Coordinator::commit_spans() {
   SpanSet& strict = isolation_ == env::Isolation::serializable ? spans_ : validated_;
-  if (there_.empty()) return strict.spans();
+  if (checks_.existing().empty()) return strict.spans();
   if (commits_there_ != nullptr) return commit_spans_;
   auto there = std::make_shared<std::set<Bytes>>();
   commit_spans_ = strict.spans();
-  for (const Bytes& key : there_) {
+  for (const Bytes& key : checks_.existing()) {
     if (strict.covers(key)) continue;
     there->insert(key);
     commit_spans_.push_back(span_of(key));
@@ -534,6 +553,10 @@ void Coordinator::commit(std::vector<env::Write> writes) {
     statements_.add_locks(writes);
   }
   if (DDB_KEEPS("P1") && writes.empty()) return finish(latest_read_);
+  for (ValidatedReads::Entry& entry : checks_.take()) {
+    for (const env::KeySpan& span : entry.spans.spans()) depend_on(span, entry.since);
+  }
+  plan_proofs(writes);
   bytes_ = 0;
   for (const env::Write& write : writes) bytes_ += write.key.size() + write.value.size();
   const bool may_be_large = spilled_ != nullptr || writes.size() > options_.staging_keys_max || bytes_ > options_.whole_bytes_max || has_read_much();
@@ -567,6 +590,7 @@ void Coordinator::start_attempt(Timestamp c0) {
   id_.c0 = c0;
   phase_ = Phase::committing;
   in_doubt_ = false;
+  unproven_.reset();
   Validation reads{id_, read_ts, c0, commit_spans(), {}, commits_there_, cache()};
   several_ranges_ = !in_one_range(reads.spans);
   Timestamp latest = latest_;
@@ -579,10 +603,11 @@ void Coordinator::start_attempt(Timestamp c0) {
   }
   if (!several_ranges_ && fits_one_request()) {
     auto there = existence_reads_in(commits_there_, reads.spans);
+    auto proofs = proofs_in(proofs_.list(), *writes_, reads.spans);
     request_ = std::make_shared<RangeRequestBody>(
         proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
                              .read_spans = std::move(reads.spans), .latest = latest, .there = std::move(there),
-                             .minds_locks = true, .makes_room = makes_room_});
+                             .minds_locks = true, .makes_room = makes_room_, .proofs = std::move(proofs)});
     writes_ = {request_, &std::get<proto::CommitRequest>(*request_).writes};
     return send_commit();
   }
@@ -630,7 +655,7 @@ bool Coordinator::fits_one_request() const {
 
 /// P2: above a set number of keys there is no STAGING, nor where validation takes its time.
 std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
-  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, commits_there_, makes_room_, cache(), spilled_};
+  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, commits_there_, makes_room_, cache(), spilled_, proofs_.list()};
   add_write_steps(plan.steps);
   Attempt::Events events{.committed = [this](Timestamp ts) { finish(ts); },
                          .failed = [this](Error error) { commit_refused(std::move(error)); },
@@ -669,7 +694,9 @@ void Coordinator::commit_answered(Answer answer) {
 void Coordinator::commit_refused(Error error) {
   if (error.code == Code::unknown_outcome) return finish(std::unexpected(std::move(error)));  // P9: the record is gone
   if (!DDB_KEEPS("P11")) return finish(std::unexpected(std::move(error)));
-  if (attempt_) return attempt_->has_prepared() ? settle(std::move(error)) : finish(std::unexpected(std::move(error)));
+  // P13: a validation from the oldest timestamp also finds changes that the transaction has seen.
+  const bool may_pass = error.code == Code::conflict && options_.proves_locks && isolation_ == env::Isolation::read_committed && has_read_;
+  if (attempt_) return attempt_->has_prepared() || may_pass || is_unproven(error) ? settle(std::move(error)) : finish(std::unexpected(std::move(error)));
   if (in_doubt_) return settle(std::move(error));
   // Nothing of this attempt has been carried out, or ever will be.
   if (error.code == Code::wrong_range && ++reroutes_ <= reroutes_max) return start_attempt(id_.c0);
@@ -712,6 +739,7 @@ void Coordinator::settled(std::optional<Timestamp> commit_ts) {
     };
     return attempt_ ? attempt_->resolve_locks(std::nullopt, [wait](bool) { wait(); }) : wait();
   }
+  if (is_unproven(refusal_)) return attempt_ ? attempt_->resolve_locks(std::nullopt, [this](bool) { retry_unproven(); }) : retry_unproven();
   const bool cut_anew = refusal_.code == Code::wrong_range && ++reroutes_ <= reroutes_max;
   const bool unread = refusal_.code == Code::conflict && !has_read_;
   const bool again = cut_anew || unread || (refusal_.code == Code::usage && c0_is_spare_);

@@ -2,7 +2,7 @@
 //
 // The rules are in README.md. Kept here: P1, P8 (one range), P11, P12 to P14, P16, K2; attempt.hpp and its two kinds have P2 to P7 and K1,
 // recovery.hpp V1 to V3, calls.hpp of V5 the sender's half, and
-// coordinator_locks.cpp K5 to K11. Deterministic: no clock, no randomness, no I/O; the client and the simulator run it
+// coordinator_locks.cpp K5 to K11, K21 and K23. Deterministic: no clock, no randomness, no I/O; the client and the simulator run it
 // unchanged.
 //
 //                       .------ aborted, and nothing was read -------.
@@ -32,6 +32,7 @@
 #include "txn/read_indexes.hpp"
 #include "txn/span_set.hpp"
 #include "txn/statements.hpp"
+#include "txn/validated_reads.hpp"
 
 namespace ddb::txn {
 
@@ -68,6 +69,8 @@ struct Options {
   bool goes_on = false;  // with what other transactions have begun: to refuse it would waste that (U11)
   uint64_t session = 0;  // as env::TxnOptions's
   ReadCache* cache = nullptr;  // E6; must outlive the transaction. Not used with a given read_ts
+  bool leases_locks = false;   // K10: its row locks outlast their connection
+  bool proves_locks = true;    // K21; false: as earlier releases, for the simulator
 };
 
 /// Others have locked the key.
@@ -102,7 +105,7 @@ class Coordinator {
   void keep_locks();
   bool has_locks() const { return !locked_.empty(); }
   /// As env::KvTxn. No read may be under way; take_locks() comes before the first.
-  env::LockMark lock_mark() const { return {locked_.size(), statements_.kept()}; }
+  env::LockMark lock_mark() const { return {locked_.size(), step_}; }
   void unlock_since(env::LockMark mark);
   env::HeldLocks pass_locks();
   void take_locks(const env::HeldLocks& locks);
@@ -218,6 +221,13 @@ class Coordinator {
 
   // Row locks.
   void note_locked(std::span<const Bytes> keys);
+  uint32_t next_step() { return step_ < UINT32_MAX ? ++step_ : step_; }  // beyond that, nothing can be undone
+  void note_proofs(const Read& read, const proto::ReadReply& reply);
+  void plan_proofs(const std::vector<env::Write>& writes);
+  void validate_guarded_reads();
+  Error note_unproven(const proto::UnprovenLock& lock);
+  bool is_unproven(const Error& refusal) const;
+  void retry_unproven();
   void must_wait(ReadId id, const proto::GiveWay& way);
   void give_back(std::set<Bytes> keys, bool all, uint32_t number);
   void unlock(const Bytes& key);
@@ -228,6 +238,7 @@ class Coordinator {
   void settle_now(Timestamp at);
   void validate_reads(Timestamp since, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
   void validate(Timestamp since, Timestamp at, std::vector<env::KeySpan> spans, std::function<void()> passed, std::function<void(Error)> failed);
+  void depend_on(env::KeySpan span, Timestamp since);
   void rest_on_statements();
   void validate_statements(Statements& statements, Timestamp after, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
   void validate_spilled(size_t batch, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
@@ -274,7 +285,8 @@ class Coordinator {
   const env::Isolation isolation_;
   SpanSet spans_;
   Steps steps_;              // of these
-  SpanSet validated_;        // P12, P13: of these, what a commit rests on that is not serializable; else empty
+  SpanSet validated_;        // P12, P13: what a commit rests on that is not serializable; else empty
+  ValidatedReads checks_{options_.read_spans_max};  // the same until the commit, and the rows that have to exist
   bool validates_ = false;
   Statements statements_;    // P13: those that are over
   Timestamp latest_read_;    // of these
@@ -284,13 +296,18 @@ class Coordinator {
   bool begun_ = false;       // there is an answer already: to refuse what follows would waste that (U11)
   std::optional<Timestamp> now_since_;  // since when, at least, holds what was read as of now; nullopt: nothing was, or read_ts is known
   bool moving_ = false;              // what was read is being validated at the timestamp of a read for an update (K2)
-  std::set<Bytes> there_;            // keys of which it is enough that a row is there (P12)
-  ExistenceReads commits_there_;              // those that the commit names
+  ExistenceReads commits_there_;              // the existence reads that the commit names
   std::vector<env::KeySpan> commit_spans_;  // with these
 
   LockedRows locked_;                // of many not all, but some of each range
   std::set<Bytes> keeping_;          // ranges that have yet to answer keep_locks()
   DeadlockProbe circle_;
+  uint32_t step_ = 0;                // as env::LockMark's
+  LockProofs proofs_{options_.read_spans_max};
+  bool reads_under_locks_ = false;   // the present statement may rely on locks
+  bool has_unprovable_lock_ = false;  // E1
+  std::optional<proto::UnprovenLock> unproven_;  // the first of the present attempt
+  uint32_t failed_proofs_ = 0;
   uint32_t lock_requests_ = 0;
   Calls::CallId row_call_ = 0;       // K8; zero: the commit waits for no row
   Bytes row_awaited_;

@@ -1,4 +1,5 @@
-// Row locks, at the coordinator (K5 to K11): which rows the transaction has locked, for whom it waits, and when it gives them back.
+// Row locks, at the coordinator (K5 to K11, K21, K23): which rows the transaction has locked, for whom it waits, how it proves its
+// locks, and when it gives them back.
 #include <algorithm>
 #include <utility>
 
@@ -13,6 +14,7 @@ namespace {
 constexpr size_t locked_max = 110'000;           // keys that are remembered; beyond, one of each range
 constexpr size_t unlocked_together_max = 1'024;  // keys of one request
 constexpr size_t looked_for_max = 4'096;         // writes that are looked through for the ranges that they unlock
+constexpr uint32_t failed_proofs_max = 8;        // of one commit
 
 /// `others`: the keys that the other transactions of the circle wait for.
 Error deadlock(const Bytes& key, const std::vector<Bytes>& others) {
@@ -63,6 +65,56 @@ void Coordinator::note_locked(std::span<const Bytes> keys) {
     }
     locked_.add(key);
   }
+}
+
+/// K21. A key without a row needs no proof: P3 decides who inserts it. Above read committed, a lock does not promise that the
+/// transaction sees its earlier holders.
+void Coordinator::note_proofs(const Read& read, const proto::ReadReply& reply) {
+  if (read.lock == env::LockMode::none || reply.from_cache || !options_.proves_locks) return;
+  const Timestamp since = read.request.sees_holders ? read_ts_ : std::max(read_ts_, reply.lock_floor);
+  for (size_t i = 0; i + reply.busy.size() < read.request.keys.size(); ++i) {
+    if (reply.values[i]) proofs_.note_lock(read.request.keys[i], read.lock, read_ts_, since, next_step());
+  }
+}
+
+/// K21: a proof travels with the write or the validation of its row.
+void Coordinator::plan_proofs(const std::vector<env::Write>& writes) {
+  if (!proofs_.has_locks() && !has_unprovable_lock_) return;
+  if (isolation_ == env::Isolation::snapshot) proofs_.note_reads(spans_.spans(), read_ts_);
+  proofs_.note_writes(writes, spilled_ != nullptr);
+  if (!proofs_.guards_reads()) return;
+  for (const auto& [key, mode, read_ts] : proofs_.unwritten())
+    if (mode != env::LockMode::key_share || !checks_.add_existing(key, step_)) depend_on(span_of(key), read_ts);
+  if (has_unprovable_lock_) validate_guarded_reads();
+}
+
+/// K23.
+void Coordinator::validate_guarded_reads() {
+  for (env::KeySpan& span : proofs_.take_guarded_reads()) {
+    if (DDB_KEEPS("K23")) depend_on(std::move(span), proofs_.reads_since());
+  }
+}
+
+/// Returns the conflict with which the attempt ends.
+Error Coordinator::note_unproven(const proto::UnprovenLock& lock) {
+  if (!unproven_) unproven_ = lock;
+  return {Code::conflict, "the lock on key " + to_hex(lock.key) + " was lost", "restart the transaction", lock.key};
+}
+
+bool Coordinator::is_unproven(const Error& refusal) const {
+  return unproven_ && refusal.code == Code::conflict && refusal.detail == unproven_->key;
+}
+
+/// K22, K23, once the attempt is aborted.
+void Coordinator::retry_unproven() {
+  if (phase_ != Phase::settling) return;
+  using Why = proto::UnprovenLock::Why;
+  if (unproven_->why == Why::taken || ++failed_proofs_ > failed_proofs_max) return finish(std::unexpected(std::move(refusal_)));
+  latest_read_ = std::max(latest_read_, unproven_->floor);  // RC6
+  if (unproven_->why == Why::early) return ++restarts_, start_over();
+  validate_guarded_reads();
+  if (isolation_ == env::Isolation::read_committed) rest_on_statements();
+  refresh();
 }
 
 /// K11. Its place there is kept meanwhile.
@@ -129,7 +181,9 @@ void Coordinator::leave(bool committed) {
 
 void Coordinator::unlock_since(env::LockMark mark) {
   DDB_ASSERT(phase_ == Phase::open);
-  statements_.forget_kept(mark.kept);
+  statements_.forget_after(mark.step);
+  proofs_.forget_after(mark.step);
+  if (mark.undoes_reads && isolation_ != env::Isolation::serializable) checks_.forget_after(mark.step);
   give_back(locked_.take_after(mark.locked), false, lock_requests_);
 }
 
@@ -189,6 +243,7 @@ void Coordinator::ask_row(std::function<void()> then) {
   request.lock = env::LockMode::update;
   request.number = ++lock_requests_;
   request.session = options_.session;
+  request.is_leased = options_.leases_locks;
   row_call_ = calls_.call(row_awaited_, std::move(request),
                           [this, then = std::move(then)](Answer answer) { row_answered(std::move(answer.reply), then); });
 }

@@ -51,8 +51,7 @@ void StagedAttempt::place(std::vector<Part> parts, bool first) {
 }
 
 void StagedAttempt::prepare(std::shared_ptr<const Part> part) {
-  proto::PrepareRequest request = prepare_request(part->writes);
-  request.read_spans = part->read_spans;
+  proto::PrepareRequest request = prepare_request(part->writes, part->read_spans);
   request.there = existence_reads_in(plan_.there, request.read_spans);
   request.minds_locks = true;
   const bool is_anchor = is_anchors(*part);

@@ -9,24 +9,25 @@ env::KeySpan kept_span(const Bytes& key, bool alone) {
   return {key, alone ? env::shared_lock_of(key) + '\0' : env::shared_lock_of(key)};
 }
 
-void Statements::forget_kept(size_t count) {
-  kept_.resize(std::min(count, kept_.size()));
+void Statements::forget_after(uint32_t step) {
+  while (!kept_.empty() && kept_.back().step > step) kept_.pop_back();
   ended_ = std::min(ended_, kept_.size());
 }
 
-void Statements::end(Timestamp read_ts, const std::vector<env::KeySpan>& spans) {
+void Statements::end(Timestamp read_ts) {
   for (; ended_ < kept_.size(); ++ended_) kept_[ended_].since = read_ts;
-  if (spans.empty()) return;
-  SpanSet& read = by_time_.try_emplace(read_ts, spans_max).first->second;
-  for (const env::KeySpan& span : spans) read.add(span);
+}
+
+void Statements::add(env::KeySpan span, Timestamp since) {
+  by_time_.try_emplace(since, spans_max).first->second.add(std::move(span));
 }
 
 void Statements::add_locks(std::vector<env::Write>& writes) {
-  forget_kept(ended_);
+  repeat();
   if (kept_.empty()) return;
   std::map<Bytes, Timestamp> locks;  // by key, since when it is had alone; zero: it is shared
   for (const Kept& one : kept_) {
-    by_time_.try_emplace(one.since, spans_max).first->second.add(kept_span(one.key, one.alone));
+    add(kept_span(one.key, one.alone), one.since);
     if (Timestamp& since = locks[one.key]; one.alone && !since) since = one.since;
   }
   for (const env::Write& write : writes) locks.erase(write.key);
@@ -36,7 +37,7 @@ void Statements::add_locks(std::vector<env::Write>& writes) {
 
 void Statements::add(const std::vector<env::Write>& writes) {
   for (const env::Write& write : writes)
-    if (write.since) by_time_.try_emplace(write.since, spans_max).first->second.add(span_of(write.key));
+    if (write.since) add(span_of(write.key), write.since);
 }
 
 std::optional<Statements::Part> Statements::after(Timestamp time) {

@@ -16,17 +16,16 @@ env::KeySpan kept_span(const Bytes& key, bool alone);
 
 class Statements {
  public:
-  /// Of the statement under way: as env::KvTxn::keep().
-  void keep(const Bytes& key, bool alone) { kept_.push_back({.key = key, .alone = alone}); }
-  /// How often keep() was called, for forget_kept().
-  size_t kept() const { return kept_.size(); }
-  /// Only the first `count` are kept from now on.
-  void forget_kept(size_t count);
-  /// It is over, has read at this time, and these spans are to be unchanged.
-  void end(Timestamp read_ts, const std::vector<env::KeySpan>& spans);
+  /// Of the statement under way: as env::KvTxn::keep(). `step` orders the calls for forget_after().
+  void keep(const Bytes& key, bool alone, uint32_t step) { kept_.push_back({.key = key, .alone = alone, .step = step}); }
+  void forget_after(uint32_t step);
+  /// The statement is over, and has read at this time.
+  void end(Timestamp read_ts);
   /// It is run again, and keeps nothing yet.
-  void repeat() { forget_kept(ended_); }
+  void repeat() { kept_.resize(ended_); }
 
+  /// The span must be unchanged since then.
+  void add(env::KeySpan span, Timestamp since);
   /// At the commit, once: marks at the rows that all have kept. One that is written needs none, for whoever has kept it finds the new version.
   void add_locks(std::vector<env::Write>& writes);
   /// Writes count as read, those that were.
@@ -49,6 +48,7 @@ class Statements {
   struct Kept {
     Bytes key;
     bool alone = false;
+    uint32_t step = 0;
     Timestamp since{};  // zero: its statement is under way
   };
 

@@ -18,7 +18,8 @@ using Parts = std::shared_ptr<const std::vector<std::vector<env::KeySpan>>>;
 class Validator : public std::enable_shared_from_this<Validator> {
  public:
   Validator(Calls& calls, const Ranges& ranges, const Validation& what, ValidationEvents events)
-      : calls_{calls}, ranges_{ranges}, attempt_{what.attempt}, read_ts_{what.read_ts}, at_{what.at}, steps_{what.steps}, there_{what.there}, events_{std::move(events)} {}
+      : calls_{calls}, ranges_{ranges}, attempt_{what.attempt}, read_ts_{what.read_ts}, at_{what.at}, steps_{what.steps}, there_{what.there}, proofs_{what.proofs},
+        events_{std::move(events)} {}
 
   void ask(const std::vector<env::KeySpan>& spans) {
     auto ranges = cut(ranges_, {}, spans);
@@ -32,7 +33,8 @@ class Validator : public std::enable_shared_from_this<Validator> {
   void ask_range(const Parts& parts, size_t step) {
     const std::vector<env::KeySpan>& spans = (*parts)[step];
     const Bytes key = spans.front().start;
-    calls_.call(key, proto::ValidateRequest{attempt_, read_ts_, at_, spans, ranges_.reads_near(key), existence_reads_in(there_, spans)}, [self = shared_from_this(), parts, step](Answer answer) {
+    calls_.call(key, proto::ValidateRequest{attempt_, read_ts_, at_, spans, ranges_.reads_near(key), existence_reads_in(there_, spans),
+                                           proofs_in(proofs_, {}, spans)}, [self = shared_from_this(), parts, step](Answer answer) {
       if (!self->over_) self->answered(parts, step, std::move(answer.reply));
     });
   }
@@ -72,6 +74,7 @@ class Validator : public std::enable_shared_from_this<Validator> {
   const Timestamp at_;
   const Steps steps_;
   const ExistenceReads there_;
+  const ProofList proofs_;
   const ValidationEvents events_;
   size_t left_ = 0;  // ranges that have not answered all
   int reroutes_ = 0;

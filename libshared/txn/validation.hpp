@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "txn/calls.hpp"
+#include "txn/lock_proofs.hpp"
 #include "txn/ranges.hpp"
 #include "txn/read_cache.hpp"
 #include "txn/steps.hpp"
@@ -20,6 +21,7 @@ struct Validation {
   Steps steps{};  // one request each
   ExistenceReads there{};  // as AttemptPlan's
   const ReadCache* cache = nullptr;  // spans under its leases need no request (E6)
+  ProofList proofs{};                // K21
 };
 
 /// E6: removes the spans that leases prove unchanged, except those within `kept`, which may be null. Returns the highest timestamp

@@ -535,7 +535,9 @@ class Daemon {
 Result<void> serve(server::Cluster& cluster, const ServeOptions& options, cli::Log& log) {
   jobs::Scheduler upkeep{cluster.loop(), cluster.options(), log, {.copies_schemas = false}};
   if (options.runs_jobs) upkeep.repeat(jobs_interval);
-  Daemon daemon{cluster.loop(), cluster.options(), options, log};
+  client::ClusterOptions serving = cluster.options();
+  serving.leases_locks = true;
+  Daemon daemon{cluster.loop(), serving, options, log};
   auto served = daemon.run();
   upkeep.stop();
   return served;

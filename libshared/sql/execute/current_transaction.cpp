@@ -100,6 +100,12 @@ void CurrentTransaction::validate_all_reads() {
   if (txn_) txn_->validate_reads(true);
 }
 
+void CurrentTransaction::end_validation_of_all() {
+  if (!std::exchange(validates_all_, false)) return;
+  depends_on_reads_ = false;
+  txn_->validate_reads(is_validating_);
+}
+
 bool CurrentTransaction::postpones_check(uint64_t child, bool begins) {
   const bool postpones = settings_.is_read_committed() && (draft_ ? !draft_->owns(child) : validates_all_);
   if (postpones) txn_->validate_reads(!begins && (is_validating_ || validates_all_));

@@ -80,6 +80,8 @@ class CurrentTransaction {
   void raise_snapshot_isolation();
   /// The same at every level, for definitions that depend on rows and for LOCK TABLE.
   void validate_all_reads();
+  /// At read committed, after ROLLBACK TO has undone all statements that called validate_all_reads().
+  void end_validation_of_all();
   bool depends_on_reads() const { return depends_on_reads_; }
   /// P12: calls `check`, whose reads must still hold at the commit at every level of isolation.
   template <class Check>

@@ -148,8 +148,11 @@ Result<bool> TransactionControl::change_savepoints(StatementKind kind, const std
       if (!txn_->release(name)) return false;
       savepoints_.release(name);
     } else {
-      txn_->add_savepoint(name, definition_mark());
-      savepoints_.set(name, {timing_.modes(), work_.triggers().deferred(), work_.temporary().uses()});
+      // K7. A later statement may make the checks that earlier definitions and FK6 still need, and nothing would repeat them.
+      const bool undoes_reads = definition_mark() == 0 && !work_.foreign_keys().has_postponed();
+      txn_->add_savepoint(name, definition_mark(), undoes_reads);
+      savepoints_.set(name, {timing_.modes(), work_.triggers().deferred(), work_.temporary().uses(),
+                             undoes_reads && !txn_.depends_on_reads()});
     }
     if (stack_.is_writing()) return true;  // RT2: no temporary table changes before the savepoint ends
     stack_.leave_stage();
@@ -163,6 +166,7 @@ Result<void> TransactionControl::roll_back_to(const std::string& name) {
   work_.triggers().parts(true).reset();
   if (!stack_.is_running()) work_.triggers().parts(false).reset();
   if (then != nullptr) timing_.set_modes(then->modes), work_.triggers().forget_deferred(then->deferred_triggers);
+  if (then != nullptr && then->ends_validation) txn_.end_validation_of_all();
   if (stack_.is_writing()) return {};
   stack_.leave_stage();
   txn_.forget_refilled();

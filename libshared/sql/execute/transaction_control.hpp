@@ -51,6 +51,7 @@ class TransactionControl : private ExecutionContext {
     ConstraintTiming::Modes modes;
     size_t deferred_triggers = 0;
     uint64_t temporary_uses = 0;
+    bool ends_validation = false;  // nothing before the savepoint needs CurrentTransaction::validate_all_reads()
   };
 
   bool is_concerned_by(const InDoubtSchema& doubt) const;

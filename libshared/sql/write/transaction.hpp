@@ -236,9 +236,10 @@ class Transaction {
   /// Over, either way. Code::exists: a key that an INSERT believed absent is there; detail = key. `marker`: is written with the rest.
   Result<void> commit(std::optional<env::Write> marker = {});
 
-  /// `definitions`: of the draft (Draft::mark).
-  void add_savepoint(std::string name, size_t definitions) {
+  /// `definitions`: of the draft (Draft::mark). `undoes_reads`: as env::LockMark's.
+  void add_savepoint(std::string name, size_t definitions, bool undoes_reads) {
     savepoints_.push_back({std::move(name), buffer_.mark(), definitions, txn_.lock_mark()});
+    savepoints_.back().locks.undoes_reads = undoes_reads;
   }
   /// The newest savepoint of that name becomes the newest of all. Its `definitions`; nullopt: there is none.
   std::optional<size_t> roll_back_to(std::string_view name);
