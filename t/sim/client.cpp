@@ -28,6 +28,7 @@ void Client::begin(Duration limit, const ddb::env::Past& past) {
   must_pass_ = world_.acknowledged;
   reads_past_ = static_cast<bool>(past);
   ddb::txn::Options options{.read_ts = past.at, .newest = past.newest, .isolation = isolation_, .ranges = &router_.map(), .cache = cache_.get()};
+  options.leases_locks = options.proves_locks = proves_locks_;
   if (world_.chance(0.2)) {  // P2: some are too large to be staged, or for one request
     options.staging_keys_max = 1;
     if (world_.chance(0.7)) options.whole_keys_max = options.step_rows = options.whole_steps_max = 1;

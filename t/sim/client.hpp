@@ -48,6 +48,8 @@ class Client {
   void timestamp_above(ddb::Timestamp above, bool regional, TimestampDone done);
   /// From now on all its commits are large ones that take their time, and tell readers that they come later (J3).
   void dawdle() { dawdles_ = true; }
+  /// Its locks are leased, and its commits prove them (K10, K21). Otherwise it acts as a gateway of release 0.4.0.
+  void prove_locks() { proves_locks_ = true; }
   /// `limit`: it is given up then. `past`: it only reads, at that.
   void begin(Duration limit = 8s, const ddb::env::Past& past = {});
   /// For what sends nothing, such as marks of locks.
@@ -122,6 +124,7 @@ class Client {
   std::map<uint64_t, PieceDone> reads_;
   CommitDone commit_;
   bool dawdles_ = false;
+  bool proves_locks_ = false;
   bool reads_past_ = false;
   const ddb::env::Lease* lease_ = nullptr;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

@@ -31,6 +31,7 @@ int mutate(sim::SeedsOptions options, const std::string& rule) {
   options.until_found = true;
   options.run.ahead |= rule.starts_with('E') || rule == "RC4.promise";
   options.run.slow_reads |= rule.starts_with("OV");
+  options.run.locks |= rule.starts_with("K21") || rule.starts_with("K22") || rule == "K23";
   options.run.clocks |= rule.starts_with("RC");
   options.run.false_clocks |= rule == "RC1.ceiling" || rule.starts_with("RC2") || rule.starts_with("RC6") || rule == "RC10";
   const auto result = sim::run_seeds(options);
@@ -71,6 +72,7 @@ int main(int argc, char** argv) {
   app.add_flag("--busy", one.busy, "rows are read so often that upkeep splits for load, and moves the parts");
   app.add_flag("--clocks", one.clocks, "regional clocks give timestamps, and are anywhere within their bounds");
   app.add_flag("--false-clocks", one.false_clocks, "the same outside of their bounds: order in real time is not required");
+  app.add_flag("--locks", one.locks, "commits prove their row locks, and all pairs of conflicting locks meet while locks get lost");
   app.add_flag("--restful", one.restful, "count it as a violation if upkeep does not come to rest");
   app.add_flag("--trace", one.trace, "tell each fault on stderr");
   CLI11_PARSE(app, argc, argv);

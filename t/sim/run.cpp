@@ -9,6 +9,7 @@
 #include "foresight.hpp"
 #include "guest.hpp"
 #include "leftovers.hpp"
+#include "lock_pairs.hpp"
 #include "loss.hpp"
 #include "member_changer.hpp"
 #include "merges.hpp"
@@ -202,6 +203,8 @@ class Run {
     if (options_.ruled) options.locality = "region=" + regions[directory_.nodes.size() % regions.size()];
     if (options_.slow_reads) options.cold_share = world_.chance(0.5) ? 0.02 : 0.2;
     ddb::range::DataOptions data;
+    data.row_locks.copies = proves_locks();
+    if (options_.locks && options_.seed % 2 == 1) data.row_locks.silence = 200ms;  // as if gateways paused
     if (options_.slow_reads) data.upkeep = options.upkeep = std::make_shared<RandomAdmission>(world_);
     if (clocks_) data.timestamp_slack = regional_slack;
     // Collection cuts into what clients still read; few remembered writes make validation walk.
@@ -281,12 +284,15 @@ class Run {
   std::unique_ptr<Client> make_client() {
     auto client = make_silent_client();
     client->isolate(record_.isolation);
+    if (proves_locks()) client->prove_locks();
     if (clocks_) client->keep_time(clocks_->add(), clocks_->real_time());
     if (clocks_ && asker_ && shared_timestamps_ && !make_guest && world_.chance(0.5)) client->share_clock(*asker_);
     if (shared_timestamps_) client->share(given_);
     if (shared_timestamps_) client->share(read_cache_);
     return client;
   }
+
+  bool proves_locks() const { return options_.locks || make_guest; }
 
   /// E5: other workloads leave no range alone for long.
   bool has_prices() const { return options_.ahead && !make_guest && options_.seed % 4 == 1; }
@@ -314,6 +320,10 @@ class Run {
     for (int i = 0; i < 2; ++i) transactions_.push_back(make_block_client(make_client(), habits));
     if (options_.alone) return add_clients_without_metadata(habits);
     if (options_.feeds) add_feeds(habits);
+    for (size_t i = 0; options_.locks && !options_.ahead && !options_.false_clocks && i < lock_pair_clients; ++i) {
+      auto first = make_client();
+      transactions_.push_back(make_lock_pair_client(std::move(first), make_client(), i, next_lock_pair_));
+    }
     transactions_.push_back(make_old_reader(make_client(), habits, tables_));
     for (int i = 0; i < 3; ++i) transactions_.push_back(make_past_reader(make_client(), habits));
     for (uint64_t i = 1; i <= 2; ++i) transactions_.push_back(make_table_client(make_client(), habits, tables_, i));
@@ -697,6 +707,7 @@ class Run {
   std::unique_ptr<Mover> mover_;
   std::unique_ptr<Foresight> foresight_;
   Prices prices_;
+  size_t next_lock_pair_ = 97 * options_.seed;  // each seed begins elsewhere in the table
   std::shared_ptr<ddb::txn::ReadCache> read_cache_ = std::make_shared<ddb::txn::ReadCache>();
   std::vector<std::unique_ptr<Merges>> merges_;
   std::vector<std::unique_ptr<Caretaker>> caretakers_;

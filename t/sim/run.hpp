@@ -20,6 +20,7 @@ struct RunOptions {
   bool clocks = false;  // regional clocks are on, most of the time, and wall clocks are anywhere within their bounds
   bool false_clocks = false;  // the same, but outside of them
   bool slow_reads = false;  // some rows of nodes are not in memory, and take their time (OV6); upkeep is held back (OV12)
+  bool locks = false;  // commits prove their locks, and pairs of transactions lose them (K21)
   bool trace = false; // tells faults on stderr
 };
 
