@@ -48,11 +48,9 @@ Result<void> check(const proto::ReadRequest& request, size_t) {
     if (auto ok = mvcc::check_key(key); !ok) return ok;
   }
   const bool one_key = request.keys.size() == 1 && !request.scan;
-  const bool may_lock =
-      one_key || (request.lock != env::LockMode::none && !request.waits && !request.keys.empty() && !request.scan);
+  const bool may_lock = one_key || (request.lock != env::LockMode::none && !request.waits && !request.keys.empty() && !request.scan);
   if (request.update_id && !may_lock) return usage("a read that waits for a lock is of one key");
-  if (std::max(request.lock, request.absent_lock.value_or(request.lock)) > env::LockMode::update)
-    return usage("a lock is of an unknown mode");
+  if (std::max(request.lock, request.absent_lock.value_or(request.lock)) > env::LockMode::update) return usage("a lock is of an unknown mode");
   if (!request.read_ts && (!one_key || request.update_id)) return usage("a read without a timestamp is of one key");
   if (!request.read_ts && !request.select.empty()) return usage("a selection takes a timestamp");
   if (request.wants_newest && (!request.read_ts || request.keys.empty() || request.scan || request.newest))
@@ -66,8 +64,8 @@ Result<void> check(const proto::ReadRequest& request, size_t) {
 }
 
 Result<void> check_write(const env::Write& write) {
-  const bool known =
-      write.kind == env::WriteKind::put || write.kind == env::WriteKind::insert || write.kind == env::WriteKind::erase;
+  const bool known = write.kind == env::WriteKind::put || write.kind == env::WriteKind::insert ||
+                     write.kind == env::WriteKind::erase;
   if (!known) return usage("a write is of an unknown kind");
   if (write.value.size() > env::row_bytes_max) {
     return fail(Code::too_long, fmt::format("a row of {} bytes is over the limit", write.value.size()),
@@ -197,8 +195,7 @@ Result<void> check(const proto::SplitRequest& request, size_t) {
   if (!request.right) return usage("a split names no new range");
   if (request.key.size() <= env::long_bound_bytes_max) return {};
   return fail(Code::too_long, fmt::format("a range cannot begin at a key of {} bytes", request.key.size()),
-              fmt::format("choose one of up to {} bytes: the first bytes of a key are one, too", env::long_bound_bytes_max),
-              request.key);
+              fmt::format("choose one of up to {} bytes: the first bytes of a key are one, too", env::long_bound_bytes_max), request.key);
 }
 
 Result<void> check(const proto::ChangeReplicasRequest& request, size_t) {
@@ -228,11 +225,8 @@ uint32_t level_wanted(const env::KeySpan& span) {
 
 uint32_t level_wanted(const proto::RangeRequestBody& body) {
   const auto is_long = [](const Bytes& key) { return key.size() > env::bound_bytes_max; };
-  const auto any_long = [&](const std::vector<env::Write>& writes) {
-    return std::ranges::any_of(writes, is_long, &env::Write::key);
-  };
-  if (const auto* read = std::get_if<proto::ReadRequest>(&body))
-    return read->scan && read->scan->member == codec::probed_member ? level_of_groups : 0;
+  const auto any_long = [&](const std::vector<env::Write>& writes) { return std::ranges::any_of(writes, is_long, &env::Write::key); };
+  if (const auto* read = std::get_if<proto::ReadRequest>(&body)) return read->scan && read->scan->member == codec::probed_member ? level_of_groups : 0;
   if (const auto* split = std::get_if<proto::SplitRequest>(&body)) return is_long(split->key) ? level_of_long_bounds : 0;
   if (const auto* commit = std::get_if<proto::CommitRequest>(&body)) return any_long(commit->writes) ? level_of_long_keys : 0;
   const auto* prepare = std::get_if<proto::PrepareRequest>(&body);
@@ -241,18 +235,21 @@ uint32_t level_wanted(const proto::RangeRequestBody& body) {
 
 Timestamp highest_timestamp(const proto::RangeRequestBody& body) {
   return std::visit(
-      Overloaded{
-          [](const proto::ReadRequest& r) { return std::max(r.read_ts, r.update_id); },
-          [](const proto::ValidateRequest& r) { return std::max({r.attempt.id, r.attempt.c0, r.at}); },
-          [](const proto::DecideRequest& r) { return std::max({r.attempt.id, r.attempt.c0, r.commit_ts}); },
-          [](const proto::ResolveRequest& r) {
-            return std::max({r.attempt.id, r.attempt.c0, r.commit_ts.value_or(Timestamp{})});
-          },
-          [](const proto::SplitRequest&) { return Timestamp{}; }, [](const proto::LeaveRequest&) { return Timestamp{}; },
-          [](const proto::KeepRequest&) { return Timestamp{}; }, [](const proto::ListLocksRequest&) { return Timestamp{}; },
-          [](const proto::ChangeReplicasRequest&) { return Timestamp{}; }, [](const proto::LeadRequest&) { return Timestamp{}; },
-          [](const proto::MergeRequest&) { return Timestamp{}; }, [](const proto::AheadRequest&) { return Timestamp{}; },
-          [](const auto& r) { return std::max(r.attempt.id, r.attempt.c0); }},
+      Overloaded{[](const proto::ReadRequest& r) { return std::max(r.read_ts, r.update_id); },
+                 [](const proto::ValidateRequest& r) { return std::max({r.attempt.id, r.attempt.c0, r.at}); },
+                 [](const proto::DecideRequest& r) { return std::max({r.attempt.id, r.attempt.c0, r.commit_ts}); },
+                 [](const proto::ResolveRequest& r) {
+                   return std::max({r.attempt.id, r.attempt.c0, r.commit_ts.value_or(Timestamp{})});
+                 },
+                 [](const proto::SplitRequest&) { return Timestamp{}; },
+                 [](const proto::LeaveRequest&) { return Timestamp{}; },
+                 [](const proto::KeepRequest&) { return Timestamp{}; },
+                 [](const proto::ListLocksRequest&) { return Timestamp{}; },
+                 [](const proto::ChangeReplicasRequest&) { return Timestamp{}; },
+                 [](const proto::LeadRequest&) { return Timestamp{}; },
+                 [](const proto::MergeRequest&) { return Timestamp{}; },
+                 [](const proto::AheadRequest&) { return Timestamp{}; },
+                 [](const auto& r) { return std::max(r.attempt.id, r.attempt.c0); }},
       body);
 }
 
