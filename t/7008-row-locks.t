@@ -92,4 +92,39 @@ test_expect_consistent 'SC15, SC16: a table is rebuilt while two gateways write 
 	/usr/bin/python3 "$top/t/locks/rebuild.py" "port=$one" "port=$two"
 '
 
+# leader_of TABLE KEY: the name of the node that leads the row.
+leader_of() {
+	range=$(ddb-split where --no-header "$1" "$2" | cut -f 1) &&
+		ddb-node status --tsv | awk -F '\t' -v base="$cluster_base" -v range="$range" '
+			NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
+			$column["range"] == range && $column["role"] == "leader" { port = $column["address"] }
+			END { if (port == "") exit 1; sub(/.*:/, "", port); print "node-" port - base - 20 }'
+}
+
+# outlasts_pause NAME: the query ends only when another node leads.
+outlasts_pause() {
+	hold "$one" "$1" "SELECT FROM stock WHERE id = 9 FOR UPDATE" && test_within 30 held_for 0.5 &&
+		paused=$(cluster_pid "$(leader_of stock 9)") && kill -STOP "$paused" || return 1
+	job=$(answer "SELECT id FROM stock ORDER BY id DESC LIMIT 1 FOR UPDATE SKIP LOCKED")
+	kill -CONT "$paused" && finish "$1" "SELECT 1" && test_within 30 test -e "$1.done" && test "$job" = 8
+}
+
+# On a busy machine the copy may be too old after the election. Without K24 no round keeps the lock.
+test_expect_success 'K10, K24: a lock outlasts a pause of its leader' '
+	outlasts_pause fourth || outlasts_pause fifth || outlasts_pause sixth
+'
+
+test_expect_consistent 'K21: each pair of conflicting locks books a seat once, though all nodes restart between them' '
+	answer "CREATE DATABASE seats" && mkfifo locked restarted || return 1
+	{
+		/usr/bin/python3 "$top/t/locks/lost.py" "port=$three dbname=seats" "$(test_size 11 1)" "echo more >locked; cat restarted" && touch right
+		echo over >locked
+	} &
+	while [ "$(cat locked)" = more ]; do
+		cluster_kill node-1 && cluster_kill node-2 && cluster_kill node-3 && cluster_up
+		echo >restarted
+	done
+	test -e right
+'
+
 test_done
