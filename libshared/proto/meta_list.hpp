@@ -103,6 +103,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"rowid/", numbers, database, saved, little, knows},
       MetaKey{"rowid_floor/", nothing, database, left_out, little, ignores},
       MetaKey{"schema/access", nothing, database, saved, vital, harms},
+      MetaKey{"schema/access/", nothing, database, saved, vital, harms},
       MetaKey{"schema/migration/", nothing, database, saved, vital, harms},
       MetaKey{"schema/table/", nothing, database, saved, vital, knows},
       MetaKey{"schema/trigger/", nothing, database, saved, vital, knows},
