@@ -22,6 +22,11 @@ Result<void> write_through(File& file, BytesView bytes) {
   return written && bytes.size() >= written_back_bytes_min ? file.write_back() : written;
 }
 
+Result<void> make_directory(const std::string& path) {
+  if (::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST) return {};
+  return fail(Code::cannot_create, fmt::format("cannot create {}: {}", path, std::strerror(errno)));
+}
+
 class DraftFile final : public NewFile {
  public:
   DraftFile(File file, std::string path) : file_{std::move(file)}, path_{std::move(path)} {}
@@ -52,8 +57,7 @@ class DirectoryLock final : public WriterLock {
 
   Result<void> take(bool) override {
     file_.reset();  // it may have been removed, with the whole directory
-    if (::mkdir(directory_.c_str(), 0700) != 0 && errno != EEXIST)
-      return fail(Code::cannot_create, fmt::format("cannot create {}: {}", directory_, std::strerror(errno)));
+    if (auto made = make_directory(directory_); !made) return made;
     auto locked = File::lock(fmt::format("{}/.{}.lock", directory_, name_of(writer_)));
     if (!locked) return std::unexpected(locked.error());
     file_.emplace(*std::move(locked));
@@ -102,6 +106,17 @@ Result<std::unique_ptr<NewFile>> LocalStorage::create(const Part& part, Kind wri
   auto file = File::create(fmt::format("{}/.{}.part", name(), name_of(writer)));
   if (!file) return std::unexpected(file.error());
   return std::make_unique<DraftFile>(*std::move(file), path_of(part));
+}
+
+Result<void> LocalStorage::probe() {
+  if (auto made = make_directory(name()); !made) return made;
+  if (const auto listed = list(); !listed) return std::unexpected(listed.error());
+  auto file = File::create(fmt::format("{}/.probe-{}", name(), ::getpid()));
+  if (!file) return std::unexpected(file.error());
+  auto written = file->write(name());
+  if (written) written = file->sync();
+  const auto removed = wal::posix_files().remove(file->name());
+  return written ? removed : written;
 }
 
 std::unique_ptr<NewFile> standard_output() { return std::make_unique<OutputStream>(); }

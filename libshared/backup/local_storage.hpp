@@ -15,6 +15,7 @@ class LocalStorage final : public Storage {
   Result<void> remove(const Part& part) override;
   std::unique_ptr<WriterLock> lock(Connection& connection, Kind writer) override;
   Result<std::unique_ptr<NewFile>> create(const Part& part, Kind writer) override;
+  Result<void> probe() override;
 };
 
 /// The standard output; it is published once it is on disk, or its reader has taken it.

@@ -64,6 +64,8 @@ class Storage {
   virtual Result<void> claim(uint64_t /*cluster*/) { return {}; }
   /// For the holder of that writer's lock; in a directory, one file at a time.
   virtual Result<std::unique_ptr<NewFile>> create(const Part& part, Kind writer) = 0;
+  /// Tries what a writer needs: lists the files, and writes, reads and removes a small one. Needs no lock.
+  virtual Result<void> probe() = 0;
 
  private:
   const std::string name_;

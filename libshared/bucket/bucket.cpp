@@ -5,6 +5,7 @@
 #include "backup/cluster_lock.hpp"
 #include "bucket/upload.hpp"
 #include "codec/crc.hpp"
+#include "net/entropy.hpp"
 
 namespace ddb::bucket {
 
@@ -130,6 +131,18 @@ class Bucket final : public backup::Storage {
 
   Result<std::unique_ptr<backup::NewFile>> create(const Part& part, Kind) override {
     return std::make_unique<Upload>(client_, part.name(), part_bytes_);
+  }
+
+  Result<void> probe() override {
+    const std::string file = fmt::format(".probe-{:016x}", net::entropy());
+    if (const auto listed = client_.list_files(file); !listed) return std::unexpected(listed.error());
+    Payload body;
+    if (auto added = body.append(file); !added) return added;
+    if (const auto put = client_.call({.method = "PUT", .file = file, .body = &body}); !put) return std::unexpected(put.error());
+    const auto read = client_.call({.method = "GET", .file = file});
+    if (auto erased = erase({.method = "DELETE", .file = file}); !erased) return erased;
+    if (!read) return std::unexpected(read.error());
+    return read->body == file ? Result<void>{} : client_.misbehaves(file, "returns other bytes than it was given");
   }
 
  private:

@@ -101,6 +101,12 @@ Result<void> serve(cli::Context& context, const Arguments& arguments) {
   });
 }
 
+Result<void> probe(const Arguments& arguments) {
+  const auto options = save_options(arguments);
+  if (!options) return std::unexpected(options.error());
+  return options->storage ? options->storage->probe() : fail(Code::usage, "probe needs a directory or a bucket");
+}
+
 Result<void> keygen(cli::Context& context, const Arguments& arguments) {
   const auto key = backup::write_key_pair(arguments.path);
   if (!key) return std::unexpected(key.error());
@@ -286,6 +292,7 @@ int main(int argc, char** argv) {
       .option("--keep", arguments.keep, "keep every moment up to so long before the last one, such as 7d")
       .required()
       .action([&](cli::Context& context) { return prune(context, arguments); });
+  command("probe", "try to write, read and remove a small file", "").action([&](cli::Context&) { return probe(arguments); });
   tool.command("keygen", "make a key pair for encrypted backups")
       .option("file", arguments.path, "the new file of the private key; the public one goes into FILE.pub")
       .required()
