@@ -10,6 +10,7 @@
 
 #include "base/brief.hpp"
 #include "env/span.hpp"
+#include "keeper/backup_health.hpp"
 #include "keeper/clocks.hpp"
 #include "proto/neighbours.hpp"
 
@@ -295,6 +296,12 @@ class Diagnosis {
   }
 
   void backup() {
+    last_backup();
+    for (const Problem& problem : backup_problems(health_.backup_reports, health_.now))
+      warn("backup", problem.text, problem.remedy);
+  }
+
+  void last_backup() {
     constexpr const char* remedy = "ddb-backup full DIR, and see why cron did not: ddb-oncall(7)";
     if (!health_.backup) {
       if (limits_.backup_age) warn("backup", "no backup is recorded", remedy);

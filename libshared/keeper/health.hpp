@@ -10,6 +10,7 @@
 
 #include "env/clock.hpp"
 #include "proto/admin.hpp"
+#include "proto/backup_report.hpp"
 #include "proto/clocks.hpp"
 #include "proto/level.hpp"
 #include "proto/meta_keys.hpp"
@@ -112,6 +113,7 @@ struct ClusterHealth {
   std::vector<std::string> stray_roles{};                 // databases that have a second list of roles
   std::optional<proto::LevelReply> levels{};
   std::optional<LastBackup> backup{};
+  std::vector<proto::BackupReport> backup_reports{};  // the one with the latest backup first
   std::vector<KeyEnd> keys{};
   std::optional<proto::ClocksStatus> clocks{};  // as the oracle's leader says
   std::vector<JobHealth> jobs{};

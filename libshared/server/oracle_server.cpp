@@ -6,6 +6,7 @@
 #include <set>
 
 #include "client/oracle_client.hpp"
+#include "keeper/backup_health.hpp"
 #include "net/entropy.hpp"
 #include "net/link.hpp"
 #include "server/known_level.hpp"
@@ -40,7 +41,8 @@ Result<std::vector<std::string>> parse_peers(const std::string& text) {
 /// Of backup/last, which ddb-backup writes as "SECONDS KIND BYTES". Zero: it is not there, or something else is.
 uint64_t last_backup_seconds(const env::MetaRange& read) {
   uint64_t seconds = 0;
-  for (const env::MetaEntry& entry : read.entries) (void)std::from_chars(entry.value.data(), entry.value.data() + entry.value.size(), seconds);
+  for (const env::MetaEntry& entry : read.entries)
+    if (entry.key == "backup/last") (void)std::from_chars(entry.value.data(), entry.value.data() + entry.value.size(), seconds);
   return seconds;
 }
 
@@ -110,10 +112,14 @@ void OracleServer::check_ready(net::MetricsServer::Checked done) {
   };
   const auto heard_backup = [this, done, until, heard_status](Result<proto::OracleReply> reply) {
     if (!reply) return done(std::unexpected(reply.error()));
-    if (const auto* const read = std::get_if<env::MetaRange>(&*reply)) facts_.backup_at = last_backup_seconds(*read);
+    if (const auto* const read = std::get_if<env::MetaRange>(&*reply)) {
+      facts_.backup_at = last_backup_seconds(*read);
+      facts_.backups = keeper::read_backup_reports(read->entries);
+      facts_.backup_problems = keeper::backup_problems(facts_.backups, static_cast<int64_t>(wall_clock_millis() / 1000)).size();
+    }
     oracle_->call(proto::OracleStatusRequest{}, heard_status, std::max(until - net::Loop::now(), Duration{1}));
   };
-  oracle_->call(proto::MetaRangeRequest{"backup/last", {}}, heard_backup, net::readiness_timeout);
+  oracle_->call(proto::MetaRangeRequest{"backup/last", prefix_end(proto::backup_report_prefix)}, heard_backup, net::readiness_timeout);
 }
 
 void OracleServer::begin() {

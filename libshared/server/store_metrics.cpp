@@ -119,6 +119,17 @@ void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::
   out.family(MetricType::gauge, "ddb_backup_last_timestamp_seconds",
              "The moment that the last backup saved; 0 if there was none.");
   if (facts.backup_at) out.sample({}, *facts.backup_at);
+  out.family(MetricType::gauge, "ddb_backup_problems", "Destinations of backups about which ddb-status warns.");
+  if (facts.backup_at) out.sample({}, facts.backup_problems);
+  out.family(MetricType::gauge, "ddb_backup_step_timestamp_seconds",
+             "The last success of each step of the backups to a destination.");
+  for (const proto::BackupReport& report : facts.backups) {
+    const bool is_repeated = &*std::ranges::find(facts.backups, report.destination, &proto::BackupReport::destination) != &report;
+    for (const auto& [step, time] : {std::pair{"restorable", report.restorable()}, std::pair{"full", report.full.succeeded},
+                                     std::pair{"check", report.check.succeeded}, std::pair{"prune", report.prune.succeeded}}) {
+      if (time && !is_repeated) out.sample({{"destination", report.destination}, {"step", step}}, time.millis() / 1000);
+    }
+  }
 }
 
 }  // namespace ddb::server

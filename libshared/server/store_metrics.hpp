@@ -6,6 +6,7 @@
 #include <string>
 
 #include "net/metrics.hpp"
+#include "proto/backup_report.hpp"
 #include "proto/oracle.hpp"
 
 namespace ddb::server {
@@ -19,7 +20,9 @@ void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::st
 struct OracleFacts {
   std::optional<proto::OracleStatusReply> status;
   std::optional<uint64_t> backup_at;  // Unix seconds; zero: there was none
-  proto::ClocksStatus clocks{};       // of this member
+  std::vector<proto::BackupReport> backups{};
+  size_t backup_problems = 0;    // when these were read (J34)
+  proto::ClocksStatus clocks{};  // of this member
 };
 void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory, const OracleFacts& facts);
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/brief.hpp"
 #include "cli/text.hpp"
@@ -156,10 +157,18 @@ std::string backup_fact(const ClusterHealth& health) {
   if (!health.backup) return "none is recorded: see ddb-oncall(7)";
   const auto& [at, kind, bytes, is_suspect] = *health.backup;
   if (kind == "none") return "none can be restored: a file is missing";
+  std::string steps;
+  for (const proto::BackupReport& report : health.backup_reports | std::views::take(1)) {
+    for (const auto& [name, step] :
+         {std::pair{"full", &report.full}, std::pair{"checked", &report.check}, std::pair{"pruned", &report.prune}}) {
+      const std::chrono::seconds age{health.now - static_cast<int64_t>(step->succeeded.millis() / 1000)};
+      if (step->succeeded) steps += fmt::format("{} {} {} ago", steps.empty() ? ";" : ",", name, brief_time(age));
+    }
+  }
   return fmt::format(
-      "{} ago ({}), restores up to {}Z", brief_time(std::chrono::seconds{health.now - at}),
+      "{} ago ({}), restores up to {}Z{}", brief_time(std::chrono::seconds{health.now - at}),
       kind == "broken" ? "a later file is missing" : kind + ", " + brief_size(bytes) + (is_suspect ? ", suspect" : ""),
-      cli::utc(static_cast<uint64_t>(at) * 1000).substr(0, sizeof "2026-01-31T12:00:00" - 1));
+      cli::utc(static_cast<uint64_t>(at) * 1000).substr(0, sizeof "2026-01-31T12:00:00" - 1), steps);
 }
 
 }  // namespace ddb::status

@@ -10,6 +10,7 @@
 #include "client/admin_client.hpp"
 #include "codec/archive.hpp"
 #include "codec/group_key.hpp"
+#include "keeper/backup_health.hpp"
 #include "keeper/leader_election.hpp"
 #include "keeper/nodes.hpp"
 #include "policy/memory.hpp"
@@ -189,6 +190,7 @@ class Looker {
 
   void read_backup() {
     const auto entries = read_under("backup/").entries;
+    health_.backup_reports = keeper::read_backup_reports(entries);
     const auto last = std::ranges::find(entries, last_backup_key, &env::MetaEntry::key),
                proven = std::ranges::find(entries, backup::proven_key, &env::MetaEntry::key);
     if (last != entries.end()) health_.backup = keeper::parse_last_backup(last->value);
