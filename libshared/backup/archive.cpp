@@ -5,10 +5,13 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <ranges>
+#include <span>
 
 #include "backup/chain_check.hpp"
 #include "backup/local_storage.hpp"
 #include "backup/suspect.hpp"
+#include "backup/timeline.hpp"
 #include "backup/times.hpp"
 #include "sql/row/nameless_file.hpp"
 
@@ -36,9 +39,13 @@ std::unexpected<Error> begins_later(const std::string& where, Timestamp first) {
   return fail(Code::not_found, fmt::format("the first full backup in {} is of {}", where, shown(first)), "name a later moment");
 }
 
-/// People name moments by their millisecond, which parse_moment() gives as its last timestamp.
-bool has_reached(Timestamp position, Timestamp until) {
-  return position >= until || Timestamp::of(position.millis(), UINT16_MAX) == until;
+constexpr const char* other_history = "other history";  // the detail of the next error
+
+std::unexpected<Error> of_other_history(const std::string& name, Timestamp end) {
+  return fail(Code::bad_data,
+              fmt::format("{} is of another history than the backup of {}: a copy of the cluster has written one of them", name,
+                          shown(end)),
+              "keep them apart, or begin with a later full backup", other_history);
 }
 
 Result<void> check_arrival(const std::string& where, Timestamp position, Timestamp until) {
@@ -61,6 +68,8 @@ class Archive::Chain {
   bool has_arrived() const { return until_ && position() >= until_; }
   /// Instead of reading a full backup.
   void start_behind(const Head& full) { last_ = {.cluster = full.cluster, .to = full.to, .recovered = full.recovered}; }
+  /// J32: checks that each increment may follow those of these files that end within it.
+  void check_against(const Parts& neighbours) { neighbours_ = neighbours; }
   /// One for each segment, unless it visits them.
   Parts& seen() { return seen_; }
 
@@ -104,6 +113,10 @@ class Archive::Chain {
   }
 
   Result<void> check(const Head& head, const std::string& name, uint64_t offset) const {
+    for (auto other = std::ranges::upper_bound(neighbours_, head.from, {}, &Part::to);
+         head.follows && other != neighbours_.end() && other->to < head.to; ++other) {
+      if (!head.may_follow(other->to)) return of_other_history(name, other->to);
+    }
     if (!position()) {
       if (!head.from || !visitor_.head) return {};
       return fail(Code::bad_data, name + " begins with an incremental backup",
@@ -116,12 +129,16 @@ class Archive::Chain {
     if (head.to > position() && head.recovered != last_.recovered)  // J10
       return fail(Code::bad_data, name + " does not follow the backup before it: ranges were recovered in between",
                   "begin with a later full backup");
+    // Earlier releases appended to a chain after a return to a snapshot, which only a falling revision reveals.
+    const bool goes_back = head.from == position() && head.revision && head.revision < last_.revision;
+    if (goes_back || (head.to > position() && !head.may_follow(position()))) return of_other_history(name, position());
     return {};
   }
 
   Result<void> take(Head& head, SegmentReader& reader) {
     const bool wanted = head.to > position() && visitor_.head;
-    if (head.to > position()) last_ = {.cluster = head.cluster, .to = head.to, .recovered = head.recovered};
+    if (head.to > position())
+      last_ = {.cluster = head.cluster, .to = head.to, .recovered = head.recovered, .revision = head.revision};
     if (auto taken = wanted ? visitor_.head(head) : Result<void>{}; !taken) return taken;
     for (;;) {
       auto records = reader.next_records();
@@ -136,6 +153,7 @@ class Archive::Chain {
   const Visitor visitor_;
   Head last_;
   Parts seen_;
+  std::span<const Part> neighbours_;
 };
 
 Result<Archive> Archive::open(const std::string& path, PrivateKeys keys) {
@@ -151,13 +169,28 @@ Result<Archive> Archive::open(const std::string& path, PrivateKeys keys) {
   return Archive{*std::move(file), std::move(keys)};
 }
 
-Result<Parts> Archive::some_parts() const {
+Result<void> Archive::use_timeline(Timeline timeline) {
+  if (stream_) return fail(Code::usage, path_ + " is not a directory", "leave --timeline out");
+  timeline_ = timeline;
+  base_.reset();
+  const auto parts = list_parts();
+  if (!parts) return std::unexpected(parts.error());
+  if (!parts->empty()) return {};
+  return fail(Code::not_found, fmt::format("{} has no timeline {}", path_, name_of(timeline)), "ddb-backup list shows them");
+}
+
+Result<Parts> Archive::list_parts() const {
   auto parts = storage_->list();
+  return parts && timeline_ ? parts_of(*std::move(parts), *timeline_) : parts;
+}
+
+Result<Parts> Archive::some_parts() const {
+  auto parts = list_parts();
   if (parts && parts->empty()) return fail(Code::not_found, "there is no backup in " + path_, "ddb-backup full makes one");
   return parts;
 }
 
-Result<Parts> Archive::list() { return stream_ ? verify() : storage_->list(); }
+Result<Parts> Archive::list() { return stream_ ? verify() : list_parts(); }
 
 Result<Parts> Archive::verify(Timestamp after) {
   if (stream_) {
@@ -167,22 +200,31 @@ Result<Parts> Archive::verify(Timestamp after) {
   }
   auto parts = some_parts();
   // What is merged during a listing may be missed under both of its names.
-  if (parts && !orphans(*parts).empty()) parts = some_parts();
+  const auto has_orphans = [](const Parts& timeline) { return !orphans(timeline).empty(); };
+  if (parts && std::ranges::any_of(timelines_of(*parts), has_orphans)) parts = some_parts();
   if (!parts) return parts;
+  for (const Parts& timeline : timelines_of(*parts)) {
+    if (auto whole = verify_timeline(timeline, after); !whole) return std::unexpected(whole.error());
+  }
+  return parts;
+}
+
+Result<void> Archive::verify_timeline(const Parts& parts, Timestamp after) {
   uint64_t cluster = 0;
-  for (const Part& part : *parts) {
+  for (const Part& part : parts) {
     if (part.to <= after) continue;
     Chain chain{*this};
+    chain.check_against(parts);
     const auto read = chain.read_file(part);
     if (!read && read.error().code == Code::not_found) continue;  // merged or pruned meanwhile
     if (!read) return std::unexpected(read.error());
     if (cluster != 0 && chain.cluster() != cluster) return foreign(path_ + "/" + part.name());
     cluster = chain.cluster();
   }
-  Parts lost = orphans(*parts);
+  Parts lost = orphans(parts);
   std::erase_if(lost, [&](const Part& part) { return part.to <= after; });
-  if (lost.empty()) return parts;
-  return lacks_files_before(lost.front(), *parts);
+  if (lost.empty()) return {};
+  return lacks_files_before(lost.front(), parts);
 }
 
 std::unexpected<Error> Archive::lacks_files_before(const Part& orphan, const Parts& parts) const {
@@ -205,19 +247,25 @@ Result<void> Archive::spool() {
   return {};
 }
 
+Result<void> Archive::walk_stream(Timestamp until, const Visitor& visitor) {
+  if (auto spooled = spool(); !spooled) return spooled;
+  if (auto rewound = stream_->rewind(); !rewound) return rewound;
+  const auto head = [&](Head& next) {
+    return until && !next.from && next.to > until ? begins_later(path_, next.to) : visitor.head(next);
+  };
+  Chain chain{*this, until, {head, visitor.records}};
+  if (auto read = chain.read_stream(); !read) return read;
+  return check_arrival(path_, chain.position(), until);
+}
+
 Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
-  if (stream_) {
-    if (auto spooled = spool(); !spooled) return spooled;
-    if (auto rewound = stream_->rewind(); !rewound) return rewound;
-    const auto head = [&](Head& next) {
-      return until && !next.from && next.to > until ? begins_later(path_, next.to) : visitor.head(next);
-    };
-    Chain chain{*this, until, {head, visitor.records}};
-    if (auto read = chain.read_stream(); !read) return read;
-    return check_arrival(path_, chain.position(), until);
-  }
+  if (stream_) return walk_stream(until, visitor);
+  has_older_base_ = false;
   auto parts = some_parts();
-  if (!parts) return std::unexpected(parts.error());
+  const auto chosen = parts ? choose_timeline(*parts, until, path_) : std::unexpected(parts.error());
+  if (!chosen) return std::unexpected(chosen.error());
+  timeline_ = *chosen;
+  parts = parts_of(*std::move(parts), *chosen);
   if (!until) until = parts->back().to;
   const Part* const base = base_ && base_->to <= until ? &*base_ : full_before(*parts, until);
   if (base == nullptr) {
@@ -227,9 +275,35 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
   }
   base_ = *base;
   Chain chain{*this, until, visitor};
-  if (auto read = chain.read_file(*base); !read) return read;
+  auto read = chain.read_file(*base);
+  bool is_base_at_fault = !read && read.error().code != Code::refused && read.error().detail != storage_away;
+  if (read) {
+    read = walk_increments(chain, *parts, until);
+    is_base_at_fault = !read && read.error().detail == other_history && chain.position() == base_->to;
+  }
+  // Only a walk that checks may change its base: a later one has begun to load it.
+  if (is_base_at_fault && !has_walked_) return std::unexpected(pass_over_base(read.error(), *parts, until));
+  has_walked_ |= read.has_value();
+  return read;
+}
+
+Error Archive::pass_over_base(Error why, const Parts& parts, Timestamp until) {
+  const Part* const older = full_before(parts, base_->to.prev());
+  if (older == nullptr) return why;
+  const Timestamp reached = reach_from(parts, older->to);
+  has_older_base_ = has_reached(reached, until);
+  if (has_older_base_) {
+    damaged_.emplace(base_->to, why);
+    base_ = *older;
+  } else {
+    why.hint = fmt::format("use another copy of it, or give up all after {} with --to {}", shown(reached), reached.value);
+  }
+  return why;
+}
+
+Result<void> Archive::walk_increments(Chain& chain, Parts parts, Timestamp until) {
   for (int listings = 0; !chain.has_arrived();) {
-    if (const Part* const next = part_after(*parts, chain.position())) {
+    if (const Part* const next = part_after(parts, chain.position())) {
       auto file = storage_->open(*next, 0, false);
       if (!file && file.error().code != Code::not_found) return std::unexpected(file.error());  // else it was merged meanwhile
       if (auto read = file ? chain.read(std::move(*file), next) : Result<void>{}; !read) return read;
@@ -239,11 +313,12 @@ Result<void> Archive::walk(Timestamp until, const Visitor& visitor) {
       }
     }
     if (++listings > listings_max) break;
-    parts = some_parts();
-    if (!parts) return std::unexpected(parts.error());
+    auto listed = some_parts();
+    if (!listed) return std::unexpected(listed.error());
+    parts = *std::move(listed);
   }
-  const auto later = std::ranges::find_if(*parts, [&](const Part& part) { return part.to > chain.position(); });
-  if (has_reached(chain.position(), until) || later == parts->end()) return check_arrival(path_, chain.position(), until);
+  const auto later = std::ranges::find_if(parts, [&](const Part& part) { return part.to > chain.position(); });
+  if (has_reached(chain.position(), until) || later == parts.end()) return check_arrival(path_, chain.position(), until);
   return missing_between(path_, chain.position(), later->from ? later->from : later->to);
 }
 
@@ -310,25 +385,57 @@ Result<void> Archive::survey(const std::function<Result<void>(Head& head)>& visi
 
 Result<Parts> Archive::prune(Duration keep) {
   if (stream_) return fail(Code::usage, path_ + " is not a directory");
-  const auto parts = storage_->list();
+  auto parts = list_parts();
   if (!parts) return parts;
-  Parts old = outdated(*parts, keep);
+  Parts removed;
+  for (const Parts& timeline : timelines_of(*parts)) {
+    auto old = prune_timeline(timeline, keep);
+    if (!old) return old;
+    removed.insert(removed.end(), old->begin(), old->end());
+  }
+  return removed;
+}
+
+Result<Parts> Archive::prune_timeline(const Parts& parts, Duration keep) {
+  Parts old = outdated(parts, keep);
   if (old.empty()) return old;
-  Chain chain{*this};
-  if (auto read = chain.read_file(*full_before(*parts, earlier(parts->back().to, keep))); !read) {
+  const Part& base = *full_before(parts, earlier(parts.back().to, keep));
+  Chain chain{*this, base.to.next()};
+  auto read = chain.read_file(base);
+  if (const Part* const next = part_after(parts, base.to); read && next != nullptr && next->from != base.to) {
+    if (auto linked = chain.read_file(*next); !linked && linked.error().detail == other_history) read = linked;  // J32
+  }
+  if (!read) {
     read.error().hint = "nothing was removed: take a new full backup, or remove that file";
     return std::unexpected(read.error());
   }
-  if (const auto suspect = suspects_.find(chain.position()); suspect != suspects_.end()) {
+  if (const auto suspect = suspects_.find(base.to); suspect != suspects_.end()) {
     suspect->second.hint = "nothing is removed until a full backup of this release is older than --keep";
     return Parts{};
   }
   for (const Part& part : old) {
     if (auto removed = storage_->remove(part); !removed) return std::unexpected(removed.error());
   }
-  if (auto removed = storage_->remove_unfinished(chain.position()); !removed) return std::unexpected(removed.error());
+  if (auto removed = storage_->remove_unfinished(base.timeline, base.to); !removed) return std::unexpected(removed.error());
   std::ranges::reverse(old);
   return old;
+}
+
+Result<Parts> Archive::drop() {
+  if (!timeline_) return fail(Code::usage, "no timeline is named", "ddb-backup list shows them");
+  const Timeline timeline = *timeline_;
+  auto all = storage_->list();
+  if (!all) return all;
+  if (std::ranges::none_of(*all, [&](const Part& part) { return part.kind == Kind::full && part.timeline != timeline; }))
+    return fail(Code::refused, fmt::format("timeline {} has the only backups in {}", name_of(timeline), path_),
+                "nothing was removed");
+  Parts parts = parts_of(*std::move(all), timeline);
+  for (const Part& part : parts | std::views::reverse) {
+    if (auto removed = storage_->remove(part); !removed) return std::unexpected(removed.error());
+  }
+  if (auto removed = storage_->remove_unfinished(timeline, Timestamp{UINT64_MAX}); !removed)
+    return std::unexpected(removed.error());
+  return parts;
 }
 
 Result<Head> Archive::head_of_whole(const Part& part) const {

@@ -51,6 +51,13 @@ class Archive {
 
   const std::string& name() const { return path_; }
 
+  /// J31: from now on, all calls see only the files of this timeline. not_found: it has none.
+  Result<void> use_timeline(Timeline timeline);
+  /// The one in use; without use_timeline(), the first walk chooses it by its moment.
+  std::optional<Timeline> timeline() const { return timeline_; }
+  /// Whether it is a directory or a bucket.
+  bool has_timelines() const { return storage_ != nullptr; }
+
   /// The files of a directory, by their names. A stream is read and checked.
   Result<Parts> list();
   /// Reads all of it, and checks that every increment follows a full backup of the same cluster. A stream may begin with an increment.
@@ -59,15 +66,22 @@ class Archive {
   /// J12: a full backup and the segments that lead from it to `until`, or beyond, without a gap; zero: to the end. May be called again:
   /// it begins with the same full backup then, and a pipe is copied to a temporary file for that.
   Result<void> walk(Timestamp until, const Visitor& visitor);
+  /// J37: true after a walk that has failed in its full backup, if the next one can begin with an older one and reach the same moment.
+  bool has_older_base() const { return has_older_base_; }
   /// The same walk: of each key in each segment the newest record at or below `at`, so the last one has its value then. `is_first`: it is
   /// in the full backup. `pause` is called after each block.
   Result<void> walk_keys(Timestamp at, const std::function<Result<void>(Record& record, bool is_first)>& visit,
                          const std::function<Result<void>(const Position&)>& pause);
-  /// The heads of all chains, oldest first: a full backup's, and those of the increments that lead on from it. Of full backups in a
+  /// Needs use_timeline() if there are several. The heads of all chains, oldest first: a full backup's, and those of the increments that lead on from it. Of full backups in a
   /// directory it reads no more. A damaged file there ends its chain; `trouble` hears of it, and of increments that nothing leads to.
   Result<void> survey(const std::function<Result<void>(Head& head)>& visit, const std::function<void(const Error&)>& trouble);
-  /// Removes the files that outdated() names, once the full backup that replaces them is checked; none if that one is suspect.
+  /// Removes the files that outdated() names in each timeline, once the full backup that replaces them is checked; none if that one is suspect.
   Result<Parts> prune(Duration keep);
+  /// Removes all files of the timeline in use. refused: no other one has a full backup.
+  Result<Parts> drop();
+
+  /// What is wrong with the full backups that walks have passed over, by their moments.
+  const std::map<Timestamp, Error>& damaged() const { return damaged_; }
 
   /// Why full backups that these calls have read may lack rows (J22), by their moments.
   using Suspects = std::map<Timestamp, Error>;
@@ -80,7 +94,13 @@ class Archive {
 
   Archive(File stream, PrivateKeys keys) : path_{stream.name()}, stream_{std::move(stream)}, keys_{std::move(keys)} {}
 
+  Result<Parts> list_parts() const;
   Result<Parts> some_parts() const;
+  Result<void> verify_timeline(const Parts& parts, Timestamp after);
+  Result<Parts> prune_timeline(const Parts& parts, Duration keep);
+  Result<void> walk_stream(Timestamp until, const Visitor& visitor);
+  Result<void> walk_increments(Chain& chain, Parts parts, Timestamp until);
+  Error pass_over_base(Error why, const Parts& parts, Timestamp until);
   std::unexpected<Error> lacks_files_before(const Part& orphan, const Parts& parts) const;
   Result<Head> head_of_whole(const Part& part) const;
   Result<void> spool();
@@ -90,7 +110,11 @@ class Archive {
   std::optional<File> stream_;
   PrivateKeys keys_;
   bool has_opaque_ = false;
+  std::optional<Timeline> timeline_;
   std::optional<Part> base_;  // of the last walk
+  bool has_walked_ = false;
+  bool has_older_base_ = false;
+  std::map<Timestamp, Error> damaged_;
   Suspects suspects_;
 };
 

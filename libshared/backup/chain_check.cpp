@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "backup/suspect.hpp"
+#include "backup/timeline.hpp"
 
 namespace ddb::backup {
 
@@ -40,11 +41,12 @@ Result<void> ChainCheck::begin_with(const Part& base) {
   return {};
 }
 
-Result<Timestamp> ChainCheck::last_moment() {
-  const auto parts = storage_.list();
+Result<Timestamp> ChainCheck::last_moment(Timeline timeline) {
+  auto parts = storage_.list();
   if (!parts) return parts.error().code == Code::not_found ? Result<Timestamp>{} : std::unexpected(parts.error());
+  parts = parts_of(*std::move(parts), timeline);
   const auto known = std::exchange(whole_, {});
-  // A restore begins with the newest full backup before its moment, whatever state that is in.
+  // A full backup that is cut off needs a successor, even if an older one leads past it.
   Timestamp end{UINT64_MAX};
   for (const Part& base : *parts | std::views::reverse) {
     if (base.kind != Kind::full) continue;

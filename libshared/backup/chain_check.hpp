@@ -30,7 +30,7 @@ class ChainCheck {
   /// This file need not be read: the caller has just written it.
   void trust(const Part& part) { whole_[part.name()] = part.bytes; }
   /// The last moment that a restore reaches with whole files; zero: none, or the directory is gone. Errors: of Storage.
-  Result<Timestamp> last_moment();
+  Result<Timestamp> last_moment(Timeline timeline);
   /// Why the full backup that last_moment() began with may lack rows (J22); nullopt: it is not suspect.
   const std::optional<Error>& suspect() const { return suspect_; }
   /// The keys that this full backup is encrypted to, as SegmentReader::recipients().

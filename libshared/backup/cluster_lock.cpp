@@ -44,8 +44,8 @@ ClusterLock::~ClusterLock() {
 
 Result<void> ClusterLock::try_take() {
   env::Meta& meta = connection_.meta();
-  if (grant_) {
-    auto kept = grant_->left() > Duration{} ? Result<void>{} : grant_->renew(meta);
+  if (const auto grant = grant_) {
+    auto kept = grant->left() > Duration{} ? Result<void>{} : grant->renew(meta);
     if (kept || kept.error().code != Code::not_found) return kept;
     timer_.cancel();
     grant_.reset();
@@ -84,6 +84,11 @@ std::shared_ptr<const env::Lease> ClusterLock::lease() const { return grant_; }
 
 void ClusterLock::renew_later() {
   timer_.after(lock_renewal_interval, [this] {
+    if (is_stuck_ && is_stuck_()) {
+      const auto grant = std::exchange(grant_, nullptr);
+      grant->until = {};
+      return connection_.spawn([&meta = connection_.meta(), id = std::exchange(grant->id, {})] { (void)meta.revoke(id); });
+    }
     connection_.spawn([&meta = connection_.meta(), grant = grant_, sign_of_life = env::MetaOp{key_, process_, {}, grant_->id}] {
       if (grant->renew(meta)) (void)meta.txn({}, {sign_of_life});
     });

@@ -1,8 +1,10 @@
 // A lock among the backups and restores of one cluster, on whichever machines they run: a metadata key under a lease.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "backup/connection.hpp"
 #include "env/lease.hpp"
@@ -24,6 +26,8 @@ class ClusterLock {
   Result<void> try_take();
   /// As try_take(), but waits for the lock to end unless its holder is seen to renew it.
   Result<void> take();
+  /// The lock is given up whenever this returns true at a renewal.
+  void yield_if(std::function<bool()> is_stuck) { is_stuck_ = std::move(is_stuck); }
   /// For commits that must not happen once another process has the lock (SC5). Only after it was taken.
   std::shared_ptr<const env::Lease> lease() const;
 
@@ -36,6 +40,7 @@ class ClusterLock {
   const std::string process_;  // the value of the key
   uint64_t seen_version_ = 0;  // of the key, when try_take() last found another holder
   std::shared_ptr<Grant> grant_;
+  std::function<bool()> is_stuck_;
   net::Timer timer_;
 };
 

@@ -17,11 +17,13 @@ struct Cursor {
   Revision recovered{};
   Followed followed{};    // at that time
   bool portable = false;  // the copy has its tables as shell::portable_table() gives them
+  uint64_t id = 0;        // of its FeedMark; zero: an earlier release has written it
+  Timestamp told{};       // the end of the last batch that was not empty
 
   bool operator==(const Cursor&) const = default;
   static constexpr auto fields() {
     return FieldList<&Cursor::cluster, &Cursor::database, &Cursor::sql, &Cursor::at, &Cursor::recovered, &Cursor::followed,
-                     &Cursor::portable>{};
+                     &Cursor::portable, &Cursor::id, &Cursor::told>{};
   }
 };
 

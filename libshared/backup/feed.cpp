@@ -11,13 +11,15 @@
 
 #include "backup/consumer.hpp"
 #include "backup/cursor.hpp"
+#include "backup/feed_mark.hpp"
 #include "backup/layouts.hpp"
-#include "backup/moment.hpp"
+#include "backup/meta_mirror.hpp"
 #include "backup/scan.hpp"
 #include "backup/times.hpp"
 #include "codec/archive.hpp"
 #include "codec/group_key.hpp"
 #include "codec/key.hpp"
+#include "net/entropy.hpp"
 #include "proto/collect.hpp"
 #include "proto/held_ids.hpp"
 #include "shell/portable_table.hpp"
@@ -32,6 +34,7 @@ namespace ddb::backup {
 namespace {
 
 constexpr Duration idle_save_interval = std::chrono::seconds{2};
+constexpr Duration idle_mark_interval = std::chrono::seconds{10};
 constexpr const char* anew_hint = "begin anew with --snapshot, and without the old cursor";
 
 /// A change on its way through the sorter.
@@ -237,9 +240,9 @@ class Feed {
   }
 
   /// While a migration is open, the schema before it as long as that can be read.
-  Result<void> load_schema(uint64_t version) {
-    if (schema_version_ == version) return {};
-    const auto stored = sql::SchemaStore{MetaOfDatabase{connection_.meta(), next_.database}.get()}.load();
+  Result<void> load_schema() {
+    if (mirror_->take_changed().empty()) return {};
+    const auto stored = sql::SchemaStore{MetaOfDatabase{*mirror_, next_.database}.get()}.load();
     if (!stored) return std::unexpected(stored.error());
     const sql::Schema schema = sql::can_read(stored->schema, sql::Side::before) ? stored->schema : sql::migrated(stored->schema);
     next_.followed = {};
@@ -255,15 +258,14 @@ class Feed {
     for (const auto& [id, view] : schema.views) {
       if (options_.sql && options_.tables.empty()) next_.followed.views.push_back(view);
     }
-    schema_version_ = stored->schema.version;
     return {};
   }
 
   /// Chooses where the next batch ends.
   Result<void> look() {
-    auto moment =
-        take_moment(connection_, next_.database, [&](const SchemaVersions& all) { return load_schema(all.at(next_.database)); });
-    if (!moment) return std::unexpected(moment.error());
+    if (!mirror_) mirror_.emplace(connection_.meta(), connection_.kv(), next_.database);
+    auto moment = connection_.persist([&] { return mirror_->advance(); });
+    if (auto loaded = moment ? load_schema() : std::unexpected(moment.error()); !loaded) return loaded;
     next_.at = moment->at;
     next_.recovered = moment->recovered;
     next_pin_ = std::move(moment->pin);
@@ -313,6 +315,8 @@ class Feed {
     auto pin = connection_.pin(position_.at);
     if (!pin) return std::unexpected(pin.error());
     pin_ = *std::move(pin);
+    if (position_.id == 0) position_.id = net::entropy();
+    FeedMark::sweep(connection_);
     return save();
   }
 
@@ -341,11 +345,31 @@ class Feed {
     Batch batch{connection_, *lines_, consumer_, position_, next_};
     if (auto read = batch.read(options_.tables.empty() ? std::optional{all} : std::nullopt); !read) return read;
     const bool told = !batch.empty();
+    if (auto marked = mark(told); !marked) return marked;
     if (auto done = told ? batch.tell() : Result<void>{}; !done) return done;
-    if (told) position_.followed = next_.followed;
+    if (told) {
+      position_.followed = next_.followed;
+      position_.told = next_.at;
+    }
     position_.at = next_.at;
     pin_ = std::move(next_pin_);
     return told || options_.once || net::Loop::now() >= hold_due_ ? save() : Result<void>{};
+  }
+
+  /// J36. An idle feed renews its mark too, or it would be swept.
+  Result<void> mark(bool tells) {
+    const bool is_due = tells || (position_.told && earlier(next_.at, idle_mark_interval) > marked_);
+    if (!is_due || (options_.once && options_.cursor.empty())) return {};
+    const auto remembers = FeedMark{connection_, position_.id}.advance(position_.told, next_.at);
+    if (!remembers) return std::unexpected(remembers.error());
+    marked_ = next_.at;
+    if (*remembers) return {};
+    return fail(
+        Code::refused,
+        fmt::format(
+            "the cluster does not remember the changes up to {} that were told: it is a copy, or has gone back to a snapshot",
+            shown(position_.told)),
+        anew_hint);
   }
 
   /// The hold moves after the cursor, and less often.
@@ -371,8 +395,9 @@ class Feed {
   Consumer consumer_;
   Hold hold_;
   Instant hold_due_{};
+  Timestamp marked_;
   std::optional<File> lock_;
-  std::optional<uint64_t> schema_version_;  // of next_.followed
+  std::optional<MetaMirror> mirror_;
   Cursor position_;
   Cursor next_;
   std::unique_ptr<env::KvTxn> pin_;

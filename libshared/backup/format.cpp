@@ -78,16 +78,21 @@ std::optional<Bytes> inflated(const Bytes& stored, size_t plain_bytes) {
 
 /// What an encrypted segment shows of its head: enough to check a chain.
 Head outer_head(const Head& head) {
-  return {.format = encrypted_format,
+  return {.format = head.delta ? encrypted_delta_format : encrypted_format,
           .cluster = head.cluster,
           .from = head.from,
           .to = head.to,
           .recovered = head.recovered,
           .definitions = Metadata{},
-          .counts = RowCounts{}};
+          .counts = RowCounts{},
+          .follows = head.follows};
 }
 
 }  // namespace
+
+bool Head::may_follow(Timestamp end) const {
+  return end == from || !follows || std::ranges::any_of(*follows, [&](const TimeSpan& span) { return span.contains(end); });
+}
 
 bool ends_segment(BytesView tail) {
   const size_t at = tail.rfind(Bytes{block_magic} + static_cast<char>(BlockKind::end));
@@ -247,10 +252,11 @@ Result<std::optional<Head>> SegmentReader::next_segment() {
   if ((*block)->kind != BlockKind::head || !head) return damaged("is not the head of a backup");
   if (head->format > format_version)
     return fail(Code::refused, fmt::format("{} has format {}, of a later release", name_, head->format), "upgrade this program");
-  if (head->format == encrypted_format) head = open_envelope(*head);
+  if (head->format == encrypted_format || head->format == encrypted_delta_format) head = open_envelope(*head);
   else if (!keys_.empty()) return fail(Code::bad_data, name_ + " is not encrypted", "if you trust it, leave --key out");
   if (!head) return std::unexpected(head.error());
-  if (head->to <= head->from || (!head->from && !head->definitions)) return damaged("is an impossible head");
+  if (head->to <= head->from || (!head->from && !head->definitions) || (head->delta && head->definitions))
+    return damaged("is an impossible head");
   in_segment_ = true;
   return *std::move(head);
 }

@@ -21,8 +21,9 @@
 namespace ddb::backup {
 
 /// Rises when a reader of an earlier release would misunderstand a segment.
-constexpr uint32_t format_version = 2;
+constexpr uint32_t format_version = 4;
 constexpr uint32_t plain_format = 1, encrypted_format = 2;
+constexpr uint32_t delta_format = 3, encrypted_delta_format = 4;  // the same with Head::delta
 
 /// Keys and values of the metadata, by key.
 using Metadata = std::vector<env::KeyValue>;
@@ -39,6 +40,35 @@ struct RowCount {
 /// Sorted by table.
 using RowCounts = std::vector<RowCount>;
 
+/// The timestamps from `first` to `last`, inclusive.
+struct TimeSpan {
+  Timestamp first;
+  Timestamp last;
+
+  bool contains(Timestamp moment) const { return first <= moment && moment <= last; }
+  bool operator==(const TimeSpan&) const = default;
+  static constexpr auto fields() { return FieldList<&TimeSpan::first, &TimeSpan::last>{}; }
+};
+
+/// How some metadata differ from those of the segment before. Each list is sorted by key.
+struct KeyChanges {
+  Metadata written{};
+  std::vector<Bytes> deleted{};
+  std::optional<std::vector<Bytes>> unchanged{};  // if it is there, all keys that are neither here nor written are deleted
+
+  bool operator==(const KeyChanges&) const = default;
+  static constexpr auto fields() { return FieldList<&KeyChanges::written, &KeyChanges::deleted, &KeyChanges::unchanged>{}; }
+};
+
+/// J33
+struct MetadataDelta {
+  KeyChanges definitions{};
+  KeyChanges numbers{};
+
+  bool operator==(const MetadataDelta&) const = default;
+  static constexpr auto fields() { return FieldList<&MetadataDelta::definitions, &MetadataDelta::numbers>{}; }
+};
+
 struct Head {
   uint32_t format = plain_format;
   uint64_t cluster = 0;
@@ -50,11 +80,18 @@ struct Head {
   Revision revision{};                        // of the metadata, before the definitions were read; zero: unknown
   std::vector<sql::JournalRecord> journal{};  // of an increment: the writes since `from`, and maybe some earlier ones (J17)
   std::optional<RowCounts> counts{};          // at `to`; empty in an increment of `follow`; nullopt: written before release 0.4.0
+  std::optional<std::vector<TimeSpan>>
+      follows{};                         // of an increment since 0.5.0: where backups of its history end after `from` (J32)
+  std::optional<MetadataDelta> delta{};  // in place of `definitions` and `numbers`
 
+  bool changes_definitions() const { return definitions || (delta && delta->definitions != KeyChanges{}); }
+  /// J32: whether this increment is of the same history as a backup that ends at `end`, which is in [from, to).
+  bool may_follow(Timestamp end) const;
+  static constexpr bool omits_defaults = true;
   bool operator==(const Head&) const = default;
   static constexpr auto fields() {
     return FieldList<&Head::format, &Head::cluster, &Head::from, &Head::to, &Head::recovered, &Head::definitions, &Head::numbers,
-                     &Head::revision, &Head::journal, &Head::counts>{};
+                     &Head::revision, &Head::journal, &Head::counts, &Head::follows, &Head::delta>{};
   }
 };
 

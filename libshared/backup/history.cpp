@@ -147,7 +147,7 @@ Result<void> History::add(const Head& head) {
       return followed;
   }
   replay_.pass(head);
-  if (head.definitions) schemas_.clear();
+  if (head.changes_definitions()) schemas_.clear();
   if (!head.from) spans_.push_back({head.to, head.to});
   spans_.back().to = head.to;
   return {};
@@ -155,7 +155,7 @@ Result<void> History::add(const Head& head) {
 
 Result<void> History::compare_ends(const Head& head, const std::set<uint64_t>& databases) {
   if (databases.empty()) return {};
-  Replay end;
+  Replay end = replay_;
   end.pass(head);
   auto names = replay_.database_names();
   for (const uint64_t number : databases) {

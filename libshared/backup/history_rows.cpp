@@ -8,6 +8,7 @@
 #include <ranges>
 
 #include "backup/archive.hpp"
+#include "backup/timeline.hpp"
 #include "backup/times.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -76,15 +77,14 @@ std::string undo_command(const Loss& loss, const std::vector<std::string>& sourc
   return command + " --missing";
 }
 
-Result<HistoryRows> survey_history(Archive& archive, const std::vector<std::string>& source) {
+Result<void> add_timeline(Archive& archive, const std::vector<std::string>& source, HistoryRows& rows) {
   History history;
-  HistoryRows rows;
   const auto surveyed =
       archive.survey([&](Head& head) { return history.add(head); }, [&](const Error& error) { rows.damage = error; });
   const auto losses = surveyed ? history.losses() : std::unexpected(surveyed.error());
   if (!losses) return std::unexpected(losses.error());
   rows.suspects = archive.suspects();
-  rows.spans.assign(history.spans().rbegin(), history.spans().rend());
+  rows.spans.insert(rows.spans.end(), history.spans().rbegin(), history.spans().rend());
   for (const Loss& loss : *losses | std::views::reverse) {
     const bool is_exact = loss.before == loss.after.prev();
     rows.losses.push_back({std::string{event_of(loss.kind)}, is_exact ? loss.after : loss.before,
@@ -92,6 +92,23 @@ Result<HistoryRows> survey_history(Archive& archive, const std::vector<std::stri
                            loss.objects.empty() ? loss.database : fmt::format("{}", fmt::join(loss.objects, ", ")),
                            undo_command(loss, source)});
   }
+  return {};
+}
+
+Result<HistoryRows> survey_history(Archive& archive, const std::vector<std::string>& source) {
+  const auto parts = archive.has_timelines() ? archive.list() : Parts{};
+  if (!parts) return std::unexpected(parts.error());
+  HistoryRows rows;
+  const std::vector<Parts> timelines = timelines_of(*parts);
+  const bool names_timelines = timelines.size() > 1 || archive.timeline();
+  auto done = timelines.empty() ? add_timeline(archive, source, rows) : Result<void>{};
+  for (const Parts& timeline : timelines | std::views::reverse) {
+    std::vector<std::string> words = source;
+    if (names_timelines) words.insert(words.end(), {"--timeline", name_of(timeline.back().timeline)});
+    if (done) done = archive.use_timeline(timeline.back().timeline);
+    if (done) done = add_timeline(archive, words, rows);
+  }
+  if (!done) return std::unexpected(done.error());
   return rows;
 }
 

@@ -36,6 +36,11 @@ Hold Hold::of_path(Connection& connection, const std::string& path) {
   return Hold{connection, fmt::format("{}:{}", host.data(), error ? path : whole)};
 }
 
+Hold Hold::of_storage(Connection& connection, const Storage* storage) {
+  if (storage == nullptr) return of_streams(connection);
+  return storage->is_remote() ? of_url(connection, storage->url()) : of_path(connection, storage->name());
+}
+
 Hold::Hold(Connection& connection, const Bytes& name)
     : connection_{connection},
       name_{name.size() <= hold_name_bytes_max

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "backup/connection.hpp"
+#include "backup/storage.hpp"
 
 namespace ddb::backup {
 
@@ -19,6 +20,10 @@ class Hold {
   static Hold of_url(Connection& connection, const std::string& url) { return Hold{connection, url}; }
   /// Of the backups that go to standard output.
   static Hold of_streams(Connection& connection) { return Hold{connection, "stream"}; }
+  /// One of these three; `storage` null: of_streams().
+  static Hold of_storage(Connection& connection, const Storage* storage);
+
+  const Bytes& name() const { return name_; }
 
   /// Keeps what is visible at `ts` and later, for `time` from now, in place of what it kept; zero: nothing. too_old: some of that may
   /// be gone, and the hold is as it was. refused: the nodes are of a release that would never end it.

@@ -4,6 +4,7 @@ namespace ddb::backup {
 
 void Merger::add(const Part& part) {
   constexpr uint64_t small_bytes_max = 16 << 20;
+  if (!small_.empty() && part.from != small_.back().to) clear();
   if (part.kind == Kind::follow && part.bytes <= small_bytes_max) {
     small_.push_back(part);
     if (small_.size() < files_max || is_merging_) return;
@@ -18,7 +19,7 @@ void Merger::add(const Part& part) {
 }
 
 Result<void> Merger::merge(const Parts& parts) {
-  const auto whole = storage_.create({Kind::follow, parts.front().from, parts.back().to}, Kind::incr);
+  const auto whole = storage_.create({Kind::follow, parts.front().from, parts.back().to, 0, parts.back().timeline}, Kind::incr);
   if (!whole) return std::unexpected(whole.error());
   for (const Part& part : parts) {
     const auto source = storage_.open(part, 0, false);

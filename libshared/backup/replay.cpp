@@ -22,6 +22,18 @@ bool is_of_database(BytesView key) {
   return listed != nullptr && listed->whose == proto::Whose::database;
 }
 
+void assign(std::map<Bytes, Bytes>& keys, const Metadata& all) {
+  keys.clear();
+  for (const env::KeyValue& pair : all) keys.emplace_hint(keys.end(), pair.key, pair.value);
+}
+
+void patch(std::map<Bytes, Bytes>& keys, const KeyChanges& changes) {
+  if (changes.unchanged)
+    std::erase_if(keys, [&](const auto& pair) { return !std::ranges::binary_search(*changes.unchanged, pair.first); });
+  for (const Bytes& key : changes.deleted) keys.erase(key);
+  for (const env::KeyValue& pair : changes.written) keys[pair.key] = pair.value;
+}
+
 }  // namespace
 
 uint64_t database_of_key(BytesView key) {
@@ -31,9 +43,17 @@ uint64_t database_of_key(BytesView key) {
 
 void Replay::pass(const Head& head) {
   revision_ = head.revision;
-  if (!head.definitions) return;
-  keys_.clear();
-  for (const env::KeyValue& pair : *head.definitions) keys_.emplace_hint(keys_.end(), pair.key, pair.value);
+  for (auto& [key, value] : std::exchange(replaced_, {})) {
+    if (value) keys_[key] = *std::move(value);
+    else keys_.erase(key);
+  }
+  if (head.delta) {
+    patch(keys_, head.delta->definitions);
+    patch(numbers_, head.delta->numbers);
+    return;
+  }
+  if (head.definitions) assign(keys_, *head.definitions);
+  assign(numbers_, head.numbers);
 }
 
 std::vector<const sql::JournalRecord*> Replay::pending(const Head& next) const {
@@ -46,8 +66,8 @@ std::vector<const sql::JournalRecord*> Replay::pending(const Head& next) const {
 
 std::set<uint64_t> Replay::unexplained(const Head& next) const {
   std::set<uint64_t> databases;
-  if (!next.definitions) return databases;
-  Replay replayed = *this, end;
+  if (!next.changes_definitions()) return databases;
+  Replay replayed = *this, end = *this;
   end.pass(next);
   std::set<Revision> told;
   for (const sql::JournalRecord* record : pending(next)) {
@@ -73,14 +93,18 @@ std::set<uint64_t> Replay::unexplained(const Head& next) const {
 
 void Replay::apply(const proto::JournalEntry& entry) {
   for (const env::MetaOp& op : entry.ops) {
-    if (op.value) {
-      keys_[op.key] = *op.value;
-    } else if (op.end.empty()) {
-      keys_.erase(op.key);
-    } else if (op.key < op.end) {
-      keys_.erase(keys_.lower_bound(op.key), keys_.lower_bound(op.end));
+    if (op.value || op.end.empty()) {
+      set(op.key, op.value);
+      continue;
     }
+    for (auto at = keys_.lower_bound(op.key); at != keys_.end() && at->first < op.end;) set(Bytes{(at++)->first}, std::nullopt);
   }
+}
+
+void Replay::set(const Bytes& key, std::optional<Bytes> value) {
+  auto old = keys_.extract(key);
+  replaced_.try_emplace(key, old ? std::optional{std::move(old.mapped())} : std::nullopt);
+  if (value) keys_.emplace(key, *std::move(value));
 }
 
 Metadata Replay::with_prefix(const Bytes& prefix) const {
@@ -91,6 +115,12 @@ Metadata Replay::with_prefix(const Bytes& prefix) const {
 }
 
 Metadata Replay::definitions() const { return with_prefix({}); }
+
+Metadata Replay::numbers() const {
+  Metadata all;
+  for (const auto& [key, value] : numbers_) all.push_back({key, value});
+  return all;
+}
 
 const Bytes* Replay::find(const Bytes& key) const {
   const auto found = keys_.find(key);

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -26,6 +27,8 @@ class Replay {
   void apply(const proto::JournalEntry& entry);
 
   Metadata definitions() const;
+  /// The counters at the end of the last segment.
+  Metadata numbers() const;
   /// nullptr: there is no such key.
   const Bytes* find(const Bytes& key) const;
   /// Errors: as sql::SchemaStore::load(); not_found: there is no such database.
@@ -35,8 +38,11 @@ class Replay {
 
  private:
   Metadata with_prefix(const Bytes& prefix) const;
+  void set(const Bytes& key, std::optional<Bytes> value);
 
   std::map<Bytes, Bytes> keys_;
+  std::map<Bytes, std::optional<Bytes>> replaced_;  // what apply() has changed since the end of the last segment
+  std::map<Bytes, Bytes> numbers_;
   Revision revision_;  // of the metadata, at the end of the last segment
 };
 

@@ -16,7 +16,8 @@ struct SaveOptions {
   std::optional<Duration> hold{};    // for the next increment (J5); nullopt: hold_usual, and a full backup only renews one
   uint64_t rate = 0;                 // bytes of keys and values a second; zero: unlimited
   Duration every = std::chrono::seconds{2};  // between the increments of Kind::follow
-  std::function<void()> on_increment{};      // called after each of them
+  /// Of `auto`: called after each of them. If it returns false, or an increment fails, a standby may take the lock (J35).
+  std::function<bool(Timeline)> service{};
 };
 
 /// An increment that has nothing to follow, or whose changes are gone, becomes a full backup, and a note says so. Kind::follow returns

@@ -72,7 +72,9 @@ bool is_known(const Replay& replay, const Head& next, const std::set<uint64_t>& 
   if (unexplained.empty()) return true;
   Selected before, after;
   before.definitions = replay.definitions();
-  after.definitions = *next.definitions;
+  Replay end = replay;
+  end.pass(next);
+  after.definitions = end.definitions();
   const auto stayed = [&](uint64_t number) {
     return keys_of_database(before.definitions, number) == keys_of_database(after.definitions, number);
   };
@@ -99,24 +101,22 @@ Metadata highest_numbers(const Metadata& before, const Head& next) {
     }
   };
   add(before);
-  add(next.numbers);
+  add(next.delta ? next.delta->numbers.written : next.numbers);
   for (const sql::JournalRecord& record : next.journal) add(record.entry.ended);
   Metadata numbers;
   for (auto& [key, value] : all) numbers.push_back({key, std::move(value)});
   return numbers;
 }
 
-}  // namespace
-
-Result<Selected> select(Archive& archive, const Wanted& wanted) {
+Result<Selected> read_chain(Archive& archive, const Wanted& wanted) {
   Selected selected;
   Replay replay;
+  std::optional<Metadata> numbers;  // of a moment within a segment
   const auto advance = [&](Head& head) -> Result<void> {
     selected.cluster = head.cluster;
     if (!head.from) selected.base = head.to;
     if (!wanted.at || head.to <= wanted.at) {
       selected.at = head.to;
-      selected.numbers = std::move(head.numbers);
       replay.pass(head);
       return {};
     }
@@ -134,7 +134,7 @@ Result<Selected> select(Archive& archive, const Wanted& wanted) {
       if (entry.at <= wanted.at) replay.apply(entry);
     }
     selected.at = wanted.at;
-    selected.numbers = highest_numbers(selected.numbers, head);
+    numbers = highest_numbers(replay.numbers(), head);
     return {};
   };
   cli::Progress progress{"ddb-backup", "keys checked"};
@@ -144,7 +144,17 @@ Result<Selected> select(Archive& archive, const Wanted& wanted) {
   };
   if (auto walked = archive.walk(wanted.at, {advance, count}); !walked) return std::unexpected(walked.error());
   selected.definitions = replay.definitions();
-  if (auto chosen = choose(selected, wanted); !chosen) return std::unexpected(chosen.error());
+  selected.numbers = numbers ? *std::move(numbers) : replay.numbers();
+  return selected;
+}
+
+}  // namespace
+
+Result<Selected> select(Archive& archive, const Wanted& wanted) {
+  auto selected = read_chain(archive, wanted);
+  while (!selected && archive.has_older_base()) selected = read_chain(archive, wanted);
+  if (!selected) return selected;
+  if (auto chosen = choose(*selected, wanted); !chosen) return std::unexpected(chosen.error());
   return selected;
 }
 

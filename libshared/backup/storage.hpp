@@ -16,8 +16,11 @@ class Connection;
 inline constexpr std::string_view bucket_scheme = "s3://";
 /// The detail of an error that says nothing about the files: their server does not answer, or refuses.
 inline constexpr const char* storage_away = "storage away";
+/// The detail of an error of NewFile: the file is far larger than Storage::create() was told.
+inline constexpr const char* outgrown_parts = "outgrown parts";
 
 /// A file that is being written. It appears whole, or not at all: the destructor discards it unless it was published.
+/// conflict: the server has lost what was written, and a new file may succeed.
 class NewFile {
  public:
   virtual ~NewFile() = default;
@@ -51,18 +54,20 @@ class Storage {
   virtual void attach(Connection& /*connection*/) {}
 
   virtual Result<Parts> list() = 0;
+  /// As list(), but it may leave out the files that end before this moment.
+  virtual Result<Parts> list_from(Timestamp /*moment*/) { return list(); }
   /// Reads a file of `part.bytes` from `offset` on. `is_brief`: the caller wants only a few blocks.
   virtual Result<SegmentReader::Source> open(const Part& part, uint64_t offset, bool is_brief) = 0;
   /// Succeeds too if the file is gone.
   virtual Result<void> remove(const Part& part) = 0;
-  /// Frees what killed writers have left of files that end before this moment.
-  virtual Result<void> remove_unfinished(Timestamp /*before*/) { return {}; }
+  /// Frees what killed writers have left of a timeline's files that end before this moment.
+  virtual Result<void> remove_unfinished(Timeline /*timeline*/, Timestamp /*before*/) { return {}; }
 
   /// The lock of the writers of full backups or of increments, not taken yet.
   virtual std::unique_ptr<WriterLock> lock(Connection& connection, Kind writer) = 0;
-  /// Reserves the storage for one cluster, where locks only work within a cluster. refused: it is another one's.
-  virtual Result<void> claim(uint64_t /*cluster*/) { return {}; }
-  /// For the holder of that writer's lock; in a directory, one file at a time.
+  /// Reserves the storage for one cluster, where locks only work within a cluster. Returns the cluster that came first.
+  virtual Result<uint64_t> claim(uint64_t cluster) { return cluster; }
+  /// For the holder of that writer's lock; in a directory, one file at a time. `part.bytes`: a rough estimate of its size.
   virtual Result<std::unique_ptr<NewFile>> create(const Part& part, Kind writer) = 0;
   /// Tries what a writer needs: lists the files, and writes, reads and removes a small one. Needs no lock.
   virtual Result<void> probe() = 0;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <cstdlib>
+
 #include "backup/cluster_lock.hpp"
 #include "bucket/upload.hpp"
 #include "codec/crc.hpp"
@@ -15,6 +17,7 @@ using backup::Kind;
 using backup::Part;
 
 constexpr const char* owner_file = ".cluster";
+constexpr Duration silence_before_yield = std::chrono::seconds{12};  // J35
 constexpr uint64_t brief_read_bytes = 64 << 10;
 constexpr uint64_t read_bytes = 16 << 20;  // a file that `follow` may merge is read at once, so it cannot vanish half-way
 
@@ -61,7 +64,9 @@ class Download {
 
 class BucketLock final : public backup::WriterLock {
  public:
-  BucketLock(backup::Connection& connection, const std::string& name) : lock_{connection, name} {}
+  BucketLock(backup::Connection& connection, const std::string& name, std::function<bool()> is_stuck) : lock_{connection, name} {
+    lock_.yield_if(std::move(is_stuck));
+  }
   Result<void> take(bool waits) override { return waits ? lock_.take() : lock_.try_take(); }
 
  private:
@@ -79,8 +84,10 @@ class Bucket final : public backup::Storage {
     client_.run_by([&connection](const std::function<Result<void>()>& blocking) { return connection.aside(blocking); });
   }
 
-  Result<backup::Parts> list() override {
-    const auto files = client_.list_files("");
+  Result<backup::Parts> list() override { return list_from({}); }
+
+  Result<backup::Parts> list_from(Timestamp moment) override {
+    const auto files = client_.list_files("", moment ? backup::name_prefix(moment) : "");
     if (!files) return std::unexpected(files.error());
     backup::Parts parts;
     for (const auto& [file, bytes] : *files)
@@ -97,40 +104,39 @@ class Bucket final : public backup::Storage {
 
   Result<void> remove(const Part& part) override { return erase({.method = "DELETE", .file = part.name()}); }
 
-  Result<void> remove_unfinished(Timestamp before) override {
+  Result<void> remove_unfinished(backup::Timeline timeline, Timestamp before) override {
     const auto uploads = client_.list_uploads();
     if (!uploads) return std::unexpected(uploads.error());
     for (const auto& [file, id] : *uploads) {
       const auto part = Part::named(file);
-      if (!part || part->to >= before) continue;
+      if (!part || part->timeline != timeline || part->to >= before) continue;
       if (auto erased = erase({.method = "DELETE", .file = file, .query = {{"uploadId", id}}}); !erased) return erased;
     }
     return {};
   }
 
   std::unique_ptr<backup::WriterLock> lock(backup::Connection& connection, Kind writer) override {
-    return std::make_unique<BucketLock>(connection, fmt::format("{}/{:016x}", name_of(writer), codec::crc64(url())));
+    return std::make_unique<BucketLock>(connection, fmt::format("{}/{:016x}", name_of(writer), codec::crc64(url())),
+                                        [this] { return client_.silence() > silence_before_yield; });
   }
 
   /// J28
-  Result<void> claim(uint64_t cluster) override {
+  Result<uint64_t> claim(uint64_t cluster) override {
     const std::string id = fmt::format("{:016x}\n", cluster);
     const Request read{.method = "GET", .file = owner_file};
     auto owner = client_.call(read);
     if (!owner && owner.error().code == Code::not_found) {
       Payload body;
-      if (auto added = body.append(id); !added) return added;
+      if (auto added = body.append(id); !added) return std::unexpected(added.error());
       owner = client_.call({.method = "PUT", .file = owner_file, .body = &body, .if_absent = true});
       if (owner || owner.error().code == Code::exists) owner = client_.call(read);
     }
     if (!owner) return std::unexpected(owner.error());
-    if (owner->body == id) return {};
-    return fail(Code::refused, fmt::format("{} belongs to another cluster, says its file {}", name(), owner_file),
-                "name another prefix");
+    return std::strtoull(owner->body.c_str(), nullptr, 16);
   }
 
   Result<std::unique_ptr<backup::NewFile>> create(const Part& part, Kind) override {
-    return std::make_unique<Upload>(client_, part.name(), part_bytes_);
+    return std::make_unique<Upload>(client_, part.name(), part_bytes_, part.bytes);
   }
 
   Result<void> probe() override {

@@ -25,7 +25,24 @@ std::string_view verb_of(const Request& request) {
   return request.method == "GET" ? "read" : request.method == "DELETE" ? "remove" : "write";
 }
 
+/// Whether a healthy server may take long over it.
+bool is_transfer(const Request& request) {
+  constexpr uint64_t small_bytes_max = 256 << 10;
+  return !request.range.empty() || request.query.contains("uploadId") ||
+         (request.body != nullptr && request.body->size() > small_bytes_max);
+}
+
 }  // namespace
+
+void Client::begin_silence() {
+  std::chrono::steady_clock::time_point none;
+  silent_since_.compare_exchange_strong(none, std::chrono::steady_clock::now());
+}
+
+Duration Client::silence() const {
+  const auto since = silent_since_.load();
+  return since == decltype(since){} ? Duration{} : std::chrono::floor<Duration>(std::chrono::steady_clock::now() - since);
+}
 
 std::string Client::path_of(const std::string& file) const {
   return fmt::format("{}{}/{}{}", backup::bucket_scheme, settings_.bucket, settings_.prefix, file);
@@ -43,7 +60,9 @@ void Client::run_by(Runner runner) {
 Result<Reply> Client::call(const Request& request) {
   Result<Reply> reply;
   const auto blocking = [&] {
+    if (!is_transfer(request)) begin_silence();
     reply = persist(request);
+    silent_since_.store({});
     return Result<void>{};
   };
   if (auto ran = std::this_thread::get_id() == runners_thread_ ? runner_(blocking) : blocking(); !ran)
@@ -70,6 +89,7 @@ Result<Reply> Client::persist(Request request) {
     // Servers have many words for credentials that have expired or were replaced.
     const bool is_renewed = code == Code::refused && current_credentials(true).value_or(*used) != *used;
     if ((code != Code::unavailable && !is_renewed) || failures >= settings_.attempts_max) return reply;
+    begin_silence();
     back_off(failures);
   }
 }
@@ -114,15 +134,16 @@ Result<void> Client::page_through(Request request, const std::map<std::string, s
   return misbehaves("", "sends a list that never ends");
 }
 
-Result<std::map<std::string, uint64_t>> Client::list_files(const std::string& start) {
+Result<std::map<std::string, uint64_t>> Client::list_files(const std::string& start, const std::string& after) {
   std::map<std::string, uint64_t> sizes;
   const auto add = [&](const std::string& file, const Element& entry) -> Result<void> {
     const std::string size = entry["Size"];
     if (std::from_chars(size.data(), size.data() + size.size(), sizes[file]).ec == std::errc{}) return {};
     return misbehaves("", "lists a file without its size");
   };
-  const Request request{
+  Request request{
       .method = "GET", .query = {{"list-type", "2"}, {"prefix", settings_.prefix + start}}, .result = "ListBucketResult"};
+  if (!after.empty()) request.query["start-after"] = settings_.prefix + after;
   if (auto listed = page_through(request, {{"continuation-token", "NextContinuationToken"}}, add); !listed)
     return std::unexpected(listed.error());
   return sizes;

@@ -28,16 +28,21 @@ Result<void> Upload::begin() {
   return id_.empty() ? client_.misbehaves(file_, "gives an upload no id") : Result<void>{};
 }
 
+std::unexpected<Error> Upload::needs_more_than(size_t parts) const {
+  return fail(Code::too_long, fmt::format("{} needs more than {} parts", client_.path_of(file_), parts), "raise --part-size",
+              may_grow_ ? backup::outgrown_parts : "");
+}
+
 Result<void> Upload::send_part() {
-  constexpr size_t parts_max = 10'000;
-  if (parts_ == parts_max)
-    return fail(Code::too_long, fmt::format("{} needs more than {} parts", client_.path_of(file_), parts_max),
-                "raise --part-size");
+  constexpr size_t parts_max = 10'000, parts_max_of_some = 1000;
+  if (parts_ == parts_max) return needs_more_than(parts_max);
   if (auto begun = id_.empty() ? begin() : Result<void>{}; !begun) return begun;
   const std::string number = std::to_string(++parts_);
   const auto reply =
       client_.call({.method = "PUT", .file = file_, .query = {{"partNumber", number}, {"uploadId", id_}}, .body = &part_});
-  if (!reply && reply.error().code == Code::not_found) return client_.misbehaves(file_, "has given up the upload");
+  if (!reply && reply.error().code == Code::not_found)
+    return fail(Code::conflict, reply.error().message, "try again", backup::storage_away);
+  if (!reply && reply.error().code == Code::io && parts_ == parts_max_of_some + 1) return needs_more_than(parts_max_of_some);
   if (!reply) return std::unexpected(reply.error());
   if (reply->etag.empty()) return client_.misbehaves(file_, "gives a part no ETag");
   part_list_ += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", number, escape_xml(reply->etag));
@@ -68,11 +73,11 @@ Result<void> Upload::publish() {
 Result<void> Upload::conclude(const Request& request) {
   const auto reply = client_.call(request);
   if (reply) return {};
-  if (reply.error().detail == backup::storage_away) return std::unexpected(reply.error());
+  if (reply.error().detail == backup::storage_away && reply.error().code != Code::conflict) return std::unexpected(reply.error());
   auto sizes = client_.list_files(file_);
   if (!sizes) return std::unexpected(sizes.error());
   if ((*sizes)[file_] == bytes_) return {};
-  return fail(Code::io, reply.error().message, "try again", backup::storage_away);
+  return fail(Code::conflict, reply.error().message, "try again", backup::storage_away);
 }
 
 }  // namespace ddb::bucket

@@ -61,6 +61,9 @@ Result<void> check_reply(const Request& request, const Reply& reply) {
   if (const std::string message = printable(reply.xml["Message"]); !message.empty()) text += " (" + message + ")";
   if (reply.status / 100 == 3 && !reply.region.empty()) text += ", the bucket is in " + printable(reply.region);
   if (request.if_absent && (reply.status == 501 || error == "NotImplemented")) return fail(Code::usage, text);
+  // S3 does not let such an upload be completed again.
+  if (reply.status == 409 && request.method == "POST" && request.query.contains("uploadId"))
+    return fail(Code::conflict, text, "try again");
   const auto* const known = std::ranges::find(meanings, error, &Meaning::error);
   const Meaning meaning = known != meanings.end() ? *known : meaning_of_status(reply.status);
   return fail(meaning.code, text, meaning.hint);

@@ -8,9 +8,11 @@
 
 #include "backup/background.hpp"
 #include "backup/history_rows.hpp"
+#include "backup/ledger.hpp"
 #include "backup/local_storage.hpp"
 #include "backup/program.hpp"
 #include "backup/rehearsal.hpp"
+#include "backup/reporter.hpp"
 #include "backup/restore.hpp"
 #include "backup/save.hpp"
 #include "backup/scratch_directory.hpp"
@@ -40,6 +42,7 @@ struct Arguments {
   uint32_t load_rate = 0;
   std::optional<std::string> keep;
   std::string to;
+  std::string timeline;
   std::string scratch;
   backup::Wanted wanted;
 };
@@ -56,8 +59,32 @@ Result<backup::Archive> open_archive(const Arguments& arguments) {
   const auto keys = backup::read_private_keys(arguments.keys);
   const auto storage = keys ? open_bucket(arguments) : std::unexpected(keys.error());
   if (!storage) return std::unexpected(storage.error());
-  if (*storage) return backup::Archive{*storage, *keys};
-  return backup::Archive::open(arguments.path, *keys);
+  auto archive = *storage ? backup::Archive{*storage, *keys} : backup::Archive::open(arguments.path, *keys);
+  if (!archive || arguments.timeline.empty()) return archive;
+  const auto timeline = backup::timeline_named(arguments.timeline);
+  if (!timeline) return fail(Code::usage, arguments.timeline + " is not the name of a timeline", "ddb-backup list shows them");
+  if (auto found = archive->use_timeline(*timeline); !found) return std::unexpected(found.error());
+  return archive;
+}
+
+/// J31: among several timelines, takes the one that the cluster writes, or else the one that has the moment, and says so.
+Result<void> settle_timeline(backup::Connection& connection, backup::Archive& archive, Timestamp at) {
+  if (!archive.has_timelines() || archive.timeline()) return {};
+  const auto parts = archive.list();
+  if (!parts) return std::unexpected(parts.error());
+  const size_t count = backup::timelines_of(*parts).size();
+  if (count < 2) return {};
+  const auto own = backup::find_own_timeline(connection, *parts);
+  if (!own) return std::unexpected(own.error());
+  const bool takes_own = *own && (!at || backup::parts_of(*parts, **own).front().to <= at);
+  const auto chosen = takes_own ? **own : backup::choose_timeline(*parts, at, archive.name());
+  if (!chosen) return std::unexpected(chosen.error());
+  connection.note(fmt::format("{} has {} timelines: reading {}, which {}; --timeline chooses another", archive.name(), count,
+                              name_of(*chosen),
+                              takes_own ? "is this cluster's"
+                              : at      ? "is the one for that moment"
+                                        : "began after the others had ended"));
+  return archive.use_timeline(*chosen);
 }
 
 Result<backup::SaveOptions> save_options(const Arguments& arguments) {
@@ -126,8 +153,7 @@ Result<void> history(cli::Context& context, const Arguments& arguments) {
 }
 
 /// The files that `follow` has written one after the other are one row.
-void print(cli::Output& out, const backup::Parts& parts) {
-  out.columns({"kind", "from", "to", "files", "bytes", "timestamp"});
+void print_timeline(cli::Output& out, const backup::Parts& parts) {
   for (size_t next = 0; next < parts.size();) {
     backup::Part row = parts[next];
     uint64_t files = 1;
@@ -137,8 +163,13 @@ void print(cli::Output& out, const backup::Parts& parts) {
       row.bytes += parts[next].bytes;
     }
     const auto from = row.from ? std::optional{backup::shown(row.from)} : std::nullopt;
-    out.row(name_of(row.kind), from, backup::shown(row.to), files, row.bytes, row.to);
+    out.row(name_of(row.kind), from, backup::shown(row.to), files, row.bytes, row.to, name_of(row.timeline));
   }
+}
+
+void print(cli::Output& out, const backup::Parts& parts) {
+  out.columns({"kind", "from", "to", "files", "bytes", "timestamp", "timeline"});
+  for (const backup::Parts& timeline : backup::timelines_of(parts)) print_timeline(out, timeline);
 }
 
 /// J22: a suspect full backup is an error if its moment is `vital`, and otherwise a warning.
@@ -188,9 +219,12 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
     const auto at = backup::read_moment(connection, "--to", arguments.to);
     if (!at) return std::unexpected(at.error());
     wanted.at = *at;
+    if (auto settled = settle_timeline(connection, *archive, *at); !settled) return settled;
     const backup::RestoreOptions options{.rate = uint64_t{arguments.load_rate} * 1'000'000,
                                          .splits = !arguments.cluster.is_embedded()};
     const auto restored = backup::restore(connection, *archive, wanted, options);
+    for (const auto& [moment, why] : archive->damaged())
+      context.note("warning: " + why.message + ": began with an older full backup, and its increments up to the same moment");
     if (!restored) return std::unexpected(restored.error());
     if (wanted.missing) context.note(fmt::format("rows added to tables that existed: {}", restored->added_rows));
     context.out().columns({"moment", "databases", "tables", "timestamp"});
@@ -205,7 +239,12 @@ Result<void> rehearse(cli::Context& context, const Arguments& arguments) {
   const auto job = [&](backup::Connection& connection) -> Result<void> {
     archive->attach(connection);
     const auto at = backup::read_moment(connection, "--to", arguments.to);
-    const auto done = at ? backup::rehearse(connection, *archive, *at) : std::unexpected(at.error());
+    const auto settled = at ? settle_timeline(connection, *archive, *at) : std::unexpected(at.error());
+    const auto done = settled ? backup::rehearse(connection, *archive, *at) : std::unexpected(settled.error());
+    if (!archive->damaged().empty()) {
+      const Error& why = archive->damaged().rbegin()->second;
+      return fail(why.code, why.message, done ? "take a new full backup; until then, restore uses an older one" : why.hint);
+    }
     if (!archive->suspects().empty()) return std::unexpected(archive->suspects().begin()->second);
     if (!done) return std::unexpected(done.error());
     const backup::Restored& restored = done->restored;
@@ -239,7 +278,7 @@ int main(int argc, char** argv) {
   const auto saves = [&](const std::string& name, const std::string& summary, const std::string& or_else) -> cli::Command& {
     return arguments.cluster.add_to(command(name, summary, or_else))
         .option("--encrypt-to", arguments.recipients, "encrypt to this public key, or the one in this file; can be repeated")
-        .option("--part-size", arguments.part_size, "upload parts of so many MiB, instead of parts that grow")
+        .option("--part-size", arguments.part_size, "upload parts of so many MiB, instead of a size that fits the cluster")
         .between(5, 5120)
         .option("--hold", arguments.hold,
                 "how long the cluster keeps the changes for the next increment; default: 25h once there are increments")
@@ -261,7 +300,8 @@ int main(int argc, char** argv) {
 
   const auto reads = [&](const std::string& name, const std::string& summary) -> cli::Command& {
     return command(name, summary, ", a file, or - for standard input")
-        .option("--key", arguments.keys, "decrypt with the private key in this file; can be repeated");
+        .option("--key", arguments.keys, "decrypt with the private key in this file; can be repeated")
+        .option("--timeline", arguments.timeline, "only this timeline, as list names it");
   };
   reads("list", "print the backups").with_output().action([&](cli::Context& context) {
     return show(context, arguments, &backup::Archive::list);
@@ -291,7 +331,19 @@ int main(int argc, char** argv) {
       .with_output()
       .option("--keep", arguments.keep, "keep every moment up to so long before the last one, such as 7d")
       .required()
+      .option("--timeline", arguments.timeline, "only this timeline; default: each by itself")
       .action([&](cli::Context& context) { return prune(context, arguments); });
+  command("drop", "remove all backups of one timeline", "")
+      .with_output()
+      .option("--timeline", arguments.timeline, "its name, as list shows it")
+      .required()
+      .action([&](cli::Context& context) { return show(context, arguments, &backup::Archive::drop); });
+  arguments.cluster.add_to(command("forget", "tell the cluster that no more backups go to this place", ""))
+      .action([&](cli::Context& context) {
+        return arguments.cluster.run(context, false, [&](backup::Connection& connection) {
+          return backup::forget_destination(connection, arguments.path);
+        });
+      });
   command("probe", "try to write, read and remove a small file", "").action([&](cli::Context&) { return probe(arguments); });
   tool.command("keygen", "make a key pair for encrypted backups")
       .option("file", arguments.path, "the new file of the private key; the public one goes into FILE.pub")

@@ -62,10 +62,8 @@ TEST_CASE("credentials come from variables, then files, then a command") {
   CHECK(found() == Credentials{});
 }
 
-TEST_CASE("growing parts stay within the limits of S3") {
-  uint64_t bytes = 0;
-  for (size_t parts = 0; parts < 1000; ++parts) bytes += growing_part_bytes(parts);
-  CHECK(bytes / (1 << 30) == 799);
-  CHECK(growing_part_bytes(0) >= (5U << 20));
-  CHECK(growing_part_bytes(9999) <= (5ULL << 30));
+TEST_CASE("equal parts stay within the limits of S3") {
+  for (uint64_t bytes = 1; bytes < (uint64_t{2} << 40); bytes *= 3) CHECK(fitting_part_bytes(bytes) * 1000 >= bytes * 19 / 10);
+  CHECK(fitting_part_bytes(0) >= (5U << 20));
+  CHECK(fitting_part_bytes(UINT64_MAX) <= (5ULL << 30));
 }
