@@ -97,6 +97,11 @@ class Act {
     const auto placed = Driver{cluster_, survey, patience_to_copy}.drive(
         range_, [&](const policy::RangeState& state, const Survey&) -> Result<policy::ReplicaGoal> {
           if (state.range.epoch != epoch_) return changed(range_);
+          if (action.by_rule) return action.goal;
+          // U15: choosing the number that a range already has does not change its epoch.
+          const auto counts = read_replica_counts(cluster_);
+          if (!counts) return std::unexpected(counts.error());
+          if (counts->highest(state.range.span, action.voters) != action.voters) return changed(range_);
           return action.goal;
         });
     return placed ? Result<void>{} : std::unexpected(placed.error());

@@ -81,6 +81,7 @@ Result<policy::RangeState> Driver::drive(RangeId range, const Choose& choose) {
     if (auto kept = claim->keep(); !kept) return std::unexpected(kept.error());
     if (auto waited = cluster_.pause(pause_between_looks); !waited) return std::unexpected(waited.error());
   }
+  if (auto kept = claim->keep(); !kept) return std::unexpected(kept.error());  // `choose` may store its choice
   const auto goal = choose(*state, survey_);
   if (!goal) return std::unexpected(goal.error());
   std::string waits_for = "for a leader";

@@ -72,6 +72,7 @@ class Diagnosis {
       oracles();
       disks();
       weak_ranges();
+      missing_replicas();
       services();
       jobs();
       backup();
@@ -201,7 +202,7 @@ class Diagnosis {
         std::ranges::count_if(health_.nodes, [](const NodeHealth& node) { return !node.silence && !node.drained; });
     warn("node", std::move(text),
          fmt::format("on its machine: systemctl start ddb-node@1; or {}: ddb-split drain {}",
-                     std::cmp_less(places, health_.replicas.value_or(0)) ? "add a node, and give this one up" : "give it up",
+                     std::cmp_less(places, health_.replicas) ? "add a node, and give this one up" : "give it up",
                      longest->info.node.value));
   }
 
@@ -256,11 +257,38 @@ class Diagnosis {
       warn("lag", fmt::format("{} {} a replica that is far behind", some("range", ids), verb_for(ids, "has", "have")),
            "stop no other node until it has caught up: ddb-node status");
     }
-    const uint32_t wanted = health_.replicas.value_or(0);
-    if (const auto ids = ranges_that([&](const RangeHealth& range) { return range.voters() < wanted; }); !ids.empty()) {
-      warn("replicas", fmt::format("{} {} fewer than {} replicas", some("range", ids), verb_for(ids, "has", "have"), wanted),
-           fmt::format("upkeep adds them if there are enough nodes: ddb-split why {}", ids.front().value));
+  }
+
+  /// U21. A replica on a node that was written off is missing too.
+  void missing_replicas() {
+    std::set<NodeId> listed;
+    for (const NodeHealth& node : health_.nodes) listed.insert(node.info.node);
+    const auto exists = [&](const proto::ReplicaInfo& replica) { return has_vote(replica) && listed.contains(replica.node); };
+    std::map<size_t, std::vector<RangeId>> lacking;  // by the wanted number
+    for (const auto& [id, range] : health_.ranges) {
+      const auto stored = policy::wanted_replicas(range.descriptor.span, health_.places, health_.replica_counts, health_.replicas);
+      const size_t wanted = std::max<size_t>(stored.voters, range.voters());
+      if (range.is_alive() && range.has_quorum() && std::cmp_less(std::ranges::count_if(range.descriptor.replicas, exists), wanted))
+        lacking[wanted].push_back(id);
     }
+    for (const auto& [wanted, ids] : lacking) {
+      warn("replicas", fmt::format("{} {} fewer than {} replicas", some("range", ids), verb_for(ids, "has", "have"), wanted),
+           remedy_for_missing(ids));
+    }
+  }
+
+  std::string remedy_for_missing(const std::vector<RangeId>& ids) const {
+    std::vector<policy::StoreState> stores;
+    for (const NodeHealth& node : health_.nodes)
+      stores.push_back({{node.info.store, node.info.node}, !node.silence, node.drained, 0, node.full || node.cramped, node.info.locality});
+    for (const RangeId id : ids) {
+      const policy::RangeState state{health_.ranges.at(id).descriptor, {}, {}};
+      const auto& rule = health_.places.at(state.range.span.start).rule;
+      if (policy::spare_places(state, 1, stores, rule).empty() || (rule && !policy::arrange(state, *rule, stores)))
+        return fmt::format("too few nodes can take them: add a node, and see ddb-split why {}", id.value);
+    }
+    if (health_.keeper.empty()) return "start upkeep, which adds them: ddb-split auto";
+    return fmt::format("upkeep adds them: ddb-split why {}", ids.front().value);
   }
 
   void services() {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "env/clock.hpp"
+#include "policy/replica_counts.hpp"
 #include "proto/admin.hpp"
 #include "proto/backup_report.hpp"
 #include "proto/clocks.hpp"
@@ -41,6 +42,7 @@ struct NodeHealth {
   int64_t clock = 0;
   std::optional<uint64_t> disk_reusable{};  // of what is not free: pages that the node can use again; nullopt: it does not tell
   std::optional<proto::Resources> resources{};  // nullopt: it is silent, or of an earlier release
+  bool cramped = false;  // U14: too full to receive replicas
 
   /// Rounded up; zero: unknown.
   uint64_t disk_percent() const;
@@ -105,7 +107,9 @@ struct ClusterHealth {
   std::vector<NodeHealth> nodes{};
   std::map<RangeId, RangeHealth> ranges{};
   std::vector<TableKeys> tables{};                        // read only if some range is in trouble
-  std::optional<uint32_t> replicas{};                     // that every range should have; nullopt: rules of placement decide
+  uint32_t replicas = 0;  // config/replicas; zero: unknown
+  policy::ReplicaCounts replica_counts{};
+  policy::Places places{};
   std::string keeper{};                                   // who looks after the ranges; empty: nobody
   Duration repair_after{};                                // U13
   std::vector<std::string> gateways{};                    // addresses of those that serve clients

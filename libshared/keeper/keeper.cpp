@@ -22,6 +22,7 @@ constexpr size_t actions_max = 16;                           // at a time
 constexpr Duration grace = std::chrono::seconds{5};          // for what others would wait for, at the end
 constexpr Duration repeat_after = std::chrono::minutes{10};  // what still stands is told again
 constexpr Duration load_followed = std::chrono::minutes{1};  // a split resets the figures that show a load
+constexpr Duration repair_followed = std::chrono::seconds{15};
 constexpr Duration turn_pause = std::chrono::milliseconds{20};
 
 }  // namespace
@@ -116,6 +117,9 @@ Result<void> Keeper::look() {
   auto rules = read_rules(cluster_);
   if (!rules) return std::unexpected(rules.error());
   upkeep_.rules = *std::move(rules);
+  auto counts = read_replica_counts(cluster_);
+  if (!counts) return std::unexpected(counts.error());
+  upkeep_.counts = *std::move(counts);
   const auto gathered = std::make_shared<const Gathered>(*std::move(found));
   for (const auto& complaint : gathered->complaints) {
     if (complaints_.insert(complaint).second) shell_.note(complaint);
@@ -147,6 +151,8 @@ Result<void> Keeper::look() {
 
 void Keeper::begin(const Decision& decision, const std::shared_ptr<const Gathered>& gathered) {
   upkeep_.begin(decision);
+  // A round begins only two copies for each node, and more ranges may be waiting.
+  if (decision.job == policy::Job::repair) follows_until_ = std::max(follows_until_, cluster_.now() + repair_followed);
   const bool copies = std::holds_alternative<policy::MoveAction>(decision.action) ||
                       std::holds_alternative<policy::PlaceAction>(decision.action) ||
                       std::holds_alternative<policy::ReadersAction>(decision.action);

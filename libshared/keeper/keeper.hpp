@@ -37,7 +37,7 @@ class Keeper {
   Result<void> run() { return options_.dry_run ? watch() : serve(); }
   void stop() { stopping_ = true; }
   bool stopping() const { return stopping_; }
-  /// Whether ranges have been filling fast, so that the next round should come early (U5).
+  /// Whether ranges have been filling fast or are being repaired, so that the next round should come early (U5).
   bool follows_load() const { return cluster_.now() < follows_until_; }
 
  private:

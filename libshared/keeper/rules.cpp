@@ -8,6 +8,26 @@ Result<policy::PlaceRules> read_rules(Cluster& cluster) {
   return policy::read_place_rules(*entries);
 }
 
+Result<policy::ReplicaCounts> read_replica_counts(Cluster& cluster) {
+  const auto stored = cluster.meta().range(policy::replica_counts_key, {});
+  if (!stored) return std::unexpected(stored.error());
+  return policy::ReplicaCounts::read(*stored);
+}
+
+Result<void> choose_replica_count(Cluster& cluster, const env::KeySpan& span, uint32_t voters) {
+  const Bytes key = policy::replica_counts_key;
+  for (;;) {
+    const auto stored = cluster.meta().range(key, {});
+    if (!stored) return std::unexpected(stored.error());
+    auto counts = policy::ReplicaCounts::read(*stored);
+    counts.choose(span, voters);
+    const Revision seen = stored->entries.empty() ? Revision{} : stored->entries.front().mod_revision;
+    const auto written = cluster.meta().txn({{key, seen}}, {{key, counts.encode(), {}, {}}});
+    if (!written) return std::unexpected(written.error());
+    if (written->succeeded) return {};
+  }
+}
+
 Result<void> set_ahead(Cluster& cluster, const proto::RangeDescriptor& range, uint32_t ahead_ms) {
   const Instant deadline = cluster.now() + cluster.patience();
   const proto::AheadRequest request{range.id, range.span.start, ahead_ms, range.epoch};

@@ -123,6 +123,11 @@ Result<ReplicaGoal> spread(const RangeState& state, size_t replicas, const std::
   return goal;
 }
 
+std::vector<Place> spare_places(const RangeState& state, size_t count, const std::vector<StoreState>& stores,
+                                const std::optional<PlaceRule>& rule) {
+  return choose_places(state, count, bar_others(stores, rule, {}), localities(state, stores, {}));
+}
+
 Result<ReplicaGoal> evacuate(const RangeState& state, StoreId store, const std::vector<StoreState>& stores) {
   ReplicaGoal goal{{}, {store}};
   if (!votes(state, store)) return goal;

@@ -38,6 +38,10 @@ Error refusal(const StoreState& store);
 /// that was broken off is gone on with. Replicas stand as far apart as they can (Y1). refused: there are no stores for so many.
 Result<ReplicaGoal> spread(const RangeState& state, size_t replicas, const std::vector<StoreState>& stores);
 
+/// U21: up to `count` stores that can take another voter of the range, within the regions of its rule.
+std::vector<Place> spare_places(const RangeState& state, size_t count, const std::vector<StoreState>& stores,
+                                const std::optional<PlaceRule>& rule);
+
 /// What `store` has of the range goes to another one. refused: there is none.
 Result<ReplicaGoal> evacuate(const RangeState& state, StoreId store, const std::vector<StoreState>& stores);
 

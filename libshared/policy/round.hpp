@@ -9,7 +9,7 @@ namespace ddb::policy {
 class Round {
  public:
   Round(const Figures& reports, const Thresholds& thresholds, Timestamp time, RangeId asked, History& seen, Memory& known,
-        const PlaceRules& rules)
+        const PlaceRules& rules, const ReplicaCounts& counts)
       : figures{reports},
         limits{thresholds},
         now{time},
@@ -18,6 +18,7 @@ class Round {
         snapshot{figures, thresholds, seen.loads},
         places{rules, regions_of(figures.nodes)},
         replacements{find_replacements(figures)},
+        counts_{counts},
         asked_{asked} {}
 
   const Figures& figures;
@@ -31,6 +32,7 @@ class Round {
   std::vector<Decision> decisions;
   std::vector<const SplitAction*> splits_under_way;  // for load, from earlier rounds
 
+  WantedReplicas wanted(const RangeView& range) const { return wanted_replicas(range.range.span, places, counts_, limits.replicas); }
   bool is_asked(const RangeView& range) const { return range.range.id == asked_; }
   void tell(Job job, const RangeView& range, std::string reason) {
     decisions.push_back({job, range.range.id, range.range.epoch, std::move(reason), {}});
@@ -49,6 +51,7 @@ class Round {
   bool can_copy(const RangeView& range, NodeId to);
 
  private:
+  const ReplicaCounts& counts_;
   const RangeId asked_;
 };
 
@@ -61,6 +64,10 @@ struct Hot {
 std::optional<Hot> find_hot(const Round& round, const RangeView& range);
 /// Stores of learners that are there to be read, by U10 or a rule.
 std::vector<StoreId> readers_of(const Round& round, const RangeView& range);
+/// Adds these readers to the goal, so that the change keeps them.
+void keep_readers(const Round& round, const RangeView& range, ReplicaGoal& goal);
+/// Whether Round::can_copy() allows each new replica of the goal.
+bool can_copy_all(Round& round, const RangeView& range, const ReplicaGoal& goal);
 
 constexpr uint32_t snapshots_max = 2;
 

@@ -16,6 +16,7 @@ struct Thresholds {
   uint64_t split_network = 1'000'000'000;            // bytes a second, in and out (U6)
   Duration repair_after = std::chrono::minutes{5};   // U13
   Duration balance_after = std::chrono::minutes{5};  // U9
+  uint32_t replicas = 3;                             // U21
 
   bool operator==(const Thresholds&) const = default;
 };

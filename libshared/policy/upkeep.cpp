@@ -102,7 +102,7 @@ const char* name_of(Job job) {
 
 std::vector<Decision> Upkeep::decide(const Figures& figures, const Thresholds& limits, Timestamp now, RangeId asked) {
   forget_old(memory, now);
-  Round round{figures, limits, now, asked, history_, memory, rules};
+  Round round{figures, limits, now, asked, history_, memory, rules, counts};
   notice_silence(round);
   notice_spans(round);
   for (const auto& [id, decision] : under_way_) {
@@ -212,6 +212,8 @@ void Round::foresee(RangeView& range, const Action& action) {
                         },
                         [&](const ReadersAction& readers) { receive(readers.places); },
                         [&](const PlaceAction& place) {
+                          const auto source = snapshot.nodes.find(range.led_by());
+                          if (source != snapshot.nodes.end() && !place.goal.present.empty()) ++source->second.snapshots;
                           receive(place.goal.present);
                           receive(place.goal.readers);
                         },

@@ -11,12 +11,13 @@
 
 #include "policy/cluster_snapshot.hpp"
 #include "policy/memory.hpp"
+#include "policy/replica_counts.hpp"
 
 namespace ddb::policy {
 
 /// What a decision is for, in the order in which they are made.
 enum class Job : uint8_t {
-  repair,   // of ranges with replicas on nodes that are gone (U13)
+  repair,   // of ranges whose replicas are on dead nodes (U13), damaged, or too few (U21)
   place,    // where rules want ranges (Y2)
   room,     // on stores that are nearly full (U14)
   drain,    // of nodes that are to be emptied
@@ -73,11 +74,12 @@ struct ReadersAction {
 
   bool operator==(const ReadersAction&) const = default;
 };
-/// Y2: what the range's rule wants of its replicas.
+/// Y2, U21: the replicas that the range should have.
 struct PlaceAction {
   uint32_t voters = 0;  // in all
   ReplicaGoal goal;
   std::optional<uint32_t> ahead_ms{};  // instead: E1
+  bool by_rule = true;  // false: `voters` is a chosen number, or config/replicas
 
   bool operator==(const PlaceAction&) const = default;
 };
@@ -136,6 +138,7 @@ class Upkeep {
 
   Memory memory;
   PlaceRules rules;  // as the metadata has them now
+  ReplicaCounts counts;
 
  private:
   std::map<RangeId, Decision> under_way_;

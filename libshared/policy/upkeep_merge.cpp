@@ -87,6 +87,7 @@ std::string why_too_much(const Round& round, const RangeView& left, const RangeV
 /// Empty: they are to be merged, once they are on the same nodes. `steps_min`: of the figures of each.
 std::string why_not(const Round& round, const RangeView& left, const RangeView& right, size_t steps_min = steps_to_merge) {
   if (round.places.border(right.range.span.start) != nullptr) return "a rule of ddb-split place ends between them";
+  if (round.wanted(left).voters != round.wanted(right).voters) return "they are to have different numbers of replicas";
   const auto cut = round.memory.cuts.find(right.range.span.start);
   if (cut == round.memory.cuts.end() || cut->second.merged) return "they were split by hand, and stay so";
   const Duration age = time_since(cut->second.made, round.now), hold = hold_of(cut->second.times);

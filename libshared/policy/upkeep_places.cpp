@@ -1,4 +1,4 @@
-// Replicas that have to go elsewhere: of dead nodes, of full stores, of nodes that are drained.
+// Adds missing replicas, and moves those that are damaged, or on nodes that are dead, full or drained.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -36,10 +36,10 @@ bool is_region_silent(const ClusterSnapshot& snapshot, const NodeView& node) {
 }
 
 /// What the node has of the range goes to another one, as `ddb-split drain` would have it.
-bool replace(Round& round, Job job, RangeView& range, const NodeView& from, const std::string& why) {
+bool replace(Round& round, Job job, RangeView& range, const Place& from, const std::string& why) {
   const RangeState state{range.range, range.leader, {}, {}};
   const auto& rule = round.places.at(range.range.span.start).rule;
-  const StoreId leaver = from.store.place.store;
+  const StoreId leaver = from.store;
   const auto goal = evacuate(state, leaver, bar_others(round.snapshot.stores(), rule, leaver));
   if (!goal) {
     round.tell(job, range, fmt::format("{}: {}: {}", why, goal.error().message, goal.error().hint));
@@ -51,33 +51,45 @@ bool replace(Round& round, Job job, RangeView& range, const NodeView& from, cons
     round.explain(job, range, "due when other copies are done: two at a time go in and out of a node");
     return false;
   }
-  round.act(job, range, why, MoveAction{from.store.place, to, readers_of(round, range)});
+  round.act(job, range, why, MoveAction{from, to, readers_of(round, range)});
   return true;
 }
 
-void repair_one(Round& round, RangeView& range) {
+/// Why a node does not answer, and how long its replicas still wait for it.
+struct Absence {
+  std::string reason;
+  Duration left{};
+};
+
+/// Returns nullopt if the node answers.
+std::optional<Absence> absence_of(const Round& round, NodeId id) {
+  const auto found = round.snapshot.nodes.find(id);
+  if (found == round.snapshot.nodes.end()) return Absence{fmt::format("node {} is written off", id.value)};  // N4
+  const NodeView& node = found->second;
+  if (node.store.answers) return std::nullopt;
+  if (round.replacements.contains(id))  // U20
+    return Absence{fmt::format("node {} is replaced by node {}", id.value, round.replacements.at(id).value)};
+  const Duration patience =
+      is_region_silent(round.snapshot, node) ? std::max(region_patience, round.limits.repair_after) : round.limits.repair_after;
+  return Absence{fmt::format("node {} is silent for {}", id.value, text_of(node.silent)), patience - node.silent};
+}
+
+void replace_absent(Round& round, RangeView& range) {
   for (const auto& replica : range.range.replicas) {
-    const auto found = round.snapshot.nodes.find(replica.node);
-    if (found == round.snapshot.nodes.end() || found->second.store.answers || replica.role == proto::ReplicaRole::learner)
-      continue;
-    const NodeView& node = found->second;
-    const Duration patience =
-        is_region_silent(round.snapshot, node) ? std::max(region_patience, round.limits.repair_after) : round.limits.repair_after;
-    const bool replaced = round.replacements.contains(replica.node);  // U20
-    const std::string silent =
-        replaced ? fmt::format("node {} is replaced by node {}", replica.node.value, round.replacements.at(replica.node).value)
-                 : fmt::format("node {} is silent for {}", replica.node.value, text_of(node.silent));
+    const auto absence = absence_of(round, replica.node);
+    if (!absence || replica.role == proto::ReplicaRole::learner) continue;
+    const std::string& silent = absence->reason;
     const uint64_t living = count_living(round.snapshot, range.range), voters = count_voters(range.range);
-    if (node.silent < patience && !replaced) {
+    if (absence->left > Duration{}) {
       if (round.is_asked(range))
-        round.tell(Job::repair, range, fmt::format("{}: copied elsewhere in {}", silent, text_of(patience - node.silent)));
+        round.tell(Job::repair, range, fmt::format("{}: copied elsewhere in {}", silent, text_of(absence->left)));
     } else if (living * 2 <= voters) {
       round.tell(
           Job::repair, range,
           fmt::format("{}: {} of {} replicas are left, too few to agree: start their nodes, or see ddb-split recover-quorum",
                       silent, living, voters));
       return;
-    } else if (!round.is_free(Job::repair, range, true) || replace(round, Job::repair, range, node, silent)) {
+    } else if (!round.is_free(Job::repair, range, true) || replace(round, Job::repair, range, {replica.store, replica.node}, silent)) {
       return;
     }
   }
@@ -86,19 +98,66 @@ void repair_one(Round& round, RangeView& range) {
 /// A change that was given up halfway leaves a learner. On a node that is gone it keeps the range awake, and its log long, until some
 /// other change, which may never come.
 void forget_learner(Round& round, RangeView& range) {
-  const NodeView* gone = nullptr;
+  std::string gone;
   for (const auto& replica : range.range.replicas) {
     if (replica.role != proto::ReplicaRole::learner) continue;
     const auto found = round.snapshot.nodes.find(replica.node);
-    if (found == round.snapshot.nodes.end()) return;
-    if (found->second.silent < round.limits.repair_after && !round.replacements.contains(replica.node))
+    const bool is_listed = found != round.snapshot.nodes.end();
+    if (is_listed && found->second.silent < round.limits.repair_after && !round.replacements.contains(replica.node))
       return;  // somebody may be at it
-    gone = &found->second;
+    gone = is_listed ? "silent for " + text_of(found->second.silent) : "written off";
   }
-  if (gone == nullptr || !readers_of(round, range).empty()) return;
+  if (gone.empty() || !readers_of(round, range).empty()) return;
   if (!round.is_free(Job::repair, range)) return;
-  round.act(Job::repair, range,
-            fmt::format("a replica that never voted is on a node that is silent for {}", text_of(gone->silent)), ReadersAction{});
+  round.act(Job::repair, range, "a replica that never voted is on a node that is " + gone, ReadersAction{});
+}
+
+/// U21. Returns false if the range has enough voters.
+bool add_missing(Round& round, RangeView& range) {
+  const WantedReplicas wanted = round.wanted(range);
+  const uint64_t voters = count_voters(range.range);
+  if (voters >= wanted.voters) return false;
+  const RangeState state{range.range, range.leader, {}, {}};
+  const auto stores = round.snapshot.stores();
+  const auto& rule = round.places.at(range.range.span.start).rule;
+  // Y4 leaves a range alone whose rule cannot be kept, but not with fewer copies than it would have without the rule.
+  if (!round.places.borders(range.range.span).empty() || (rule && (voters >= round.limits.replicas || arrange(state, *rule, stores)))) {
+    round.explain(Job::repair, range, "it has too few replicas, and a rule places them: see the next line");
+    return true;
+  }
+  const std::string why = fmt::format("it has {} of the {} replicas that {} asks for", voters, wanted.voters, wanted.source);
+  ReplicaGoal goal{spare_places(state, wanted.voters - voters, stores, rule)};
+  keep_readers(round, range, goal);
+  if (goal.present.empty()) {
+    round.tell(Job::repair, range, why + ", and no node can take another: start a node, undrain one, or make room on one");
+  } else if (!can_copy_all(round, range, goal)) {
+    if (round.is_asked(range)) round.tell(Job::repair, range, why + ": due when other copies are done");
+  } else if (round.is_free(Job::repair, range, true)) {
+    round.act(Job::repair, range, why, PlaceAction{.voters = wanted.voters, .goal = std::move(goal), .by_rule = rule.has_value()});
+  }
+  return true;
+}
+
+/// H1. Returns false if no voter is damaged.
+bool replace_damaged(Round& round, RangeView& range) {
+  if (range.figures == nullptr) return false;
+  for (const ReplicaId id : range.figures->damaged) {
+    const auto* replica = proto::find_replica(range.range, id);
+    if (replica == nullptr || replica->role == proto::ReplicaRole::learner) continue;
+    if (round.is_free(Job::repair, range, true))
+      replace(round, Job::repair, range, {replica->store, replica->node}, fmt::format("its replica on node {} is damaged", replica->node.value));
+    return true;
+  }
+  return false;
+}
+
+void repair_one(Round& round, RangeView& range, uint64_t living) {
+  if (living < count_voters(range.range)) return replace_absent(round, range);
+  const bool is_weak = replace_damaged(round, range) || add_missing(round, range);
+  if (!range.busy) forget_learner(round, range);
+  if (is_weak || range.busy || !round.is_asked(range)) return;
+  const WantedReplicas wanted = round.wanted(range);
+  round.tell(Job::repair, range, fmt::format("no: all its replicas are on nodes that answer, and {} asks for {}", wanted.source, wanted.voters));
 }
 
 /// The coldest first.
@@ -115,17 +174,9 @@ std::vector<RangeView*> ranges_on(Round& round, NodeId node) {
 
 void repair_ranges(Round& round) {
   std::vector<std::pair<uint64_t, RangeView*>> order;
-  for (RangeView& range : round.snapshot.ranges) {
-    const uint64_t living = count_living(round.snapshot, range.range);
-    if (living < count_voters(range.range)) {
-      order.emplace_back(living, &range);
-      continue;
-    }
-    forget_learner(round, range);
-    if (!range.busy) round.explain(Job::repair, range, "no: all its replicas are on nodes that answer");
-  }
+  for (RangeView& range : round.snapshot.ranges) order.emplace_back(count_living(round.snapshot, range.range), &range);
   std::ranges::stable_sort(order, {}, [](const auto& one) { return one.first; });
-  for (const auto& [living, range] : order) repair_one(round, *range);
+  for (const auto& [living, range] : order) repair_one(round, *range, living);
 }
 
 void make_room(Round& round) {
@@ -135,7 +186,7 @@ void make_room(Round& round) {
     for (RangeView* range : ranges_on(round, id)) {
       if (node.snapshots >= snapshots_max) break;
       // Where one finds no place, no other would.
-      if (round.is_free(Job::room, *range) && !replace(round, Job::room, *range, node, why)) break;
+      if (round.is_free(Job::room, *range) && !replace(round, Job::room, *range, node.store.place, why)) break;
     }
   }
 }
@@ -145,7 +196,7 @@ void drain_nodes(Round& round) {
     if (!node.store.draining || !node.store.answers) continue;
     for (RangeView* range : ranges_on(round, id)) {
       if (round.is_free(Job::drain, *range))
-        replace(round, Job::drain, *range, node, fmt::format("node {} is drained", id.value));
+        replace(round, Job::drain, *range, node.store.place, fmt::format("node {} is drained", id.value));
     }
   }
 }

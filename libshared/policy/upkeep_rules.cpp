@@ -21,20 +21,6 @@ std::string text_of_places(const PlaceRule& rule) {
   return text;
 }
 
-/// U10: those that are read much stay.
-void keep_readers(const Round& round, const RangeView& range, ReplicaGoal& goal) {
-  for (const StoreId store : readers_of(round, range)) {
-    const auto* replica = proto::find_replica(range.range, store);
-    const auto is_there = [&](const std::vector<Place>& places) { return std::ranges::count(places, store, &Place::store) > 0; };
-    if (!is_there(goal.present) && !is_there(goal.readers)) goal.readers.push_back({store, replica->node});
-  }
-}
-
-bool can_copy_all(Round& round, const RangeView& range, const ReplicaGoal& goal) {
-  const auto is_calm = [&](const Place& place) { return range.has(place.node) || round.can_copy(range, place.node); };
-  return std::ranges::all_of(goal.present, is_calm) && std::ranges::all_of(goal.readers, is_calm);
-}
-
 /// E1, once the replicas stand where the rule wants them. False: that is as it should be.
 bool follow_ahead(Round& round, RangeView& range, bool global) {
   const uint32_t wanted = global ? global_ahead_ms : 0;
@@ -93,6 +79,19 @@ void follow(Round& round, RangeView& range, const PlaceRule& rule, const std::ve
 }
 
 }  // namespace
+
+void keep_readers(const Round& round, const RangeView& range, ReplicaGoal& goal) {
+  for (const StoreId store : readers_of(round, range)) {
+    const auto* replica = proto::find_replica(range.range, store);
+    const auto is_there = [&](const std::vector<Place>& places) { return std::ranges::count(places, store, &Place::store) > 0; };
+    if (!is_there(goal.present) && !is_there(goal.readers)) goal.readers.push_back({store, replica->node});
+  }
+}
+
+bool can_copy_all(Round& round, const RangeView& range, const ReplicaGoal& goal) {
+  const auto is_calm = [&](const Place& place) { return range.has(place.node) || round.can_copy(range, place.node); };
+  return std::ranges::all_of(goal.present, is_calm) && std::ranges::all_of(goal.readers, is_calm);
+}
 
 void follow_rules(Round& round) {
   const std::vector<StoreState> stores = round.snapshot.stores();

@@ -71,13 +71,14 @@ struct RangeFigures {
   uint32_t ahead_per_1000 = 0;      // of the last ten minutes or so, in which other replicas told it as well (E4)
   uint64_t joint = 0;               // prepares in the last minute whose anchors are in other ranges (U16),
   std::vector<Bytes> anchors{};     // and the last 32 of these, or their beginnings
+  std::vector<ReplicaId> damaged{};  // H1; empty if this replica is damaged too, or the range has stopped
 
   bool operator==(const RangeFigures&) const = default;
   static constexpr auto fields() {
     return FieldList<&RangeFigures::descriptor, &RangeFigures::replica, &RangeFigures::leader, &RangeFigures::rows,
                      &RangeFigures::bytes, &RangeFigures::steps, &RangeFigures::sample, &RangeFigures::inserted,
                      &RangeFigures::appended, &RangeFigures::requests_per_1000s, &RangeFigures::refused_percent,
-                     &RangeFigures::ahead_ms, &RangeFigures::ahead_per_1000, &RangeFigures::joint, &RangeFigures::anchors>{};
+                     &RangeFigures::ahead_ms, &RangeFigures::ahead_per_1000, &RangeFigures::joint, &RangeFigures::anchors, &RangeFigures::damaged>{};
   }
 };
 

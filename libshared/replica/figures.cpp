@@ -106,12 +106,24 @@ std::set<RangeId> Figures::worth_telling(const proto::FiguresRequest& of, Instan
   take_first(std::move(full), told_max, ranges);
   take_first(std::move(busiest), busiest_told, ranges);
   take_first(std::move(away), told_max, ranges);
-  add_in_turn(ranges, of.all_up_to / share_in_turn, now);
+  add_in_turn(ranges, of.all_up_to / share_in_turn);
+  add_cold_pairs(ranges, now);
   return ranges;
 }
 
 /// Each question goes on where the last one ended: so all of them come up in time, though none of them has to.
-void Figures::add_in_turn(std::set<RangeId>& ranges, size_t others, Instant now) {
+void Figures::add_in_turn(std::set<RangeId>& ranges, size_t count) {
+  auto at = replicas_.after(told_up_to_);
+  for (size_t i = 0; i < replicas_.size() && count > 0; ++i, ++at) {
+    if (at == replicas_.end()) at = replicas_.begin();
+    told_up_to_ = at->first;
+    if (!at->second->leads()) continue;
+    ranges.insert(at->first);
+    --count;
+  }
+}
+
+void Figures::add_cold_pairs(std::set<RangeId>& ranges, Instant now) {
   size_t pairs = 0;
   const size_t looked_at = std::min(replicas_.size(), looked_at_in_turn);
   auto at = replicas_.after(looked_up_to_);
@@ -120,10 +132,6 @@ void Figures::add_in_turn(std::set<RangeId>& ranges, size_t others, Instant now)
     looked_up_to_ = at->first;
     const Replica& left = *at->second;
     if (!left.leads()) continue;
-    if (others > 0) {
-      --others;
-      ranges.insert(left.range());
-    }
     const Replica* right = replicas_.right_of(left);
     if (right == nullptr || share_of_limits(left, limits_, now) + share_of_limits(*right, limits_, now) >= cold) continue;
     ranges.insert({left.range(), right->range()});
@@ -148,6 +156,8 @@ proto::FiguresReply Figures::tell(const proto::FiguresRequest& of, Instant now) 
     if (!all && !wanted.contains(range)) continue;
     reply.ranges.push_back(replica->figures(now));
     reply.ranges.back().refused_percent = static_cast<uint32_t>(100 * shedding_.refused_share(range));
+    const auto* health = replica->health();
+    if (health != nullptr && !health->stopped && !replica->damaged()) reply.ranges.back().damaged = health->damaged;
   }
   return reply;
 }

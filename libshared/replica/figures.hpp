@@ -27,13 +27,15 @@ class Figures {
 
  private:
   std::set<RangeId> worth_telling(const proto::FiguresRequest& of, Instant now);
-  void add_in_turn(std::set<RangeId>& ranges, size_t others, Instant now);
+  void add_in_turn(std::set<RangeId>& ranges, size_t count);
+  void add_cold_pairs(std::set<RangeId>& ranges, Instant now);
 
   Replicas& replicas_;
   Shedding& shedding_;
   proto::LoadLimits limits_;
   std::set<RangeId> busy_;
-  RangeId looked_up_to_;  // for ranges that come up in turn
+  RangeId told_up_to_;    // the cursor of add_in_turn()
+  RangeId looked_up_to_;  // the cursor of add_cold_pairs()
 };
 
 }  // namespace ddb::replica

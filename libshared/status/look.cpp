@@ -13,6 +13,7 @@
 #include "keeper/backup_health.hpp"
 #include "keeper/leader_election.hpp"
 #include "keeper/nodes.hpp"
+#include "policy/cluster_snapshot.hpp"
 #include "policy/memory.hpp"
 #include "policy/place_rules.hpp"
 #include "policy/retired.hpp"
@@ -220,10 +221,13 @@ class Looker {
   void read_settings() {
     const env::MetaRange settings = read_under(proto::config_prefix);
     std::vector<std::string> complaints;  // upkeep tells these
-    health_.repair_after = policy::read_thresholds(settings, complaints).repair_after;
-    const auto replicas = std::ranges::find(settings.entries, proto::config_replicas, &env::MetaEntry::key);
-    if (replicas != settings.entries.end() && read_under(policy::place_prefix).entries.empty())
-      health_.replicas = proto::parse_level(replicas->value);  // any small number
+    thresholds_ = policy::read_thresholds(settings, complaints);
+    health_.repair_after = thresholds_.repair_after;
+    health_.replicas = thresholds_.replicas;
+    health_.replica_counts = policy::ReplicaCounts::read(read(policy::replica_counts_key));
+    std::vector<proto::NodeInfo> nodes;
+    for (const auto& node : health_.nodes) nodes.push_back(node.info);
+    health_.places = {policy::read_place_rules(read_under(policy::place_prefix)), policy::regions_of(nodes)};
   }
 
   void read_disks() {
@@ -239,6 +243,7 @@ class Looker {
         node.disk_size = as_df ? figures->disk_used + figures->disk_available : figures->disk_size;
         node.disk_free = as_df ? figures->disk_available : figures->disk_free;
         if (as_df) node.disk_reusable = figures->disk_reusable;
+        node.cramped = policy::is_cramped(*figures, thresholds_.split_bytes);
         node.resources = figures->resources;
         if (!figures->steps.empty()) node.requests = static_cast<uint64_t>(rates_of(figures->steps.front()).requests);
       }
@@ -314,6 +319,7 @@ class Looker {
   client::ClusterClient cluster_;
   client::LoopScheduler scheduler_{loop_};
   client::AdminClient admin_client_{cluster_, scheduler_};
+  policy::Thresholds thresholds_;
   Look look_;
   keeper::ClusterHealth& health_ = look_.health;
   Result<void> so_far_;  // the first error of the metadata

@@ -145,7 +145,8 @@ int main(int argc, char** argv) {
       .action(with_replicas(split::move));
   change("replicas", "set the number of replicas of a range")
       .option("range", replicas.range, "range id").required()
-      .option("count", replicas.count, "number of replicas").required().between(1, policy::replicas_max)
+      .option("count", replicas.count, "number of replicas").between(1, policy::replicas_max)
+      .flag("--default", replicas.by_default, "instead of a count: follow config/replicas again")
       .action(with_replicas(split::set_count));
   change("readers", "set which nodes have additional replicas of a range for reads of the past")
       .option("range", replicas.range, "range id").required()

@@ -9,6 +9,7 @@
 
 #include "cli/progress.hpp"
 #include "keeper/driver.hpp"
+#include "keeper/rules.hpp"
 #include "nodes.hpp"
 #include "places.hpp"
 #include "proto/replicas.hpp"
@@ -85,6 +86,16 @@ Result<void> mark(Session& session, uint64_t node, std::optional<Bytes> value) {
   return {};
 }
 
+/// U21: stores the number before any replica changes, or upkeep would undo the change. A number that is refused is not stored.
+Result<policy::ReplicaGoal> choose_count(Session& session, const ReplicasOptions& options, const policy::RangeState& state, const Survey& survey) {
+  const auto limits = options.by_default ? read_limits(session) : policy::Thresholds{};
+  if (!limits) return std::unexpected(limits.error());
+  auto goal = policy::spread(state, options.by_default ? std::min<size_t>(limits->replicas, policy::replicas_max) : options.count, survey.stores());
+  if (!goal) return goal;
+  const auto stored = keeper::choose_replica_count(session.hands, state.range.span, static_cast<uint32_t>(options.count));
+  return stored ? goal : std::unexpected(stored.error());
+}
+
 }  // namespace
 
 Result<void> move(Session& session, const ReplicasOptions& options) {
@@ -114,11 +125,12 @@ Result<void> move(Session& session, const ReplicasOptions& options) {
 }
 
 Result<void> set_count(Session& session, const ReplicasOptions& options) {
+  if (options.by_default == (options.count != 0)) return fail(Code::usage, "give either a count or --default", "see ddb-split replicas --help");
   const auto places = read_places(session);
   if (!places) return std::unexpected(places.error());
   return drive_one(session, options, [&](const policy::RangeState& state, const Survey& survey) -> Result<policy::ReplicaGoal> {
     const auto& rule = places->at(state.range.span.start).rule;
-    if (!rule) return policy::spread(state, options.count, survey.stores());
+    if (!rule) return choose_count(session, options, state, survey);
     if (rule->replicas == options.count) return policy::arrange(state, *rule, survey.stores());
     return fail(Code::refused, fmt::format("range {} has a rule, which wants {} replicas", options.range, rule->replicas), "change the rule: see ddb-split place");
   });

@@ -10,6 +10,7 @@ struct ReplicasOptions {
   uint64_t node = 0;  // from where, or which
   uint64_t to = 0;
   uint64_t count = 0;
+  bool by_default = false;  // instead of a count: as many as config/replicas says
   std::vector<std::string> nodes;  // ids of those that have readers
   std::chrono::microseconds wait = std::chrono::minutes{10};  // with one range
   bool partly = false;  // drain what can be, if not all of it

@@ -54,6 +54,9 @@ Result<void> why(Session& session, uint64_t range) {
   auto rules = keeper::read_rules(session.hands);
   if (!rules) return std::unexpected(rules.error());
   upkeep.rules = *std::move(rules);
+  auto counts = keeper::read_replica_counts(session.hands);
+  if (!counts) return std::unexpected(counts.error());
+  upkeep.counts = *std::move(counts);
   auto decisions = upkeep.decide(gathered->figures, gathered->limits, gathered->now, RangeId{range});
   std::erase_if(decisions, [&](const auto& decision) { return decision.range != RangeId{range}; });
   if (decisions.empty())

@@ -40,6 +40,7 @@ struct ModelCluster {
     Range first{{RangeId{1}, {}, {}, {}, ReplicaId{1}}};
     for (uint64_t i = 1; i <= replicas; ++i) first.descriptor.replicas.push_back(new_replica(first, i));
     ranges.push_back(first);
+    limits.replicas = static_cast<uint32_t>(replicas);
   }
 
   void add_node() {
