@@ -30,7 +30,8 @@ Result<bool> holds_nothing(Cluster& cluster, NodeId node, const policy::Replacem
   return std::ranges::none_of(survey.stores(), is_missed) && survey.ranges_on(node).empty();
 }
 
-/// False: the node has registered again, or another process has written it off.
+}  // namespace
+
 Result<bool> write_off_unchanged(env::Meta& meta, const proto::NodeInfo& node) {
   const Bytes key = proto::node_prefix + proto::meta_id(node.node.value);
   const auto read = meta.range(key, {});
@@ -42,8 +43,6 @@ Result<bool> write_off_unchanged(env::Meta& meta, const proto::NodeInfo& node) {
   if (!written) return std::unexpected(written.error());
   return written->succeeded;
 }
-
-}  // namespace
 
 std::vector<env::MetaOp> write_off_ops(const proto::NodeInfo& node) {
   const std::string id = proto::meta_id(node.node.value);

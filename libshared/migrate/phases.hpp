@@ -16,6 +16,7 @@
 #include "migrate/difference.hpp"
 #include "migrate/pending.hpp"
 #include "sql/catalog/catalog.hpp"
+#include "sql/catalog/migration_attempt.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::migrate {
@@ -27,6 +28,7 @@ std::optional<std::string> needs_one_go(const sql::Schema& before, const Differe
 Result<void> look_at_rows(env::Kv& kv, const sql::Schema& before, const Difference& difference);
 
 /// One at a time, in a fiber of its gateway. Whoever repeats a step goes on where the last one has left off.
+/// Each call works on one attempt, and fails with not_found once another process has finished or aborted that (JB8).
 class Phases {
  public:
   /// What it works with; all must outlive it.
@@ -48,23 +50,33 @@ class Phases {
   /// has none; not_found: it is not done, or its files are not there.
   Result<std::string> revert(const std::string& name, const std::vector<Migration>& all, bool finish);
   /// Whoever works on it stops, and nobody goes on before it is taken back.
-  Result<void> pause(const std::string& name, bool paused) { return world_.catalog.pause_migration(name, paused); }
+  Result<void> pause(const std::string& name, bool paused);
   /// How many gateways in a hundred give the new schema to clients that do not say; at least one, but for 0. How many do now.
-  Result<size_t> advance(const std::string& name, uint32_t percent);
+  Result<size_t> advance(const sql::MigrationAttempt& attempt, uint32_t percent);
   /// `force`: though clients ask for the old schema by name; else refused.
   Result<void> finish(const std::string& name, bool force);
   Result<void> abort(const std::string& name);
 
   /// The one that is open. not_found: none is.
   Result<std::string> open() const;
+  /// The present attempt at this migration. It must not outlive World::meta.
+  Result<sql::MigrationAttempt> attempt_at(const std::string& name) const;
 
  private:
+  /// Identifies an attempt, because it does not change while that is open. Nullopt: the migration has none.
+  using Record = std::optional<proto::MigrationRecord>;
+  sql::MigrationAttempt attempt_of(const std::string& name, Record record) const;
+  Result<Record> join(const std::string& name, const std::vector<Migration>& migrations) const;
+  Result<std::string> roll_out(const std::string& name, const Record& record, bool finish);
+  Result<void> finish(const std::string& name, const Record& record, bool force);
+  Result<void> check_pending(const proto::MigrationRecord& record) const;
+  Result<void> commit(sql::Session& session, const sql::MigrationAttempt::Fence& fence) const;
   Result<std::unique_ptr<sql::Session>> session_for(const std::vector<Migration>& migrations, bool& done) const;
   Result<std::string> start(const std::vector<Migration>& migrations, bool finish, const std::string& reverts);
-  Result<void> go_on(const std::string& name) const;
-  Result<void> seed(const sql::OpenMigration& open) const;
+  Result<void> go_on(const sql::MigrationAttempt& attempt) const;
+  Result<void> seed(const sql::MigrationAttempt& attempt, const sql::OpenMigration& open) const;
   Result<std::optional<std::string>> only_in_one_go(const std::vector<Migration>& migrations) const;
-  Result<void> begin(const std::vector<Migration>& migrations, const std::string& reverts);
+  Result<Record> begin(const std::vector<Migration>& migrations, const std::string& reverts);
   Result<void> in_one_go(const std::string& name, const std::vector<Migration>& migrations, const std::string& reverts);
   Result<void> run_all(sql::Session& session, const std::string& name, const std::vector<Migration>& migrations) const;
   Result<void> run(sql::Session& session, const Script& script) const;

@@ -48,11 +48,12 @@ struct MigrationRecord {
   uint64_t done_ms = 0;              // zero: it is open
   std::string who;                   // user@host that started it
   std::string reverts{};             // the migration that it takes back: when it is done, neither is recorded; empty: none
+  uint64_t attempt = 0;              // a timestamp, unique to each start (JB8); zero from releases before 0.5.0
 
   bool operator==(const MigrationRecord&) const = default;
   static constexpr auto fields() {
     return FieldList<&MigrationRecord::order, &MigrationRecord::files, &MigrationRecord::started_ms, &MigrationRecord::done_ms,
-                     &MigrationRecord::who, &MigrationRecord::reverts>{};
+                     &MigrationRecord::who, &MigrationRecord::reverts, &MigrationRecord::attempt>{};
   }
 };
 

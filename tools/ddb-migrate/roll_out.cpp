@@ -134,10 +134,12 @@ class Run {
 
   /// And back, if that turns out to have been too early.
   Result<void> advance(migrate::Phases& phases, const std::string& name, uint32_t percent) {
+    const auto attempt = phases.attempt_at(name);
+    if (!attempt) return std::unexpected(attempt.error());
     const auto schema = database_.catalog().newest_schema();
     if (!schema) return std::unexpected(schema.error());
     const sql::OpenMigration* const was = (*schema)->find_open(name);
-    if (const auto advanced = phases.advance(name, percent); !advanced) return std::unexpected(advanced.error());
+    if (const auto advanced = phases.advance(*attempt, percent); !advanced) return std::unexpected(advanced.error());
     if (order_.watch == Duration{} || was == nullptr) return {};
     migrate::Comparison comparison{std::min<Duration>(watch_patience, order_.watch / 4)};
     for (const Instant end = net::Loop::now() + order_.watch; net::Loop::now() < end;) {
@@ -146,7 +148,7 @@ class Run {
       if (!use) return std::unexpected(use.error());
       const auto worse = comparison.look(*use, net::Loop::now());
       if (!worse) continue;
-      if (auto back = database_.catalog().serve_migration(name, was->gateways, was->all); !back) return back;
+      if (auto back = database_.catalog().serve_migration(*attempt, was->gateways, was->all); !back) return back;
       return fail(Code::failed, "the new schema is worse, so gateways give what they gave before: " + *worse);
     }
     return {};

@@ -34,8 +34,10 @@ Result<policy::Thresholds> read_limits(Session& session) {
 
 Result<void> write_off(Session& session, const proto::NodeInfo& node) {
   client::MetaClient meta{session.cluster.oracle(), session.scheduler};
-  const auto written = meta.txn({}, keeper::write_off_ops(node));
-  return written ? Result<void>{} : std::unexpected(written.error());
+  const auto written = keeper::write_off_unchanged(meta, node);
+  if (!written) return std::unexpected(written.error());
+  if (*written) return {};
+  return fail(Code::try_again, "node " + std::to_string(node.node.value) + " was started or written off meanwhile", "run the command again");
 }
 
 }  // namespace ddb::split

@@ -88,6 +88,7 @@ class Recoverer {
 
   /// For ever: from here on nobody lets them in, nor listens to them.
   Result<void> write_off(const std::vector<proto::NodeInfo>& lost) {
+    if (auto over = check_leases(lost); !over) return over;  // printing the plan may have blocked for long
     for (const auto& node : lost) {
       if (auto written = split::write_off(session_, node); !written) return written;
       session_.context.note(fmt::format("node {} at {} is written off", node.node.value, node.address));
@@ -139,7 +140,7 @@ class Recoverer {
           return recovery->range.id == info->descriptor.id && info->descriptor.epoch.conf >= recovery->order.conf;
         });
         if (done == left.end()) continue;
-        if (auto gone = meta_.txn({}, {{proto::go_alone_key((*done)->order), std::nullopt, {}, {}}}); !gone) return std::unexpected(gone.error());
+        if (auto gone = withdraw((*done)->order); !gone) return gone;
         left.erase(done);
       }
       progress.update(all - left.size(), all);
@@ -158,6 +159,17 @@ class Recoverer {
   const std::vector<proto::NodeInfo>& silent() const { return silent_; }
 
  private:
+  /// JB8: a later recovery may have put its own order under the key.
+  Result<void> withdraw(const proto::GoAlone& order) {
+    const auto stored = meta_.range(proto::go_alone_key(order), {});
+    if (!stored) return std::unexpected(stored.error());
+    for (const auto& entry : stored->entries) {
+      if (entry.value != codec::encode(order)) continue;
+      if (auto gone = meta_.txn({{entry.key, entry.mod_revision}}, {{entry.key, std::nullopt, {}, {}}}); !gone) return std::unexpected(gone.error());
+    }
+    return {};
+  }
+
   Result<std::vector<proto::StoreStatus>> read_stores() {
     const auto addresses = session_.context.oracles();
     if (!addresses) return std::unexpected(addresses.error());

@@ -199,7 +199,9 @@ Result<void> drain(Session& session, const ReplicasOptions& options) {
   std::optional<Error> trouble;
   uint64_t done = 0, left = 0;
   for (const RangeId range : ranges) {
-    const auto moved = driver.drive(range, [&](const policy::RangeState& state, const Survey& seen) {
+    const auto moved = driver.drive(range, [&](const policy::RangeState& state, const Survey& seen) -> Result<policy::ReplicaGoal> {
+      if (std::ranges::any_of(seen.stores(), [&](const auto& store) { return store.place == *node && !store.draining; }))
+        return fail(Code::refused, "it was undrained meanwhile", "drain it again, if that was a mistake");
       return policy::evacuate(state, node->store, policy::bar_others(seen.stores(), places->at(state.range.span.start).rule, node->store));
     });
     if (moved) {

@@ -15,6 +15,7 @@
 #include "shell/same_rows.hpp"
 #include "shell/sqlite_file.hpp"
 #include "shell/text_import.hpp"
+#include "sql/catalog/find_database.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/statistics/table_statistics.hpp"
 #include "sqlite/enrolment.hpp"
@@ -59,11 +60,18 @@ class Adoption {
 
   Result<void> run(gateway::Gateway& gateway) {
     if (auto made = make_database(gateway); !made) return made;
+    const auto number = sql::find_database_number(gateway.meta(), stub_.database);
+    if (!number) return std::unexpected(number.error());
     auto done = fill(gateway);
+    // JB8: while this process hung, its database may have been dropped, and the name given to another.
+    const auto now = sql::find_database_number(gateway.meta(), stub_.database);
+    if (!now && now.error().code != Code::not_found) return std::unexpected(now.error());
+    const bool is_own = now && *now == *number;
+    if (!is_own) done = fail(Code::failed, "database " + stub_.database + " was dropped meanwhile", "adopt the file again");
     if (done) done = choose_writers(gateway, stub_, arguments_.writers);
     meter_.clear();
     if (!done) {
-      (void)gateway.others().drop(stub_.database);
+      if (is_own) (void)gateway.others().drop(stub_.database);
       ::unlink(marker_of(file_).c_str());
     }
     return done;

@@ -142,15 +142,15 @@ Result<SchemaPin> Catalog::pin(const std::string& migration) { return impl_->hol
 
 std::shared_ptr<const Schema> Catalog::schema(const std::string& migration) const { return impl_->gateway.seen_by(migration); }
 Result<void> Catalog::open_migration(const MigrationOrder& order) { return impl_->changer.open_migration(order); }
-Result<void> Catalog::pause_migration(std::string_view name, bool paused) { return impl_->changer.pause_migration(name, paused); }
-Result<void> Catalog::serve_migration(std::string_view name, const std::vector<std::string>& gateways, bool all) {
-  return impl_->changer.serve_migration(name, gateways, all);
+Result<void> Catalog::pause_migration(const MigrationAttempt& attempt, bool paused) { return impl_->changer.pause_migration(attempt, paused); }
+Result<void> Catalog::serve_migration(const MigrationAttempt& attempt, const std::vector<std::string>& gateways, bool all) {
+  return impl_->changer.serve_migration(attempt, gateways, all);
 }
-Result<void> Catalog::finish_migration(std::string_view name, const std::vector<env::MetaOp>& record, bool force) {
+Result<void> Catalog::finish_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record, bool force) {
   if (const auto schema = impl_->gateway.schema(); !force) {
     if (auto none = impl_->clients.none_before(*schema); !none) return none;
   }
-  return impl_->changer.finish_migration(name, record);
+  return impl_->changer.finish_migration(attempt, record);
 }
 Result<void> Catalog::change_client(const std::string& before, const std::string& now) {
   if (!now.empty()) {
@@ -180,10 +180,10 @@ void Catalog::count_statement(const Schema& seen, Duration took, const Error* er
   impl_->use.count(seen.migrated ? Side::after : Side::before, took, error, statement);
 }
 void Catalog::look_ahead(bool ahead) { impl_->gateway.look_ahead(impl_->ahead = ahead); }
-Result<void> Catalog::forget_seeds(std::string_view name) { return impl_->changer.forget_seeds(name); }
+Result<void> Catalog::forget_seeds(const MigrationAttempt& attempt) { return impl_->changer.forget_seeds(attempt); }
 
-Result<void> Catalog::abort_migration(std::string_view name, const std::vector<env::MetaOp>& record) {
-  return impl_->changer.abort_migration(name, record);
+Result<void> Catalog::abort_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record) {
+  return impl_->changer.abort_migration(attempt, record);
 }
 
 Result<std::shared_ptr<const Schema>> Catalog::newest_schema() {

@@ -101,6 +101,7 @@ class Regrouper;
 class RowidFloors;
 class Statistics;
 enum class Side : uint8_t;
+struct MigrationAttempt;
 struct MigrationOrder;
 
 /// Commits the rows of a transaction whose definitions are being committed, `marker` among them. Empty: it has none that others could
@@ -218,16 +219,16 @@ class Catalog {
   /// Rows of new tables come from OpenMigration::seeds, by a session of a gateway that looks ahead: it may name the migration before its
   /// schema can be read. Then they are forgotten.
   void look_ahead(bool ahead);
-  Result<void> forget_seeds(std::string_view name);
+  Result<void> forget_seeds(const MigrationAttempt& attempt);
   /// Nobody goes on with it: open_migration() is refused with try_again, also while it is under way. Or that is taken back.
-  Result<void> pause_migration(std::string_view name, bool paused);
+  Result<void> pause_migration(const MigrationAttempt& attempt, bool paused);
   /// Clients that ask for the new schema get it, and those that do not say at these gateways, or at `all`.
-  Result<void> serve_migration(std::string_view name, const std::vector<std::string>& gateways, bool all);
+  Result<void> serve_migration(const MigrationAttempt& attempt, const std::vector<std::string>& gateways, bool all);
   /// The old schema is closed, and dropped. `record`: is written with that. refused: clients still ask for it by name, and it is not
   /// to be closed by `force`.
-  Result<void> finish_migration(std::string_view name, const std::vector<env::MetaOp>& record, bool force);
+  Result<void> finish_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record, bool force);
   /// The new schema has never been. `record`: as above.
-  Result<void> abort_migration(std::string_view name, const std::vector<env::MetaOp>& record);
+  Result<void> abort_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record);
   /// A client that has named `before` says now that it was written for `now`; empty: it does not say. not_found: nobody knows it; else as
   /// pin().
   Result<void> change_client(const std::string& before, const std::string& now);

@@ -66,8 +66,12 @@ Result<void> JobClaims::save(const Bytes& key, const BackfillCheckpoint& checkpo
 }
 
 Result<void> JobClaims::end(const Bytes& key, const JobOutcome& outcome) {
+  const LeaseId lease = lease_.id();
   return update(key, [&](JobRecord& record) {
-    if (record.owner == lease_.id()) record.owner = {};
+    const std::lock_guard lock{mutex_};
+    const auto claim = claimed_.find(key);
+    if (record.owner && claim != claimed_.end() && claim->second != record.owner) return false;  // JB8: taken over
+    if (record.owner == lease) record.owner = {};
     record.last = outcome;
     return true;
   });

@@ -16,12 +16,21 @@
 
 namespace ddb::sql {
 
+namespace {
+
+std::unexpected<Error> overtaken(const MigrationAttempt& attempt) {
+  return fail(Code::try_again, "another process is working on migration " + attempt.name, "ddb-migrate wait");
+}
+
+}  // namespace
+
 /// Goes on where a gateway that is gone has left off.
-Result<void> SchemaChanger::fill_migration(std::string_view name) {
+Result<void> SchemaChanger::fill_migration(const MigrationAttempt& attempt) {
   for (;;) {
     Schema schema = *gateway_.schema();
-    const OpenMigration* const open = schema.find_open(name);
-    if (open == nullptr) return not_open(name);
+    const auto found = find(schema, attempt);
+    if (!found) return std::unexpected(found.error());
+    const OpenMigration* const open = *found;
     if (open->step == MigrationStep::undoing)
       return fail(Code::try_again, "migration " + open->name + " is being aborted", "abort it again");
     if (auto may = goes_on(schema); !may) return may;
@@ -29,9 +38,9 @@ Result<void> SchemaChanger::fill_migration(std::string_view name) {
         std::ranges::find_if(open->passages, [](const Passage& passage) { return passage.copy != IndexState::public_; });
     if (copy != open->passages.end()) {
       if (copy->copy == IndexState::delete_only) {
-        if (auto set = set_copy(name, copy->table, IndexState::delete_only, IndexState::write_only); !set) return set;
+        if (auto set = set_copy(attempt, copy->table, IndexState::delete_only, IndexState::write_only); !set) return set;
       }
-      if (auto filled = fill_copy(name, copy->table); !filled) return filled;
+      if (auto filled = fill_copy(attempt, copy->table); !filled) return filled;
       continue;
     }
     std::optional<IndexRef> next;
@@ -40,7 +49,9 @@ Result<void> SchemaChanger::fill_migration(std::string_view name) {
         if (index.state != IndexState::public_) next = IndexRef{table.id, index.id};
     if (!next) {
       if (!open->needs_proof() || open->proven) return {};
-      return open->seeds.empty() ? prove(name) : look_at_all(name);
+      if (!open->seeds.empty()) return look_at_all(attempt);
+      if (auto proved = prove(attempt); !proved) return proved;
+      continue;
     }
     if (find(schema, *next)->state == IndexState::delete_only) {
       if (auto done = step(*next, IndexState::delete_only, IndexState::write_only); !done) return std::unexpected(done.error());
@@ -49,10 +60,9 @@ Result<void> SchemaChanger::fill_migration(std::string_view name) {
   }
 }
 
-Result<void> SchemaChanger::set_copy(std::string_view name, uint64_t table, IndexState from, IndexState to) {
-  return publish([&](const Schema&, Schema& after, Beside&) -> Result<bool> {
-    OpenMigration* const open = after.find_open(name);
-    if (open == nullptr) return not_open(name);
+Result<void> SchemaChanger::set_copy(const MigrationAttempt& attempt, uint64_t table, IndexState from, IndexState to) {
+  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+    OpenMigration* const open = &after.open.front();
     const auto passage = std::ranges::find(open->passages, table, &Passage::table);
     if (passage->copy != from) return false;
     passage->copy = to;
@@ -63,28 +73,32 @@ Result<void> SchemaChanger::set_copy(std::string_view name, uint64_t table, Inde
 }
 
 /// The guard's last word counts: what was filled while nobody kept it up is filled again.
-Result<void> SchemaChanger::fill_copy(std::string_view name, uint64_t id) {
-  if (auto done = look_at_rows(name, id); !done) return done;
-  return set_copy(name, id, IndexState::write_only, IndexState::public_);
+Result<void> SchemaChanger::fill_copy(const MigrationAttempt& attempt, uint64_t id) {
+  if (auto done = look_at_rows(attempt, id); !done) return done;
+  return set_copy(attempt, id, IndexState::write_only, IndexState::public_);
 }
 
 /// Of one table: gives every row its counterpart, or looks whether it fits as it is.
-Result<void> SchemaChanger::look_at_rows(std::string_view name, uint64_t id) {
+Result<void> SchemaChanger::look_at_rows(const MigrationAttempt& attempt, uint64_t id) {
   const auto settled = drafts_.settled();  // SC1: whoever writes keeps it up by now
   if (!settled) return std::unexpected(settled.error());
-  const OpenMigration* const open = settled->schema.find_open(name);
-  if (open == nullptr) return not_open(name);
+  const auto found = find(settled->schema, attempt);
+  if (!found) return std::unexpected(found.error());
+  const OpenMigration* const open = *found;
+  uint64_t checked = settled->schema.version;
   const MigrationStep step = open->step;
   const Passage passage = *std::ranges::find(open->passages, id, &Passage::table);
   const auto guard = [&]() -> Result<void> {
     if (auto held = gateway_.ensure_lease(); !held) return held;
     const auto latest = gateway_.schema();
-    const OpenMigration* const now = latest->find_open(name);
-    if (now == nullptr) return not_open(name);
+    if (latest->version == checked) return goes_on(*latest);
+    const auto now = find(*latest, attempt);
+    if (!now) return std::unexpected(now.error());
     if (auto may = goes_on(*latest); !may) return may;
-    const bool is_same = now->step == step && std::ranges::find(now->passages, id, &Passage::table)->moved == passage.moved;
-    return is_same ? Result<void>{}
-                   : fail(Code::try_again, "another process is working on migration " + now->name, "ddb-migrate wait");
+    const auto still = std::ranges::find((*now)->passages, id, &Passage::table);
+    if ((*now)->step != step || still == (*now)->passages.end() || still->moved != passage.moved) return overtaken(attempt);
+    checked = latest->version;
+    return {};
   };
   const Sides sides = sides_of(sealed(settled->schema));
   const bool seeded = open->seeds.empty();
@@ -100,29 +114,40 @@ Result<void> SchemaChanger::look_at_rows(std::string_view name, uint64_t id) {
              : std::unexpected(watch.error());
 }
 
-Result<void> SchemaChanger::look_at_all(std::string_view name) {
+Result<void> SchemaChanger::look_at_all(const MigrationAttempt& attempt) {
   const auto schema = gateway_.schema();
-  const OpenMigration* const open = schema->find_open(name);
-  if (open == nullptr) return not_open(name);
-  for (const Passage& passage : open->passages) {
+  const auto open = find(*schema, attempt);
+  if (!open) return std::unexpected(open.error());
+  for (const Passage& passage : (*open)->passages) {
     if (!passage.tighter && !passage.refers) continue;
-    if (auto done = look_at_rows(name, passage.table); !done) return done;
+    if (auto done = look_at_rows(attempt, passage.table); !done) return done;
   }
   return {};
 }
 
-Result<void> SchemaChanger::prove(std::string_view name) {
+/// Takes one step: from filling to proving, or from there to proven.
+Result<void> SchemaChanger::prove(const MigrationAttempt& attempt) {
   const auto schema = gateway_.schema();
-  const OpenMigration* const open = schema->find_open(name);
-  if (open != nullptr && open->step == MigrationStep::filling) {
-    if (auto fit = look_at_all(name); !fit) return fit;
-    if (auto set = set_step(name, MigrationStep::proving); !set) return set;
+  const auto open = find(*schema, attempt);
+  if (!open) return std::unexpected(open.error());
+  using enum MigrationStep;
+  if ((*open)->step == filling) {
+    if (auto fit = look_at_all(attempt); !fit) return fit;
+    return set_step(attempt, {filling}, proving);
   }
-  if (auto fit = look_at_all(name); !fit) {
-    if (fit.error().code == Code::failed) (void)set_step(name, MigrationStep::filling);
+  if (auto fit = look_at_all(attempt); !fit) {
+    if (fit.error().code == Code::failed) (void)set_step(attempt, {proving}, filling);
     return fit;
   }
-  return set_step(name, MigrationStep::proving, true);
+  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+    OpenMigration& now = after.open.front();
+    if (now.proven) return false;
+    // Each step gives the tables a new version. The proof counts only if writers had to fit all the time.
+    if (now.step != proving || !std::ranges::equal(now.next.tables, (*open)->next.tables, {}, &Table::version, &Table::version))
+      return overtaken(attempt);
+    now.proven = true;
+    return true;
+  });
 }
 
 }  // namespace ddb::sql

@@ -95,11 +95,30 @@ Result<OpenMigration> SchemaChanger::opened(const MigrationOrder& order, Schema&
   return open;
 }
 
+Result<const OpenMigration*> SchemaChanger::find(const Schema& schema, const MigrationAttempt& attempt) {
+  if (auto current = attempt.check(); !current) return std::unexpected(current.error());
+  const OpenMigration* const open = schema.find_open(attempt.name);
+  if (open == nullptr) return not_open(attempt.name);
+  return open;
+}
+
+/// An abort after the check changes the schema's version, so the write fails and the check is repeated.
+Result<void> SchemaChanger::publish(const MigrationAttempt& attempt, const EditSchema& edit) {
+  return publish([&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
+    const auto open = find(before, attempt);
+    return open ? edit(before, after, beside) : std::unexpected(open.error());
+  });
+}
+
 Result<void> SchemaChanger::open_migration(const MigrationOrder& order) {
   const Turn turn{changing_, options_};
   if (auto held = gateway_.ensure_lease(); !held) return held;
   const auto published = publish([&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
-    if (!before.open.empty() && before.open.front().name == order.name) return false;
+    if (!order.next) return false;
+    if (before.find_open(order.name) != nullptr) {
+      const auto joined = order.join ? order.join() : Result<void>{};
+      return joined ? Result<bool>{false} : std::unexpected(joined.error());
+    }
     if (!before.open.empty())
       return fail(Code::try_again, "migration " + before.open.front().name + " is open", "finish it, or abort it, first");
     auto open = opened(order, after);
@@ -109,33 +128,30 @@ Result<void> SchemaChanger::open_migration(const MigrationOrder& order) {
     beside.also.ops = order.record;
     return true;
   });
-  return published ? fill_migration(order.name) : published;
+  return published ? fill_migration({order.name, order.fence}) : published;
 }
 
 /// Who is filling it hears of that within a moment, and what he has filled counts for nothing.
-Result<void> SchemaChanger::pause_migration(std::string_view name, bool paused) {
+Result<void> SchemaChanger::pause_migration(const MigrationAttempt& attempt, bool paused) {
   const Turn turn{changing_, options_};
-  return publish([&](const Schema&, Schema& after, Beside&) -> Result<bool> {
-    OpenMigration* const open = after.find_open(name);
-    if (open == nullptr) return not_open(name);
+  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+    OpenMigration* const open = &after.open.front();
     return std::exchange(open->paused, paused) != paused;
   });
 }
 
-Result<void> SchemaChanger::forget_seeds(std::string_view name) {
+Result<void> SchemaChanger::forget_seeds(const MigrationAttempt& attempt) {
   const Turn turn{changing_, options_};
-  return publish([&](const Schema&, Schema& after, Beside&) -> Result<bool> {
-    OpenMigration* const open = after.find_open(name);
-    if (open == nullptr) return not_open(name);
+  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+    OpenMigration* const open = &after.open.front();
     return !std::exchange(open->seeds, {}).empty();
   });
 }
 
-Result<void> SchemaChanger::serve_migration(std::string_view name, const std::vector<std::string>& gateways, bool all) {
+Result<void> SchemaChanger::serve_migration(const MigrationAttempt& attempt, const std::vector<std::string>& gateways, bool all) {
   const Turn turn{changing_, options_};
-  return publish([&](const Schema&, Schema& after, Beside&) -> Result<bool> {
-    OpenMigration* const open = after.find_open(name);
-    if (open == nullptr) return not_open(name);
+  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+    OpenMigration* const open = &after.open.front();
     for (const Table& table : open->next.tables)
       if (std::ranges::any_of(table.indexes, [](const Index& index) { return index.state != IndexState::public_; }))
         return fail(Code::try_again, "migration " + open->name + " is not filled yet", "start it again to continue");
@@ -155,36 +171,38 @@ Result<void> SchemaChanger::serve_migration(std::string_view name, const std::ve
 }
 
 /// Whoever writes has something else to do from then on: transactions that have written a table before do not commit after.
-Result<void> SchemaChanger::set_step(std::string_view name, MigrationStep step, bool proven) {
-  return publish([&](const Schema&, Schema& after, Beside&) -> Result<bool> {
-    OpenMigration* const open = after.find_open(name);
-    if (open == nullptr) return not_open(name);
+Result<void> SchemaChanger::set_step(const MigrationAttempt& attempt, std::initializer_list<MigrationStep> from, MigrationStep to) {
+  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+    OpenMigration* const open = &after.open.front();
+    if (open->step == to) return false;
+    if (std::ranges::count(from, open->step) == 0)
+      return fail(Code::try_again, "another process is working on migration " + open->name, "see ddb-migrate status");
     for (Table& table : open->next.tables) {
       table.version = after.version;
       if (after.tables.contains(table.id)) after.tables.edit(table.id).version = after.version;
     }
-    return std::exchange(open->step, step) != step || std::exchange(open->proven, proven) != proven;
+    open->step = to;
+    if (to == MigrationStep::filling) open->proven = false;
+    return true;
   });
 }
 
 /// Nobody reads the old schema any more before nobody adds to what it has of its own, and that before anybody lets go of it.
-Result<void> SchemaChanger::finish_migration(std::string_view name, const std::vector<env::MetaOp>& record) {
+Result<void> SchemaChanger::finish_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record) {
   const Turn turn{changing_, options_};
   using enum MigrationStep;
-  auto closed = publish([&](const Schema&, Schema& after, Beside&) -> Result<bool> {
-    OpenMigration* const open = after.find_open(name);
-    if (open == nullptr) return not_open(name);
+  auto closed = publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+    OpenMigration* const open = &after.open.front();
     if (open->step == undoing) return fail(Code::try_again, "migration " + open->name + " is being aborted", "abort it again");
     if (open->step == filling || open->step == proving)
       return fail(Code::try_again, "migration " + open->name + " is not filled yet", "start it again");
     return open->step != leaving && std::exchange(open->step, closing) != closing;
   });
   if (!closed) return closed;
-  if (auto left = set_step(name, leaving, true); !left) return left;
+  if (auto left = set_step(attempt, {closing}, leaving); !left) return left;
   std::vector<uint64_t> gone;
-  auto finished = publish([&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
-    const OpenMigration* const open = after.find_open(name);
-    if (open == nullptr) return not_open(name);
+  auto finished = publish(attempt, [&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
+    OpenMigration* const open = &after.open.front();
     gone = open->next.gone;
     const std::vector<Table> changed = open->next.tables;
     after = sql::migrated(after);
@@ -202,21 +220,19 @@ Result<void> SchemaChanger::finish_migration(std::string_view name, const std::v
 }
 
 /// The same the other way. The old schema is as it was, but for ids that the new one has used: they never return.
-Result<void> SchemaChanger::abort_migration(std::string_view name, const std::vector<env::MetaOp>& record) {
+Result<void> SchemaChanger::abort_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record) {
   const Turn turn{changing_, options_};
   using enum MigrationStep;
-  auto closed = publish([&](const Schema&, Schema& after, Beside&) -> Result<bool> {
-    OpenMigration* const open = after.find_open(name);
-    if (open == nullptr) return not_open(name);
+  auto closed = publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+    OpenMigration* const open = &after.open.front();
     if (open->step == leaving)
       return fail(Code::refused, "migration " + open->name + " is all but done", "finish it, and revert it then");
     return (open->step == serving || open->step == closing) && std::exchange(open->step, proving) != proving;
   });
   if (!closed) return closed;
-  if (auto left = set_step(name, undoing); !left) return left;
-  return publish([&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
-    OpenMigration* const open = after.find_open(name);
-    if (open == nullptr) return not_open(name);
+  if (auto left = set_step(attempt, {filling, proving}, undoing); !left) return left;
+  return publish(attempt, [&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
+    OpenMigration* const open = &after.open.front();
     for (const Table& table : open->next.tables) {
       if (!after.tables.contains(table.id)) continue;
       Table& was = after.tables.edit(table.id);

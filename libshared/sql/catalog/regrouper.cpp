@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "codec/archive.hpp"
 #include "codec/group_key.hpp"
 #include "policy/place_rules.hpp"
 #include "sql/catalog/rowid_floors.hpp"
@@ -97,6 +98,7 @@ class Regrouping {
     constexpr int rounds_max = 32;  // eleven suffice, unless another gateway has the opposite request
     for (int round = 0; round < rounds_max; ++round) {
       auto done = context_.changer.change_tables([&](Schema& after, auto& dropped) { return step_all(after, dropped); });
+      if (done) note_copies();
       if (done && !has_stepped_) {
         if (waiting_.empty()) return outcome_;
         done = prepare_all();
@@ -125,6 +127,14 @@ class Regrouping {
            same_name(tenant->name, member.tenant);
   }
 
+  /// JB8: once a table has a copy in the requested layout, the request is about that copy alone.
+  void note_copies() {
+    for (const GroupRequest::Member& member : request_.members) {
+      const Table* const table = settled_.find_table(member.table);
+      if (table != nullptr && has_layout(newer_copy(*table), member)) copies_.try_emplace(member.table, table->id, newer_copy(*table).rows);
+    }
+  }
+
   Result<bool> step_all(Schema& after, std::vector<env::KeySpan>& dropped) {
     has_stepped_ = false;
     waiting_.clear();
@@ -145,6 +155,8 @@ class Regrouping {
   /// False: the table is done, or waits for prepare_all().
   Result<bool> step(Table& table, const GroupRequest::Member& member, Schema& after, std::vector<env::KeySpan>& dropped) {
     if (resumed_ != 0 && newer_copy(table).rows != resumed_) return false;
+    if (const auto own = copies_.find(member.table); own != copies_.end() && own->second != std::pair{table.id, newer_copy(table).rows})
+      return outcome_ ? Result<bool>{contested()} : false;
     const bool stays = !outcome_ || has_layout(table, member);
     if (table.second.empty()) return stays ? false : add_copy(table, member, after);
     if (!is_regrouping(table))
@@ -217,6 +229,7 @@ class Regrouping {
   const uint64_t resumed_;
   Result<void> outcome_;                   // after an error, the second copies are taken away
   std::map<uint64_t, uint64_t> prepared_;  // versions, by table
+  std::map<std::string, std::pair<uint64_t, uint64_t>> copies_;  // the ids of table and rows, by name
   // Of the last round.
   bool has_stepped_ = false;
   std::vector<std::pair<uint64_t, bool>> waiting_;  // tables, and whether their second copy is the wanted one
@@ -284,6 +297,11 @@ Result<void> Regrouper::rejoin(uint64_t id, const TableGroup& group) const {
   if (!newest) return std::unexpected(newest.error());
   Table table = newest->schema.tables.contains(id) ? newest->schema.tables.at(id) : Table{};
   if (table.id == 0 || !grouped_copies(table).empty() || (group.tenant != 0 && table.column(group.tenant) == nullptr))
+    return context_.gateway.job_claims().forget(rejoin_job_key(id));
+  // JB8: the job may have been listed before another process finished it, and a user took the table out again.
+  const auto record = context_.cluster.range(rejoin_job_key(id), {});
+  if (!record) return std::unexpected(record.error());
+  if (record->entries.empty() || !codec::decode<JobRecord>(record->entries.front().value).value_or(JobRecord{}).group)
     return context_.gateway.job_claims().forget(rejoin_job_key(id));
   table.group = group;
   return run(group_requests({&table}).front());

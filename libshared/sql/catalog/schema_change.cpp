@@ -162,12 +162,12 @@ SchemaChanger::Place SchemaChanger::queue_after(int attempts) {
 
 // A statement on the shadow.
 
-Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl) {
+Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl, std::optional<IndexRef> retired) {
   if (auto held = gateway_.ensure_lease(); !held) return std::unexpected(held.error());
   Place place;
   for (int attempts = 0; attempts < change_attempts_max; ++attempts) {
     place = queue_after(attempts);
-    auto attempt = try_run(ddl);
+    auto attempt = try_run(ddl, retired);
     if (!attempt) return std::unexpected(attempt.error());
     if (*attempt) return std::move(**attempt);
   }
@@ -175,9 +175,13 @@ Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl) {
 }
 
 /// nullopt: it has to be tried again.
-Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::try_run(std::string_view ddl) {
+Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::try_run(std::string_view ddl, std::optional<IndexRef> retired) {
   auto before = drafts_.settled();
   if (!before) return std::unexpected(before.error());
+  if (retired) {
+    const Index* const index = find(before->schema, *retired);
+    if (index == nullptr || index->state != IndexState::delete_only) return std::optional{Attempt{}};
+  }
   auto attempt = run_on_shadow(ddl, std::move(*before));
   if (!attempt || !*attempt) return attempt;
   const auto doubted = doubt_dropped((*attempt)->before.schema, (*attempt)->after);
@@ -416,8 +420,7 @@ Result<void> SchemaChanger::build(IndexRef ref) {
     if (filled) return filled;
     const bool is_unanswered = filled.error().code == Code::unavailable || filled.error().code == Code::unknown_outcome;
     if (is_unanswered && attempt < build_attempts_max) continue;
-    if (auto done = stepped ? drop(ref) : Result<void>{}; !done) return done;
-    return filled;
+    return stepped ? give_up(ref, filled.error()) : filled;
   }
 }
 
@@ -429,8 +432,7 @@ Result<void> SchemaChanger::resume_index(IndexRef ref) {
   const auto schema = gateway_.schema();
   const Index* const index = find(*schema, ref);
   if (index == nullptr || index->state != IndexState::write_only) return {};  // a statement has taken over
-  const auto dropped = drop(ref);
-  return dropped ? filled : dropped;
+  return give_up(ref, filled.error());
 }
 
 Result<void> SchemaChanger::fill(IndexRef ref) {
@@ -540,13 +542,15 @@ Result<void> SchemaChanger::retire(IndexRef ref) {
   return keeps_changing();
 }
 
-/// By its name, as a user would.
-Result<void> SchemaChanger::drop(IndexRef ref) {
+/// The name may belong to another index by now, and a finished one may have been acknowledged to another client.
+Result<void> SchemaChanger::give_up(IndexRef ref, Error error) {
+  if (auto done = step(ref, IndexState::write_only, IndexState::delete_only); !done) return std::unexpected(done.error());
   const auto schema = gateway_.schema();
   const Index* index = find(*schema, ref);
-  if (index == nullptr) return {};
-  if (auto done = run("DROP INDEX main." + quote_name(index->name)); !done) return std::unexpected(done.error());
-  return {};
+  if (index == nullptr) return std::unexpected(std::move(error));
+  if (index->state == IndexState::public_) return {};
+  const auto dropped = run("DROP INDEX main." + quote_name(index->name), ref);
+  return std::unexpected(dropped ? error : dropped.error());
 }
 
 /// The rows stay as they are.
@@ -611,14 +615,16 @@ bool has_exchanged(const Table& table) { return !table.primary_key.empty(); }
 
 }  // namespace
 
+bool SchemaChanger::Rebuild::owns(const Table& now) const { return newer_copy(now).rows == rows; }
+
 /// Goes on where a gateway that is gone may have left off.
 Result<void> SchemaChanger::add_primary_key(const AddPrimaryKey& key) {
   if (auto held = gateway_.ensure_lease(); !held) return held;
-  const auto table = add_second(key);
-  if (!table) return std::unexpected(table.error());
-  const auto filled = fill_second(*table);
-  const auto exchanged = filled ? exchange(*table, *filled) : std::unexpected(filled.error());
-  if (auto done = drop_second(*table); !done) return done;
+  const auto rebuild = add_second(key);
+  if (!rebuild) return std::unexpected(rebuild.error());
+  const auto filled = fill_second(*rebuild);
+  const auto exchanged = filled ? exchange(*rebuild, *filled) : std::unexpected(filled.error());
+  if (auto done = drop_second(*rebuild); !done) return done;
   return exchanged;
 }
 
@@ -629,10 +635,11 @@ Result<void> SchemaChanger::resume(uint64_t id) {
   if (!settled->schema.tables.contains(id)) return {};
   const Table& table = settled->schema.tables.at(id);
   if (!table.second.empty() && !is_regrouping(table)) {
-    const auto filled = fill_second(id);
-    auto exchanged = filled ? exchange(id, *filled) : std::unexpected(filled.error());
+    const Rebuild rebuild{id, newer_copy(table).rows};
+    const auto filled = fill_second(rebuild);
+    auto exchanged = filled ? exchange(rebuild, *filled) : std::unexpected(filled.error());
     if (!exchanged && !is_lasting_failure(exchanged.error())) return exchanged;
-    const auto dropped = drop_second(id);
+    const auto dropped = drop_second(rebuild);
     return dropped ? exchanged : dropped;
   }
   Result<void> done;
@@ -643,16 +650,22 @@ Result<void> SchemaChanger::resume(uint64_t id) {
   return done;
 }
 
-Result<uint64_t> SchemaChanger::add_second(const AddPrimaryKey& key) {
-  uint64_t id = 0;
+Result<SchemaChanger::Rebuild> SchemaChanger::add_second(const AddPrimaryKey& key) {
+  uint64_t id = 0, rows = 0;
   const auto added = publish([&](const Schema& before, Schema& after, Beside&) -> Result<bool> {
     const Table* table = before.find_table(key.table);
     if (table != nullptr) id = table->id;
-    if (table != nullptr && !table->second.empty() && table->second.front().primary_key != table->primary_key) return false;
+    if (table != nullptr && !table->second.empty() && table->second.front().primary_key != table->primary_key) {
+      const Table& begun = newer_copy(*table);
+      const auto is_named = [&](const std::string& name, const KeyColumn& part) { return same_name(name, begun.column(part.column)->name); };
+      rows = begun.rows;
+      if (std::equal(key.columns.begin(), key.columns.end(), begun.primary_key.begin(), begun.primary_key.end(), is_named)) return false;
+    }
     auto second = clustered_by(key, before, after.next_id);
     if (!second) return std::unexpected(second.error());
     Table& changed = after.tables.edit(id);
     changed.version = second->version = after.version;
+    rows = second->rows;
     changed.second = {std::move(*second)};
     changed.second_state = IndexState::delete_only;
     if (const auto free = none_is_moving(before, after); !free) return std::unexpected(free.error());
@@ -660,24 +673,26 @@ Result<uint64_t> SchemaChanger::add_second(const AddPrimaryKey& key) {
     return true;
   });
   if (!added) return std::unexpected(added.error());
-  return id;
+  return Rebuild{id, rows};
 }
 
-Result<void> SchemaChanger::set_second(uint64_t table, IndexState state) {
-  return alter(table, [&](Table& t, uint64_t) { return !t.second.empty() && std::exchange(t.second_state, state) != state; }, {});
+Result<void> SchemaChanger::set_second(Rebuild rebuild, IndexState state) {
+  return alter(rebuild.table, [&](Table& t, uint64_t) { return rebuild.owns(t) && !t.second.empty() && std::exchange(t.second_state, state) != state; }, {});
 }
 
 /// The table's version all the while: nobody has let go of what is filled.
-Result<uint64_t> SchemaChanger::fill_second(uint64_t id) {
+Result<uint64_t> SchemaChanger::fill_second(Rebuild rebuild) {
+  const uint64_t id = rebuild.table;
   const auto now = [&] {
     const auto schema = gateway_.schema();
-    return schema->tables.contains(id) ? schema->tables.at(id) : Table{};
+    return schema->tables.contains(id) && rebuild.owns(schema->tables.at(id)) ? schema->tables.at(id) : Table{};
   };
   if (has_exchanged(now())) return now().version;
-  if (auto done = set_second(id, IndexState::write_only); !done) return std::unexpected(done.error());
+  if (auto done = set_second(rebuild, IndexState::write_only); !done) return std::unexpected(done.error());
   const auto schema = gateway_.schema();
   const Table table = now();
-  if (table.second.empty() || has_exchanged(table)) return given_up();
+  if (has_exchanged(table)) return table.version;
+  if (table.second.empty() || table.second_state != IndexState::write_only) return given_up();
   const auto guard = [&]() -> Result<void> {
     if (auto held = gateway_.ensure_lease(); !held) return held;
     return now().version == table.version ? Result<void>{} : given_up();
@@ -688,10 +703,10 @@ Result<uint64_t> SchemaChanger::fill_second(uint64_t id) {
   return table.version;
 }
 
-Result<void> SchemaChanger::exchange(uint64_t id, uint64_t filled) {
+Result<void> SchemaChanger::exchange(Rebuild rebuild, uint64_t filled) {
   bool exchanged = false;
   const auto edit = [&](Table& t, uint64_t) {
-    exchanged = has_exchanged(t);
+    exchanged = t.rows == rebuild.rows;
     if (exchanged || t.version != filled || t.second.empty()) return false;
     Table old = std::exchange(t, Table{t.second.front()});
     old.second.clear();
@@ -699,17 +714,18 @@ Result<void> SchemaChanger::exchange(uint64_t id, uint64_t filled) {
     t.second_state = IndexState::write_only;
     return exchanged = true;
   };
-  if (auto done = alter(id, edit, {}); !done) return done;
+  if (auto done = alter(rebuild.table, edit, {}); !done) return done;
   return exchanged ? Result<void>{} : given_up();
 }
 
 /// Down the ladder, as an index. What is dropped is what was looked at: after an exchange the second one is what was the table.
-Result<void> SchemaChanger::drop_second(uint64_t id) {
+Result<void> SchemaChanger::drop_second(Rebuild rebuild) {
+  const uint64_t id = rebuild.table;
   for (int attempt = 0; attempt < change_attempts_max; ++attempt) {
-    if (auto done = set_second(id, IndexState::delete_only); !done) return done;
+    if (auto done = set_second(rebuild, IndexState::delete_only); !done) return done;
     const auto schema = gateway_.schema();
     const auto table = schema->tables.find(id);
-    if (table == schema->tables.end() || table->second.second.empty()) return {};
+    if (table == schema->tables.end() || table->second.second.empty() || !rebuild.owns(table->second)) return {};
     bool dropped = false;
     const auto edit = [&](Table& t, uint64_t) {
       dropped = t.version == table->second.version && t.second_state == IndexState::delete_only;

@@ -14,6 +14,7 @@
 #include "env/kv.hpp"
 #include "sql/catalog/draft.hpp"
 #include "sql/catalog/gateway_schema.hpp"
+#include "sql/catalog/migration_attempt.hpp"
 #include "sql/change/add_primary_key.hpp"
 #include "sql/change/backfill.hpp"
 #include "sql/numbering/row_ids.hpp"
@@ -50,6 +51,8 @@ struct MigrationOrder {
   std::vector<std::string> files;                                    // names of all
   std::function<Result<MigrationTarget>(const Schema& before)> next;  // may be asked again
   std::vector<env::MetaOp> record{};                            // written when it is opened
+  MigrationAttempt::Fence fence{};
+  std::function<Result<void>()> join{};  // called instead of `next` if a migration of this name is open; an error refuses it
 };
 
 /// try_again: a table whose rows are being copied to another order is changed. It may be dropped.
@@ -83,11 +86,11 @@ class SchemaChanger {
   Result<void> commit(Draft& draft, const CommitRows& rows, bool placed);
   Result<void> follow(const Draft& draft);
   Result<void> open_migration(const MigrationOrder& order);
-  Result<void> pause_migration(std::string_view name, bool paused);
-  Result<void> forget_seeds(std::string_view name);
-  Result<void> serve_migration(std::string_view name, const std::vector<std::string>& gateways, bool all);
-  Result<void> finish_migration(std::string_view name, const std::vector<env::MetaOp>& record);
-  Result<void> abort_migration(std::string_view name, const std::vector<env::MetaOp>& record);
+  Result<void> pause_migration(const MigrationAttempt& attempt, bool paused);
+  Result<void> forget_seeds(const MigrationAttempt& attempt);
+  Result<void> serve_migration(const MigrationAttempt& attempt, const std::vector<std::string>& gateways, bool all);
+  Result<void> finish_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record);
+  Result<void> abort_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record);
 
  private:
   struct IndexRef {
@@ -110,8 +113,9 @@ class SchemaChanger {
   using Place = std::shared_ptr<env::KvTxn>;
   Place queue_after(int attempts);
 
-  Result<Attempt> run(std::string_view ddl);
-  Result<std::optional<Attempt>> try_run(std::string_view ddl);
+  /// `retired`: the statement does nothing unless this index is delete_only.
+  Result<Attempt> run(std::string_view ddl, std::optional<IndexRef> retired = {});
+  Result<std::optional<Attempt>> try_run(std::string_view ddl, std::optional<IndexRef> retired);
   Result<std::optional<Attempt>> run_on_shadow(std::string_view ddl, StoredSchema before);
   Result<Attempt> try_on_shadow(std::string_view ddl, StoredSchema before);
   Result<ShadowCatalog*> shadow_at(const Schema& base);
@@ -132,19 +136,25 @@ class SchemaChanger {
     AlsoInMeta also;
   };
   /// Publishes what `edit` makes of a schema. False: nothing is to be changed.
-  Result<void> publish(const std::function<Result<bool>(const Schema& before, Schema& after, Beside& beside)>& edit);
+  using EditSchema = std::function<Result<bool>(const Schema& before, Schema& after, Beside& beside)>;
+  Result<void> publish(const EditSchema& edit);
+  /// Publishes only while the attempt is the schema's open migration (JB8).
+  Result<void> publish(const MigrationAttempt& attempt, const EditSchema& edit);
+  /// Returns the attempt's migration in `schema`, never nullptr. not_found: the attempt is over.
+  static Result<const OpenMigration*> find(const Schema& schema, const MigrationAttempt& attempt);
   /// SC7: once every gateway is at the version that has dropped or added them.
   Result<void> forget_bridges();
   Result<bool> doubt_dropped(const Schema& before, const Schema& after);
   Result<OpenMigration> opened(const MigrationOrder& order, Schema& after);
   /// All that the schema after it needs to be read (migration_fill.cpp).
-  Result<void> fill_migration(std::string_view name);
-  Result<void> set_copy(std::string_view migration, uint64_t table, IndexState from, IndexState to);
-  Result<void> fill_copy(std::string_view migration, uint64_t table);
-  Result<void> prove(std::string_view migration);
-  Result<void> look_at_rows(std::string_view migration, uint64_t table);
-  Result<void> look_at_all(std::string_view migration);
-  Result<void> set_step(std::string_view migration, MigrationStep step, bool proven = false);
+  Result<void> fill_migration(const MigrationAttempt& attempt);
+  Result<void> set_copy(const MigrationAttempt& attempt, uint64_t table, IndexState from, IndexState to);
+  Result<void> fill_copy(const MigrationAttempt& attempt, uint64_t table);
+  Result<void> prove(const MigrationAttempt& attempt);
+  Result<void> look_at_rows(const MigrationAttempt& attempt, uint64_t table);
+  Result<void> look_at_all(const MigrationAttempt& attempt);
+  /// try_again: the migration is neither at `to` nor at a step in `from`, because another process has moved it.
+  Result<void> set_step(const MigrationAttempt& attempt, std::initializer_list<MigrationStep> from, MigrationStep to);
   Result<uint64_t> step(IndexRef ref, IndexState from, IndexState to);
   /// The index that a CREATE INDEX is about, if it is there and not finished yet: its gateway may be gone.
   std::optional<IndexRef> find_unfinished(std::string_view ddl) const;
@@ -153,7 +163,8 @@ class SchemaChanger {
   Result<void> resume_index(IndexRef ref);
   Result<void> open(IndexRef ref, uint64_t filled);
   Result<void> retire(IndexRef ref);
-  Result<void> drop(IndexRef ref);
+  /// Drops an index whose build has failed with `error`, and returns that. Succeeds if another gateway has finished the index (JB8).
+  Result<void> give_up(IndexRef ref, Error error);
   Result<void> alter_table(const AlterTable& wanted);
   /// REINDEX: of an index, a table, a collation, or empty: of all.
   Result<void> reindex(std::string_view name);
@@ -165,11 +176,18 @@ class SchemaChanger {
 
   /// ALTER TABLE ... ADD PRIMARY KEY: the rows are written a second time, in their new order; then both change places.
   Result<void> add_primary_key(const AddPrimaryKey& key);
-  Result<uint64_t> add_second(const AddPrimaryKey& key);
-  Result<void> set_second(uint64_t table, IndexState state);
-  Result<uint64_t> fill_second(uint64_t table);
-  Result<void> exchange(uint64_t table, uint64_t filled);
-  Result<void> drop_second(uint64_t table);
+  /// One attempt at a new primary key (JB8).
+  struct Rebuild {
+    uint64_t table = 0;
+    uint64_t rows = 0;  // Table::rows of the new copy
+    /// Whether the table's copies are those of this attempt, before or after the exchange.
+    bool owns(const Table& now) const;
+  };
+  Result<Rebuild> add_second(const AddPrimaryKey& key);
+  Result<void> set_second(Rebuild rebuild, IndexState state);
+  Result<uint64_t> fill_second(Rebuild rebuild);
+  Result<void> exchange(Rebuild rebuild, uint64_t filled);
+  Result<void> drop_second(Rebuild rebuild);
 
   env::Kv& kv_;
   GatewaySchema& gateway_;
