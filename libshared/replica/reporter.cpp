@@ -58,7 +58,13 @@ void Reporter::look_at(const Replica& replica, const Replicas& here) {
   const auto& range = replica.descriptor();
   if (!replica.leads() || !proto::is_settled(range)) return;  // D4: after N3
   const std::pair now{replica.term(), range.epoch};
-  if (std::exchange(reported_[replica.range()], now) != now) report({range, replica.id(), replica.term()}, here.other_halves(range));
+  const auto before = std::exchange(reported_[replica.range()], now);
+  if (before == now) return;
+  proto::RangeInfo info{range, replica.id(), replica.term()};
+  auto others = here.other_halves(range);
+  const bool has_right_half = !others.empty() && others.back().descriptor.span.start > range.span.start;
+  if (before.first && before.second.split + 1 == range.epoch.split && has_right_half) splits_.report(info, others.back());
+  report(std::move(info), std::move(others));
 }
 
 void Reporter::report(proto::RangeInfo info, std::vector<proto::RangeInfo> others) {
@@ -71,7 +77,7 @@ void Reporter::report(proto::RangeInfo info, std::vector<proto::RangeInfo> other
 void Reporter::tick(Instant now) {
   now_ = now;
   for (auto& [range, pending] : pending_) {
-    if (pending.asking || now < pending.next) continue;
+    if (pending.asking || now < pending.next || splits_.has(range)) continue;
     pending.asking = true;
     pending.next = now + report_retry;
     ask(pending.info);

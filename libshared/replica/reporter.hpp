@@ -9,6 +9,7 @@
 #include "replica/oracle_calls.hpp"
 #include "replica/range_map.hpp"
 #include "replica/replicas.hpp"
+#include "replica/split_reporter.hpp"
 
 namespace ddb::replica {
 
@@ -45,6 +46,7 @@ class Reporter {
   void settled(const proto::RangeInfo& info, bool accepted);
 
   OracleCalls& calls_;
+  SplitReporter splits_{calls_};
   std::map<RangeId, std::pair<Term, proto::Epoch>> reported_;  // of leaders here
   std::map<RangeId, Pending> pending_;
   Instant now_{};

@@ -73,10 +73,10 @@ constexpr Duration map_pause = std::chrono::milliseconds{10};
 Result<void> wait_for_map(Session& session, std::set<uint64_t> made) {
   client::MetaClient meta{session.cluster.oracle(), session.scheduler};
   for (const Instant deadline = net::Loop::now() + map_patience; net::Loop::now() < deadline; session.pause(map_pause)) {
-    const auto map = meta.range(proto::range_prefix, prefix_end(proto::range_prefix));
-    if (!map) return std::unexpected(map.error());
-    for (const auto& entry : map->entries) {
-      if (const auto info = codec::decode<proto::RangeInfo>(entry.value)) made.erase(info->descriptor.id.value);
+    for (; !made.empty(); made.erase(made.begin())) {
+      const auto entry = meta.range(proto::range_prefix + proto::meta_id(*made.begin()), {});
+      if (!entry) return std::unexpected(entry.error());
+      if (entry->entries.empty()) break;
     }
     if (made.empty()) return {};
   }
