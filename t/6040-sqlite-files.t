@@ -27,7 +27,8 @@ test_expect_success 'the header and the collations of columns come along, and ba
 	ask kept.db "$header; SELECT * FROM t ORDER BY a" >out && test_cmp expected out &&
 	! ask kept.db "CREATE INDEX i ON t (a)" 2>err && grep "cannot use the collation uint" err &&
 	! ddb-route --database kept -c "SELECT max(a) FROM t" 2>err && grep "no such collation sequence: uint" err &&
-	ddb-sqlite return kept.db && sqlite3 kept.db "$header; SELECT * FROM t ORDER BY a" >out && test_cmp expected out
+	test_expect_code 75 flock kept.db-return-lock ddb-sqlite return kept.db &&
+	ddb-sqlite return kept.db && ! test -e kept.db-return-lock && sqlite3 kept.db "$header; SELECT * FROM t ORDER BY a" >out && test_cmp expected out
 '
 
 test_expect_success 'a copied stub warns, until its path is enrolled' '

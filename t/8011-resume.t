@@ -37,6 +37,12 @@ test_expect_success 'of two runs under one name, the one that is overtaken stops
 	test_within 60 grep "another run has continued" slow.err && exec 7>&- && is "SELECT count(*) FROM t" 1539
 '
 
+test_expect_success 'so does a run whose import was begun anew with other rows, and has come as far' '
+	exec 7<>pipe && test_start stale ddb-route import --csv --resume one --batch 10 pipe t && test_within 60 grep continues stale.err &&
+	ddb-route -c "UPDATE ddb_imports SET checksum = ~checksum" && lines 1550 | sed "s/^1505,/,/" >&7 &&
+	test_within 60 grep "another run has continued" stale.err && exec 7>&- && is "SELECT count(*) FROM t" 1539
+'
+
 test_expect_success 'a table of a SQLite database continues with its rows, and then with its indexes' '
 	sqlite3 file.db "CREATE TABLE big (id INTEGER PRIMARY KEY AUTOINCREMENT, n CHECK (n > 0)); CREATE TABLE small AS SELECT 1 AS a;
 		CREATE INDEX first ON big (n); CREATE UNIQUE INDEX second ON big (n, id); PRAGMA ignore_check_constraints = ON;

@@ -121,11 +121,13 @@ Result<std::string> Phases::open() const {
 
 sql::MigrationAttempt Phases::attempt_of(const std::string& name, Record record) const {
   return {name, [&meta = world_.meta, name, own = std::move(record)]() -> Result<void> {
-    const auto now = read_record(meta, name);
-    if (!now) return std::unexpected(now.error());
-    if (*now == own) return {};
-    return fail(Code::not_found, "this attempt at migration " + name + " is not open any more: another process has aborted or finished it", "see ddb-migrate list");
-  }};
+            const auto now = read_record(meta, name);
+            if (!now) return std::unexpected(now.error());
+            if (*now == own) return {};
+            return fail(Code::not_found,
+                        "this attempt at migration " + name + " is not open any more: another process has aborted or finished it",
+                        "see ddb-migrate list");
+          }};
 }
 
 Result<sql::MigrationAttempt> Phases::attempt_at(const std::string& name) const {
@@ -138,7 +140,8 @@ Result<sql::MigrationAttempt> Phases::attempt_at(const std::string& name) const 
 Result<Phases::Record> Phases::join(const std::string& name, const std::vector<Migration>& migrations) const {
   auto record = read_record(world_.meta, name);
   if (!record || migrations.empty()) return record;
-  if (migrations.back().name == name && (!*record || std::ranges::equal((*record)->files, migrations, {}, &proto::MigrationFile::checksum, &Migration::checksum)))
+  if (migrations.back().name == name &&
+      (!*record || std::ranges::equal((*record)->files, migrations, {}, &proto::MigrationFile::checksum, &Migration::checksum)))
     return record;
   return fail(Code::try_again, "migration " + name + " is open", "finish it, or abort it, first; run goes on with it");
 }
@@ -152,7 +155,8 @@ Result<void> Phases::check_pending(const proto::MigrationRecord& record) const {
     return std::ranges::find_first_of(record.files, other.second.files, {}, name, name) != record.files.end();
   };
   if (std::ranges::none_of(*known, shares_file) && (record.reverts.empty() || known->contains(record.reverts))) return {};
-  return fail(Code::try_again, "another process has run migration " + record.files.back().name + " meanwhile", "see ddb-migrate list");
+  return fail(Code::try_again, "another process has run migration " + record.files.back().name + " meanwhile",
+              "see ddb-migrate list");
 }
 
 /// The transaction's name does not stop a process that hangs, because its successor forgets the name. So the commit needs the
@@ -204,14 +208,16 @@ Result<std::string> Phases::start(const std::vector<Migration>& migrations, bool
     return record ? roll_out(name, *record, finish) : std::unexpected(record.error());
   }
   if (!finish && !is_done)
-    return fail(Code::refused, "migration " + name + " cannot be rolled out in phases: " + **why, "run it in one go, with --finish");
+    return fail(Code::refused, "migration " + name + " cannot be rolled out in phases: " + **why,
+                "run it in one go, with --finish");
   if (auto ran = in_one_go(name, migrations, reverts); !ran) return std::unexpected(ran.error());
   return name;
 }
 
 /// Seeds and serves a migration that is filled, and returns its name.
 Result<std::string> Phases::roll_out(const std::string& name, const Record& record, bool finish) {
-  const sql::MigrationAttempt attempt = attempt_of(name, record);
+  sql::MigrationAttempt attempt = attempt_of(name, record);
+  attempt.is_starting = true;
   const auto schema = world_.catalog.newest_schema();
   if (!schema) return std::unexpected(schema.error());
   if (auto current = attempt.check(); !current) return std::unexpected(current.error());
@@ -222,7 +228,8 @@ Result<std::string> Phases::roll_out(const std::string& name, const Record& reco
     }
     if (auto served = world_.catalog.serve_migration(attempt, {}, false); !served) return std::unexpected(served.error());
   }
-  if (auto finished = finish ? this->finish(name, record, false) : Result<void>{}; !finished) return std::unexpected(finished.error());
+  if (auto finished = finish ? this->finish(name, record, false) : Result<void>{}; !finished)
+    return std::unexpected(finished.error());
   return name;
 }
 
@@ -295,8 +302,12 @@ Result<Phases::Record> Phases::begin(const std::vector<Migration>& migrations, c
     own = *std::move(theirs);
     return {};
   };
-  const auto opened = world_.catalog.open_migration({.name = name, .files = names_of(migrations), .next = next, .record = {put(name, *record)},
-    .fence = [&] { return attempt_of(name, own).check(); }, .join = join_other});
+  const auto opened = world_.catalog.open_migration({.name = name,
+                                                     .files = names_of(migrations),
+                                                     .next = next,
+                                                     .record = {put(name, *record)},
+                                                     .fence = [&] { return attempt_of(name, own).check(); },
+                                                     .join = join_other});
   if (!opened) return std::unexpected(opened.error());
   return own;
 }
@@ -327,7 +338,8 @@ Result<size_t> Phases::advance(const sql::MigrationAttempt& attempt, uint32_t pe
   }
   const size_t count = percent == 0 ? 0 : std::max<size_t>(1, gateways.size() * percent / 100);
   gateways.resize(std::min(gateways.size(), count));
-  if (auto served = world_.catalog.serve_migration(attempt, percent == 100 ? std::vector<std::string>{} : gateways, percent == 100);
+  if (auto served =
+          world_.catalog.serve_migration(attempt, percent == 100 ? std::vector<std::string>{} : gateways, percent == 100);
       !served)
     return std::unexpected(served.error());
   return gateways.size();
@@ -344,7 +356,8 @@ Result<void> Phases::finish(const std::string& name, bool force) {
 }
 
 Result<void> Phases::finish(const std::string& name, const Record& record, bool force) {
-  return world_.catalog.finish_migration(attempt_of(name, record), record ? done(name, *record) : std::vector<env::MetaOp>{}, force);
+  return world_.catalog.finish_migration(attempt_of(name, record), record ? done(name, *record) : std::vector<env::MetaOp>{},
+                                         force);
 }
 
 Result<void> Phases::abort(const std::string& name) {
@@ -383,12 +396,9 @@ Result<void> Phases::in_one_go(const std::string& name, const std::vector<Migrat
     if (auto ran = run_all(**session, name, migrations); !ran) return ran;
     if (auto committed = commit(**session, [&] { return check_pending(*record); }); !committed) return committed;
   }
-  // Another process may have recorded it meanwhile, and even reverted it. Then the name is forgotten.
-  if (auto asked = session_for(migrations, done); !asked) return std::unexpected(asked.error());
-  if (!done) return {};
   const auto written = world_.meta.txn({unchanged}, this->done(name, *record));
   if (!written) return std::unexpected(written.error());
-  if (!written->succeeded) return {};
+  if (!written->succeeded) return {};                                                 // another process has recorded it
   return sql::forget_outcome(world_.kv, transaction_of(world_.catalog, migrations));  // it may be taken back, and done again
 }
 

@@ -86,6 +86,18 @@ Result<void> end_batches(sql::Session& session, const SqliteTable& table, Import
   return checkpoint.erase(session);
 }
 
+/// JB8: counts and drops in one transaction, because another import may have filled the table since it was found empty.
+Result<void> drop_empty(sql::Session& session, const sql::Table& table) {
+  if (auto begun = run(session, "BEGIN"); !begun) return begun;
+  const auto rows = count_rows(session, table);
+  Result<void> done = rows ? Result<void>{} : std::unexpected(rows.error());
+  if (done && *rows > 0) done = fail(Code::try_again, "another process has filled table " + table.name, "run the import again");
+  if (done) done = run(session, "DROP TABLE main." + sql::quote_name(table.name));
+  if (done) done = run(session, "COMMIT");
+  if (!done) session.rollback();
+  return done;
+}
+
 }  // namespace
 
 sql::SessionOptions import_session_options() {
@@ -185,7 +197,7 @@ Result<void> DatabaseImport::look_for(sql::Session& session, Table& table) {
         fmt::format("table {} is there already, {}: it is left as it is", name, *equal ? "with the same rows" : "and differs"));
     return {};
   }
-  if (same && *rows == 0) return run(session, "DROP TABLE main." + sql::quote_name(name));  // as an interrupted run leaves it
+  if (same && *rows == 0) return drop_empty(session, *there);  // as an interrupted run leaves it
   table.replaces = there != nullptr && options_.existing == Existing::replace;
   if (table.replaces) return {};
   if (same)

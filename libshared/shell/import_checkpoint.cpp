@@ -82,7 +82,9 @@ Result<void> ImportCheckpoint::erase(sql::Session& session) {
 /// The comparison also catches the last commit of a killed run, if that arrives after load().
 sql::SqlResult<void> ImportCheckpoint::save(sql::Session& session) const {
   const auto done = CheckpointStatement{name_, table_}.run(
-      session, "UPDATE main.ddb_imports SET records = ?3, checksum = ?4 WHERE name = ?1 AND into_table = ?2 AND records = ?5 AND checksum = ?6",
+      session,
+      "UPDATE main.ddb_imports SET records = ?3, checksum = ?4 WHERE name = ?1 AND into_table = ?2 AND records = ?5 AND checksum "
+      "= ?6",
       {seen_.records, static_cast<int64_t>(seen_.checksum), stored_.records, static_cast<int64_t>(stored_.checksum)});
   if (!done) return std::unexpected(done.error());
   if (session.changes() == 1) return {};

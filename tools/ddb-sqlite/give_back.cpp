@@ -1,6 +1,9 @@
 #include "give_back.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -27,6 +30,33 @@ constexpr Duration grace = std::chrono::seconds{1};
 constexpr Duration pause = std::chrono::milliseconds{100};
 
 std::string returned_of(const std::string& file) { return file + "-returned"; }
+
+/// JB8: one run at a time. One that hung and woke up would write its stub over the file that a later run has returned.
+/// The lock is a file of its own, because the stub is replaced on the way.
+class ReturnLock {
+ public:
+  explicit ReturnLock(const std::string& file) : path_{file + "-return-lock"} {}
+  ReturnLock(const ReturnLock&) = delete;
+  ReturnLock& operator=(const ReturnLock&) = delete;
+  ~ReturnLock() {
+    if (is_held_) ::unlink(path_.c_str());
+    if (descriptor_ >= 0) ::close(descriptor_);
+  }
+
+  Result<void> take() {
+    descriptor_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+    if (descriptor_ < 0) return fail(Code::cannot_create, "cannot create " + path_ + ": " + std::strerror(errno));
+    struct stat about{};
+    is_held_ = ::flock(descriptor_, LOCK_EX | LOCK_NB) == 0 && ::fstat(descriptor_, &about) == 0 && about.st_nlink > 0;
+    if (is_held_) return {};
+    return fail(Code::try_again, "another ddb-sqlite return holds " + path_, "wait for it, or end it and try again");
+  }
+
+ private:
+  const std::string path_;
+  int descriptor_ = -1;
+  bool is_held_ = false;
+};
 
 class Return {
  public:
@@ -154,12 +184,15 @@ Result<void> give_back(cli::Context& context, const std::string& name) {
   std::error_code none;
   const std::string file = std::filesystem::canonical(name, none).string();
   if (none) return fail(Code::not_found, "cannot open " + name + ": " + none.message());
+  ReturnLock lock{file};
+  const auto locked = lock.take();
   const auto stub = read_stub(file);
   if (!stub) return std::unexpected(stub.error());
   if (!*stub) return fail(Code::usage, file + " is not adopted", "ddb-sqlite status says where the databases of files are");
   if ((*stub)->database.empty())
     return fail(Code::refused, "the database of " + file + " is the cluster's main one, which cannot go",
                 "ddb-dump --sqlite exports it");
+  if (!locked) return std::unexpected(locked.error());
   const auto check_path = [&](gateway::Gateway& gateway) -> Result<void> {
     const auto database = open_database(gateway, (*stub)->database);
     return database ? check_enrolled((*database)->file_settings(), **stub, file) : std::unexpected(database.error());

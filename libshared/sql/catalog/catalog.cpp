@@ -142,7 +142,9 @@ Result<SchemaPin> Catalog::pin(const std::string& migration) { return impl_->hol
 
 std::shared_ptr<const Schema> Catalog::schema(const std::string& migration) const { return impl_->gateway.seen_by(migration); }
 Result<void> Catalog::open_migration(const MigrationOrder& order) { return impl_->changer.open_migration(order); }
-Result<void> Catalog::pause_migration(const MigrationAttempt& attempt, bool paused) { return impl_->changer.pause_migration(attempt, paused); }
+Result<void> Catalog::pause_migration(const MigrationAttempt& attempt, bool paused) {
+  return impl_->changer.pause_migration(attempt, paused);
+}
 Result<void> Catalog::serve_migration(const MigrationAttempt& attempt, const std::vector<std::string>& gateways, bool all) {
   return impl_->changer.serve_migration(attempt, gateways, all);
 }

@@ -22,6 +22,7 @@ struct MigrationAttempt {
 
   std::string name;
   Fence fence;
+  bool is_starting = false;  // serve_migration() keeps the gateways if another process has served the migration first
 };
 
 }  // namespace ddb::sql

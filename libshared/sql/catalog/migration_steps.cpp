@@ -162,6 +162,7 @@ Result<void> SchemaChanger::serve_migration(const MigrationAttempt& attempt, con
     if (open->needs_proof() && !open->proven)
       return fail(Code::try_again, "whether all rows fit migration " + open->name + " is not known yet",
                   "start it again to continue");
+    if (attempt.is_starting && can_read(after, Side::after)) return false;
     const OpenMigration was = *open;
     open->step = MigrationStep::serving;
     open->gateways = gateways;
@@ -171,7 +172,8 @@ Result<void> SchemaChanger::serve_migration(const MigrationAttempt& attempt, con
 }
 
 /// Whoever writes has something else to do from then on: transactions that have written a table before do not commit after.
-Result<void> SchemaChanger::set_step(const MigrationAttempt& attempt, std::initializer_list<MigrationStep> from, MigrationStep to) {
+Result<void> SchemaChanger::set_step(const MigrationAttempt& attempt, std::initializer_list<MigrationStep> from,
+                                     MigrationStep to) {
   return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     if (open->step == to) return false;

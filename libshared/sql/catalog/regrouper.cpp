@@ -131,7 +131,8 @@ class Regrouping {
   void note_copies() {
     for (const GroupRequest::Member& member : request_.members) {
       const Table* const table = settled_.find_table(member.table);
-      if (table != nullptr && has_layout(newer_copy(*table), member)) copies_.try_emplace(member.table, table->id, newer_copy(*table).rows);
+      if (table != nullptr && has_layout(newer_copy(*table), member))
+        copies_.try_emplace(member.table, table->id, newer_copy(*table).rows);
     }
   }
 
@@ -155,7 +156,8 @@ class Regrouping {
   /// False: the table is done, or waits for prepare_all().
   Result<bool> step(Table& table, const GroupRequest::Member& member, Schema& after, std::vector<env::KeySpan>& dropped) {
     if (resumed_ != 0 && newer_copy(table).rows != resumed_) return false;
-    if (const auto own = copies_.find(member.table); own != copies_.end() && own->second != std::pair{table.id, newer_copy(table).rows})
+    if (const auto own = copies_.find(member.table);
+        own != copies_.end() && own->second != std::pair{table.id, newer_copy(table).rows})
       return outcome_ ? Result<bool>{contested()} : false;
     const bool stays = !outcome_ || has_layout(table, member);
     if (table.second.empty()) return stays ? false : add_copy(table, member, after);
@@ -227,8 +229,8 @@ class Regrouping {
   const Regrouper::Context& context_;
   const GroupRequest& request_;
   const uint64_t resumed_;
-  Result<void> outcome_;                   // after an error, the second copies are taken away
-  std::map<uint64_t, uint64_t> prepared_;  // versions, by table
+  Result<void> outcome_;                                         // after an error, the second copies are taken away
+  std::map<uint64_t, uint64_t> prepared_;                        // versions, by table
   std::map<std::string, std::pair<uint64_t, uint64_t>> copies_;  // the ids of table and rows, by name
   // Of the last round.
   bool has_stepped_ = false;
