@@ -57,6 +57,26 @@ test_expect_success 'the survivor goes on after a restart' '
 	cluster_kill node-1 && ddb-node check "$cluster/node-1/data" && cluster_up -n 3 && test_within 60 rows_are "1001	505500"
 '
 
+has_copies() {
+	test "$(ddb-split list --no-header | awk -F '\t' '{ print split($5, nodes, ",") }' | paste -sd ' ')" = "$1"
+}
+upkeep_reaches() {
+	ddb-split auto --once && has_copies "$1"
+}
+
+test_expect_success 'upkeep brings back three replicas, unless another number was chosen' '
+	ddb-split replicas 2 1 && ddb-split at t 700 && ddb-split why 1 | grep "due: it has 1 of the 3 replicas" &&
+	ddb-status check | grep "range 1 has fewer than 3" && test_within 60 upkeep_reaches "3 1 1" && ! ddb-status check | grep "fewer than" &&
+	ddb-split replicas 2 --default && test_within 30 has_copies "3 3 1" && ddb-split why 2 | grep "config/replicas asks for 3" &&
+	test_expect_code 64 ddb-split replicas 2 && rows_are "1001	505500"
+'
+
+test_expect_success 'a cluster that began with one node gets them too' '
+	cluster_down && cluster=$trash/single && cluster_base=$(cut -d " " -f 4 "$cluster/cluster") &&
+	cluster_up -n 3 && test_within 60 upkeep_reaches 3 &&
+	ddb-oracle put config/replicas 1 && cluster_up && test "$(ddb-oracle get config/replicas --no-header | cut -f 2)" = 1
+'
+
 test_expect_success 'it ends' cluster_down
 
 test_done

@@ -266,9 +266,11 @@ class Diagnosis {
     const auto exists = [&](const proto::ReplicaInfo& replica) { return has_vote(replica) && listed.contains(replica.node); };
     std::map<size_t, std::vector<RangeId>> lacking;  // by the wanted number
     for (const auto& [id, range] : health_.ranges) {
-      const auto stored = policy::wanted_replicas(range.descriptor.span, health_.places, health_.replica_counts, health_.replicas);
+      const auto stored =
+          policy::wanted_replicas(range.descriptor.span, health_.places, health_.replica_counts, health_.replicas);
       const size_t wanted = std::max<size_t>(stored.voters, range.voters());
-      if (range.is_alive() && range.has_quorum() && std::cmp_less(std::ranges::count_if(range.descriptor.replicas, exists), wanted))
+      if (range.is_alive() && range.has_quorum() &&
+          std::cmp_less(std::ranges::count_if(range.descriptor.replicas, exists), wanted))
         lacking[wanted].push_back(id);
     }
     for (const auto& [wanted, ids] : lacking) {
@@ -280,7 +282,8 @@ class Diagnosis {
   std::string remedy_for_missing(const std::vector<RangeId>& ids) const {
     std::vector<policy::StoreState> stores;
     for (const NodeHealth& node : health_.nodes)
-      stores.push_back({{node.info.store, node.info.node}, !node.silence, node.drained, 0, node.full || node.cramped, node.info.locality});
+      stores.push_back(
+          {{node.info.store, node.info.node}, !node.silence, node.drained, 0, node.full || node.cramped, node.info.locality});
     for (const RangeId id : ids) {
       const policy::RangeState state{health_.ranges.at(id).descriptor, {}, {}};
       const auto& rule = health_.places.at(state.range.span.start).rule;

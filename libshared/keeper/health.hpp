@@ -42,7 +42,7 @@ struct NodeHealth {
   int64_t clock = 0;
   std::optional<uint64_t> disk_reusable{};  // of what is not free: pages that the node can use again; nullopt: it does not tell
   std::optional<proto::Resources> resources{};  // nullopt: it is silent, or of an earlier release
-  bool cramped = false;  // U14: too full to receive replicas
+  bool cramped = false;                         // U14: too full to receive replicas
 
   /// Rounded up; zero: unknown.
   uint64_t disk_percent() const;
@@ -106,8 +106,8 @@ struct ClusterHealth {
   std::optional<Error> no_metadata{};  // then nothing below is known
   std::vector<NodeHealth> nodes{};
   std::map<RangeId, RangeHealth> ranges{};
-  std::vector<TableKeys> tables{};                        // read only if some range is in trouble
-  uint32_t replicas = 0;  // config/replicas; zero: unknown
+  std::vector<TableKeys> tables{};  // read only if some range is in trouble
+  uint32_t replicas = 0;            // config/replicas; zero: unknown
   policy::ReplicaCounts replica_counts{};
   policy::Places places{};
   std::string keeper{};                                   // who looks after the ranges; empty: nobody

@@ -32,7 +32,9 @@ class Round {
   std::vector<Decision> decisions;
   std::vector<const SplitAction*> splits_under_way;  // for load, from earlier rounds
 
-  WantedReplicas wanted(const RangeView& range) const { return wanted_replicas(range.range.span, places, counts_, limits.replicas); }
+  WantedReplicas wanted(const RangeView& range) const {
+    return wanted_replicas(range.range.span, places, counts_, limits.replicas);
+  }
   bool is_asked(const RangeView& range) const { return range.range.id == asked_; }
   void tell(Job job, const RangeView& range, std::string reason) {
     decisions.push_back({job, range.range.id, range.range.epoch, std::move(reason), {}});

@@ -79,7 +79,7 @@ struct PlaceAction {
   uint32_t voters = 0;  // in all
   ReplicaGoal goal;
   std::optional<uint32_t> ahead_ms{};  // instead: E1
-  bool by_rule = true;  // false: `voters` is a chosen number, or config/replicas
+  bool by_rule = true;                 // false: `voters` is a chosen number, or config/replicas
 
   bool operator==(const PlaceAction&) const = default;
 };

@@ -89,7 +89,8 @@ void replace_absent(Round& round, RangeView& range) {
           fmt::format("{}: {} of {} replicas are left, too few to agree: start their nodes, or see ddb-split recover-quorum",
                       silent, living, voters));
       return;
-    } else if (!round.is_free(Job::repair, range, true) || replace(round, Job::repair, range, {replica.store, replica.node}, silent)) {
+    } else if (!round.is_free(Job::repair, range, true) ||
+               replace(round, Job::repair, range, {replica.store, replica.node}, silent)) {
       return;
     }
   }
@@ -121,7 +122,8 @@ bool add_missing(Round& round, RangeView& range) {
   const auto stores = round.snapshot.stores();
   const auto& rule = round.places.at(range.range.span.start).rule;
   // Y4 leaves a range alone whose rule cannot be kept, but not with fewer copies than it would have without the rule.
-  if (!round.places.borders(range.range.span).empty() || (rule && (voters >= round.limits.replicas || arrange(state, *rule, stores)))) {
+  if (!round.places.borders(range.range.span).empty() ||
+      (rule && (voters >= round.limits.replicas || arrange(state, *rule, stores)))) {
     round.explain(Job::repair, range, "it has too few replicas, and a rule places them: see the next line");
     return true;
   }
@@ -133,7 +135,8 @@ bool add_missing(Round& round, RangeView& range) {
   } else if (!can_copy_all(round, range, goal)) {
     if (round.is_asked(range)) round.tell(Job::repair, range, why + ": due when other copies are done");
   } else if (round.is_free(Job::repair, range, true)) {
-    round.act(Job::repair, range, why, PlaceAction{.voters = wanted.voters, .goal = std::move(goal), .by_rule = rule.has_value()});
+    round.act(Job::repair, range, why,
+              PlaceAction{.voters = wanted.voters, .goal = std::move(goal), .by_rule = rule.has_value()});
   }
   return true;
 }
@@ -145,7 +148,8 @@ bool replace_damaged(Round& round, RangeView& range) {
     const auto* replica = proto::find_replica(range.range, id);
     if (replica == nullptr || replica->role == proto::ReplicaRole::learner) continue;
     if (round.is_free(Job::repair, range, true))
-      replace(round, Job::repair, range, {replica->store, replica->node}, fmt::format("its replica on node {} is damaged", replica->node.value));
+      replace(round, Job::repair, range, {replica->store, replica->node},
+              fmt::format("its replica on node {} is damaged", replica->node.value));
     return true;
   }
   return false;
@@ -157,7 +161,8 @@ void repair_one(Round& round, RangeView& range, uint64_t living) {
   if (!range.busy) forget_learner(round, range);
   if (is_weak || range.busy || !round.is_asked(range)) return;
   const WantedReplicas wanted = round.wanted(range);
-  round.tell(Job::repair, range, fmt::format("no: all its replicas are on nodes that answer, and {} asks for {}", wanted.source, wanted.voters));
+  round.tell(Job::repair, range,
+             fmt::format("no: all its replicas are on nodes that answer, and {} asks for {}", wanted.source, wanted.voters));
 }
 
 /// The coldest first.

@@ -58,19 +58,19 @@ struct TouchedRows {
 struct RangeFigures {
   RangeDescriptor descriptor;
   ReplicaId replica;
-  ReplicaId leader;                 // zero: unknown
-  uint64_t rows = 0;                // live; an estimate once the range has split, as bytes are
-  uint64_t bytes = 0;               // of keys and values as stored, all versions
-  std::vector<LoadStep> steps;      // newest first, complete ones, 30 at most; none from before the range's last change
-  std::vector<TouchedRows> sample;  // 200 at most, where there is load worth a word
-  uint64_t inserted = 0;            // new rows in the last minute,
-  uint64_t appended = 0;            // and those of them behind the highest key that there had been ten seconds before
-  uint64_t requests_per_1000s = 0;  // lately: of the last ten seconds or so, as of now
-  uint32_t refused_percent = 0;     // of new work, for its node has too much to do (U11)
-  uint32_t ahead_ms = 0;            // E1; zero: only its leader tells the present
-  uint32_t ahead_per_1000 = 0;      // of the last ten minutes or so, in which other replicas told it as well (E4)
-  uint64_t joint = 0;               // prepares in the last minute whose anchors are in other ranges (U16),
-  std::vector<Bytes> anchors{};     // and the last 32 of these, or their beginnings
+  ReplicaId leader;                  // zero: unknown
+  uint64_t rows = 0;                 // live; an estimate once the range has split, as bytes are
+  uint64_t bytes = 0;                // of keys and values as stored, all versions
+  std::vector<LoadStep> steps;       // newest first, complete ones, 30 at most; none from before the range's last change
+  std::vector<TouchedRows> sample;   // 200 at most, where there is load worth a word
+  uint64_t inserted = 0;             // new rows in the last minute,
+  uint64_t appended = 0;             // and those of them behind the highest key that there had been ten seconds before
+  uint64_t requests_per_1000s = 0;   // lately: of the last ten seconds or so, as of now
+  uint32_t refused_percent = 0;      // of new work, for its node has too much to do (U11)
+  uint32_t ahead_ms = 0;             // E1; zero: only its leader tells the present
+  uint32_t ahead_per_1000 = 0;       // of the last ten minutes or so, in which other replicas told it as well (E4)
+  uint64_t joint = 0;                // prepares in the last minute whose anchors are in other ranges (U16),
+  std::vector<Bytes> anchors{};      // and the last 32 of these, or their beginnings
   std::vector<ReplicaId> damaged{};  // H1; empty if this replica is damaged too, or the range has stopped
 
   bool operator==(const RangeFigures&) const = default;
@@ -78,7 +78,8 @@ struct RangeFigures {
     return FieldList<&RangeFigures::descriptor, &RangeFigures::replica, &RangeFigures::leader, &RangeFigures::rows,
                      &RangeFigures::bytes, &RangeFigures::steps, &RangeFigures::sample, &RangeFigures::inserted,
                      &RangeFigures::appended, &RangeFigures::requests_per_1000s, &RangeFigures::refused_percent,
-                     &RangeFigures::ahead_ms, &RangeFigures::ahead_per_1000, &RangeFigures::joint, &RangeFigures::anchors, &RangeFigures::damaged>{};
+                     &RangeFigures::ahead_ms, &RangeFigures::ahead_per_1000, &RangeFigures::joint, &RangeFigures::anchors,
+                     &RangeFigures::damaged>{};
   }
 };
 

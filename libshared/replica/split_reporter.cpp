@@ -15,7 +15,8 @@ constexpr int batch_failures_max = 3;  // a report of a new leader may change an
 
 Bytes map_key(RangeId range) { return proto::range_prefix + proto::meta_id(range.value); }
 
-bool was_split_into(const proto::RangeDescriptor& whole, const proto::RangeDescriptor& left, const proto::RangeDescriptor& right) {
+bool was_split_into(const proto::RangeDescriptor& whole, const proto::RangeDescriptor& left,
+                    const proto::RangeDescriptor& right) {
   return whole.epoch.split + 1 == left.epoch.split && whole.span.end == right.span.end;
 }
 

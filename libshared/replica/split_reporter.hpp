@@ -35,10 +35,10 @@ class SplitReporter {
 
   OracleCalls& calls_;
   std::deque<Split> queue_;
-  std::multiset<RangeId> halves_;  // of all splits in `queue_`
-  size_t batch_ = 0;  // how many splits at the front of `queue_` are being reported
-  size_t reads_ = 0;  // unanswered
-  int failures_ = 0;  // of this batch
+  std::multiset<RangeId> halves_;           // of all splits in `queue_`
+  size_t batch_ = 0;                        // how many splits at the front of `queue_` are being reported
+  size_t reads_ = 0;                        // unanswered
+  int failures_ = 0;                        // of this batch
   std::map<RangeId, MappedRange> entries_;  // that the batch has read
 };
 

@@ -113,6 +113,27 @@ TEST_CASE("replicas that are behind, too few, damaged or without a leader") {
         "! range 1 has a replica that is far behind\n! range 2 has fewer than 3 replicas\n");
 }
 
+TEST_CASE("U21: missing replicas are counted as upkeep counts them") {
+  Watched cluster{3, 1};
+  auto& range = cluster.health.ranges[RangeId{1}].descriptor;
+  for (auto& replica : range.replicas) replica.store = StoreId{replica.node.value};
+  for (auto& node : cluster.health.nodes) node.info.store = StoreId{node.info.node.value};
+  const auto remedy = [&] { return keeper::diagnose(cluster.health, cluster.limits).at(0).remedy; };
+  SUBCASE("a node was written off") {
+    cluster.health.nodes.pop_back();
+    CHECK(cluster.said() == "! range 1 has fewer than 3 replicas\n");
+    CHECK(remedy().starts_with("too few nodes"));
+  }
+  SUBCASE("a number is chosen") {
+    range.replicas.resize(1);
+    CHECK(remedy().starts_with("upkeep adds them"));
+    cluster.health.replica_counts.choose(range.span, 1);
+    CHECK(cluster.said().empty());
+    cluster.health.replica_counts.choose(range.span, 5);
+    CHECK(cluster.said() == "! range 1 has fewer than 5 replicas\n");
+  }
+}
+
 TEST_CASE("backups and keys") {
   Watched cluster;
   cluster.limits.backup_age = 2h;

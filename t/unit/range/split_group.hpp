@@ -279,6 +279,7 @@ class SplitGroup {
   std::map<uint64_t, Bytes> bodies;  // the same, and answers to what is not asked of a range
   std::map<Bytes, env::MetaEntry> meta;
   uint64_t revision = 1;
+  size_t meta_bytes = 0;  // read and written
   bool oracle_answers = true;
 
  private:
@@ -341,10 +342,12 @@ class SplitGroup {
     for (auto at = entries.lower_bound(read.key); at != entries.end(); ++at) {
       if (read.end.empty() ? at->first != read.key : at->first >= read.end) break;
       range.entries.push_back(at->second);
+      meta_bytes += at->first.size() + at->second.value.size();
     }
     return range;
   }
   proto::OracleReply write_meta(const proto::MetaTxnRequest& txn) {
+    meta_bytes += codec::encode(txn).size();
     if (frozen_) return env::MetaTxnResult{};
     for (const auto& compare : txn.compares) {
       const auto found = meta.find(compare.key);
