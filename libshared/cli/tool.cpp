@@ -17,6 +17,7 @@
 #include "cli/settings.hpp"
 #include "cli/text.hpp"
 #include "cli/version_text.hpp"
+#include "codec/time_text.hpp"
 #include "net/keys.hpp"
 #include "net/moved.hpp"
 #include "net/wall_clock.hpp"
@@ -48,6 +49,7 @@ Result<std::chrono::microseconds> parse_duration(const std::string& text) {
   const size_t digits = text.find_first_not_of("0123456789.");
   const std::string number = text.substr(0, digits);
   const auto unit = units.find(digits == std::string::npos ? "" : text.substr(digits));
+  if (const auto span = codec::parse_time_span(text); span && unit == units.end() && span->count() <= 1e12) return *span;
   double value = 0;
   if (unit == units.end() || !CLI::detail::lexical_cast(number, value) || value * unit->second > 1e15)
     return fail(Code::usage, fmt::format("\"{}\" is not a duration: write 500ms, 10s, 5m or 1h", text));

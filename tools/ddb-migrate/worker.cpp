@@ -24,9 +24,13 @@ Result<int64_t> time_of_day(const std::string& text, int64_t now) {
   const std::time_t at = now;
   std::tm local{};
   localtime_r(&at, &local);
-  const char* const end = strptime(text.c_str(), "%H:%M", &local);
-  if (end == nullptr || *end != '\0') return fail(Code::usage, text + " is no time of day", "say it as 05:00");
-  local.tm_sec = 0;
+  const auto has_form = [&](const char* form) {
+    local.tm_min = local.tm_sec = 0;
+    const char* const end = strptime(text.c_str(), form, &local);
+    return end != nullptr && *end == '\0';
+  };
+  if (!has_form("%H:%M") && !has_form("%H:%M:%S") && !has_form("%I:%M %p") && !has_form("%I %p"))
+    return fail(Code::usage, text + " is no time of day", "say it as 05:00");
   local.tm_isdst = -1;
   if (std::mktime(&local) <= now) ++local.tm_mday;
   return std::mktime(&local);

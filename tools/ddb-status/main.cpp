@@ -1,7 +1,10 @@
 // ddb-status: say what is wrong with a cluster, and what helps. See ddb-status(1).
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "clocks.hpp"
+#include "codec/time_text.hpp"
 #include "event_rows.hpp"
 #include "job_rows.hpp"
 #include "report.hpp"
@@ -12,6 +15,20 @@
 
 using namespace ddb;
 using status::oracles_of;
+
+namespace {
+
+/// A number without a unit means seconds, as in other options.
+Result<Duration> age_of(const std::string& since) {
+  const bool is_number = since.find_first_not_of("0123456789.") == std::string::npos;
+  if (const auto span = codec::parse_time_span(is_number ? since + "s" : since)) return *span;
+  if (const auto age = codec::parse_age(since)) return *age;
+  const auto now = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch());
+  if (const auto time = codec::parse_date_time(since)) return now - std::clamp(*time, {}, now);
+  return fail(Code::usage, "--since: \"" + since + "\" is not a duration or a time", "write 10m, 7d or '2026-11-22 10:00:00+01'");
+}
+
+}  // namespace
 
 int main(int argc, char** argv) {
   cli::Tool tool{"ddb-status", "say what is wrong with a cluster, and what helps"};
@@ -47,13 +64,15 @@ int main(int argc, char** argv) {
         status::print_check(context, health, problems, quiet);
       }));
   with_cluster(tool.command("tables", "print a line for each oracle and each range; the default in a pipe")).action(tables);
-  std::chrono::microseconds since = std::chrono::hours{24};
+  std::string since = "24h";
   with_cluster(tool.command("events", "print what has happened in the whole cluster, and the work under way"))
       .with_output()
-      .option("--since", since, "how far back to go")
+      .option("--since", since, "how far back to go: a duration, or a date and time")
       .action([&](cli::Context& context) -> Result<void> {
+        const auto age = age_of(since);
+        if (!age) return std::unexpected(age.error());
         const auto oracles = oracles_of(context, directory);
-        return oracles ? status::print_events(context, *oracles, since) : std::unexpected(oracles.error());
+        return oracles ? status::print_events(context, *oracles, *age) : std::unexpected(oracles.error());
       });
   const auto listed = [&](auto print) {
     return [&, print](cli::Context& context) -> Result<void> {

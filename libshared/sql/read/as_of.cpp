@@ -8,15 +8,13 @@
 #include <chrono>
 #include <utility>
 
+#include "codec/time_text.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
 
 namespace {
-
-constexpr std::pair<std::string_view, uint64_t> units[] = {
-    {"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}};  // in milliseconds
 
 std::optional<uint64_t> number(std::string_view text) {
   uint64_t value = 0;
@@ -25,23 +23,13 @@ std::optional<uint64_t> number(std::string_view text) {
   return value;
 }
 
-/// "10s", in milliseconds.
-std::optional<uint64_t> span_of_time(std::string_view text) {
-  for (const auto& [unit, millis] : units) {
-    if (!text.ends_with(unit)) continue;
-    const auto count = number(text.substr(0, text.size() - unit.size()));
-    if (count && *count <= UINT32_MAX) return *count * millis;
-  }
-  return std::nullopt;
+std::optional<uint64_t> millis_of(std::optional<std::chrono::milliseconds> time) {
+  return time && time->count() >> 47 == 0 ? std::optional{static_cast<uint64_t>(time->count())} : std::nullopt;
 }
 
-/// "-10s", in milliseconds.
-std::optional<uint64_t> age(std::string_view text) {
-  return text.starts_with('-') ? span_of_time(text.substr(1)) : std::nullopt;
-}
-
-/// By SQLite's own reading; in milliseconds since 1970.
+/// In milliseconds since 1970. SQLite reads 'now' and Julian days; it would also move February 30 into March.
 std::optional<uint64_t> date(sqlite3* db, std::string_view text) {
+  if (const auto time = codec::parse_date_time(text); time || text.contains('-')) return millis_of(time);
   auto query = Query::prepare(db, "SELECT CAST(round((julianday(?1) - 2440587.5) * 86400000.0) AS INTEGER)");
   if (!query) return std::nullopt;
   query->bind(1, ValueView{text});
@@ -54,7 +42,7 @@ std::optional<uint64_t> date(sqlite3* db, std::string_view text) {
 
 std::optional<Timestamp> meant(sqlite3* db, std::string_view when, Timestamp now) {
   if (const auto exact = number(when)) return Timestamp{*exact};
-  if (const auto millis = age(when)) return Timestamp{now.value - std::min(now.value, *millis << 16)};
+  if (const auto millis = millis_of(codec::parse_age(when))) return Timestamp{now.value - std::min(now.value, *millis << 16)};
   if (const auto millis = date(db, when)) return Timestamp::of(*millis, 0);
   return std::nullopt;
 }
@@ -91,12 +79,17 @@ std::string without(const ParsedStatement& s, const AsOfClause& clause) {
 SqlResult<Timestamp> resolve_as_of(sqlite3* db, std::string_view when, Timestamp now) {
   const auto ts = meant(db, when, now);
   if (!ts || !*ts) {
-    return std::unexpected(to_sql_error({Code::failed, "AS OF SYSTEM TIME takes an age, a date and time, or a timestamp",
-                                         "write '-10s', 'recent 5s', '2026-11-22 10:00:00' (UTC) or a timestamp of the oracle's", {}}));
+    return std::unexpected(to_sql_error(
+        {Code::failed,
+         "AS OF SYSTEM TIME takes an age, a date and time, or a timestamp",
+         "write '-10s', 'recent 5s', '2026-11-22 10:00:00' (UTC, unless an offset follows) or a timestamp of the oracle's",
+         {}}));
   }
   if (*ts > now) {
-    return std::unexpected(to_sql_error({Code::refused, "AS OF SYSTEM TIME " + std::string{when} + " has yet to come: it is " + utc(now),
-                                         "name a time that has passed", {}}));
+    return std::unexpected(to_sql_error({Code::refused,
+                                         "AS OF SYSTEM TIME " + std::string{when} + " has yet to come: it is " + utc(now),
+                                         "name a time that has passed",
+                                         {}}));
   }
   return *ts;
 }
@@ -107,7 +100,7 @@ std::optional<uint64_t> recent_age(std::string_view when) {
   when.remove_prefix(word.size());
   if (when.empty()) return recent_age_usual;
   const size_t at = when.find_first_not_of(' ');
-  return at == 0 || at == std::string_view::npos ? std::nullopt : span_of_time(when.substr(at));
+  return at == 0 || at == std::string_view::npos ? std::nullopt : millis_of(codec::parse_time_span(when.substr(at)));
 }
 
 Timestamp last_change(const Schema& schema) {
