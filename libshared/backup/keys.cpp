@@ -9,6 +9,7 @@
 
 #include "backup/file.hpp"
 #include "backup/sodium.hpp"
+#include "codec/pasted_text.hpp"
 
 namespace ddb::backup {
 
@@ -33,7 +34,7 @@ Result<std::string> read_key_file(const std::string& path) {
     return fail(Code::usage, "a private key does not belong on the command line", "name the file of a key");
   auto file = File::open(path);
   auto text = file ? file->read(key_file_bytes_max) : std::unexpected(file.error());
-  if (text) text->erase(text->find_last_not_of(" \t\r\n") + 1);
+  if (text) text = codec::without_blanks(codec::plain_text(*text));
   return text;
 }
 
@@ -88,8 +89,9 @@ std::string fingerprints(const PublicKeys& keys) {
 Result<PublicKeys> read_public_keys(const std::vector<std::string>& arguments) {
   PublicKeys keys;
   for (const std::string& argument : arguments) {
-    const bool is_text = argument.starts_with(public_key_label) && !argument.contains('.');
-    const auto text = is_text ? Result<std::string>{argument} : read_key_file(argument);
+    const std::string pasted = codec::without_blanks(codec::plain_text(argument));
+    const bool is_text = pasted.starts_with(public_key_label) && !argument.contains('.');
+    const auto text = is_text ? Result<std::string>{pasted} : read_key_file(argument);
     if (!text) return std::unexpected(text.error());
     auto key = PublicKey::parse(*text);
     if (!key)

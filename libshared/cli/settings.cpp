@@ -43,6 +43,7 @@ std::optional<std::string> said_in(const std::string& path, std::string_view nam
   std::ifstream file{path};
   std::optional<std::string> found;
   for (std::string line; std::getline(file, line);) {
+    if (constexpr std::string_view mark = "\ufeff"; line.starts_with(mark)) line.erase(0, mark.size());
     std::string_view text = trimmed(line);
     if (constexpr std::string_view word = "export "; text.starts_with(word)) text = trimmed(text.substr(word.size()));
     for (auto assigned = assigned_name(text); !assigned.empty(); assigned = assigned_name(text)) {

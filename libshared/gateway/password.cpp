@@ -38,6 +38,7 @@ std::optional<std::string> from_file(const net::Address& gateway, const std::str
   }
   std::ifstream file{path};
   for (std::string line; std::getline(file, line);) {
+    if (constexpr std::string_view mark = "\ufeff"; line.starts_with(mark)) line.erase(0, mark.size());
     if (line.ends_with('\r')) line.pop_back();
     const auto fields = fields_of(line);
     const auto fits = [](const std::string& field, const std::string& is) { return field == "*" || field == is; };

@@ -12,6 +12,8 @@
 #include <memory>
 #include <vector>
 
+#include "codec/pasted_text.hpp"
+
 namespace ddb::net {
 
 namespace {
@@ -52,7 +54,7 @@ Result<Bytes> read_file(int directory, const std::string& name, const std::strin
     if (got < 0) return std::unexpected(unreadable(path));
   }
   text.resize(size);
-  return text;
+  return codec::with_pem_lines(codec::plain_text(text));
 }
 
 /// Those without their ending; what is being put in place by ddb-keys begins with a dot.
