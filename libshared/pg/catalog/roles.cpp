@@ -1,10 +1,11 @@
 // Roles, as PostgreSQL's catalogs and views have them.
-#include <fmt/chrono.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
 #include "gateway/session_defaults.hpp"
 #include "pg/catalog/values.hpp"
+#include "sql/access/password_expiry.hpp"
 
 namespace ddb::pg {
 
@@ -34,8 +35,9 @@ std::vector<ShownRole> shown_roles(const Environment& environment) {
 }
 
 Datum valid_until(const sql::Role& role) {
-  if (role.valid_until == 0) return null;
-  return fmt::format("{:%Y-%m-%d %H:%M:%S}+00", fmt::gmtime(static_cast<std::time_t>(role.valid_until)));
+  const auto text = sql::password_expiry_text(role.valid_until);
+  if (!text) return null;
+  return *text;
 }
 
 /// Only superusers see verifiers. The views that everybody reads in PostgreSQL have stars.

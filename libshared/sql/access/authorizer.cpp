@@ -10,6 +10,7 @@
 
 #include "sql/access/policies.hpp"
 #include "sql/access/read_columns.hpp"
+#include "sql/access/replacements.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/statement.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -101,14 +102,16 @@ struct Authorizer::Impl final : Examiner {
   std::shared_ptr<const Schema> schema;
   std::vector<ForeignKey> keys;          // of the schema, if it has triggers or checks were waived
   std::vector<std::string> own_objects;  // definitions of the session's temporary objects
+  std::vector<Head> own_steps;           // the statements of its temporary triggers
   std::set<Touch> touched;
   bool of_trigger_alone = false;  // record only accesses by triggers
   // State of the statement being checked.
   std::shared_ptr<const Access> grants;
   const Access* all_roles = nullptr;
   const Rights* self = nullptr;
-  std::set<std::pair<Right, uint64_t>> entered;  // objects whose views and triggers are checked or being checked
-  bool replaces = false;                         // a statement uses REPLACE, which deletes rows
+  // Objects whose views and triggers are checked or being checked; true: with an inherited OR REPLACE.
+  std::set<std::tuple<Right, uint64_t, bool>> entered;
+  bool replaces = false;  // a statement uses REPLACE, which deletes rows
   std::set<std::string> stand_ins;
 
   static int authorize(void* self, int action, const char* a, const char* b, const char* database, const char* context) {
@@ -223,6 +226,10 @@ struct Authorizer::Impl final : Examiner {
     keys = next->triggers.empty() ? std::vector<ForeignKey>{} : foreign_keys(*next);
     schema = next;
     own_objects = own;
+    own_steps.clear();
+    for (const std::string& create : own)
+      if (const ParsedStatement s = parse_statement(create); s.is(2, "TRIGGER"))
+        std::ranges::move(trigger_steps(s), std::back_inserter(own_steps));
     return {};
   }
 
@@ -260,7 +267,7 @@ struct Authorizer::Impl final : Examiner {
       const std::string& name = table != nullptr ? table->name : view->name;
       if (!may(touch, table, id, rights)) return deny(table != nullptr ? "table" : "view", name, touch.right);
       if (!seen.emplace(touch.right, name).second) continue;
-      if (auto done = on_behalf(touch.right, id, name, view, roles, depth + 1); !done) return done;
+      if (auto done = on_behalf(touch.right, id, name, view, roles, depth + 1, passes_replace_on(touch, all)); !done) return done;
       if (auto done = followers_allowed(touch, roles, depth + 1); !done) return done;
     }
     return {};
@@ -285,7 +292,7 @@ struct Authorizer::Impl final : Examiner {
 
   SqlResult<void> followers_allowed(const Touch& touch, const Access& roles, int depth) {
     for (const auto& [right, table] : changes_by(touch))
-      if (auto done = on_behalf(right, table->id, table->name, nullptr, roles, depth); !done) return done;
+      if (auto done = on_behalf(right, table->id, table->name, nullptr, roles, depth, false); !done) return done;
     return {};
   }
 
@@ -300,8 +307,9 @@ struct Authorizer::Impl final : Examiner {
 
   /// Checks the view or the triggers that this access runs, with the owner's rights. An object without an owner was created with
   /// all rights.
-  SqlResult<void> on_behalf(Right right, uint64_t id, const std::string& name, const View* view, const Access& roles, int depth) {
-    if (!entered.emplace(right, id).second) return {};
+  SqlResult<void> on_behalf(Right right, uint64_t id, const std::string& name, const View* view, const Access& roles, int depth,
+                            bool under_replace) {
+    if (!entered.emplace(right, id, under_replace).second) return {};
     const std::string query = view != nullptr ? (right == Right::select ? executed_query_of(*view) : "")
                                               : content_query_of(schema->find_table(name), *schema);
     if (right == Right::select && query.empty()) return {};
@@ -323,8 +331,9 @@ struct Authorizer::Impl final : Examiner {
       const std::string sql = runnable_sql(*trigger);
       const ParsedStatement s = parse_statement(sql);
       if (fired_by(s) != right || SecurityNote::of(*trigger)) continue;
-      const auto inside = touched_by_trigger(s, *trigger, name);
+      auto inside = touched_by_trigger(s, *trigger, name);
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
+      add_deletions(trigger_steps(s), under_replace, *inside);
       if (auto done = allowed(*inside, roles, *rights, depth); !done) return done;
     }
     return {};
@@ -485,14 +494,20 @@ struct Authorizer::Impl final : Examiner {
     return inside;
   }
 
-  /// Adds what SQLite does not report: the columns of an INSERT, and the deletions of REPLACE.
+  /// As add_replacements(). `all` also has the accesses of the session's temporary triggers, which may fire each other.
+  void add_deletions(const std::vector<Head>& steps, bool inherited, std::set<Touch>& all) const {
+    const auto is_replace = [](const Head& step) { return step.dml.on_conflict == OnConflict::replace; };
+    add_replacements(steps, inherited, *schema, all);
+    inherited = inherited || std::ranges::any_of(steps, is_replace) || std::ranges::any_of(own_steps, is_replace);
+    add_replacements(own_steps, inherited, *schema, all);
+  }
+
+  /// Adds the columns of an INSERT, which SQLite does not report.
   static void complete(const ParsedStatement& s, const Schema& schema, std::set<Touch>& all) {
     const DmlHead& head = s.head.dml;
     if (s.head.kind != StatementKind::insert) return;
     const Table* const table = schema.find_table(head.table);
-    if (table == nullptr) return;
-    if (head.on_conflict == OnConflict::replace || is_text_command(head, *table)) all.insert({Right::erase, table->name, {}});
-    if (!head.has_columns) return;
+    if (table == nullptr || !head.has_columns) return;
     all.erase({Right::insert, table->name, {}});
     for (const std::string& column : head.column_names) all.insert({Right::insert, table->name, column});
   }
@@ -540,6 +555,7 @@ SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_
   }
   auto touched = impl_->touched_by(std::string{s.cut({0, s.tokens.size()})});
   if (!touched) return std::unexpected(to_sql_error(touched.error()));
+  impl_->add_deletions({s.head}, false, *touched);
   Impl::complete(s, *schema, *touched);
   for (const Touch& touch : *touched) {
     if (schema->find_table(touch.object) == nullptr && schema->find_view(touch.object) == nullptr) continue;

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <ctime>
 #include <set>
 #include <utility>
 
 #include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
+#include "sql/access/password_expiry.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/scram.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -110,10 +110,9 @@ class Statement : TokenCursor {
 
   std::string name() { return at_name() ? folded_name(s_, at_++) : std::string{}; }
 
-  /// Of a role that is there. PUBLIC is everybody, where that may be.
-  Result<uint64_t> role(bool may_be_public = false) {
+  /// Of a role that is there.
+  Result<uint64_t> role() {
     accept("GROUP");
-    if (may_be_public && accept("PUBLIC")) return everybody;
     if (accept("CURRENT_USER") || accept("CURRENT_ROLE") || accept("SESSION_USER")) {
       if (accept_symbol("(")) accept_symbol(")");
       return room_.rights.role();
@@ -124,10 +123,22 @@ class Statement : TokenCursor {
     if (found == nullptr) return refuse("42704", "role \"{}\" does not exist", called);
     return found->id;
   }
-  Result<std::vector<uint64_t>> roles(bool may_be_public = false) {
+  /// Leaves out the CURRENT_USER of a session without a role. That has all rights anyway, and its id would mean PUBLIC.
+  Result<std::vector<uint64_t>> grantees(bool may_be_public) {
     std::vector<uint64_t> all;
     do {
-      const auto one = role(may_be_public);
+      accept("GROUP");
+      const bool is_public = may_be_public && accept("PUBLIC");
+      const auto one = is_public ? everybody : role();
+      if (!one) return std::unexpected(one.error());
+      if (is_public || *one != everybody) all.push_back(*one);
+    } while (accept_symbol(","));
+    return all;
+  }
+  Result<std::vector<uint64_t>> roles() {
+    std::vector<uint64_t> all;
+    do {
+      const auto one = role();
       if (!one) return std::unexpected(one.error());
       all.push_back(*one);
     } while (accept_symbol(","));
@@ -257,7 +268,7 @@ class Statement : TokenCursor {
       const bool below = accept_symbol("-");
       const std::string number = more() ? std::string{s_.at(at_++)} : std::string{};
       const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), role.connections_max);
-      if (below) role.connections_max = -1;
+      if (below && role.connections_max != 0) role.connections_max = -1;
       return error == std::errc{} && end == number.data() + number.size() ? Result<void>{} : Result<void>{syntax()};
     }
     if (accept("IN")) {
@@ -292,19 +303,9 @@ class Statement : TokenCursor {
 
   Result<void> until(Role& role) {
     const std::string when = more() ? unquote(s_.at(at_++)) : std::string{};
-    role.valid_until = 0;
-    if (when == "infinity") return {};
-    std::tm time{};
-    const char* rest = strptime(when.c_str(), "%Y-%m-%d", &time);
-    if (rest != nullptr && *rest != '\0') {
-      const char* clock = *rest == 'T' || *rest == ' ' ? strptime(rest + 1, "%H:%M", &time) : nullptr;
-      if (clock != nullptr && *clock == ':') clock = strptime(clock, ":%S", &time);
-      rest = clock;
-    }
-    const std::string_view zone = rest == nullptr ? std::string_view{"?"} : std::string_view{rest};
-    const bool utc = zone.empty() || zone == "Z" || zone == "+00" || zone == "+00:00" || zone == " UTC";
-    if (!utc) return refuse("22007", "VALID UNTIL takes a time as 2027-12-31 23:59, in UTC");
-    role.valid_until = timegm(&time);
+    const auto expiry = parse_password_expiry(when);
+    if (!expiry) return refuse("22007", "VALID UNTIL takes a time as 2027-12-31 23:59, in UTC or with an offset such as +01");
+    role.valid_until = *expiry;
     return {};
   }
 
@@ -564,7 +565,7 @@ class Statement : TokenCursor {
       return word("TYPES") ? refuse("0A000", "rights on types are not supported: everybody may use them") : syntax();
     }
     if (!accept(gives ? "TO" : "FROM")) return syntax();
-    const auto to = roles(true);
+    const auto to = grantees(true);
     if (!to) return std::unexpected(to.error());
     const bool option = gives && word("WITH") && word(1, "GRANT") && (at_ += 3, true);
     granted_by();
@@ -741,7 +742,7 @@ class Statement : TokenCursor {
   /// Rights go; tables do not, for rows would go with them.
   Result<void> drop_owned() {
     if (!accept("BY")) return syntax();
-    const auto whose = roles();
+    const auto whose = grantees(false);
     if (!whose) return std::unexpected(whose.error());
     for (const uint64_t role : *whose) {
       if (!room_.rights.acts_as(role)) return refuse("42501", "permission denied to drop objects");

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "sql/access/grants.hpp"
+#include "sql/access/password_expiry.hpp"
 #include "sql/access/scram.hpp"
 #include "sql/execute/pausing_rows.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -659,4 +660,71 @@ TEST_CASE_FIXTURE(Town, "a second list of roles is reported with whom its grants
     CHECK(run(*one, "PRAGMA stray_roles").empty());
   }
   CHECK(database.catalog->schema()->access->roles.size() == 3);
+}
+
+TEST_CASE_FIXTURE(Town, "SE9: every way in which REPLACE deletes takes DELETE") {
+  REQUIRE(
+      test::script(
+          *mayor,
+          "CREATE TABLE seat(id INTEGER PRIMARY KEY ON CONFLICT REPLACE, note UNIQUE NOT NULL ON CONFLICT REPLACE DEFAULT '');"
+          "CREATE TABLE pair(a, b, twice AS (2 * b), CONSTRAINT one UNIQUE (a, twice) ON CONFLICT REPLACE);"
+          "CREATE TABLE tag(name UNIQUE ON CONFLICT REPLACE);"
+          "CREATE TRIGGER adds INSTEAD OF INSERT ON cheap BEGIN INSERT INTO house(id) VALUES (new.id); END;"
+          "GRANT SELECT, INSERT, UPDATE ON house, seat, pair, tag, cheap TO ada; GRANT CREATE ON SCHEMA public TO ada") == "");
+  REQUIRE(test::script(
+              *ada,
+              "CREATE TABLE says(n); CREATE TRIGGER a AFTER INSERT ON says BEGIN REPLACE INTO house(id) VALUES (new.n); END;"
+              "CREATE TABLE plain(n); CREATE TRIGGER b AFTER INSERT ON plain BEGIN INSERT INTO house(id) VALUES (new.n); END;"
+              "CREATE TABLE far(n); CREATE TRIGGER c AFTER INSERT ON far BEGIN INSERT INTO plain VALUES (new.n); END;"
+              "CREATE TABLE keyed(n); CREATE TRIGGER d AFTER INSERT ON keyed BEGIN INSERT INTO tag VALUES (new.n); END") == "");
+  for (const std::string text :
+       {"UPDATE seat SET note = NULL", "INSERT OR IGNORE INTO seat(id) VALUES (1)", "INSERT INTO far VALUES (7)",
+        "INSERT INTO cheap(id) VALUES (8)", "UPDATE house SET street = replace(street, 'E', 'O')"})
+    CHECK_MESSAGE(run(*ada, text) == "", text);
+  const std::vector<std::string> deleting{"UPDATE OR REPLACE house SET id = 2 WHERE id = 1",
+                                          "WITH w AS (SELECT 1) UPDATE OR REPLACE main.HOUSE SET id = 2",
+                                          "INSERT INTO seat(id) VALUES (1)",
+                                          "UPDATE seat SET id = 1",
+                                          "UPDATE seat SET rowid = 1",
+                                          "UPDATE pair SET b = 1",
+                                          "INSERT INTO tag VALUES (1)",
+                                          "REPLACE INTO cheap(id) VALUES (1)",
+                                          "INSERT INTO says VALUES (1)",
+                                          "REPLACE INTO plain VALUES (1)",
+                                          "REPLACE INTO far VALUES (1)",
+                                          "INSERT INTO keyed VALUES (1)"};
+  for (const std::string& text : deleting) CHECK_MESSAGE(run(*ada, text).starts_with("Error: permission denied"), text);
+  REQUIRE(run(*mayor, "GRANT DELETE ON house, seat, pair, tag, cheap TO ada").empty());
+  for (const std::string& text : deleting) CHECK_MESSAGE(run(*ada, text) == "", text);
+}
+
+TEST_CASE_FIXTURE(Town, "SE9: REPLACE in a temporary trigger takes DELETE") {
+  REQUIRE(run(*mayor, "GRANT INSERT ON house TO ada").empty());
+  REQUIRE(
+      test::script(
+          *ada,
+          "CREATE TEMP TABLE mine(n); CREATE TEMP TRIGGER t AFTER INSERT ON mine BEGIN REPLACE INTO house(id) VALUES (1); END") ==
+      "");
+  CHECK(run(*ada, "INSERT INTO mine VALUES (1)") == no_house);
+}
+
+TEST_CASE_FIXTURE(Town, "a zero that was given does not mean none") {
+  const auto altered = [&](const std::string& option) {
+    REQUIRE(run(*mayor, "ALTER ROLE ada " + option).empty());
+    return *database.catalog->schema()->access->find("ada");
+  };
+  for (const std::string when : {"1970-01-01", "1970-01-01 01:00:00.5+01", "epoch", "-infinity"}) {
+    const int64_t stored = altered("VALID UNTIL '" + when + "'").valid_until;
+    CHECK(stored < 0);
+    CHECK(sql::password_expiry_text(stored) == (when == "-infinity" ? when : "1970-01-01 00:00:00+00"));
+  }
+  CHECK(altered("VALID UNTIL 'Infinity'").valid_until == 0);
+  CHECK(altered("CONNECTION LIMIT -0").connections_max == 0);
+
+  // A session without a role has the id of PUBLIC.
+  CHECK(test::script(*mayor, "GRANT SELECT ON secret TO CURRENT_USER, bob; GRANT SELECT ON house TO PUBLIC").empty());
+  CHECK(run(*ada, "SELECT what FROM secret") == no_secret);
+  CHECK(run(*bob, "SELECT what FROM secret") == "gold\n");
+  CHECK(test::script(*mayor, "REVOKE ALL ON house FROM CURRENT_USER; DROP OWNED BY CURRENT_USER").empty());
+  CHECK(run(*ada, "SELECT count(*) FROM house") == "2\n");
 }
