@@ -67,7 +67,8 @@ test_expect_success 'it is closed, and no machine has the keys of the desk' '
 	test_expect_code 2 env PGPASSWORD=wrong psql -X "$DDB_PG" -c "" && test_expect_code 69 ssh 10.0.0.1 "mkdir none && DDB_CERTS=none ddb-oracle time --timeout 1s" &&
 	set -- curl -q --silent --fail --noproxy "*" --cacert cluster/keys/ca.crt https://10.0.0.3:7100/ && ! "$@" && test_within 90 "$@" --user "admin:$PGPASSWORD" -o page &&
 	sed "1,/^exit$/d" cluster/10.0.0.1.bundle | tar -tz >listed && test "$(grep "[.]key$" listed)" = ./certs/10.0.0.1.key &&
-	test "$(ssh 10.0.0.1 stat -c %a /etc/ddb/backup)" = 600
+	test "$(ssh 10.0.0.1 stat -c %a /etc/ddb/backup)" = 600 && ssh 10.0.0.1 cat /etc/ddb/backup | grep -e "--keep 30d" &&
+	test_expect_code 2 psql -X "$DDB_PG&dbname=misspelt" -c "" 2>err && grep "does not exist" err
 '
 
 test_expect_success 'repeated, or with renewed keys, it restarts nothing' '

@@ -77,6 +77,10 @@ check_disk() {
 	case $kind in tmpfs | ramfs | nfs* | cifs | smb*) problem "$data is on $kind: mount a local disk at /var/lib/ddb" ;; esac
 }
 
+check_backup() {
+	said=$(probe_saved_bucket "$bundle" "$backup" 2>&1) || problem "this machine cannot write backups: ${said##*ddb-backup: }"
+}
+
 # Of the machine, or of its container.
 memory_megabytes() {
 	{
@@ -92,6 +96,7 @@ check_machine() {
 	check_network
 	check_clock
 	check_disk
+	[ -z "$backup" ] || check_backup
 	[ "$(memory_megabytes)" -ge $memory_megabytes_min ] || problem "the machine has $(memory_megabytes) MB of memory: give it 1 GB or more"
 	[ -z "$has_problems" ] || [ -n "$force" ] || fail 78 'nothing was changed; -f goes on regardless'
 }

@@ -69,6 +69,21 @@ within() {
 	done
 }
 
+# backup_as_machine ARGUMENT...: runs ddb-backup with what the machines have: no profile, and no token.
+backup_as_machine() {
+	env -u AWS_PROFILE AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null AWS_MAX_ATTEMPTS=3 ddb-backup "$@"
+}
+
+# probe_saved_bucket DIRECTORY DESTINATION: tries a write, with only the settings in that directory.
+probe_saved_bucket() (
+	unset AWS_SESSION_TOKEN AWS_REGION AWS_DEFAULT_REGION AWS_ENDPOINT_URL AWS_ENDPOINT_URL_S3 AWS_CA_BUNDLE
+	set -a
+	# shellcheck source=/dev/null
+	. "$1/bucket"
+	[ ! -e "$1/bucket.crt" ] || export AWS_CA_BUNDLE="$1/bucket.crt"
+	backup_as_machine probe "$2" >/dev/null
+)
+
 # ids_at stores|members HOST:PORT
 ids_at() {
 	listed=$(ddb-oracle "$1" --tsv --no-header) || exit

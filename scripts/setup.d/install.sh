@@ -107,7 +107,7 @@ install_backup() {
 		put /etc/ddb/bucket.crt root 644 ddb-backup <"$bundle/bucket.crt"
 		echo AWS_CA_BUNDLE=/etc/ddb/bucket.crt >>"$bundle/bucket"
 	fi
-	options --encrypt-to /etc/ddb/backup.pub "$backup" | cat - "$bundle/bucket" | put /etc/ddb/backup root 600 ddb-backup
+	options --encrypt-to /etc/ddb/backup.pub ${keep:+--keep "$keep"} "$backup" | cat - "$bundle/bucket" | put /etc/ddb/backup root 600 ddb-backup
 }
 
 install_units() {
@@ -166,6 +166,12 @@ create_admin() {
 	ddb-oracle put setup/admin created
 }
 
+# A value that the cluster has already is its owner's choice.
+make_strict() {
+	chosen=$(ddb-oracle get --no-header --prefix config/strict) || [ $? = 1 ] || return
+	[ -n "$chosen" ] || ddb-oracle put config/strict on
+}
+
 # has_no_problem TOPIC|TOPIC...: else it prints those that ddb-status finds.
 has_no_problem() {
 	problems=$(ddb-status check --backup-age 1h --no-header --tsv) || [ $? -le 2 ] || return
@@ -204,6 +210,7 @@ if ! is_founded; then
 	echo "$address is set up. The cluster starts when these are too: $(absent_founders)"
 	exit
 fi
+[ -z "$strict" ] || await ddb-oracle@1 make_strict
 await ddb-node@1 listens 7121
 await ddb-route@1 listens "$pg_port"
 await ddb-route@1 create_admin

@@ -3,7 +3,7 @@
 #
 #   sh BUNDLE [-f] [-n]   checks this machine, installs ddb's services, and starts them; run it as root, as often as you like
 #
-#   -f  go on although a check of network, clock, disk or memory has failed
+#   -f  go on although a check of network, clock, disk, bucket or memory has failed
 #   -n  check, and print what would change
 set -eu
 case ${1-} in -h | --help) exec sed -n '1d; /^#/!q; s/^# \{0,1\}//p' "$0" ;; esac
