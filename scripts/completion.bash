@@ -30,13 +30,13 @@ _ddb() {
 _ddb_script() {
 	local options=''
 	case $1 in
-	*ddb-up) options='-a -A -j -N -n -m -g -t -p --regions' ;;
+	*ddb-up) options='-a -A -j -N -n -m -g -t -p -s --regions --strict' ;;
 	*ddb-keys)
 		options='-d -t'
 		[[ $2 == -* ]] || mapfile -t COMPREPLY < <(compgen -W 'authority member gateway operator user renew revoke forget list' -- "$2")
 		;;
 	*ddb-setup)
-		options='-b -d -n -p'
+		options='-b -d -k -n -p -s --keep --strict'
 		[[ $2 == -* ]] || mapfile -t COMPREPLY < <(compgen -W 'new add replace remove update rehearse' -- "$2")
 		;;
 	*ddb-slt) options='-s' ;;

@@ -57,6 +57,16 @@ test_expect_success 'what rows are reached by is neither created anew nor droppe
 	test "$(ask postgres "SELECT 1 FROM pg_database WHERE datname = '\''shop'\''")" = 1 && test "$(ask shop "SELECT count(*) FROM item")" = 2
 '
 
+test_expect_success 'a second alias is a warning and an event; a strict cluster refuses it, and keeps its old names' '
+	ask shpo "SELECT 1" 2>notices && grep "^WARNING.*shpo" notices && { ddb-status events || true; } | grep "database_alias.*shpo" &&
+	ddb-oracle del --yes databases/name/shpo && test_expect_code 77 ddb-oracle put config/strict yes && ddb-up --strict "$cluster" &&
+	for name in shpo "dbname=shpo options=-cddb.strict=off"; do
+		test_expect_code 2 ask "$name" "TRUNCATE item" 2>err && grep "\"shpo\" does not exist" err || return
+	done &&
+	test "$(ask shop "SHOW ddb.strict") $(ask "dbname=shop options=-cddb.strict=off" "SHOW ddb.strict")" = "on off" &&
+	test "$(ask ddb "SELECT count(*) FROM item" 2>&1)" = 2 && ddb-oracle put config/strict off
+'
+
 test_expect_success 'the shell and dumps work in a database by its name' '
 	ask postgres "CREATE DATABASE moved" && sqlite3 old.db "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT); INSERT INTO item VALUES (7, '\''cup'\'')" &&
 	sqlite3 old.db .dump | ddb-route --database moved && test "$(ask moved "SELECT id, name FROM item")" = "7|cup" &&

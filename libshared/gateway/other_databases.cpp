@@ -4,7 +4,10 @@
 #include <utility>
 
 #include "client/kv_client.hpp"
+#include "codec/archive.hpp"
+#include "codec/crc.hpp"
 #include "env/dropped.hpp"
+#include "proto/stub_event.hpp"
 #include "sql/catalog/schema_store.hpp"
 
 namespace ddb::gateway {
@@ -16,12 +19,23 @@ constexpr Duration hand_over_interval = std::chrono::minutes{1};
 constexpr Duration drop_patience = std::chrono::seconds{6};  // other gateways close theirs in that time
 constexpr Duration drop_retry = std::chrono::milliseconds{100};
 
+/// For the log and `ddb-status events`. An event that cannot be stored must not keep the client out.
+void report_alias(const OtherDatabases::Room& room, const std::string& name) {
+  const proto::StubEvent event{
+      room.kv.now().value_or(Timestamp{}).millis(), "database_alias",
+      "database \"" + name + "\" was never created, and is now an alias of the main one: see Databases in ddb-pg(7)"};
+  const Bytes key = Bytes{proto::stub_event_prefix} + std::to_string(codec::crc32c(event.text) % proto::stub_event_slots);
+  (void)room.meta.txn({}, {{key, codec::encode(event), {}, {}}});
+  if (room.cluster.options().warning) room.cluster.options().warning(event.text);
+}
+
 }  // namespace
 
 Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& name, bool& is_new, sql::UnknownName unknown) {
   const auto found = databases_.find(name, unknown);
   if (!found) return std::unexpected(found.error());
   is_new = found->is_new;
+  if (is_new) report_alias(room_, name);
   if (found->record.kind == sql::DatabaseKind::main) return nullptr;
   const uint64_t number = found->record.number;
   if (const auto held = open_.find(number); held != open_.end()) {

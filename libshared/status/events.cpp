@@ -84,15 +84,14 @@ class Chronicler {
     now_ = now;
     read_drains();
     read_migrations(cluster_.meta(), {});
+    read_reported(cluster_.meta());
     const auto databases = sql::Databases{cluster_.meta()}.list();
     if (!databases) trouble_ = databases.error();
     for (const sql::NamedDatabase& database : databases.value_or(std::vector<sql::NamedDatabase>{})) {
       sql::DatabaseMeta own{cluster_.meta(), database.record.number};
       if (database.record.kind != sql::DatabaseKind::own) continue;
       read_migrations(own, " of database " + database.name);
-      for (const env::MetaEntry& entry : under(own, proto::stub_event_prefix).entries)
-        if (const auto event = codec::decode<proto::StubEvent>(entry.value))
-          add_event(event->millis, true, event->name, event->text);
+      read_reported(own);
     }
     read_notices();
     read_feeds();
@@ -116,6 +115,12 @@ class Chronicler {
   void add_event(uint64_t millis, bool trouble, std::string name, std::string text) {
     if (millis != 0 && millis + age_ms_ >= now_.millis())
       out_.events.push_back({millis, trouble, {}, std::move(name), std::move(text)});
+  }
+
+  void read_reported(env::Meta& database) {
+    for (const env::MetaEntry& entry : under(database, proto::stub_event_prefix).entries)
+      if (const auto event = codec::decode<proto::StubEvent>(entry.value))
+        add_event(event->millis, true, event->name, event->text);
   }
 
   void read_drains() {

@@ -7,14 +7,16 @@
 #include "proto/closed_lag.hpp"
 #include "proto/collect.hpp"
 #include "proto/meta_keys.hpp"
+#include "proto/strict.hpp"
 
 namespace ddb::oracle {
 
 Result<void> check_setting(const std::string& key, const std::string& value) {
   if (!key.starts_with(proto::config_prefix)) return {};
-  if (key == proto::config_regional_clocks) {
+  if (key == proto::config_regional_clocks || key == proto::config_strict) {
     if (value == "on" || value == "off") return {};
-    return fail(Code::refused, key + " takes on or off, not \"" + value + "\"", "see ddb-regions(7)");
+    return fail(Code::refused, key + " takes on or off, not \"" + value + "\"",
+                key == proto::config_strict ? "see ddb-pg(7)" : "see ddb-regions(7)");
   }
   // t/2000-oracle.t puts each one that the manual lists.
   const std::vector<std::string> settings{proto::config_replicas,   proto::config_oracle_place,   proto::config_collect_age,

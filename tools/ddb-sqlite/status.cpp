@@ -22,7 +22,7 @@ Result<Adopted> look_into(cli::Context& context, const Stub& stub) {
   Adopted adopted;
   auto done = at_cluster(context, stub, [&](gateway::Gateway& gateway) -> Result<void> {
     bool is_new = false;
-    const auto database = gateway.others().find(stub.database, is_new);
+    const auto database = gateway.others().find(stub.database, is_new, sql::UnknownName::borrow);
     if (!database) return std::unexpected(database.error());
     gateway::OpenDatabase& open = *database ? **database : gateway.main();
     adopted = {std::to_string(open.catalog().schema()->tables.size()), std::string{name_of(open.writers())}};

@@ -9,6 +9,7 @@
 #include "gateway/session_defaults.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/type/values.hpp"
+#include "proto/strict.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -149,8 +150,8 @@ void Login::welcome(uint64_t role) {
   for (const auto& [name, value] : state_.settings.reported()) put_parameter_status(output_.bytes(), name, value);
   put_key(output_.bytes(), state_.surroundings.process, state_.surroundings.secret);
   for (std::string& why : refused) output_.notice(Severity::warning, "01000", std::move(why));
-  if (*is_new && state_.environment.database != state_.environment.user) {  // else the client has not named any
-    output_.notice(Severity::notice, "00000",
+  if (*is_new) {
+    output_.notice(Severity::warning, "01000",
                    "database \"" + state_.environment.database +
                        "\" was never created: this is the main one, which goes by that name from now on");
   }
@@ -164,6 +165,10 @@ SqlResult<void> Login::begin_with_defaults(std::vector<std::string>& refused) {
     if (auto set = state_.settings.begin_with(isolation, state_.surroundings.isolation); !set) return set;
   }
   if (state_.environment.cluster == nullptr) return {};
+  const auto is_strict =
+      asked_.contains("ddb.strict") ? Result<bool>{false} : proto::is_strict_cluster(*state_.environment.cluster);
+  if (!is_strict) return std::unexpected(sql::to_sql_error(is_strict.error()));
+  if (auto set = *is_strict ? state_.settings.begin_with("ddb.strict", "on") : SqlResult<void>{}; !set) return set;
   const auto all = gateway::read_defaults(*state_.environment.cluster);
   if (!all) return std::unexpected(sql::to_sql_error(all.error()));
   for (const auto& [name, value] : settings_of(*all, state_.environment.database, state_.environment.user)) {

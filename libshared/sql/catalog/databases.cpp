@@ -14,6 +14,7 @@
 #include "policy/place_rules.hpp"
 #include "proto/collect.hpp"
 #include "proto/meta_keys.hpp"
+#include "proto/strict.hpp"
 #include "sql/catalog/find_database.hpp"
 #include "sql/catalog/job_record.hpp"
 #include "sql/catalog/rename_database.hpp"
@@ -39,6 +40,9 @@ env::MetaOp meta_put(Bytes key, Bytes value) {
 env::MetaOp meta_erase(Bytes key, Bytes end = {}) {
   return {.key = std::move(key), .value = std::nullopt, .end = std::move(end), .lease = {}};
 }
+
+/// Clients count on the first two being there, and ddb-up and ddb-setup print the third.
+bool is_standard_name(std::string_view name) { return name == "postgres" || name == "template1" || name == "ddb"; }
 
 Result<DatabaseRecord> read_record(const env::MetaEntry& entry) {
   auto record = codec::decode<DatabaseRecord>(entry.value);
@@ -114,18 +118,17 @@ Result<NamedDatabase> Databases::find(std::string_view name, UnknownName unknown
     return NamedDatabase{std::string{name}, *record};
   }
   const DatabaseRecord is_main;
+  const auto is_closed = is_standard_name(name) ? Result<bool>{false} : proto::is_strict_cluster(meta_);
+  if (!is_closed) return std::unexpected(is_closed.error());
+  if (*is_closed) return is_gone(name);
   if (unknown == UnknownName::borrow) return NamedDatabase{std::string{name}, is_main};
-  if (unknown == UnknownName::refuse) {
-    const auto all = list();
-    if (!all) return std::unexpected(all.error());
-    if (std::ranges::count(*all, is_main, &NamedDatabase::record) > 0) return is_gone(name);
-  }
+  const auto others = is_standard_name(name) ? std::vector<NamedDatabase>{} : list();
+  if (!others) return std::unexpected(others.error());
+  if (unknown == UnknownName::refuse && std::ranges::count(*others, is_main, &NamedDatabase::record) > 0) return is_gone(name);
   const auto noted = meta_.txn({{name_key(name), {}}}, {meta_put(name_key(name), codec::encode(is_main))});
   if (!noted) return std::unexpected(noted.error());
   if (!noted->succeeded) return find(name);  // somebody else was first
-  const auto next = meta_.range(next_key, {});
-  if (!next) return std::unexpected(next.error());
-  return NamedDatabase{std::string{name}, is_main, !next->entries.empty()};
+  return NamedDatabase{std::string{name}, is_main, !others->empty()};
 }
 
 Result<uint64_t> Databases::take_number() {

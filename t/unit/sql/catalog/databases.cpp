@@ -82,6 +82,18 @@ TEST_CASE("DB1: a name that leads to the main database does so for ever") {
   CHECK(databases.list()->size() == 3);
 }
 
+TEST_CASE("DB1: a second alias is reported, and a strict cluster refuses even the first") {
+  test::Database database;
+  Databases databases{database.meta};
+  REQUIRE(database.meta.txn({}, {{"config/strict", "on", {}, {}}}));
+  for (const auto unknown : {UnknownName::alias, UnknownName::borrow, UnknownName::refuse})
+    CHECK_FALSE(databases.find("shop", unknown));
+  REQUIRE(database.meta.txn({}, {{"config/strict", "off", {}, {}}}));
+  CHECK_FALSE(databases.find("shop")->is_new);
+  CHECK(databases.find("shop_test")->is_new);
+  CHECK_FALSE(databases.find("postgres")->is_new);
+}
+
 TEST_CASE("DB2: a dropped one is gone with its rows, and nobody gets another's for it") {
   test::Database database;
   Databases databases{database.meta};
