@@ -10,6 +10,7 @@ namespace ddb::gateway {
 
 namespace {
 
+constexpr size_t cached_logins_max = 4096;
 constexpr Duration limits_age_max = std::chrono::minutes{1};  // a watch that falls behind misses changes
 constexpr std::string_view unnamed_main{"\0", 1};             // no client of PostgreSQL can send this name
 
@@ -27,11 +28,12 @@ Duration stored_time(std::string_view text) {
 
 }  // namespace
 
-Result<void> DefaultLimits::read() {
+Result<void> DefaultLimits::read(const Login& login, Instant now) {
+  const auto& [database, role] = login;
   const uint64_t as_of = changes_;
-  auto all = read_defaults(meta_);
+  auto all = read_defaults(meta_, role);
   if (!all) return std::unexpected(all.error());
-  if (!std::ranges::all_of(*all, &std::string::empty, &SessionDefaults::database)) {
+  if (database.empty() && !std::ranges::all_of(*all, &std::string::empty, &SessionDefaults::database)) {
     const auto databases = sql::Databases{meta_}.list();
     if (!databases) return std::unexpected(databases.error());
     for (const SessionDefaults& one : std::vector{*all}) {
@@ -40,19 +42,21 @@ Result<void> DefaultLimits::read() {
         all->emplace_back(one).database = unnamed_main;
     }
   }
-  all_ = *std::move(all);
-  read_as_of_ = as_of;
+  if (cached_.size() >= cached_logins_max) cached_.clear();
+  cached_[login] = {settings_of(*all, database.empty() ? unnamed_main : std::string_view{database}, role), as_of, now};
   return {};
 }
 
 Result<SessionLimits> DefaultLimits::of(const std::string& database, const std::string& role, Instant now) {
   if (watch_) std::exchange(watch_, nullptr)([this] { ++changes_; });
-  if (read_as_of_ != changes_ || now - read_at_ > limits_age_max) {
-    read_at_ = now;
-    if (const auto done = read(); !done && read_as_of_ != changes_) return std::unexpected(done.error());
+  const Login login{database, role};
+  const auto is_current = [&] { return cached_.contains(login) && cached_.at(login).as_of == changes_; };
+  if (!is_current() || now - cached_.at(login).read_at > limits_age_max) {
+    if (is_current()) cached_.at(login).read_at = now;
+    if (const auto done = read(login, now); !done && !is_current()) return std::unexpected(done.error());
   }
   SessionLimits limits;
-  for (const auto& [name, value] : settings_of(all_, database.empty() ? unnamed_main : std::string_view{database}, role)) {
+  for (const auto& [name, value] : cached_.at(login).settings) {
     if (sql::same_name(name, "default_transaction_read_only")) limits.read_only = value == "on";
     if (sql::same_name(name, "statement_timeout")) limits.statement_timeout = stored_time(value);
     if (sql::same_name(name, "lock_timeout")) limits.lock_timeout = stored_time(value);

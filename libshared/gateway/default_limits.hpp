@@ -3,7 +3,7 @@
 
 #include <cstdint>
 #include <functional>
-#include <optional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,14 +30,19 @@ class DefaultLimits {
   Result<SessionLimits> of(const std::string& database, const std::string& role, Instant now);
 
  private:
-  Result<void> read();
+  using Login = std::pair<std::string, std::string>;  // database and role
+  struct Cached {
+    std::vector<SessionDefaults::Setting> settings;
+    uint64_t as_of = 0;  // changes_, when the read began
+    Instant read_at{};
+  };
+
+  Result<void> read(const Login& login, Instant now);
 
   env::Meta& meta_;
   std::function<void(std::function<void()>)> watch_;
-  std::vector<SessionDefaults> all_;
-  uint64_t changes_ = 0;                // that the watch has reported
-  std::optional<uint64_t> read_as_of_;  // changes_, when the read of all_ began
-  Instant read_at_{};
+  std::map<Login, Cached> cached_;
+  uint64_t changes_ = 0;  // that the watch has reported
 };
 
 }  // namespace ddb::gateway

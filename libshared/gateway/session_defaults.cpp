@@ -1,8 +1,11 @@
 #include "gateway/session_defaults.hpp"
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "codec/archive.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::gateway {
@@ -10,19 +13,55 @@ namespace ddb::gateway {
 namespace {
 
 const Bytes defaults_key = Bytes{session_defaults_key};
+constexpr const char* role_defaults_prefix = "pg/defaults/";
 
-struct Read {
+struct StoredDefaults {
   std::vector<SessionDefaults> all;
-  Revision revision;
+  Revision revision;  // of defaults_key
+  bool is_split = false;
+
+  Result<void> read(env::Meta& meta, const Bytes& key, const Bytes& end = {}) {
+    const auto found = meta.range(key, end);
+    if (!found) return std::unexpected(found.error());
+    for (const env::MetaEntry& entry : found->entries) {
+      auto some = codec::decode<std::vector<SessionDefaults>>(entry.value);
+      if (!some) return fail(Code::bad_data, "metadata key " + entry.key + " does not hold what it should");
+      if (entry.key == defaults_key) revision = entry.mod_revision;
+      for (SessionDefaults& one : *some) {
+        if (one.settings.empty()) is_split = true;
+        else all.push_back(std::move(one));
+      }
+    }
+    return {};
+  }
+
+  std::map<Bytes, std::vector<SessionDefaults>> by_key() const {
+    std::map<Bytes, std::vector<SessionDefaults>> values;
+    values[defaults_key].resize(is_split ? 1 : 0);
+    for (const SessionDefaults& one : all)
+      values[is_split && !one.role.empty() ? role_defaults_prefix + one.role : defaults_key].push_back(one);
+    return values;
+  }
 };
 
-Result<Read> read(env::Meta& meta) {
-  const auto found = meta.range(defaults_key, {});
-  if (!found) return std::unexpected(found.error());
-  if (found->entries.empty()) return Read{};
-  auto all = codec::decode<std::vector<SessionDefaults>>(found->entries.front().value);
-  if (!all) return fail(Code::bad_data, "metadata key " + defaults_key + " does not hold what it should");
-  return Read{*std::move(all), found->entries.front().mod_revision};
+/// Empty `roles`: all.
+Result<StoredDefaults> read_stored_defaults(env::Meta& meta, const std::set<std::string>& roles) {
+  StoredDefaults stored;
+  auto done = stored.read(meta, defaults_key, roles.empty() ? prefix_end(role_defaults_prefix) : Bytes{});
+  for (const std::string& role : roles)
+    if (done && stored.is_split && !role.empty()) done = stored.read(meta, role_defaults_prefix + role);
+  if (!done) return std::unexpected(done.error());
+  return stored;
+}
+
+std::vector<env::MetaOp> defaults_changes(const StoredDefaults& before, const StoredDefaults& after) {
+  std::vector<env::MetaOp> ops;
+  auto left = before.by_key();
+  for (const auto& [key, value] : after.by_key())
+    if (const auto old = left.extract(key); key == defaults_key || !old || old.mapped() != value)
+      ops.push_back({key, codec::encode(value), {}, {}});
+  for (const auto& [key, value] : left) ops.push_back({key, std::nullopt, {}, {}});
+  return ops;
 }
 
 }  // namespace
@@ -33,20 +72,26 @@ void SessionDefaults::set(std::string_view name, std::optional<std::string_view>
 }
 
 Result<std::vector<SessionDefaults>> read_defaults(env::Meta& meta) {
-  auto now = read(meta);
+  auto now = read_stored_defaults(meta, {});
   return now ? Result<std::vector<SessionDefaults>>{std::move(now->all)} : std::unexpected(now.error());
 }
 
-Result<void> change_defaults(env::Meta& meta, const std::function<void(std::vector<SessionDefaults>&)>& change) {
+Result<std::vector<SessionDefaults>> read_defaults(env::Meta& meta, const std::string& role) {
+  auto now = read_stored_defaults(meta, {role});
+  return now ? Result<std::vector<SessionDefaults>>{std::move(now->all)} : std::unexpected(now.error());
+}
+
+Result<void> change_defaults(env::Meta& meta, const std::vector<std::string>& roles,
+                             const std::function<void(std::vector<SessionDefaults>&)>& change) {
   for (;;) {
-    auto now = read(meta);
-    if (!now) return std::unexpected(now.error());
-    const auto before = now->all;
-    change(now->all);
-    std::erase_if(now->all, [](const SessionDefaults& one) { return one.settings.empty(); });
-    if (now->all == before) return {};
-    const auto changed = meta.txn({{defaults_key, now->revision}},
-                                  {{.key = defaults_key, .value = codec::encode(now->all), .end = {}, .lease = {}}});
+    const auto before = read_stored_defaults(meta, {roles.begin(), roles.end()});
+    if (!before) return std::unexpected(before.error());
+    StoredDefaults after = *before;
+    change(after.all);
+    std::erase_if(after.all, [](const SessionDefaults& one) { return one.settings.empty(); });
+    if (after.all == before->all) return {};
+    after.is_split = after.is_split || sql::is_access_split(meta).value_or(false);
+    const auto changed = meta.txn({{defaults_key, before->revision}}, defaults_changes(*before, after));
     if (!changed) return std::unexpected(changed.error());
     if (changed->succeeded) return {};
   }

@@ -1,7 +1,9 @@
 // What ALTER DATABASE and ALTER ROLE ... SET say: how sessions begin that connect from then on. Of the cluster, as roles are.
 //
-//   metadata key    value
-//   pg/defaults     vector<SessionDefaults>
+//   metadata key         value
+//   pg/defaults          vector<SessionDefaults>; every change compares and writes it
+//   pg/defaults/<role>   the entries of one role, once roles have a key each (sql/catalog/stored_access.hpp). Then the first key has
+//                        an entry without settings, so that logins to other clusters need no second request
 #pragma once
 
 #include <functional>
@@ -41,8 +43,12 @@ struct SessionDefaults {
 
 /// Errors of all of these: of env::Meta; bad_data.
 Result<std::vector<SessionDefaults>> read_defaults(env::Meta& meta);
-/// `change` is called again where somebody else was faster. Those without settings are forgotten.
-Result<void> change_defaults(env::Meta& meta, const std::function<void(std::vector<SessionDefaults>&)>& change);
+/// May leave out the entries of other roles.
+Result<std::vector<SessionDefaults>> read_defaults(env::Meta& meta, const std::string& role);
+/// `change` is called again where somebody else was faster. Those without settings are forgotten. It may change only the entries of
+/// `roles`, and those for any role; an empty list allows all.
+Result<void> change_defaults(env::Meta& meta, const std::vector<std::string>& roles,
+                             const std::function<void(std::vector<SessionDefaults>&)>& change);
 
 /// Those for this database and role, which is there already or made.
 SessionDefaults& defaults_for(std::vector<SessionDefaults>& all, const std::string& database, const std::string& role);

@@ -67,7 +67,7 @@ void ClusterDefiner::drop_database(const DatabaseCommand& command) {
     if (!command.if_exists || done.error().code != Code::not_found) stop(database_error(done.error()));
     return skip(true, "3D000", is_missing("database", command.name));
   }
-  forget_defaults([&](const SessionDefaults& one) { return one.database == command.name; });
+  forget_defaults({}, [&](const SessionDefaults& one) { return one.database == command.name; });
 }
 
 bool ClusterDefiner::exists(const std::string& database) const {
@@ -133,7 +133,7 @@ std::string ClusterDefiner::change_access(const AccessCommand& command) {
   const auto after = state().roles();
   if (const sql::Role* const now = renamed != nullptr ? after->find(renamed->id) : nullptr;
       now != nullptr && state().environment.cluster != nullptr)
-    edit_defaults([&](std::vector<SessionDefaults>& known) {
+    edit_defaults({renamed->name, now->name}, [&](std::vector<SessionDefaults>& known) {
       for (SessionDefaults& one : known)
         if (one.role == renamed->name) one.role = now->name;
     });
@@ -143,7 +143,7 @@ std::string ClusterDefiner::change_access(const AccessCommand& command) {
   if (command.dropped.empty()) return command.tag;
   const auto forget = [this, dropped = command.dropped] {
     const auto left = state().roles();
-    forget_defaults([&](const SessionDefaults& one) {
+    forget_defaults(dropped, [&](const SessionDefaults& one) {
       return !one.role.empty() && std::ranges::count(dropped, one.role) > 0 && (!left || left->find(one.role) == nullptr);
     });
   };
@@ -170,7 +170,7 @@ std::string ClusterDefiner::define_defaults(DefaultsCommand command) {
     must(value ? tried.begin_with(name, *value) : tried.reset(name));
     if (value) value = tried.get(name);
   }
-  edit_defaults([&](std::vector<SessionDefaults>& known) {
+  edit_defaults({command.role}, [&](std::vector<SessionDefaults>& known) {
     SessionDefaults& mine = defaults_for(known, command.database, command.role);
     if (all) mine.settings.clear();
     else mine.set(name, value);
@@ -178,14 +178,16 @@ std::string ClusterDefiner::define_defaults(DefaultsCommand command) {
   return command.tag;
 }
 
-void ClusterDefiner::edit_defaults(const std::function<void(std::vector<SessionDefaults>&)>& change) {
-  must(change_defaults(*state().environment.cluster, change));
+void ClusterDefiner::edit_defaults(const std::vector<std::string>& roles,
+                                   const std::function<void(std::vector<SessionDefaults>&)>& change) {
+  must(change_defaults(*state().environment.cluster, roles, change));
 }
 
 /// Of a database or a role that is no more: another of that name begins without.
-void ClusterDefiner::forget_defaults(const std::function<bool(const SessionDefaults&)>& gone) {
+void ClusterDefiner::forget_defaults(const std::vector<std::string>& roles,
+                                     const std::function<bool(const SessionDefaults&)>& gone) {
   if (state().environment.cluster != nullptr)
-    edit_defaults([&](std::vector<SessionDefaults>& known) { std::erase_if(known, gone); });
+    edit_defaults(roles, [&](std::vector<SessionDefaults>& known) { std::erase_if(known, gone); });
 }
 
 /// As PostgreSQL 15: a database's settings are its owner's; a role's are its own, or for CREATEROLE unless it is a superuser.

@@ -169,7 +169,7 @@ SqlResult<void> Login::begin_with_defaults(std::vector<std::string>& refused) {
       asked_.contains("ddb.strict") ? Result<bool>{false} : proto::is_strict_cluster(*state_.environment.cluster);
   if (!is_strict) return std::unexpected(sql::to_sql_error(is_strict.error()));
   if (auto set = *is_strict ? state_.settings.begin_with("ddb.strict", "on") : SqlResult<void>{}; !set) return set;
-  const auto all = gateway::read_defaults(*state_.environment.cluster);
+  const auto all = gateway::read_defaults(*state_.environment.cluster, state_.environment.user);
   if (!all) return std::unexpected(sql::to_sql_error(all.error()));
   for (const auto& [name, value] : settings_of(*all, state_.environment.database, state_.environment.user)) {
     if (asked_.contains(sql::to_lower(name))) continue;

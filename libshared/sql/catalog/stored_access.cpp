@@ -66,6 +66,11 @@ AccessParts access_parts(const StoredAccess& stored) {
 
 bool is_access_key(BytesView key) { return key == whole_access_key || key.starts_with(split_access_prefix); }
 
+Result<bool> is_access_split(env::Meta& meta) {
+  const auto found = meta.range(common_access_key, {});
+  return found ? Result<bool>{!found->entries.empty()} : std::unexpected(found.error());
+}
+
 Result<StoredAccess> changed_access(const StoredAccess& before, std::span<const env::MetaOp> changes) {
   if (changes.empty()) return before;
   AccessParts parts = access_parts(before);

@@ -31,6 +31,8 @@ struct StoredAccess {
 };
 
 bool is_access_key(BytesView key);
+/// If this holds for the main database, no gateway of an earlier release can log anybody in. Errors: of env::Meta.
+Result<bool> is_access_split(env::Meta& meta);
 
 /// Applies puts and deletions of single keys, for which is_access_key() holds. Errors: bad_data.
 Result<StoredAccess> changed_access(const StoredAccess& before, std::span<const env::MetaOp> changes);
