@@ -34,7 +34,11 @@ namespace {
 constexpr size_t decompressed_piece_bytes = 64 << 10;
 constexpr std::string_view gzip_magic = "\x1f\x8b";
 constexpr std::string_view zstd_magic = "\x28\xb5\x2f\xfd";
-constexpr std::string_view pzstd_magic = "\x50\x2a\x4d\x18";  // a skippable frame, which pzstd writes first
+
+/// The magic of the skippable frame that the bytes may begin with. Its lowest four bits are free (RFC 8878, section 3.1.2).
+std::string skippable_magic(std::string_view bytes) {
+  return {static_cast<char>(0x50 | (bytes.empty() ? 0 : bytes.front() & 0x0f)), '\x2a', '\x4d', '\x18'};
+}
 
 class Gzip final : public Decompressor::Codec {
  public:
@@ -106,14 +110,14 @@ Result<void> Decompressor::refill() {
 /// Reads no more than it must: whoever types a line waits for its answer.
 Result<void> Decompressor::recognize() {
   const auto may_become = [&](std::string_view magic) { return first_.size() < magic.size() && magic.starts_with(first_); };
-  while (!ended_ && (may_become(gzip_magic) || may_become(zstd_magic) || may_become(pzstd_magic))) {
+  while (!ended_ && (may_become(gzip_magic) || may_become(zstd_magic) || may_become(skippable_magic(first_)))) {
     if (auto read = refill(); !read) return read;
     first_ += input_;
   }
   recognized_ = true;
   input_ = first_;
   if (input_.starts_with(gzip_magic)) codec_ = std::make_unique<Gzip>();
-  if (input_.starts_with(zstd_magic) || input_.starts_with(pzstd_magic)) codec_ = std::make_unique<Zstd>();
+  if (input_.starts_with(zstd_magic) || input_.starts_with(skippable_magic(first_))) codec_ = std::make_unique<Zstd>();
   if (codec_) output_.resize(decompressed_piece_bytes);
   return {};
 }

@@ -29,12 +29,17 @@ constexpr Kind kinds[] = {
      "compressed by xz",
      "xzcat {} prints its text"},
     {"\x28\xb5\x2f\xfd", "compressed by zstd", "zstdcat {} prints its text"},
+    {"\x04\x22\x4d\x18", "compressed by lz4", "lz4cat {} prints its text"},
+    {"\x1f\x9d", "compressed by compress", "zcat {} prints its text"},
+    {"LZIP\x01", "compressed by lzip", "lzip -dc {} prints its text"},
+    {"7z\xbc\xaf", "a 7-Zip archive", "unpack it"},
     {"PK\x03\x04", "a spreadsheet or another zip archive", "save the spreadsheet as CSV, or unpack the archive"},
     {"\xd0\xcf\x11\xe0", "a spreadsheet or another document of Microsoft Office", "save it as CSV"},
     {"PGDMP", "a PostgreSQL dump that is not plain text", "pg_restore -f - {} prints its SQL"},
     {"PAR1", "a Parquet file", "turn it into CSV"},
     {"%PDF-", "a PDF document, not text", "find what it was made of"},
     {{"\xff\xfe\0\0", 4}, "UTF-32", "iconv -f UTF-32 -t UTF-8 {} prints it as UTF-8"},
+    {{"\0\0\xfe\xff", 4}, "UTF-32", "iconv -f UTF-32 -t UTF-8 {} prints it as UTF-8"},
 };
 
 void append_utf8(std::string& out, char32_t point) {
@@ -81,8 +86,10 @@ Result<std::string_view> TextDecoder::decode(std::string_view bytes) {
 Result<std::string_view> TextDecoder::decode_first(std::string_view bytes) {
   held_ += bytes;
   const std::string_view begin = held_;
+  std::string magic{begin.substr(0, 16)};
+  if (magic.starts_with("BZh") && magic.size() > 3) magic[3] = '9';  // any size of blocks
   for (const Kind& kind : kinds) {
-    if (begin.starts_with(kind.begins))
+    if (magic.starts_with(kind.begins))
       return fail(Code::bad_data, fmt::format("it is {}", kind.what),
                   fmt::format(fmt::runtime(kind.remedy), name_ == "stdin" ? "FILE" : name_));
   }

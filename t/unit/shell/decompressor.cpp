@@ -40,6 +40,10 @@ TEST_CASE("gzip and zstd are decompressed in pieces of any size, and other bytes
   for (const size_t piece : {1, 2, 3, 5, 1000}) {
     CHECK(decompressed(gzipped + gzipped + "\0\0"s, piece) == text + text);
     CHECK(decompressed(zstd_frame + zstd_frame, piece) == text + text);
+    for (char kind = 0x50; kind < 0x60; ++kind) {
+      const std::string skippable = kind + "\x2a\x4d\x18\x02\0\0\0ab"s;
+      CHECK(decompressed(std::string{skippable}.append(zstd_frame).append(skippable), piece) == text);
+    }
     for (const char* plain : {"", "(", "P*", "\x1f", "(SELECT 1);"}) CHECK(decompressed(plain, piece) == plain);
   }
 }
