@@ -5,30 +5,8 @@ test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
+. "$top/t/lib/move.sh"
 
-for programs in "$top"/build/postgresql/usr/lib/postgresql/*/bin; do PATH=$PATH:$programs; done # of scripts/check
-PATH=${DDB_TEST_POSTGRESQL:+$DDB_TEST_POSTGRESQL:}$PATH
-as=''
-mkdir postgresql
-if [ "$(id -u)" -eq 0 ]; then
-	chmod go+x . && chown nobody postgresql
-	as="setpriv --reuid=nobody --regid=$(id -g nobody) --clear-groups"
-fi
-$as postgres --version >/dev/null 2>&1 || test_skip_all 'no PostgreSQL server: install postgresql'
-
-cluster_base=$(cluster_free_base)
-pg="host=127.0.0.1 port=$((cluster_base + 99)) user=postgres dbname=shop"
-ddb="host=127.0.0.1 port=$((cluster_base + 61)) user=postgres dbname=shop"
-
-on() { # SERVER SQL
-	sql --no-align --tuples-only --dbname="$1" --command="$2"
-}
-holds() { # SERVER CONDITION
-	test "$(on "$1" "SELECT $2")" = t
-}
-is_untouched() {
-	holds "$pg" "NOT EXISTS (SELECT FROM pg_replication_slots UNION ALL SELECT FROM pg_publication) AND to_regnamespace('ddb_move') IS NULL"
-}
 # session NAME SERVER: runs the standard input in the background, whatever errors it meets, until end_session.
 session() {
 	cat >"$1.sql" && test_start "$1" psql --no-psqlrc --dbname="$2 application_name=$1" --file="$1.sql"
@@ -54,11 +32,6 @@ has_applied() {
 start_follow() { # FROM TO
 	test_start follow ddb-move follow --every 200ms "$@" && { test_within 90 has_applied || ! cat follow.err; }
 }
-# refuses STATUS PATTERN ARGUMENT...
-refuses() {
-	status=$1 pattern=$2 && shift 2
-	test_expect_code "$status" ddb-move "$@" >out 2>err && grep -e "$pattern" err || ! cat out err
-}
 # Not by ddb-move verify.
 have_same_rows() {
 	for side in "$pg" "$ddb"; do
@@ -68,11 +41,8 @@ have_same_rows() {
 }
 
 test_set_up 'PostgreSQL with an application, and a cluster' '
-	$as initdb --no-sync --username=postgres --auth=trust --encoding=UTF8 --locale=C postgresql >/dev/null &&
-	test_start postgres $as postgres -D postgresql -h 127.0.0.1 -p $((cluster_base + 99)) -k "" -F -c wal_level=logical -c jit=off \
-		-c shared_buffers=8MB -c shared_preload_libraries=pg_stat_statements &&
+	postgres_up -c shared_preload_libraries=pg_stat_statements &&
 	cluster_up -m 1 && on "$ddb dbname=ddb" "CREATE DATABASE shop" && on "$ddb" "CREATE DATABASE other" &&
-	test_within 60 on "$pg dbname=postgres" "CREATE DATABASE shop" &&
 	sql -d "$pg" -f "$top/t/move/shop.sql" -f "$top/t/move/changes.sql"
 '
 

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "pg/type/namespaces.hpp"
 
 namespace ddb::move {
@@ -23,6 +25,8 @@ Answer query_catalog(Connection& postgres, std::string_view sql) {
       SELECT indrelid, (indkey::int2[])[0:indnkeyatts - 1] AS columns FROM pg_index JOIN relation r ON r.oid = indrelid
       WHERE CASE WHEN relreplident = 'i' AND relkind = 'r' THEN indisreplident ELSE indisprimary END AND indimmediate AND indisvalid
         AND NOT EXISTS (SELECT FROM attribute WHERE attrelid = r.oid AND attnum = ANY (indkey) AND attgenerated <> '')),
+    key_names AS (
+      SELECT indrelid, ARRAY(SELECT attname FROM attribute WHERE attrelid = indrelid AND attnum = ANY (columns)) AS names FROM table_key),
     base_type (type, base) AS (
       SELECT oid, oid FROM pg_type WHERE typtype <> 'd' AND oid < 10000
       UNION ALL SELECT oid, base FROM pg_type JOIN base_type ON type = typbasetype)
@@ -110,8 +114,10 @@ std::vector<Finding> read_findings(Connection& postgres) {
       WHERE current_setting('synchronous_standby_names') ~ '[*]'
       UNION ALL SELECT 'fails', 'table ' || name, 'has no replica identity that the move can use, so its updates cannot be followed',
         'add a primary key, or ALTER TABLE ' || name || ' REPLICA IDENTITY FULL'
-      FROM relation LEFT JOIN table_key ON indrelid = root WHERE relkind = 'r' AND relpersistence = 'p' AND relreplident <> 'f'
-        AND (columns IS NULL OR relreplident = 'n' OR (relreplident = 'i' AND relispartition))
+      FROM relation r WHERE relkind = 'r' AND relpersistence = 'p' AND relreplident <> 'f' AND (relreplident = 'n' OR NOT EXISTS (
+        SELECT FROM key_names own, key_names whole WHERE own.indrelid = r.oid AND whole.indrelid = root AND own.names @> whole.names))
+      UNION ALL SELECT 'fails', 'table ' || name, 'is a foreign partition, so its changes cannot be followed', 'detach it'
+      FROM relation WHERE relkind = 'f' AND relispartition
       UNION ALL SELECT 'fails', 'table ' || name, 'has a virtual column in its replica identity, so its updates would fail',
         'give it a primary key and REPLICA IDENTITY DEFAULT'
       FROM relation WHERE relreplident = 'f' AND EXISTS (SELECT FROM attribute WHERE attrelid = oid AND attgenerated = 'v')
@@ -136,7 +142,32 @@ std::vector<Finding> read_findings(Connection& postgres) {
       UNION ALL SELECT 'note', 'slot ' || slot_name, 'belongs to a move, and keeps WAL', 'end it by ddb-move finish or clean'
       FROM pg_replication_slots WHERE slot_name ~ '^ddb_move_' AND database = current_database())"))
     findings.push_back({row[0], row[1], row[2], row[3]});
+  std::ranges::move(read_way_back_findings(postgres), std::back_inserter(findings));
   return findings;
+}
+
+std::vector<Finding> read_way_back_findings(Connection& postgres) {
+  std::vector<Finding> findings;
+  for (const auto& row : postgres.query(R"(
+      SELECT quote_ident(pubname) FROM pg_publication WHERE (pubinsert <> pubupdate OR pubdelete <> pubupdate)
+        AND pubname IN (SELECT pubname FROM pg_publication_tables) AND pubname !~ '^ddb_move_')"))
+    findings.push_back(
+        {"note", "publication " + row[0],
+         "has only some kinds of changes, and the way back would send its subscribers updates as deletes and inserts",
+         "have it publish insert, update and delete, or finish without --back"});
+  return findings;
+}
+
+void expect_none(const std::vector<Finding>& findings, std::string_view level) {
+  for (const Finding& finding : findings)
+    if (finding.level == level) stop(Code::refused, finding.object + ' ' + finding.problem, finding.remedy);
+}
+
+std::vector<std::string> read_materialized_views(Connection& postgres) {
+  std::vector<std::string> names;
+  for (const auto& row : query_catalog(postgres, "SELECT name FROM relation WHERE relkind = 'm' AND relispopulated ORDER BY oid"))
+    names.push_back(row[0]);
+  return names;
 }
 
 std::vector<Step> read_roles_and_settings(Connection& postgres, Connection& ddb) {

@@ -28,6 +28,12 @@ Fingerprint read_fingerprint(Connection& postgres);
 
 /// What prevents a move, or will be different after it, whatever ddb makes of the schema.
 std::vector<Finding> read_findings(Connection& postgres);
+/// Those of them that prevent only the way back. They are notes.
+std::vector<Finding> read_way_back_findings(Connection& postgres);
+/// Throws refused for the first finding of this level.
+void expect_none(const std::vector<Finding>& findings, std::string_view level);
+/// The names, as SQL, of those that have rows.
+std::vector<std::string> read_materialized_views(Connection& postgres);
 
 /// Statements for the roles that `ddb` lacks, and for the owner and the settings of its database.
 std::vector<Step> read_roles_and_settings(Connection& postgres, Connection& ddb);

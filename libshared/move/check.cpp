@@ -101,7 +101,8 @@ void check(const Job& job, cli::Output& out) {
   const std::vector<Step> steps = dump_schema(job);
   std::vector<Finding> findings;
   retry(job.timeout, job.note, [&] {
-    Move move{job};
+    Connection postgres{job.postgres};
+    Move move{job, postgres};
     findings = read_findings(move.postgres);
     try {
       const Connection stream{job.postgres, "replication", "database"};

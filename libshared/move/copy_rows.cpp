@@ -7,6 +7,7 @@
 
 #include "cli/progress.hpp"
 #include "move/slot.hpp"
+#include "move/stamps.hpp"
 
 namespace ddb::move {
 
@@ -14,17 +15,27 @@ using namespace std::chrono_literals;
 
 namespace {
 
+/// What all loads of one attempt share.
+struct CopySource {
+  State state;
+  Position snapshot = 0;
+  Stamps stamps;  // as of the snapshot
+};
+
 /// Loads one table into ddb in chunks. Each is a transaction that also counts the rows, so it can be repeated whatever became of it.
 class TableLoad {
  public:
-  /// Discards what an earlier run has loaded, after its last chunk can no longer commit.
-  TableLoad(const Job& job, const Table& table, Position snapshot)
-      : job_{job}, table_{table}, own_row_{fmt::format("name = {} AND position = {}", quote_text(table.name), snapshot)} {
+  /// Discards what an earlier run has loaded, after its last chunk can no longer commit. A later snapshot has precedence (MV8).
+  TableLoad(const Job& job, const Table& table, const CopySource& source)
+      : job_{job}, table_{table}, own_row_{fmt::format("name = {} AND position = {}", quote_text(table.name), source.snapshot)} {
+    const auto stamp = source.stamps.find(table.name);
     in_ddb([&](Connection& ddb) {
-      ddb.run(fmt::format(
-          "INSERT INTO ddb_move.copied VALUES ({0}, {1}, 0, false) ON CONFLICT (name) DO UPDATE SET position = {1}, loaded = 0",
-          quote_text(table.name), snapshot));
-      ddb.run("DELETE FROM " + table.name);
+      run_fenced(ddb, source.state,
+                 fmt::format("INSERT INTO ddb_move.copied AS c VALUES ({0}, {1}, 0, false, '{2}') ON CONFLICT (name) "
+                             "DO UPDATE SET position = {1}, loaded = 0, complete = false, stamp = '{2}' WHERE c.position <= {1}",
+                             quote_text(table.name), source.snapshot, stamp != source.stamps.end() ? stamp->second : "none"));
+      lock_own_row(ddb);
+      ddb.run("DELETE FROM " + table.name + "; COMMIT");
     });
   }
 
@@ -36,7 +47,10 @@ class TableLoad {
   /// Returns the number of rows.
   uint64_t finish() {
     if (rows_ > loaded_) store();
-    in_ddb([&](Connection& ddb) { ddb.run("UPDATE ddb_move.copied SET complete = true WHERE " + own_row_); });
+    in_ddb([&](Connection& ddb) {
+      if (ddb.run("UPDATE ddb_move.copied SET complete = true WHERE " + own_row_) == 0)
+        stop(Code::busy, "another copy has taken over");
+    });
     return rows_;
   }
 
@@ -45,12 +59,17 @@ class TableLoad {
   /// ddb joins more than 4096 reads of a transaction into spans, which would conflict with the loads of other tables.
   static constexpr size_t chunk_rows = 4000;
 
+  /// Begins a transaction, and returns the number of rows that ddb has.
+  uint64_t lock_own_row(Connection& ddb) const {
+    const std::string loaded =
+        ddb.value("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT loaded FROM ddb_move.copied WHERE " + own_row_ + " FOR UPDATE");
+    if (loaded.empty()) stop(Code::busy, "another copy has taken over");
+    return to_number(loaded);
+  }
+
   void store() {
     in_ddb([&](Connection& ddb) {
-      const std::string loaded = ddb.value("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT loaded FROM ddb_move.copied WHERE " +
-                                           own_row_ + " FOR UPDATE");
-      if (loaded.empty()) stop(Code::busy, "another copy has taken over");
-      if (to_number(loaded) == loaded_) {
+      if (lock_own_row(ddb) == loaded_) {
         ddb.copy_in(fmt::format("COPY {} ({}) FROM STDIN", table_.name, table_.column_list()), chunk_);
         ddb.run(fmt::format("UPDATE ddb_move.copied SET loaded = {} WHERE {}", rows_, own_row_));
       }
@@ -82,8 +101,8 @@ class TableLoad {
 /// Hands out tables to a thread for each reader. The first failure ends them all.
 class ParallelCopy {
  public:
-  ParallelCopy(const Job& job, std::span<const Table> tables, Position snapshot, cli::Output& out)
-      : job_{job}, tables_{tables}, snapshot_{snapshot}, out_{out} {}
+  ParallelCopy(const Job& job, std::span<const Table> tables, CopySource source, cli::Output& out)
+      : job_{job}, tables_{tables}, source_{std::move(source)}, out_{out} {}
 
   void run(std::span<Connection> readers) {
     std::vector<std::jthread> threads;
@@ -113,7 +132,7 @@ class ParallelCopy {
   }
 
   void copy_table(Connection& reader, const Table& table) {
-    TableLoad load{job_, table, snapshot_};
+    TableLoad load{job_, table, source_};
     reader.copy_out(fmt::format("COPY (SELECT {} FROM {}) TO STDOUT", table.column_list(), table.name),
                     [&](std::string_view line) {
                       if (failed_) stop(Code::failed, "another table has failed");
@@ -130,7 +149,7 @@ class ParallelCopy {
 
   const Job& job_;
   const std::span<const Table> tables_;
-  const Position snapshot_;
+  const CopySource source_;
   std::atomic<size_t> next_ = 0, ended_ = 0;
   std::atomic<uint64_t> rows_ = 0;
   std::atomic<bool> failed_ = false;
@@ -149,11 +168,12 @@ void copy_rows(Move& move, cli::Output& out) {
   for (const auto& row : move.ddb.query("SELECT name FROM ddb_move.copied WHERE complete"))
     std::erase_if(tables, [&](const Table& table) { return table.name == row[0]; });
   if (tables.empty()) return;
+  add_stamp_column(move.ddb);
   std::vector<Connection> readers;
   while (readers.size() < std::min<size_t>(move.job.jobs, tables.size())) readers.emplace_back(move.job.postgres);
   const Position snapshot = begin_snapshot(move.job.postgres, readers, tables);
   expect_same_schema(stored_fingerprint(move.ddb), read_fingerprint(move.postgres), true);
-  ParallelCopy{move.job, tables, snapshot, out}.run(readers);
+  ParallelCopy{move.job, tables, {move.state, snapshot, read_stamps(readers.front(), move.state.name)}, out}.run(readers);
 }
 
 }  // namespace ddb::move

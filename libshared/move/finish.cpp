@@ -5,9 +5,11 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <set>
 
 #include "move/follower.hpp"
 #include "move/slot.hpp"
+#include "move/stamps.hpp"
 #include "move/turn.hpp"
 
 namespace ddb::move {
@@ -16,10 +18,12 @@ namespace {
 
 /// Sequences are in no stream, and the largest value of a column may be below one that was handed out.
 void copy_sequences(Move& move) {
+  if (!move.flows_back()) begin_fenced(move.ddb, move.state);
   for (const std::string& name : read_sequences(move.postgres)) {
     const auto state = move.source().query("SELECT last_value, is_called FROM " + name).at(0);
     move.target().run(fmt::format("SELECT pg_catalog.setval({}, {}, {})", quote_text(name), state[0], state[1] == "t"));
   }
+  if (!move.flows_back()) move.ddb.run("COMMIT");
 }
 
 /// In ddb, an insert into a table without a key locks nothing, so every transaction that has lasted the quiet time counts.
@@ -41,6 +45,7 @@ void drain(Move& move) {
   Follower follower{move};
   follower.run_until(last);
   const uint64_t applied = follower.transactions();
+  expect_no_unseen_change(move, follower);
   copy_sequences(move);
   std::this_thread::sleep_until(quiet_until);
   const bool writing = has_open_writer(move);
@@ -49,6 +54,9 @@ void drain(Move& move) {
     stop(Code::busy, fmt::format("the application still writes to {}", move.flows_back() ? "ddb" : "PostgreSQL"),
          "stop its writers, end their transactions, and finish again");
   follower.check_schema();
+  if (!move.flows_back() && !altered_tables(move).empty()) stop(Code::try_again, "a table was altered while the move ended");
+  for (const std::string& view : read_materialized_views(move.postgres))
+    move.job.note("materialized views are not followed: run REFRESH MATERIALIZED VIEW " + view);
 }
 
 /// Throws unless the way back will work. Returns the absolute path of its cursor.
@@ -57,6 +65,7 @@ std::string check_way_back(Move& move) {
   if (::access(cursor.c_str(), F_OK) == 0) stop(Code::cannot_create, move.job.back + " exists", "name a new file for the cursor");
   if (::access((cursor.parent_path() / "").c_str(), W_OK) != 0)
     stop(Code::cannot_create, fmt::format("cannot create {}: {}", move.job.back, std::strerror(errno)));
+  expect_none(read_way_back_findings(move.postgres), "note");
   move.postgres.run("SET session_replication_role = replica; RESET session_replication_role");
   try {
     move.feed();
@@ -69,10 +78,10 @@ std::string check_way_back(Move& move) {
 void open_way_back(Move& move, const std::string& cursor) {
   const Position start = begin_ddb_snapshot(move.ddb);
   move.ddb.run("COMMIT");
-  move.ddb.run("UPDATE ddb_move.state SET cursor = " + quote_text(cursor));
+  run_fenced(move.ddb, move.state, "UPDATE ddb_move.state SET cursor = " + quote_text(cursor));
   move.postgres.run("BEGIN");
   drop_state(move.postgres);
-  create_state(move.postgres, {move.state.name, Phase::back, start});
+  create_state(move.postgres, {.name = move.state.name, .phase = Phase::back, .position = start, .is_view = true});
   move.postgres.run("COMMIT");
 }
 
@@ -111,13 +120,32 @@ void finish_in_postgres(Move& move) {
   release_cursor(move);
 }
 
+/// The names of the moves that either side knows.
+std::set<std::string> present_moves(const Job& job) {
+  Connection postgres{job.postgres};
+  const std::vector<std::string> published = read_move_names(postgres);
+  std::set<std::string> names{published.begin(), published.end()};
+  names.insert(read_state(postgres).name);
+  if (job.ddb.empty()) return names;
+  Connection ddb{job.ddb};
+  names.insert(read_state(ddb).name);
+  return names;
+}
+
+/// MV8
+void expect_among(const std::set<std::string>& known, const std::string& name) {
+  if (!name.empty() && !known.contains(name))
+    stop(Code::refused, "move " + name + " has begun after this command", "run it again to end that move too");
+}
+
 }  // namespace
 
 void finish(const Job& job, cli::Output&) {
   if (job.from_ddb && !job.back.empty()) stop(Code::usage, "--back is for the move into ddb", "leave it out");
+  Fence fence{job};
   retry(job.timeout, job.note, [&] {
-    const Turn turn{job.postgres, true, job.note};
-    Move move{job};
+    Turn turn{job.postgres, true, job.note};
+    Move move{job, turn, fence};
     if (job.from_ddb) finish_in_postgres(move);
     else finish_in_ddb(move);
   });
@@ -127,16 +155,24 @@ void finish(const Job& job, cli::Output&) {
 
 void clean(const Job& job, cli::Output& out) {
   out.columns({"side", "removed"});
+  std::set<std::string> known;
+  retry(job.timeout, job.note, [&] { known = present_moves(job); });
   retry(job.timeout, job.note, [&] {
-    const Turn turn{job.postgres, true, job.note};
-    Connection postgres{job.postgres};
+    Turn turn{job.postgres, true, job.note};
+    Connection& postgres = turn.connection();
+    for (const std::string& name : present_moves(job)) expect_among(known, name);
     for (const std::string& object : drop_slots(postgres, "")) out.row("PostgreSQL", object);
     if (drop_state(postgres)) out.row("PostgreSQL", "schema ddb_move");
     if (job.ddb.empty()) return;
-    Move move{job};
+    Move move{job, postgres};
+    expect_among(known, move.state.name);
     release_cursor(move);
     move.ddb.run("DROP DATABASE IF EXISTS " + scratch_database(postgres));
-    if (drop_state(move.ddb)) out.row("ddb", "schema ddb_move");
+    if (move.state.phase == Phase::none) return;
+    begin_fenced(move.ddb, move.state);
+    drop_state(move.ddb);
+    move.ddb.run("COMMIT");
+    out.row("ddb", "schema ddb_move");
   });
 }
 

@@ -4,6 +4,7 @@
 #include "move/follower.hpp"
 #include "move/pgoutput.hpp"
 #include "move/slot.hpp"
+#include "move/stamps.hpp"
 #include "move/turn.hpp"
 
 namespace ddb::move {
@@ -15,7 +16,7 @@ namespace {
 void accept_schema(Move& move) {
   const Fingerprint now = read_fingerprint(move.postgres);
   expect_same_schema(stored_fingerprint(move.ddb), now, true);
-  move.ddb.run("BEGIN");
+  begin_fenced(move.ddb, move.state);
   write_fingerprint(move.ddb, now);
   move.ddb.run("COMMIT");
 }
@@ -32,6 +33,7 @@ void print_lag(Move& move, Follower& follower, uint64_t transactions, cli::Outpu
 void catch_up(Move& move, cli::Output& out) {
   Follower follower{move};
   follower.run_until(move.mark());
+  expect_no_unseen_change(move, follower);
   print_lag(move, follower, follower.transactions(), out);
 }
 
@@ -44,6 +46,7 @@ void follow_until_wanted(Move& move, Turn& turn, cli::Output& out) {
     if (now >= check_due) {
       follower.check_schema();
       check_due = now + std::max<Clock::duration>(5s, 50 * (Clock::now() - now));  // however large the schema is
+      expect_no_unseen_change(move, follower);
     }
     if (now >= print_due) {
       print_lag(move, follower, follower.transactions() - printed, out);
@@ -58,11 +61,12 @@ void follow_until_wanted(Move& move, Turn& turn, cli::Output& out) {
 void follow(const Job& job, cli::Output& out) {
   const auto watch = job.from_ddb ? std::jthread{} : watch_slot(job.postgres, job.slot_warning_mb, job.note);
   const Phase flowing = job.from_ddb ? Phase::back : Phase::following;
+  Fence fence{job};
   bool accepts = job.accept_schema;
   out.columns({"position", "transactions", "lag_ms", "lag_bytes"});
   retry(job.once ? job.timeout : Clock::duration::max(), job.note, [&] {
     for (Turn turn{job.postgres, job.once, job.note};; turn.give_way()) {
-      Move move{job};
+      Move move{job, turn, fence};
       if (move.state.phase > flowing)
         return job.note(move.flows_back() ? "the move is finished; to follow the way back, name ddb first"
                                           : "the move is finished");

@@ -14,10 +14,11 @@ using namespace std::chrono_literals;
 Follower::Follower(Move& move)
     : move_{move},
       target_{move.flows_back() ? move.job.postgres : move.job.ddb},
-      state_{read_state(target_)},
+      state_{move.flows_back() ? unpublish_state(move.postgres) : read_state(target_)},
       schema_{stored_fingerprint(move.ddb)},
       batch_{move.flows_back() ? "tableoid, ctid" : "_rowid_"},
       reached_{state_.position} {
+  if (state_.name != move.state.name && !move.flows_back()) stop_outdated(move.state.name);
   if (state_.name != move.state.name) stop(Code::refused, "this database of PostgreSQL has no way back from that of ddb");
   if (!move.flows_back()) expect_slot(move.postgres, state_.name, state_.position);
   check_schema();
@@ -38,13 +39,25 @@ void Follower::run_until(Position end) {
 
 void Follower::step(Position end) {
   const auto due = Clock::now() + 100ms;
-  while (current_counts_ || (reached_ < end && !flushed_ && Clock::now() < due)) take(source_->next());
+  while (current_counts_ || (reached_ < end && !flushed_ && Clock::now() < due)) take(next_event());
   // A position without changes is stored too, or the slot would keep the WAL of other databases.
   if (oldest_ || (reached_ > position() && (reached_ >= end || Clock::now() >= committed_ + 1s))) commit();
 }
 
 /// Other definitions can only be accepted once the copy is complete.
-void Follower::check_schema() { expect_same_schema(schema_, read_fingerprint(move_.postgres), state_.phase == Phase::copying); }
+void Follower::check_schema() {
+  withdraw_unidentified(move_.postgres, state_.name);
+  expect_same_schema(schema_, read_fingerprint(move_.postgres), state_.phase == Phase::copying);
+}
+
+Event Follower::next_event() {
+  try {
+    return source_->next();
+  } catch (const Failure& failure) {
+    if (!failure.is_transient()) withdraw_unidentified(move_.postgres, state_.name);  // the stream may tell of that first
+    throw;
+  }
+}
 
 void Follower::take(Event event) {
   std::visit(Overloaded{[](std::monostate) {},
@@ -96,12 +109,7 @@ void Follower::complete(Change& change) {
 }
 
 void Follower::begin() {
-  if (std::exchange(begun_, true)) return;
-  const std::string stored =
-      target_.value("BEGIN ISOLATION LEVEL REPEATABLE READ; SET CONSTRAINTS ALL DEFERRED;" +
-                    fmt::format("SELECT position FROM ddb_move.state WHERE name = {} AND phase = '{}' FOR UPDATE",
-                                quote_text(state_.name), name_of(state_.phase)));
-  if (stored != std::to_string(position())) stop(Code::try_again, "another run has applied changes meanwhile");
+  if (!std::exchange(begun_, true)) lock_state(target_, state_);
 }
 
 void Follower::flush() {
@@ -123,7 +131,7 @@ void Follower::flush() {
 void Follower::commit() {
   flush();
   state_.position = reached_;
-  write_state(target_, state_);
+  write_position(target_, state_);
   target_.run("COMMIT");
   source_->acknowledge(reached_);
   begun_ = flushed_ = false;
@@ -135,7 +143,8 @@ void Follower::commit() {
 void Follower::diverged(const Table& table, const std::string& how) {
   check_schema();  // the likelier cause
   stop(Code::failed, fmt::format("cannot apply the changes of table {}: {}", table.name, how),
-       "if another client has changed it at the target, undo that; otherwise run ddb-move clean");
+       "if another client has changed it at the target, undo that; if PostgreSQL has rewritten it, copy again; otherwise run "
+       "ddb-move clean");
 }
 
 }  // namespace ddb::move

@@ -29,6 +29,7 @@ class Follower {
   void check_schema();
 
  private:
+  Event next_event();
   void take(Event event);
   bool wants(const Table& table);
   void complete(Change& change);

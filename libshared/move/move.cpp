@@ -20,10 +20,13 @@ void find_sides(Job& job, const std::string& from, const std::string& to) {
   job.ddb = job.from_ddb ? from : to;
 }
 
-Move::Move(const Job& the_job) : job{the_job}, postgres{job.postgres}, ddb{job.ddb}, state{read_state(ddb)} {
+Move::Move(const Job& the_job, Connection& the_postgres)
+    : job{the_job}, postgres{the_postgres}, ddb{job.ddb}, state{read_state(ddb)} {
   postgres.run("SET search_path = ''; SET jit = off");
   tables = read_tables(postgres);
 }
+
+Move::Move(const Job& the_job, Turn& turn, Fence& fence) : Move{the_job, turn.connection()} { fence.admit(state); }
 
 void Move::expect_phase(std::initializer_list<Phase> phases) const {
   if (std::ranges::count(phases, state.phase) > 0) return;
@@ -38,8 +41,10 @@ void Move::expect_phase(std::initializer_list<Phase> phases) const {
 }
 
 void Move::enter(Phase phase) {
+  begin_fenced(ddb, state);
   ddb.run("UPDATE ddb_move.state SET phase = " + quote_text(name_of(phase)));
   state = read_state(ddb);
+  ddb.run("COMMIT");
 }
 
 Position Move::mark() {
@@ -47,7 +52,7 @@ Position Move::mark() {
   if (!flows_back()) return to_number(postgres.value("SELECT pg_catalog.pg_logical_emit_message(true, 'ddb-move', '') - '0/0'"));
   const Position now = begin_ddb_snapshot(ddb);
   ddb.run("COMMIT");
-  ddb.run("UPDATE ddb_move.state SET position = position + 1");  // the feed is silent while nothing changes
+  run_fenced(ddb, state, "UPDATE ddb_move.state SET position = position + 1");  // the feed is silent while nothing changes
   return now;
 }
 

@@ -3,13 +3,18 @@
 
 #include "move/commands.hpp"
 #include "move/feed.hpp"
+#include "move/fence.hpp"
 #include "move/state.hpp"
+#include "move/turn.hpp"
 
 namespace ddb::move {
 
-/// Take the Turn first, or the state may be stale. Calls throw a Failure.
+/// Calls throw a Failure.
 struct Move {
-  explicit Move(const Job& the_job);
+  /// For a command that changes nothing of a move: the state may be stale.
+  Move(const Job& the_job, Connection& the_postgres);
+  /// Throws refused if the command has begun with another move.
+  Move(const Job& the_job, Turn& turn, Fence& fence);
 
   /// True while changes flow from ddb to PostgreSQL.
   bool flows_back() const { return state.phase == Phase::back; }
@@ -25,7 +30,7 @@ struct Move {
   Feed feed();
 
   const Job& job;
-  Connection postgres;  // with an empty search_path
+  Connection& postgres;  // with an empty search_path
   Connection ddb;
   State state;  // as ddb has it
   std::vector<Table> tables;

@@ -7,6 +7,7 @@
 #include <mutex>
 #include <random>
 
+#include "move/catalog.hpp"
 #include "move/pgoutput.hpp"
 
 namespace ddb::move {
@@ -70,25 +71,57 @@ std::string new_name() {
   return fmt::format("ddb_move_{:016x}", std::uniform_int_distribution<uint64_t>{}(random));
 }
 
-void expect_no_other_move(Connection& postgres, const std::string& name) {
+std::vector<std::string> read_move_names(Connection& postgres) {
+  std::vector<std::string> names;
   for (const auto& row :
        postgres.query(fmt::format("SELECT slot_name FROM {} UNION SELECT pubname FROM {}", own_slots, own_publications)))
-    if (row[0] != name)
-      stop(Code::refused, "the database is being moved elsewhere, by " + row[0], "finish that, or run ddb-move clean");
+    names.push_back(row[0]);
+  return names;
+}
+
+void expect_no_other_move(Connection& postgres, const std::string& name) {
+  for (const std::string& other : read_move_names(postgres))
+    if (other != name)
+      stop(Code::refused, "the database is being moved elsewhere, by " + other, "finish that, or run ddb-move clean");
 }
 
 /// MV6: the publication lists its tables, so a new one without a replica identity can still be updated.
 /// It lists partitions, because the TRUNCATE of one is not published through its parent.
-Position create_slot(Connection& postgres, const std::string& name, std::span<const Table> tables) {
+void publish(Connection& postgres, const std::string& name, std::span<const Table> tables) {
   expect_no_other_move(postgres, name);
-  if (postgres.run(fmt::format("SELECT FROM {}", own_publications)) == 0) {
-    std::string list;
-    for (const Table& table : tables)
-      for (const Leaf& leaf : table.leaves) list += (list.empty() ? " FOR TABLE ONLY " : ", ONLY ") + leaf.name;
-    // PostgreSQL 18 refuses to update a table whose replica identity has unpublished columns.
-    postgres.run("CREATE PUBLICATION " + quote_name(name) + list +
+  std::string list;
+  for (const Table& table : tables)
+    for (const Leaf& leaf : table.leaves) list += (list.empty() ? " TABLE ONLY " : ", ONLY ") + leaf.name;
+  postgres.run("BEGIN ISOLATION LEVEL READ COMMITTED");
+  expect_none(read_findings(postgres), "fails");
+  const std::string has_all =
+      postgres.value(fmt::format("SELECT pubinsert AND pubupdate AND pubdelete AND pubtruncate FROM {}", own_publications));
+  // PostgreSQL 18 refuses to update a table whose replica identity has unpublished columns.
+  if (has_all.empty())
+    postgres.run("CREATE PUBLICATION " + quote_name(name) +
                  (postgres.version() >= 180000 ? " WITH (publish_generated_columns = stored)" : ""));
-  }
+  const std::string alter = "ALTER PUBLICATION " + quote_name(name) + " SET";
+  if (has_all == "f") postgres.run(alter + " (publish = 'insert, update, delete, truncate')");
+  if (!list.empty()) postgres.run(alter + list);
+  expect_none(read_findings(postgres), "fails");  // again, now that the tables are locked
+  postgres.run("COMMIT");
+}
+
+void withdraw_unidentified(Connection& postgres, const std::string& name) {
+  const std::string tables = postgres.value(R"(
+    SELECT string_agg(prrelid::regclass::text, ', ') FROM pg_publication p JOIN pg_publication_rel ON prpubid = p.oid
+      JOIN pg_class c ON c.oid = prrelid
+    WHERE relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = prrelid AND indisvalid AND indimmediate
+      AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END) AND pubname = )" +
+                                            quote_text(name));
+  if (tables.empty()) return;
+  postgres.run(fmt::format("ALTER PUBLICATION {} DROP TABLE {}", quote_name(name), tables));
+  stop(Code::refused,
+       fmt::format("table {} has no replica identity, and has left the move so that PostgreSQL can update it", tables),
+       "restore its key or set REPLICA IDENTITY FULL, and run ddb-move copy");
+}
+
+Position create_slot(Connection& postgres, const std::string& name) {
   if (postgres.run(fmt::format("SELECT FROM {}", own_slots)) == 0)
     postgres.run("SELECT pg_catalog.pg_create_logical_replication_slot(" + quote_text(name) + ", 'pgoutput')");
   const std::string position =

@@ -12,10 +12,17 @@ namespace ddb::move {
 /// "ddb_move_" and 16 random hexadecimal digits.
 std::string new_name();
 
+/// The names of the moves that have a slot or a publication in the database.
+std::vector<std::string> read_move_names(Connection& postgres);
 /// Throws refused if the database has the publication or slot of a move with another name.
 void expect_no_other_move(Connection& postgres, const std::string& name);
-/// Creates what is missing of the publication and the slot, and returns the slot's position. Waits for open transactions.
-Position create_slot(Connection& postgres, const std::string& name, std::span<const Table> tables);
+/// Creates the publication, or restores what it has lost. Throws refused, and changes nothing, if a table cannot be published (MV6).
+void publish(Connection& postgres, const std::string& name, std::span<const Table> tables);
+/// Removes the tables that have lost their replica identity from the publication, so that PostgreSQL updates them again. Throws refused if
+/// there were any.
+void withdraw_unidentified(Connection& postgres, const std::string& name);
+/// Creates the slot unless it exists, and returns its position. Waits for open transactions.
+Position create_slot(Connection& postgres, const std::string& name);
 /// Throws unless the slot still has all changes from `position` on.
 void expect_slot(Connection& postgres, const std::string& name, Position position);
 /// Drops the slot and the publication of this name, or with an empty one those of all moves of the database. Returns what it has dropped.

@@ -17,13 +17,19 @@ struct State {
   Phase phase = Phase::none;
   Position position = 0;  // in the other side's changes; zero until there is a slot
   std::string cursor{};   // the absolute path of the feed's cursor, for the way back
+  bool is_view = false;   // ddb_move.state is a view, and its comment is the position (MV6)
 };
 
 /// Phase::none if there is none.
 State read_state(Connection& side);
-/// Creates the schema and its table `state`. Call it in a transaction.
+/// Creates the schema and its `state`. Call it in a transaction.
 void create_state(Connection& side, const State& state);
-void write_state(Connection& side, const State& state);
+/// Begins a transaction, and locks the state. Throws try_again unless it is still this one (MV1).
+void lock_state(Connection& side, const State& state);
+/// Stores the position, in such a transaction.
+void write_position(Connection& side, const State& state);
+/// Replaces the table that release 0.4.0 has made in PostgreSQL by the view, if a publication has it. Returns the state.
+State unpublish_state(Connection& postgres);
 /// Drops the schema. False: there was none.
 bool drop_state(Connection& side);
 

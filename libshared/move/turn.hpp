@@ -12,6 +12,8 @@ class Turn {
   /// Waits until the turn has come.
   Turn(const std::string& postgres, bool urgent, const Note& note);
 
+  /// The session that holds the locks. What runs on it cannot outlast the turn (MV8).
+  Connection& connection() { return connection_; }
   /// True while an urgent command waits.
   bool is_wanted();
   /// Lets the urgent commands run, and waits until the turn is back.

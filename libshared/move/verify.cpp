@@ -1,10 +1,10 @@
 // ddb-move verify: compares all values of both sides, at one position.
+#include "move/verify.hpp"
+
 #include <fmt/format.h>
 
 #include <set>
 
-#include "move/comparison.hpp"
-#include "move/follower.hpp"
 #include "move/slot.hpp"
 #include "move/turn.hpp"
 
@@ -12,25 +12,20 @@ namespace ddb::move {
 
 namespace {
 
-/// Begins a transaction on each connection, such that both see the same commits of the source (MV4). Returns the tables.
-std::vector<Table> begin_snapshots(const Job& job, Connection& postgres, Connection& ddb) {
-  const auto begin_in_postgres = [&] { postgres.run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT"); };
-  const Turn turn{job.postgres, true, job.note};
-  Move move{job};
+void begin_in_postgres(Connection& postgres) { postgres.run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT"); }
+
+/// Has the turn only until both connections have their snapshots. Returns the tables.
+std::vector<Table> begin_snapshots(const Job& job, Fence& fence, Connection& postgres, Connection& ddb) {
+  Turn turn{job.postgres, true, job.note};
+  Move move{job, turn, fence};
   move.expect_phase({Phase::none, Phase::following, Phase::finished, Phase::back, Phase::returned});
   if (move.state.phase != Phase::following && !move.flows_back()) {
-    begin_in_postgres();
+    begin_in_postgres(postgres);
     begin_ddb_snapshot(ddb);
     return move.tables;
   }
   Follower follower{move};
-  follower.run_until(move.mark());  // so that the source's snapshot is held no longer than necessary
-  const Position position =
-      move.flows_back() ? begin_ddb_snapshot(ddb) : begin_snapshot(job.postgres, {&postgres, 1}, move.tables);
-  move.mark();
-  follower.run_until(position);
-  if (move.flows_back()) begin_in_postgres();
-  else begin_ddb_snapshot(ddb);
+  begin_equal_snapshots(move, follower, move.tables, postgres, ddb);
   return move.tables;
 }
 
@@ -44,15 +39,30 @@ Scan scan_of(Connection& side, const Table& table) {
 
 }  // namespace
 
+void begin_equal_snapshots(Move& move, Follower& follower, std::span<const Table> tables, Connection& postgres, Connection& ddb) {
+  follower.run_until(move.mark());  // so that the source's snapshot is held no longer than necessary
+  const Position position =
+      move.flows_back() ? begin_ddb_snapshot(ddb) : begin_snapshot(move.job.postgres, {&postgres, 1}, tables);
+  move.mark();
+  follower.run_until(position);
+  if (move.flows_back()) begin_in_postgres(postgres);
+  else begin_ddb_snapshot(ddb);
+}
+
+Comparison compare_sides(const Table& table, Connection& postgres, Connection& ddb, size_t differences_max) {
+  return compare(table, scan_of(postgres, table), scan_of(ddb, table), differences_max);
+}
+
 void verify(const Job& job, cli::Output& out) {
+  Fence fence{job};
   std::set<std::string> compared;
   size_t unequal = 0;
   out.columns({"table", "postgres_rows", "ddb_rows", "verdict", "row"});
   retry(job.timeout, job.note, [&] {
     Connection postgres{job.postgres}, ddb{job.ddb};
-    for (const Table& table : begin_snapshots(job, postgres, ddb)) {
+    for (const Table& table : begin_snapshots(job, fence, postgres, ddb)) {
       if (compared.contains(table.name)) continue;
-      const auto [rows, differences] = compare(table, scan_of(postgres, table), scan_of(ddb, table), job.rows_max);
+      const auto [rows, differences] = compare_sides(table, postgres, ddb, job.rows_max);
       compared.insert(table.name);
       if (differences.empty()) out.row(table.name, rows[0], rows[1], "equal", "");
       else ++unequal;

@@ -1,0 +1,16 @@
+// The parts of ddb-move verify that other commands use for single tables.
+#pragma once
+
+#include <span>
+
+#include "move/comparison.hpp"
+#include "move/follower.hpp"
+
+namespace ddb::move {
+
+/// Begins a transaction on each connection, such that both see the same commits of the source in `tables` (MV4).
+void begin_equal_snapshots(Move& move, Follower& follower, std::span<const Table> tables, Connection& postgres, Connection& ddb);
+/// Reads a table in those transactions.
+Comparison compare_sides(const Table& table, Connection& postgres, Connection& ddb, size_t differences_max);
+
+}  // namespace ddb::move
