@@ -4,11 +4,13 @@
 #include <optional>
 #include <set>
 
+#include "sql/row/column_types.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/schema/group_layout.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::migrate {
 
@@ -49,8 +51,8 @@ Result<std::map<uint64_t, uint64_t>> match_tables(const Schema& before, const Tr
 /// Says one table in the ids of the old one.
 class TableMatcher {
  public:
-  TableMatcher(const Table& before, Table& table, const std::map<uint32_t, Cell>& cells, uint64_t& next_id)
-      : before_{before}, table_{table}, cells_{cells}, next_id_{next_id} {}
+  TableMatcher(const Schema& schema, const Table& before, Table& table, const std::map<uint32_t, Cell>& cells, uint64_t& next_id)
+      : schema_{schema}, before_{before}, table_{table}, cells_{cells}, next_id_{next_id} {}
 
   Result<std::map<uint32_t, Cell>> match() {
     sql::leave_group(table_);
@@ -129,8 +131,9 @@ class TableMatcher {
     const auto select = sql::Query::prepare(db.get(), "SELECT c FROM d");
     if (!select) return std::unexpected(select.error());
     if (const auto there = select->next(); !there) return std::unexpected(there.error());
-    const auto stored = to_owned(select->column(0));
-    return std::holds_alternative<std::monostate>(stored) ? Bytes{} : sql::encode_missing(stored);
+    const auto stored = sql::value_for(table_, column, &schema_, select->column(0));
+    if (!stored) return std::unexpected(stored.error());
+    return codec::is_null(*stored) ? Bytes{} : sql::encode_missing(*stored);
   }
 
   bool same_index(const Index& a, const Index& b) const {
@@ -165,6 +168,7 @@ class TableMatcher {
     std::ranges::sort(table_.indexes, {}, &Index::id);
   }
 
+  const Schema& schema_;
   const Table& before_;
   Table& table_;
   const std::map<uint32_t, Cell>& cells_;
@@ -224,6 +228,7 @@ bool same_key(const std::vector<sql::KeyColumn>& a, const Table& of_a, const std
 bool keeps_values(const Table& before, const sql::Column& was, const sql::Column& is) {
   const auto kept_as = [](Affinity affinity) { return affinity == Affinity::integer ? Affinity::numeric : affinity; };
   if (kept_as(was.affinity) != kept_as(is.affinity)) return false;
+  if (sql::is_typed(before) && !sql::is_widening(was.type, is.type)) return false;
   return !before.strict || sql::affinity_of_type(was.type) == sql::affinity_of_type(is.type);
 }
 
@@ -238,7 +243,7 @@ Result<Matched> match(const Schema& before, const Trace& trace) {
     after.tables.erase(id);
     const Rows& rows = trace.rows().at(id);
     const Table& was = before.tables.at(old);
-    auto cells = TableMatcher{was, table, rows.cells, after.next_id}.match();
+    auto cells = TableMatcher{before, was, table, rows.cells, after.next_id}.match();
     if (!cells) return std::unexpected(cells.error());
     if (auto kept = keep_key(was, table, *cells, rows.place.line != 0 ? rows.place : trace.touched(table.name)); !kept)
       return std::unexpected(kept.error());

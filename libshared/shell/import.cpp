@@ -233,7 +233,7 @@ Result<void> Import::find_columns(const std::vector<std::string>& names) {
               .numbers = number_style(),
               .as_shell = options_.as_shell,
               .tell = [this](size_t line, std::string_view what) { tell(line, what); }};
-  columns_.emplace(*table);
+  columns_.emplace(*schema, *table);
   return names.empty() ? Result<void>{} : columns_->name(names);
 }
 

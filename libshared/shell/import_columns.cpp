@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "shell/remedy.hpp"
 #include "shell/written_number.hpp"
+#include "sql/parse/lexer.hpp"
+#include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::shell {
 
@@ -21,6 +24,22 @@ bool keeps_any_text(ColumnKind kind) { return kind == ColumnKind::any || kind ==
 
 bool is_in_quotes(std::string_view text) { return text.size() > 1 && text.starts_with('"') && text.ends_with('"'); }
 
+/// A table with such a column is probably read by PostgreSQL's clients.
+bool is_rare_in_sqlite(std::string_view type) { return type == "uuid" || type == "interval" || type.starts_with("timestamp"); }
+
+/// Numbers have more spellings in files than COPY reads. Those that are no integers keep all their digits until their type rounds them.
+ColumnKind typed_kind_of(const sql::Column& column) {
+  if (sql::is_widening(column.type, "bigint")) return ColumnKind::number;
+  for (const char* const widest : {"float8", "numeric", "numeric text", "money numeric"})
+    if (sql::is_widening(column.type, widest)) return ColumnKind::decimal;
+  return kind_of(column) == ColumnKind::text ? ColumnKind::text : ColumnKind::other;
+}
+
+std::string ambiguous_number(std::string_view column, std::string_view text) {
+  return fmt::format("column {}: \"{}\" may mean two numbers: say what stands before decimals, --decimal , or --decimal .",
+                     column, text);
+}
+
 }  // namespace
 
 std::string unnamed_column(size_t place) { return fmt::format("column{}", place + 1); }
@@ -29,7 +48,8 @@ std::string read_as_fraction(std::string_view column, std::string_view text) {
   return fmt::format("column {}: \"{}\" is read as a fraction: if its point separates thousands, say --decimal ,", column, text);
 }
 
-ImportColumns::ImportColumns(const sql::Table& table) : table_{table.name} {
+ImportColumns::ImportColumns(std::shared_ptr<const sql::Schema> schema, const sql::Table& table)
+    : schema_{std::move(schema)}, table_{table.name}, converts_{sql::is_typed(table) || sql::is_translated(table)} {
   for (const sql::Column& column : table.columns) {
     const bool key = std::ranges::any_of(table.primary_key, [&](const auto& part) { return part.column == column.id; });
     columns_.push_back({.name = column.name,
@@ -37,6 +57,8 @@ ImportColumns::ImportColumns(const sql::Table& table) : table_{table.name} {
                         .wanted = key || column.not_null,
                         .computed = column.generated != sql::Generated::no,
                         .refuses = table.strict || column.id == table.rowid_alias});
+    if (converts_ || is_rare_in_sqlite(column.type)) columns_.back().convert = sql::conversion_for(table, column, schema_.get());
+    if (converts_ && columns_.back().convert) columns_.back().kind = typed_kind_of(column);
   }
 }
 
@@ -135,10 +157,12 @@ bool ImportColumns::read(Record& record, const ImportReading& reading) {
     } else if (column.computed) {
       if (!std::exchange(column.told, true))
         reading.tell(record.line, fmt::format("column {} is computed: what the file has for it is passed over", column.name));
-    } else if (reading.as_shell && !json) {
-      place_as_shell(record, column, std::move(fields[i]), reading);
+    } else if (converts_ && column.convert) {
+      place_typed(record, column, std::move(fields[i]), reading);
     } else {
-      place(record, column, std::move(fields[i]), reading);
+      if (reading.as_shell && !json) place_as_shell(record, column, std::move(fields[i]), reading);
+      else place(record, column, std::move(fields[i]), reading);
+      if (column.convert && !column.told && record.trouble.empty()) tell_of_spelling(record, column, reading);
     }
   }
   if (record.trouble.empty() && record.values.empty()) record.trouble = "it has no values";
@@ -147,17 +171,13 @@ bool ImportColumns::read(Record& record, const ImportReading& reading) {
 
 void ImportColumns::place(Record& record, Column& column, WrittenValue field, const ImportReading& reading) {
   using enum ColumnValue::Doubt;
-  // In a spreadsheet's TSV they are not of the text; in ours they are.
-  if (reading.format == RecordFormat::tsv && is_in_quotes(field.text) && !std::exchange(column.quotes_told, true))
-    reading.tell(record.line, fmt::format("column {}: {} keeps its quotes: --csv removes them", column.name, field.text));
+  tell_of_quotes(record, column, field, reading);
   watch_decimal_marks(record.line, column, field, reading);
   const std::string digits = field.text.substr(0, 40);  // of a number that loses some
   ColumnValue made = value_in(column.kind, std::move(field), reading.numbers);
   const auto* const text = std::get_if<std::string>(&made.value);
   if (made.doubt == two_numbers) {
-    record.trouble =
-        fmt::format("column {}: \"{}\" may mean two numbers: say what stands before decimals, --decimal , or --decimal .",
-                    column.name, *text);
+    record.trouble = ambiguous_number(column.name, *text);
     return;
   }
   if (made.doubt == no_number) tell_of_text(record, column, *text, "no number", reading);
@@ -168,6 +188,48 @@ void ImportColumns::place(Record& record, Column& column, WrittenValue field, co
                  fmt::format("column {}: {} has more digits than the column can store, and is rounded", column.name, digits));
   record.names.push_back(column.name);
   record.values.push_back(std::move(made.value));
+}
+
+/// The type reads the field's text, as in COPY. That happens here too, because a gateway of an earlier release converts nothing.
+void ImportColumns::place_typed(Record& record, Column& column, WrittenValue field, const ImportReading& reading) {
+  tell_of_quotes(record, column, field, reading);
+  watch_decimal_marks(record.line, column, field, reading);
+  if (field.kind == WrittenValue::Kind::blob) field = {WrittenValue::Kind::text, "\\x" + to_hex(field.text)};
+  const bool is_number = column.kind == ColumnKind::number || column.kind == ColumnKind::decimal;
+  ColumnValue made = value_in(is_number ? column.kind : ColumnKind::text, field, reading.numbers);
+  if (made.doubt == ColumnValue::Doubt::two_numbers) {
+    record.trouble = ambiguous_number(column.name, field.text);
+    return;
+  }
+  // An integer takes the 7.0 that pandas writes, and refuses what it would have to round.
+  if (const auto* const real = std::get_if<double>(&made.value);
+      real != nullptr && (std::trunc(*real) != *real || std::abs(*real) >= 0x1p53))
+    made.value = field.text;
+  auto typed = column.convert(codec::to_view(made.value));
+  if (!typed && !field.says_something()) typed = codec::Value{};  // a spreadsheet's empty cell
+  if (!typed) {
+    record.trouble = to_string(typed.error().error);
+    return;
+  }
+  record.names.push_back(column.name);
+  record.values.push_back(*std::move(typed));
+}
+
+void ImportColumns::tell_of_quotes(const Record& record, Column& column, const WrittenValue& field,
+                                   const ImportReading& reading) {
+  // In a spreadsheet's TSV they are not of the text; in ours they are.
+  if (reading.format == RecordFormat::tsv && is_in_quotes(field.text) && !std::exchange(column.quotes_told, true))
+    reading.tell(record.line, fmt::format("column {}: {} keeps its quotes: --csv removes them", column.name, field.text));
+}
+
+/// Of the record's last value, in a table that is not typed.
+void ImportColumns::tell_of_spelling(const Record& record, Column& column, const ImportReading& reading) {
+  const auto typed = column.convert(codec::to_view(record.values.back()));
+  if (!typed || *typed == record.values.back()) return;
+  column.told = true;
+  reading.tell(record.line, fmt::format("column {}: values go in as they are, and PostgreSQL's clients will not find this one: "
+                                        "PRAGMA type_repair({}) converts them",
+                                        column.name, sql::quote_text(table_)));
 }
 
 /// Warns of 1.200 in a file with decimal commas, whichever comes first.

@@ -10,6 +10,7 @@
 #include "shell/records.hpp"
 #include "shell/written_value.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/row/column_types.hpp"
 
 namespace ddb::shell {
 
@@ -27,7 +28,7 @@ std::string read_as_fraction(std::string_view column, std::string_view text);
 
 class ImportColumns {
  public:
-  explicit ImportColumns(const sql::Table& table);
+  ImportColumns(std::shared_ptr<const sql::Schema> schema, const sql::Table& table);
 
   /// The fields of each record, in their order. Without this they are the table's columns, in its own.
   /// A field without a name goes into the column of unnamed_column(), or is passed over if all columns have a field.
@@ -54,19 +55,25 @@ class ImportColumns {
     bool points_settled = false;  // they stand before decimals, or the user has been warned
     std::string thousands = {};   // its first value such as 1.200
     size_t thousands_line = 0;
-    size_t record = 0;  // the last one that had a value for it
+    size_t record = 0;             // the last one that had a value for it
+    sql::Conversion convert = {};  // to its PostgreSQL type, if it has one
   };
   size_t place_of(std::string_view name) const;
   bool is_no_row(const Record& record, const ImportReading& reading);
   void fit(Record& record, const ImportReading& reading);
   void place(Record& record, Column& column, WrittenValue field, const ImportReading& reading);
+  void place_typed(Record& record, Column& column, WrittenValue field, const ImportReading& reading);
+  void tell_of_quotes(const Record& record, Column& column, const WrittenValue& field, const ImportReading& reading);
+  void tell_of_spelling(const Record& record, Column& column, const ImportReading& reading);
   void watch_decimal_marks(size_t line, Column& column, const WrittenValue& field, const ImportReading& reading);
   void place_as_shell(Record& record, Column& column, WrittenValue field, const ImportReading& reading);
   void tell_of_text(const Record& record, Column& column, std::string_view text, std::string_view wanted,
                     const ImportReading& reading);
   void tell_of_date(const Record& record, Column& column, std::string_view text, const ImportReading& reading);
 
+  std::shared_ptr<const sql::Schema> schema_;  // conversions borrow it
   std::string table_;
+  bool converts_;  // a PostgreSQL client has created the table
   std::vector<Column> columns_;
   bool named_ = false;
   bool empty_lines_told_ = false;

@@ -17,9 +17,9 @@ constexpr std::string_view of_outer[] = {"hard_heap_limit", "incremental_vacuum"
                                          "optimize",        "shrink_memory",      "soft_heap_limit",    "writable_schema"};
 
 /// Their argument says what about.
-constexpr std::array<std::string_view, 10> with_subject{"table_info",      "table_xinfo", "table_list",       "index_list",
+constexpr std::array<std::string_view, 11> with_subject{"table_info",      "table_xinfo", "table_list",       "index_list",
                                                         "index_info",      "index_xinfo", "foreign_key_list", "foreign_key_check",
-                                                        "integrity_check", "quick_check"};
+                                                        "integrity_check", "quick_check", "type_check"};
 
 void busy_timeout(Connection& connection, const sql::PragmaHead& pragma, Answer& answer) {
   if (pragma.assigns) {

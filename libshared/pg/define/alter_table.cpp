@@ -18,6 +18,7 @@
 #include "pg/define/targets.hpp"
 #include "pg/query/null_keys.hpp"
 #include "pg/translate/domain.hpp"
+#include "pg/type/column_conversion.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
@@ -31,28 +32,6 @@ constexpr std::array<std::string_view, 16> idle_changes{
     "AT_ChangeOwner",     "AT_SetRelOptions", "AT_ResetRelOptions", "AT_SetTableSpace",   "AT_SetLogged",  "AT_SetUnLogged",
     "AT_DropCluster",     "AT_ClusterOn",     "AT_DropOids",        "AT_SetAccessMethod", "AT_SetOptions", "AT_ResetOptions",
     "AT_ReplicaIdentity", "AT_SetStatistics", "AT_SetStorage",      "AT_SetCompression"};
-
-/// How many digits a numeric has before its point, and behind it.
-std::pair<int32_t, int32_t> digits_of(int32_t modifier) {
-  const int32_t scale = (modifier - 4) & 0x7ff;
-  return {((modifier - 4) >> 16) - scale, scale};
-}
-
-/// Whether all values of a type are the same in another.
-bool keeps_values(const DeclaredType& from, const DeclaredType& to) {
-  const bool any_length = to.modifier < 0;
-  if (from.exact != to.exact) return false;
-  if (is_integer(from.oid) && is_integer(to.oid)) return type_of(from.oid).size <= type_of(to.oid).size;
-  if (is_real(from.oid) && is_real(to.oid)) return from.oid == to.oid || to.oid == oid::float8;
-  if (from.oid == oid::varchar || from.oid == oid::text)
-    return (to.oid == oid::varchar || to.oid == oid::text) &&
-           (any_length || (from.modifier >= 0 && from.modifier <= to.modifier));
-  if (from.oid != to.oid) return false;
-  if (any_length || from.modifier == to.modifier) return true;
-  const auto [before, behind] = digits_of(from.modifier);
-  const auto [now_before, now_behind] = digits_of(to.modifier);
-  return from.oid == oid::numeric && from.modifier >= 0 && before <= now_before && behind <= now_behind;
-}
 
 /// Whether PostgreSQL converts without being told how (its casts that are "assignment", or "implicit").
 bool converts_itself(uint32_t from, uint32_t to) {

@@ -3,10 +3,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "pg/define/definition_readers.hpp"
 #include "pg/define/table_elements.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::pg::define {
 
@@ -22,6 +25,9 @@ CreateCommand create_table(const Text& text, const NewTable& made, std::span<con
                                        fmt::join(parts.columns, ", "), made.options.empty() ? "" : " ", made.options),
                     .before = std::move(parts.sequences),
                     .notices = std::move(parts.notices)};
+  const auto has_sqlite_clause = [](const Element& element) { return !element.rest.empty(); };
+  if (!made.temporary && made.options.empty() && std::ranges::none_of(elements, has_sqlite_clause))
+    out.sql = sql::with_typed_mark(std::move(out.sql));
   std::vector<std::string> names;
   for (const Unique& unique : parts.uniques) {
     const std::string usual = unique.usual_name(made.name);

@@ -15,6 +15,8 @@
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/schema_text/typed_table.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::pg::define {
 
@@ -87,6 +89,9 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
     append(columns, sql::quote_name(name ? name.text() : column.name) + " " + result_declaration(column.kind, text.schema()));
   }
   out.definition += " (" + columns + ")";
+  // A copy of other tables must be able to hold all their values.
+  if (!temporary && !sql::reads_untyped(sql::parse_statement(stored.sql), text.schema()))
+    out.definition = sql::with_typed_mark(std::move(out.definition));
   if (out.fills)
     out.insertion =
         "INSERT INTO " + bound_name(out.table) + " " +

@@ -8,6 +8,7 @@
 
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
+#include "sql/schema_text/typed_table.hpp"
 #include "sql/write/with_parts.hpp"
 
 namespace ddb::pg {
@@ -61,10 +62,14 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
   copy_ = std::make_unique<Progress>(command);
   copy_->commits = last && transaction_.is_implicit();
   copy_->encoding = encoding_of(command, state_.settings.encoding());
+  copy_->schema = schema;
   for (const sql::Column* column : *columns) {
     copy_->columns.push_back(column->name);
     copy_->types.push_back(command.binary ? declared_type(column->type).oid : checked_type(declaration_of(*table, *column)));
     copy_->declared.push_back(copy_->types.back() == oid::unknown ? DeclaredType{} : declared_type(declaration_of(*table, *column)));
+    const uint32_t type = copy_->types.back(), element = type_of(type).element, scalar = element != oid::unknown ? element : type;
+    const bool needs_check = is_enumeration(scalar) || is_composite(scalar) || (element != oid::unknown && sql::is_typed(*table));
+    copy_->checks.push_back(needs_check ? sql::conversion_to(column->type, schema.get()) : sql::Conversion{});
   }
   for (const sql::Column* column : *columns) copy_->filled.push_back(column->not_null && column->id != table->rowid_alias && column->default_sql.empty());
   copy_->has_triggers = std::ranges::any_of(schema->triggers, [](const auto& entry) { return trigger_command(entry.second).has_value(); });
@@ -127,6 +132,7 @@ SqlResult<void> CopyIn::copy_rows() {
       auto value = copy.declared[i].exact ? take_digits(*fields[i], format)
                    : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format) : take_value(*fields[i], copy.types[i], format, state_.settings.zone());
       if (value) value = fitted(*std::move(value), copy.declared[i]);
+      if (value && copy.checks[i]) value = copy.checks[i](codec::to_view(*value));
       if (!value) return at_line(value.error());
       parameter.value = *std::move(value);
     }

@@ -10,6 +10,7 @@
 #include "pg/protocol/copy.hpp"
 #include "pg/protocol/output.hpp"
 #include "pg/session/monitor.hpp"
+#include "sql/row/column_types.hpp"
 
 namespace ddb::pg {
 
@@ -50,15 +51,17 @@ class CopyIn : private CopyInUses {
     std::vector<std::string> columns;
     std::vector<uint32_t> types;
     std::vector<DeclaredType> declared;  // with their lengths
-    std::vector<bool> filled;            // they take no NULL: known before a batch of rows is complete
-    size_t batch_rows = 1;               // of one INSERT
-    std::string insert = {};             // its text; only the last batch needs another
-    std::vector<sql::Parameter> values;  // of rows that wait to be inserted
-    size_t waiting = 0;                  // how many
-    uint64_t rows = 0;                   // inserted
-    uint64_t committed = 0;              // of them, with FREEZE
-    bool commits = false;                // no statement follows it in its transaction
-    bool has_triggers = false;           // the schema has some that call functions
+    std::shared_ptr<const sql::Schema> schema;
+    std::vector<sql::Conversion> checks;  // of labels, records and arrays, which borrow `schema`; empty for other columns
+    std::vector<bool> filled;             // they take no NULL: known before a batch of rows is complete
+    size_t batch_rows = 1;                // of one INSERT
+    std::string insert = {};              // its text; only the last batch needs another
+    std::vector<sql::Parameter> values;   // of rows that wait to be inserted
+    size_t waiting = 0;                   // how many
+    uint64_t rows = 0;                    // inserted
+    uint64_t committed = 0;               // of them, with FREEZE
+    bool commits = false;                 // no statement follows it in its transaction
+    bool has_triggers = false;            // the schema has some that call functions
   };
 
   SqlResult<void> read_copied(BytesView bytes, bool all);

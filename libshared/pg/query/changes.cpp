@@ -8,6 +8,7 @@
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::pg::queries {
 
@@ -41,6 +42,16 @@ std::string conflict_policy(const Node& relation) {
 }
 
 Kind stored_kind(const sql::Table& table, const sql::Column& column) { return kind_of(declaration_of(table, column), true); }
+
+/// Converts a value for its column. What SQLite computes, and an array in a parameter, are checked when the statement runs.
+Value assigned_value(Conversions& conversions, const Context& context, Value value, const sql::Table& table,
+                     const sql::Column& column) {
+  const Kind kind = stored_kind(table, column);
+  const bool is_unchecked = value.type() == dynamic || (value.form == Form::parameter && is_array(kind.type));
+  value = conversions.stored(std::move(value), kind, column);
+  if (is_unchecked && !context.is_stored()) value.sql = sql::typed_value(table, column, value.sql);
+  return value;
+}
 
 /// What DEFAULT stands for where the column cannot be left out.
 std::string default_of(const sql::Table& table, const sql::Column& column, const Node& word, bool inserts) {
@@ -279,7 +290,7 @@ std::string ChangeWriter::insert(const Node& node, const sql::Table& table, Scop
     if (count == 0) unsupported("INSERT of a query without columns", node["relation"].offset());
     sources_.edit(select, [&](Value value, size_t place) {
       if (is_overridden(node, *columns[place])) return Value{.sql = default_of(table, *columns[place], node, true)};
-      return conversions_.stored(std::move(value), stored_kind(table, *columns[place]), *columns[place]);
+      return assigned_value(conversions_, context_, std::move(value), table, *columns[place]);
     });
     // SQLite would take ON CONFLICT for the ON of a join.
     if (node["onConflictClause"] && select.limit.empty() && select.shape != Select::Shape::values) select.limit = " LIMIT -1";
@@ -320,7 +331,7 @@ std::string ChangeWriter::inserted_values(const Node& insert, const sql::Table& 
       Value given = expressions_.expression(value, scope);
       if (const Node& subscripts = targets.at(place)["indirection"])
         given = with_element(subscripts, {.sql = "NULL", .kind = kind}, std::move(given), scope);
-      const std::string stored = conversions_.stored(std::move(given), kind, *columns[place]).sql;
+      const std::string stored = assigned_value(conversions_, context_, std::move(given), table, *columns[place]).sql;
       out += is_overridden(insert, *columns[place]) ? default_of(table, *columns[place], value, true) : stored;
     }
     out += ')';
@@ -366,7 +377,7 @@ Assignments ChangeWriter::assignments(const Node& list, const sql::Table& table,
         sources_.edit(select, [&](Value value, size_t at) {
           const sql::Column& one = named_column(table, list.at(i + at), scope);
           append(names, sql_name(one.name));
-          return called("pg_sole", conversions_.stored(std::move(value), stored_kind(table, one), one), oid::unknown);
+          return called("pg_sole", assigned_value(conversions_, context_, std::move(value), table, one), oid::unknown);
         });
         out.emplace_back(fmt::format("({})", names), fmt::format("({})", select.text()));
       }
@@ -393,7 +404,7 @@ Assignments ChangeWriter::assignments(const Node& list, const sql::Table& table,
       };
       if (subscripts) value = with_element(subscripts, {.sql = before(), .kind = kind}, std::move(value), scope);
       if (earlier != out.end()) out.erase(earlier);
-      out.emplace_back(name, conversions_.stored(std::move(value), kind, column).sql);
+      out.emplace_back(name, assigned_value(conversions_, context_, std::move(value), table, column).sql);
     }
     source.skip();  // each column has a copy of the whole row
   }

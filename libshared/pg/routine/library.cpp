@@ -13,12 +13,14 @@
 #include "pg/routine/interpreter.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/column_conversion.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/type_order.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::pg::routines {
 
@@ -249,10 +251,12 @@ class PrivateHost final : public PlainHost {
 
 void ddb::pg::share_functions() {
   sql::use_function_library([](sqlite3* db, sql::Missed kind, std::string_view name) {
+    if (name == sql::typed_function) return void(sql::TypedFunction::add_to(db));
     if (name != queries::immutable_call_function) return add_from_library(db, kind, name);
     sqlite3_create_function_v2(db, std::string{name}.c_str(), -1, SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS, nullptr,
                                routines::PrivateHost::compute, nullptr, nullptr, nullptr);
   });
+  sql::use_column_types(column_types);
   sql::use_type_orders(TypeOrder::for_keys);
   sql::use_routines(
       [](sql::Session& session) -> std::unique_ptr<sql::Routines> { return std::make_unique<routines::SessionHost>(session); });

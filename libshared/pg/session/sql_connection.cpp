@@ -49,6 +49,7 @@ SqlResult<void> SqlConnection::open() {
   options.assign_cascaded = queries::assigned_column;
   options.routines = routines_;
   options.tells_decimals = true;
+  options.converts_values = true;
   options.temporary_keys = true;
   options.tells_deadlocks = true;
   options.statement_snapshots = true;

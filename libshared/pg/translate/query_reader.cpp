@@ -18,6 +18,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::pg {
 
@@ -38,6 +39,14 @@ SqlResult<Written> unread(const Reading& reading) {
   auto sql = in_sqlite(with_temporary_names(reading.text, reading));
   if (!sql) return std::unexpected(sql.error());
   return Written{.sql = *std::move(sql), .by_tree = false};
+}
+
+/// For a change that was not translated.
+Written with_converted_values(Written written, const sql::Schema& schema) {
+  const sql::ParsedStatement s = sql::parse_statement(written.sql);
+  if (const sql::Table* const table = schema.find_table(s.head.dml.table))
+    written.sql = sql::with_typed_values(s, s.head.dml, *table).value_or(written.sql);
+  return written;
 }
 
 /// What PostgreSQL has against a type is no matter where SQLite reads the words otherwise: `id 'alias'` is a column with a name, and
@@ -173,7 +182,7 @@ class QueryReader {
     // The session carries out such a change itself, and cannot describe it.
     if (sql::same_name(sql::parse_statement(written->sql).head.dml.table, "sqlite_sequence")) return written;
     auto columns = reading.describe(written->sql);
-    if (columns) return written;
+    if (columns) return with_converted_values(*std::move(written), reading.schema);
     // The session knows what a role may see, and what is wrong with a view.
     SqlError& other = columns.error();
     const bool tells_more = other.sqlstate == "42501" || error.sqlstate == "42P17" ||

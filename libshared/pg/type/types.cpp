@@ -9,6 +9,7 @@
 #include "pg/type/collation.hpp"
 #include "pg/type/interval.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/row/column_types.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
@@ -357,11 +358,7 @@ std::string made_name(std::string_view declared) {
 
 std::string key_mark(uint32_t type) { return sql::rowid_type_clause(type_of(type).name); }
 
-std::string_view declaration_of(const sql::Table& table, const sql::Column& column) {
-  if (column.id != table.rowid_alias || table.rowid_alias == 0) return column.type;
-  const std::string_view declared = descriptor_of(table).rowid_type;
-  return declared.empty() ? column.type : declared;
-}
+std::string_view declaration_of(const sql::Table& table, const sql::Column& column) { return sql::type_of_column(table, column); }
 
 uint32_t checked_type(std::string_view declared) {
   const Words words = words_of(declared);

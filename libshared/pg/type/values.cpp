@@ -290,8 +290,8 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
     }
     case oid::jsonb:
       if (!bytes.starts_with('\1')) return refuse("22P03", "unsupported jsonb version number");
-      bytes.remove_prefix(1);
-      break;
+      return take_text(bytes.substr(1), type, {});
+    case oid::json: return take_text(bytes, type, {});
     case oid::timetz:
       return refuse("0A000", fmt::format("binary parameters of type {} are not supported", known.words), "send text");
     default: break;

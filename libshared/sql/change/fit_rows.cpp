@@ -84,7 +84,7 @@ Result<void> fill_indexes(env::Kv& kv, const Schema& schema, const Table& table,
 Result<void> copy_rows(env::Kv& kv, const Sides& sides, const Table& table, const Numbering& number, uint32_t rows_per_txn,
                        const WorkWatch& watch, Misfits& misfits) {
   const Table& target = sides.after->tables.at(table.id);
-  const auto maker = CounterpartMaker::open(table, target, table.upkeep, number);
+  const auto maker = CounterpartMaker::open(table, target, table.upkeep, number, &*sides.after);
   if (!maker) return std::unexpected(maker.error());
   Table alone = target;  // the fill makes nothing for the side that it reads
   alone.other.clear();
@@ -261,7 +261,7 @@ Result<void> would_fit(env::Kv& kv, const Schema& before, const Schema& after, u
                        const WorkWatch& watch) {
   const Table& table = before.tables.at(id);
   const Upkeep upkeep{.made = made};
-  const auto maker = CounterpartMaker::open(table, after.tables.at(id), upkeep, [](auto) { return int64_t{1}; });
+  const auto maker = CounterpartMaker::open(table, after.tables.at(id), upkeep, [](auto) { return int64_t{1}; }, &after);
   if (!maker) return std::unexpected(maker.error());
   Schema own = before;
   own.tables.edit(id).upkeep = upkeep;

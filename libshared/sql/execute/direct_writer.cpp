@@ -12,8 +12,14 @@ std::optional<SqlResult<int64_t>> DirectWriter::run(const BoundPlan& bound, Owne
     return std::nullopt;
   if (plan.by_key && bound.runs == 1)
     return plan.kind == StatementKind::insert ? write(bound, nullptr, rows) : change_by_key(bound, rows);
-  if (plan.plain_insert && plan.plain_insert->takes(bound.values)) return insert_all(*plan.plain_insert, bound.values);
-  return std::nullopt;
+  if (!plan.plain_insert) return std::nullopt;
+  const PlainInsert& insert = *plan.plain_insert;
+  const auto insert_if_plain = [&](std::span<const ValueView> values) {
+    return insert.takes(values) ? std::optional{insert_all(insert, values)} : std::nullopt;
+  };
+  if (!insert.has_types()) return insert_if_plain(bound.values);
+  auto typed = insert.converted(bound.values);
+  return typed ? insert_if_plain(views(Row{.rowid = 0, .values = *std::move(typed)})) : std::nullopt;
 }
 
 std::optional<SqlResult<int64_t>> DirectWriter::change_by_key(const BoundPlan& bound, OwnedRows& rows) {

@@ -18,9 +18,11 @@
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/upsert.hpp"
 #include "sql/read/long_conditions.hpp"
+#include "sql/schema_text/typed_table.hpp"
 #include "sql/write/new_values.hpp"
 #include "sql/write/pieces.hpp"
 #include "sql/write/plain_stage.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::sql {
 namespace {
@@ -259,7 +261,8 @@ SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
   if (const Table* table = schema_->find_table(dml.table)) {
     const auto changed = is_one_row_ ? std::nullopt : with_new_values(s, head, *table, *schema_, programs_, db_);
     if (!changed) return std::unexpected(changed.error());
-    return *changed ? make_changed(s, **changed, *table) : make_dml(s, head, *table, s);
+    if (*changed) return make_changed(s, **changed, *table);
+    return must_convert(s, *table) ? make_typed(s, head, *table, s) : make_dml(s, head, *table, s);
   }
   if (schema_->find_view(dml.table) != nullptr) return make_on_view(s, head, dml.table);
   auto plan = make_select(s);  // SQLite says what is wrong with the target
@@ -391,9 +394,28 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_on_view(const ParsedStatement& s,
   return plan;
 }
 
+/// A translation converts the client's values, but trusts those of other columns, and knows nothing of triggers in SQLite's dialect.
+bool Planner::must_convert(const ParsedStatement& s, const Table& table) const {
+  if (!is_typed(table)) return false;
+  return !options_.converts_values || (is_one_row_ ? programs_.has_bodies(table.name) : is_own_ || reads_untyped(s, *schema_));
+}
+
+SqlResult<std::shared_ptr<Plan>> Planner::make_typed(const ParsedStatement& s, const Head& head, const Table& table, const ParsedStatement& said) {
+  const auto text = with_typed_values(s, head.dml, table);
+  if (!text) return make_dml(s, head, table, said);
+  const ParsedStatement typed = parse_statement(*text);
+  auto plan = make_dml(typed, explained_head(typed), table, said);
+  if (!plan) {
+    plan.error().position.reset();
+    return plan.error().sqlstate == "0A000" ? plan : std::unexpected(refused(head.dml, s, table, plan.error()));
+  }
+  if (((*plan)->plain_insert = PlainInsert::of(s, table, *schema_))) (*plan)->plain_insert->use_types(*schema_);
+  return plan;
+}
+
 SqlResult<std::shared_ptr<Plan>> Planner::make_changed(const ParsedStatement& s, const std::string& text, const Table& table) {
   const ParsedStatement own = parse_statement(text);
-  auto plan = make_dml(own, explained_head(own), table, s);
+  auto plan = make_typed(own, explained_head(own), table, s);
   if (!plan) plan.error().position.reset();
   return plan;
 }

@@ -134,6 +134,8 @@ class Planner {
   SqlResult<std::shared_ptr<Plan>> make_temporary(const ParsedStatement& s);
   /// `said`: the user's, which the plan is kept for.
   SqlResult<std::shared_ptr<Plan>> make_dml(const ParsedStatement& s, const Head& head, const Table& table, const ParsedStatement& said);
+  bool must_convert(const ParsedStatement& s, const Table& table) const;
+  SqlResult<std::shared_ptr<Plan>> make_typed(const ParsedStatement& s, const Head& head, const Table& table, const ParsedStatement& said);
   SqlResult<std::shared_ptr<Plan>> make_changed(const ParsedStatement& s, const std::string& text, const Table& table);
   void take_rows_apart(const ParsedStatement& s, const Head& head, const Table& table, Plan& plan) const;
   SqlResult<std::shared_ptr<Plan>> make_on_view(const ParsedStatement& s, const Head& head, const std::string& view);

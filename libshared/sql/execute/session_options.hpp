@@ -66,6 +66,8 @@ struct SessionOptions {
   bool read_only = false;
   /// Statements say themselves how decimal numbers compare; else see parse/decimal_results.hpp.
   bool tells_decimals = false;
+  /// Statements convert the values that they store themselves; else see write/typed_values.hpp.
+  bool converts_values = false;
   /// A deadlock in an explicit transaction is an error of the statement, as in PostgreSQL; otherwise it is treated as a conflict.
   bool tells_deadlocks = false;
   /// A statement does not see its own changes, as in PostgreSQL (read/statement_snapshot.hpp).

@@ -55,6 +55,7 @@ std::unexpected<SqlError> StatementErrors::of_step() const {
   const auto of_stage = work_.stages().take_error();
   const auto of_read = work_.tables().take_error();
   const auto of_sequence = work_.sequences().take_error();
+  auto of_type = work_.typed().take_error();
   // SQLite may have rolled back its own transaction, which has the changes of temporary tables.
   if ((code == SQLITE_NOMEM || code == SQLITE_FULL) && work_.temporary().used() && sqlite3_get_autocommit(work_.db()) != 0)
     txn_.set_lost();
@@ -62,6 +63,7 @@ std::unexpected<SqlError> StatementErrors::of_step() const {
   if (code == SQLITE_FULL) error.hint = "name a directory with room for temporary files in TMPDIR";
   if (progress_.has_error()) return std::unexpected(progress_.take_error());
   if (auto raised = std::exchange(stack_.frame().raised, std::nullopt)) return std::unexpected(*std::move(raised));
+  if (of_type) return std::unexpected(*std::move(of_type));
   if (of_stage) return of_store(*of_stage);
   if (of_sequence) return of_store(*of_sequence);
   if (of_read) return of_store(*of_read);

@@ -77,6 +77,7 @@ Result<void> Workspace::replace_schema(std::shared_ptr<const Schema> schema) {
   if (!std::exchange(is_installed_, false) && schema_ != nullptr)
     if (auto dropped = drop_all_objects(); !dropped) return dropped;
   const auto before = std::exchange(schema_, std::move(schema));  // the parts refer to it until they have the new one
+  typed_.use_schema(*schema_);
   auto fitted = temporary_.used() ? temporary_.triggers().fit(schema_) : Result<void>{};
   if (routines_ != nullptr) routines_->use_schema(db(), *schema_);
   forget_plans();

@@ -18,6 +18,7 @@
 #include "sql/read/list_table.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/write/temporary_keys.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::sql {
 
@@ -67,6 +68,7 @@ class Workspace {
   DeferredUnique& deferred_unique() { return deferred_unique_; }
   RandomNumbers& random() { return random_; }
   SequenceFunctions& sequences() { return sequences_; }
+  TypedFunction& typed() { return typed_; }
   ProgramTriggers& triggers() { return triggers_; }
   Stages& stages() { return stages_; }
   Temporary& temporary() { return temporary_; }
@@ -89,6 +91,7 @@ class Workspace {
   DeferredUnique deferred_unique_;
   RandomNumbers random_;
   SequenceFunctions sequences_;
+  TypedFunction& typed_ = TypedFunction::add_to(db_.get());
   Routines* routines_ = nullptr;
   ProgramTriggers triggers_;
   Stages stages_;

@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "sql/schema_text/typed_table.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -47,7 +49,7 @@ bool can_be_counterparts(const Table& a, const Table& b) {
 }
 
 Result<std::unique_ptr<CounterpartMaker>> CounterpartMaker::open(const Table& from, const Table& to, const Upkeep& upkeep,
-                                                                 Numbering number) {
+                                                                 Numbering number, const Schema* schema) {
   std::unique_ptr<CounterpartMaker> maker{new CounterpartMaker{from, to, std::move(number)}};
   std::vector<std::string> expressions;
   for (const Column& column : to.columns) {
@@ -58,6 +60,9 @@ Result<std::unique_ptr<CounterpartMaker>> CounterpartMaker::open(const Table& fr
       origin.expression = expressions.size();
       expressions.push_back(origin.made != nullptr ? "(" + origin.made->expression + ")" : value_of_new(column));
     }
+    const Column* const source = origin.is_same ? from.column(column.id) : nullptr;
+    const bool is_new = source != nullptr ? source->type != column.type : origin.made != nullptr || !column.default_sql.empty();
+    if (is_new && is_typed(to)) origin.convert = conversion_for(to, column, schema);
     maker->origins_.push_back(origin);
   }
   if (!expressions.empty()) {
@@ -84,6 +89,10 @@ Result<std::vector<Value>> CounterpartMaker::values(const RowView& row) {
     if (to_.columns[i].generated != Generated::no) continue;
     if (!origin.is_same) values[i] = computed[origin.expression];
     else values[i] = codec::to_owned(value_here(from_, row, origin.column));
+    if (!origin.convert) continue;
+    auto typed = origin.convert(codec::to_view(values[i]));
+    if (!typed) return std::unexpected(typed.error().error);
+    values[i] = *std::move(typed);
   }
   return values;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "sql/row/column_types.hpp"
 #include "sql/row/real_table.hpp"
 #include "sql/row/row_expressions.hpp"
 #include "sql/row/rows.hpp"
@@ -28,9 +29,9 @@ using Numbering = std::function<Result<int64_t>(std::optional<int64_t> brought)>
 class CounterpartMaker {
  public:
   /// `upkeep` says what columns of `to` are made of. Those that it leaves out are the same column here, or else have their DEFAULT,
-  /// NULL, or what their type has for nothing. `number`: numbers `to`'s rows.
+  /// NULL, or what their type has for nothing. `number`: numbers `to`'s rows. `schema`: as for conversion_to().
   static Result<std::unique_ptr<CounterpartMaker>> open(const Table& from, const Table& to, const Upkeep& upkeep,
-                                                        Numbering number);
+                                                        Numbering number, const Schema* schema = nullptr);
 
   /// failed, as a rule: SQLite's word on why `to` does not take it.
   Result<Row> make(const RowView& row);
@@ -45,6 +46,7 @@ class CounterpartMaker {
     const MadeColumn* made = nullptr;
     size_t expression = 0;  // in expressions_
     bool is_same = false;
+    Conversion convert = {};  // for a typed table, if the value is not of the column's type already
   };
 
   CounterpartMaker(const Table& from, const Table& to, Numbering number) : from_{from}, to_{to}, number_{std::move(number)} {}

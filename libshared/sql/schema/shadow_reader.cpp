@@ -13,6 +13,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/row/column_types.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"
@@ -100,8 +101,8 @@ Result<Collation> known_collation(std::string_view name) {
   return *collation;
 }
 
-/// What rows older than the column hold there: its DEFAULT, as the column's affinity makes it.
-Result<Bytes> missing_bytes(const Column& column) {
+/// What rows older than the column hold there: its DEFAULT, as the column's type makes it.
+Result<Bytes> missing_bytes(const Table& table, const Column& column, const Schema* schema) {
   if (column.default_sql.empty() || column.generated != Generated::no) return Bytes{};
   PrivateDb db;
   const bool one_word = tokenize(column.default_sql).size() == 2;  // which may be a name that means a text, but not in parentheses
@@ -110,12 +111,13 @@ Result<Bytes> missing_bytes(const Column& column) {
   auto select = Query::prepare(db.get(), "SELECT c FROM d");
   if (!select) return std::unexpected(select.error());
   if (const auto there = select->next(); !there) return std::unexpected(there.error());
-  return encode_missing(to_owned(select->column(0)));
+  const auto value = value_for(table, column, schema, select->column(0));
+  return value ? Result<Bytes>{encode_missing(*value)} : std::unexpected(value.error());
 }
 
 /// What a new row has in a column that only gateways a version behind still know.
-Result<Bytes> given_bytes(const Column& column) {
-  const Bytes value = missing_bytes(column).value_or(Bytes{});  // a function that sessions alone have, as nextval, says nothing
+Result<Bytes> given_bytes(const Table& table, const Column& column) {
+  const Bytes value = missing_bytes(table, column, nullptr).value_or(Bytes{});  // a function that sessions alone have, as nextval, says nothing
   if (!value.empty() || !column.not_null) return value;
   switch (column.affinity) {
     case Affinity::text: return encode_missing(std::string{});
@@ -127,8 +129,8 @@ Result<Bytes> given_bytes(const Column& column) {
 /// Reads one table of the shadow.
 class TableReader {
  public:
-  TableReader(sqlite3* db, Table& table, const Table* before, uint64_t& next_id)
-      : db_{db}, table_{table}, before_{before}, next_id_{next_id} {}
+  TableReader(sqlite3* db, const Schema& schema, Table& table, const Table* before, uint64_t& next_id)
+      : db_{db}, schema_{schema}, table_{table}, before_{before}, next_id_{next_id} {}
 
   Result<void> read() {
     if (before_ == nullptr) table_.id = next_id_++;
@@ -214,7 +216,7 @@ class TableReader {
         column.missing = old->missing;
         column.unsure = old->unsure;
       } else if (before_ != nullptr) {
-        auto missing = missing_bytes(column);
+        auto missing = missing_bytes(table_, column, &schema_);
         if (!missing) return std::unexpected(missing.error());
         column.missing = std::move(*missing);
       }
@@ -324,6 +326,7 @@ class TableReader {
   }
 
   sqlite3* db_;
+  const Schema& schema_;
   Table& table_;
   const Table* before_;
   uint64_t& next_id_;
@@ -386,7 +389,7 @@ Result<Table> read_table(sqlite3* db, const Schema& before, const Table* old, co
     table.id = old->id;
     table.version = old->version;
   }
-  if (auto done = TableReader{db, table, old, next_id}.read(); !done) return std::unexpected(done.error());
+  if (auto done = TableReader{db, before, table, old, next_id}.read(); !done) return std::unexpected(done.error());
   if (auto done = old != nullptr ? restore_definitions(table, *old) : Result<void>{}; !done) return std::unexpected(done.error());
   if (auto can = can_evaluate_additions(table, old); !can) return std::unexpected(can.error());
   if (old == nullptr || table != *old) table.version = before.version + 1;
@@ -464,7 +467,7 @@ Result<void> bridge_columns(Table& table, const Table& before) {
       table.unwritten.push_back(column.id);
       continue;
     }
-    auto given = given_bytes(column);
+    auto given = given_bytes(before, column);
     if (!given) return std::unexpected(given.error());
     table.hidden.push_back({column.id, column.missing, *std::move(given)});
   }

@@ -15,6 +15,7 @@ constexpr std::string_view mark_end = " */";
 
 // Of tables and columns.
 constexpr std::string_view comment_begin = "/* comment: ";  // also of an index
+constexpr std::string_view typed_mark = "/* pg types */";
 constexpr std::string_view domain_begin = "/* domain ";
 constexpr std::string_view key_sequence_begin = "/* sequence: ";
 constexpr std::string_view expiry_begin = "/* ddb expire after ";

@@ -21,6 +21,7 @@ class TableDecoder {
     const TokenSpan list = element_list(s_);
     if (list.empty()) return {};
     out_.comment = comment_behind(s_, list.first - 1);
+    out_.is_typed = has_mark(gap_behind(s_, list.first - 1), typed_mark);
     out_.uses = ExpressionUses::decode(s_, list.first);
     for (const TokenSpan element : split_row(s_, list))
       if (!element.empty()) read_element(element);

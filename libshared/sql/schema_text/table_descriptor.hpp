@@ -73,6 +73,7 @@ struct TableDescriptor {
   std::string_view rowid_type = {};  // "int4" or "int2": what PostgreSQL's clients see of an INTEGER PRIMARY KEY; empty: int8
   std::optional<PartitionColumns> partition_key = {};
   ExpressionUses uses = {};
+  bool is_typed = false;  // see typed_table.hpp
 
   /// Of any text. A damaged mark counts as none.
   static TableDescriptor decode(std::string_view create);

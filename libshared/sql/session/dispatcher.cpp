@@ -9,6 +9,7 @@
 #include "sql/schema_text/key_order_text.hpp"
 #include "sql/session/pragma.hpp"
 #include "sql/session/route_explainer.hpp"
+#include "sql/session/type_commands.hpp"
 
 namespace ddb::sql {
 
@@ -128,6 +129,9 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
   if (const auto access = access_statement(s)) return access_.run(s, *access);
   if (const auto restored = defines ? with_key_orders_restored(s) : std::nullopt)
     return definitions_.run(parse_statement(*restored));
+  if (const auto retyping =
+          defines && !settings_.options.converts_values ? with_converted_rows(s, *txn_.present_schema()) : std::nullopt)
+    return definitions_.run(parse_statement(*retyping));
   if (defines) return definitions_.run(s);
   switch (s.head.kind) {
     case StatementKind::empty: return result_of(s);
@@ -135,7 +139,7 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
       if (auto may = s.is(0, "REINDEX") ? definitions_.check_privileges(s) : SqlResult<void>{}; !may)
         return std::unexpected(may.error());
       return delivery.finish(run_analyze(s, executor_, catalog_));
-    case StatementKind::pragma: return pragmas_.run(s, delivery, request.options);
+    case StatementKind::pragma: return dispatch_pragma(s, request, delivery);
     case StatementKind::other: break;
     default: return commands_.run(s);
   }
@@ -144,6 +148,15 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
   if (!s.is(0, "VACUUM")) return runner_.run(request, delivery);  // for SQLite's syntax error
   if (auto wrong = parse_error(work_.db(), s.text)) return std::unexpected(*std::move(wrong));
   return result_of(s);  // nodes free space by themselves
+}
+
+Executed Dispatcher::dispatch_pragma(const ParsedStatement& s, const Request& request, Delivery& delivery) {
+  const bool repairs = s.head.pragma.name == "type_repair";
+  if (!repairs && s.head.pragma.name != "type_check") return pragmas_.run(s, delivery, request.options);
+  if (repairs && (block_.is_open() || stack_.is_running()))
+    return refuse("PRAGMA type_repair cannot run in a transaction", Code::refused);
+  TypeCommands types{*this, [this](const std::string& sql, Delivery& rows) { return execute({sql}, rows); }};
+  return repairs ? delivery.finish(types.repair(s)) : types.check(s, delivery);
 }
 
 Executed Dispatcher::explain_route(const ParsedStatement& s, const RouteStatement& route, Request request, Delivery& delivery) {

@@ -50,6 +50,7 @@ class Dispatcher : private SessionContext {
   Executed dispatch(const Request& request, Delivery& delivery);
   Executed dispatch_parsed(const ParsedStatement& s, const Request& request, Delivery& delivery);
   Executed dispatch_command(const ParsedStatement& s, const Request& request, Delivery& delivery);
+  Executed dispatch_pragma(const ParsedStatement& s, const Request& request, Delivery& delivery);
   Executed explain_route(const ParsedStatement& s, const RouteStatement& route, Request request, Delivery& delivery);
   Executed run_postponed(const ParsedStatement& s);
 

@@ -43,6 +43,22 @@ std::optional<PlainInsert> PlainInsert::of(const ParsedStatement& s, const Table
   return plan;
 }
 
+void PlainInsert::use_types(const Schema& schema) {
+  for (const size_t position : positions_) conversions_.push_back(conversion_for(*table_, table_->columns[position], &schema));
+}
+
+std::optional<std::vector<Value>> PlainInsert::converted(std::span<const ValueView> values) const {
+  std::vector<Value> out;
+  out.reserve(values.size());
+  for (const ValueView& value : values) {
+    const Conversion& convert = conversions_[out.size() % width()];
+    auto typed = convert ? convert(value) : codec::to_owned(value);
+    if (!typed) return std::nullopt;
+    out.push_back(*std::move(typed));
+  }
+  return out;
+}
+
 bool PlainInsert::takes(std::span<const ValueView> values) const {
   const auto fits = [&](size_t position, const ValueView& value) {
     const Column& column = table_->columns[position];

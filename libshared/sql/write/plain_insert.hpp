@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sql/parse/head.hpp"
+#include "sql/row/column_types.hpp"
 #include "sql/row/rows.hpp"
 
 namespace ddb::sql {
@@ -25,6 +26,11 @@ class PlainInsert {
   const Table& table() const { return *table_; }
   /// Values of one row.
   size_t width() const { return positions_.size(); }
+  /// Has converted() apply the types of the columns (typed_values.hpp). Borrows the schema.
+  void use_types(const Schema& schema);
+  bool has_types() const { return !conversions_.empty(); }
+  /// nullopt: a type refuses a value, which the ordinary path reports.
+  std::optional<std::vector<Value>> converted(std::span<const ValueView> values) const;
   /// BK2: a stage would take all of them as they are.
   bool takes(std::span<const ValueView> values) const;
   /// Puts those of one row in their places among the table's columns.
@@ -34,7 +40,8 @@ class PlainInsert {
   explicit PlainInsert(const Table& table) : table_{&table} {}
 
   const Table* table_;
-  std::vector<size_t> positions_;  // of the column of each value
+  std::vector<size_t> positions_;        // of the column of each value
+  std::vector<Conversion> conversions_;  // for each value of a row, or none
 };
 
 }  // namespace ddb::sql

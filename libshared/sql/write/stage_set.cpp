@@ -10,6 +10,7 @@
 #include "sql/row/function_library.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::sql {
 
@@ -56,7 +57,7 @@ std::string page_in_text(const Table& table) {
 std::string claimed_value(const Table& table, const Column& column) {
   std::string value = "NEW." + quote_name(column.name);
   if (!column.not_null || column.default_sql.empty()) return value;
-  const std::string fallback = runnable_default(table, column);
+  const std::string fallback = typed_value(table, column, runnable_default(table, column));
   return "coalesce(" + value + ", " + (column.affinity == Affinity::text ? "CAST(" + fallback + " AS TEXT)" : fallback) + ")";
 }
 
@@ -127,9 +128,8 @@ Result<Stage*> StageSet::stage_of(uint64_t table_id) {
                                              .claim_columns = {},
                                              .unnamed = table.has_rowid() && rowid_name(table).empty()});
   for (const auto& sql : table.stage_sql) {
-    if (auto made = run_with_library(
-            db_, with_guarded_checks(db_, *schema_, runnable_sql(table, table_text_ ? table_text_(table, sql) : sql)));
-        !made)
+    std::string text = with_converted_defaults(table, runnable_sql(table, table_text_ ? table_text_(table, sql) : sql));
+    if (auto made = run_with_library(db_, with_guarded_checks(db_, *schema_, std::move(text))); !made)
       return std::unexpected(made.error());
   }
   if (schema_->beyond != nullptr && schema_->beyond->tables.contains(table_id)) {
@@ -201,7 +201,7 @@ Result<void> StageSet::create_triggers(const std::string& table_or_view, std::ve
   for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
     if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_view(table_or_view) == nullptr)
       continue;
-    const std::string sql = with_volatile_marks(db_, *schema_, runnable_sql(*trigger));
+    const std::string sql = with_volatile_marks(db_, *schema_, with_typed_body(runnable_sql(*trigger), *schema_));
     const ParsedStatement s = parse_statement(sql);
     VolatileCalls calls{db_, *schema_, s};
     const RewrittenTrigger rewritten = rewrite_trigger(s, *schema_, [&](const DmlHead& one) { return calls.loaded_once(one); });
