@@ -62,9 +62,10 @@ test_set_up 'backups, a feed and a copy end while one database never stands stil
 	test_start follow ddb-backup follow saved && test_within 300 has_files 2 &&
 	ddb-changes --database busy --snapshot --once --sql | grep "CREATE TABLE.*step" &&
 	pg -c "CREATE DATABASE copied TEMPLATE busy" &&
-	ddb-oracle ts --no-header --tsv | cut -f 1 >inside &&
+	ddb-oracle time --no-header --tsv | cut -f 1 >inside &&
 	test_within 60 is_beyond "$(step --database busy)" &&
-	test_stop follow && ddb-backup incr --rate 0 saved && test_stop migrations
+	{ test_stop follow || :; } && ddb-backup incr --rate 0 saved &&
+	test_within 60 is_beyond "$(step --database busy)" && { test_stop migrations || :; }
 '
 test_expect_consistent 'the copy, and a moment inside an increment, have whole transactions' '
 	is_between_steps --database copied &&

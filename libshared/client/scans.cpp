@@ -143,6 +143,7 @@ void Scans::join_next(Scan& scan, Pieces::iterator piece) {
 void Scans::answered(const ScanPtr& scan, Pieces::iterator piece, Result<proto::ReadReply> reply) {
   piece->read = 0;
   if (reply) {
+    scan->regroupings = 0;  // the limit is for attempts without progress
     take(*scan, piece, *std::move(reply));
     return go_on(scan);
   }
