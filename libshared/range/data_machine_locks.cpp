@@ -315,7 +315,10 @@ void DataMachine::follow_rows(const CommandBody& applied, bool own) {
     pass_rows(row_locks_.leave(id, host_.now()));
   }
   const auto table = std::holds_alternative<FreezeCommand>(applied) && host_.leads() ? bequest(Heir::successor) : std::nullopt;
-  if (table) tell_followers(std::get<proto::LockTable>(*table));
+  if (!table) return;
+  const auto& frozen = std::get<proto::LockTable>(*table);
+  tell_followers(frozen);
+  if (options_.row_locks.copies) succession_.receive(frozen.locks, host_.term(), host_.now());  // begin_anew() may follow
 }
 
 /// Who waits beyond the split.
