@@ -1,9 +1,7 @@
-// A timestamp together with the schema that its rows belong to (J8). The schema has no place in the order of timestamps by itself.
+// A moment, which is a timestamp and a revision (J8), and the ways to read the definitions of databases.
 #pragma once
 
 #include <cstdint>
-#include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -38,23 +36,6 @@ struct Moment {
   std::unique_ptr<env::KvTxn> pin;  // Connection::pin()
   Revision revision{};              // of the metadata
 };
-
-/// Versions of the schemas, by the number of their database.
-using SchemaVersions = std::map<uint64_t, uint64_t>;
-
-/// A fresh timestamp. `read` is called after it was given, maybe several times: from before the timestamp until after the last call,
-/// the schema of `database` (nullopt: of each) had the version that it is told. not_found: that database was dropped.
-Result<Moment> take_moment(Connection& connection, std::optional<uint64_t> database,
-                           const std::function<Result<void>(const SchemaVersions& versions)>& read);
-
-/// What a backup has of the metadata: the keys that proto/meta_list.hpp says are saved (J11).
-struct SavedMetadata {
-  Metadata definitions;
-  Metadata numbers;
-  std::vector<Revision> written;  // of the definitions: tells that one has changed, and changed back
-  Revision revision;              // of the metadata, when the reading began
-};
-Result<SavedMetadata> read_saved_metadata(env::Meta& meta);
 
 /// Refuses all writes and leases, unless a derived class overrides them.
 class ReadOnlyMeta : public env::Meta {
