@@ -60,6 +60,15 @@ bool lists_other_release(const std::vector<env::MetaEntry>& gateways) {
   return of_this_release < leases.size();
 }
 
+/// Updates a list that has the main database, and then those with schemas of their own by name. An empty list stays empty.
+void note_database_name(const std::string& name, BytesView stored, std::vector<NamedDatabase>& databases) {
+  const auto record = codec::decode<DatabaseRecord>(stored);
+  if (!record || databases.empty()) return databases.clear();
+  auto at = std::ranges::lower_bound(databases.begin() + 1, databases.end(), name, {}, &NamedDatabase::name);
+  if (at != databases.end() && at->name == name) at = databases.erase(at);
+  if (record->kind == DatabaseKind::own) databases.insert(at, {name, *record});
+}
+
 /// Lists the jobs of one database.
 class JobFinder {
  public:
@@ -206,7 +215,7 @@ Result<void> JobLister::note_changes() {
     return {};
   }
   for (const auto& [deleted, entry] : changes->events) {
-    if (names.contains(entry.key)) databases_.clear();
+    if (names.contains(entry.key)) note_database_name(entry.key.substr(names.key.size()), entry.value, databases_);
     if (proto::key_in_database(entry.key) != proto::schema_head_key) continue;
     const uint64_t number = std::strtoull(entry.key.c_str() + own_keys.key.size(), nullptr, 10);
     without_jobs_.erase(number);
