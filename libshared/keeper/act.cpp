@@ -109,7 +109,7 @@ class Act {
 
   Result<void> merge(const policy::MergeAction& action) {
     if (auto same = check(action.right, action.right_epoch); !same) return same;
-    const auto merged = merge_with_next(cluster_, range_);
+    const auto merged = merge_with_next(cluster_, range_, action.key);
     return merged ? Result<void>{} : std::unexpected(merged.error());
   }
 

@@ -70,7 +70,7 @@ void ask_leader(Cluster& cluster, Merger& merger, const proto::MergeRequest& req
 
 }  // namespace
 
-Result<proto::RangeDescriptor> merge_with_next(Cluster& cluster, RangeId left) {
+Result<proto::RangeDescriptor> merge_with_next(Cluster& cluster, RangeId left, BytesView border) {
   const auto all = read_nodes(cluster);
   if (!all) return std::unexpected(all.error());
   Merger merger{left};
@@ -80,6 +80,9 @@ Result<proto::RangeDescriptor> merge_with_next(Cluster& cluster, RangeId left) {
     auto step = merger.next(look_at_halves(cluster, nodes, left, ends), cluster.now());
     if (auto* over = std::get_if<Merger::Over>(&step)) return std::move(*over);
     const auto* ask = std::get_if<Merger::Ask>(&step);
+    const bool freezes = ask != nullptr && std::holds_alternative<proto::Freeze>(ask->request.step);
+    if (freezes && !border.empty() && ask->request.key != border)
+      return fail(Code::conflict, fmt::format("range {} has changed meanwhile", left.value), "see ddb-split list");
     if (ask != nullptr) ask_leader(cluster, merger, ask->request);
     else if (auto waited = cluster.pause(look_pause); !waited) return std::unexpected(waited.error());
     if (cluster.ending()) return fail(Code::unknown_outcome, "the program is to end");

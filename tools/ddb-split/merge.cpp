@@ -114,7 +114,7 @@ Result<void> merge(Session& session, const MergeOptions& options) {
   out.columns({"id", "table", "start", "end"});
   proto::RangeDescriptor whole = ranges->front();
   for (size_t merges = std::max<size_t>(ranges->size(), 2) - 1; merges > 0; --merges) {
-    const auto merged = keeper::merge_with_next(session.hands, whole.id);
+    const auto merged = keeper::merge_with_next(session.hands, whole.id, whole.span.end);
     if (!merged) return std::unexpected(merged.error());
     whole = *merged;
     const auto start = session.schemas.name_of(merged->span.start);
