@@ -12,6 +12,7 @@
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/session.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::backup {
 
@@ -73,9 +74,10 @@ class SavedRows {
     }
     for (const sql::KeyColumn& key : present_.primary_key) {
       const sql::Column& column = *present_.column(key.column);
-      conditions.push_back(fmt::format("t.{} {} s.c{}{}", sql::quote_name(column.name),
+      const std::string saved = fmt::format("s.c{}", saved_.position(saved_.find_column(column.name)->id));
+      conditions.push_back(fmt::format("t.{} {} {}{}", sql::quote_name(column.name),
                                        column.not_null || column.id == present_.rowid_alias ? "=" : "IS",
-                                       saved_.position(saved_.find_column(column.name)->id), sql::collate_clause(key)));
+                                       sql::typed_value(present_, column, saved), sql::collate_clause(key)));
     }
     return fmt::format(
         "INSERT OR ABORT INTO main.{0} ({1}) SELECT {2} FROM {3} s WHERE NOT EXISTS (SELECT 1 FROM main.{0} t WHERE {4})",
