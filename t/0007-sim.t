@@ -43,7 +43,8 @@ test_expect_success 'nor where feeds pass the locks of large commits' '
 '
 
 test_expect_success 'K21: of two transactions with conflicting locks the later has seen the earlier, however locks get lost' '
-	"$test_build/sim" --locks --seeds "$(seeds 24)"
+	"$test_build/sim" --locks --seeds "$(seeds 24)" && "$test_build/sim" --locks --clocks --slow-reads --seeds "$(seeds 8)" &&
+	"$test_build/sim" --locks --ahead --feeds --seeds "$(seeds 8)"
 '
 
 test_expect_success 'RC3, RC4: nor with regional clocks anywhere within their bounds, while ranges change their region' '

@@ -85,7 +85,7 @@ void Coordinator::plan_proofs(const std::vector<env::Write>& writes) {
   if (!proofs_.guards_reads()) return;
   for (const auto& [key, mode, read_ts] : proofs_.unwritten())
     if (mode != env::LockMode::key_share || !checks_.add_existing(key, step_)) depend_on(span_of(key), read_ts);
-  if (has_unprovable_lock_) validate_guarded_reads();
+  if (has_unprovable_lock_ || proofs_.is_full()) validate_guarded_reads();
 }
 
 /// K23.

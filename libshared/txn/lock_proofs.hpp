@@ -24,12 +24,14 @@ class LockProofs {
   explicit LockProofs(size_t spans_max) : reads_{spans_max} {}
 
   /// The transaction has locked an existing row, and read it at `read_ts`. `since`: as proto::LockProof's.
-  /// `step` orders the calls for forget_after(), and never falls. Beyond 110 000 locks or 4 MB of keys it notes none.
+  /// `step` orders the calls for forget_after(), and never falls.
   void note_lock(const Bytes& key, env::LockMode mode, Timestamp read_ts, Timestamp since, uint32_t step);
   /// A query has asked for this lock.
   void note_explicit(const Bytes& key);
   /// The locks of later steps were released.
   void forget_after(uint32_t step);
+  /// True at 110 000 locks or 4 MB of keys. It notes no further ones, so these cannot be proven.
+  bool is_full() const;
   bool has_locks() const { return !locks_.empty(); }
   /// These spans were read while the transaction had locks, and its isolation level does not validate them.
   void note_reads(const std::vector<env::KeySpan>& spans, Timestamp read_ts);
@@ -62,7 +64,6 @@ class LockProofs {
   };
   using Locks = std::multimap<Bytes, Lock>;  // those of one row in ascending order of their modes
 
-  bool is_full() const;
   const Lock* strongest(const Bytes& key) const;
 
   Locks locks_;
