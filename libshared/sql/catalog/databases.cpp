@@ -249,7 +249,15 @@ Result<env::MetaRange> DatabaseMeta::range(BytesView key, BytesView end) {
   return range;
 }
 
-Result<env::MetaTxnResult> DatabaseMeta::txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
+Result<env::MetaChanges> DatabaseMeta::changes(env::MetaChangesQuery query) {
+  for (env::MetaSpan& span : query.spans) span = {outside(span.key), span.end.empty() ? Bytes{} : outside(span.end)};
+  auto found = meta_.changes(std::move(query));
+  if (!found) return found;
+  for (env::MetaEvent& event : found->events) event.entry.key.erase(0, prefix_.size());
+  return found;
+}
+
+void DatabaseMeta::add_prefix(std::vector<env::MetaCompare>& compares, std::vector<env::MetaOp>& ops) const {
   for (auto& compare : compares)
     if (!is_cluster_wide(compare.key)) compare.key.insert(0, prefix_);
   for (auto& op : ops) {
@@ -257,7 +265,16 @@ Result<env::MetaTxnResult> DatabaseMeta::txn(std::vector<env::MetaCompare> compa
     op.key.insert(0, prefix_);
     if (!op.end.empty()) op.end.insert(0, prefix_);
   }
+}
+
+Result<env::MetaTxnResult> DatabaseMeta::txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
+  add_prefix(compares, ops);
   return meta_.txn(std::move(compares), std::move(ops));
+}
+
+Result<env::MetaTxnResult> DatabaseMeta::large_txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
+  add_prefix(compares, ops);
+  return meta_.large_txn(std::move(compares), std::move(ops));
 }
 
 Result<void> DatabaseMeta::hand_over_dropped() {
