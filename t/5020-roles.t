@@ -120,6 +120,14 @@ test_expect_success 'a connection limit holds' '
 	grep "^psql.*too many connections" err && grep "^ddb-route.*too many connections" err
 '
 
+test_expect_success 'many roles get a key each; they log in with their settings, and come back from a backup' '
+	ddb-backup full --rate 0 saved && seq 64 | sed "s/.*/CREATE USER u&;/" | sql boss boss && ddb-oracle get schema/access/common &&
+	sql boss boss -c "ALTER ROLE u7 PASSWORD '\''u'\''" -c "GRANT ALL ON t TO u7" -c "ALTER ROLE u7 SET default_transaction_read_only = on" \
+		-c "ALTER ROLE u7 RENAME TO seven" && ddb-oracle get pg/defaults/seven && test "$(sql seven u -c "SHOW transaction_read_only")" = on &&
+	! remote seven u -c "DELETE FROM t" 2>err && grep "read.\?only" err &&
+	ddb-backup incr --rate 0 saved && ddb-backup restore --data restored saved && ddb-route --data restored -c "SET ROLE seven; SELECT * FROM t"
+'
+
 test_expect_success 'a role that owns something stays, and says what' '
 	sql boss boss -c "GRANT CREATE ON SCHEMA public TO ada" && sql ada hidden -c "CREATE TABLE hers (a int)" && test_expect_code 1 sql boss boss -c "DROP ROLE ada" 2>err && cat err && grep "owner of table hers" err &&
 	sql boss boss -c "DROP TABLE hers" -c "DROP OWNED BY ada" -c "DROP ROLE ada" && test_expect_code 2 sql ada hidden -c "SELECT 1" && test_stop gate

@@ -86,7 +86,7 @@ TEST_CASE("DB1: a second alias is reported, and a strict cluster refuses even th
   test::Database database;
   Databases databases{database.meta};
   REQUIRE(database.meta.txn({}, {{"config/strict", "on", {}, {}}}));
-  for (const auto unknown : {UnknownName::alias, UnknownName::borrow, UnknownName::refuse})
+  for (const auto unknown : {sql::UnknownName::alias, sql::UnknownName::borrow, sql::UnknownName::refuse})
     CHECK_FALSE(databases.find("shop", unknown));
   REQUIRE(database.meta.txn({}, {{"config/strict", "off", {}, {}}}));
   CHECK_FALSE(databases.find("shop")->is_new);
