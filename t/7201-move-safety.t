@@ -77,11 +77,11 @@ test_set_up 'MV6: the way back refuses a publication without deletes, and adds n
 	ddb-move finish --quiet-for 1ms --back cursor "$pg" "$ddb" && holds "$pg" "count(*) = 2 FROM pg_publication_tables"
 '
 
-test_expect_consistent 'a way back of release 0.4.0 loses its table, and a rewrite in ddb flows back' '
+test_expect_consistent 'a way back of release 0.4.0 loses its table, and a rewrite in ddb ends it' '
 	on "$pg" "CREATE TABLE ddb_move.old AS TABLE ddb_move.state; DROP VIEW ddb_move.state; ALTER TABLE ddb_move.old RENAME TO state" &&
 	on "$ddb" "UPDATE price SET amount = 8" && ddb-move follow --once "$ddb" "$pg" && have_same_prices &&
 	holds "$pg" "count(*) = 2 FROM pg_publication_tables" &&
-	on "$ddb" "ALTER TABLE price ALTER amount TYPE bigint USING amount * 100" && ddb-move finish --quiet-for 1ms "$ddb" "$pg" && have_same_prices
+	on "$ddb" "ALTER TABLE price ALTER amount TYPE bigint USING amount * 100" && refuses 77 "changed in ddb: table price" finish "$ddb" "$pg"
 '
 
 test_stop postgres INT
