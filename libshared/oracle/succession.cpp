@@ -6,6 +6,7 @@
 #include "oracle/given_ids.hpp"
 #include "oracle/members.hpp"
 #include "oracle/metadata.hpp"
+#include "oracle/staging.hpp"
 #include "proto/recovery.hpp"
 
 namespace ddb::oracle {
@@ -34,12 +35,23 @@ void forget_history(env::State& state, env::WriteBatch& out) {
   for (bool on = cursor->seek({}); on; on = cursor->next()) out.erase(env::Table::txn, Bytes{cursor->key()});
 }
 
+/// O4. Pages that came after the succession would overwrite the ids that it skips.
+void apply_committed_pages(env::State& state, Record& record) {
+  while (is_applying_pages(state)) {
+    env::WriteBatch page;
+    record.revision = record.revision.next();
+    write(state, take_page(state, page), record.revision, page);
+    state.apply(page);
+  }
+}
+
 }  // namespace
 
 void succeed(env::State& state, const Succession& next, StoreId self, ReplicaId as, env::WriteBatch& out) {
   auto record = get_row<Record>(state, env::Table::range, record_key);
   auto members = get_row<Members>(state, env::Table::range, members_key);
   DDB_ASSERT(record && members);
+  apply_committed_pages(state, *record);
   record->formers.push_back(std::exchange(record->cluster, next.cluster));
   record->mark = Timestamp::of(std::max(record->mark.millis(), next.wall_millis) + time_spare_ms, 0);
   record->keep_until = Timestamp::of(record->mark.millis() + outcome_kept_ms, 0);

@@ -23,6 +23,7 @@ struct Succession {
 constexpr uint64_t succession_ids_spare = 1000;
 
 /// To be written at once with the birth of replica `as`, the only one of its group.
+/// The rest of a staged transaction goes directly into `state`, for the same flush.
 void succeed(env::State& state, const Succession& next, StoreId self, ReplicaId as, env::WriteBatch& out);
 
 /// The cluster that this state is of, where that goes on from `former`.

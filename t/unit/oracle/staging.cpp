@@ -1,7 +1,9 @@
 #include "oracle/staging.hpp"
 
 #include "fake_group.hpp"
+#include "oracle/succession.hpp"
 #include "proto/permission.hpp"
+#include "proto/schema_head.hpp"
 
 namespace ddb::oracle {
 
@@ -69,6 +71,20 @@ TEST_CASE_FIXTURE(ThreePages, "staging: the next leader finishes a commit, and n
   CHECK(!group.ask<env::MetaTxnResult>(rival).succeeded);
   group.catch_up(2);
   CHECK(group.members[2].machine->hash() == group.machine().hash());
+}
+
+TEST_CASE_FIXTURE(ThreePages, "staging: a recovery skips ids beyond those of a half-applied transaction (O4, N5)") {
+  const env::MetaOp head{proto::schema_head_key, codec::encode(proto::SchemaHead{7, 1'000'000}), {}, {}};
+  group.ask<env::MetaTxnResult>(proto::MetaStageRequest{lease, 3, {{}, {head}}});
+  group.send(proto::MetaStageRequest{lease, 4, {}, true});
+  group.commit(2);
+  env::State& state = group.host().rows;
+  env::WriteBatch out;
+  succeed(state, {88, group.host().wall}, StoreId{11}, ReplicaId{1004}, out);
+  state.apply(out);
+  CHECK(!has_pages());
+  CHECK(codec::decode<proto::SchemaHead>(read_entry(state, head.key)->value)->next_id > 1'000'000);
+  CHECK(!state.cursor(env::Table::txn)->seek({}));
 }
 
 TEST_CASE_FIXTURE(ThreePages, "staging: a page is checked as a transaction is (O4, UP1)") {
