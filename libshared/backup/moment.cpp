@@ -44,6 +44,7 @@ Result<env::MetaRange> MetadataView::range(BytesView key, BytesView end) {
     env::MetaEntry& entry = range.entries.emplace_back();
     entry.key = pair->key;
     entry.value = pair->value;
+    entry.mod_revision = Revision{1};  // zero would mean that the key does not exist
   }
   return range;
 }

@@ -70,13 +70,13 @@ SavedMirror::SavedMirror(Connection& connection, std::optional<uint64_t> databas
       mirror_{connection.meta(), connection.kv(), database, saved_meta_spans(database)},
       exact_{connection, database} {}
 
-Result<Moment> SavedMirror::advance(Duration closing_wait) {
+Result<Moment> SavedMirror::advance(Duration scan_delay) {
   auto moment = connection_.persist([&] { return mirror_.advance(); });
   if (!moment) return moment;
   changed_.merge(mirror_.take_changed());
   if (std::exchange(recovered_, moment->recovered) != moment->recovered) exact_.forget();
   if (std::exchange(leadership_, mirror_.leadership()) != mirror_.leadership()) exact_.forget();
-  connection_.sleep(closing_wait);
+  connection_.sleep(scan_delay);
   if (auto read = exact_.advance(moment->at, mirror_, changed_); !read) return std::unexpected(read.error());
   return moment;
 }

@@ -24,9 +24,9 @@ class SavedMirror {
   /// `database`: the number of the only database to read, with its placement rules; nullopt: the whole cluster.
   explicit SavedMirror(Connection& connection, std::optional<uint64_t> database = std::nullopt);
 
-  /// Moves to a fresh moment, which all calls below describe. Sleeps for `closing_wait` before it scans at that moment.
+  /// Moves to a fresh moment, which all calls below describe. Sleeps for `scan_delay` before it scans at that moment.
   /// Errors: of env::Meta and of scans; it can be called again after any.
-  Result<Moment> advance(Duration closing_wait = {});
+  Result<Moment> advance(Duration scan_delay = {});
 
   /// For Head::definitions, with the exact user_version and application_id (J20).
   Metadata definitions() const;

@@ -162,15 +162,15 @@ TEST_CASE("many definitions: idle moments, upkeep and one database cost the same
 }
 
 TEST_CASE_FIXTURE(ServedOracle, "many definitions: a schema that changes before every request starves no moment (J8, O3)") {
-  std::map<Timestamp, uint64_t> versions;
+  uint64_t version_at_timestamp = 0;
   before_request = [&] {
     group.put(proto::schema_head_key, codec::encode(proto::SchemaHead{requests}));
-    versions[*kv.now()] = requests;
+    if (std::holds_alternative<proto::TimestampRequest>(server.calls.back().request)) version_at_timestamp = requests;
   };
   MetaMirror mirror{meta, kv, std::nullopt};
   for (int round = 0; round < 3; ++round) {
-    const Timestamp at = mirror.advance().value().at;
-    CHECK(schema_of(mirror).version == std::prev(versions.upper_bound(at))->second);
+    REQUIRE(mirror.advance());
+    CHECK(schema_of(mirror).version == version_at_timestamp);
   }
 }
 
