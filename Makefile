@@ -89,7 +89,7 @@ needs_bucket := $(needs_backup) bucket
 needs_status := $(needs_backup) status
 needs_console := $(needs_status) hrana console
 needs_sqlite := $(needs_shell) sqlite
-needs_pg     := $(needs_gateway) pg
+needs_pg     := $(needs_shell) pg
 needs_move   := $(needs_shell) pg move
 
 UNITS   := $(shell scripts/compile-units $(BUILD) $(UNIT))
