@@ -57,6 +57,17 @@ test_expect_success 'so does a download' '
 	faults "list cut" "list blank" "get 500 InternalError" "get pass" "get cut" && bucket_holds big s3://shop/big --key key && test ! -s s3/faults
 '
 
+test_expect_success 'an upload begins again after a 409' '
+	: >s3/log && faults "complete 409 ConditionalRequestConflict" && save full --data big s3://shop/again 2>err && grep "beginning the upload again" err &&
+	test "$(requests ^begin) $(requests ^complete)" = "2 2" && ddb-backup verify s3://shop/again && rm -r s3/shop/again
+'
+
+test_expect_success 'probe tries a write, and leaves nothing' '
+	ddb-backup probe s3://shop/tried && test -z "$(ls -A s3/shop/tried)" && ddb-backup probe tried && test -z "$(ls -A tried)" &&
+	faults "put 403 AccessDenied" && fails 77 "cannot write" ddb-backup probe s3://shop/tried &&
+	faults "delete 403 AccessDenied" && fails 77 "cannot remove" ddb-backup probe s3://shop/tried
+'
+
 test_expect_success 'a small file whose reply is lost, and a server without conditional writes' '
 	faults "put 409 ConditionalRequestConflict" "put lose" && save incr "$odd" && grep "^put 412 .*incr" s3/log &&
 	faults "put unconditional" "put unconditional" && save incr "$odd" && test "$(ddb-backup verify "$odd" | grep -c ^incr)" = 2

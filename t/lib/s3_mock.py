@@ -109,6 +109,7 @@ class Handler(BaseHTTPRequestHandler):
         files = (OBJECTS / prefix.rpartition("/")[0]).glob("*")
         keys = sorted(str(file.relative_to(OBJECTS)) for file in files if file.is_file())
         keys = [key for key in keys if key.startswith(prefix) and TOKEN_MARK + key > after]
+        keys = [key for key in keys if key > self.query.get("start-after", "")]
         page = keys[: 2 if after == TOKEN_MARK else 1000]
         more = {"NextContinuationToken": TOKEN_MARK + page[-1]} if page != keys else {}
         entries = [element("Contents", Key=key, Size=(OBJECTS / key).stat().st_size) for key in page]
@@ -161,6 +162,7 @@ class Handler(BaseHTTPRequestHandler):
             parts.append((self.upload() / str(number)).read_bytes())
             require(part.findtext("{*}ETag") == etag(parts[-1]), 400, "InvalidPart")
         require(all(len(part) == len(parts[0]) >= 5 << 20 for part in parts[:-1]), 400, "EntityTooSmall")
+        require(len(parts[-1]) <= len(parts[0]), 400, "InvalidPart")
         self.store(b"".join(parts))
         self.on_abort()
         return 200, element("CompleteMultipartUploadResult", Key=self.key)
@@ -189,6 +191,8 @@ class Handler(BaseHTTPRequestHandler):
         md5 = base64.b64encode(hashlib.md5(self.body).digest()).decode()
         require(self.command != "PUT" or self.headers["Content-MD5"] == md5, 400, "InvalidDigest")
         require(fault != ["unconditional"] or "If-None-Match" not in self.headers, 501, "NotImplemented")
+        if fault[:1] == ["409"] and self.operation() == "complete":
+            self.on_abort()
         if len(fault) == 2:
             raise Refusal(int(fault[0]), fault[1])
         return (200, b"  ") if fault == ["blank"] else getattr(self, f"on_{self.operation()}")()

@@ -86,3 +86,14 @@ TEST_CASE("J14: a write between the reading of the definitions and that of the j
   changes.next.revision = Revision{130};
   CHECK(replay.unexplained(changes.next) == std::set<uint64_t>{7});
 }
+
+TEST_CASE("J33: a delta applies to the end of the segment before, whatever its journal has done") {
+  Replay replay;
+  replay.pass({.definitions = Metadata{{"a", "1"}, {"b", "1"}, {"c", "1"}}, .numbers = {{"m", "1"}, {"n", "1"}}});
+  replay.apply({.ops = {{"a", std::nullopt, "z", {}}, {"x", "1", {}, {}}}});
+  replay.pass({.delta = MetadataDelta{{.written = {{"d", "2"}}, .deleted = {"b"}}, {.written = {{"n", "2"}}}}});
+  CHECK(replay.definitions() == Metadata{{"a", "1"}, {"c", "1"}, {"d", "2"}});
+  replay.pass({.delta = MetadataDelta{{.written = {{"a", "3"}}, .unchanged = std::vector<Bytes>{"d"}}}});
+  CHECK(replay.definitions() == Metadata{{"a", "3"}, {"d", "2"}});
+  CHECK(replay.numbers() == Metadata{{"m", "1"}, {"n", "2"}});
+}
