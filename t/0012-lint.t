@@ -1,7 +1,7 @@
 #!/bin/sh
 # C++ that is new since the first release passes the linter, by .clang-tidy: what changed since the last one, or, by `make lint`, all of it.
 test_seconds=3000
-test_computes=480
+test_computes=300
 test_lint=yes
 test_retry=no
 . t/lib/tap.sh
@@ -9,7 +9,7 @@ test_retry=no
 first=763055b
 # Of the first release too, but git no longer finds them similar.
 older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp :!libshared/sql/schema/alter_table.cpp :!libshared/pg/type/types.cpp'
-last=fc55d6bd
+last=9988946f
 git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 clang_tidy=$(command -v clang-tidy-19) || test_skip_all 'no clang-tidy 19, the first that knows std::expected'
 

@@ -18,9 +18,9 @@ extract() {
 	mkdir "$2" && zstd -dc "$1" | tar x -C "$2" --exclude=pid
 }
 
-# serve DIR: in place of the cluster before, and on our own ports, for another test may have those of the sample.
+# serve DIR [-A]: in place of the cluster before, and on our own ports, for another test may have those of the sample.
 serve() {
-	{ [ ! -e "$cluster" ] || cluster_down; } && cluster=$trash/$1 && cluster_up -a
+	{ [ ! -e "$cluster" ] || cluster_down; } && cluster=$trash/$1 && cluster_up "${2:--a}"
 }
 
 # answers_as_then SAMPLE
@@ -45,9 +45,15 @@ for sample in "$top"/t/stored/*.tar.zst; do
 	[ ! -e "$name/cursor" ] || test_expect_success "$name: a feed goes on from its cursor" '
 		ddb-changes --cursor "$name/cursor" --once >now && grep -vw resolved now | test_cmp "$name/changes.out" -
 	'
+	[ ! -e "$name/key" ] || test_expect_success "$name: its encrypted chain goes on without a branch" '
+		ddb-backup incr --rate 0 --encrypt-to "$name/key.pub" "$name/encrypted" 2>err && test_cmp /dev/null err
+	'
 	test_expect_success "$name: the cluster takes writes" takes_writes
 	[ ! -e "$name/backup" ] || test_expect_success "$name: a backup and its increment are restored" '
 		ddb-backup restore "$name/backup" --data "$name/restored" && serve "$name/restored" && answers_as_then "$name" && takes_writes
+	'
+	[ ! -e "$name/key" ] || test_expect_success "$name: so is the encrypted one" '
+		ddb-backup restore "$name/encrypted" --key "$name/key" --data "$name/decrypted" && serve "$name/decrypted" && answers_as_then "$name"
 	'
 done
 
@@ -71,6 +77,7 @@ passes_checks() {
 	test_cmp "$from.check.out" checked
 }
 
+# Upkeep would bind their old definitions anew, and so change the dump.
 for database in "$stored"/*.tar.zst "$stored"/undecided/*.tar.zst; do
 	[ -e "$database" ] || continue
 	unpack "$database"
@@ -81,7 +88,7 @@ for database in "$stored"/*.tar.zst "$stored"/undecided/*.tar.zst; do
 		'
 	else
 		test_expect_success "$name, with servers" '
-			serve "$name" && ddb-dump >now && test_cmp "$name.sql" now && passes_checks &&
+			serve "$name" -A && ddb-dump >now && test_cmp "$name.sql" now && passes_checks &&
 			ddb-route -c "CREATE TABLE added (a); INSERT INTO added VALUES (1)" && cluster_down && rm -r "$name"
 		'
 	fi
