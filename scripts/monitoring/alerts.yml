@@ -84,6 +84,12 @@ groups:
         annotations:
           summary: "Syncs of {{ $labels.instance }} take {{ $value | humanizeDuration }} (p99)"
           description: "Commits wait for them. Check the disk, and what else uses it."
+      - alert: DdbBackupFailing
+        expr: max by (job) (ddb_backup_problems) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Backups fail, are late, or have begun a new timeline"
+          description: "ddb-status check names the destination and the error."
       - alert: DdbBackupOld
         expr: time() - (max by (job) (ddb_backup_last_timestamp_seconds) > 0) > 26 * 3600
         for: 5m
