@@ -39,7 +39,7 @@ test_expect_success 'it notices a feed that skips changes, although the rows com
 '
 
 test_expect_success 'after every operation, the cluster, its backups, feeds and dumps equal the model' '
-	soak --seconds 120 --dir run
+	soak --seconds 120 --dir run $(test_size --no-disasters "")
 '
 
 test_done

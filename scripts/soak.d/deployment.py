@@ -5,7 +5,8 @@ import json
 import os
 import shutil
 import socket
-from contextlib import closing
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
 from functools import partial
 from typing import Any
 
@@ -19,16 +20,19 @@ CERTS = ("--certs", "keys/soak")
 
 
 class Deployment:
-    def __init__(self, harness: Harness) -> None:
-        self._harness = harness
+    def __init__(self, harness: Harness, directory: str = "", original: "Deployment | None" = None) -> None:
+        self._harness, self._directory = harness, directory
         self._services: list[Service] = []
         self._reserved: list[socket.socket] = []
         self._numbers = itertools.count(1)
-        peers = [self._new_address() for _ in range(3)]
+        self._addresses: list[str] = [self._new_address() for _ in range(7)]
+        moved = ",".join(map("=".join, zip(original._addresses, self._addresses))) if original else ""
+        self._environment = ["env", f"DDB_MOVED={moved}"] if moved else []
+        peers = self._addresses[:3]
         self._oracle = ",".join(peers)
         self.pg = [self._new_address() for _ in range(2)]
         self.oracles = [self._store("oracle", n, at, "--peers", self._oracle) for n, at in enumerate(peers, 1)]
-        self.nodes = [self._store("node", n, self._new_address(), "--oracle", self._oracle) for n in range(1, 5)]
+        self.nodes = [self._store("node", n, at, "--oracle", self._oracle) for n, at in enumerate(self._addresses[3:], 1)]
         gateway = ("ddb-route", "--auth", "trust", "--threads", "1", "--spin", "0", "--pg")
         self.gateways = [self.add_service(f"route-{n}", *gateway, at) for n, at in enumerate(self.pg, 1)]
         self.upkeep = self.add_service("upkeep", "ddb-split", "auto", "--every", "2s")
@@ -53,6 +57,22 @@ class Deployment:
         for service in reversed(self._services):
             service.stop()
 
+    @contextmanager
+    def powered_off(self) -> Iterator[None]:
+        for server in self.servers:
+            server.stop()
+        yield
+        for server in self.servers:
+            server.start()
+
+    def clone(self, directory: str) -> "Deployment":
+        """Returns a cluster on other ports, for the copies of this one's stores in that directory. It is not supervised."""
+        return Deployment(self._harness, f"{directory}/", self)
+
+    def add_node(self) -> Service:
+        self.nodes.append(self._store("node", len(self.nodes) + 1, self._new_address(), "--oracle", self._oracle))
+        return self.nodes[-1]
+
     def add_service(self, name: str, *words: str) -> Service:
         """Returns a supervised client of the cluster, which is not started yet."""
         self._services.append(Service(self._harness, name, self.command(*words)))
@@ -68,7 +88,7 @@ class Deployment:
         os.replace("keys.new", "keys")
 
     def command(self, *words: object) -> list[str]:
-        return [*map(str, words), *CERTS, "--oracle", self._oracle]
+        return [*self._environment, *map(str, words), *CERTS, "--oracle", self._oracle]
 
     def attempt(self, *words: object) -> str:
         """Runs a program once, and returns its output or raises TryAgain."""
@@ -99,11 +119,11 @@ class Deployment:
         return self._harness.retry(attempt)
 
     def _store(self, kind: str, number: int, address: str, *options: str) -> Service:
-        name = f"{kind}-{number}"
+        name = f"{self._directory}{kind}-{number}"
         command = [f"ddb-{kind}", "serve", "--data", name, "--listen", address, "--spin", "0", *CERTS, *options]
         if kind == "node" and number % 2:  # each range has replicas of both layouts
             command = ["env", "DDB_TEST_RUNS=2", *command]
-        self._services.append(Service(self._harness, name, command))
+        self._services.append(Service(self._harness, name, [*self._environment, *command]))
         return self._services[-1]
 
     def _new_address(self) -> str:

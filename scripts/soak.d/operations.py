@@ -12,6 +12,7 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
+from bucket import BUCKET
 from checker import INSPECT
 from harness import Fault, TryAgain
 from model import COLUMNS, SHOPS, TABLES
@@ -228,6 +229,18 @@ def restore_moment(world: World, random: Random) -> None:
     world.checker.check_backup(["followed", "--to", str(timestamp)], lowest, highest)
 
 
+def take_bucket_away(world: World, random: Random) -> None:
+    if random.random() < 0.3:
+        world.bucket.server.pause(random.choice([3, 16]))  # a writer yields after 12 seconds
+    else:
+        with world.bucket.failing(random.choice(["403 AccessDenied", "503 SlowDown", "lose"])):
+            world.harness.sleep(random.uniform(3, 6))
+    lowest = world.model.acknowledged()
+    if world.bucket.wait_for(int(world.cluster.rows("ddb-oracle", "time")[0]["timestamp"])) != "first":
+        raise Fault("auto has begun a timeline, although the cluster has one history")
+    world.checker.check_backup([BUCKET], lowest)
+
+
 def restore_beside(world: World, random: Random) -> None:
     name = world.cluster.new_name("beside")
     lowest = back_up(world, "full", name)
@@ -312,6 +325,7 @@ OPERATIONS = {
     "incr": Operation(incremental_backup, "add an increment to a chain, and restore that"),
     "prune": Operation(prune, "add a full backup to that chain, prune it, and restore it"),
     "moment": Operation(restore_moment, "restore an exact moment from the files of follow"),
+    "bucket": Operation(take_bucket_away, "let the bucket of auto fail or hang, and restore from it"),
     "beside": Operation(restore_beside, "restore the database into the cluster under another name, and drop it"),
     "copy": Operation(copy_database, "copy the database by TEMPLATE, and drop the copy"),
     "rehearse": Operation(rehearse, "have ddb-backup rehearse a restore from the files of follow"),

@@ -2,6 +2,7 @@
 
 from random import Random
 
+from bucket import BUCKET
 from checker import INSPECT
 from operations import join_statement
 from processes import run_offline
@@ -24,6 +25,8 @@ def recover_after_missed_move(world: World, random: Random) -> None:
     world.workload.commit_steps(5)
     cluster.stop()
     run_offline(world.harness, "ddb-oracle", "recover", "--yes", survivor.name)
-    for service in survivor, *cluster.nodes, *cluster.gateways, cluster.upkeep:
+    for service in survivor, *cluster.nodes, *cluster.gateways, cluster.upkeep, *world.bucket.writers:
         service.start()
     world.checker.check_output("the recovered cluster", cluster.run(*INSPECT), world.model.acknowledged())
+    world.bucket.save_all(cluster)
+    world.checker.check_backup([BUCKET], world.model.acknowledged())

@@ -12,6 +12,7 @@ from pathlib import Path
 from random import Random
 from typing import NoReturn
 
+from disasters import lose_most_replicas, return_to_snapshot, start_clone
 from harness import Harness
 from operations import OPERATIONS
 from pairs import Pairs
@@ -51,6 +52,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--rate", type=int, default=10)
     parser.add_argument("--patience", type=int, default=120)
     parser.add_argument("--no-recovery", action="store_true")
+    parser.add_argument("--no-disasters", action="store_true")
     parser.add_argument("--bin", type=Path, default=SCRIPTS.parent / "bin")
     parser.add_argument("--dir", type=Path)
     options = parser.parse_args()
@@ -70,7 +72,7 @@ def enter_directory(options: argparse.Namespace) -> Path:
     for program in *(f"{options.bin.resolve()}/ddb-{name}" for name in PROGRAMS), "sqlite3", "openssl":
         if not shutil.which(program):
             fail(os.EX_UNAVAILABLE, f"there is no {program}: build or install it")
-    for name in [name for name in os.environ if name.startswith(("DDB_", "PG")) and name != "DDB_TEST_RUNS"]:
+    for name in [name for name in os.environ if name.startswith(("DDB_", "PG", "AWS_")) and name != "DDB_TEST_RUNS"]:
         del os.environ[name]
     os.environ.update(PATH=f"{options.bin.resolve()}:{SCRIPTS}:{os.environ['PATH']}", DDB_CLOCK="2ms")
     try:
@@ -124,9 +126,16 @@ def soak(world: World, pairs: Pairs, options: argparse.Namespace) -> None:
     copies = [name for name in ("full", "incr", "moment", "dump") if name not in options.without]
     run_together(world, copies, f"{options.seed} end", 0)
     harness.join([replicas])
-    if not options.no_recovery:
-        harness.say("recovering an oracle that has missed a move")
-        recover_after_missed_move(world, random)
+    has_disasters, recovers = not options.no_disasters, not options.no_recovery
+    for is_wanted, what, run in (
+        (has_disasters, "returning the disks to a snapshot", return_to_snapshot),
+        (has_disasters, "starting a clone that saves to the same bucket", start_clone),
+        (recovers, "recovering an oracle that has missed a move", recover_after_missed_move),
+        (has_disasters and recovers, "losing most replicas of a range", lose_most_replicas),
+    ):
+        if is_wanted:
+            harness.say(what)
+            run(world, random)
 
 
 def main() -> None:
@@ -143,6 +152,7 @@ def main() -> None:
     harness.spawn("check", partial(soak, world, pairs, options)).join()
     harness.stop()
     world.cluster.stop()
+    world.bucket.server.stop()
     print(pairs.report(), flush=True)
     if harness.faults:
         fail(1, f"FAULT with seed {options.seed}, see {directory}/journal: {harness.faults[0]}")

@@ -3,6 +3,7 @@
 import threading
 from pathlib import Path
 
+from bucket import Bucket
 from checker import Checker
 from deployment import Deployment
 from feeds import Feeds
@@ -20,6 +21,7 @@ class World:
         self.checker = Checker(harness, self.cluster, self.model)
         self.feeds = Feeds(harness, self.cluster, self.model)
         self.follower = self.cluster.add_service("follow", "ddb-backup", "follow", "--rate", "0", "followed")
+        self.bucket = Bucket(harness, self.cluster)
         self.pruning = threading.Lock()  # keeps prune from removing files that a restore is about to read
 
     def start(self, grouped: bool) -> None:
@@ -33,6 +35,7 @@ class World:
             service.start()
         self.feeds.check()
         self.wait_for_follower(0)
+        self.bucket.start()
 
     def wait_for_follower(self, timestamp: int) -> None:
         """Waits until `ddb-backup follow` has saved that moment, going by the names of ddb-backup(5)."""

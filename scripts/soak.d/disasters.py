@@ -1,0 +1,99 @@
+"""Events that give a cluster a second history, or cost it most copies. They run one by one, after the clients have stopped."""
+
+import shutil
+from collections import defaultdict
+from random import Random
+
+from bucket import AUTO, BUCKET
+from checker import INSPECT
+from deployment import Deployment
+from harness import Fault
+from model import COLUMNS, TABLES
+from processes import run_offline, started
+from world import World
+
+# Visits expire by themselves.
+STATE = ";".join(f"SELECT {', '.join(COLUMNS[table])} FROM {table}" for table in TABLES if table != "visit")
+
+
+def diverge(cluster: Deployment, random: Random) -> list[str]:
+    """Changes rows behind the model's back, so that a mixture of two histories equals neither. Returns all rows."""
+    column = COLUMNS["account"][-1]
+    cluster.sql(f"UPDATE account SET {column} = {column} + {random.randint(1, 1000)}")
+    return sorted(cluster.sql(STATE).splitlines())
+
+
+def check_timeline(world: World, timeline: str, expected: list[str]) -> None:
+    there = ("--data", world.cluster.new_name("scratch"), "--timeout", "2m")
+    run_offline(world.harness, "ddb-backup", "restore", BUCKET, "--timeline", timeline, *there)
+    if sorted(run_offline(world.harness, "ddb-route", "--no-header", "-c", STATE, *there).splitlines()) != expected:
+        raise Fault(f"timeline {timeline}, restored in {there[1]}, differs from the cluster that wrote it")
+    shutil.rmtree(there[1])
+
+
+def return_to_snapshot(world: World, random: Random) -> None:
+    """Leaves the snapshot in the directory of that name. The writers of backups keep running, as on machines of their own."""
+    cluster = world.cluster
+    for service in world.follower, world.feeds.json, world.feeds.sql:
+        service.stop()
+    with cluster.powered_off():
+        for store in *cluster.oracles, *cluster.nodes:
+            shutil.copytree(store.name, f"snapshot/{store.name}")
+    lost = diverge(cluster, random)
+    abandoned = world.bucket.save_all(cluster)
+    with cluster.powered_off():
+        for store in *cluster.oracles, *cluster.nodes:
+            shutil.rmtree(store.name)
+            shutil.copytree(f"snapshot/{store.name}", store.name)
+    world.workload.commit_steps(3)
+    world.bucket.save_all(cluster)
+    world.checker.check_backup([BUCKET], world.model.acknowledged())
+    check_timeline(world, abandoned, lost)
+
+
+def start_clone(world: World, random: Random) -> None:
+    """Starts the snapshot beside the cluster, with the same bucket."""
+    clone, before = world.cluster.clone("snapshot"), tuple(world.bucket.ends())
+    try:
+        for service in *clone.oracles, *clone.nodes:
+            service.start()
+        staged = diverge(clone, random)
+        clone.add_service("clone-auto", *AUTO).start()
+        theirs = world.bucket.save_all(clone, besides=before)
+        world.workload.commit_steps(3)
+        ours = world.bucket.save_all(world.cluster, besides=(theirs,))
+    finally:
+        clone.stop()
+    if ours not in before:
+        raise Fault("a clone has made the cluster give up its timeline")
+    with started(world.harness, ["ddb-backup", "rehearse", BUCKET]) as unclear:
+        if "choose one with --timeline" not in unclear.communicate()[1]:
+            raise Fault("a restore has chosen between the cluster and its clone")
+    world.checker.check_backup([BUCKET, "--timeline", ours], world.model.acknowledged())
+    check_timeline(world, theirs, staged)
+
+
+def lose_most_replicas(world: World, random: Random) -> None:
+    cluster = world.cluster
+
+    def replicas_agree() -> bool:
+        applied = defaultdict(set)
+        for replica in cluster.rows("ddb-node", "status"):
+            applied[replica["range"]].add(replica["applied"])
+        return all(len(indexes) == 1 for indexes in applied.values())
+
+    def replicas() -> list[set[str]]:
+        return [set(str(one["replicas"]).split(",")) for one in cluster.rows("ddb-split", "list")]
+
+    # A recovery may lose what only the lost nodes had, and the model cannot tell what that is.
+    world.harness.wait_until(replicas_agree, "a replica lags behind")
+    lost = set(random.sample(sorted(number for number in random.choice(replicas()) if number.isdigit()), 2))
+    for number in lost:
+        cluster.nodes[int(number) - 1].stop()
+    world.harness.wait_until(lambda: cluster.rows("ddb-split", "recover-quorum", "--yes"), "no range has lost its quorum")
+    for _ in lost:
+        cluster.add_node().start()
+    world.harness.wait_until(lambda: all(len(one - lost) == 3 for one in replicas()), "a range has fewer than three copies")
+    world.workload.commit_steps(3)
+    world.checker.check_output("the cluster with new nodes", cluster.run(*INSPECT), world.model.acknowledged())
+    world.checker.check_backup([BUCKET, "--timeline", world.bucket.save_all(cluster)], world.model.acknowledged())
