@@ -177,7 +177,7 @@ std::optional<Millis> parse_time_span(std::string_view text) {
 
 std::optional<Millis> parse_age(std::string_view text) {
   constexpr std::string_view ago = " ago";
-  if (text.starts_with('-')) return parse_time_span(text.substr(1));
+  if (text.starts_with('-') && !text.starts_with("- ")) return parse_time_span(text.substr(1));
   return text.ends_with(ago) ? parse_time_span(text.substr(0, text.size() - ago.size())) : std::nullopt;
 }
 

@@ -683,7 +683,7 @@ TEST_CASE_FIXTURE(Town, "SE9: every way in which REPLACE deletes takes DELETE") 
     CHECK_MESSAGE(run(*ada, text) == "", text);
   const std::vector<std::string> deleting{"UPDATE OR REPLACE house SET id = 2 WHERE id = 1",
                                           "WITH w AS (SELECT 1) UPDATE OR REPLACE main.HOUSE SET id = 2",
-                                          "INSERT INTO seat(id) VALUES (1)",
+                                          "INSERT INTO seat VALUES (1, 2)",
                                           "UPDATE seat SET id = 1",
                                           "UPDATE seat SET rowid = 1",
                                           "UPDATE pair SET b = 1",

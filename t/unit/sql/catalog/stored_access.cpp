@@ -50,7 +50,8 @@ struct RoleCluster : env::Meta {
     return bytes;
   }
   /// Each with a grant, which are not in the order of the roles.
-  void add_roles(int count) const {
+  void add_roles(int count) {
+    run("INSERT INTO t VALUES (1)");  // advances the clock, by which the journal names its entries
     REQUIRE(catalog->change_access([&](const sql::Schema& schema, sql::Access& access) {
       for (int i = 0; i < count; ++i) {
         const uint64_t id = access.next_role++;
@@ -120,7 +121,7 @@ TEST_CASE_FIXTURE(RoleCluster, "stored roles: the journal and the copy for recov
   for (const env::MetaEntry& entry : known.entries) REQUIRE(survivor.txn({}, {{entry.key, entry.value, {}, {}}}));
   REQUIRE(survivor.txn({}, {{proto::schema_doubt_key, codec::encode(catalog->schema()->version), {}, {}}}));
   add_roles(100);
-  run("DROP OWNED BY r1; DROP ROLE r1");
+  run("DELETE FROM t; DROP OWNED BY r1; INSERT INTO t VALUES (1); DROP ROLE r1");
   REQUIRE(sql::SchemaCopy{memory, kv}.update());
   REQUIRE(sql::SchemaCopy{survivor, kv}.recover());
   CHECK(sql::same_access(sql::SchemaStore{survivor}.load().value().schema, *catalog->schema()));
