@@ -32,7 +32,14 @@ ColumnKind typed_kind_of(const sql::Column& column) {
   if (sql::is_widening(column.type, "bigint")) return ColumnKind::number;
   for (const char* const widest : {"float8", "numeric", "numeric text", "money numeric"})
     if (sql::is_widening(column.type, widest)) return ColumnKind::decimal;
-  return kind_of(column) == ColumnKind::text ? ColumnKind::text : ColumnKind::other;
+  return kind_of(column) == ColumnKind::date ? ColumnKind::date : ColumnKind::other;
+}
+
+/// 01/02/2024, 1.2.24
+bool begins_with_day_or_month(std::string_view date) {
+  const size_t digits = date.find_first_not_of("0123456789");
+  return (digits == 1 || digits == 2) && date.find_first_of("/.-") == digits && date.size() > digits + 1 &&
+         sql::is_digit(date[digits + 1]);
 }
 
 std::string ambiguous_number(std::string_view column, std::string_view text) {
@@ -211,6 +218,9 @@ void ImportColumns::place_typed(Record& record, Column& column, WrittenValue fie
     record.trouble = to_string(typed.error().error);
     return;
   }
+  if (column.kind == ColumnKind::date && begins_with_day_or_month(field.text) && !std::exchange(column.told, true))
+    reading.tell(record.line, fmt::format("column {}: \"{}\" is read with the month first: 2024-01-31 has only one meaning",
+                                          column.name, field.text));
   record.names.push_back(column.name);
   record.values.push_back(*std::move(typed));
 }

@@ -367,7 +367,7 @@ TEST_CASE("a statement of 1 MB is one like any other") {
 
 TEST_CASE("numbers out of range are refused, in and out") {
   Talk talk;
-  talk.sql("CREATE TABLE t (a int)");
+  REQUIRE(talk.memory.session()->execute("CREATE TABLE t (a int)"));
   CHECK(has(talk.sql("INSERT INTO t VALUES (3000000000)"), "E 22003 integer out of range"));
   CHECK((*sql::Session::open(talk.memory.kv, *talk.memory.catalog))->execute("INSERT INTO t VALUES (3000000000)"));
   CHECK(talk.sql("SELECT a FROM t") == "T a:23\nD 3000000000\nC SELECT 1\nZ I\n");

@@ -133,7 +133,7 @@ TEST_CASE("typed tables: each type has one stored form for both dialects, COPY a
     CHECK(talk.plain->changes() == 8);
     if (sample.invalid == nullptr) continue;
     CHECK(talk.in_sqlite(fmt::format("INSERT INTO t VALUES ('{}')", sample.invalid)).starts_with("22"));
-    CHECK(copy(sample.invalid).contains("E 22"));
+    CHECK(copy(sample.invalid).contains("COPY t, line 1"));
     CHECK(talk.import(fmt::format("v\n\"{}\"\n", sample.invalid)).starts_with("f:2: column v: "));
   }
 }
@@ -176,7 +176,7 @@ TEST_CASE("typed tables: defaults, triggers that set values, and changes of colu
   BothDialects talk{"CREATE TABLE t (first int, at timestamptz NOT NULL DEFAULT now(), day date DEFAULT now(), s timestamp)"};
   for (const char* const statement :
        {"ALTER TABLE t DROP first", "INSERT INTO t DEFAULT VALUES", "REPLACE INTO t (at, s) VALUES (NULL, '2024-01-31')",
-        "ALTER TABLE t ADD b boolean DEFAULT yes", "ALTER TABLE t ADD since timestamptz DEFAULT CURRENT_TIMESTAMP",
+        "ALTER TABLE t ADD b boolean DEFAULT 'yes'", "ALTER TABLE t ADD since timestamptz DEFAULT CURRENT_TIMESTAMP",
         "ALTER TABLE t ALTER s TYPE timestamptz", "CREATE TRIGGER g BEFORE INSERT ON t BEGIN SELECT set_new('b', 'no'); END",
         "INSERT INTO t (s) VALUES (datetime())"}) {
     CAPTURE(std::string{statement});
@@ -214,6 +214,7 @@ TEST_CASE("typed tables: import reads empty cells, whole reals and arrays of JSO
                     shell::RecordFormat::json) == "");
   CHECK(rows(talk, "SELECT t::text FROM t ORDER BY n") ==
         R"x((7,,,,"\\x41") (8,2024-01-31,"{{""x y""},{NULL}}","{""a"": 1, ""b"": 1.50}",""))x");
+  CHECK(talk.import("d\n01/02/2024\n").contains("is read with the month first"));
 }
 
 TEST_CASE("typed tables: import into a table of an earlier release converts if it is surely PostgreSQL's, and warns otherwise") {
@@ -250,8 +251,9 @@ TEST_CASE("typed tables: stored values are found, and repaired all or not at all
 }
 
 TEST_CASE("typed tables: a role needs no further right, and cannot check or repair what it may not read") {
-  BothDialects talk{"CREATE TABLE t (b boolean); CREATE ROLE clerk; GRANT INSERT ON t TO clerk"};
-  REQUIRE(does(talk, "SET ROLE clerk"));
+  BothDialects talk{"CREATE TABLE t (b boolean)"};
+  for (const char* const statement : {"CREATE ROLE clerk", "GRANT INSERT ON t TO clerk", "SET ROLE clerk"})
+    REQUIRE(does(talk, statement));
   CHECK(does(talk, "INSERT INTO t SELECT 'yes' WHERE 1 = 1 = 1"));
   CHECK(rows(talk, "PRAGMA type_check(t)").starts_with("E 42"));
   CHECK(rows(talk, "PRAGMA type_repair(t)").starts_with("E 42501"));
