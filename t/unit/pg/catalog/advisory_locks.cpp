@@ -121,12 +121,12 @@ TEST_CASE("neither a later lock nor a caught error hides a lost lock from the co
   CHECK(*one.take("2", true));
   const LeaseId first = one.lease();
   rooms.meta.advance(std::chrono::seconds{11});
-  rooms.enter("a");
+  const LeaseId second = rooms.enter("a");
   CHECK(*one.take("1", false));
   CHECK(one.lease() == first);
   CHECK(one.take("2", true).error().code == Code::conflict);
   CHECK(*one.has_lost());
-  CHECK(one.lease() == rooms.leases.back());
+  CHECK(one.lease() == second);
 }
 
 TEST_CASE("an answer that does not come back is asked for again") {
