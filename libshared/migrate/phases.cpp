@@ -27,9 +27,9 @@ env::MetaOp erase(const std::string& name) {
 }
 
 /// Of the transaction that does it all. Names of transactions are the cluster's, and other databases run the same files.
-std::string transaction_of(sql::Catalog& catalog, const std::vector<Migration>& migrations) {
+sql::TxnName transaction_of(sql::Catalog& catalog, const std::string& checksum) {
   const uint64_t database = catalog.schema()->next_id >> codec::database_id_bits;
-  return "migration " + migrations.back().checksum + (database == 0 ? "" : " in " + std::to_string(database));
+  return {"migration " + checksum + (database == 0 ? "" : " in " + std::to_string(database)), database};
 }
 
 std::vector<std::string> names_of(const std::vector<Migration>& migrations) {
@@ -199,6 +199,11 @@ Result<std::string> Phases::start(const std::vector<Migration>& migrations, bool
   if (going_on.error().code != Code::not_found) return going_on;
   if (migrations.empty()) return fail(Code::not_found, "there is nothing to do: all migrations are done");
   const std::string& name = migrations.back().name;
+  // A killed process, or release 0.4.0, may have left the name of the opposite direction. Its next run would be skipped.
+  const std::string& first = migrations.front().checksum;
+  const std::string opposite = reverts.empty() ? first + "-down" : first.substr(0, first.rfind('-'));
+  if (auto forgot = sql::forget_outcome(world_.kv, transaction_of(world_.catalog, opposite)); !forgot)
+    return std::unexpected(forgot.error());
   bool is_done = false;
   if (auto session = session_for(migrations, is_done); !session) return std::unexpected(session.error());
   const auto why = is_done ? Result<std::optional<std::string>>{"it has gone so"} : only_in_one_go(migrations);
@@ -371,8 +376,8 @@ Result<std::unique_ptr<sql::Session>> Phases::session_for(const std::vector<Migr
   if (!session) return session;
   if (const auto off = (*session)->execute("PRAGMA foreign_keys = OFF"); !off) return std::unexpected(off.error().error);
   LastValue outcome;
-  const auto named =
-      (*session)->execute("PRAGMA transaction_id = '" + transaction_of(world_.catalog, migrations) + "'", {}, outcome);
+  const auto named = (*session)->execute(
+      "PRAGMA transaction_id = '" + transaction_of(world_.catalog, migrations.back().checksum).name + "'", {}, outcome);
   if (!named) return std::unexpected(named.error().error);
   done = outcome.text == "committed";
   return session;
@@ -398,8 +403,9 @@ Result<void> Phases::in_one_go(const std::string& name, const std::vector<Migrat
   }
   const auto written = world_.meta.txn({unchanged}, this->done(name, *record));
   if (!written) return std::unexpected(written.error());
-  if (!written->succeeded) return {};                                                 // another process has recorded it
-  return sql::forget_outcome(world_.kv, transaction_of(world_.catalog, migrations));  // it may be taken back, and done again
+  if (!written->succeeded) return {};  // another process has recorded it
+  // It may be taken back, and done again.
+  return sql::forget_outcome(world_.kv, transaction_of(world_.catalog, migrations.back().checksum));
 }
 
 /// Leaves the transaction open.

@@ -144,10 +144,27 @@ TEST_CASE("JB8: a migration that another process has completed is neither repeat
 }
 
 TEST_CASE("JB8: a migration in one transaction runs once") {
-  const std::string up = "UPDATE t SET n = n * 10;";
+  // Large seeds need one transaction, and nothing in these statements keeps them from running twice.
+  const std::string up = "CREATE TABLE IF NOT EXISTS s (a); INSERT INTO s VALUES ('" + std::string(270'000, 'x') + "');";
   check_fenced({.hangs = [&](FencedProcess& process) { (void)process.start(up, true); },
                 .replaces = [&](FencedProcess& process) { return process.start(up, true).has_value(); },
-                .holds = "SELECT * FROM t WHERE n = 10"});
+                .holds = "SELECT * FROM s"});
+}
+
+TEST_CASE("a migration in one transaction runs again after it was reverted") {
+  test::MemoryMeta meta;
+  test::MemoryKv kv;
+  FencedProcess process{meta, kv};
+  const migrate::Migration migration{
+      .name = "1",
+      .checksum = "1",
+      .up = {.file = "1.sql", .text = "CREATE TABLE s (a); INSERT INTO s VALUES ('" + std::string(270'000, 'x') + "');"},
+      .down = migrate::Script{.file = "1.sql", .text = "DROP TABLE s;"}};
+  for (int round = 0; round < 2; ++round) {
+    REQUIRE(process.phases.start({{migration}, {}}, true));
+    REQUIRE((process.run("SELECT * FROM s") == 1U));
+    REQUIRE(process.phases.revert("1", {migration}, true));
+  }
 }
 
 TEST_CASE("JB8: a failed index build drops neither the finished index nor another of its name") {
