@@ -108,4 +108,9 @@ test_expect_success 'J31: after a recovery of the oracle, backups go on in the s
 	cluster_unlisted_keys >unlisted && test_cmp /dev/null unlisted
 '
 
+test_expect_success 'J31: a copy at other addresses branches even if it comes first, and no restore takes it unasked' '
+	cluster_down && cluster_base=$(cluster_free_base) && cluster_up && save incr live && grep "other addresses.*timeline c" err &&
+	save incr live && test ! -s err && refuses 64 "--timeline" restore --data untouched live
+'
+
 test_done

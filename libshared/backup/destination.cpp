@@ -114,7 +114,7 @@ class StorageDestination final : public Destination {
     if (!keys && keys.error().code != Code::not_found) return std::unexpected(keys.error());
     has_own_files_ = last->has_value();
     if (auto claimed = claim(); !claimed) return std::unexpected(claimed.error());
-    if (!found->own || (is_of_other_cluster && !own.empty())) return branch(is_of_other_cluster);
+    if (!found->own || (is_of_other_cluster && !own.empty())) return branch(is_of_other_cluster, found->has_moved);
 
     timeline_ = *found->own;
     const auto revision = ledger_.enter(timeline_, own);
@@ -206,14 +206,14 @@ class StorageDestination final : public Destination {
     return fail(Code::refused, storage_.name() + " belongs to another cluster, says its file .cluster", "name another prefix");
   }
 
-  Result<ChainEnd> branch(bool is_recovered) {
-    timeline_ = static_cast<Timeline>(net::entropy() % UINT32_MAX + 1);
+  Result<ChainEnd> branch(bool is_recovered, bool has_moved) {
+    timeline_ = new_timeline(net::entropy(), has_moved && !is_recovered);
     if (const auto entered = ledger_.enter(timeline_, {}); !entered) return std::unexpected(entered.error());
-    connection_.note(
-        fmt::format("warning: {} has backups {}: beginning timeline {}, and leaving them as they are", storage_.name(),
-                    is_recovered ? "from before the recovery of the oracle"
-                                 : "that this cluster does not remember, as after a return to a snapshot or in a copy",
-                    name_of(timeline_)));
+    const char* const whose = is_recovered ? "from before the recovery of the oracle"
+                              : has_moved  ? "of this cluster at other addresses, so this may be a copy"
+                                           : "that this cluster does not remember, as after a return to a snapshot or in a copy";
+    connection_.note(fmt::format("warning: {} has backups {}: beginning timeline {}, and leaving them as they are",
+                                 storage_.name(), whose, name_of(timeline_)));
     if (!is_recovered) reporter_.branched();
     return is_empty();
   }

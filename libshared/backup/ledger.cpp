@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "net/address.hpp"
 #include "proto/recovery.hpp"
 
 namespace ddb::backup {
@@ -28,6 +29,28 @@ Result<ChainRecords> read_chain_records(Connection& connection) {
   for (const env::MetaEntry& entry : *entries) records.push_back(codec::decode<ChainRecord>(entry.value).value_or(ChainRecord{}));
   evict_records(connection, *std::move(entries), chain_records_max);
   return records;
+}
+
+/// As ChainRecord::oracles.
+Result<std::vector<std::string>> read_oracle_addresses(Connection& connection) {
+  const auto entries = read_records(connection, proto::oracles_key);
+  if (!entries) return std::unexpected(entries.error());
+  std::vector<std::string> addresses;
+  const auto parsed = net::parse_addresses(entries->empty() ? "" : entries->front().value);
+  for (const net::Address& address : parsed.value_or(std::vector<net::Address>{})) {
+    if (!address.is_local()) addresses.push_back(net::to_string(address));
+  }
+  return addresses;
+}
+
+/// The record that has noted one of these files last; nullptr: none has.
+const ChainRecord* last_to_know(const ChainRecords& records, const Parts& parts) {
+  const ChainRecord* last = nullptr;
+  for (const ChainRecord& record : records) {
+    const auto is_listed = [&](Timestamp end) { return std::ranges::binary_search(parts, end, {}, &Part::to); };
+    if (std::ranges::any_of(record.ends, is_listed) && (last == nullptr || record.announced > last->announced)) last = &record;
+  }
+  return last;
 }
 
 bool any_remembers(const ChainRecords& records, Timestamp end) {
@@ -98,13 +121,22 @@ Result<Ledger::Findings> Ledger::inspect_once() {
   const bool continues =
       own.empty() ? after->timeline != Timeline::first : own.back().to >= before->horizon && after->explains(own);
   found.own = continues ? after->timeline : last_own_timeline(*records, found.parts);
-  found.knows_a_file = std::ranges::any_of(found.parts, [&](const Part& part) { return any_remembers(*records, part.to); });
+  const ChainRecord* const knowing = last_to_know(*records, found.parts);
+  found.knows_a_file = knowing != nullptr;
+  const auto oracles = read_oracle_addresses(connection_);
+  if (!oracles) return std::unexpected(oracles.error());
+  // A copy that starts before the original's next backup must not take its timeline.
+  found.has_moved = (continues || knowing == nullptr ? *after : *knowing).has_moved_to(*oracles);
+  if (found.has_moved) found.own.reset();
   return found;
 }
 
 Result<Revision> Ledger::enter(Timeline timeline, const Parts& parts) {
+  const auto oracles = read_oracle_addresses(connection_);
+  if (!oracles) return std::unexpected(oracles.error());
   const auto stored = stored_.update([&](ChainRecord& record) -> Result<void> {
     record.adopt(timeline, parts);
+    record.oracles = *oracles;
     seen_ = record;
     return {};
   });
@@ -133,7 +165,8 @@ TimeSpans Ledger::ends_within(Timestamp from, Timestamp to) const {
 }
 
 Result<void> Ledger::announce(const Part& part, Revision revision) {
-  const auto listed = storage_.list_from(seen_.horizon);
+  const auto oracles = read_oracle_addresses(connection_);
+  const auto listed = oracles ? storage_.list_from(seen_.horizon) : std::unexpected(oracles.error());
   if (!listed) return std::unexpected(listed.error());
   const Parts parts = parts_of(*listed, part.timeline);
   const auto overtakes = [&](const Part& other) { return part.from && other.from && other.to > part.from; };
@@ -149,6 +182,7 @@ Result<void> Ledger::announce(const Part& part, Revision revision) {
     record.add(part.to, parts);
     record.announced = part.to;
     record.revision = revision;
+    record.oracles = *oracles;
     seen_ = record;
     return {};
   });

@@ -28,6 +28,7 @@ class Ledger {
     Parts parts{};                  // of all timelines
     std::optional<Timeline> own{};  // the one to continue; it may have no file yet
     bool knows_a_file = false;      // so they are not the backups of an unrelated cluster
+    bool has_moved = false;         // the cluster had other addresses when it wrote them
   };
   /// Lists the files, and compares them with what the cluster remembers.
   Result<Findings> inspect();

@@ -13,6 +13,7 @@ namespace ddb::backup {
 namespace {
 
 constexpr size_t remembered_ends = 16;
+constexpr uint32_t timeline_digit_shift = 28, copy_digit = 0xc;
 
 Timestamp start_of(const Parts& timeline) {
   const auto full = std::ranges::find(timeline, Kind::full, &Part::kind);
@@ -20,6 +21,11 @@ Timestamp start_of(const Parts& timeline) {
 }
 
 }  // namespace
+
+Timeline new_timeline(uint64_t random, bool is_of_copy) {
+  const uint64_t digit = is_of_copy ? copy_digit : 1 + (random >> 32) % (copy_digit - 1);
+  return static_cast<Timeline>(digit << timeline_digit_shift | random % (1U << timeline_digit_shift));
+}
 
 std::vector<Parts> timelines_of(const Parts& parts) {
   std::map<Timeline, Parts> by_id;
@@ -38,7 +44,8 @@ Parts parts_of(Parts parts, Timeline timeline) {
 Result<Timeline> choose_timeline(const Parts& parts, Timestamp at, const std::string& where) {
   std::vector<Parts> candidates = timelines_of(parts);
   const Timeline last = candidates.back().back().timeline;
-  const Timestamp last_start = start_of(candidates.back());
+  const bool is_of_copy = std::to_underlying(last) >> timeline_digit_shift == copy_digit;
+  const Timestamp last_start = is_of_copy ? Timestamp{} : start_of(candidates.back());
   std::erase_if(candidates, [&](const Parts& own) {
     return at ? start_of(own) > at || !has_reached(own.back().to, at) : own.back().to < last_start;
   });
@@ -49,8 +56,12 @@ Result<Timeline> choose_timeline(const Parts& parts, Timestamp at, const std::st
     listed += fmt::format("{}{} from {} to {}", listed.empty() ? "" : ", ", name_of(own.back().timeline), shown(start_of(own)),
                           shown(own.back().to));
   }
-  return fail(Code::usage, fmt::format("copies of the cluster have written to {} side by side, the timelines {}", where, listed),
+  return fail(Code::usage, fmt::format("copies of the cluster have written to {}, in the timelines {}", where, listed),
               "choose one with --timeline");
+}
+
+bool ChainRecord::has_moved_to(const std::vector<std::string>& addresses) const {
+  return !oracles.empty() && !addresses.empty() && std::ranges::find_first_of(oracles, addresses) == oracles.end();
 }
 
 bool ChainRecord::remembers(Timestamp end) const { return std::ranges::binary_search(ends, end); }

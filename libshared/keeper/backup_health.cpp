@@ -44,7 +44,7 @@ std::optional<Problem> backup_problem(const BackupReport& report, Timestamp late
   }
   if (!report.branched || age(report.branched) > backup_age_usual) return std::nullopt;
   return warning(
-      fmt::format("the backups in {} began a new timeline {} ago: this cluster is a copy, or has gone back to a snapshot",
+      fmt::format("the backups in {} began a new timeline {} ago: the cluster was copied, or has gone back to a snapshot",
                   report.destination, brief_time(age(report.branched))),
       "ddb-backup list DIR; give a copy its own destination: ddb-backup(1)");
 }

@@ -46,6 +46,19 @@ TEST_CASE("J31: a restore takes the timeline that has replaced the others, and a
   CHECK(choose_timeline(parts, tick(41), "b") == branch);
 }
 
+TEST_CASE("J31: the timeline of a copy never replaces the original's") {
+  std::mt19937_64 random{1};
+  for (int round = 0; round < 100; ++round) {
+    const bool is_of_copy = round % 2 == 0;
+    const Parts parts{file_of(Timeline::first, 0, 10), file_of(new_timeline(random(), is_of_copy), 0, 30)};
+    CHECK(choose_timeline(parts, {}, "b").has_value() != is_of_copy);
+  }
+  const ChainRecord record{.oracles = {"a:1", "b:1"}};
+  CHECK(record.has_moved_to({"a:2", "b:2"}));
+  CHECK_FALSE(record.has_moved_to({"c:1", "b:1"}));
+  CHECK_FALSE(record.has_moved_to({}));
+}
+
 TEST_CASE("J31: a cluster knows its files after any kills, and no snapshot knows a later one") {
   for (uint32_t seed = 0; seed < 30; ++seed) {
     CAPTURE(seed);
