@@ -41,8 +41,7 @@ Result<Claim> Claim::take(Cluster& cluster, RangeId range) {
     const auto holder = meta.range(key, {});
     if (!holder) return std::unexpected(holder.error());
     if (cluster.now() >= deadline && !holder->entries.empty()) {
-      return fail(Code::try_again,
-                  fmt::format("the replicas of range {} are being changed by {}", range.value, holder->entries.front().value),
+      return fail(Code::try_again, fmt::format("the replicas of range {} are being changed by {}", range.value, holder->entries.front().value),
                   "try again when it is done");
     }
     if (auto waited = cluster.pause(claim_pause); !waited) return std::unexpected(waited.error());
@@ -108,8 +107,7 @@ Result<policy::RangeState> Driver::drive(RangeId range, const Choose& choose) {
     if (waits_) waits_(range, state ? waits_for : "for a leader");
     if (auto waited = cluster_.pause(pause_between_looks); !waited) return std::unexpected(waited.error());
   }
-  return fail(Code::try_again, fmt::format("range {} still waits {}", range.value, waits_for),
-              "run the command again to continue");
+  return fail(Code::try_again, fmt::format("range {} still waits {}", range.value, waits_for), "run the command again to continue");
 }
 
 Result<policy::RangeState> Driver::lead(RangeId range, ReplicaId replica, std::optional<proto::Epoch> epoch) {
@@ -123,13 +121,11 @@ Result<policy::RangeState> Driver::lead(RangeId range, ReplicaId replica, std::o
     }
     if (auto waited = cluster_.pause(pause_between_looks); !waited) return std::unexpected(waited.error());
   }
-  return fail(Code::try_again, fmt::format("leadership of range {} stays where it is", range.value),
-              "see that the node answers, and try again");
+  return fail(Code::try_again, fmt::format("leadership of range {} stays where it is", range.value), "see that the node answers, and try again");
 }
 
 Result<void> Driver::take(const policy::Step& step) {
-  return std::visit(
-      Overloaded{[&](const proto::ChangeReplicasRequest& r) { return send(r, r.start); },
+  return std::visit(Overloaded{[&](const proto::ChangeReplicasRequest& r) { return send(r, r.start); },
                  [&](const proto::LeadRequest& r) { return send(r, r.start); }, [](const auto&) { return Result<void>{}; }},
       step);
 }

@@ -13,10 +13,12 @@ namespace ddb::replica {
 namespace {
 
 constexpr Duration report_retry = std::chrono::milliseconds{100};
-constexpr Duration map_pause = std::chrono::milliseconds{100};          // from one reading of all of it to the next, at least
+constexpr Duration map_pause = std::chrono::milliseconds{100};  // from one reading of all of it to the next, at least
 constexpr Duration map_pause_for_each = std::chrono::microseconds{10};  // range: reading a large one takes a tenth of a core then
 
-std::string key_of(const proto::RangeInfo& info) { return proto::range_prefix + proto::meta_id(info.descriptor.id.value); }
+std::string key_of(const proto::RangeInfo& info) {
+  return proto::range_prefix + proto::meta_id(info.descriptor.id.value);
+}
 
 /// D4.
 bool newer(const proto::RangeInfo& mine, const proto::RangeInfo& theirs) {
@@ -108,8 +110,7 @@ void Reporter::read_map() {
   if (reading_map_ || now_ < next_map_) return;
   reading_map_ = true;
   next_map_ = now_ + map_pause;
-  calls_.call(proto::MetaRangeRequest{proto::range_prefix, prefix_end(proto::range_prefix)},
-              [this](const Result<proto::OracleReply>& reply) {
+  calls_.call(proto::MetaRangeRequest{proto::range_prefix, prefix_end(proto::range_prefix)}, [this](const Result<proto::OracleReply>& reply) {
                 reading_map_ = false;
                 const auto* got = reply ? std::get_if<env::MetaRange>(&*reply) : nullptr;
                 const RangeMap map{got == nullptr ? std::vector<MappedRange>{} : entries_of(*got)};

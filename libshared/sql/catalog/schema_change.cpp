@@ -33,8 +33,7 @@ std::vector<std::pair<uint64_t, uint32_t>> sure_columns_dropped(const Schema& be
     const auto at = after.tables.find(id);
     if (at == after.tables.end() || &at->second == &table) continue;
     for (const Column& column : table.columns)
-      if (column.generated != Generated::no && !column.unsure && at->second.column(column.id) == nullptr)
-        dropped.emplace_back(id, column.id);
+      if (column.generated != Generated::no && !column.unsure && at->second.column(column.id) == nullptr) dropped.emplace_back(id, column.id);
   }
   return dropped;
 }
@@ -53,8 +52,7 @@ Result<void> none_is_moving(const Schema& before, const Schema& after) {
     const auto at = after.tables.find(id);
     if (table.second.empty() || at == after.tables.end() || at->second == table) continue;
     if (is_regrouping(table))
-      return fail(Code::try_again, "table " + table.name + " is joining or leaving a group",
-                  "try again when that has finished; if its gateway is gone, upkeep or ddb-route finish does it");
+      return fail(Code::try_again, "table " + table.name + " is joining or leaving a group", "try again when that has finished; if its gateway is gone, upkeep or ddb-route finish does it");
     return fail(Code::try_again, "table " + table.name + " is being clustered by its new primary key",
                 "try again when that has finished; if its gateway is gone, upkeep or ddb-route finish does it");
   }
@@ -94,8 +92,7 @@ Result<void> SchemaChanger::execute(std::string_view ddl) {
   if (const auto key = parse_add_primary_key(ddl)) return add_primary_key(*key);
   if (const auto column = parse_alter_table(ddl)) return alter_table(*column);
   if (const auto index = find_unfinished(ddl)) return build(*index);
-  if (const ParsedStatement s = parse_statement(ddl); s.is(0, "REINDEX"))
-    return reindex(s.tokens.size() > 1 ? s.name(s.tokens.size() - 1) : "");
+  if (const ParsedStatement s = parse_statement(ddl); s.is(0, "REINDEX")) return reindex(s.tokens.size() > 1 ? s.name(s.tokens.size() - 1) : "");
   const auto done = run(ddl);
   if (!done) return std::unexpected(done.error());
   for (const uint64_t table : done->dropped_tables) {
@@ -145,8 +142,7 @@ Result<bool> SchemaChanger::doubt_dropped(const Schema& before, const Schema& af
 
 Result<void> SchemaChanger::forget_bridges() {
   const auto has_some = [](const Schema& schema) {
-    return std::ranges::any_of(schema.tables,
-                               [](const auto& entry) { return !entry.second.hidden.empty() || !entry.second.unwritten.empty(); });
+    return std::ranges::any_of(schema.tables, [](const auto& entry) { return !entry.second.hidden.empty() || !entry.second.unwritten.empty(); });
   };
   if (!has_some(*gateway_.schema())) return {};
   return publish([&](const Schema& before, Schema& after, Beside&) -> Result<bool> {
@@ -236,12 +232,8 @@ Result<SchemaChanger::Attempt> SchemaChanger::try_on_shadow(std::string_view ddl
   if (!shadow) return std::unexpected(shadow.error());
   auto after = (*shadow)->execute(ddl);
   if (!after) return std::unexpected(after.error());
-  Attempt attempt{.before = std::move(before),
-                  .after = std::move(*after),
-                  .new_indexes = {},
-                  .dropped_indexes = {},
-                  .dropped_tables = {},
-                  .grown_tables = {}};
+  Attempt attempt{.before = std::move(before), .after = std::move(*after), .new_indexes = {}, .dropped_indexes = {},
+                  .dropped_tables = {}, .grown_tables = {}};
   compare(attempt);
   std::map<std::string, Row> samples;
   for (const auto& name : attempt.grown_tables) {
@@ -316,8 +308,7 @@ Result<void> SchemaChanger::stamp(const Schema& before, Schema& after) {
 }
 
 /// A change that the shadow did not make, and that it learns of by being opened anew.
-Result<void> SchemaChanger::publish(
-    const std::function<Result<bool>(const Schema& before, Schema& after, Beside& beside)>& edit) {
+Result<void> SchemaChanger::publish(const std::function<Result<bool>(const Schema& before, Schema& after, Beside& beside)>& edit) {
   Place place;
   for (int attempt = 0; attempt < change_attempts_max; ++attempt) {
     place = queue_after(attempt);
@@ -391,13 +382,10 @@ std::optional<SchemaChanger::IndexRef> SchemaChanger::find_unfinished(std::strin
   const auto schema = gateway_.schema();
   const Table* table = schema->find_table_of_index(s.head.object.back());
   if (table == nullptr) return std::nullopt;
-  const auto index =
-      std::ranges::find_if(table->indexes, [&](const Index& one) { return same_name(one.name, s.head.object.back()); });
-  const bool unfinished =
-      index != table->indexes.end() && index->state != IndexState::public_;  // the primary key's is not listed
+  const auto index = std::ranges::find_if(table->indexes, [&](const Index& one) { return same_name(one.name, s.head.object.back()); });
+  const bool unfinished = index != table->indexes.end() && index->state != IndexState::public_;  // the primary key's is not listed
   if (!unfinished) return std::nullopt;
-  const bool says_the_same = find_word(s, {0, s.tokens.size()}, "EXISTS") < s.tokens.size() ||
-                             definition_of(s) == definition_of(parse_statement(index->sql));
+  const bool says_the_same = find_word(s, {0, s.tokens.size()}, "EXISTS") < s.tokens.size() || definition_of(s) == definition_of(parse_statement(index->sql));
   return says_the_same ? std::optional{IndexRef{table->id, index->id}} : std::nullopt;
 }
 
@@ -469,8 +457,7 @@ Result<void> SchemaChanger::fill(IndexRef ref) {
     const Schema next = is_next ? migrated(schema) : Schema{};
     const Schema& has_it = is_next ? next : schema;
     const Table& table = has_it.tables.at(ref.table);
-    auto watch =
-        resumed("index " + index->name, table, 2, guard, index->id, index->moved);  // rows are read, then entries are written
+    auto watch = resumed("index " + index->name, table, 2, guard, index->id, index->moved);  // rows are read, then entries are written
     if (!watch) return std::unexpected(watch.error());
     const std::atomic<bool> interrupted = false;
     watch->workers = options_.workers;
@@ -483,14 +470,12 @@ Result<void> SchemaChanger::fill(IndexRef ref) {
 namespace {
 
 /// Otherwise the work on the table is a migration's.
-bool has_job(const Schema& schema, uint64_t table) {
-  return schema.tables.contains(table) && has_unfinished_change(schema.tables.at(table));
-}
+bool has_job(const Schema& schema, uint64_t table) { return schema.tables.contains(table) && has_unfinished_change(schema.tables.at(table)); }
 
 }  // namespace
 
-Result<WorkWatch> SchemaChanger::resumed(std::string step, const Table& table, uint64_t passes,
-                                         std::function<Result<void>()> guard, uint64_t target, uint64_t version) {
+Result<WorkWatch> SchemaChanger::resumed(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard,
+                                         uint64_t target, uint64_t version) {
   auto watch = watched(std::move(step), table, passes, std::move(guard));
   if (!watch || !has_job(*gateway_.schema(), table.id)) return watch;
   const Bytes key = change_job_key(table.id);
@@ -503,8 +488,7 @@ Result<WorkWatch> SchemaChanger::resumed(std::string step, const Table& table, u
   return may ? watch : std::unexpected(may.error());
 }
 
-Result<WorkWatch> SchemaChanger::watched(std::string step, const Table& table, uint64_t passes,
-                                         std::function<Result<void>()> guard, const Table* copy) {
+Result<WorkWatch> SchemaChanger::watched(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, const Table* copy) {
   const auto schema = gateway_.schema();
   const bool is_job = has_job(*schema, table.id);
   WorkWatch watch{.guard = [this, is_job, key = change_job_key(table.id), allows = std::move(guard)] {
@@ -576,8 +560,7 @@ Result<void> SchemaChanger::alter_table(const AlterTable& wanted) {
     auto table = altered(wanted, before);
     if (!table) return std::unexpected(table.error());
     Table& changed = after.tables.edit(table->id);
-    if (table->sql == changed.sql && std::ranges::equal(table->indexes, changed.indexes, {}, &Index::sql, &Index::sql))
-      return false;
+    if (table->sql == changed.sql && std::ranges::equal(table->indexes, changed.indexes, {}, &Index::sql, &Index::sql)) return false;
     table->version = after.version;
     changed = std::move(*table);
     if (const auto free = none_is_moving(before, after); !free) return std::unexpected(free.error());
@@ -591,8 +574,7 @@ Result<void> SchemaChanger::reindex(std::string_view name) {
   for (const auto& [id, table] : schema->tables) {
     for (const Index& index : table.indexes) {
       const auto sorts_by = [&](const KeyColumn& column) { return same_name(name, collation_name(column)); };
-      const bool meant = name.empty() || same_name(name, table.name) || same_name(name, index.name) ||
-                         std::ranges::any_of(index.columns, sorts_by) ||
+      const bool meant = name.empty() || same_name(name, table.name) || same_name(name, index.name) || std::ranges::any_of(index.columns, sorts_by) ||
                          (same_name(name, "expressions") && index.has_expressions());
       if (!meant || table.text || !index.has_entries() || index.state != IndexState::public_) continue;
       if (auto done = mend({id, index.id}); !done) return done;
@@ -614,10 +596,7 @@ Result<void> SchemaChanger::mend(IndexRef ref) {
     const bool same = find(*latest, ref) != nullptr && latest->tables.at(ref.table).version == version;
     return same ? Result<void>{} : fail(Code::try_again, "the table was changed while its index was being rebuilt", "try again");
   };
-  if (auto done = mend_index(kv_, settled->schema, settled->schema.tables.at(ref.table), *index, options_.backfill_rows,
-                             {.guard = guard});
-      !done)
-    return done;
+  if (auto done = mend_index(kv_, settled->schema, settled->schema.tables.at(ref.table), *index, options_.backfill_rows, {.guard = guard}); !done) return done;
   const auto vouch = [&](Table& table, uint64_t) {
     const auto mended = std::ranges::find(table.indexes, ref.index, &Index::id);
     return mended != table.indexes.end() && !std::exchange(mended->knows_generated, true);
@@ -725,8 +704,7 @@ Result<uint64_t> SchemaChanger::fill_second(Rebuild rebuild) {
     return now().version == table.version ? Result<void>{} : given_up();
   };
   const auto watch = resumed("rebuild of " + table.name, table, 1, guard, table.second.front().rows, table.version);
-  const auto filled =
-      watch ? backfill_second(kv_, *schema, table, options_.backfill_rows, *watch) : std::unexpected(watch.error());
+  const auto filled = watch ? backfill_second(kv_, *schema, table, options_.backfill_rows, *watch) : std::unexpected(watch.error());
   if (!filled && !has_exchanged(now())) return std::unexpected(filled.error());  // else another gateway was faster
   return table.version;
 }

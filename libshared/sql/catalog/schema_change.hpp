@@ -47,10 +47,10 @@ struct MigrationTarget {
 
 /// A migration that is to be opened.
 struct MigrationOrder {
-  std::string name;                                                   // of its last file
-  std::vector<std::string> files;                                     // names of all
+  std::string name;                                                  // of its last file
+  std::vector<std::string> files;                                    // names of all
   std::function<Result<MigrationTarget>(const Schema& before)> next;  // may be asked again
-  std::vector<env::MetaOp> record{};                                  // written when it is opened
+  std::vector<env::MetaOp> record{};                            // written when it is opened
   MigrationAttempt::Fence fence{};
   std::function<Result<void>()> join{};  // called instead of `next` if a migration of this name is open; an error refuses it
 };
@@ -64,8 +64,7 @@ bool is_lasting_failure(const Error& error);
 /// Thread-safe: statements take turns.
 class SchemaChanger {
  public:
-  SchemaChanger(env::Kv& kv, GatewaySchema& gateway, Drafts& drafts, RowIds& row_ids, Statistics& statistics,
-                const CatalogOptions& options)
+  SchemaChanger(env::Kv& kv, GatewaySchema& gateway, Drafts& drafts, RowIds& row_ids, Statistics& statistics, const CatalogOptions& options)
       : kv_{kv}, gateway_{gateway}, drafts_{drafts}, row_ids_{row_ids}, statistics_{statistics}, options_{options} {}
 
   /// As Catalog::execute and Catalog::with_shadow.
@@ -79,11 +78,10 @@ class SchemaChanger {
   /// As Catalog::finish_change(), for indexes and a new primary key.
   Result<void> resume(uint64_t table);
   /// The watch for a `step` that goes through the table's rows `passes` times: it asks `guard`, keeps the job claimed, and tells the progress.
-  Result<WorkWatch> watched(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard,
-                            const Table* copy = nullptr);
+  Result<WorkWatch> watched(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, const Table* copy = nullptr);
   /// As watched(), for a backfill of `target` that counts while that has this `version`. It goes on from the job's checkpoint (JB6).
-  Result<WorkWatch> resumed(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard,
-                            uint64_t target, uint64_t version);
+  Result<WorkWatch> resumed(std::string step, const Table& table, uint64_t passes, std::function<Result<void>()> guard, uint64_t target,
+                            uint64_t version);
   /// As Catalog's.
   Result<void> commit(Draft& draft, const CommitRows& rows, bool placed);
   Result<void> follow(const Draft& draft);
