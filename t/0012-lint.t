@@ -8,7 +8,8 @@ test_retry=no
 
 first=763055b
 # Of the first release too, but git no longer finds them similar.
-older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp :!libshared/sql/schema/alter_table.cpp :!libshared/pg/type/types.cpp'
+older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp :!libshared/sql/schema/alter_table.cpp :!libshared/pg/type/types.cpp
+	:!libshared/sql/catalog/schema_store.cpp :!libshared/sql/catalog/schema_store.hpp'
 last=9988946f
 git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 clang_tidy=$(command -v clang-tidy-19) || test_skip_all 'no clang-tidy 19, the first that knows std::expected'
