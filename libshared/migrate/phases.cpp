@@ -201,8 +201,10 @@ Result<std::string> Phases::start(const std::vector<Migration>& migrations, bool
   const std::string& name = migrations.back().name;
   // A killed process, or release 0.4.0, may have left the name of the opposite direction. Its next run would be skipped.
   const std::string& first = migrations.front().checksum;
-  const std::string opposite = reverts.empty() ? first + "-down" : first.substr(0, first.rfind('-'));
-  if (auto forgot = sql::forget_outcome(world_.kv, transaction_of(world_.catalog, opposite)); !forgot)
+  const auto opposite = transaction_of(world_.catalog, reverts.empty() ? first + "-down" : first.substr(0, first.rfind('-')));
+  const auto left = sql::find_outcome(world_.kv, opposite);
+  if (!left) return std::unexpected(left.error());
+  if (auto forgot = left->known ? sql::forget_outcome(world_.kv, opposite) : Result<void>{}; !forgot)
     return std::unexpected(forgot.error());
   bool is_done = false;
   if (auto session = session_for(migrations, is_done); !session) return std::unexpected(session.error());
