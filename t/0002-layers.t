@@ -48,8 +48,7 @@ test_expect_success 'an include of a folder below is noticed' '
 '
 
 test_expect_success 'of the PostgreSQL layer, only the protocol sees wire messages' '
-	(cd "$top/libshared/pg" && grep -rl "^#include \"pg/wire/" .) | grep -vE "^[.]/(wire|protocol)/" >found
-	test_cmp /dev/null found
+	(cd "$top/libshared/pg" && grep -rl "^#include \"pg/wire/" .) >found && ! grep -vE "^[.]/(wire|protocol)/" found
 '
 
 # The exceptions write comments into statements that are run or shown, and never stored.
@@ -104,8 +103,7 @@ test_expect_success 'the cores ask the linker for nothing outside' '
 	test -s "$archive" &&
 	nm --undefined-only --demangle "$archive" >symbols &&
 	test -s symbols &&
-	sed -n "s/^ *U //p" symbols | sort -u | grep -E "$outside" >found
-	test_cmp /dev/null found
+	! sed -n "s/^ *U //p" symbols | sort -u | grep -E "$outside"
 '
 
 test_expect_success 'a clock in an archive would be noticed' '

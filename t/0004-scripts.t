@@ -27,6 +27,13 @@ for script in "$top"/t/*.t "$top"/t/lib/*.sh "$top/t/lib/machine" "$top/t/lib/sy
 	'
 done
 
+test_expect_success 'a case that discards a verdict is noticed' '
+	printf "test_set_up \047title\047 \047%s\047\n" "a && b; c" "test_cmp a b; c" "a && b || return; c" "a && b; s=\$?" "a; b \"&& ;\"; c" >planted &&
+	test "$(perl "$top/t/lib/chains.pl" planted | cut -d : -f 2 | xargs)" = "1 2"
+'
+
+test_expect_success 'no case does' 'perl "$top/t/lib/chains.pl" "$top"/t/*.t >broken && test_cmp /dev/null broken'
+
 test_expect_success 'the parts of ddb-setup are clean POSIX sh' 'shellcheck "$top"/scripts/setup.d/*'
 
 test_expect_success 'the completion is clean bash' '

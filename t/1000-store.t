@@ -33,7 +33,7 @@ restore() {
 }
 
 test_expect_success 'killed ten times while it writes: nothing acknowledged is lost' '
-	: >acknowledged &&
+	: >acknowledged || return
 	for life in 1 2 3 4 5 6 7 8 9 10; do
 		serve || return 1
 		(for i in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do

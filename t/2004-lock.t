@@ -46,8 +46,8 @@ test_expect_success 'a signal reaches the job' '
 
 test_expect_success 'without an oracle the job is ended before the lease may be over' '
 	rm -f ready && test_start long ddb-oracle lock --ttl 3s job sh -c ": >ready; trap \"\" TERM; while :; do date +%s.%N >last; sleep 0.05; done" &&
-	test_within 10 test -e ready && test_stop oracle KILL
-	killed=$(date +%s.%N)
+	test_within 10 test -e ready && test_expect_code 137 test_stop oracle KILL &&
+	killed=$(date +%s.%N) &&
 	{ wait "$(cat long.pid)"; test $? -eq 69; } && rm long.pid && grep "was lost" long.err &&
 	echo "$killed $(cat last)" | awk "{ exit !(\$2 - \$1 < 3) }"
 '

@@ -106,7 +106,7 @@ next_delay() {
 
 test_expect_success "$kills runs killed at any moment: the outcome is decided, and the rows agree with it" '
 	delay=0.03 &&
-	: >committed && : >aborted &&
+	: >committed && : >aborted || return
 	for kill in $(seq "$kills"); do
 		pay "kill-$kill" >script
 		ddb-route --txn-id "kill-$kill" script 2>/dev/null & echo $! >route.pid

@@ -105,7 +105,7 @@ test_expect_success 'a full disk is an I/O error, a reader that goes is no error
 test_expect_success 'a snapshot while everything changes: no transaction is seen in part' '
 	ddb-route -c "CREATE TABLE pair (id INTEGER PRIMARY KEY, n INT); INSERT INTO pair VALUES (1, 0), (1000, 0)" && ddb-split at pair 500 &&
 	{ i=0; while [ $i -lt 40 ]; do ddb-route -c "BEGIN; UPDATE pair SET n = n + 1 WHERE id = 1; UPDATE pair SET n = n - 1 WHERE id = 1000; COMMIT"; i=$((i + 1)); done & echo $! >writer.pid; } &&
-	for i in 1 2 3 4 5; do ddb-dump >"snap$i.sql" && rm -f snap.db && sqlite3 snap.db <"snap$i.sql" && test "$(sqlite3 snap.db "SELECT sum(n) FROM pair")" -eq 0 || return 1; done
+	for i in 1 2 3 4 5; do ddb-dump >"snap$i.sql" && rm -f snap.db && sqlite3 snap.db <"snap$i.sql" && test "$(sqlite3 snap.db "SELECT sum(n) FROM pair")" -eq 0 || return 1; done || return
 	wait "$(cat writer.pid)"; rm writer.pid
 '
 

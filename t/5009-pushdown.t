@@ -95,7 +95,7 @@ test_expect_success 'the replicas of one range add it up together, at one timest
 	test_within 30 answered_by_followers &&
 	echo "UPDATE long SET a = a + iif(id <= 150000, 1, -1) WHERE id IN (1 + :n * 7919 % 150000, 300000 - :n * 104729 % 150000)" >move.sql &&
 	test_start mover ddb-bench sql -c 1 -d 10m move.sql &&
-	for _ in $(seq 60); do echo "SELECT sum(a), count(*) FROM long;"; done | ddb-route --no-header --tsv | sort -u >out &&
+	for _ in $(seq 60); do echo "SELECT sum(a), count(*) FROM long;"; done | ddb-route --no-header --tsv | sort -u >out || return
 	test_stop mover KILL
 	printf "0\t300000\n" | test_cmp - out && test "$(ddb-route --no-header -c "SELECT count(*) FROM long WHERE a <> 0")" -gt 0
 '

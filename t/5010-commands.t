@@ -87,7 +87,7 @@ test_expect_success 'what a file cannot take is an error, and the output returns
 test_expect_success 'with .bail off a key that exists is its own statement'"'"'s error, also in a transaction' '
 	{ echo ".bail off" && echo "CREATE TABLE bail (id INTEGER PRIMARY KEY, p REFERENCES bail); INSERT INTO bail VALUES (1, NULL);" &&
 		echo "BEGIN; INSERT INTO bail VALUES (1, 1); INSERT INTO bail VALUES (2, 7); INSERT INTO bail VALUES (3, 1); COMMIT; SELECT id FROM bail;"; } >bail.sql &&
-	test_expect_code 1 ddb-route --list --no-header bail.sql >out 2>err; printf "1\n3\n" >expected && test_cmp expected out && cat err &&
+	test_expect_code 1 ddb-route --list --no-header bail.sql >out 2>err && printf "1\n3\n" >expected && test_cmp expected out && cat err &&
 	grep "bail.sql:3:8: UNIQUE" err && grep "bail.sql:3:40: FOREIGN KEY" err && test "$(wc -l <err)" -eq 2 && ddb-route -c "DROP TABLE bail"
 '
 

@@ -132,7 +132,7 @@ test_expect_consistent 'index and rows stay equal while ranges split and a node 
 		test_start "writer-$writer" sh -c "exec ddb-route --no-header --timeout 30s <$writer.sql" || return
 	done && goes_on && ddb-oracle put config/split_bytes 30000 && test_start auto ddb-split auto --every 500ms &&
 	test_within 60 index_is_cut && test_start check ddb-bench check --search --duration 6s --timeout 30s set && goes_on &&
-	cluster_kill "$(cluster_leader)" && goes_on && cluster_up && goes_on && wait "$(cat check.pid)" &&
+	cluster_kill "$(cluster_leader)" && goes_on && cluster_up && goes_on && wait "$(cat check.pid)" || return
 	for name in writer-1 writer-2 auto; do test_stop "$name"; done;
 	cat check.out check.err && grep -w ok check.out && ! grep differs writer-*.out && test "$(ask "PRAGMA integrity_check")" = ok &&
 	test "$(ask "SELECT count(*) FROM notes('\''the'\'')")" = "$(ask "SELECT count(*) FROM notes")" && cluster_down

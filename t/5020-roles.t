@@ -85,7 +85,7 @@ test_expect_success 'SE11: who guesses has to wait, others do not' '
 '
 
 test_expect_success 'SE12: the audit says who did what, and no password' '
-	remote boss boss -c "ALTER TABLE t SET (audit = true); CREATE VIEW v AS SELECT a FROM t; GRANT SELECT ON v TO ada; ALTER ROLE ada PASSWORD '\''hidden'\''" && remote ada hidden -c "SELECT count(*) FROM v" && remote ada hidden -c "CREATE TABLE x (a)";
+	remote boss boss -c "ALTER TABLE t SET (audit = true); CREATE VIEW v AS SELECT a FROM t; GRANT SELECT ON v TO ada; ALTER ROLE ada PASSWORD '\''hidden'\''" && remote ada hidden -c "SELECT count(*) FROM v" && ! remote ada hidden -c "CREATE TABLE x (a)" &&
 	cat audit.log && grep "log-in role=\"ada\" address=127.0.0.1 outcome=refused" audit.log && grep "role=\"boss\" address=127.0.0.1 kind=\"CREATE VIEW\" object=\"v\" outcome=ok" audit.log &&
 	test_expect_code 2 sql "eve\" address=10.9.9.9 outcome=ok x=\"" guess -c "SELECT 1" && ! grep "role=[^ ]*[^\"]\" address=10.9.9.9" audit.log && grep "role=\"eve\"\" address" audit.log && ! grep "role=eve address=10" gate.err &&
 	grep "role=\"ada\" .*kind=\"SELECT\" object=\"t\" outcome=ok" audit.log && grep "role=\"ada\" .*kind=\"CREATE TABLE\" object=\"x\" outcome=refused" audit.log && ! grep hidden audit.log gate.err

@@ -102,7 +102,7 @@ test_expect_success 'a node whose directory is lost comes back as another one, a
 	ddb-split drain 4 >out && ddb-split undrain 4 &&
 	cluster_kill node-2 && rm -rf "$cluster/node-2/data" && cluster_up && ddb-oracle stores --tsv >stores && cat stores &&
 	ddb-split drain 2 >out && cat out && for range in 1 2 3; do case ,$(nodes $range), in *,2,*) return 1 ;; esac; done &&
-	test "$(ddb-route --no-header -c "SELECT count(*), sum(id) FROM item")" = "3000	4501500" &&
+	test "$(ddb-route --no-header -c "SELECT count(*), sum(id) FROM item")" = "3000	4501500" || return
 	ddb-split check >checked; cat checked && test "$(cut -f 2 checked | sort -u | paste -sd " " -)" = "ok state"
 '
 

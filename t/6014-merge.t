@@ -64,7 +64,7 @@ test_expect_consistent 'split 16 ways and merged again, several times, under a l
 '
 
 test_expect_success 'killed in the middle, and run again' '
-	ddb-split even item 12 >/dev/null &&
+	ddb-split even item 12 >/dev/null || return
 	for wait in 0.03 0.05 0.07 0.09 0.11 0.13 0.15 0.17; do
 		test_start merge ddb-split merge "$(of item | head -n 1)" && sleep $wait
 		kill -KILL "$(cat merge.pid)" 2>/dev/null; wait "$(cat merge.pid)"; rm -f merge.pid
@@ -75,7 +75,7 @@ test_expect_success 'killed in the middle, and run again' '
 
 test_expect_success 'a node that is stopped: nothing is merged, and both halves serve' '
 	ddb-split at item 1000 2000 >/dev/null && before=$(list id | wc -l) && kill -STOP "$(cluster_pid node-3)" &&
-	test_expect_code 69 ddb-split merge "$(of item | head -n 1)" 2>err; cat err; grep "node 3 does not answer" err &&
+	test_expect_code 69 ddb-split merge "$(of item | head -n 1)" 2>err && cat err && grep "node 3 does not answer" err &&
 	rows_are_there && ddb-route -c "UPDATE item SET name = '\''x'\'' WHERE id IN (1, 3999)"; status=$?
 	kill -CONT "$(cluster_pid node-3)"; test "$status" -eq 0 && test_within 20 ranges_are "$before"
 '

@@ -25,7 +25,7 @@ test_expect_success 'hot: nothing is, and that is a table without rows' '
 test_expect_success 'hot: names the range that is asked too often, by what, and for how long' '
 	ddb-oracle put config/split_requests 20 &&
 	echo "SELECT name FROM item WHERE id = 700;" >read.sql && test_start reader ddb-bench sql -c 1 -d 300s read.sql && test_start recorder ddb-split hot --all --every 1s --tsv &&
-	is_hot() { ddb-split hot --tsv >out && test "$(column out start)" = 500 && column out above | grep -q requests && test "$(column out seconds)" -ge 20; }
+	is_hot() { ddb-split hot --tsv >out && test "$(column out start)" = 500 && column out above | grep -q requests && test "$(column out seconds)" -ge 20; } &&
 	test_within 60 is_hot && cat out &&
 	awk -F "\t" "NR == 1 { for (i = 1; i <= NF; i++) c[\$i] = i; next } { exit !(\$c[\"requests/s\"] > 20 && \$c[\"rows/s\"] > 20 && \$c[\"cpu\"] > 0 && \$c[\"out/s\"] > 100) }" out
 '
@@ -37,7 +37,7 @@ test_expect_success 'top: one table in a pipe, the hottest range first' '
 test_expect_success 'top: a screen on a terminal, until q; what users write stays text' '
 	ddb-route -c "CREATE TABLE \"$(printf "\033[31mred<b>")\" (id INTEGER PRIMARY KEY); INSERT INTO \"$(printf "\033[31mred<b>")\" VALUES (1), (2)" &&
 	ddb-split at --key "$(ddb-split where "$(printf "\033[31mred<b>")" 2 --json | sed "s/.*\"key\":\"\([0-9a-f]*\)\".*/\1/")" >/dev/null &&
-	(sleep 3; printf q) | TERM=xterm script -qec "stty rows 40 cols 200; ddb-split top" /dev/null >screen &&
+	(sleep 3 && printf q) | TERM=xterm script -qec "stty rows 40 cols 200; ddb-split top" /dev/null >screen &&
 	grep -q "disk used" screen && grep -q "item *500" screen && grep -qF "x1b[31mred<b>" screen && ! grep -qF "$(printf "\033[31m")" screen &&
 	tail -c 20 screen | grep -qF "$(printf "\033[?1049l")"
 '

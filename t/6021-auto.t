@@ -66,7 +66,7 @@ test_expect_success 'a threshold of nonsense is one clear line' '
 '
 
 test_expect_success 'SIGTERM ends it, and nobody looks after the ranges' '
-	test_stop auto && ddb-status "$cluster" >status; grep "Nobody looks after the ranges" status
+	test_stop auto && { ddb-status "$cluster" || :; } >status && grep "Nobody looks after the ranges" status
 '
 
 test_done

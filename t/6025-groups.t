@@ -90,7 +90,8 @@ test_expect_success 'GR9: the conditions of TPC-C hold while tables join and lea
 		{ cluster_kill "$victim" & test_within 120 pragma ungroup_tables "tpcc_district, tpcc_history, tpcc_new_order"; } &&
 		test_within 120 pragma spread_tables tpcc_history && test_within 120 pragma group_tables "tpcc($tenants)"
 	moved=$?
-	: >enough && wait $load
+	: >enough
+	wait $load
 	cat load && test $moved = 0 && test "$(pg "SELECT count(*) FROM tpcc_history")" -gt 600 &&
 	ddb-bench tpcc check && test "$(sql "PRAGMA integrity_check")" = ok
 '

@@ -86,7 +86,8 @@ test_expect_success 'J23: a feed has each change once, however often its table m
 test_expect_consistent 'GR6: transactions stay serializable while their tables are spread and grouped' '
 	{ ddb-bench check -c 2 -d 15s --timeout 2m >checked 2>&1; echo $? >status; } &
 	checker=$!
-	test_within 60 moves_of_checked_tables && while [ ! -e status ]; do moves_of_checked_tables | ddb-route >>moved; sleep 1; done
+	test_within 60 moves_of_checked_tables || return
+	while [ ! -e status ]; do moves_of_checked_tables | ddb-route >>moved; sleep 1; done
 	wait $checker
 	cat checked && test "$(cat status)" = 0 && grep -c bucket moved && grep -c ^checked moved
 '

@@ -55,7 +55,7 @@ test_expect_success 'a bad DDB_CLOCK is refused, and so is a bad setting' '
 
 test_expect_success 'they are off by default, and the status shows the stated errors' '
 	export DDB_CLOCK=2ms && cluster_up && state_is off &&
-	test_within 20 errors_between 2000 2000 && own_clocks 0 && ddb-status summary >out
+	test_within 20 errors_between 2000 2000 && own_clocks 0 && { ddb-status summary || :; } >out &&
 	grep "regional ones off; errors up to 2.0 ms; they would save" out
 '
 

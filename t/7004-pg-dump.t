@@ -143,6 +143,6 @@ test_expect_success 'dumps of PostgreSQL 17 and 18 load, and their virtual colum
 	! answer "SET transaction_timeout = 5" 2>err && grep "transaction_timeout is not supported" err
 '
 
-test_expect_success 'the cluster ends' 'kill "$pg_pid" && wait "$pg_pid"; cluster_down'
+test_expect_success 'the cluster ends' 'kill "$pg_pid" && { wait "$pg_pid" || :; } && cluster_down'
 
 test_done

@@ -104,7 +104,8 @@ test_expect_success 'whoever has it open keeps it from going back' '
 	ddb-sqlite run -- /usr/bin/python3 -c "
 import sqlite3, time
 con = sqlite3.connect(\"app.db\"); con.execute(\"SELECT 1\").fetchall(); open(\"open\", \"w\"); time.sleep(60)" & program=$!
-	test_within 20 test -e open && test_expect_code 75 ddb-sqlite return app.db 2>err && grep "programs have .*app.db open" err && kill $program; wait $program
+	test_within 20 test -e open && test_expect_code 75 ddb-sqlite return app.db 2>err && grep "programs have .*app.db open" err && kill $program || return
+	wait $program
 	ddb-sqlite run -- sqlite3 app.db "SELECT count(*) FROM item" >out && echo 3 >expected && test_cmp expected out
 '
 

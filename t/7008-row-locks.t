@@ -70,12 +70,13 @@ test_expect_success 'a row stays locked for longer than any timeout of the clust
 '
 
 test_expect_success 'SC13, SC14: five transactions add a column each, while five others create tables and roll back' '
-	storms= adds= && for i in 1 2 3 4 5; do
+	storms= adds= failed=0
+	for i in 1 2 3 4 5; do
 		port=$((i % 2 == 0 ? one : two))
 		yes "BEGIN; CREATE TABLE storm$i (x int); ROLLBACK;" | psql -Xq --port="$port" >/dev/null 2>"storm-$i" & storms="$storms $!"
 		sql --port="$port" -c BEGIN -c "ALTER TABLE stock ADD COLUMN c$i int" -c "CREATE TABLE made$i (x int)" -c COMMIT & adds="$adds $!"
 	done
-	failed=0 && for pid in $adds; do wait "$pid" || failed=1; done
+	for pid in $adds; do wait "$pid" || failed=1; done
 	answer "CREATE TABLE after_all (x int)" || failed=1
 	kill $storms && test "$failed" = 0 && cat storm-? >err && test_cmp /dev/null err &&
 	answer "SELECT c1, c2, c3, c4, c5 FROM stock, made1, made2, made3, made4, made5, after_all"

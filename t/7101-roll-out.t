@@ -78,7 +78,8 @@ test_expect_success 'the old schema is closed, and says since when to whom' '
 test_expect_success 'killed amid the work, it is gone on with, or taken back' '
 	ddb-route -c "INSERT INTO account (id, cents) SELECT value, value % 1000 FROM generate_series(1000, 60000)" &&
 	echo "CREATE INDEX by_cents ON account (cents, id); ALTER TABLE account RENAME TO accounts;" >migrations/0003-index.sql &&
-	test_start worker ddb-migrate start && sleep 0.3 && kill -KILL "$(cat worker.pid)"; wait "$(cat worker.pid)"; rm -f worker.pid
+	test_start worker ddb-migrate start && sleep 0.3 || return
+	kill -KILL "$(cat worker.pid)"; wait "$(cat worker.pid)"; rm -f worker.pid
 	ddb-migrate start && ddb-route --migration 0003-index -c "SELECT count(*) FROM accounts WHERE cents = 7" && ddb-migrate abort | grep aborted &&
 	ddb-route -c "SELECT count(*) FROM account" && ddb-migrate start --finish | grep done && test "$(ddb-route --no-header -c "PRAGMA integrity_check")" = ok
 '
@@ -108,7 +109,7 @@ test_expect_success 'what is done is taken back by its part down, and done again
 		ddb-migrate start --finish | grep done && ddb-route -c "SELECT extra FROM accounts LIMIT 1" &&
 		ddb-migrate revert 0006-extra && ddb-migrate pause && ddb-migrate status | grep paused && ddb-migrate resume && ddb-migrate run && ddb-migrate wait &&
 		ddb-migrate finish && ! ddb-route -c "SELECT extra FROM accounts LIMIT 1" && ! ddb-migrate list | grep extra || return
-	done; rm migrations/0006-extra.sql
+	done && rm migrations/0006-extra.sql
 '
 
 test_expect_success 'a new database begins with its migrations' '

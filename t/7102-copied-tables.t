@@ -48,7 +48,7 @@ test_expect_success 'in several ranges' 'ddb-split even person 3'
 
 test_expect_success 'it is copied while the old release works, by whoever is left to do it' '
 	release old 1 name "'\''First'\'' || ID || '\'' Last'\'' || ID" "name = '\''First'\'' || id || '\'' Last'\'' || id" &&
-	test_start old sh -c "exec ddb-route --migration 0001-base <old.sql" &&
+	test_start old sh -c "exec ddb-route --migration 0001-base <old.sql" || return
 	for time in 1 2 3; do
 		test_start worker ddb-migrate start && sleep "0.$((time * 3))" && kill -KILL "$(cat worker.pid)"; wait "$(cat worker.pid)"; rm -f worker.pid
 	done; ddb-migrate start >out && cat out && grep "0002-names" out && ddb-migrate status | grep "read new" &&

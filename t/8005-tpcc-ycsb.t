@@ -73,7 +73,8 @@ test_expect_success 'a missing record is an error that names its statement' '
 
 test_expect_success 'a server that does not answer is given up' '
 	kill -STOP "$pg_pid" && test_expect_code 69 ddb-bench ycsb c --timeout 200ms 2>err
-	kill -CONT "$pg_pid" && grep "no answer in time" err
+	status=$?
+	kill -CONT "$pg_pid" && test "$status" = 0 && grep "no answer in time" err
 '
 
 test_done

@@ -69,8 +69,7 @@ test_expect_success 'the refused directory still belongs to its own cluster' '
 cluster=$trash/cluster
 
 test_expect_success 'ddb-up: a taken port is told before anything starts' '
-	test_expect_code 73 ddb-up -p "$((cluster_base - 1))" -n 1 -m 1 third 2>err; cat err;
-	ls third
+	test_expect_code 73 ddb-up -p "$((${first_oracle##*:} - 1))" -n 1 -m 1 third 2>err && grep "in use" err && test ! -e third/oracle-1/pid
 '
 
 test_done

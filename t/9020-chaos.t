@@ -58,7 +58,7 @@ test_expect_success 'it kills nobody while a ddb-up is at work, as that of anoth
 	test_start beside ddb-chaos --duration 1 --calm 0 --down 0 --members route --kinds kill "$cluster" 8>&- &&
 	test_within 30 grep kill beside.out && sleep 1 && all_up
 	status=$?
-	flock --unlock 8 && exec 8>&-
+	flock --unlock 8 && exec 8>&- &&
 	wait "$(cat beside.pid)" && rm beside.pid && test "$status" -eq 0 && test "$(cat "$cluster"/route-?/pid)" != "$gateways"
 '
 

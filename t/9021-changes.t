@@ -49,7 +49,7 @@ test_expect_success 'a node and an oracle are replaced by new ones' '
 
 test_expect_success 'all is there, and the replicas agree' '
 	test "$(ddb-route --no-header -c "SELECT count(*), sum(id) FROM item")" = "1000	500500" &&
-	test_within 60 ddb-split check >checked; cat checked; test "$(cut -f 2 checked | sort -u | paste -sd " " -)" = "ok state"
+	test_within 60 ddb-split check >checked && cat checked && test "$(cut -f 2 checked | sort -u | paste -sd " " -)" = "ok state"
 '
 
 test_expect_success 'started from its directory, the cluster has the members that it had in the end' '

@@ -45,7 +45,8 @@ test_expect_success 'while a node is gone, too' '
 '
 
 test_expect_success 'a gateway killed amid CREATE INDEX: the same statement finishes it' '
-	test_start maker ddb-route -c "CREATE INDEX t_a ON t (a)" && sleep 0.1 && kill -KILL "$(cat maker.pid)" && wait "$(cat maker.pid)"; rm -f maker.pid
+	test_start maker ddb-route -c "CREATE INDEX t_a ON t (a)" && sleep 0.1 || return
+	kill -KILL "$(cat maker.pid)"; wait "$(cat maker.pid)"; rm -f maker.pid
 	ddb-route --timeout 60s -c "CREATE INDEX IF NOT EXISTS t_a ON t (a)" && fits &&
 	ddb-route -c "EXPLAIN QUERY PLAN SELECT b FROM t WHERE a = 5" >plan && cat plan && grep t_a plan
 '

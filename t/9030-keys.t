@@ -67,7 +67,7 @@ test_expect_success 'SE1: given keys a client speaks TLS or fails, and to nobody
 	port=$((cluster_base + 50)) && test_start plain ddb-route --listen "127.0.0.1:$port" && test_within 20 grep "serves on" plain.err && ddb-route -r "127.0.0.1:$port" -c "SELECT 1" &&
 	test_expect_code 65 ddb-route --certs keys/gate -r "127.0.0.1:$port" -c "SELECT 1" 2>err && cat err && grep "support TLS" err && mkdir none &&
 	test_expect_code 77 ddb-route --certs none -r "127.0.0.1:$port" -c "SELECT 1" 2>err && cat err && grep "there are no keys in none" err && DDB_CERTS=none ddb-route -r "127.0.0.1:$port" -c "SELECT 1" &&
-	test_stop plain; test_start impostor openssl s_server -accept "127.0.0.1:$port" -cert keys/ada.crt -key keys/ada.key -CAfile keys/ca.crt -quiet && test_within 10 listens "$port" &&
+	test_stop plain && test_start impostor openssl s_server -accept "127.0.0.1:$port" -cert keys/ada.crt -key keys/ada.key -CAfile keys/ca.crt -quiet && test_within 10 listens "$port" &&
 	test_expect_code 77 ddb-route --certs keys/gate -r "127.0.0.1:$port" -c "SELECT 1" 2>err && cat err && grep "certificate of a user" err && kill "$(cat impostor.pid)"
 '
 

@@ -109,7 +109,7 @@ test_expect_success 'the packages are installed in a fresh Debian, and it has al
 	mkdir fresh && mount -t tmpfs -o size=2g tmpfs fresh && debootstrap --variant=minbase --include=systemd "$codename" fresh/root "$mirror" &&
 	DPKG_DEB_COMPRESSOR_TYPE=none make -s -C "$top" -o all BUILD="$trash/build" deb >deb.log 2>&1 || { tail deb.log; return 1; }
 	cp build/*.deb fresh/root/root && echo "APT::Get::Assume-Yes yes;" >fresh/root/etc/apt/apt.conf.d/test && part part-1 fresh/root env &&
-	test "$(chroot fresh/root stat -c "%U %a" /etc/ddb/certs)" = "ddb 750" && rm fresh/root/root/*.deb &&
+	test "$(chroot fresh/root stat -c "%U %a" /etc/ddb/certs)" = "ddb 750" && rm fresh/root/root/*.deb || return
 	chroot fresh/root systemd-analyze --man=no verify ddb-oracle@1.service ddb-node@1.service ddb-route@1.service ddb-auto.service 2>said; cat said && ! grep ddb- said &&
 	cp shims/systemctl fresh/root/usr/local/sbin
 '
@@ -137,7 +137,7 @@ test_expect_success 'one that burnt' '
 '
 
 test_expect_success 'purged, the packages take their data along, but for those that a program works with' '
-	echo "apt purge ddb-server" >purge && kill "$(cat a/run/ddb-oracle@1.pid)" && test_within 30 test_gone "$(cat a/run/ddb-oracle@1.pid)" && on a purge >said 2>&1; cat said &&
+	echo "apt purge ddb-server" >purge && kill "$(cat a/run/ddb-oracle@1.pid)" && test_within 30 test_gone "$(cat a/run/ddb-oracle@1.pid)" && on a purge >said 2>&1 && cat said &&
 	grep "leaves /var/lib/ddb/node-1" said && test "$(ls a.disk)" = node-1 && test_within 30 answers 10.0.0.3 && test -e a.disk/node-1/state/data.mdb && test -e a/etc/ddb/certs/a.key &&
 	on b purge && test -z "$(ls b.disk)" && test ! -e b/etc/ddb/certs
 '

@@ -152,7 +152,7 @@ test_expect_success 'the logs tell of all that' '
 '
 
 test_expect_success 'most machines are lost: nothing is done in haste' '
-	cluster_kill node-1 && test_stop node-5 KILL; job recover; grep -e "try again after that" -e --yes said && test_expect_code 2 is_well
+	cluster_kill node-1 && ! test_stop node-5 KILL && { job recover || :; } && grep -e "try again after that" -e --yes said && test_expect_code 2 is_well
 '
 
 test_expect_success 'then the last node goes on alone' '
