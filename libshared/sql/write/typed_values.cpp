@@ -182,6 +182,10 @@ void TypedFunction::call(sqlite3_context* context, sqlite3_value** arguments) {
   if (!known->second) return sqlite3_result_value(context, arguments[0]);
   auto converted = known->second(view_of(arguments[0]));
   if (converted) return set_result(context, codec::to_view(*converted));
+  // SQLite's programs may keep times as numbers, of days or of seconds, and expect to read those again.
+  const int kind = sqlite3_value_type(arguments[0]);
+  if ((kind == SQLITE_INTEGER || kind == SQLITE_FLOAT) && converted.error().sqlstate == "22007")
+    return sqlite3_result_value(context, arguments[0]);
   error_ = std::move(converted.error());
   error_->error.message.insert(0, fmt::format("column {}: ", text(2)));
   sqlite3_result_error(context, error_->error.message.c_str(), -1);

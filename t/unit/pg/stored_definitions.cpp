@@ -32,16 +32,16 @@ std::string stored_as(std::string_view definition) {
 
 TEST_CASE("stored definitions: types, keys and DEFAULTs") {
   CHECK(stored_as("create unlogged table h(tid integer,filler char(22)) with (fillfactor=100) tablespace x") ==
-        "CREATE TABLE h (tid int, filler char(22))");
+        "CREATE TABLE h (/* pg types */ tid int, filler char(22))");
   CHECK(stored_as("CREATE TABLE public.t (id serial PRIMARY KEY, v text NOT NULL DEFAULT 'x'::text UNIQUE)") ==
-        "CREATE TABLE t (id INTEGER CONSTRAINT int4 NOT NULL PRIMARY KEY, v text NOT NULL DEFAULT 'x'); "
+        "CREATE TABLE t (/* pg types */ id INTEGER CONSTRAINT int4 NOT NULL PRIMARY KEY, v text NOT NULL DEFAULT 'x'); "
         "CREATE UNIQUE INDEX \"t_v_key\" ON \"t\" (v /* constraint */)");
   CHECK(stored_as("CREATE TABLE t (PRIMARY KEY (id), id bigint GENERATED ALWAYS AS IDENTITY)") ==
-        "CREATE TABLE t (id INTEGER DEFAULT (NULL /* identity always */), PRIMARY KEY (id))");
+        "CREATE TABLE t (/* pg types */ id INTEGER DEFAULT (NULL /* identity always */), PRIMARY KEY (id))");
   CHECK(stored_as("CREATE TABLE t (\"C\" bigserial, index int[])") ==
-        "CREATE TABLE t (\"C\" BIGINT NOT NULL DEFAULT (nextval('\"t_C_seq\"')), \"index\" _int4)");
+        "CREATE TABLE t (/* pg types */ \"C\" BIGINT NOT NULL DEFAULT (nextval('\"t_C_seq\"')), \"index\" _int4)");
   CHECK(stored_as("CREATE TABLE t (a timestamp(3) with time zone DEFAULT now(), c text DEFAULT upper('x'))") ==
-        "CREATE TABLE t (a timestamptz(3) DEFAULT current_timestamp, c text DEFAULT (upper('x')))");
+        "CREATE TABLE t (/* pg types */ a timestamptz(3) DEFAULT current_timestamp, c text DEFAULT (upper('x')))");
   CHECK(stored_as("ALTER TABLE ONLY t ALTER id SET DEFAULT nextval('public.s'::regclass), ALTER a SET DATA TYPE int[]") ==
         "ALTER COLUMN id SET DEFAULT (nextval('public.s')); ALTER COLUMN a TYPE _int4");
   CHECK(stored_as("CREATE INDEX ON t (a varchar_pattern_ops, lower(b) DESC NULLS LAST) INCLUDE (c) WHERE a > $$x$$") ==
@@ -52,7 +52,7 @@ TEST_CASE("stored definitions: types, keys and DEFAULTs") {
 TEST_CASE("stored definitions: expressions compute as in a query, by what every connection has") {
   CHECK(stored_as("CREATE TABLE t (a int, p numeric, s varchar(5), CHECK (a / 2 + 1 < p * 1.5 AND lower(s) LIKE 'a%'))")
             .ends_with("AND pg_lower(s) GLOB /* pg: $1 / 2 + 1 < $2 * 1.5 AND lower($3) LIKE 'a%' */ 'a*'))"));
-  CHECK(stored_as("CREATE TABLE t (a int CHECK (a % 2 = 0))") == "CREATE TABLE t (a int CHECK (a % 2 = 0))");
+  CHECK(stored_as("CREATE TABLE t (a int CHECK (a % 2 = 0))") == "CREATE TABLE t (/* pg types */ a int CHECK (a % 2 = 0))");
   CHECK(stored_as("CREATE TABLE t (s text CHECK (s <> current_user))") == "0A000");
   CHECK(stored_as("CREATE INDEX ON t USING gin (to_tsvector(s))") == "42P17");
   CHECK(stored_as("CREATE TABLE t (a int CHECK (sum(a) > 0))") == "42803");
@@ -90,9 +90,10 @@ TEST_CASE("stored definitions: in SQLite's dialect types and DEFAULTs mean the s
   CHECK(stored_as("CREATE VIEW v AS SELECT a FROM later ORDER BY a").ends_with("SELECT a AS a FROM later ORDER BY a NULLS LAST"));
   // PostgreSQL's grammar takes these, as other operators.
   CHECK(stored_as("CREATE TABLE t (a text, CHECK (`a` + 1 > 0), CHECK (a == 'x' || a))") ==
-        "CREATE TABLE t (a text, CHECK (a + 1 > 0), CHECK (a = 'x' || a))");
-  CHECK(stored_as("CREATE TABLE t (a DATETIME DEFAULT (datetime('now')) CHECK (a <> ''), b BLOB CHECK (typeof(b) = 'blob'))") ==
-        "CREATE TABLE t (a datetime DEFAULT (datetime('now')) CHECK (a <> ''), b blob CHECK (typeof(b) = 'blob'))");
+        "CREATE TABLE t (/* pg types */ a text, CHECK (a + 1 > 0), CHECK (a = 'x' || a))");
+  CHECK(
+      stored_as("CREATE TABLE t (a DATETIME DEFAULT (datetime('now')) CHECK (a <> ''), b BLOB CHECK (typeof(b) = 'blob'))") ==
+      "CREATE TABLE t (/* pg types */ a datetime DEFAULT (datetime('now')) CHECK (a <> ''), b blob CHECK (typeof(b) = 'blob'))");
   CHECK(stored_as("ALTER TABLE t ADD q, ADD s integer AS (n + 1), ALTER n COMMENT 'n'") ==
         "ADD COLUMN q; ADD COLUMN s int AS (n + 1); ALTER n comment 'n'");
 }

@@ -167,7 +167,7 @@ TEST_CASE("typed tables: each form of statement converts") {
       }
     }
     CHECK(talk.in_sqlite("INSERT INTO t SELECT 1").ends_with("table t has 2 columns but 1 values were supplied"));
-    CHECK(talk.in_sqlite("INSERT INTO t VALUES (8, NULL), (9, 1706688000)").starts_with("22007 column at: the number"));
+    CHECK(talk.in_sqlite("INSERT INTO t VALUES (8, NULL), (9, 'soon')").starts_with("22007 column at: "));
     CHECK(rows(talk, "SELECT count(*) FROM t") == "1");
   }
 }
@@ -190,6 +190,8 @@ TEST_CASE("typed tables: defaults, triggers that set values, and changes of colu
   CHECK(rows(talk, "PRAGMA type_check") == "");
   CHECK(rows(talk, "SELECT b FROM t ORDER BY b") == "f f f t t");
   CHECK(talk.in_sqlite("ALTER TABLE t ADD u uuid DEFAULT 'x'").contains("column u: invalid input"));
+  CHECK(talk.in_sqlite("UPDATE t SET day = 1706688000") == "");
+  CHECK(rows(talk, "PRAGMA type_check").ends_with("column day: the number 1706688000 is no date"));
 }
 
 TEST_CASE("typed tables: copies and partitions of one are typed, and tables in SQLite's dialect are not") {
