@@ -1,10 +1,13 @@
-// Segments of backups, plain and encrypted, with checksums that fit; keys; names of their files; cursors of feeds; what ranges say of changes.
+// Segments of backups, plain and encrypted, with checksums that fit; keys; names of their files; cursors of feeds; what ranges say of changes;
+// times and keys as people write them.
 #include <utility>
 
 #include "backup/cursor.hpp"
 #include "backup/directory.hpp"
 #include "backup/format.hpp"
 #include "codec/crc.hpp"
+#include "codec/pasted_text.hpp"
+#include "codec/time_text.hpp"
 #include "fuzz/fuzz.hpp"
 #include "proto/changes.hpp"
 
@@ -65,6 +68,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     DDB_ASSERT(backup::decode_cursor(backup::encode_cursor(*cursor)) == cursor);
   (void)proto::changes_wanted(bytes);
   fuzz::check_message<proto::KeyChanges>(bytes);
+  fuzz::check_message<backup::MetadataDelta>(bytes);
+  (void)codec::parse_date_time(bytes);
+  if (const auto age = codec::parse_age(bytes)) DDB_ASSERT(age->count() >= 0);
+  (void)codec::with_pem_lines(codec::plain_text(bytes));
   return 0;
 }
 
@@ -74,6 +81,12 @@ std::vector<Bytes> fuzz::seeds() {
           test_key().text(),
           test_key().public_key().text(),
           backup::Part{backup::Kind::incr, Timestamp{5}, Timestamp{1ULL << 56}}.name(),
+          backup::Part{backup::Kind::full, {}, Timestamp{9}, 0, backup::Timeline{0x5d1c0a7e}}.name(),
+          codec::encode(backup::MetadataDelta{{{{"key", "value"}}, {"gone"}, std::vector<Bytes>{"kept"}}}),
+          "2027-01-31 13:00:00.123456+01:00",
+          "Sun Jan 31 01:00:00 PM CET 2027",
+          "1.5 hours 30m ago",
+          "\ufeff-----BEGIN KEY----- a2V5 -----END KEY-----\r\n",
           backup::encode_cursor({.at = Timestamp{7}, .followed = {{sql::Table{}}, {}}}),
           proto::select_changes(Timestamp{3}),
           codec::encode(proto::KeyChanges{{{Timestamp{4}, "value"}}, "before", true})};
