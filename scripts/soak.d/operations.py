@@ -7,6 +7,7 @@ that blocks another. If it raises TryAgain, it is called again. It changes no ro
 import signal
 import time
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from itertools import pairwise
 from pathlib import Path
 from random import Random
@@ -16,6 +17,7 @@ from bucket import BUCKET
 from checker import INSPECT
 from harness import Fault, TryAgain
 from model import COLUMNS, SHOPS, TABLES
+from pg_session import PgSession, SqlError
 from processes import Service, run_offline, started
 from world import World
 
@@ -83,9 +85,35 @@ def typed_keys(world: World, random: Random) -> None:
     world.cluster.pg_sql(f"INSERT INTO spans SELECT i, i * interval '1 day' {series}")
     world.cluster.pg_sql("CREATE UNIQUE INDEX IF NOT EXISTS by_span ON spans (span)")
     world.cluster.pg_sql(f"INSERT INTO spans SELECT -i, i * interval '24 hours' {series}")
+    world.cluster.sql("INSERT OR IGNORE INTO spans VALUES (0, 'P2D')")
     if (found := world.cluster.pg_sql("SELECT count(*) FROM spans WHERE span > '0'")) != [(rows,)]:
         raise Fault(f"a unique index of {rows} intervals has {found} entries")
     world.cluster.pg_sql("DROP TABLE IF EXISTS spans")
+
+
+def book_twice(world: World, random: Random) -> None:
+    """The first client holds its lock for seconds, so that kills and moves can take it away."""
+    name = world.cluster.new_name("seat")
+    world.cluster.pg_sql("CREATE TABLE IF NOT EXISTS seats (name text PRIMARY KEY, of_seat text)")
+    world.cluster.pg_sql(f"INSERT INTO seats VALUES ('{name}') ON CONFLICT DO NOTHING")
+    bookings = f"FROM seats WHERE of_seat = '{name}'"
+
+    def book(session: PgSession, client: int) -> None:
+        session.run(f"BEGIN ISOLATION LEVEL {random.choice(['READ COMMITTED', 'SERIALIZABLE'])}; SET LOCAL lock_timeout = '1s'")
+        session.run(f"SELECT 1 FROM seats WHERE name = '{name}' FOR UPDATE")
+        session.run(f"INSERT INTO seats SELECT '{name} {client}', '{name}' WHERE NOT EXISTS (SELECT {bookings})")
+
+    with world.cluster.session() as first, world.cluster.session() as second:
+        book(first, 1)
+        world.harness.sleep(random.uniform(1, 4))
+        with suppress(SqlError):
+            book(second, 2)
+            second.run("COMMIT")
+        with suppress(SqlError):
+            first.run("COMMIT")
+    if world.cluster.pg_sql(f"SELECT count(*) {bookings}") == [(2,)]:
+        raise Fault(f"two transactions have locked {name}, and both have booked it")
+    world.cluster.pg_sql("DROP TABLE IF EXISTS seats")
 
 
 def fragments(world: World, random: Random) -> None:
@@ -307,7 +335,8 @@ OPERATIONS = {
     "rebuild": Operation(rebuild, "change a column's type, which rewrites its table"),
     "migrate": Operation(migrate, "start a migration that copies a table, switch a gateway, and finish or abort"),
     "bulk": Operation(bulk, "load and change a table in transactions that spill, and drop it"),
-    "typed-keys": Operation(typed_keys, "index intervals, and insert equal ones that have other texts"),
+    "typed-keys": Operation(typed_keys, "index intervals, and insert equal ones that have other texts, in both dialects"),
+    "locks": Operation(book_twice, "let two transactions lock one seat, and book it if it is free"),
     "fragments": Operation(fragments, "run a query in fragments and unsplit, at one timestamp"),
     "group": Operation(group, "move tables into a group"),
     "ungroup": Operation(ungroup, "move tables out of their groups"),
