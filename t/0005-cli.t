@@ -23,6 +23,14 @@ for main in "$top"/tools/*/main.cpp; do
 	'
 done
 
+for script in "$top"/scripts/ddb-*; do
+	name=${script##*/}
+	test_expect_success "$name --version: its name, and the release of the programs" '
+		ddb-node --version | sed -n "1s/^ddb-node /$name /p" >expected && test -s expected &&
+		"$script" --version >out 2>err && head -n 1 out | test_cmp expected - && test_cmp /dev/null err
+	'
+done
+
 test_expect_success 'a number that is none, or too large, is named with what fits' '
 	test_expect_code 64 ddb-oracle revoke x 2>err && grep "^ddb-oracle: .*lease: \"x\" is not a number from 0 to 18446744073709551615" err &&
 	test_expect_code 64 ddb-bench kv --clients 5000000000 2>err && grep "^ddb-bench: .*\"5000000000\" is not a number from" err
