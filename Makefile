@@ -103,7 +103,7 @@ FUZZERS    := $(addprefix $(BUILD)/fuzz-,$(filter-out main,$(patsubst t/fuzz/%.c
 UNIT_DIRS  := $(sort $(patsubst t/unit/%/,%,$(dir $(wildcard t/unit/*/*.cpp))))
 BINS       := $(addprefix $(BIN)/,$(TOOLS)) $(if $(filter build,$(BUILD)),,$(addprefix $(BIN)/,$(notdir $(wildcard scripts/ddb-*))))
 
-.PHONY: all tuned tests check quick lint sim mutants fuzz san install uninstall clean rewrite sqlite dist FORCE
+.PHONY: all tuned tests check quick lint sim mutants fuzz san install uninstall clean rewrite sqlite html dist FORCE
 .SECONDARY:
 
 all: $(BINS)
@@ -316,6 +316,10 @@ install: all $(filter tuned sqlite,$(MAKECMDGOALS))
 	install -D -m 644 -t $(datadir)/units scripts/debian/units/*
 	install -m 644 scripts/completion.bash $(completionsdir)/ddb
 	for command in $(COMMANDS); do ln -sf ddb $(completionsdir)/$$command; done
+
+# The manual for a browser: build/html/index.html.
+html:
+	$(call say,HTML,$(BUILD)/html/index.html) rm -rf $(BUILD)/html && scripts/render-manual $(BUILD)/html
 
 # In the archive, these tools are one file (tools/multi-call).
 MULTI_CALL := changes console dump migrate split sqlite status

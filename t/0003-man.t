@@ -59,6 +59,33 @@ test_expect_success 'a reference to a section finds it on the same page' '
 	test_cmp /dev/null missing
 '
 
+test_expect_success 'ddb(7) lists every other page once' '
+	ls "$top/man" | grep "^ddb-.*[.][1-8]\$" | sort >pages &&
+	sed -n "s/^[.]It Xr \([a-z-]*\) \([1-8]\) .*/\1.\2/p" "$top/man/ddb.7" | sort | test_cmp pages -
+'
+
+test_expect_success 'make html renders every page, and the index links to it' '
+	make -s -C "$top" BUILD="$trash/build" html &&
+	while read -r page; do
+		grep -q "</html>" "build/html/$page.html" && grep -qF "href=\"$page.html\"" build/html/index.html || echo "$page"
+	done <pages >missing &&
+	test_cmp /dev/null missing
+'
+
+# broken_links DIR: the links of its HTML files that lead to no file, or to no anchor.
+broken_links() {
+	(cd "$1" && perl -0777 -ne '
+		$anchors{"$ARGV#$1"} = 1 while / id="([^"]*)"/g;
+		$links{($1 || $ARGV) . $2} = $ARGV while / href="(?!https:)([^"#]*)([^"]*)"/g;
+		END { print "$links{$_}: $_\n" for grep { !$anchors{$_} && !-f } sort keys %links }' -- *.html)
+}
+
+test_expect_success 'every link of the HTML works, and a broken one would be noticed' '
+	broken_links build/html >broken && test_cmp /dev/null broken &&
+	echo "<a href=\"gone.html\"><a href=\"index.html#GONE\"><a href=\"#NAME\">" >build/html/bad.html &&
+	test "$(broken_links build/html | wc -l)" = 3
+'
+
 # examples MODE: the literal blocks, displays and quotations of all pages, as mdoc or as the text that was meant. Lines with a macro are left out.
 examples() {
 	perl -lne '

@@ -7,6 +7,7 @@ test_seconds=900
 if [ -z "${DDB_ARCHIVE-}" ]; then
 	[ -e "$top/build/sqlite/lib/libsqlite3.so.0" ] || test_skip_all 'no pinned SQLite: scripts/check fetches it where micromamba is'
 	command -v patchelf >/dev/null || test_skip_all 'no patchelf'
+	command -v mandoc >/dev/null || test_skip_all 'no mandoc'
 	test_expect_success 'the archive is made' 'make -s -C "$top" -o all -o tuned BUILD="$trash/build" dist'
 	DDB_ARCHIVE=$(echo "$trash"/build/ddb-*.tar.gz)
 fi
@@ -38,7 +39,7 @@ else
 fi
 
 test_expect_success 'each program answers to its name, also by a symbolic link' '
-	for name in backup bench changes console dump migrate move node oracle route split sqlite status; do
+	for name in backup bench changes console dump migrate move node oracle route split sqlite status chaos down keys setup slt up; do
 		ln -sf "$ddb/bin/ddb-$name" link && ./link --version | grep "^ddb-$name " || return
 	done && cp "$ddb/bin/ddb-dump" "$ddb/bin/renamed" && test_expect_code 64 renamed
 '
@@ -49,7 +50,11 @@ test_expect_success 'its SQLite is a current one' '
 '
 
 . "$top/t/lib/tutorial.sh"
-test_expect_success 'the tutorial does what it says' 'tutorial_holds "$ddb"'
+test_expect_success 'the tutorial does what it says' 'tutorial_holds "$ddb" share/man/man7'
+
+test_expect_success 'it has the manual as HTML, and the links of its README lead there' '
+	test -s "$ddb/share/doc/ddb/html/index.html" && readme_links_hold "$ddb"
+'
 
 test_expect_success 'keys are made, and serve' '
 	ddb-keys -d keys authority && ddb-keys -d keys member m 127.0.0.1 && address=127.0.0.1:$(cluster_free_base) &&
