@@ -24,7 +24,7 @@ write() {
 
 test_set_up 'a cluster that is saved to a bucket' '
 	bucket_mock s3 && export AWS_ENDPOINT_URL="http://$bucket_address" && echo old >s3/token && cluster_up -n 1 -m 1 && ddb-route -c "CREATE TABLE t (a)" &&
-	auto one && test_within 60 grep "is checked" one.err && is_content && { ddb-status summary || :; } | grep "^backup .*full .* ago, checked .* ago, pruned"
+	auto one && test_within 60 grep "is checked" one.err && is_content && { ddb-status summary || :; } | grep "^chain .*full .* ago, checked .* ago, pruned"
 '
 
 test_expect_success 'a prune that fails is named while increments succeed' '

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <ranges>
 
 #include "base/brief.hpp"
 #include "cli/text.hpp"
@@ -78,6 +77,19 @@ std::string keys_fact(const ClusterHealth& health) {
   return fmt::format("the first ends in {}: {}", brief_time(std::chrono::seconds{first.at - health.now}), first.whose);
 }
 
+/// Of the destination that has the latest backup.
+std::string backup_steps_fact(const ClusterHealth& health) {
+  if (health.backup_reports.empty()) return {};
+  const proto::BackupReport& report = health.backup_reports.front();
+  std::string steps;
+  for (const auto& [name, step] :
+       {std::pair{"full backup", &report.full}, std::pair{"checked", &report.check}, std::pair{"pruned", &report.prune}}) {
+    const std::chrono::seconds age{health.now - static_cast<int64_t>(step->succeeded.millis() / 1000)};
+    if (step->succeeded) steps += fmt::format("{}{} {} ago", steps.empty() ? "" : ", ", name, brief_time(age));
+  }
+  return steps;
+}
+
 }  // namespace
 
 bool is_unknown(const ClusterHealth& health) { return health.no_metadata && health.no_metadata->code == Code::refused; }
@@ -147,6 +159,7 @@ std::vector<std::pair<std::string, std::string>> facts_of(const ClusterHealth& h
     facts.emplace_back("versions", versions_fact(health));
     facts.emplace_back("release", release_fact(health));
     facts.emplace_back("backup", backup_fact(health));
+    if (const std::string steps = backup_steps_fact(health); !steps.empty()) facts.emplace_back("chain", steps);
     if (health.clocks && keeper::matter_here(*health.clocks)) facts.emplace_back("clocks", keeper::clocks_fact(*health.clocks));
   }
   facts.emplace_back("keys", keys_fact(health));
@@ -157,18 +170,10 @@ std::string backup_fact(const ClusterHealth& health) {
   if (!health.backup) return "none is recorded: see ddb-oncall(7)";
   const auto& [at, kind, bytes, is_suspect] = *health.backup;
   if (kind == "none") return "none can be restored: a file is missing";
-  std::string steps;
-  for (const proto::BackupReport& report : health.backup_reports | std::views::take(1)) {
-    for (const auto& [name, step] :
-         {std::pair{"full", &report.full}, std::pair{"checked", &report.check}, std::pair{"pruned", &report.prune}}) {
-      const std::chrono::seconds age{health.now - static_cast<int64_t>(step->succeeded.millis() / 1000)};
-      if (step->succeeded) steps += fmt::format("{} {} {} ago", steps.empty() ? ";" : ",", name, brief_time(age));
-    }
-  }
   return fmt::format(
-      "{} ago ({}), restores up to {}Z{}", brief_time(std::chrono::seconds{health.now - at}),
+      "{} ago ({}), restores up to {}Z", brief_time(std::chrono::seconds{health.now - at}),
       kind == "broken" ? "a later file is missing" : kind + ", " + brief_size(bytes) + (is_suspect ? ", suspect" : ""),
-      cli::utc(static_cast<uint64_t>(at) * 1000).substr(0, sizeof "2026-01-31T12:00:00" - 1), steps);
+      cli::utc(static_cast<uint64_t>(at) * 1000).substr(0, sizeof "2026-01-31T12:00:00" - 1));
 }
 
 }  // namespace ddb::status
