@@ -127,7 +127,8 @@ void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::
     const bool is_repeated = &*std::ranges::find(facts.backups, report.destination, &proto::BackupReport::destination) != &report;
     for (const auto& [step, time] : {std::pair{"restorable", report.restorable()}, std::pair{"full", report.full.succeeded},
                                      std::pair{"check", report.check.succeeded}, std::pair{"prune", report.prune.succeeded}}) {
-      if (time && !is_repeated) out.sample({{"destination", report.destination}, {"step", step}}, time.millis() / 1000);
+      const uint64_t seconds = time.millis() / 1000;
+      if (time && !is_repeated) out.sample({{"destination", report.destination}, {"step", step}}, seconds);
     }
   }
 }
