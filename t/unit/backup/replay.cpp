@@ -88,6 +88,7 @@ TEST_CASE("J14: a write between the reading of the definitions and that of the j
 }
 
 TEST_CASE("J33: a delta applies to the end of the segment before, whatever its journal has done") {
+  using namespace ddb::backup;
   Replay replay;
   replay.pass({.definitions = Metadata{{"a", "1"}, {"b", "1"}, {"c", "1"}}, .numbers = {{"m", "1"}, {"n", "1"}}});
   replay.apply({.ops = {{"a", std::nullopt, "z", {}}, {"x", "1", {}, {}}}});
