@@ -36,12 +36,13 @@ test_expect_success 'a script that ends early is no success' '
 	grep "^not ok - .* ended before test_done" said && ! grep "^1[.][.]" said
 '
 
+# On a busy machine, the limit may pass before the script has started its process.
 test_expect_success 'a script that hangs is ended, and what it started with it' '
-	test_seconds=1 && export test_seconds &&
-	test_expect_code 124 inner "test_start s sleep 77; cat s.pid; sleep 77; test_done" &&
-	test_within 5 test_gone "$(head -n 1 said)"
+	for limit in 1 5 25; do
+		test_seconds=$limit test_expect_code 124 inner "test_start s sleep 777; cat s.pid; sleep 777; test_done" || return
+		if pid=$(grep -xE "[0-9]+" said); then break; fi
+	done && test -n "$pid" && test_within 5 test_gone "$pid"
 '
-unset test_seconds
 
 test_expect_success 'processes and files of a test are gone after it' '
 	inner "test_start s sleep 88; cat s.pid; pwd; test_done" &&
@@ -50,7 +51,7 @@ test_expect_success 'processes and files of a test are gone after it' '
 '
 
 test_expect_success 'a process that has got the id of an ended one is left alone' '
-	test_start other sleep 99 && inner "cp \"$trash/other.pid\" . && touch -d \"1 minute ago\" other.pid; test_done" &&
+	test_start other sleep 999 && inner "cp \"$trash/other.pid\" . && touch -d \"1 hour ago\" other.pid; test_done" &&
 	test_expect_code 143 test_stop other
 '
 
@@ -70,25 +71,27 @@ summary_is() {
 	rm -rf suite/t/*.t suite/*.ran && tail -n $# said >last && printf '%s\n' "$@" | test_cmp - last && return "$status"
 }
 
-test_expect_success 'a case or a set-up that passes only alone is named as flaky, and fails no run' '
-	plant a "test_expect_consistent sum true; test_expect_success wait flaky" &&
-	plant b "test_set_up start flaky; test_expect_success sum \"test \$test_failed = 0\"" test_retry=no &&
-	summary_is 0 "t/a.t: FLAKY, passed only when retried: not ok 2 - wait" "t/b.t: FLAKY, passed only when retried: not ok 1 - start" \
-		"2 passed, 0 failed, 0 skipped"
+test_expect_success 'a set-up that passes only alone is named as flaky, and fails no run' '
+	plant a "test_expect_success sum true; test_set_up start \"flaky || exit\"" &&
+	plant b "test_set_up start flaky; test_expect_success sum \"test \$test_failed = 0\"" &&
+	summary_is 0 "t/a.t: FLAKY, passed only when retried: not ok - t/a.t ended before test_done" \
+		"t/b.t: FLAKY, passed only when retried: not ok 1 - start" "2 passed, 0 failed, 0 skipped"
 '
 
-test_expect_success 'what fails twice has failed' '
-	plant a "test_expect_success no false" && summary_is 1 "t/a.t: FAILED twice: not ok 1 - no" "0 passed, 1 failed, 0 skipped"
+test_expect_success 'a set-up that fails twice has failed' '
+	plant a "test_set_up no false" && summary_is 1 "t/a.t: FAILED twice: not ok 1 - no" "0 passed, 1 failed, 0 skipped"
 '
 
-test_expect_success 'a verdict on consistency is not retried: of a file, of a case, before a set-up, broken off, or killed' '
-	plant a "test_expect_success sum flaky" test_retry=no && plant b "test_expect_consistent sum flaky; test_set_up start false" &&
-	plant c "test_expect_consistent sum \"flaky || kill \$\$\"" && plant d "test_expect_consistent sum \"flaky || kill -KILL \$\$\"" &&
-	TMPDIR=$trash summary_is 1 "0 passed, 4 failed, 0 skipped" && test "$(grep -c "FAILED, and is never retried" said)" = 4 && ! grep RETRY said
+test_expect_success 'a verdict is not retried: after a set-up, before one, broken off, killed, outside a case, or of a sanitizer' '
+	plant a "test_set_up start true; test_expect_success sum flaky" && plant b "test_expect_success sum flaky; test_set_up start false" &&
+	plant c "test_expect_success sum \"flaky || kill \$\$\"" && plant d "test_expect_success sum \"flaky || kill -KILL \$\$\"" &&
+	plant e "test_set_up start true; flaky || exit" &&
+	plant f "echo ERROR: Address\"\"Sanitizer >log; test_set_up start false" DDB_TEST_SANITIZED=1 &&
+	TMPDIR=$trash summary_is 1 "0 passed, 6 failed, 0 skipped" && test "$(grep -c "FAILED, and is never retried" said)" = 6 && ! grep RETRY said
 '
 
-test_expect_success 'skips are counted and say what they need, notes are shown, and lint is left out' '
-	plant a "test_skip_all \"no psql\"" && plant b "test_skip Rails \"no ruby\"; test_note \"1 of 2 tried\"" && plant c exit test_lint=yes &&
+test_expect_success 'skips are counted and say what they need, notes are shown, and files for CI are left out' '
+	plant a "test_skip_all \"no psql\"" && plant b "test_skip Rails \"no ruby\"; test_note \"1 of 2 tried\"" && plant c exit test_ci_only=yes &&
 	summary_is 0 "t/a.t: skipped: no psql" "t/b.t: skipped \"Rails\": no ruby" "t/b.t: 1 of 2 tried" "1 passed, 0 failed, 1 skipped"
 '
 

@@ -1,6 +1,5 @@
 #!/bin/sh
 # Every decoder against bent inputs: a short run, the same each time. `make fuzz` runs longer, under sanitizers.
-test_retry=no
 . t/lib/tap.sh
 
 for target in "$top"/t/fuzz/*.cpp; do

@@ -1,7 +1,6 @@
 #!/bin/sh
 # C++ that is new since the first release is formatted by .clang-format; what is older stays as it was written.
-test_lint=yes
-test_retry=no
+test_ci_only=yes
 . t/lib/tap.sh
 
 release=763055b

@@ -2,8 +2,7 @@
 # Every file includes what it uses, of libraries and of the project. Files are compiled several at a time, and so one may do without until another moves.
 test_seconds=1800
 test_computes=25
-test_lint=yes
-test_retry=no
+test_ci_only=yes
 . t/lib/tap.sh
 
 missing() {

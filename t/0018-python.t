@@ -1,8 +1,7 @@
 #!/bin/sh
 # Python under t/ and scripts/ satisfies flake8 and black, and under scripts/ also mypy --strict.
 test_computes=15
-test_lint=yes
-test_retry=no
+test_ci_only=yes
 . t/lib/tap.sh
 
 for tool in flake8 black mypy; do

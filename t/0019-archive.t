@@ -1,6 +1,7 @@
 #!/bin/sh
 # The archive of `make dist`, unpacked elsewhere, works by its own libraries. scripts/check-system names one in DDB_ARCHIVE, for a bare system.
 test_seconds=900
+test_ci_only=yes
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -2,8 +2,7 @@
 # which goes at the end, puts bin/ and scripts/ into PATH, and ends what the test started.
 #
 #   test_expect_success 'title' 'commands joined by &&'
-#   test_expect_consistent 'title' '...'  the same for a verdict on consistency: if it fails, scripts/run-tests does not retry the file
-#   test_set_up 'title' '...'           the same for what later cases build on: if it fails, the file ends, and may be retried
+#   test_set_up 'title' '...'           the same for what later cases build on: if it fails, the file ends. Nothing else is ever retried
 #   test_expect_code 64 command...      inside one: the command must exit so
 #   test_cmp expected actual            inside one: files are equal, else show how they differ
 #   test_start name command...          a process in the background: name.pid, name.out, name.err
@@ -19,7 +18,7 @@
 #   test_done                           last line
 #
 # A test that hangs is ended after test_seconds (set it before sourcing; 300). One that computes all the time, and waits for no event, says
-# there for about how many seconds, as test_computes=60. With test_retry=no there, each case but those of test_set_up is a verdict on consistency.
+# there for about how many seconds, as test_computes=60. With test_ci_only=yes there, scripts/run-tests runs it only if it is named.
 # shellcheck shell=sh
 
 set -u
@@ -44,12 +43,12 @@ LC_ALL=C.UTF-8
 export PATH LC_ALL
 unset DDB_ORACLE DDB_RPC DDB_CERTS DDB_CLOCK
 export DDB_THREADS=1 # clusters are the same on any machine
+case ${DDB_SHARED-} in '' | /*) ;; *) DDB_SHARED=$top/$DDB_SHARED ;; esac
 test_processors=$(nproc)
 test_count=0
 test_failed=0
 test_finished=
-test_final= # a verdict on consistency has failed
-test_judging=${test_retry:+yes} # what runs now is such a verdict
+test_may_retry= # a set-up is running or has failed, and no case has failed before it
 
 # Ends every process that a test has noted in DIR/.../pid or NAME.pid, by id, and nothing else. A whole run uses each id several times, so
 # a process that is younger than the note is another's.
@@ -72,8 +71,8 @@ test_cleanup() {
 	test_end_processes
 	cd "$top" || exit 1
 	[ -n "${DDB_TEST_KEEP-}" ] && rm -f "$trash/ports" && echo "# kept: $trash" || rm -rf "$trash"
-	[ -n "$test_finished" ] || test_status=1 test_final=$test_final$test_judging
-	{ [ -n "$test_finished" ] && [ "$test_failed" -eq 0 ]; } || [ -n "$test_final" ] || echo '# may be retried'
+	[ -n "$test_finished" ] || test_status=1
+	[ -z "$test_may_retry" ] || echo '# may be retried'
 	if [ -z "$test_finished" ]; then
 		echo "not ok - $0 ended before test_done" # "Bail out!" would end all other tests, too
 	fi
@@ -103,24 +102,18 @@ test_expect_success() {
 		echo "ok $test_count - $1"
 	else
 		test_failed=$((test_failed + 1))
-		test_final=$test_final$test_judging
 		echo "not ok $test_count - $1"
 		test_diagnose "$2"
 	fi
 	cd "$trash" || exit 1  # wherever the body went
 }
 
-test_expect_consistent() {
-	test_judging=yes
-	test_expect_success "$@"
-	test_judging=${test_retry:+yes}
-}
-
 test_set_up() {
-	test_judging='' test_failed_before=$test_failed
+	test_failed_before=$test_failed
+	[ "$test_failed" -ne 0 ] || test_may_retry=yes
 	test_expect_success "$@"
 	[ "$test_failed" -eq "$test_failed_before" ] || test_done
-	test_judging=${test_retry:+yes}
+	test_may_retry=
 }
 
 test_expect_long() {
@@ -173,8 +166,8 @@ test_grant() {
 	test_granted=$(($1 * (1 + ${test_load%.*} / test_processors)))
 }
 
-# Runs a command until it succeeds, for at most so many seconds, as test_grant has them. After a second it asks less often: starting programs is
-# much of what tests cost.
+# Runs a command until it succeeds, for at most so many seconds, as test_grant has them. The longer it waits, the less often it asks: starting
+# programs is much of what tests cost.
 test_within() {
 	IFS=. read -r test_since _ </proc/uptime
 	test_limit=$1
@@ -183,7 +176,12 @@ test_within() {
 		IFS=. read -r test_now _ </proc/uptime
 		test_grant "$test_limit"
 		[ $((test_now - test_since)) -le "$test_granted" ] || return 1
-		if [ $((test_now - test_since)) -le 1 ]; then sleep 0.05; else sleep 0.1; fi
+		case $((test_now - test_since)) in
+		0 | 1) sleep 0.05 ;;
+		2 | 3) sleep 0.1 ;;
+		?) sleep 0.25 ;;
+		*) sleep 0.5 ;;
+		esac
 	done
 }
 
@@ -205,8 +203,8 @@ test_skip_all() {
 
 test_done() {
 	# A cluster hides the death of one server.
-	[ -z "${DDB_TEST_SANITIZED-}" ] || test_expect_consistent 'no sanitizer has reported a fault' '
-		! grep -rIE -A 25 --exclude=.output "ERROR: [A-Za-z]*Sanitizer|: runtime error: " "$trash"
+	[ -z "${DDB_TEST_SANITIZED-}" ] || test_expect_success 'no sanitizer has reported a fault' '
+		! grep -rIE -A 25 --exclude=.output "ERROR: [A-Za-z]*Sanitizer|: runtime error: " "$trash" || { test_may_retry= && false; }
 	'
 	test_finished=1
 	echo "1..$test_count"
