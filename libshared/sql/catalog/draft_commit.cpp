@@ -6,6 +6,7 @@
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/numbering/given_numbers.hpp"
+#include "sql/row/attempts.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/schema/sides.hpp"
 
@@ -87,18 +88,19 @@ Result<void> SchemaChanger::commit(Draft& draft, const CommitRows& rows, bool pl
   };
   const Turn turn{changing_, options_};
   std::map<IndexRef, uint64_t> closed;
-  Result<void> done;
   Place place;
-  for (int attempt = 0; done && attempt < draft_attempts_max; ++attempt) {
+  auto done = with_attempts(draft_attempts_max, [&](int attempt) -> Attempted<> {
     place = queue_after(attempt);
-    done = close_dropped(draft, closed);
-    const auto doubted = done ? doubt_dropped(draft.base(), *draft.schema()) : std::unexpected(done.error());
-    const auto committed = doubted ? try_commit(draft, rows ? checked_rows : rows, placed) : std::unexpected(doubted.error());
-    if (committed && *committed) return {};
-    if (!committed) done = std::unexpected(committed.error());
-  }
+    if (auto all_closed = close_dropped(draft, closed); !all_closed) return all_closed;
+    if (const auto doubted = doubt_dropped(draft.base(), *draft.schema()); !doubted) return std::unexpected(doubted.error());
+    const auto committed = try_commit(draft, rows ? checked_rows : rows, placed);
+    if (!committed) return std::unexpected(committed.error());
+    if (*committed) return {};
+    return schema_keeps_changing();
+  });
+  if (done) return done;
   for (const auto& [index, since] : closed) (void)open(index, since);
-  return done ? fail(Code::try_again, "the schema keeps changing", "try again") : done;
+  return done;
 }
 
 /// False: another change came in between.

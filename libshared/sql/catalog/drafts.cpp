@@ -11,6 +11,7 @@
 #include "sql/catalog/frozen_tables.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/catalog/stored_access.hpp"
+#include "sql/row/attempts.hpp"
 
 namespace ddb::sql {
 
@@ -20,7 +21,7 @@ constexpr std::string_view draft_prefix = "draft/";
 constexpr int ticket_attempts_max = 20;  // against other gateways' changes
 constexpr std::string_view rowid_prefix = "rowid/";
 constexpr Duration patience = std::chrono::seconds{2};  // with who is committing, before the marker is asked
-constexpr Duration nap = std::chrono::milliseconds{5};
+constexpr Duration commit_poll_interval = std::chrono::milliseconds{5};
 
 /// Keys sort as the ids do.
 Bytes draft_key(uint64_t first) {
@@ -76,16 +77,16 @@ env::MetaOp Drafts::erase(const DraftTicket& ticket) const {
 
 /// The newest schema. Who is committing changes it next, unless he takes his time: others would only be in his way.
 Result<StoredSchema> Drafts::newest_in_turn() {
-  for (Duration waited{};; waited += nap) {
+  for (Duration waited{};; waited += commit_poll_interval) {
     auto now = gateway_.newest();
     if (!now || now->committing.empty() || waited >= patience) return now;
-    sleep_(nap);
+    sleep_(commit_poll_interval);
   }
 }
 
 Result<IdBlock> Drafts::reserve(DraftTicket& ticket, uint64_t count) {
   const auto turn = queue_for_schema(kv_);
-  for (int attempt = 0; attempt < ticket_attempts_max; ++attempt) {
+  return with_attempts(ticket_attempts_max, [&](int) -> Attempted<IdBlock> {
     if (auto held = gateway_.ensure_lease(); !held) return std::unexpected(held.error());
     const auto before = newest_in_turn();
     if (!before) return std::unexpected(before.error());
@@ -103,13 +104,12 @@ Result<IdBlock> Drafts::reserve(DraftTicket& ticket, uint64_t count) {
     if (!saved || !*saved) {
       const auto there = ticket.seen ? not_swept(next) : Result<bool>{false};
       if (!there) return std::unexpected(there.error());
-      continue;
+      return schema_keeps_changing();
     }
     next.seen = *saved;
     ticket = std::move(next);
     return ids;
-  }
-  return fail(Code::try_again, "the schema keeps changing", "try again");
+  });
 }
 
 Result<void> Drafts::discard(const DraftTicket& ticket, uint64_t next_id, bool wrote) {
@@ -169,11 +169,11 @@ Result<void> Drafts::sweep() {
 }
 
 Result<StoredSchema> Drafts::settled() {
-  for (Duration waited{};; waited += nap) {
+  for (Duration waited{};; waited += commit_poll_interval) {
     auto now = gateway_.settled();
     if (!now || now->committing.empty()) return now;
     if (waited < patience) {
-      sleep_(nap);
+      sleep_(commit_poll_interval);
     } else if (auto done = settle(*now); !done) {
       return std::unexpected(done.error());
     }
@@ -298,12 +298,12 @@ Result<bool> Drafts::came(const InDoubtSchema& doubt, Timestamp at) {
 
 Result<void> Drafts::await_outcome() {
   const Bytes draft = gateway_.committing();
-  for (Duration waited{}; !draft.empty(); waited += nap) {
+  for (Duration waited{}; !draft.empty(); waited += commit_poll_interval) {
     const auto now = gateway_.newest();
     if (!now) return std::unexpected(now.error());
     if (now->committing != draft) break;
     if (waited >= patience) return settle(*now);
-    sleep_(nap);
+    sleep_(commit_poll_interval);
   }
   return {};
 }

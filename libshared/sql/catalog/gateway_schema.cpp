@@ -10,6 +10,7 @@
 #include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/catalog/stored_access.hpp"
+#include "sql/row/attempts.hpp"
 #include "sql/schema/schema_merge.hpp"
 
 namespace ddb::sql {
@@ -112,19 +113,18 @@ void GatewaySchema::copy_to_nodes() {
 
 Result<void> GatewaySchema::enter() {
   store_.forget();
-  for (int attempt = 0; attempt < entry_attempts_max; ++attempt) {
+  return with_attempts(entry_attempts_max, [&](int) -> Attempted<> {
     auto stored = load();
     if (!stored) return std::unexpected(stored.error());
     const auto frozen = frozen_tables(meta_, *stored);
     if (!frozen) return std::unexpected(frozen.error());
     const auto entered = lease_.enter(std::min(stored->schema.version, oldest_committing()), stored->revision);
     if (!entered) return std::unexpected(entered.error());
-    if (!*entered) continue;
+    if (!*entered) return schema_keeps_changing();
     with_rows_ = stored->schema.version;  // commits did not wait for this gateway
     take_over(std::move(*stored), *frozen);
     return {};
-  }
-  return fail(Code::try_again, "the schema keeps changing", "try again");
+  });
 }
 
 /// What is on its way under an earlier lease may arrive as long as that would have lasted (SC5).

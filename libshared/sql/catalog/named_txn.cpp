@@ -7,6 +7,7 @@
 #include "base/field_list.hpp"
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
+#include "sql/row/attempts.hpp"
 
 namespace ddb::sql {
 
@@ -111,12 +112,14 @@ void add_markers(const TxnName& name, const NameState& state, const KnownOutcome
 /// Calls `body` with a new transaction, and again after a conflict.
 template <class Body>
 std::invoke_result_t<Body, env::KvTxn&> with_marker_txn(env::Kv& kv, const Body& body) {
-  for (int attempt = 1;; ++attempt) {
+  using Returned = typename std::invoke_result_t<Body, env::KvTxn&>::value_type;
+  return with_attempts(marker_attempts_max, [&](int) -> Attempted<Returned> {
     const auto txn = kv.begin({});
     if (!txn) return std::unexpected(txn.error());
     auto done = body(**txn);
-    if (done || done.error().code != Code::conflict || attempt == marker_attempts_max) return done;
-  }
+    if (done || done.error().code != Code::conflict) return done;
+    return TryAgain{done.error()};
+  });
 }
 
 }  // namespace
@@ -140,7 +143,7 @@ Result<NameLookup> watch_outcome(env::KvTxn& txn, std::string_view name) {
 }
 
 Result<KnownOutcome> settle_outcome(env::Kv& kv, std::string_view name) {
-  for (int attempt = 1;; ++attempt) {
+  return with_attempts(marker_attempts_max, [&](int) -> Attempted<KnownOutcome> {
     const auto txn = kv.begin({});
     if (!txn) return std::unexpected(txn.error());
     const auto lookup = look(**txn, name);
@@ -150,8 +153,9 @@ Result<KnownOutcome> settle_outcome(env::Kv& kv, std::string_view name) {
     const auto closed = (*txn)->commit({insert_marker(name, aborted)});
     if (closed) return aborted;
     const bool overtaken = closed.error().code == Code::conflict || closed.error().code == Code::exists;
-    if (!overtaken || attempt == marker_attempts_max) return std::unexpected(closed.error());
-  }
+    if (!overtaken) return std::unexpected(closed.error());
+    return TryAgain{closed.error()};
+  });
 }
 
 Result<void> forget_outcome(env::Kv& kv, std::string_view name) {

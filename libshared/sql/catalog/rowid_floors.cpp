@@ -7,6 +7,7 @@
 #include "sql/catalog/drafts.hpp"
 #include "sql/catalog/gateway_schema.hpp"
 #include "sql/numbering/row_ids.hpp"
+#include "sql/row/attempts.hpp"
 
 namespace ddb::sql {
 
@@ -50,7 +51,7 @@ Result<uint64_t> RowidFloors::floor(uint64_t table) {
 /// Raises the floor to `wanted`, unless it has reached `needed`. The schema's compare-and-set keeps it from falling.
 Result<RowidFloors::Published> RowidFloors::publish(uint64_t table, uint64_t needed, uint64_t wanted) {
   constexpr int attempts = 20;  // against other changes of the schema
-  for (int attempt = 0; attempt < attempts; ++attempt) {
+  return with_attempts(attempts, [&](int) -> Attempted<Published> {
     const auto before = drafts_.settled();
     auto published = before ? read(table) : std::unexpected(before.error());
     if (!published || published->floor >= needed) return published;
@@ -59,8 +60,8 @@ Result<RowidFloors::Published> RowidFloors::publish(uint64_t table, uint64_t nee
     const auto saved = gateway_.save(*before, after, {}, {.compares = {}, .ops = {{key(table), codec::encode(raised), {}, {}}}});
     if (!saved && saved.error().code != Code::unknown_outcome) return std::unexpected(saved.error());
     if (saved && *saved) return raised;
-  }
-  return fail(Code::try_again, "the schema keeps changing", "try again");
+    return schema_keeps_changing();
+  });
 }
 
 Result<void> RowidFloors::revoke_all(uint64_t table) {

@@ -10,6 +10,7 @@
 #include "sql/change/work_notice.hpp"
 #include "sql/numbering/given_numbers.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/row/attempts.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -23,7 +24,6 @@ namespace {
 
 constexpr int change_attempts_max = 20;  // of one change, against other gateways' changes
 
-std::unexpected<Error> keeps_changing() { return fail(Code::try_again, "the schema keeps changing", "try again"); }
 std::unexpected<Error> dropped_meanwhile() { return fail(Code::failed, "the index was dropped while it was being built"); }
 
 /// Generated columns of tables that stay, which a change drops while gateways still take a NULL in them for what they come to.
@@ -165,13 +165,13 @@ SchemaChanger::Place SchemaChanger::queue_after(int attempts) {
 Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl, std::optional<IndexRef> retired) {
   if (auto held = gateway_.ensure_lease(); !held) return std::unexpected(held.error());
   Place place;
-  for (int attempts = 0; attempts < change_attempts_max; ++attempts) {
+  return with_attempts(change_attempts_max, [&](int attempts) -> Attempted<Attempt> {
     place = queue_after(attempts);
     auto attempt = try_run(ddl, retired);
     if (!attempt) return std::unexpected(attempt.error());
     if (*attempt) return std::move(**attempt);
-  }
-  return keeps_changing();
+    return schema_keeps_changing();
+  });
 }
 
 /// nullopt: it has to be tried again.
@@ -310,7 +310,7 @@ Result<void> SchemaChanger::stamp(const Schema& before, Schema& after) {
 /// A change that the shadow did not make, and that it learns of by being opened anew.
 Result<void> SchemaChanger::publish(const std::function<Result<bool>(const Schema& before, Schema& after, Beside& beside)>& edit) {
   Place place;
-  for (int attempt = 0; attempt < change_attempts_max; ++attempt) {
+  return with_attempts(change_attempts_max, [&](int attempt) -> Attempted<> {
     place = queue_after(attempt);
     const auto before = drafts_.settled();
     if (!before) return std::unexpected(before.error());
@@ -323,14 +323,13 @@ Result<void> SchemaChanger::publish(const std::function<Result<bool>(const Schem
     if (auto stamped = stamp(before->schema, after); !stamped) return stamped;
     const auto saved = gateway_.save(*before, after, beside.dropped, std::move(beside.also));
     if (!saved) return std::unexpected(saved.error());
-    if (!*saved) continue;
+    if (!*saved) return schema_keeps_changing();
     {
       const Turn turn{shadow_busy_, options_};
       shadow_.reset();
     }
     return gateway_.wait_for(after.version);
-  }
-  return keeps_changing();
+  });
 }
 
 namespace {
@@ -348,7 +347,7 @@ Table* edited(Schema& schema, uint64_t id, const std::function<bool(Table&, uint
 
 Result<void> SchemaChanger::alter(uint64_t id, const Edit& edit, const std::vector<env::KeySpan>& dropped) {
   Place place;
-  for (int attempt = 0; attempt < change_attempts_max; ++attempt) {
+  return with_attempts(change_attempts_max, [&](int attempt) -> Attempted<> {
     place = queue_after(attempt);
     const auto before = drafts_.settled();
     if (!before) return std::unexpected(before.error());
@@ -362,7 +361,7 @@ Result<void> SchemaChanger::alter(uint64_t id, const Edit& edit, const std::vect
     if (auto stamped = stamp(before->schema, after); !stamped) return stamped;
     const auto saved = gateway_.save(*before, after, dropped);
     if (!saved) return std::unexpected(saved.error());
-    if (!*saved) continue;
+    if (!*saved) return schema_keeps_changing();
     const bool same_text = table == after.tables.end() || table->second.sql == before->schema.tables.at(id).sql;
     {
       const Turn turn{shadow_busy_, options_};
@@ -370,8 +369,7 @@ Result<void> SchemaChanger::alter(uint64_t id, const Edit& edit, const std::vect
       if (shadow_ != nullptr && shadow_->schema().version == before->schema.version) shadow_->adopt(after);
     }
     return gateway_.wait_for(after.version);
-  }
-  return keeps_changing();
+  });
 }
 
 // An index on its way.
@@ -532,14 +530,14 @@ Result<void> SchemaChanger::open(IndexRef ref, uint64_t filled) {
 
 /// Down the ladder, so that writers a version behind leave no entry that nobody removes.
 Result<void> SchemaChanger::retire(IndexRef ref) {
-  for (int steps = 0; steps < change_attempts_max; ++steps) {
+  return with_attempts(change_attempts_max, [&](int) -> Attempted<> {
     const auto schema = gateway_.schema();
     const Index* index = find(*schema, ref);
     if (index == nullptr || index->state == IndexState::delete_only) return {};
     const auto next = index->state == IndexState::public_ ? IndexState::write_only : IndexState::delete_only;
     if (auto done = step(ref, index->state, next); !done) return std::unexpected(done.error());
-  }
-  return keeps_changing();
+    return schema_keeps_changing();
+  });
 }
 
 /// The name may belong to another index by now, and a finished one may have been acknowledged to another client.
@@ -727,7 +725,7 @@ Result<void> SchemaChanger::exchange(Rebuild rebuild, uint64_t filled) {
 /// Down the ladder, as an index. What is dropped is what was looked at: after an exchange the second one is what was the table.
 Result<void> SchemaChanger::drop_second(Rebuild rebuild) {
   const uint64_t id = rebuild.table;
-  for (int attempt = 0; attempt < change_attempts_max; ++attempt) {
+  return with_attempts(change_attempts_max, [&](int) -> Attempted<> {
     if (auto done = set_second(rebuild, IndexState::delete_only); !done) return done;
     const auto schema = gateway_.schema();
     const auto table = schema->tables.find(id);
@@ -740,8 +738,8 @@ Result<void> SchemaChanger::drop_second(Rebuild rebuild) {
     };
     if (auto done = alter(id, edit, row_and_index_spans(table->second.second.front())); !done) return done;
     if (dropped) return {};
-  }
-  return keeps_changing();
+    return schema_keeps_changing();
+  });
 }
 
 }  // namespace ddb::sql

@@ -13,6 +13,7 @@
 #include "sql/catalog/job_record.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/numbering/given_numbers.hpp"
+#include "sql/row/attempts.hpp"
 #include "sql/row/spans.hpp"
 
 namespace ddb::sql {
@@ -282,12 +283,13 @@ Result<void> SchemaCopy::update() {
   if (stored == nullptr) return {};
   const auto head = codec::decode<proto::SchemaHead>(*stored);
   if (!head) return std::unexpected(head.error());
-  for (int attempt = 1;; ++attempt) {
+  return with_attempts(schema_copy_attempts_max, [&](int) -> Attempted<> {
     const auto txn = kv_.begin({});
     if (!txn) return std::unexpected(txn.error());
     auto done = SchemaCopyUpdate{meta_, **txn, head->next_id >> codec::database_id_bits}.run(head->version);
-    if (done || done.error().code != Code::conflict || attempt == schema_copy_attempts_max) return done;
-  }
+    if (done || done.error().code != Code::conflict) return done;
+    return TryAgain{done.error()};
+  });
 }
 
 /// Returns false if another change came first.
@@ -317,15 +319,15 @@ Result<bool> SchemaCopy::try_recover() {
 }
 
 Result<void> SchemaCopy::recover() {
-  for (int attempt = 0; attempt < schema_copy_attempts_max; ++attempt) {
+  return with_attempts(schema_copy_attempts_max, [&](int) -> Attempted<> {
     const auto done = try_recover();
     if (!done)
       return fail(Code::unavailable,
                   "the oracle was recovered, and cannot take the newest schema from the nodes: " + done.error().message,
                   "see \"After the loss of most members\" in ddb-oracle(1)");
     if (*done) return {};
-  }
-  return fail(Code::try_again, "the schema keeps changing", "try again");
+    return schema_keeps_changing();
+  });
 }
 
 }  // namespace ddb::sql

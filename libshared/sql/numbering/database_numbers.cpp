@@ -6,6 +6,7 @@
 
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
+#include "sql/row/attempts.hpp"
 
 namespace ddb::sql {
 
@@ -120,7 +121,7 @@ Result<void> DatabaseNumbers::set(std::string_view name, int64_t number, Reader&
 /// The key is read after the revision that the copy replaces, so an older number never overwrites a newer one.
 Result<void> DatabaseNumbers::publish(std::string_view name) {
   const Bytes at = key(name), entry = Bytes{setting_prefix}.append(name);
-  for (int attempt = 0; attempt < publish_attempts_max; ++attempt) {
+  return with_attempts(publish_attempts_max, [&](int) -> Attempted<> {
     const auto known = setting(name);
     if (!known) return std::unexpected(known.error());
     const auto txn = kv_.begin({});
@@ -136,8 +137,8 @@ Result<void> DatabaseNumbers::publish(std::string_view name) {
          {.key = Bytes{setting_copy_prefix}.append(name), .value = codec::encode(known->direct), .end = {}, .lease = {}}});
     if (!copied) return std::unexpected(copied.error());
     if (copied->succeeded) return {};
-  }
-  return fail(Code::try_again, std::string{name} + " keeps changing", "try again");
+    return TryAgain{{Code::try_again, std::string{name} + " keeps changing", "try again", {}}};
+  });
 }
 
 }  // namespace ddb::sql

@@ -5,6 +5,7 @@
 #include "codec/group_key.hpp"
 #include "codec/key.hpp"
 #include "proto/held_ids.hpp"
+#include "sql/row/attempts.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/schema/group_layout.hpp"
 
@@ -27,7 +28,7 @@ env::KeySpan GivenNumbers::span(uint64_t first, uint64_t end) { return {numbers_
 
 Result<uint64_t> GivenNumbers::note(uint64_t table, uint64_t end, uint64_t ahead) {
   const Bytes prefix = numbers_of(table);
-  for (int attempt = 1;; ++attempt) {
+  return with_attempts(commit_attempts_max, [&](int) -> Attempted<uint64_t> {
     const auto txn = kv_.begin({});
     if (!txn) return std::unexpected(txn.error());
     const auto page = (*txn)->scan({.span = span_of_prefix(prefix), .reverse = true, .rows_max = 1});
@@ -47,8 +48,9 @@ Result<uint64_t> GivenNumbers::note(uint64_t table, uint64_t end, uint64_t ahead
     const auto done = (*txn)->commit(std::move(writes));
     if (done) return ahead;
     const bool again = done.error().code == Code::conflict || done.error().code == Code::unknown_outcome;  // it may be done twice
-    if (!again || attempt == commit_attempts_max) return std::unexpected(done.error());
-  }
+    if (!again) return std::unexpected(done.error());
+    return TryAgain{done.error()};
+  });
 }
 
 void add_spans(const Table& table, std::vector<env::KeySpan>& dropped) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "codec/archive.hpp"
+#include "sql/row/attempts.hpp"
 
 namespace ddb::sql {
 
@@ -169,7 +170,7 @@ Result<uint64_t> RowIds::sole_observations(uint64_t table) {
 Result<bool> RowIds::lease(uint64_t table, uint64_t block, uint64_t at_least, const Course& course) {
   const Bytes key = mark_key(table);
   const uint64_t held = end_of(table);
-  for (int attempt = 0; attempt < lease_attempts_max; ++attempt) {
+  return with_attempts(lease_attempts_max, [&](int) -> Attempted<bool> {
     const auto mark = meta_.range(key, {});
     if (!mark) return std::unexpected(mark.error());
     uint64_t free = course.first;
@@ -193,7 +194,7 @@ Result<bool> RowIds::lease(uint64_t table, uint64_t block, uint64_t at_least, co
     if (!put && put.error().code != Code::unknown_outcome) return std::unexpected(put.error());
     if (!put || !put->succeeded) {
       if (end_of(table) != held) return true;  // others of this gateway were faster: what they leased may do
-      continue;
+      return TryAgain{{Code::try_again, "rowids are being leased by too many gateways at once", "try again", {}}};
     }
     const std::lock_guard lock{mutex_};
     Sequence& sequence = sequences_[table];
@@ -207,8 +208,7 @@ Result<bool> RowIds::lease(uint64_t table, uint64_t block, uint64_t at_least, co
                   .turn = turn_, .in_turn = count + (sequence.turn == turn_ ? sequence.in_turn : 0),
                   .in_row = count + (revision == sequence.mark ? sequence.in_row : 0)};
     return true;
-  }
-  return fail(Code::try_again, "rowids are being leased by too many gateways at once", "try again");
+  });
 }
 
 Result<std::optional<int64_t>> RowIds::last(uint64_t table) {
