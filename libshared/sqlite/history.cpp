@@ -1,6 +1,5 @@
 #include "sqlite/history.hpp"
 
-#include <algorithm>
 #include <bit>
 #include <utility>
 
@@ -53,25 +52,24 @@ sql::SqlResult<sql::StatementResult> History::run(sql::Session& session, std::st
   // A commit that a deferred constraint has refused might succeed when it is repeated, unknown to the program.
   if (!result && may_commit(sql)) return result;
   if (!open) immediate_ = sql.size() > std::string_view{"BEGIN "}.size() && begins_with_lock(sql::parse_statement(sql));
-  if (bytes_ > bytes_max) return result;
-  bytes_ += sql.size() + sizeof(Step);
-  for (const auto& one : parameters) bytes_ += size_of(one.value);
-  has_last_ = bytes_ <= bytes_max;
-  if (has_last_) steps_.push_back({std::string{sql}, {parameters.begin(), parameters.end()}, rowid, digest_of(result, answer)});
-  else steps_ = {};
+  size_t bytes = sql.size();
+  for (const auto& one : parameters) bytes += size_of(one.value);
+  log_.add(bytes,
+           [&] { return Step{std::string{sql}, {parameters.begin(), parameters.end()}, rowid, digest_of(result, answer)}; });
+  has_last_ = log_.is_complete();
   if (result && answer.query) follow(answer);
   return result;
 }
 
 void History::follow(const Answer& answer) {
   if (!has_last_) return;
-  steps_.back().digest = answer.digest();
-  steps_.back().rows = answer.query->is_complete() ? std::nullopt : std::optional{answer.rows()};
+  log_.last().digest = answer.digest();
+  log_.last().rows = answer.query->is_complete() ? std::nullopt : std::optional{answer.rows()};
 }
 
 sql::SqlResult<bool> History::repeat(sql::Session& session) {
   if (!is_whole()) return false;
-  for (const Step& step : steps_) {
+  for (const Step& step : log_.entries()) {
     Answer answer;
     session.set_last_insert_rowid(step.last_insert_rowid);
     if (step.rows) answer.query = std::make_shared<OpenQuery>(answer, OpenQuery::Batch::exactly(*step.rows));
@@ -86,17 +84,16 @@ sql::SqlResult<bool> History::repeat(sql::Session& session) {
 }
 
 void History::forget_last() {
-  if (std::exchange(has_last_, false)) steps_.pop_back();
+  if (std::exchange(has_last_, false)) log_.truncate(steps() - 1);
 }
 
 void History::forget_since(size_t steps) {
-  steps_.resize(std::min(steps, steps_.size()));
+  log_.truncate(steps);
   has_last_ = false;
 }
 
 void History::clear() {
-  steps_.clear();
-  bytes_ = 0;
+  log_.start();
   immediate_ = has_last_ = false;
 }
 

@@ -8,12 +8,16 @@
 #include <vector>
 
 #include "sql/session.hpp"
+#include "sql/session/replay_entries.hpp"
 #include "sqlite/answer.hpp"
 
 namespace ddb::sqlite {
 
+/// Unlike a session's own ReplayLog, it also replays definitions, failed statements and unfinished queries, and compares digests.
 class History {
  public:
+  History() { log_.start(); }
+
   /// Runs a statement. If a transaction is open then, remembers it with what it answers, unless that is an error that may pass.
   sql::SqlResult<sql::StatementResult> run(sql::Session& session, std::string_view sql,
                                            std::span<const sql::Parameter> parameters, Answer& answer);
@@ -24,14 +28,14 @@ class History {
   sql::SqlResult<bool> repeat(sql::Session& session);
   void clear();
   /// The transaction has done something that is no step.
-  void give_up() { steps_ = {}, has_last_ = false, bytes_ = bytes_max + 1; }
+  void give_up() { log_.clear(), has_last_ = false; }
   /// The program has not been told what the last run() returned.
   void forget_last();
   /// Nor what any has since there were so many steps.
   void forget_since(size_t steps);
-  size_t steps() const { return steps_.size(); }
+  size_t steps() const { return log_.entries().size(); }
   /// It has all steps, so repeat() may succeed.
-  bool is_whole() const { return !steps_.empty() && bytes_ <= bytes_max; }
+  bool is_whole() const { return log_.is_complete() && steps() > 0; }
   /// The transaction began with BEGIN IMMEDIATE or EXCLUSIVE.
   bool is_immediate() const { return immediate_; }
 
@@ -43,12 +47,10 @@ class History {
     uint64_t digest = 0;
     std::optional<size_t> rows{};  // of a query that has not ended: only so many are repeated
   };
-  static constexpr size_t bytes_max = 64 << 20;
 
-  std::vector<Step> steps_;
+  sql::ReplayEntries<Step, 64 << 20> log_;
   bool immediate_ = false;
   bool has_last_ = false;  // the last run() has added a step
-  size_t bytes_ = 0;       // over the limit: it is not whole
 };
 
 }  // namespace ddb::sqlite
