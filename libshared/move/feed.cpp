@@ -2,49 +2,23 @@
 
 #include <unistd.h>
 
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
+#include <utility>
 
 #include "move/child.hpp"
 #include "move/failure.hpp"
-#include "shell/temporary_file.hpp"
+#include "sql/row/spill_queue.hpp"
 
 namespace ddb::move {
 
 namespace {
 
-/// A queue of lines in a temporary file. It is emptied before it is filled again.
-class Spool {
- public:
-  Spool() { file_.open(must(shell::TemporaryFile::create())->path()); }
-
-  bool empty() const { return popped_ == pushed_; }
-  void push(const std::string& line) {
-    if (empty()) {
-      pushed_ = popped_ = 0;
-      file_.seekp(0);
-    }
-    ++pushed_;
-    expect((file_ << line << '\n').good());
-  }
-  std::string pop() {
-    if (popped_++ == 0) file_.seekg(0);
-    std::string line;
-    expect(std::getline(file_, line).good());
-    return line;
-  }
-
- private:
-  static void expect(bool done) {
-    if (!done)
-      stop(Code::io, std::string{"cannot use a temporary file: "} + std::strerror(errno), "set TMPDIR to a directory with room");
-  }
-
-  std::fstream file_;
-  uint64_t pushed_ = 0, popped_ = 0;
-};
+/// Like must(), but a full disk is an I/O error too: store_full would tell the user's script that the failure is temporary.
+template <class T>
+T must_spill(Result<T> result) {
+  if (!result) stop(Code::io, result.error().message, "set TMPDIR to a directory with room");
+  return must(std::move(result));
+}
 
 /// The changes of one timestamp are one transaction. They come in the order of keys, so their new rows are held back until
 /// all old ones are gone (MV3).
@@ -59,7 +33,7 @@ class FeedStream final : public EventSource {
                truncates = std::holds_alternative<Truncate>(line_->event);
     const bool ends = open_ && (resolved || line_->transaction.commit != *open_);
     if ((ends || truncates) && !held_back_.empty()) {
-      Event insert = must(decoder_.decode(held_back_.pop())).event;
+      Event insert = must(decoder_.decode(must_spill(held_back_.pop()).value)).event;
       std::get<Change>(insert).identity.reset();
       return insert;
     }
@@ -76,7 +50,7 @@ class FeedStream final : public EventSource {
     } else if (truncates) {
       in_history_ = true;
     } else if (auto& change = std::get<Change>(event); change.row && !in_history_) {
-      held_back_.push(text_);
+      must_spill(held_back_.push({{}, text_}));
       change.row.reset();
     }
     return event;
@@ -107,7 +81,7 @@ class FeedStream final : public EventSource {
   std::string text_;                   // of line_
   std::optional<Position> open_;       // the timestamp of the transaction that has begun
   bool in_history_ = false;            // a table that is printed whole has its changes under one timestamp, several for a row
-  Spool held_back_;
+  sql::SpillQueue held_back_{MemoryUse::transaction};
 };
 
 }  // namespace
