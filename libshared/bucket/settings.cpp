@@ -8,6 +8,7 @@
 
 #include "backup/file.hpp"
 #include "backup/storage.hpp"
+#include "base/text.hpp"
 #include "codec/json.hpp"
 
 namespace ddb::bucket {
@@ -15,11 +16,6 @@ namespace ddb::bucket {
 namespace {
 
 constexpr size_t setting_bytes_max = 1 << 20;  // of a file, or of a command's output
-
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t\r") + 1);
-}
 
 std::string first_of(std::initializer_list<std::string> choices) {
   const auto* const found = std::ranges::find_if(choices, [](const std::string& choice) { return !choice.empty(); });
@@ -118,17 +114,17 @@ Section parse_section(std::string_view text, std::string_view name) {
   std::string parent;  // with a dot
   size_t parent_indent = 0;
   for (std::string whole; std::getline(lines, whole);) {
-    const std::string_view line = trimmed(whole);
+    const std::string_view line = trimmed(whole, space_tab_or_cr);
     if (line.starts_with('[')) {
-      is_inside = trimmed(line.substr(1, line.find(']') - 1)) == name;
+      is_inside = trimmed(line.substr(1, line.find(']') - 1), space_tab_or_cr) == name;
       parent.clear();
       continue;
     }
     const size_t equals = line.find('='), indent = whole.find_first_not_of(" \t");
     if (!is_inside || line.starts_with('#') || line.starts_with(';') || equals == line.npos) continue;
-    std::string key{trimmed(line.substr(0, equals))};
+    std::string key{trimmed(line.substr(0, equals), space_tab_or_cr)};
     for (char& c : key) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    const std::string_view value = trimmed(line.substr(equals + 1));
+    const std::string_view value = trimmed(line.substr(equals + 1), space_tab_or_cr);
     if (indent <= parent_indent) parent.clear();
     if (!value.empty()) {
       section[parent + key] = value;

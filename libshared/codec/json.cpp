@@ -3,29 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/text.hpp"
+
 namespace ddb::codec {
-
-namespace {
-
-void append_utf8(std::string& out, uint32_t c) {
-  if (c < 0x80) {
-    out += static_cast<char>(c);
-  } else if (c < 0x800) {
-    out += static_cast<char>(0xc0 | c >> 6);
-    out += static_cast<char>(0x80 | (c & 0x3f));
-  } else {
-    if (c < 0x10000) {
-      out += static_cast<char>(0xe0 | c >> 12);
-    } else {
-      out += static_cast<char>(0xf0 | c >> 18);
-      out += static_cast<char>(0x80 | (c >> 12 & 0x3f));
-    }
-    out += static_cast<char>(0x80 | (c >> 6 & 0x3f));
-    out += static_cast<char>(0x80 | (c & 0x3f));
-  }
-}
-
-}  // namespace
 
 char JsonReader::peek() {
   if (!ok_) return 0;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/text.hpp"
 #include "shell/layout.hpp"
 #include "shell/written_number.hpp"
 #include "sql/parse/lexer.hpp"
@@ -40,7 +41,7 @@ bool begins_as_code(std::string_view text) {
 enum class Needs : uint8_t { integer, long_integer, real, decimal_mark, text };
 
 Needs needs_of(const WrittenValue& value, const NumberStyle& style) {
-  const std::string_view text = trimmed(value.text);
+  const std::string_view text = trimmed(value.text, space_or_tab);
   if (text.size() > number_bytes_max || begins_as_code(text)) return Needs::text;
   const bool literal = value.kind == WrittenValue::Kind::literal;
   const auto number = number_of(text, literal || style.decimal == '\0' ? '.' : style.decimal);
@@ -68,10 +69,10 @@ void ColumnType::see(const WrittenValue& value, size_t line, const NumberStyle& 
   if (text && text_.line == 0) text_ = {line, value.text.substr(0, shown_bytes_max), ambiguous};
   if (needs == Needs::long_integer && long_integer_.line == 0) long_integer_ = {line, value.text};
   if (typed || style.decimal != '\0') return;
-  const char mark = sure_decimal_mark(trimmed(value.text));
+  const char mark = sure_decimal_mark(trimmed(value.text, space_or_tab));
   commas_ = commas_ || mark == ',';
   points_ = points_ || mark == '.';
-  if (needs == Needs::real && thousands_.line == 0 && look_of(trimmed(value.text)) == NumberLook::thousands)
+  if (needs == Needs::real && thousands_.line == 0 && look_of(trimmed(value.text, space_or_tab)) == NumberLook::thousands)
     thousands_ = {line, value.text, true};
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "cli/text.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
@@ -211,7 +212,7 @@ Result<void> Import::take_header(const Record& record) {
                  "its first record must name the columns",
                  {}});
   std::vector<std::string> names;
-  for (const auto& field : record.fields) names.emplace_back(trimmed(field.text));
+  for (const auto& field : record.fields) names.emplace_back(trimmed(field.text, space_or_tab));
   while (!options_.as_shell && names.size() > layout_.width && names.back().empty())
     names.pop_back();  // a separator at the end of each line
   if (options_.as_shell) std::ranges::replace(names, "", "?");

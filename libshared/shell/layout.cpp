@@ -4,6 +4,7 @@
 #include <map>
 #include <vector>
 
+#include "base/text.hpp"
 #include "shell/records.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -36,14 +37,15 @@ std::vector<Fields> first_records(std::string_view text, char separator) {
 }
 
 size_t texts_in(const Fields& fields) {
-  return static_cast<size_t>(std::ranges::count_if(fields, [](const auto& field) { return !trimmed(field).empty(); }));
+  return static_cast<size_t>(
+      std::ranges::count_if(fields, [](const auto& field) { return !trimmed(field, space_or_tab).empty(); }));
 }
 
 /// How many columns of the table the record names; zero: something in it is no column.
 size_t columns_named(const Fields& fields, std::span<const std::string> columns) {
   const bool all = std::ranges::all_of(fields, [&](const auto& field) {
-    return trimmed(field).empty() ||
-           std::ranges::any_of(columns, [&](const auto& column) { return sql::same_name(column, trimmed(field)); });
+    return trimmed(field, space_or_tab).empty() ||
+           std::ranges::any_of(columns, [&](const auto& column) { return sql::same_name(column, trimmed(field, space_or_tab)); });
   });
   return all ? texts_in(fields) : 0;
 }
@@ -65,7 +67,7 @@ std::pair<size_t, size_t> regularity(const std::vector<Fields>& records) {
 /// Fields up to the last one that has a text.
 size_t extent_of(const Fields& fields) {
   size_t extent = fields.size();
-  while (extent > 0 && trimmed(fields[extent - 1]).empty()) --extent;
+  while (extent > 0 && trimmed(fields[extent - 1], space_or_tab).empty()) --extent;
   return extent;
 }
 
@@ -81,7 +83,7 @@ size_t table_width(const std::vector<Fields>& records) {
 /// The next record with a text has one in each column, and none of these begins as a number or a date.
 bool names_follow(std::span<const Fields> later, size_t width) {
   const auto next = std::ranges::find_if(later, [](const Fields& fields) { return texts_in(fields) > 0; });
-  const auto is_value = [](const std::string& field) { return trimmed(field).find_first_of("+-0123456789") == 0; };
+  const auto is_value = [](const std::string& field) { return trimmed(field, space_or_tab).find_first_of("+-0123456789") == 0; };
   return next != later.end() && texts_in(*next) >= width && std::ranges::none_of(*next, is_value);
 }
 
@@ -91,7 +93,7 @@ bool names_new_columns(std::span<const Fields> records, size_t width) {
   const Fields& fields = records.front();
   const size_t texts = texts_in(fields);
   if (texts == 0) return false;
-  const auto first = std::ranges::find_if(fields, [](const auto& field) { return !trimmed(field).empty(); });
+  const auto first = std::ranges::find_if(fields, [](const auto& field) { return !trimmed(field, space_or_tab).empty(); });
   const bool names_last = extent_of(fields) >= width;
   const bool only_index_unnamed = names_last && static_cast<size_t>(first - fields.begin()) + texts == extent_of(fields);
   const bool most = texts * 2 > width || (only_index_unnamed && texts * 2 == width);
@@ -128,12 +130,6 @@ char find_separator(std::string_view text, const LayoutWishes& wishes) {
 }
 
 }  // namespace
-
-std::string_view trimmed(std::string_view name) {
-  constexpr std::string_view blanks = " \t";
-  const size_t begin = std::min(name.find_first_not_of(blanks), name.size());
-  return name.substr(begin, name.find_last_not_of(blanks) + 1 - begin);
-}
 
 Layout find_layout(std::string_view beginning, const LayoutWishes& wishes) {
   const bool declared = beginning.starts_with(declaration) && beginning.size() > declaration.size() + 1 &&

@@ -25,7 +25,4 @@ struct LayoutWishes {
 /// `beginning`: of the text, whole or cut anywhere; the longer, the surer. "sep=;" in the first line, as Excel has it, is obeyed.
 Layout find_layout(std::string_view beginning, const LayoutWishes& wishes);
 
-/// Blanks around a name are not of it.
-std::string_view trimmed(std::string_view name);
-
 }  // namespace ddb::shell

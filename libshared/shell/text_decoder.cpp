@@ -6,6 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/text.hpp"
+
 namespace ddb::shell {
 
 namespace {
@@ -41,22 +43,6 @@ constexpr Kind kinds[] = {
     {{"\xff\xfe\0\0", 4}, "UTF-32", "iconv -f UTF-32 -t UTF-8 {} prints it as UTF-8"},
     {{"\0\0\xfe\xff", 4}, "UTF-32", "iconv -f UTF-32 -t UTF-8 {} prints it as UTF-8"},
 };
-
-void append_utf8(std::string& out, char32_t point) {
-  const auto tail = [&](int shift) { out += static_cast<char>(0x80 | (point >> shift & 0x3f)); };
-  if (point < 0x80) {
-    out += static_cast<char>(point);
-  } else if (point < 0x800) {
-    out += static_cast<char>(0xc0 | point >> 6);
-    tail(0);
-  } else if (point < 0x10000) {
-    out += static_cast<char>(0xe0 | point >> 12);
-    tail(6), tail(0);
-  } else {
-    out += static_cast<char>(0xf0 | point >> 18);
-    tail(12), tail(6), tail(0);
-  }
-}
 
 /// Bytes of the character that `text` begins with; zero: it is none. `text` may end within it: then it is as long as that.
 size_t character_bytes(std::string_view text) {

@@ -3,6 +3,8 @@
 #include <cstdint>
 #include <cstring>
 
+#include "base/text.hpp"
+
 namespace ddb::sqlite {
 
 namespace {
@@ -11,25 +13,6 @@ constexpr char32_t replacement = 0xFFFD;
 
 bool is_high(char32_t unit) { return unit >= 0xD800 && unit < 0xDC00; }
 bool is_low(char32_t unit) { return unit >= 0xDC00 && unit < 0xE000; }
-
-void append(std::string& utf8, char32_t c) {
-  const auto tail = [&](int shift) { utf8 += static_cast<char>(0x80 | ((c >> shift) & 0x3F)); };
-  if (c < 0x80) {
-    utf8 += static_cast<char>(c);
-  } else if (c < 0x800) {
-    utf8 += static_cast<char>(0xC0 | (c >> 6));
-    tail(0);
-  } else if (c < 0x10000) {
-    utf8 += static_cast<char>(0xE0 | (c >> 12));
-    tail(6);
-    tail(0);
-  } else {
-    utf8 += static_cast<char>(0xF0 | (c >> 18));
-    tail(12);
-    tail(6);
-    tail(0);
-  }
-}
 
 /// The character that begins at `at`, which moves behind it.
 char32_t take(std::string_view utf8, size_t& at) {
@@ -60,10 +43,10 @@ std::string from_utf16(const void* text, int bytes) {
   for (size_t i = 0; unit_at(i) != 0; ++i) {
     const char32_t unit = unit_at(i);
     if (is_high(unit) && is_low(unit_at(i + 1))) {
-      append(utf8, 0x10000 + ((unit - 0xD800) << 10) + (unit_at(i + 1) - 0xDC00));
+      append_utf8(utf8, 0x10000 + ((unit - 0xD800) << 10) + (unit_at(i + 1) - 0xDC00));
       ++i;
     } else {
-      append(utf8, is_high(unit) || is_low(unit) ? replacement : unit);
+      append_utf8(utf8, is_high(unit) || is_low(unit) ? replacement : unit);
     }
   }
   return utf8;

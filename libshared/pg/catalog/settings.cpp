@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "base/text.hpp"
 #include "pg/catalog/setting_table.hpp"
 #include "pg/type/search.hpp"
 #include "pg/type/values.hpp"

@@ -8,6 +8,7 @@
 #include <array>
 #include <list>
 
+#include "base/text.hpp"
 #include "pg/define/alter_table.hpp"
 #include "pg/define/create_table.hpp"
 #include "pg/define/create_view.hpp"

@@ -8,6 +8,7 @@
 #include <functional>
 #include <numeric>
 
+#include "base/text.hpp"
 #include "codec/decimal_order.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/type/address.hpp"

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/decimal.hpp"

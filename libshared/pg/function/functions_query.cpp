@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/text.hpp"
 #include "codec/json.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/type/array.hpp"

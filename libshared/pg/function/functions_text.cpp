@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text.hpp"
 #include "codec/key.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"

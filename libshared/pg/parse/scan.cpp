@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/text.hpp"
 #include "pg/type/utf8.hpp"
 
 namespace ddb::pg {

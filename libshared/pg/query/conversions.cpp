@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 
+#include "base/text.hpp"
 #include "pg/query/records.hpp"
 #include "pg/query/refusal.hpp"
 #include "pg/query/resolutions.hpp"

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/text.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
 

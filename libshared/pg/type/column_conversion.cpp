@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/namespaces.hpp"

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <optional>
 
+#include "base/text.hpp"
 #include "pg/type/cut.hpp"
 #include "pg/type/values.hpp"
 

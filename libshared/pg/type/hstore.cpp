@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.hpp"
 #include "codec/json.hpp"
 #include "pg/type/cut.hpp"
 #include "pg/type/scan.hpp"

@@ -5,6 +5,7 @@
 #include <array>
 #include <optional>
 
+#include "base/text.hpp"
 #include "pg/type/json_path.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/utf8.hpp"

@@ -7,6 +7,7 @@
 #include <cwctype>
 #include <utility>
 
+#include "base/text.hpp"
 #include "pg/type/lower_case.hpp"
 #include "pg/type/utf8.hpp"
 #include "sql/tsearch/on_demand.hpp"

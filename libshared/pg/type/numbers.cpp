@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "base/text.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/bits.hpp"
 #include "pg/type/range.hpp"

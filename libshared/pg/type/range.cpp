@@ -3,6 +3,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/text.hpp"
 #include "codec/decimal_order.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/datetime.hpp"

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
 

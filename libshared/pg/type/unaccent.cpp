@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 
+#include "base/text.hpp"
 #include "pg/type/letters.hpp"
 #include "pg/type/utf8.hpp"
 #include "sql/tsearch/on_demand.hpp"

@@ -8,13 +8,6 @@
 
 namespace ddb::pg {
 
-inline void append_utf8(std::string& out, uint32_t code) {
-  if (code < 0x80) return out.push_back(static_cast<char>(code));
-  const int tails = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  out += static_cast<char>(0xff80 >> tails | code >> 6 * tails);
-  for (int tail = tails; tail-- > 0;) out += static_cast<char>(0x80 | (code >> 6 * tail & 0x3f));
-}
-
 /// Takes the first character of a text that has one. A byte that begins none is one by itself.
 inline uint32_t take_utf8(std::string_view& text) {
   const auto byte = [&](size_t i) { return static_cast<uint32_t>(static_cast<unsigned char>(text[i])); };

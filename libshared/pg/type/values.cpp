@@ -9,6 +9,7 @@
 #include <limits>
 #include <optional>
 
+#include "base/text.hpp"
 #include "pg/type/address.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/bits.hpp"
@@ -334,13 +335,6 @@ std::optional<double> real_in(const ValueView& value) {
 bool fits_type(int64_t number, uint32_t type) {
   if (type == oid::int4) return std::in_range<int32_t>(number);
   return type == oid::int8 || (type == oid::oid ? std::in_range<uint32_t>(number) : std::in_range<int16_t>(number));
-}
-
-std::string_view trimmed(std::string_view text) {
-  const auto is_space = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
-  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
-  return text;
 }
 
 template <typename Real>

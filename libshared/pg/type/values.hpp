@@ -44,7 +44,5 @@ SqlResult<void> check_utf8(std::string_view text);
 SqlResult<Bytes> bytea_of(std::string_view text);
 /// As PostgreSQL writes doubles: the shortest digits that come back as the same.
 void put_double(Bytes& out, double value);
-/// Without the white space around it, which does not count.
-std::string_view trimmed(std::string_view text);
 
 }  // namespace ddb::pg

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "codec/decimal_order.hpp"
 #include "sql/row/hashes.hpp"
 #include "sql/row/ranges.hpp"
@@ -40,16 +41,6 @@ void regexp(sqlite3_context* context, int, sqlite3_value** arguments) {
     return sqlite3_result_int(context, matches ? 1 : 0);
   }
   sqlite3_result_int(context, compiled->matches(text_of(arguments[1])) ? 1 : 0);
-}
-
-void append_utf8(std::string& out, uint32_t c) {
-  if (c < 0x80) {
-    out += static_cast<char>(c);
-    return;
-  }
-  const int more = c < 0x800 ? 1 : c < 0x10000 ? 2 : 3;
-  out += static_cast<char>((0xff00 >> (more + 1) & 0xff) | c >> (6 * more));
-  for (int i = more - 1; i >= 0; --i) out += static_cast<char>(0x80 | (c >> (6 * i) & 0x3f));
 }
 
 /// \XXXX, \+XXXXXX, \uXXXX, \UXXXXXXXX and \\.
