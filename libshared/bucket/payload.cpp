@@ -1,6 +1,7 @@
 #include "bucket/payload.hpp"
 
 #include "backup/sodium.hpp"
+#include "sql/row/base64.hpp"
 #include "sql/row/nameless_file.hpp"
 
 namespace ddb::bucket {
@@ -47,10 +48,9 @@ std::string Payload::sha256_hex() const {
 
 std::string Payload::md5_base64() const {
   MD5_CTX copy = md5_;
-  Bytes digest(MD5_DIGEST_LENGTH, '\0'), text(2 * MD5_DIGEST_LENGTH, '\0');
+  Bytes digest(MD5_DIGEST_LENGTH, '\0');
   MD5Final(octets(digest), &copy);
-  text.resize(EVP_EncodeBlock(octets(text), octets(digest), MD5_DIGEST_LENGTH));
-  return text;
+  return sql::to_base64(digest);
 }
 
 }  // namespace ddb::bucket

@@ -12,6 +12,7 @@
 #include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/row/base64.hpp"
 
 namespace ddb::pg {
 
@@ -27,37 +28,21 @@ static bool read_argument(const Call& call, int i, Encoding& out) {
 
 namespace {
 
-constexpr std::string_view base64_letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
 /// Lines have 76 letters.
-std::string to_base64(std::string_view bytes) {
+std::string base64_lines(std::string_view bytes) {
+  constexpr size_t line_bytes = 57;
   std::string out;
-  size_t line = 0;
-  for (size_t i = 0; i < bytes.size(); i += 3) {
-    uint32_t group = 0;
-    for (size_t at = i; at < i + 3; ++at) group = group << 8 | (at < bytes.size() ? static_cast<uint8_t>(bytes[at]) : 0);
-    if (line == 76) out += '\n', line = 0;
-    for (size_t letter = 0; letter < 4; ++letter, ++line)
-      out += i + letter > bytes.size() ? '=' : base64_letters[group >> (18 - 6 * letter) & 63];
+  for (size_t at = 0; at < bytes.size(); at += line_bytes) {
+    if (at > 0) out += '\n';
+    out += sql::to_base64(bytes.substr(at, line_bytes));
   }
   return out;
 }
 
 std::optional<std::string> of_base64(std::string_view text) {
-  std::string out;
-  uint32_t group = 0;
-  int bits = 0;
-  for (const char c : text) {
-    if (c == ' ' || c == '\n' || c == '\r' || c == '\t' || c == '=') continue;
-    const size_t value = base64_letters.find(c);
-    if (value == base64_letters.npos) return std::nullopt;
-    group = group << 6 | static_cast<uint32_t>(value);
-    bits += 6;
-    if (bits < 8) continue;
-    bits -= 8;
-    out += static_cast<char>(group >> bits & 0xff);
-  }
-  return out;
+  std::string digits{text};
+  std::erase_if(digits, [](char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t' || c == '='; });
+  return sql::from_base64_digits(digits);
 }
 
 std::string escaped_bytes(std::string_view bytes) {
@@ -73,7 +58,7 @@ std::string escaped_bytes(std::string_view bytes) {
 
 SqlResult<std::string> encode_bytes(const Bytea& bytes, std::string_view name) {
   const std::string format = sql::to_lower(name);
-  if (format == "base64") return to_base64(bytes);
+  if (format == "base64") return base64_lines(bytes);
   if (format == "escape") return escaped_bytes(bytes);
   if (format == "hex") return to_hex(bytes);
   return refuse("unrecognized encoding: \"" + format + "\"");

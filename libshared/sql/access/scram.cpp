@@ -8,11 +8,13 @@
 #include <charconv>
 #include <utility>
 
+#include "sql/row/base64.hpp"
+
 namespace ddb::sql {
 
 namespace {
 
-constexpr std::string_view mechanism = "SCRAM-SHA-256";
+constexpr std::string_view scram_mechanism = "SCRAM-SHA-256";
 constexpr std::string_view channel = "p=tls-server-end-point,,";
 constexpr int iterations_max = 10'000'000;  // that a server may ask a client to compute
 
@@ -37,13 +39,7 @@ Bytes exclusive_or(Bytes a, BytesView b) {
   return a;
 }
 
-std::string to_base64(BytesView bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4 + 1, '\0');
-  text.resize(static_cast<size_t>(
-      EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()), raw(bytes), static_cast<int>(bytes.size()))));
-  return text;
-}
-
+/// Unlike libsodium, OpenSSL accepts surrounding white space and an inner '=', which stored verifiers may have.
 std::optional<Bytes> from_base64(std::string_view text) {
   if (text.size() % 4 != 0 || text.size() > 4096) return std::nullopt;
   Bytes bytes(text.size() / 4 * 3, '\0');
@@ -84,15 +80,16 @@ Verifier verifier_of(std::string_view password, BytesView salt, int iterations) 
 }
 
 std::string to_text(const Verifier& verifier) {
-  std::string text{mechanism};
+  std::string text{scram_mechanism};
   text.append("$").append(std::to_string(verifier.iterations)).append(":").append(to_base64(verifier.salt));
   text.append("$").append(to_base64(verifier.stored_key)).append(":").append(to_base64(verifier.server_key));
   return text;
 }
 
 std::optional<Verifier> parse_verifier(std::string_view text) {
-  if (!text.starts_with(mechanism) || text.size() <= mechanism.size() || text[mechanism.size()] != '$') return std::nullopt;
-  text.remove_prefix(mechanism.size() + 1);
+  if (!text.starts_with(scram_mechanism) || text.size() <= scram_mechanism.size() || text[scram_mechanism.size()] != '$')
+    return std::nullopt;
+  text.remove_prefix(scram_mechanism.size() + 1);
   Verifier verifier;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), verifier.iterations);
   if (error != std::errc{} || verifier.iterations < 1) return std::nullopt;
