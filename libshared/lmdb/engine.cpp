@@ -280,7 +280,7 @@ void DiskEngine::follow() {
   commits_seen_ = commits;
 }
 
-/// Whether anything below the current memtable may have the key. It reads no run, because a needless mark costs less (LS4).
+/// Whether anything below the current memtable may have the key. It reads no run, because a needless tombstone costs less (LS4).
 bool DiskEngine::needs_deletion(env::Table table, BytesView key) {
   const RunView* const runs = runs_of(table);
   if (runs == nullptr) return View{*reader_, nullptr, flushing_.get()}.get(table, key).has_value();

@@ -105,7 +105,7 @@ Result<void> RunFlush::write_run() {
   runs::RunBuilder builder{draft_->new_id(), store_.sizes()};
   for (; rows_->valid() && !builder.is_full(); rows_->next()) {
     const runs::Entry& entry = rows_->entry();
-    if (!entry.is_mark || draft_->manifest().may_hold(entry.key, layer_)) builder.add(entry);  // LS4
+    if (!entry.is_tombstone || draft_->manifest().may_hold(entry.key, layer_)) builder.add(entry);  // LS4
   }
   if (builder.empty()) return {};
   const runs::BuiltRun built = std::move(builder).finish();

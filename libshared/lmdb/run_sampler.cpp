@@ -79,11 +79,11 @@ void RunSampler::visit_block(const Part& part, uint32_t number, double weight) {
   const double packing = static_cast<double>(run.filter_offset(run.filter_parts)) / static_cast<double>(run.raw_bytes);
   for (size_t i = 0; i < (*block)->size(); ++i) {
     const runs::Entry entry = (**block)[i];
-    if (entry.is_mark || !env::bounds(part.slice.keys).contains(entry.key)) continue;
+    if (entry.is_tombstone || !env::bounds(part.slice.keys).contains(entry.key)) continue;
     const BytesView stem = runs::stem_of(entry.key);
     // A separator reaches into the timestamp only between two versions of one row.
     const bool is_first = i == 0 ? (*index)->separator(number).size() <= stem.size()
-                                 : (**block)[i - 1].is_mark || runs::stem_of((**block)[i - 1].key) != stem;
+                                 : (**block)[i - 1].is_tombstone || runs::stem_of((**block)[i - 1].key) != stem;
     offer({.key = entry.key,
            .value = entry.value,
            .bytes = entry.bytes(),
@@ -99,14 +99,14 @@ void RunSampler::offer(SampledRow row, size_t layer) {
   const BytesView stem = runs::stem_of(row.key);
   const bool starts_over = !newer_ || layer != layer_ || row.key < sought_;
   if (starts_over) {
-    newer_.emplace(runs::MergeCursor::Options{.end = keys_.end, .shows_marks = true});
+    newer_.emplace(runs::MergeCursor::Options{.end = keys_.end, .shows_tombstones = true});
     newer_->add(view_.reader(), std::span{view_.manifest().layers}.first(layer));
     layer_ = layer;
   }
   const auto is_before = [&](BytesView key) { return newer_->valid() && newer_->key() < key; };
   if (starts_over || is_before(stem)) newer_->seek(sought_ = stem);
   if (is_before(row.key)) {
-    row.is_newest = row.is_newest && newer_->entry().is_mark;
+    row.is_newest = row.is_newest && newer_->entry().is_tombstone;
     newer_->seek(sought_ = row.key);
   }
   if (note(newer_->status()) && (!newer_->valid() || newer_->key() != row.key)) visit_(row);

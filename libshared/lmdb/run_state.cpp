@@ -43,7 +43,7 @@ std::optional<env::Extent> RunState::first_extent(std::span<const Memtable* cons
     const env::Bounds bounds{span.start, extent->end};
     const auto rows = source_of(*memtable);
     for (rows->seek(span.start); rows->valid() && bounds.contains(rows->entry().key); rows->next()) {
-      if (rows->entry().is_mark) continue;
+      if (rows->entry().is_tombstone) continue;
       extent->rows += 1;
       extent->bytes += rows->entry().bytes();
     }

@@ -104,12 +104,12 @@ Result<std::vector<env::KeySpan>> StoppedRuns::scan_sound(const env::KeySpan& sp
   if (!live.empty()) std::erase_if(sound.layers.back().slices, [](const runs::SlicePtr& slice) { return slice->run.is_tree(); });
   Result<void> status;
   runs::MergeCursor newer{
-      {.end = span.end, .shows_marks = true, .failed = [&](const Error& error) { status = std::unexpected(error); }}};
+      {.end = span.end, .shows_tombstones = true, .failed = [&](const Error& error) { status = std::unexpected(error); }}};
   newer.add(reader_, sound.layers);
   bool wants_more = true, has_more = newer.seek(span.start);
   const auto catch_up = [&](BytesView end) {
     for (; wants_more && has_more && (end.empty() || newer.key() < end); has_more = newer.next())
-      wants_more = newer.entry().is_mark || visit(newer.key(), newer.value());
+      wants_more = newer.entry().is_tombstone || visit(newer.key(), newer.value());
   };
   const auto lost_of_tree = scan_tree([&](BytesView key, BytesView value) {
     if (std::ranges::none_of(live, [&](const env::KeySpan& one) { return env::bounds(one).contains(key); })) return true;

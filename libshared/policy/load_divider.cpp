@@ -15,7 +15,7 @@ namespace {
 
 constexpr double part_load = 0.5;            // of the threshold, so that a part has room to grow
 constexpr size_t samples_per_part_min = 6;   // fewer cannot tell a part's share
-constexpr double dominant_share = 0.9;       // separating such a tenant from its neighbours brings no relief
+constexpr double dominant_share = 0.9;       // separating such a tenant from its neighbours does not spread the load
 constexpr double busiest_share_max = 0.75;   // as in U6
 constexpr double added_requests_max = 0.05;  // as a share of the range's requests
 

@@ -73,7 +73,7 @@ struct Readers {
   static constexpr auto fields() { return FieldList<&Readers::needed>{}; }
 };
 
-/// GR2: a split for load whose effect is being measured, or that brought no relief.
+/// GR2: a split for load whose effect is being measured, or that was ineffective.
 struct Trial {
   Bytes start{};  // of the range before the split
   Bytes end{};

@@ -3,8 +3,8 @@
 // Y2. A rule is about a table, an index, or rows whose keys begin alike. Of several the innermost counts, whole: nothing is inherited in
 //     part. Ranges are cut where a rule begins or ends, and never merged across.
 // Y3. With a table's rows by region, each stands where the first column of its key says, as do entries of indexes that begin with it.
-// Y4. A rule never costs a replica that lives: the new one votes before the old one goes. One that cannot be kept leaves its ranges as
-//     they are, and the reason is told.
+// Y4. Applying a rule never reduces redundancy: the new replica becomes a voter before the old one is removed. If a rule cannot be
+//     satisfied, its ranges stay as they are, and the reason is reported.
 //
 //   place/<prefix, in hexadecimal>    PlaceRule of the keys that begin so
 //

@@ -1,7 +1,7 @@
-// Checks whether a split for load has brought relief (GR2).
+// Checks whether a split for load was effective (GR2).
 //
-//   split --> pending --relief, or no figures in time--> forgotten
-//                '--no relief--> failed: its parts are merged, and the split is not repeated for a while
+//   split --> pending --effective, or no figures in time--> forgotten
+//                '--ineffective--> failed: its parts are merged, and the split is not repeated for a while
 #pragma once
 
 #include <string>

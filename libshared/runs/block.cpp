@@ -35,9 +35,9 @@ void append_entry(Bytes& payload, BytesView before, const Entry& entry) {
   const auto shared = static_cast<size_t>(std::ranges::mismatch(before, entry.key).in1 - before.begin());
   append_number(payload, shared);
   append_number(payload, entry.key.size() - shared);
-  append_number(payload, entry.is_mark ? 0 : entry.value.size() + 1);
+  append_number(payload, entry.is_tombstone ? 0 : entry.value.size() + 1);
   payload.append(entry.key.substr(shared));
-  if (!entry.is_mark) payload.append(entry.value);
+  if (!entry.is_tombstone) payload.append(entry.value);
 }
 
 std::optional<Block> Block::decode(Bytes payload) {

@@ -1,6 +1,6 @@
 // Blocks: a few kilobytes of entries in key order. Each entry is stored as three LEB128 numbers and two strings:
 //
-//   bytes shared with the key before, size of the key's rest, size of the value + 1 (0: a mark), the key's rest, the value
+//   bytes shared with the key before, size of the key's rest, size of the value + 1 (0: a tombstone), the key's rest, the value
 #pragma once
 
 #include <optional>

@@ -8,11 +8,11 @@
 
 namespace ddb::runs {
 
-/// A row, or a *mark*: the deletion of its key from all older layers. Borrows its bytes.
+/// A row, or a *tombstone*: the deletion of its key from all older layers. Borrows its bytes.
 struct Entry {
   BytesView key{};
   BytesView value{};
-  bool is_mark = false;
+  bool is_tombstone = false;
 
   size_t bytes() const { return key.size() + value.size(); }
 };

@@ -38,18 +38,18 @@ Result<std::optional<env::Extent>> first_extent(Reader& reader, const Manifest& 
     if (!end) return std::unexpected(end.error());
     span.end = *std::move(end);
   }
-  uint64_t rows = 0, marks = 0, bytes = 0;
+  uint64_t rows = 0, tombstones = 0, bytes = 0;
   for (const Layer& layer : manifest.layers) {
     for (const SlicePtr& slice : layer.within(span.start, span.end)) {
       const auto part = narrow(reader, *slice, env::intersect(span, slice->keys));
       if (!part) return std::unexpected(part.error());
-      rows += part->share(part->run.entries - part->run.marks);
-      marks += part->share(part->run.marks);
+      rows += part->share(part->run.entries - part->run.tombstones);
+      tombstones += part->share(part->run.tombstones);
       bytes += part->share(part->run.raw_bytes);
     }
   }
-  const uint64_t unmarked = rows - std::min(rows, marks);
-  return env::Extent{.end = std::move(span.end), .rows = unmarked, .bytes = bytes * unmarked / std::max<uint64_t>(rows, 1)};
+  const uint64_t live_rows = rows - std::min(rows, tombstones);
+  return env::Extent{.end = std::move(span.end), .rows = live_rows, .bytes = bytes * live_rows / std::max<uint64_t>(rows, 1)};
 }
 
 }  // namespace ddb::runs

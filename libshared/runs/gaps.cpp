@@ -20,13 +20,13 @@ Result<env::KeySpan> gap_around(MergeCursor& table, BytesView key) {
 }  // namespace
 
 Result<std::vector<env::KeySpan>> find_gaps(Source& changes, MergeCursor& table, uint64_t bytes_min) {
-  size_t marks = 0;
-  for (changes.seek({}); changes.valid(); changes.next()) marks += changes.entry().is_mark ? 1 : 0;
+  size_t tombstones = 0;
+  for (changes.seek({}); changes.valid(); changes.next()) tombstones += changes.entry().is_tombstone ? 1 : 0;
   std::vector<env::KeySpan> gaps;
   size_t to_skip = 0;
-  for (changes.seek({}); marks > 0 && changes.valid();) {
-    if (!changes.entry().is_mark || to_skip > 0) {
-      to_skip -= changes.entry().is_mark ? 1 : 0;
+  for (changes.seek({}); tombstones > 0 && changes.valid();) {
+    if (!changes.entry().is_tombstone || to_skip > 0) {
+      to_skip -= changes.entry().is_tombstone ? 1 : 0;
       changes.next();
       continue;
     }
@@ -34,7 +34,7 @@ Result<std::vector<env::KeySpan>> find_gaps(Source& changes, MergeCursor& table,
     const auto gap = gap_around(table, changes.entry().key);
     if (!gap) return std::unexpected(gap.error());
     if (table.passed_bytes() - before >= bytes_min) gaps.push_back(*gap);
-    else to_skip = marks / gap_probes_max;
+    else to_skip = tombstones / gap_probes_max;
     if (gap->end.empty()) break;
     changes.seek(gap->end);
   }

@@ -1,4 +1,4 @@
-// Finds the spans that a flush leaves without rows, so that it can cut them instead of writing their marks (LS9).
+// Finds the spans that a flush leaves without rows, so that it can cut them instead of writing their tombstones (LS9).
 #pragma once
 
 #include <vector>
@@ -7,8 +7,8 @@
 
 namespace ddb::runs {
 
-/// Returns spans, in order, in which `table` has no row, and passes at least `bytes_min` of marks and hidden entries.
-/// `changes` is the memtable, which `table` includes. It looks only around a sample of its marks. Errors: as Reader's.
+/// Returns spans, in order, in which `table` has no row, and passes at least `bytes_min` of tombstones and hidden entries.
+/// `changes` is the memtable, which `table` includes. It looks only around a sample of its tombstones. Errors: as Reader's.
 Result<std::vector<env::KeySpan>> find_gaps(Source& changes, MergeCursor& table, uint64_t bytes_min);
 
 }  // namespace ddb::runs

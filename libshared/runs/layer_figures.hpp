@@ -10,7 +10,7 @@ struct LayerFigures {
   uint64_t id = 0;
   uint64_t bytes = 0;  // of compressed blocks
   uint64_t entries = 0;
-  uint64_t marks = 0;
+  uint64_t tombstones = 0;
   bool has_tree = false;
 };
 

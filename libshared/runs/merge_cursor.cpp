@@ -73,7 +73,7 @@ bool MergeCursor::seek_version(BytesView key) {
     sources_[age]->seek(probe.key);
     enlist(age);
     if (!valid() || !is_version_of(entry().key, probe.key)) continue;
-    if (!entry().is_mark || !DDB_KEEPS("LS1.lookup")) probe.oldest = timestamp_of(entry().key);
+    if (!entry().is_tombstone || !DDB_KEEPS("LS1.lookup")) probe.oldest = timestamp_of(entry().key);
   }
   return settle();
 }
@@ -96,7 +96,7 @@ bool MergeCursor::find(BytesView key) {
     if (may_hold) one.seek(probe.key);
     note_error(one);
     if (!may_hold || !one.valid() || one.entry().key != probe.key) continue;
-    if (!one.entry().is_mark) enlist(age);
+    if (!one.entry().is_tombstone) enlist(age);
     break;
   }
   return settle();
@@ -156,12 +156,12 @@ void MergeCursor::note_error(Source& source) {
   if (const auto error = source.take_error(); error && status_ && DDB_KEEPS("LS7")) status_ = std::unexpected(*error);
 }
 
-/// Passes marks, and what they hide.
+/// Passes tombstones, and what they hide.
 bool MergeCursor::settle() {
   for (; status_ && valid(); step()) {
     if (mode_ != Mode::backward && !options_.end.empty() && !is_below(key(), options_.end)) break;
     if (mode_ == Mode::lookup && !is_version_of(key(), sought_)) break;
-    if (!entry().is_mark || options_.shows_marks) return true;
+    if (!entry().is_tombstone || options_.shows_tombstones) return true;
   }
   return stop();
 }

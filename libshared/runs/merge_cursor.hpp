@@ -16,8 +16,8 @@ namespace ddb::runs {
 class MergeCursor final : public env::Cursor {
  public:
   struct Options {
-    Bytes end{};               // as for env::State::cursor()
-    bool shows_marks = false;  // otherwise it passes them
+    Bytes end{};                    // as for env::State::cursor()
+    bool shows_tombstones = false;  // otherwise it passes them
     std::function<void(const Error&)> failed{};
   };
 

@@ -61,7 +61,7 @@ class MergeStep {
 
   Result<bool> can_keep(const Slice& slice) const {
     const bool is_large = slice.bytes() >= sizes_.run / 2 || slice.share(slice.run.raw_bytes) >= sizes_.raw() / 2;
-    if (!is_large || slice.run.marks > 0) return false;
+    if (!is_large || slice.run.tombstones > 0) return false;
     for (const Layer& layer : inputs()) {
       if (layer.id == slice.layer || !DDB_KEEPS("LS3.keep")) continue;
       LayerSource other{reader_, layer, slice.keys.end};
@@ -86,12 +86,12 @@ class MergeStep {
 
   /// Returns the key at which it has stopped, or `limit`.
   Result<Bytes> fill(RunBuilder& builder, const Bytes& limit) {
-    MergeCursor cursor{{.end = limit, .shows_marks = true}};
+    MergeCursor cursor{{.end = limit, .shows_tombstones = true}};
     cursor.add(reader_, inputs());
     for (cursor.seek(merge_.position); cursor.valid() && !builder.is_full() && cursor.passed_bytes() < sizes_.raw();
          cursor.next()) {
       const Entry& entry = cursor.entry();
-      if (!entry.is_mark || (draft_.manifest().may_hold(entry.key, merge_.oldest) && DDB_KEEPS("LS4"))) builder.add(entry);
+      if (!entry.is_tombstone || (draft_.manifest().may_hold(entry.key, merge_.oldest) && DDB_KEEPS("LS4"))) builder.add(entry);
     }
     if (!cursor.status()) return std::unexpected(cursor.status().error());
     passed_bytes_ += cursor.passed_bytes();

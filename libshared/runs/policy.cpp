@@ -13,7 +13,7 @@ using Figures = std::span<const LayerFigures>;
 
 constexpr size_t merge_width_min = 4;
 constexpr uint64_t merge_growth_min = 3;  // of a merge's result over its largest layer: it bounds how often a row is rewritten
-constexpr uint64_t entries_per_mark_min = 8;
+constexpr uint64_t entries_per_tombstone_min = 8;
 constexpr size_t idle_layers_max = 12;  // in a row
 constexpr size_t unhurried_layers_max = 12;
 
@@ -28,7 +28,7 @@ Merge merge_of(Figures layers) { return {.newest = layers.front().id, .oldest = 
 /// `layers` end with the oldest one. Only a merge into that frees the space of all deleted rows.
 bool wants_base_merge(Figures layers) {
   if (layers.back().has_tree) return true;
-  if (total(layers, &LayerFigures::marks) * entries_per_mark_min > total(layers, &LayerFigures::entries)) return true;
+  if (total(layers, &LayerFigures::tombstones) * entries_per_tombstone_min > total(layers, &LayerFigures::entries)) return true;
   return layers.size() >= merge_width_min && 2 * total(layers, &LayerFigures::bytes) >= 3 * layers.back().bytes;
 }
 
@@ -74,7 +74,7 @@ std::vector<LayerFigures> figures_of(const Manifest& manifest) {
     for (const SlicePtr& slice : layer.slices) {
       figures.bytes += slice->bytes();
       figures.entries += slice->share(slice->run.entries);
-      figures.marks += slice->share(slice->run.marks);
+      figures.tombstones += slice->share(slice->run.tombstones);
       figures.has_tree = figures.has_tree || slice->run.is_tree();
     }
     all.push_back(figures);
@@ -90,7 +90,7 @@ std::vector<Merge> plan_merges(Figures layers, std::vector<Merge> merges, const 
   const auto is_taken = [&](const LayerFigures& layer) {
     return std::ranges::any_of(merges, [&](const Merge& merge) { return merge.takes(layer.id); });
   };
-  if (wants_space && total(layers, &LayerFigures::marks) > 0 && !is_taken(layers.back())) return {merge_of(layers)};
+  if (wants_space && total(layers, &LayerFigures::tombstones) > 0 && !is_taken(layers.back())) return {merge_of(layers)};
   for (auto first = std::ranges::find_if_not(layers, is_taken); first != layers.end();) {
     const auto end = std::find_if(first, layers.end(), is_taken);
     if (auto merge = choose({first, end}, end == layers.end(), sizes)) merges.push_back(*std::move(merge));

@@ -13,7 +13,7 @@ namespace ddb::runs {
 std::vector<LayerFigures> figures_of(const Manifest& manifest);
 
 /// Returns `merges`, which are under way, with those that should begin; newest first. It returns none after a finite number of
-/// merges without a flush. `wants_space`: any mark is worth a merge of all layers.
+/// merges without a flush. `wants_space`: any tombstone is worth a merge of all layers.
 std::vector<Merge> plan_merges(std::span<const LayerFigures> layers, std::vector<Merge> merges, const Sizes& sizes,
                                bool wants_space);
 

@@ -20,7 +20,7 @@ struct Run {
   uint32_t filter_parts = 0;
   uint32_t filter_bytes = 0;  // of each part's frame
   uint64_t entries = 0;
-  uint64_t marks = 0;            // among the entries
+  uint64_t tombstones = 0;       // among the entries
   uint64_t raw_bytes = 0;        // of keys and values
   uint64_t oldest = 0;           // timestamp of an entry
   uint64_t newest = UINT64_MAX;  // timestamp of an entry
@@ -34,7 +34,7 @@ struct Run {
 
   static constexpr auto fields() {
     return FieldList<&Run::id, &Run::piece_bytes, &Run::blocks, &Run::data_bytes, &Run::index_bytes, &Run::filter_parts,
-                     &Run::filter_bytes, &Run::entries, &Run::marks, &Run::raw_bytes, &Run::oldest, &Run::newest>{};
+                     &Run::filter_bytes, &Run::entries, &Run::tombstones, &Run::raw_bytes, &Run::oldest, &Run::newest>{};
   }
 };
 

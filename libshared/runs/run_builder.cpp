@@ -29,7 +29,7 @@ void RunBuilder::add(const Entry& entry) {
   Run& run = built_.run;
   const uint64_t timestamp = timestamp_of(entry.key);
   run.entries += 1;
-  run.marks += entry.is_mark ? 1 : 0;
+  run.tombstones += entry.is_tombstone ? 1 : 0;
   run.raw_bytes += entry.bytes();
   run.oldest = std::min(run.oldest, timestamp);
   run.newest = std::max(run.newest, timestamp);

@@ -17,7 +17,7 @@ struct Probe {
   uint64_t newest;
 };
 
-/// A cursor over entries, marks included. After a failure it is invalid, and has an error to be taken.
+/// A cursor over entries, tombstones included. After a failure it is invalid, and has an error to be taken.
 class Source {
  public:
   virtual ~Source() = default;

@@ -23,7 +23,7 @@ void check_block(BytesView payload) {
   DDB_ASSERT(again && again->size() == block->size());
   for (size_t i = 0; i < block->size(); ++i) {
     const runs::Entry one = (*block)[i], other = (*again)[i];
-    DDB_ASSERT(one.key == other.key && one.value == other.value && one.is_mark == other.is_mark);
+    DDB_ASSERT(one.key == other.key && one.value == other.value && one.is_tombstone == other.is_tombstone);
   }
 }
 

@@ -460,7 +460,7 @@ Result<void> Stages::page_in(Stage& stage, BytesView key, BytesView value) {
   for (size_t i = 0; i < table.columns.size(); ++i) {
     if (table.columns[i].generated == Generated::no) stage.insert.bind(++position, codec::to_view(row->values[i]));
   }
-  if (stage.unnamed && !stage.paged.insert(row->rowid).second) {
+  if (stage.rowid_is_shadowed && !stage.paged.insert(row->rowid).second) {
     pass_ = pass;
     return {};
   }
@@ -468,7 +468,7 @@ Result<void> Stages::page_in(Stage& stage, BytesView key, BytesView value) {
   const int rc = stage.insert.step();
   pass_ = pass;
   if (rc != SQLITE_DONE) return std::unexpected(sqlite_error(db_));
-  if (stage.unnamed && sqlite3_changes64(db_) > 0) stage.rowids[sqlite3_last_insert_rowid(db_)] = row->rowid;
+  if (stage.rowid_is_shadowed && sqlite3_changes64(db_) > 0) stage.rowids[sqlite3_last_insert_rowid(db_)] = row->rowid;
   sqlite3_set_last_insert_rowid(db_, inserted);
   const bool fresh = sqlite3_changes64(db_) > 0;
   paged_rows_ += fresh ? 1 : 0;
@@ -648,7 +648,7 @@ void Stages::on_change(int operation, const char* name, int64_t old_rowid, int64
     }
   };
   const bool inserts = operation == SQLITE_INSERT;
-  if (stage.unnamed) {
+  if (stage.rowid_is_shadowed) {
     if (inserts) {
       const auto drawn = rowids_.draw(table);
       if (!drawn) return note(std::unexpected(drawn.error()));

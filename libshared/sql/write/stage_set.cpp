@@ -126,7 +126,7 @@ Result<Stage*> StageSet::stage_of(uint64_t table_id) {
                                              .writer = *std::move(writer),
                                              .insert = {},
                                              .claim_columns = {},
-                                             .unnamed = table.has_rowid() && rowid_name(table).empty()});
+                                             .rowid_is_shadowed = table.has_rowid() && rowid_name(table).empty()});
   for (const auto& sql : table.stage_sql) {
     std::string text = with_converted_defaults(table, runnable_sql(table, table_text_ ? table_text_(table, sql) : sql));
     if (auto made = run_with_library(db_, with_guarded_checks(db_, *schema_, std::move(text))); !made)

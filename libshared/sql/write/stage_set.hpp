@@ -33,8 +33,9 @@ struct Stage {
   Query insert;                       // pages a row in
   std::vector<size_t> claim_columns;  // what the claim trigger passes
   bool claims = false;                // it has the claim triggers
-  /// Columns have all names of the rowid: no text can say it, and SQLite numbers the stage's rows itself. Theirs by those, of this run.
-  bool unnamed = false;
+  /// True if user columns shadow rowid, _rowid_ and oid. SQLite then numbers the staged rows, and `rowids` maps those numbers
+  /// to the stored ones.
+  bool rowid_is_shadowed = false;
   std::unordered_map<int64_t, int64_t> rowids = {};
   std::set<int64_t> paged = {};   // of the rows that were there before
   const Table* beyond = nullptr;  // SC10: the table as the other side has it, if foreign keys there want to hear of changes

@@ -323,7 +323,7 @@ TEST_CASE("spans are measured and erased without an entry for each row, and thei
   store.engine->take_back(*taken_back);
   REQUIRE((rows_in(*store.engine) == store.rows));
   store.flush();
-  CHECK(store.total(&runs::LayerFigures::marks) == 0);
+  CHECK(store.total(&runs::LayerFigures::tombstones) == 0);
   store.check_stopped();
   CHECK(store.pieces < 20);
 }
@@ -474,7 +474,7 @@ TEST_CASE("runs begin only in a large store whose cluster allows them, and then 
   CHECK(store.tree_rows == 0);
 }
 
-TEST_CASE("the flush of a deleted span writes no marks, and frees its pieces without a merge (LS9, A11)") {
+TEST_CASE("the flush of a deleted span writes no tombstones, and frees its pieces without a merge (LS9, A11)") {
   Store store;
   store.engine->allow_runs();
   for (uint64_t layer = 0; layer < 3; ++layer) {
@@ -486,18 +486,18 @@ TEST_CASE("the flush of a deleted span writes no marks, and frees its pieces wit
   store.reopen();
   store.erase(key_of(100, 0), 2800);
   store.flush();
-  CHECK(store.total(&runs::LayerFigures::marks) == 0);
+  CHECK(store.total(&runs::LayerFigures::tombstones) == 0);
   store.check_stopped();
   CHECK(store.pieces < pieces / 4);
 }
 
-TEST_CASE("the head of a queue never has many marks before it, however few rows each flush deletes (LS9)") {
+TEST_CASE("the head of a queue never has many tombstones before it, however few rows each flush deletes (LS9)") {
   Store store;
   store.engine->allow_runs();
   store.load(0, 500);
   for (int round = 0; round < 40; ++round) {
     store.flush();
-    CHECK(store.total(&runs::LayerFigures::marks) < 20);
+    CHECK(store.total(&runs::LayerFigures::tombstones) < 20);
     store.erase({}, 3);
   }
 }

@@ -30,11 +30,11 @@ struct Table final : Storage {
   void read_ahead(PieceId) override { ++pieces_ahead; }
   std::unique_ptr<Source> tree() override { return nullptr; }
 
-  /// A version of each even row below `rows`, or its mark.
-  const BuiltRun& add_layer(uint64_t rows, uint64_t timestamp, bool are_marks = false) {
+  /// A version of each even row below `rows`, or its tombstone.
+  const BuiltRun& add_layer(uint64_t rows, uint64_t timestamp, bool are_tombstones = false) {
     const uint64_t id = draft.new_id();
     RunBuilder builder{id, {}};
-    for (uint64_t row = 0; row < rows; row += 2) builder.add({key_of(row, timestamp), "value", are_marks});
+    for (uint64_t row = 0; row < rows; row += 2) builder.add({key_of(row, timestamp), "value", are_tombstones});
     draft.add(id, built[id] = std::move(builder).finish());
     return built[id];
   }
@@ -102,7 +102,7 @@ TEST_CASE("a lookup reads one block however many layers have the row, and hardly
   CHECK(table.pieces_ahead == 0);
 }
 
-TEST_CASE("a lookup finds the version below one that a mark hides (LS1)") {
+TEST_CASE("a lookup finds the version below one that a tombstone hides (LS1)") {
   Table table;
   table.add_layer(1, 1);
   table.add_layer(1, 2);
@@ -219,14 +219,14 @@ TEST_CASE("the merge policy keeps layers few, and rewrites a row a logarithmic n
   }
 }
 
-TEST_CASE("small merges begin beside a large one, and marks cause one of all layers if they are many or space is short") {
+TEST_CASE("small merges begin beside a large one, and tombstones cause one of all layers if they are many or space is short") {
   std::vector<LayerFigures> layers{{.id = 6}, {.id = 5}, {.id = 4},
                                    {.id = 3}, {.id = 2}, {.id = 1, .bytes = 1 << 30, .entries = 800}};
   CHECK(plan_merges(layers, {{2, 1, "key"}}, {}, false) == std::vector<Merge>{{6, 3}, {2, 1, "key"}});
-  layers[0].marks = 1;
+  layers[0].tombstones = 1;
   CHECK(plan_merges(layers, {}, {}, false) == std::vector<Merge>{{6, 2}});
   CHECK(plan_merges(layers, {{6, 2, "key"}}, {}, true) == std::vector<Merge>{{6, 1}});
-  layers[0].marks = 101;
+  layers[0].tombstones = 101;
   CHECK(plan_merges(layers, {}, {}, false) == std::vector<Merge>{{6, 1}});
 }
 
