@@ -2,11 +2,11 @@
 # Unit tests of every layer, or of those that DDB_UNITS names: doctest speaks no TAP, so each program is one line here.
 test_seconds=3000
 test_computes=140
-test_retry=no
 . t/lib/tap.sh
 
 # By themselves and in a long run, the random cases try about four times as many seeds.
 sql_seeds=$(test_size 'DDB_SEEDS=15 DDB_BIG_SEEDS=1 DDB_STATEMENT_SEEDS=10 DDB_CALL_SEEDS=8 DDB_KEY_SEEDS=10 DDB_TRIGGER_SEEDS=10' '')
+tab=$(printf '\t')
 
 for unit in "$top"/t/unit/*/; do
 	layer=$(basename "$unit")
@@ -14,8 +14,12 @@ for unit in "$top"/t/unit/*/; do
 	case " ${DDB_UNITS-$layer} " in *" $layer "*) ;; *) continue ;; esac
 	case $layer in sql) seeds=$sql_seeds ;; pg) seeds=$(test_size DDB_STORM=1-2 "") ;; *) seeds= ;; esac
 	test_expect_success "unit tests of $layer" '
-		cd "$top" && env $seeds "$test_build/unit-$layer" --no-colors=true
+		(cd "$top" && env $seeds "$test_build/unit-$layer" --no-colors=true) >said || { cat said && false; }
 	'
+	grep -a "^SKIP$tab" said >skipped # from report_skip()
+	while IFS=$tab read -r _ title remedy; do
+		test_skip "$layer: $title" "$remedy"
+	done <skipped
 done
 
 [ -n "${DDB_UNITS-}" ] || test_expect_success 'there are unit tests' 'test "$test_count" -gt 5'

@@ -6,6 +6,8 @@
 #include <cpuid.h>
 #endif
 
+#include "unit/support/skip.hpp"
+
 using ddb::codec::crc32c;
 
 TEST_CASE("CRC32C of the check string (RFC 3720 appendix B.4 family)") {
@@ -29,7 +31,8 @@ TEST_CASE("CRC32C is the same for short and long pieces, at any offset") {
 TEST_CASE("a checksum leaves the upper halves of the vector registers unused") {
   unsigned a = 0, b = 0, c = 0, d = 0;
   constexpr unsigned tells_state_in_use = 4;
-  if (__get_cpuid_count(0xd, 1, &a, &b, &c, &d) == 0 || (a & tells_state_in_use) == 0) return;
+  if (__get_cpuid_count(0xd, 1, &a, &b, &c, &d) == 0 || (a & tells_state_in_use) == 0)
+    return ddb::test::report_skip("this processor does not tell which registers are in use");
   const auto upper_halves = [] {
     constexpr unsigned of_ymm_and_zmm = 0x44;
     unsigned low = 0, high = 0;

@@ -1,7 +1,6 @@
-// Decision tables: ${DDB_SHARED:-../shared}/raft/*.jsonl, one decision per line; skipped where they are absent.
+// Decision tables: $DDB_SHARED/raft/*.jsonl, one decision per line; skipped where they are absent.
 #include <doctest/doctest.h>
 
-#include <cstdlib>
 #include <fstream>
 
 #include "raft/config.hpp"
@@ -9,6 +8,7 @@
 #include "unit/raft/cluster.hpp"
 #include "unit/raft/json.hpp"
 #include "unit/raft/member.hpp"
+#include "unit/support/skip.hpp"
 
 using namespace ddb;
 using namespace ddb::raft;
@@ -18,12 +18,10 @@ using ddb::test::Json;
 namespace {
 
 std::vector<Json> table(const std::string& name) {
-  const char* shared = std::getenv("DDB_SHARED");
-  const std::string path = std::string{shared ? shared : "../shared"} + "/raft/" + name;
-  std::ifstream in{path};
+  std::ifstream in{ddb::test::shared_path("raft/" + name)};
   std::vector<Json> rows;
   for (std::string line; std::getline(in, line);) rows.push_back(Json::parse(line));
-  if (rows.empty()) MESSAGE("skipped: no " << path);
+  if (rows.empty()) ddb::test::report_skip("set DDB_SHARED to a directory with raft/" + name);
   return rows;
 }
 

@@ -131,11 +131,6 @@ int64_t Stock::changes() const { return sqlite3_changes64(db_); }
 int64_t Stock::total_changes() const { return sqlite3_total_changes64(db_); }
 int64_t Stock::last_insert_rowid() const { return sqlite3_last_insert_rowid(db_); }
 
-std::string shared_path(std::string_view name) {
-  const char* shared = std::getenv("DDB_SHARED");
-  return std::string{shared == nullptr ? "../shared" : shared} + "/" + std::string{name};
-}
-
 std::string read_file(const std::string& path) {
   std::ifstream file{path, std::ios::binary};
   std::ostringstream text;

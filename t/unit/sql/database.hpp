@@ -64,8 +64,6 @@ class Stock {
   struct sqlite3* db_ = nullptr;
 };
 
-/// ${DDB_SHARED:-../shared}, from the repository's root.
-std::string shared_path(std::string_view name);
 std::string read_file(const std::string& path);  // empty: it is not there
 
 inline sql::SqlError error_of(sql::Session& session, std::string_view sql) {

@@ -8,6 +8,7 @@
 
 #include "database.hpp"
 #include "sql/slt.hpp"
+#include "unit/support/skip.hpp"
 
 using namespace ddb;
 using namespace ddb::test;
@@ -42,6 +43,7 @@ SltReport run_file(const std::string& path) {
 }
 
 void run_files(const std::vector<std::string>& files) {
+  REQUIRE_FALSE(files.empty());
   SltReport total;
   for (const auto& file : files) {
     const SltReport report = run_file(file);
@@ -88,10 +90,7 @@ TEST_CASE("sqllogictest files of the corpus, a sample") {
     if (path.ends_with(".test") && std::filesystem::exists(path)) files.push_back(path);
     for (const auto& file : files_below(path)) files.push_back(file);
   }
-  if (files.empty()) {
-    MESSAGE("skipped: no corpus at ", shared_path("slt"), " (set DDB_SHARED)");
-    return;
-  }
+  if (files.empty()) return report_skip("set DDB_SHARED to a directory with slt");
   run_files(files);
 }
 

@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "unit/lmdb/scratch.hpp"
+#include "unit/support/skip.hpp"
 
 using namespace ddb;
 
@@ -24,7 +25,7 @@ TEST_CASE("a removed file that somebody has linked stays whole there") {
 }
 
 TEST_CASE("the names in a directory that may be passed through but not read can be made to last") {
-  if (::geteuid() != 0) return;  // nobody else can be somebody else
+  if (::geteuid() != 0) return ddb::test::report_skip("run it as root");  // nobody else can be somebody else
   const test::Scratch scratch;
   std::filesystem::permissions(scratch.path(), std::filesystem::perms{0711});
   constexpr uid_t nobody = 65534;

@@ -10,6 +10,7 @@
 #include <random>
 
 #include "unit/sql/database.hpp"
+#include "unit/support/skip.hpp"
 
 using namespace ddb::sql;
 
@@ -140,10 +141,10 @@ TEST_CASE("the tree has SQLite's structure for each form, and for each random va
 }
 
 TEST_CASE("the tree has SQLite's structure for a sample of sqllogictest") {
-  if (check_corpus(100) == 0) MESSAGE("skipped: no corpus (set DDB_SHARED)");
+  if (check_corpus(100) == 0) ddb::test::report_skip("set DDB_SHARED to a directory with slt");
 }
 
-TEST_CASE("the whole sqllogictest corpus, printed from the tree" * doctest::skip()) { MESSAGE(check_corpus(1), " statements"); }
+TEST_CASE("the whole sqllogictest corpus, printed from the tree" * doctest::skip()) { CHECK(check_corpus(1) > 0); }
 
 TEST_CASE("what is nested too deeply has no tree, and a long chain has one") {
   for (const std::string_view level : {"(", "NOT ", "(SELECT ", "* FROM (SELECT ", "(WITH w AS ", "f(", "CASE "}) {
