@@ -31,7 +31,7 @@ static int search_object(struct dl_phdr_info* object, size_t size, void* data) {
   *search->result = (struct dl_find_object){0};
   for (int i = 0; i < object->dlpi_phnum; ++i) {
     const ElfW(Phdr)* segment = &object->dlpi_phdr[i];
-    char* start = (char*)(object->dlpi_addr + segment->p_vaddr);
+    char* start = (char*)(object->dlpi_addr + segment->p_vaddr);  // NOLINT(performance-no-int-to-ptr): ELF gives numbers
     if (segment->p_type == PT_GNU_EH_FRAME) search->result->dlfo_eh_frame = start;
     if (segment->p_type == PT_LOAD && search->address >= start && search->address < start + segment->p_memsz) contains = 1;
   }

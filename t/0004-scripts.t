@@ -1,13 +1,13 @@
 #!/bin/sh
-# Scripts: POSIX sh, clean.
+# Scripts: they stop at errors and describe themselves, and no test discards a verdict. t/0021-shell.t lints them.
 . t/lib/tap.sh
 
 for script in "$top"/scripts/* "$top"/scripts/container/* "$top"/.ci/run; do
 	[ -f "$script" ] || continue
 	case $(head -n 1 "$script") in '#!/bin/sh') ;; *) continue ;; esac
 	name=${script#"$top/"}
-	test_expect_success "$name is clean POSIX sh, executable, and stops at errors" '
-		shellcheck --shell=sh "$script" && test -x "$script" && grep -qx "set -eu" "$script"
+	test_expect_success "$name is executable, and stops at errors" '
+		test -x "$script" && grep -qx "set -eu" "$script"
 	'
 done
 
@@ -15,15 +15,7 @@ done
 mkdir help && cp -R "$top/scripts" help
 for script in $(cd help && find scripts -type f -perm -u+x ! -path "scripts/debian/*" | sort); do
 	test_expect_success "$script --help describes it, and exits with 0" '
-		(cd help && timeout 20 "$script" --help) >out 2>err && grep -F "${script##*/}" out && test_cmp /dev/null err
-	'
-done
-
-for script in "$top"/t/*.t "$top"/t/lib/*.sh "$top/t/lib/machine" "$top/t/lib/systemctl"; do
-	name=${script#"$top/"}
-	# Variables that tests set for their evaluated bodies look unused; bodies stand in single quotes.
-	test_expect_success "$name is clean POSIX sh" '
-		shellcheck --shell=sh --exclude=SC1091,SC2016,SC2034,SC2154 --severity=warning "$script"
+		test_grant 20 && (cd help && timeout "$test_granted" "$script" --help) >out 2>err && grep -F "${script##*/}" out && test_cmp /dev/null err
 	'
 done
 
@@ -33,12 +25,6 @@ test_expect_success 'a case that discards a verdict is noticed' '
 '
 
 test_expect_success 'no case does' 'perl "$top/t/lib/chains.pl" "$top"/t/*.t >broken && test_cmp /dev/null broken'
-
-test_expect_success 'the parts of ddb-setup are clean POSIX sh' 'shellcheck "$top"/scripts/setup.d/*'
-
-test_expect_success 'the completion is clean bash' '
-	shellcheck --shell=bash "$top/scripts/completion.bash"
-'
 
 test_expect_success 'tests can be run as they stand, and each number is one of them' '
 	find "$top/t" -name "*.t" ! -perm -u+x >bad &&

@@ -1,5 +1,6 @@
 #!/bin/sh
 # C++ that is new since the first release is formatted by .clang-format; what is older stays as it was written.
+test_seconds=900
 test_ci_only=yes
 . t/lib/tap.sh
 
@@ -11,7 +12,7 @@ git -C "$top" cat-file -e "$release^{commit}" 2>/dev/null || test_skip_all 'no h
 command -v clang-format-19 >/dev/null || test_skip_all 'no clang-format 19: versions lay code out differently'
 
 test_expect_success 'new files are formatted' '
-	git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$release" -- "*.cpp" "*.hpp" $older >new &&
+	git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$release" -- "scripts/*.c" "*.cpp" "*.hpp" $older >new &&
 	(cd "$top" && xargs --no-run-if-empty clang-format-19 --dry-run --Werror) <new
 '
 

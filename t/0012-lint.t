@@ -2,8 +2,7 @@
 # C++ that is new since the first release passes the linter, by .clang-tidy: what changed since the last one, or, by `make lint`, all of it.
 test_seconds=3000
 test_computes=300
-test_lint=yes
-test_retry=no
+test_ci_only=yes
 . t/lib/tap.sh
 
 first=763055b
@@ -15,16 +14,17 @@ git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no hist
 clang_tidy=$(command -v clang-tidy-19) || test_skip_all 'no clang-tidy 19, the first that knows std::expected'
 
 # shellcheck disable=SC2086 # a list
-git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$first" -- '*.cpp' '*.hpp' $older | sort >new
+git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$first" -- 'scripts/*.c' '*.cpp' '*.hpp' $older | sort >new
 if [ "${DDB_LINT-}" != all ]; then
-	git -C "$top" diff --name-only "$last" -- '*.cpp' '*.hpp' | sort | comm -12 new - >changed
+	git -C "$top" diff --name-only "$last" -- 'scripts/*.c' '*.cpp' '*.hpp' | sort | comm -12 new - >changed
 	mv changed new
 fi
 
 # Most of the time goes to headers, the library's among them: as many files as can be are looked at together, and what they include of old
 # files is left out. Lest its names meet those of another, a file that has them to itself gets a namespace of its own, after all that it includes.
+# All fuzzers define the same two functions, so each gets its own names for them.
 mkdir together
-grep '[.]cpp$' new | grep -v '^t/fuzz/' | (cd "$top" && perl -we '
+grep '[.]cpp$' new | (cd "$top" && perl -we '
 	my ($directory, $groups) = @ARGV;
 	my $files = 0;
 	while (my $path = <STDIN>) {
@@ -37,26 +37,36 @@ grep '[.]cpp$' new | grep -v '^t/fuzz/' | (cd "$top" && perl -we '
 		my $folder = $path =~ s{/[^/]*$}{}r;
 		my $alone = $text !~ /^namespace \w/m;
 		print $together -e "$folder/$1" ? "#include \"$folder/$1\"\n" : "#include $&\n" while $alone && $text =~ /(?<=^#include )["<]([^">]+)[">]/mg;
-		print $together $alone ? "namespace file_$files {\n#include \"$path\"\n}\n" : "#include \"$path\"\n";
+		my $code = "#include \"$path\"\n";
+		$code = "namespace fuzz { using namespace ddb::fuzz; std::vector<ddb::Bytes> seeds(); }\n#define fuzz file_${files}::fuzz\n"
+			. "#define LLVMFuzzerTestOneInput fuzz_$files\n$code#undef LLVMFuzzerTestOneInput\n#undef fuzz\n" if $folder eq "t/fuzz";
+		print $together $alone ? "namespace file_$files {\n$code}\n" : $code;
 	}' "$trash/together" "$([ "${DDB_LINT-}" = all ] && echo '^(t/unit/(pg|sql)|\w+)' || echo '^libshared')")
 filter="[$(sed 's/.*/{"name":"&"}/' new | paste -sd ,)]"
 
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1 # fewer page faults
 
-# shellcheck disable=SC2046  # words on purpose
+# lint FILE [LINE-FILTER]
 lint() {
-	(cd "$top" && "$clang_tidy" --quiet --header-filter='.*' --line-filter="$filter" --config-file=.clang-tidy "$@" -- $(cat compile_flags.txt) 2>"$trash/lint.err") ||
+	case $1 in *.c) flags=-xc ;; *) flags=$(cat "$top/compile_flags.txt") ;; esac
+	# shellcheck disable=SC2086  # words on purpose
+	(cd "$top" && "$clang_tidy" --quiet --header-filter='.*' --line-filter="${2-[]}" --config-file=.clang-tidy "$1" -- $flags 2>"$trash/lint.err") ||
 		{ cat "$trash/lint.err"; false; }
 }
 
 test_expect_success 'a fault is noticed' '
-	filter="[]" && printf "int f(int* p) { return p == 0 ? 1 : 2; }\n" >fault.cpp && test_expect_code 1 lint "$trash/fault.cpp" >found && grep nullptr found &&
-	printf "int _Lamps;\n" >fault.cpp && test_expect_code 1 lint "$trash/fault.cpp" >found && grep reserved found
+	printf "int f(int* p) { return p == 0 ? 1 : 2; }\n" >fault.cpp && test_expect_code 1 lint "$trash/fault.cpp" >found && grep nullptr found &&
+	printf "int _Lamps;\n" >fault.c && test_expect_code 1 lint "$trash/fault.c" >found && grep reserved found
 '
 
 for file in together/*.cpp; do
 	[ -e "$file" ] || continue
-	test_expect_success "new files of $(basename "$file" .cpp | tr _ /)" 'lint "$trash/$file"'
+	test_expect_success "new files of $(basename "$file" .cpp | tr _ /)" 'lint "$trash/$file" "$filter"'
 done
+
+grep '[.]c$' new >in-c
+while read -r file; do
+	test_expect_success "$file" 'lint "$file"'
+done <in-c
 
 test_done

@@ -34,6 +34,8 @@ test_expect_success 'so is a missing one of our own, unless something else has t
 	test_cmp expected found
 '
 
+export GLIBC_TUNABLES=glibc.malloc.hugetlb=1 # fewer page faults
+
 # All files would take eight minutes: those that were touched last are where something may be missing.
 test_expect_success 'the files that were touched last compile by themselves' '
 	git -C "$top" log -n 40 --name-only --format= -- "*.cpp" "*.hpp" | awk "!seen[\$0]++" >touched &&

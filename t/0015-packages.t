@@ -1,5 +1,6 @@
 #!/bin/sh
 # make deb: what the packages hold, and that the units' command lines serve and say so, without systemd and its sandbox.
+test_seconds=900
 test_ci_only=yes
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Python under t/ and scripts/ satisfies flake8 and black, and under scripts/ also mypy --strict.
+test_seconds=900
 test_computes=15
 test_ci_only=yes
 . t/lib/tap.sh

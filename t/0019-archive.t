@@ -1,6 +1,6 @@
 #!/bin/sh
 # The archive of `make dist`, unpacked elsewhere, works by its own libraries. scripts/check-system names one in DDB_ARCHIVE, for a bare system.
-test_seconds=900
+test_seconds=1800
 test_ci_only=yes
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
@@ -20,7 +20,7 @@ test_expect_success 'it has at most 100 MB' 'test "$(wc -c <"$DDB_ARCHIVE")" -le
 test_expect_success 'it has pages, completions and notices' '
 	mkdir "$ddb" && tar -xf "$DDB_ARCHIVE" --strip-components=1 -C "$ddb" &&
 	test -s "$ddb/share/man/man7/ddb.7" && test -s "$ddb/share/bash-completion/completions/ddb-route" &&
-	for name in lmdb jemalloc icu ssl boost pg-query; do ls "$ddb/share/doc/ddb/licenses" | grep "$name" || return; done
+	for name in lmdb jemalloc icu ssl boost pg-query; do ls -d "$ddb/share/doc/ddb/licenses"/*"$name"* || return; done
 '
 
 test_expect_success 'its programs load nothing but glibc from the system' '
@@ -69,6 +69,7 @@ test_expect_success 'a SQLite file is adopted' '
 '
 
 if command -v cc >/dev/null && pkg-config --exists sqlite3 2>/dev/null; then
+	# shellcheck disable=SC2046  # words on purpose
 	test_expect_success 'a program is linked to its library' '
 		ddb-route --data linked -c "CREATE TABLE visit (name)" && ddb-dump --data linked --sqlite linked.db && ddb-sqlite adopt linked.db &&
 		cc -o app "$top/t/link/app.c" $(PKG_CONFIG_PATH=$ddb/lib/pkgconfig pkg-config --libs ddb-sqlite) && test "$(./app linked.db)" = 1

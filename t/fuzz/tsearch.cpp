@@ -55,11 +55,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 }
 
 std::vector<Bytes> fuzz::seeds() {
-  return {
-      "The fat-cats ate 1.5e3 <b x='y'>rats</b> &amp; a@b.com at http://b.com:80/x ../é/y.z\nfat <-> (cat:* | !rat) & the <2> "
-      "ate",
-      "'a':1A,2 b:3 'c''d'\na:A <2> b | !'c''d'",
-      "MaxWords=4, MinWords=2, StartSel='<', StopSel=\">\"\n\"maxwords 4\" or -minwords",
-      pg::search_bytes("a:1A,2 b", pg::oid::tsvector).value_or(""),
-      pg::search_bytes("!a:* & b <2> c", pg::oid::tsquery).value_or("")};
+  const Bytes document = "The fat-cats ate 1.5e3 <b x='y'>rats</b> &amp; a@b.com at http://b.com:80/x ../é/y.z";
+  return {document + "\nfat <-> (cat:* | !rat) & the <2> ate", "'a':1A,2 b:3 'c''d'\na:A <2> b | !'c''d'",
+          "MaxWords=4, MinWords=2, StartSel='<', StopSel=\">\"\n\"maxwords 4\" or -minwords",
+          pg::search_bytes("a:1A,2 b", pg::oid::tsvector).value_or(""),
+          pg::search_bytes("!a:* & b <2> c", pg::oid::tsquery).value_or("")};
 }

@@ -13,7 +13,7 @@ my ($script, $script_name) = tempfile(UNLINK => 1);
 for my $path (@ARGV) {
 	open my $file, '<', $path or die "$path: $!\n";
 	my $text = do { local $/; <$file> };
-	while ($text =~ /\btest_(?:expect_(?:success|consistent|long)|set_up) $quoted ((?:'[^']*'|"'"|\\')+)$/mg) {
+	while ($text =~ /\btest_(?:expect_(?:success|long)|set_up) $quoted ((?:'[^']*'|"'"|\\')+)$/mg) {
 		my ($body, $line) = ($1, 1 + substr($text, 0, $-[0]) =~ tr/\n//);
 		print $script "printf '\\0%s\\n' '$path:$line' && eval 'body() { '$body'\n}' && declare -f body || exit\n";
 	}
