@@ -5,6 +5,7 @@
 # begins with these. It counts in comments, in names of tests and in DDB_KEEPS.
 . t/lib/tap.sh
 
+LC_ALL=C # grep and sed are several times as fast
 shape='[A-Z][A-Z]?[0-9][0-9]?[a-z]?'
 
 # "CODE FILE" for each definition: "- **CODE** ..." in a README, "// CODE. ..." at the head of a header.
@@ -19,7 +20,7 @@ definitions() {
 
 # The codes in a text, one a line; options of programs, as -O2, are none.
 codes() {
-	sed -E 's/(^|[ (`])-[A-Za-z0-9]+//g' | grep -owE "$shape" | sort -u | awk -v families="$(cut -d ' ' -f 1 defined | tr -d '0-9a-z' | sort -u | tr '\n' ' ')" '
+	grep '[A-Z][0-9]' | sed -E 's/(^|[ (`])-[A-Za-z0-9]+//g' | grep -owE "$shape" | sort -u | awk -v families="$(cut -d ' ' -f 1 defined | tr -d '0-9a-z' | sort -u | tr '\n' ' ')" '
 		{ family = $0; gsub(/[0-9a-z]/, "", family) }
 		length(family) == 1 || index(" " families, " " family " ")'
 }
@@ -47,7 +48,7 @@ test_expect_success 'what is cited is defined' '
 '
 
 test_expect_success 'what is defined is kept: code other than the definition names it' '
-	find "$top/libshared" "$top/tools" -name "*.[ch]pp" -exec sed -E "s|^// +${shape}[.] ||" {} + | codes >kept &&
+	find "$top/libshared" "$top/tools" -name "*.[ch]pp" -exec grep -hE "$shape" {} + | sed -E "s|^// +${shape}[.] ||" | codes >kept &&
 	cut -d " " -f 1 defined | sort -u | comm -23 - kept >idle &&
 	test_cmp /dev/null idle
 '
@@ -60,15 +61,17 @@ test_expect_success 'a code that is defined twice, or nowhere, would be noticed'
 	said room | codes | grep P4
 '
 
+# matches_a_line PATTERN FILE: with the wildcards of doctest, * and ?.
+matches_a_line() {
+	grep -qx -e "$(printf '%s\n' "$1" | sed 's/\\//g; s/[].^$[]/\\&/g; s/?/./g; s/[*]/.*/g')" "$2"
+}
+
 # A mutant that no test is there for would go unnoticed wherever mutants are not built (t/0013-mutants.t).
 test_expect_success 'the tests that notice dropped rules are there' '
 	while read -r rule by layer name; do
 		[ "$by" = unit ] || continue
 		[ -s "names-$layer" ] || grep -rhoE "TEST_CASE(_FIXTURE)?[(].*" "$top/t/unit/$layer" | sed "s/^[^\"]*\"//; s/\")[^\"]*\$//" >"names-$layer"
-		while IFS= read -r one; do
-			# shellcheck disable=SC2254 # it is a pattern
-			case $one in $name) echo "$rule" ;; esac
-		done <"names-$layer" | grep -q . || echo "$rule: no test of $layer is called $name"
+		matches_a_line "$name" "names-$layer" || echo "$rule: no test of $layer is called $name"
 	done <"$top/t/sim/mutants.txt" >missing &&
 	test_cmp /dev/null missing
 '
@@ -90,8 +93,8 @@ test_expect_success 'files that the map and the rules name are there' '
 
 test_expect_success 'documents that are named are here' '
 	find "$top" -name "*.md" | sed "s|.*/||" | sort -u >documents &&
-	grep -rhoE "[A-Za-z:/._-]+[.]md\\>" \
-		"$top/README.md" "$top/Makefile" "$top/libshared" "$top/tools" "$top/t" "$top/scripts" "$top/man" | sort -u >named &&
+	grep -rhIF .md "$top/README.md" "$top/Makefile" "$top/libshared" "$top/tools" "$top/t" "$top/scripts" "$top/man" |
+		grep -oE "[A-Za-z:/._-]+[.]md\\>" | sort -u >named &&
 	while read -r name; do
 		case $name in https:*) continue ;; esac
 		grep -qx "${name##*/}" documents || echo "$name"
