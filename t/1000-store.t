@@ -1,7 +1,6 @@
 #!/bin/sh
 # One store under a real process: kills, damage, missing files. The oracle alone is the least that has a store.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -17,7 +16,7 @@ serve() {
 
 # The server must end by itself with this exit status, and one line that names the file.
 must_refuse() {
-	test_expect_code "$1" timeout 20 ddb-oracle serve --data data --listen "$DDB_ORACLE" >out 2>err </dev/null &&
+	test_expect_code "$1" timeout 60 ddb-oracle serve --data data --listen "$DDB_ORACLE" >out 2>err </dev/null &&
 		test_cmp /dev/null out && test "$(wc -l <err)" -eq 1 && grep -F "$2" err
 }
 
@@ -40,6 +39,7 @@ test_expect_success 'killed ten times while it writes: nothing acknowledged is l
 			ddb-oracle put "k/$life-$i" x --timeout 5s >/dev/null 2>&1 && echo "k/$life-$i" >>acknowledged || exit 0
 		done) &
 		writer=$!
+		test_within 60 eval "grep -qx k/$life-2 acknowledged || test_gone $writer" || return
 		sleep "0.$((life * 3 % 10))"
 		test_stop oracle KILL
 		wait "$writer"

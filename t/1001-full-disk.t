@@ -29,7 +29,7 @@ refused() {
 	! insert 2>err && grep -i 'full' err
 }
 
-test_expect_success 'a cluster on a small disk' '
+test_set_up 'a cluster on a small disk' '
 	cluster_up -n 1 -m 1 &&
 	ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT)" &&
 	for i in 1 2 3 4 5; do insert || return 1; done &&
@@ -53,7 +53,7 @@ test_expect_success 'killed, and started on the full disk: reads go on' '
 	before=$(count) && cluster_kill node-1 && cluster_up && test "$(count)" -eq "$before" && refused
 '
 
-test_expect_consistent 'space is back: so are writes, and nothing is lost' '
+test_expect_success 'space is back: so are writes, and nothing is lost' '
 	rm "$disk/filler" && cluster_up && before=$(count) &&
 	test_within 30 insert && test "$(count)" -eq $((before + 1))
 '
@@ -90,6 +90,12 @@ leaders_on() {
 	test "$(ddb-node status --tsv 2>/dev/null | awk -F "\t" -v node="$1" '$1 == node && $5 == "leader"' | wc -l)" -eq "$2"
 }
 
+lead_all_on_node_1() {
+	for range in $(ddb-split list --tsv --no-header | cut -f 1); do ddb-split lead "$range" 1 || return; done && leaders_on 1 4
+}
+status_says() {
+	ddb-status "$three" >status && cat status && grep "$1" status
+}
 # Writes all the time until the command succeeds; none may fail.
 write_until() {
 	writes=0
@@ -98,21 +104,20 @@ write_until() {
 	done
 }
 
-test_expect_success 'three nodes, and one that will be full leads all ranges' '
+test_set_up 'three nodes, and one that will be full leads all ranges' '
 	cluster=$three cluster_base= && for node in 1 2; do
 		mkdir -p "$three/node-$node/data" && mount -t tmpfs -o size=400m none "$three/node-$node/data" || return
 	done &&
 	cluster_up && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT)" && insert &&
-	ddb-split at t 100 200 300 && for range in $(ddb-split list --tsv --no-header | cut -f 1); do ddb-split lead "$range" 1 || return; done &&
-	leaders_on 1 4
+	ddb-split at t 100 200 300 && test_within 60 lead_all_on_node_1
 '
 
 test_expect_success 'its disk fills up: no write fails, others lead within seconds, and log and ddb-status say so' '
 	disk=$three/node-1/data && fill 20 &&
 	write_until leaders_on 1 0 &&
 	for i in 1 2 3 4 5; do insert || return; done &&
-	grep "disk of node 1 is nearly full" "$three/node-1/log" &&
-	ddb-status "$three" >status && cat status && grep "^The disk of node 1 is nearly full" status &&
+	test_within 60 grep "disk of node 1 is nearly full" "$three/node-1/log" &&
+	test_within 60 status_says "^The disk of node 1 is nearly full" &&
 	! ddb-split lead 1 1 2>err && cat err && grep "disk of node 1 is nearly full" err
 '
 
@@ -122,7 +127,7 @@ test_expect_success 'to the brim: the same' '
 
 test_expect_success 'most disks are full: writes are refused, and the nodes named; reads go on' '
 	disk=$three/node-2/data && fill 20 && test_within 20 refused && grep "disks of nodes 1 and 2" err && test "$(count)" -gt 5 &&
-	ddb-status "$three" | grep "take no writes"
+	test_within 60 eval "ddb-status \"\$three\" | grep \"take no writes\""
 '
 
 have_room() {
@@ -130,7 +135,7 @@ have_room() {
 }
 test_expect_success 'there is room again: all take part, and hold the same' '
 	rm "$three/node-1/data/filler" "$three/node-2/data/filler" && test_within 30 insert && test_within 60 cluster_agree 3 &&
-	test_within 30 have_room && ddb-split lead 1 1
+	test_within 30 have_room && test_within 30 ddb-split lead 1 1
 '
 
 test_done

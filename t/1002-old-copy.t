@@ -1,6 +1,5 @@
 #!/bin/sh
 # An old copy of a data directory is not let in, however often it is started (A6).
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -12,7 +11,7 @@ start_node() {
 	ddb-node serve -d "$1" -l "127.0.0.1:$(cluster_port node-1)"
 }
 
-test_expect_success 'a node, and a copy of its directory from when it was stopped' '
+test_set_up 'a node, and a copy of its directory from when it was stopped' '
 	cluster_up -n 1 -m 1 && ddb-oracle put config/replicas 1 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t VALUES (1)" &&
 	cluster_kill node-1 TERM && cp -R "$cluster/node-1/data" copy
 '

@@ -1,7 +1,6 @@
 #!/bin/sh
 # Rows that are not what they should be, though their pages are what was written, are found, and their replica serves nobody (H1).
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -34,7 +33,7 @@ states() {
 }
 
 names_are() {
-	test "$(ddb-route --timeout 5s --no-header -c "SELECT group_concat(name) FROM (SELECT name FROM t ORDER BY id)")" = "$1"
+	test "$(ddb-route --timeout 30s --no-header -c "SELECT group_concat(name) FROM (SELECT name FROM t ORDER BY id)")" = "$1"
 }
 
 row_dumped() {
@@ -59,11 +58,11 @@ stopped_node_2() {
 }
 
 test_expect_success 'sound replicas compare as equal' '
-	cluster_up && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT);
+	cluster_up -m 1 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT);
 		INSERT INTO t VALUES (1, '\''the-row-that-breaks-A'\''), (2, '\''the-row-that-lies-A'\'')" &&
 	ddb-split at t 2 && ddb-split check --tsv >out && cat out && test "$(grep -c "	ok	" out)" = "$(($(wc -l <out) - 1))" &&
 	test "$(states | sort -u)" = ok &&
-	ddb-node status --tsv >out && awk -F "\t" "NR > 1 && \$17 != \"ok\" { bad = 1 } END { exit bad }" out
+	cluster_report ddb-node status --tsv >out && awk -F "\t" "NR > 1 && \$17 != \"ok\" { bad = 1 } END { exit bad }" out
 '
 
 test_expect_success 'what its checksum gives away: the replica is named, and the rows are right' '
@@ -77,7 +76,7 @@ test_expect_success 'what was changed with its checksum: only the others tell' '
 	stopped_node_2 lies && damage node-2 the-row-that-lies-A sealed && cluster_up &&
 	test_within 30 compared 2 && cat out err &&
 	grep "the replica on node 2 does not hold what the majority holds" "$cluster"/node-*/log &&
-	grep "the replica here is damaged" "$cluster"/node-2/log &&
+	test_within 60 grep "the replica here is damaged" "$cluster"/node-2/log &&
 	test_within 20 damaged_here 2
 '
 

@@ -40,7 +40,7 @@ test_expect_success 'a store in use is refused' '
 		CREATE INDEX by_name ON t (name DESC);
 		INSERT INTO t SELECT value, '\''the name of row '\'' || value, NULL FROM generate_series(1, 2000);
 		INSERT INTO t VALUES (5000, '\''long'\'', hex(zeroblob(20000)));" &&
-	ddb-split at t 1000 && ddb-route -c "DELETE FROM t WHERE id = 17" &&
+	ddb-split at t 1000 && ddb-route -c "DELETE FROM t WHERE id = 17" && test_within 60 cluster_agree &&
 	test_expect_code 77 ddb-node check "$cluster/node-1/data" 2>err && grep "in use by process $(cluster_pid node-1)" err &&
 	test_expect_code 77 ddb-node dump "$cluster/node-1/data" 2>err && grep "in use by process" err
 '

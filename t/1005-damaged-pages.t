@@ -1,7 +1,6 @@
 #!/bin/sh
 # Pages that the disk does not give back as they were written: no answer is wrong, the process lives, and the replica is rebuilt.
 test_seconds=900
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -49,18 +48,25 @@ fails() { # KIND ROUND [DIRECTORY]
 		damage "$1" "$(state_of "$leader")" "$2" "${3+$3/$leader}"
 }
 
+# Only a leader reads its pages, so one that has lost an election meanwhile is made to lead again.
+has_noticed() {
+	grep "range 1: the disk has damaged rows of the replica here: it is rebuilt from the others" "$cluster/$leader/log" && return
+	ddb-split lead --timeout 2s 1 "${leader#node-}" && ddb-route -c "SELECT count(text) FROM t"
+	return 1
+}
+
 is_mended() { # ROUND
 	for i in 1 2 3 4 5; do rows_are "$1" || return; done &&
-		test_within 60 grep "range 1: the disk has damaged rows of the replica here: it is rebuilt from the others" "$cluster/$leader/log" &&
+		test_within 60 has_noticed &&
 		test_within 60 rebuilt && rows_are "$1" && test "$pid" = "$(cluster_pid "$leader")" && ! test_gone "$pid"
 }
 
 test_set_up 'a cluster with a table on its disks' '
-	cluster_up && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, text TEXT);
-		INSERT INTO t SELECT value, '\''a row of t, first '\'' || value FROM generate_series(1, 3000)" && settle && rows_are first
+	cluster_up -m 1 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, text TEXT);
+		INSERT INTO t SELECT value, '\''a row of t, first '\'' || value FROM generate_series(1, 3000)" && test_within 60 cluster_agree && settle
 '
 
-test_expect_success 'zeroed pages under the leader' 'fails zero first && is_mended first'
+test_expect_success 'zeroed pages under the leader' 'rows_are first && fails zero first && is_mended first'
 
 test_expect_success 'pages in the place of others' 'settle && fails swap first && is_mended first'
 
@@ -100,8 +106,9 @@ test_expect_success 'with --data, damage ends the program with one line' '
 test_expect_success 'rows that nobody else has are not given up: the node names them, and stops' '
 	cluster=$trash/alone && cluster_up -n 1 -m 1 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, text TEXT);
 		INSERT INTO t SELECT value, '\''a row of t, first '\'' || value FROM generate_series(1, 3000)" && settle &&
-	damage zero "$(state_of node-1)" first && { ddb-route --timeout 3s -c "SELECT count(text) FROM t"; true; } &&
-	test_within 20 grep "damaged rows of range 1, and no other node has them" "$cluster/node-1/log" && test_within 20 test_gone "$(cluster_pid node-1)" &&
+	damage zero "$(state_of node-1)" first &&
+	is_named() { ddb-route --timeout 3s -c "SELECT count(text) FROM t"; grep "damaged rows of range 1, and no other node has them" "$cluster/node-1/log"; } &&
+	test_within 20 is_named && test_within 20 test_gone "$(cluster_pid node-1)" &&
 	cluster_down
 '
 

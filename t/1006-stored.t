@@ -1,10 +1,9 @@
 #!/bin/sh
 # What earlier releases have stored opens, and holds what it held. scripts/store-sample makes and describes the samples in t/stored.
 #
-# Larger ones may lie in $DDB_STORED: NAME.tar.zst, and NAME.sql.zst with what ddb-dump says of it. NAME.check.sql prints NAME.check.out through
+# Larger ones may lie in $DDB_SHARED/stored: NAME.tar.zst, and NAME.sql.zst with what ddb-dump says of it. NAME.check.sql prints NAME.check.out through
 # psql. Those in undecided/ were killed in a large commit, and those in backups/ are directories of ddb-backup.
-test_seconds=900
-test_retry=no
+test_seconds=1200
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -41,14 +40,15 @@ for sample in "$top"/t/stored/*.tar.zst; do
 		extract "$sample" "$name" && ddb-route --data "$name/one" --no-header <"$name/sqlite.sql" >now && test_cmp "$name/one.out" now &&
 		takes_writes --data "$name/one"
 	'
-	test_expect_success "$name: a killed cluster" 'serve "$name/cluster" && answers_as_then "$name"'
+	# Upkeep starts after the feed has been compared, because it may change definitions and rows.
+	test_expect_success "$name: a killed cluster" 'serve "$name/cluster" -A && answers_as_then "$name"'
 	[ ! -e "$name/cursor" ] || test_expect_success "$name: a feed goes on from its cursor" '
 		ddb-changes --cursor "$name/cursor" --once >now && grep -vw resolved now | test_cmp "$name/changes.out" -
 	'
 	[ ! -e "$name/key" ] || test_expect_success "$name: its encrypted chain goes on without a branch" '
 		ddb-backup incr --rate 0 --encrypt-to "$name/key.pub" "$name/encrypted" 2>err && test_cmp /dev/null err
 	'
-	test_expect_success "$name: the cluster takes writes" takes_writes
+	test_expect_success "$name: the cluster takes writes" 'cluster_up -a && takes_writes'
 	[ ! -e "$name/backup" ] || test_expect_success "$name: a backup and its increment are restored" '
 		ddb-backup restore "$name/backup" --data "$name/restored" && serve "$name/restored" && answers_as_then "$name" && takes_writes
 	'
@@ -57,12 +57,9 @@ for sample in "$top"/t/stored/*.tar.zst; do
 	'
 done
 
-stored=${DDB_STORED-}
-for place in "$top/../shared/stored" "$top/../../shared/stored"; do
-	[ -n "$stored" ] || [ ! -d "$place" ] || stored=$place
-done
-if [ -z "$stored" ]; then
-	test_skip 'larger samples' 'set DDB_STORED to their directory'
+stored=${DDB_SHARED:+$DDB_SHARED/stored}
+if [ ! -d "$stored" ]; then
+	test_skip 'larger samples' 'set DDB_SHARED to a directory with stored/*.tar.zst'
 	test_done
 fi
 

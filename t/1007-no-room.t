@@ -86,7 +86,7 @@ test_expect_success 'three nodes are full' '
 	where= && for node in 1 2 3; do
 		mkdir -p "$cluster/node-$node/data" && mount -t tmpfs -o size=300m none "$cluster/node-$node/data" || return
 	done &&
-	cluster_up && ddb-oracle put config/collect_age 5 && sql "$tables" && ddb-split at log 20000 40000 &&
+	cluster_up -m 1 && ddb-oracle put config/collect_age 5 && sql "$tables" && ddb-split at log 20000 40000 &&
 	sql "INSERT INTO log (id) VALUES (1); INSERT INTO note VALUES (1, 1)" && fill 5000
 '
 
@@ -111,7 +111,7 @@ else
 	test_skip 'TRUNCATE of a PostgreSQL client' 'no psql'
 fi
 
-test_expect_consistent 'DROP TABLE, which changes a child; all replicas hold the same' '
+test_expect_success 'DROP TABLE, which changes a child; all replicas hold the same' '
 	sql "INSERT INTO log (id) VALUES (-1); INSERT INTO note VALUES (2, -1)" && fill 5000 &&
 	sql "PRAGMA foreign_keys = ON; DROP TABLE log" && test_within 65 writes 5000 && test_within 60 cluster_agree 3
 '

@@ -47,7 +47,7 @@ test_expect_success 'too little memory is refused' '
 	test_expect_code 64 ddb-oracle serve --data none --memory much 2>err && grep "not a size" err && ! test -e none
 '
 
-test_expect_success 'a table of 20 MB' '
+test_set_up 'a table of 20 MB' '
 	cluster_up -n 1 -m 1 &&
 	ask "CREATE TABLE t (id INTEGER PRIMARY KEY, v BLOB); $(series $rows) INSERT INTO t SELECT 2 * i, randomblob(600) FROM s"
 '
@@ -93,7 +93,7 @@ test_expect_success 'OV10: a transaction larger than the overlay is flushed on i
 test_expect_success 'UP5: nodes that stop together do not pass the leadership around' '
 	rm -r "$cluster" && cluster_up -n 3 -m 1 &&
 	ask "CREATE TABLE t (id INTEGER PRIMARY KEY, v BLOB); $(series 5000) INSERT INTO t SELECT i, randomblob(600) FROM s" &&
-	before=$(ddb-node status --no-header | cut -f 7 | sort -n | tail -n 1) && ddb-down "$cluster" &&
+	before=$(cluster_report ddb-node status --no-header | cut -f 7 | sort -n | tail -n 1) && ddb-down "$cluster" &&
 	test "$(highest_term "$cluster")" -le $((before + 4))
 '
 

@@ -65,7 +65,7 @@ test_expect_success 'LS11: after it, stores convert in the background, but for t
 	test_within 120 is_converted node-1 && test_within 120 is_converted node-2 && is_tree node-3
 '
 
-test_expect_consistent 'kills amid flushes and merges lose no write and bring no row back; replicas of both layouts agree' '
+test_expect_success 'kills amid flushes and merges lose no write and bring no row back; replicas of both layouts agree' '
 	for round in 1 2 3 4; do
 		sql "DELETE FROM t WHERE n % 5 = $round; UPDATE t SET noise = randomblob(100) WHERE n % 7 = $round" && sleep 1 &&
 			cluster_kill "node-$((1 + round % 2))" && cluster_up || return
@@ -89,7 +89,7 @@ test_expect_success 'LS9: a table is measured, and gives its space back when it 
 	has_shrunk() { ddb-node shrink --gain 0 1 && test "$(wc -c <"$(state_of node-1)")" -lt 130000; } && test_within 120 has_shrunk
 '
 
-test_expect_consistent 'the stopped stores are sound, and agree' '
+test_expect_success 'the stopped stores are sound, and agree' '
 	cluster_down && ddb-node check "$cluster"/node-*/data
 '
 

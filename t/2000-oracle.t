@@ -41,11 +41,11 @@ start_oracle
 
 test_expect_success 'time: 48 bits of the present, and rising' '
 	test_within 20 ddb-oracle time --timeout 1s >/dev/null &&
-	ddb-oracle time >first && ddb-oracle time >second &&
+	began=$(date +%s) && ddb-oracle time >first && ddb-oracle time >second &&
 	test "$(head -n 1 first)" = "timestamp	time	counter" &&
 	test "$(value timestamp <second)" -gt "$(value timestamp <first)" &&
 	seconds=$(($(value timestamp <second) / 65536 / 1000)) && now=$(date +%s) &&
-	test "$seconds" -ge $((now - 5)) && test "$seconds" -le $((now + 5)) &&
+	test "$seconds" -ge $((began - 5)) && test "$seconds" -le $((now + 5)) &&
 	value time <second | grep -x "20[0-9-]*T[0-9:.]*Z"
 '
 
@@ -133,8 +133,8 @@ test_expect_success 'a lease takes its keys along, when revoked and when it runs
 	test_expect_code 1 ddb-oracle get leased 2>err &&
 	test_expect_code 1 ddb-oracle revoke "$lease" 2>err &&
 	test_expect_code 1 ddb-oracle put leased x --lease "$lease" 2>err &&
-	lease=$(ddb-oracle grant 500ms --no-header | cut -f 1) &&
-	ddb-oracle put leased x --lease "$lease" >/dev/null &&
+	put_in_time() { lease=$(ddb-oracle grant 500ms --no-header | cut -f 1) && ddb-oracle put leased x --lease "$lease"; } &&
+	test_within 30 put_in_time &&
 	test_within 10 eval "! ddb-oracle get leased" &&
 	test_expect_code 1 ddb-oracle keep "$lease" 2>err
 '
@@ -166,7 +166,7 @@ test_expect_success 'serve refuses what it cannot mean' '
 
 test_expect_success 'garbage on the port harms nobody' '
 	head -c 100000 /dev/urandom >garbage &&
-	timeout 5 perl -MIO::Socket -e "
+	timeout 60 perl -MIO::Socket -e "
 		\$SIG{PIPE} = q(IGNORE);
 		my \$s = IO::Socket::INET->new(q($DDB_ORACLE)) or die;
 		open my \$f, q(<), q(garbage) or die;

@@ -75,7 +75,7 @@ test_expect_success 'who cannot be added or removed is told why' '
 before=$(now)
 test_start node ddb-node serve --data node --listen "$(address 21)"
 test_start watch ddb-oracle watch seq --from 1 -n 90
-test_start tso ddb-bench tso --clients 8 --pause 20ms --duration 60s --tsv
+test_start tso ddb-bench tso --clients 8 --pause 20ms --duration 60s --timeout 60s --tsv
 
 replace() { # MEMBER BY
 	start_newcomer "$2" && write_some && ddb-oracle add "$(address "$2")" --timeout 60s && write_some &&
@@ -111,7 +111,7 @@ test_expect_success 'nor did time go back, or a client of theirs fail' '
 '
 
 test_expect_success 'a node that knew the founders alone keeps its lease' '
-	test "$(ddb-oracle stores --no-header | cut -f 6)" -gt 15000
+	is_renewed() { test "$(ddb-oracle stores --no-header | cut -f 6)" -gt 15000; } && test_within 30 is_renewed
 '
 
 test_expect_success 'one that slept through its removal is told when it wakes' '

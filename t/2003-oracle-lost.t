@@ -1,5 +1,6 @@
 #!/bin/sh
 # Ways back: all oracles have other addresses at once; most of them are lost for ever.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -21,10 +22,10 @@ start_newcomer() {
 	test_start newcomer ddb-node serve --data "$trash/newcomer" --listen "127.0.0.1:$((cluster_base + 55))" -o "$DDB_ORACLE"
 }
 newcomer() {
-	ddb-node status --no-header "127.0.0.1:$((cluster_base + 55))" | cut -f 1 | sort -u
+	cluster_report ddb-node status --no-header "127.0.0.1:$((cluster_base + 55))" | cut -f 1 | sort -u
 }
 
-test_expect_success 'a cluster with a table' '
+test_set_up 'a cluster with a table' '
 	cluster_up && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, v); INSERT INTO t VALUES (1, 1), (2, 2);
 		CREATE TABLE n (id INTEGER PRIMARY KEY AUTOINCREMENT, v)" && now >before
 '

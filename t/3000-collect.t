@@ -6,14 +6,18 @@ test_seconds=600
 
 # The sum of a column of ddb-node status over the ranges' leaders.
 total() {
-	ddb-node status --tsv | awk -F '\t' -v name="$1" '
+	cluster_report ddb-node status --tsv | awk -F '\t' -v name="$1" '
 		NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
 		$column["role"] == "leader" { sum += $column[name] }
 		END { printf "%.0f\n", sum }'
 }
 
 versions_below() {
-	test "$(total versions)" -lt "$1"
+	versions=$(total versions) && test "$versions" -gt 0 && test "$versions" -lt "$1" # 0 during an election
+}
+
+versions_above() {
+	test "$(total versions)" -gt "$1"
 }
 
 threshold_above() {
@@ -28,14 +32,14 @@ protected() {
 	ddb-oracle get collect/reader/ --prefix --no-header | grep .
 }
 
-test_expect_success 'a cluster that keeps old versions for ten seconds' '
-	cluster_up && ddb-oracle put config/collect_age 10 &&
+test_set_up 'a cluster and a table' '
+	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, n INT NOT NULL); INSERT INTO t VALUES (1, 0), (2, 0), (3, 0)"
 '
 
 # The nodes may have looked at the setting before it was made; they look again after a while.
-test_expect_success 'what was overwritten goes' '
-	overwrite 100 && test "$(total versions)" -gt 100 && test_within 120 versions_below 20 &&
+test_expect_success 'what was overwritten goes after ten seconds' '
+	overwrite 100 && test_within 30 versions_above 100 && ddb-oracle put config/collect_age 10 && test_within 120 versions_below 20 &&
 	test "$(ddb-route --no-header -c "SELECT sum(n) FROM t")" = 300
 '
 
@@ -48,7 +52,7 @@ test_expect_success 'a transaction that lasts is protected after a moment' '
 test_expect_success 'it goes on reading its snapshot while everything is overwritten and the age passes' '
 	before=$(date +%s%3N) && overwrite 100 && reader=$(ddb-oracle get collect/reader/ --prefix --no-header | cut -f 2) &&
 	test "$(ddb-route --no-header -c "SELECT sum(n) FROM t")" = 600 &&
-	sleep 15 && test "$(total versions)" -gt 100 && test "$(total threshold_ms)" -lt "$before" &&
+	sleep 15 && test_within 30 versions_above 100 && test "$(total threshold_ms)" -lt "$before" &&
 	: >out && echo "SELECT sum(n) FROM t;" >&3 && test_within 30 grep -x 300 out && test ! -s err &&
 	echo "$reader" && protected | cut -f 2 | grep -x "$reader"
 '

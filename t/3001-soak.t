@@ -8,13 +8,13 @@ test_seconds=900
 
 rows=500     # of the table that stays
 bytes=400    # of each of them
-updates=4000 # of a round
+updates=4000 # rows that a round overwrites, ten in a transaction
 made=1000    # rows of the table that a round makes and drops
 rounds=0
 
 # The sum of a column of ddb-node status over the ranges' leaders.
 total() {
-	ddb-node status --tsv | awk -F '\t' -v name="$1" '
+	cluster_report ddb-node status --tsv | awk -F '\t' -v name="$1" '
 		NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
 		$column["role"] == "leader" { sum += $column[name] }
 		END { printf "%.0f\n", sum }'
@@ -34,8 +34,8 @@ round() {
 	ddb-route -c "CREATE TABLE brief_$rounds (id INTEGER PRIMARY KEY, pad BLOB, UNIQUE (pad));
 		WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < $made)
 		INSERT INTO brief_$rounds SELECT i, randomblob($bytes) FROM n" &&
-		echo "UPDATE soak SET pad = randomblob($bytes) WHERE id = :random + 1;" |
-		ddb-bench sql --clients 8 --operations "$updates" --keys "$rows" - >/dev/null &&
+		echo "UPDATE soak SET pad = randomblob($bytes) WHERE id IN (SELECT 10 * :random + value FROM generate_series(1, 10));" |
+		ddb-bench sql --clients 8 --timeout 60s --operations $((updates / 10)) --keys $((rows / 10)) - >/dev/null &&
 		ddb-route -c "DROP TABLE brief_$rounds"
 }
 
@@ -43,8 +43,8 @@ nothing_left() {
 	test "$(total versions)" -lt $((rows + rows / 2)) && ! ddb-oracle get collect/dropped/ --prefix --no-header | grep .
 }
 
-test_expect_success 'a cluster that keeps old versions for five seconds' '
-	cluster_up && ddb-oracle put config/collect_age 5 &&
+test_set_up 'a cluster and a table' '
+	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE soak (id INTEGER PRIMARY KEY, pad BLOB);
 		WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < $rows)
 		INSERT INTO soak SELECT i, randomblob($bytes) FROM n" &&
@@ -52,7 +52,7 @@ test_expect_success 'a cluster that keeps old versions for five seconds' '
 '
 
 test_expect_success 'versions, and the rows of dropped tables, go' '
-	round && ddb-oracle get collect/dropped/ --prefix --no-header | grep . && test_within 300 nothing_left &&
+	round && ddb-oracle get collect/dropped/ --prefix --no-header | grep . && ddb-oracle put config/collect_age 5 && test_within 300 nothing_left &&
 	test "$(ddb-route --no-header -c "SELECT count(*) FROM soak")" = "$rows"
 '
 
@@ -80,6 +80,6 @@ if [ -n "${DDB_SOAK-}" ]; then
 	sed 's/^/# /' figures
 fi
 
-test_expect_consistent 'all replicas hold the same' 'test_within 60 cluster_agree && cluster_down'
+test_expect_success 'all replicas hold the same' 'test_within 60 cluster_agree && cluster_down'
 
 test_done

@@ -45,8 +45,8 @@ answer() {
 events='CREATE TABLE event (id INTEGER PRIMARY KEY, kind INT, pad BLOB); CREATE INDEX event_kind ON event (kind);
 	INSERT INTO event SELECT value, value % 100, randomblob(1000) FROM generate_series(1, 12000)'
 
-test_expect_success 'a cluster with tables in several ranges, and a group' '
-	cluster_up && ddb-route -c "$events" && ddb-split at event 3000 >/dev/null &&
+test_set_up 'a cluster with tables in several ranges, and a group' '
+	cluster_up -m 1 && ddb-route -c "$events" && ddb-split at event 3000 >/dev/null &&
 	ddb-route -c "CREATE TABLE shop (id INTEGER PRIMARY KEY, name TEXT); CREATE TABLE sale (shop INT, n INT, note TEXT, PRIMARY KEY (shop, n));
 		PRAGMA group_tables = '\''shops(shop.id, sale.shop)'\'';
 		INSERT INTO shop SELECT value, hex(randomblob(50)) FROM generate_series(1, 40);
@@ -115,7 +115,7 @@ test_expect_success 'a dry run says how much room it needs, and changes nothing'
 	test_expect_code 1 ddb-node shrink 7 2>err && grep "there is no node 7" err
 '
 
-test_expect_consistent 'a node that is killed while it shrinks has lost nothing' '
+test_expect_success 'a node that is killed while it shrinks has lost nothing' '
 	ddb-route -c "CREATE TABLE tick (n INT); INSERT INTO tick VALUES (0)" &&
 	test_start shrink ddb-node shrink --gain 0 &&
 	while test ! -e "$cluster/node-2/data/shrink" && ! grep -q "node 3" shrink.err && ! test_gone "$(cat shrink.pid)"; do :; done &&

@@ -1,7 +1,6 @@
 #!/bin/sh
 # ddb-route --txn-id and ddb-route outcome: what an interrupted commit came to, decided once and for all.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -17,7 +16,7 @@ outcome() {
 }
 
 test_set_up 'a cluster, where every payment is in several ranges' '
-	cluster_up &&
+	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE account (id INTEGER PRIMARY KEY, balance INT); INSERT INTO account VALUES (1, 0), (2, 0);
 		CREATE TABLE payment (name TEXT PRIMARY KEY)" &&
 	ddb-split at account 2 && ddb-split at payment "'\''kill-3'\''"

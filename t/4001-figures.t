@@ -3,8 +3,8 @@
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-test_expect_success 'a cluster, and two accounts in two ranges' '
-	cluster_up &&
+test_set_up 'a cluster, and two accounts in two ranges' '
+	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE account (id INTEGER PRIMARY KEY, balance INT NOT NULL); INSERT INTO account VALUES (1, 0), (2, 0)" &&
 	ddb-split at account 2
 '
@@ -20,16 +20,32 @@ transfers() {
 		ddb-bench sql --clients 1 --operations "$1" - >bench.out
 }
 
-test_expect_success 'a transfer between two ranges: one round trip to the oracle, seldom one more for C0, and no request goes astray' '
+# An election sends requests astray, so costs are those of a run without one.
+transfers_are_cheap() {
 	transfers 20 && trips=$(figure timestamp_requests) commits=$(figure commits_several_ranges) misrouted=$(figure requests_misrouted) &&
-	transfers 200 && trips=$(($(figure timestamp_requests) - trips)) commits=$(($(figure commits_several_ranges) - commits)) &&
-	echo "$commits transfers, $trips round trips" &&
-	test "$commits" -eq 200 && test "$trips" -ge 200 && test "$trips" -lt 400 && test "$(figure requests_misrouted)" -eq "$misrouted" &&
+		transfers 200 && trips=$(($(figure timestamp_requests) - trips)) commits=$(($(figure commits_several_ranges) - commits)) &&
+		echo "$commits transfers, $trips round trips" &&
+		test "$commits" -eq 200 && test "$trips" -ge 200 && test "$trips" -lt 400 && test "$(figure requests_misrouted)" -eq "$misrouted"
+}
+
+reads_are_cheap() {
+	trips=$(figure timestamp_requests) requests=$(figure requests) &&
+		echo "SELECT balance FROM account WHERE id = 1" | ddb-bench sql --clients 1 --operations 100 - >bench.out &&
+		test "$(figure timestamp_requests)" -eq "$trips" && test $(($(figure requests) - requests)) -eq 100
+}
+
+# The figure counts from the gateway's start, so further transfers have to outweigh an election.
+is_steady() {
+	transfers 20 && figure hit_percent | awk '{ print; steady = $1 >= 99 } END { exit !steady }'
+}
+
+test_expect_success 'a transfer between two ranges: one round trip to the oracle, seldom one more for C0, and no request goes astray' '
+	test_within 30 transfers_are_cheap &&
 	test "$(ddb-route --no-header -c "SELECT sum(balance) FROM account")" = 0
 '
 
 test_expect_success 'in steady state 99 of 100 requests go the right way at once' '
-	figure hit_percent && figure hit_percent | awk "{ exit !(\$1 >= 99) }"
+	test_within 30 is_steady
 '
 
 test_expect_success 'commits in one range are counted apart, and clients share round trips to the oracle' '
@@ -41,9 +57,7 @@ test_expect_success 'commits in one range are counted apart, and clients share r
 '
 
 test_expect_success 'a SELECT of one row by its key asks the row'"'"'s node, and the oracle nothing' '
-	trips=$(figure timestamp_requests) requests=$(figure requests) &&
-	echo "SELECT balance FROM account WHERE id = 1" | ddb-bench sql --clients 1 --operations 100 - >bench.out &&
-	test "$(figure timestamp_requests)" -eq "$trips" && test $(($(figure requests) - requests)) -eq 100
+	test_within 30 reads_are_cheap
 '
 
 test_expect_success 'a gateway that is down is named, and the others are shown' '

@@ -1,19 +1,22 @@
 #!/bin/sh
 # Gateways killed under load: what they leave is decided and cleared away without anybody meeting it (V4), and nothing is half done.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-# The figure of this name, of the second gateway.
+# figure NAME [GATEWAY]: by default of the second one.
 figure() {
-	ddb-route status "127.0.0.1:$(cluster_port route-2)" | awk -F '\t' -v name="$1" '
+	cluster_report ddb-route status "127.0.0.1:$(cluster_port "${2:-route-2}")" | awk -F '\t' -v name="$1" '
 		NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
 		{ print $column[name] }'
 }
 
+is_committing() {
+	test "$(figure commits_several_ranges route-1)" -ge 64
+}
+
 test_set_up 'a cluster, where every transfer is in two ranges' '
-	cluster_up -g 2 &&
+	cluster_up -m 1 -g 2 &&
 	ddb-route -c "CREATE TABLE account (id INTEGER PRIMARY KEY, balance INT);
 		WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 199) INSERT INTO account SELECT i, 100 FROM n" &&
 	ddb-split at account 100 &&
@@ -23,11 +26,9 @@ test_set_up 'a cluster, where every transfer is in two ranges' '
 
 test_expect_success 'a gateway killed five times in the middle of 32 commits' '
 	for kill in 1 2 3 4 5; do
-		ddb-bench sql --rpc "127.0.0.1:$(cluster_port route-1)" -c 32 -d 60s --timeout 1s transfer >bench.out 2>&1 & echo $! >bench.pid
-		sleep 2
-		cluster_kill route-1 || return
-		kill "$(cat bench.pid)" && wait "$(cat bench.pid)"
-		rm bench.pid
+		ddb-bench sql --rpc "127.0.0.1:$(cluster_port route-1)" -c 32 -d 10m --timeout 60s transfer >bench.out 2>&1 & echo $! >bench.pid
+		test_within 60 is_committing && cluster_kill route-1 || return
+		test_stop bench KILL
 		cluster_up -g 2 || return
 	done
 '

@@ -1,7 +1,6 @@
 #!/bin/sh
 # Large transactions, whose rows are stored once (T1 to T6): whole or not at all, whoever is killed.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -11,7 +10,7 @@ ask() {
 }
 # The sum of the replicas' applied indexes.
 applied() {
-	ddb-node status --tsv 2>/dev/null | awk -F '\t' 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i; next } { sum += $at["applied"] } END { print sum }'
+	cluster_report ddb-node status --tsv | awk -F '\t' 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i; next } { sum += $at["applied"] } END { print sum }'
 }
 has_applied() {
 	test "$(applied)" -ge "$1"
@@ -25,7 +24,7 @@ is_whole() {
 }
 
 test_expect_success 'a load over two ranges takes few entries of their logs, and none for each piece afterwards' '
-	cluster_up && ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY, n INT)" && ddb-split at item $((rows / 2)) && test_within 30 cluster_agree &&
+	cluster_up -m 1 && ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY, n INT)" && ddb-split at item $((rows / 2)) && test_within 30 cluster_agree &&
 	before=$(applied) && ask "INSERT INTO item SELECT value, 0 FROM generate_series(1, $rows)" && is_whole && test_within 30 cluster_agree &&
 	echo "$before $(applied)" && test $(($(applied) - before)) -lt $((3 * 30))
 '

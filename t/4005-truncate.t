@@ -31,7 +31,7 @@ truncator() {
 somebody_waits() { ddb-oracle get --prefix lock_wait/ | grep lock_wait/; }
 waits_at_gate() { echo "SELECT 4711 FROM pg_locks WHERE NOT granted;" | postgresql | grep 4711; }
 
-test_expect_success 'a cluster' '
+test_set_up 'a cluster' '
 	cluster_up -n 1 -m 1 &&
 	echo "CREATE TABLE t (a int); CREATE TABLE other (id INTEGER PRIMARY KEY, n int); INSERT INTO other VALUES (1, 0);" | shell
 '

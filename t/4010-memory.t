@@ -20,7 +20,7 @@ test_expect_success 'sizes that make no sense are refused' '
 '
 
 test_set_up 'a cluster, and a gateway with 128 MB' '
-	cluster_up -n 1 -t 1 && pg_up pg --memory 128MB --timeout 120s --spin 0 &&
+	cluster_up -m 1 -n 1 -t 1 && pg_up pg --memory 128MB --timeout 120s --spin 0 &&
 	sql -c "CREATE TABLE item (id int PRIMARY KEY, code int UNIQUE, n int, pad text)" \
 		-c "CREATE TABLE part (id int PRIMARY KEY, item int REFERENCES item ON DELETE CASCADE)" -c "CREATE INDEX ON part (item)" &&
 	ddb-split at item $((rows / 2))

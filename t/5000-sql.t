@@ -3,7 +3,7 @@
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-test_expect_success 'a cluster' 'cluster_up'
+test_set_up 'a cluster' 'cluster_up -m 1'
 
 # What ddb-route prints for SQL, without headings.
 answer() {
@@ -105,21 +105,26 @@ test_expect_success 'a key over the limit is named, and nothing is stored' '
 	grep "^ddb-route: -c:1:1: a key of table k takes 66004 bytes, and the limit is 65536" err && test "$(answer "SELECT count(*) FROM k")" -eq 0
 '
 
+# Whether the program has computed for 0.2 seconds, which is far more than its start takes.
+is_computing() {
+	test "$(cut -d ' ' -f 14 "/proc/$(cat route.pid)/stat")" -ge 20
+}
+
 test_expect_success 'an interrupt ends a statement that would not end' '
 	{ ddb-route -c "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n" >out 2>err & echo $! >route.pid; } &&
-	sleep 1 && kill -INT "$(cat route.pid)" && test_within 10 test_gone "$(cat route.pid)"
+	test_within 30 is_computing && kill -INT "$(cat route.pid)" && test_within 10 test_gone "$(cat route.pid)"
 '
 
 test_expect_success 'an interrupt also ends a text that goes on after errors' '
 	{ echo ".bail off" && echo "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n;" &&
 		echo "INSERT INTO t VALUES (78, '\''x'\'');"; } >long.sql &&
 	{ ddb-route long.sql >out 2>err & echo $! >route.pid; } &&
-	sleep 1 && kill -TERM "$(cat route.pid)" && test_within 10 test_gone "$(cat route.pid)" && test "$(answer "SELECT count(*) FROM t WHERE a = 78")" -eq 0
+	test_within 30 is_computing && kill -TERM "$(cat route.pid)" && test_within 10 test_gone "$(cat route.pid)" && test "$(answer "SELECT count(*) FROM t WHERE a = 78")" -eq 0
 '
 
 test_expect_success 'a transaction that is open when the program is killed leaves no trace' '
-	mkfifo in2 && { ddb-route <in2 & echo $! >route.pid; } && exec 3>in2 &&
-	echo "BEGIN; INSERT INTO t VALUES (77, '\''x'\''); SELECT 1;" >&3 && sleep 0.5 &&
+	mkfifo in2 && { ddb-route <in2 >inserted & echo $! >route.pid; } && exec 3>in2 &&
+	echo "BEGIN; INSERT INTO t VALUES (77, '\''x'\''); SELECT 1;" >&3 && test_within 30 test -s inserted &&
 	kill -KILL "$(cat route.pid)" && exec 3>&- &&
 	test "$(answer "SELECT count(*) FROM t WHERE a = 77")" -eq 0
 '

@@ -7,7 +7,8 @@ test_seconds=900
 
 # For sqlite3, which writes a journal for each of many thousand statements otherwise.
 in_haste="PRAGMA synchronous = OFF; PRAGMA journal_mode = OFF; PRAGMA locking_mode = EXCLUSIVE"
-data=$(cd "$top" && cd "${DDB_SHARED:-../shared}/data" 2>/dev/null && pwd) || test_skip_all 'no dumps: set DDB_SHARED to a directory with data/*.sql'
+data=${DDB_SHARED:+$DDB_SHARED/data}
+[ -d "$data" ] || test_skip_all 'no dumps: set DDB_SHARED to a directory with data/*.sql'
 
 # An expression over a table's columns that tells rows apart by value and type, in hexadecimal: no format is in the way.
 row_of() {

@@ -4,12 +4,17 @@
 . "$top/t/lib/cluster.sh"
 
 command -v script >/dev/null || test_skip_all 'no script(1)'
-test_expect_success 'a cluster' 'cluster_up -m 1'
+test_set_up 'a cluster' 'cluster_up -m 1'
 
 # What the terminal showed, once it shows so many lines that match.
 shown() { # COUNT PATTERN
 	test "$(tr -d '\r' <screen | sed 's/\x1b\[[0-9;?]*[A-Za-z]//g' | grep -c -- "$2")" -ge "$1"
 }
+# Between two prompts the terminal itself echoes and interprets keys, and a ^D is lost.
+at_prompt() {
+	tail -n 1 screen | tr -d '\r' | sed 's/\x1b\[[0-9;?]*[A-Za-z]//g' | grep -q '> $'
+}
+
 type_keys() {
 	# shellcheck disable=SC2059
 	printf "$1" >&3
@@ -20,12 +25,12 @@ sit_down() { # [COMMAND]
 		exec 3>keys && test_within 10 shown 1 '^ddb> $'
 }
 leave() {
-	type_keys '\004' && wait "$(cat script.pid)" && exec 3>&- && rm script.pid
+	test_within 30 at_prompt && type_keys '\004' && wait "$(cat script.pid)" && exec 3>&- && rm script.pid
 }
 
 test_expect_success 'a prompt, rows under headings, and another prompt for the rest of a statement' '
 	sit_down && type_keys "SELECT 1 + 1 AS two;\r" && test_within 10 shown 1 "^two\$" &&
-	type_keys "SELECT\r" && test_within 10 shown 1 "^\.\.\.> " && type_keys "6 * 7 AS answer;\r" && test_within 10 shown 1 "^answer\$" &&
+	test_within 30 at_prompt && type_keys "SELECT\r" && test_within 10 shown 1 "^\.\.\.> " && type_keys "6 * 7 AS answer;\r" && test_within 10 shown 1 "^answer\$" &&
 	! shown 1 "^$"
 '
 
@@ -35,8 +40,8 @@ test_expect_success 'an error is one line with its place, and the prompt returns
 '
 
 test_expect_success '^C drops what is typed, and the unfinished statement' '
-	type_keys "SELECT (\r oops" && test_within 10 shown 1 "oops" && type_keys "\003" && test_within 10 shown 1 "oops^C\$" &&
-	type_keys "SELECT 5 AS five;\r" && test_within 10 shown 1 "^five\$"
+	test_within 30 at_prompt && type_keys "SELECT (\r oops" && test_within 10 shown 1 "oops" && type_keys "\003" && test_within 10 shown 1 "oops^C\$" &&
+	test_within 30 at_prompt && type_keys "SELECT 5 AS five;\r" && test_within 10 shown 1 "^five\$"
 '
 
 test_expect_success '^C ends a statement that would not end' '
@@ -47,11 +52,11 @@ test_expect_success '^C ends a statement that would not end' '
 '
 
 test_expect_success '^Z without a shell that could go on shows the line again' '
-	type_keys "SELECT 7 AS" && test_within 10 shown 1 "SELECT 7 AS" && type_keys "\032" && sleep 0.3 && type_keys " seven;\r" && test_within 10 shown 1 "^seven\$"
+	test_within 30 at_prompt && type_keys "SELECT 7 AS" && test_within 10 shown 1 "SELECT 7 AS" && type_keys "\032" && sleep 0.3 && type_keys " seven;\r" && test_within 10 shown 1 "^seven\$"
 '
 
 test_expect_success 'tabs in pasted text are text' '
-	type_keys "\033[200~SELECT\t8 AS\teight;\033[201~\r" && test_within 10 shown 1 "^eight\$"
+	test_within 30 at_prompt && type_keys "\033[200~SELECT\t8 AS\teight;\033[201~\r" && test_within 10 shown 1 "^eight\$"
 '
 
 test_expect_success 'tab completes keywords, tables and columns' '
@@ -92,7 +97,7 @@ test_expect_success 'a transaction left open by ^D leaves nothing' '
 
 test_expect_success 'what was typed is found again, in the next session too' '
 	grep "SELECT 4 AS four" .ddb_history && sit_down && type_keys "SELECT 9 AS nine;\r" && test_within 10 shown 1 "^nine\$" &&
-	type_keys "\022AS six\r" && test_within 10 shown 1 "^six\$" && leave
+	test_within 30 at_prompt && type_keys "\022AS six\r" && test_within 10 shown 1 "^six\$" && leave
 '
 
 test_expect_success 'results that do not fit have a pager, unless told otherwise' '

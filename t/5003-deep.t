@@ -3,7 +3,7 @@
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-test_expect_success 'a cluster' 'cluster_up -m 1'
+test_set_up 'a cluster' 'cluster_up -m 1'
 
 # repeat COUNT TEXT: %d in it is the number, from 1; then the number below it.
 repeat() {

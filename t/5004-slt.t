@@ -4,9 +4,9 @@ test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-shared=${DDB_SHARED:-$top/../shared}
+shared=${DDB_SHARED-}
 
-test_expect_success 'a cluster' 'cluster_up'
+test_set_up 'a cluster' 'cluster_up -m 1'
 
 test_expect_success 'our own files' '
 	ddb-slt "$top"/t/sql/*.test >out 2>err && test_cmp /dev/null err &&
@@ -33,7 +33,7 @@ test_expect_success 'wrong usage' '
 	test_expect_code 1 ddb-slt -s 0 missing.test 2>err && grep "cannot open missing.test" err
 '
 
-if [ -d "$shared/slt" ]; then
+if [ -d "${shared:+$shared/slt}" ]; then
 	test_expect_long 'files of the public corpus' '
 		ddb-slt "$shared"/slt/evidence/in1.test "$shared"/slt/evidence/slt_lang_[c-u]*.test "$shared"/slt/select[1235].test "$shared"/slt/index/orderby/10/*.test >out 2>err &&
 		test_cmp /dev/null err && awk "{ all += \$2 } END { exit all < 14000 }" out

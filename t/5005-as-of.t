@@ -3,8 +3,8 @@
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-test_expect_success 'a cluster and a table' '
-	cluster_up &&
+test_set_up 'a cluster and a table' '
+	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE t (a INTEGER PRIMARY KEY, b); INSERT INTO t VALUES (1, '\''old'\''), (2, '\''old'\'')" &&
 	ddb-split at t 2
 '

@@ -22,7 +22,7 @@ same_databases() {
 	done <same.tables
 }
 
-test_expect_success 'a cluster' 'cluster_up -m 1'
+test_set_up 'a cluster' 'cluster_up -m 1'
 
 test_expect_success 'an empty database is a dump as well' '
 	ddb-dump >out && printf "PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\nCOMMIT;\n" >expected && test_cmp expected out &&
@@ -122,10 +122,10 @@ test_expect_success 'the cluster ends' 'cluster_down && rm -rf "$cluster"'
 
 # For sqlite3, which writes a journal for each of many thousand statements otherwise.
 in_haste="PRAGMA synchronous = OFF; PRAGMA journal_mode = OFF; PRAGMA locking_mode = EXCLUSIVE"
-data=$(cd "$top" && cd "${DDB_SHARED:-../shared}/data" 2>/dev/null && pwd)
-[ -n "$data" ] || test_skip 'real databases' 'set DDB_SHARED to a directory with data/*.sql'
+data=${DDB_SHARED:+$DDB_SHARED/data}
+[ -d "$data" ] || test_skip 'real databases' 'set DDB_SHARED to a directory with data/*.sql'
 for dump in "$data"/*.sql; do
-	[ -n "$data" ] || continue
+	[ -d "$data" ] || continue
 	name=$(basename "$dump" .sql)
 	if [ -z "${DDB_TEST_LONG-}" ] && [ "$(wc -c <"$dump")" -gt 1000000 ]; then
 		test_skip "$name" 'run scripts/check --long large'

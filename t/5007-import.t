@@ -7,7 +7,7 @@ rows() {
 	ddb-route --no-header -c "SELECT count(*) FROM $1"
 }
 
-test_expect_success 'a cluster and a table' '
+test_set_up 'a cluster and a table' '
 	cluster_up -m 1 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT, n REAL)"
 '
 

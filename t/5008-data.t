@@ -72,7 +72,7 @@ test_expect_success 'an option that there is not writes nothing into an export, 
 '
 
 test_expect_success 'processes that meet take turns; one that waits too long says who has it' '
-	for i in 1 2 3 4; do ddb-route -d db -c "INSERT INTO u VALUES ($i)" & done; wait
+	for i in 1 2 3 4; do ddb-route -d db -t 120s -c "INSERT INTO u VALUES ($i)" & done; wait
 	test "$(ddb-route -d db --no-header -c "SELECT count(*) FROM u")" = 5 &&
 	test_start gateway ddb-route -d db --listen 127.0.0.1:0 &&
 	test_within 20 grep "serves on" gateway.err &&

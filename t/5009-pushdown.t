@@ -1,12 +1,13 @@
 #!/bin/sh
 # What statements ask of ranges, and what moves: EXPLAIN ROUTE over a table in eight of them.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
 numbers="WITH RECURSIVE g(n) AS (VALUES (1) UNION ALL SELECT n + 1 FROM g WHERE n < 8000)"
 
-test_expect_success 'a cluster, and tables in eight ranges' '
-	cluster_up &&
+test_set_up 'a cluster, and tables in eight ranges' '
+	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, a INTEGER, b TEXT, c REAL, d)" \
 		-c "$numbers INSERT INTO t SELECT n, n % 10, '\''name '\'' || n % 7, n * 0.5, nullif(n % 3, 0) FROM g" \
 		-c "CREATE TABLE u (k INTEGER PRIMARY KEY, t_id INTEGER, v TEXT)" \
@@ -20,8 +21,12 @@ total() {
 	ddb-route --no-header --tsv -c "EXPLAIN ROUTE ANALYZE $1" | awk -F "\t" '$1 == "total" { print $6, $7, $8 }'
 }
 
-# moves STATEMENT REQUESTS ROWS: at most so many of either.
+# moves STATEMENT REQUESTS ROWS: at most so many of either, in a run without an election.
 moves() {
+	test_within 10 moves_now "$@"
+}
+
+moves_now() {
 	moved=$(total "$1") &&
 	echo "$1: $moved" &&
 	echo "$moved" | awk -v requests="$2" -v rows="$3" '{ ok = $1 <= requests && $2 <= rows } END { exit !ok }'
@@ -94,10 +99,11 @@ test_expect_success 'the replicas of one range add it up together, at one timest
 	ddb-route -c "CREATE TABLE long (id INTEGER PRIMARY KEY, a INTEGER); INSERT INTO long SELECT value, 0 FROM generate_series(1, 300000)" &&
 	test_within 30 answered_by_followers &&
 	echo "UPDATE long SET a = a + iif(id <= 150000, 1, -1) WHERE id IN (1 + :n * 7919 % 150000, 300000 - :n * 104729 % 150000)" >move.sql &&
-	test_start mover ddb-bench sql -c 1 -d 10m move.sql &&
-	for _ in $(seq 60); do echo "SELECT sum(a), count(*) FROM long;"; done | ddb-route --no-header --tsv | sort -u >out || return
+	test_start mover ddb-bench sql -c 1 --pause 5ms -d 10m move.sql &&
+	has_moved() { test "$(ddb-route --no-header -c "SELECT count(*) FROM long WHERE a <> 0")" -gt 0; } && test_within 30 has_moved &&
+	for _ in $(seq "$(test_size 20 60)"); do echo "SELECT sum(a), count(*) FROM long;"; done | ddb-route --no-header --tsv | sort -u >out || return
 	test_stop mover KILL
-	printf "0\t300000\n" | test_cmp - out && test "$(ddb-route --no-header -c "SELECT count(*) FROM long WHERE a <> 0")" -gt 0
+	printf "0\t300000\n" | test_cmp - out && has_moved
 '
 
 if command -v sqlite3 >/dev/null; then

@@ -3,7 +3,7 @@
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-test_expect_success 'a cluster and a SQLite file with the same tables' '
+test_set_up 'a cluster and a SQLite file with the same tables' '
 	cluster_up -m 1 &&
 	cat >schema.sql <<-\EOF &&
 	CREATE TABLE person(id INTEGER PRIMARY KEY, name TEXT, height REAL);

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Whole SQLite databases: the file itself, and dumps as sqlite3 and others write them, in any encoding.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/sqlite3.sh"
 

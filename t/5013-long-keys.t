@@ -26,7 +26,7 @@ test_expect_success 'a dump of SQLite with long text in unique columns, indexes 
 			replace(printf('\''%.*c'\'', i % 4 * 150, '\''x'\''), '\''x'\'', '\''Ж'\'') || i % 100 FROM n;
 		INSERT INTO doc SELECT url || '\''?'\'', id FROM page;
 		INSERT INTO doc VALUES (printf('\''%.*c'\'', 65000, '\''z'\''), 0)" &&
-	cluster_up && sqlite3 old.db .dump | ddb-route && all_the_same
+	cluster_up -m 1 && sqlite3 old.db .dump | ddb-route && all_the_same
 '
 
 test_expect_success 'a long key is unique' '

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Full-text tables: dumps and files both ways, every client, migrations; and a cluster that splits and loses a node meanwhile.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/sqlite3.sh"
 . "$top/t/lib/cluster.sh"
@@ -86,7 +87,7 @@ test_expect_success 'a file is imported, and goes back as a file and as text' '
 '
 
 test_expect_success 'a program written for SQLite takes its full-text tables along, and gets them back' '
-	cluster_up && cp app.db program.db && ddb-sqlite adopt program.db && ddb-sqlite run sqlite3 -bail program.db <ask.sql >actual &&
+	cluster_up -m 1 && cp app.db program.db && ddb-sqlite adopt program.db && ddb-sqlite run sqlite3 -bail program.db <ask.sql >actual &&
 	test_cmp expected actual && ddb-sqlite run sqlite3 program.db "DELETE FROM page_content WHERE id = 8; INSERT INTO page(page) VALUES ('\''rebuild'\'')" &&
 	ddb-sqlite return program.db && file_answers program.db
 '
@@ -126,7 +127,7 @@ has_changed() { now=$(fingerprint) && test "$now" != "$before"; }
 goes_on() { test_within 60 fingerprint && before=$(fingerprint) && test_within 60 has_changed; }
 index_is_cut() { test "$(ddb-split list --tsv | grep -c "notes.notes_idx")" -ge 2; }
 
-test_expect_consistent 'index and rows stay equal while ranges split and a node is killed' '
+test_expect_success 'index and rows stay equal while ranges split and a node is killed' '
 	for writer in 1 2; do
 		{ echo ".bail off" && awk -v seed="$writer" -f note.awk; } >"$writer.sql" &&
 		test_start "writer-$writer" sh -c "exec ddb-route --no-header --timeout 30s <$writer.sql" || return

@@ -19,7 +19,7 @@ costs() {
 	false
 }
 
-test_expect_success 'a cluster with one range' '
+test_set_up 'a cluster with one range' '
 	cluster_up -m 1 && ask "
 		CREATE TABLE team (id int PRIMARY KEY, rival int);
 		CREATE TABLE town (id int PRIMARY KEY);
@@ -54,7 +54,7 @@ ranges_above() {
 	test "$(ddb-split list | wc -l)" -gt "$1"
 }
 
-test_expect_consistent 'transactions of batched joins are serializable while ranges split and a leader is killed' '
+test_expect_success 'transactions of batched joins are serializable while ranges split and a leader is killed' '
 	ask "DROP TABLE player, team, town" && ddb-oracle put config/split_bytes 10000 &&
 	test_start check ddb-bench check --joins --duration 10s --timeout 30s &&
 	test_start auto ddb-split auto --every 500ms && test_within 60 ranges_above 5 &&

@@ -26,7 +26,7 @@ is_split() {
 }
 # alike QUERY [SETTINGS]: it is split, and has the answer that it has unsplit.
 alike() {
-	is_split "$@" && answer "${2-} $1" >got && answer "PRAGMA disabled_mechanisms = fragments; ${2-} $1" >wanted && test_cmp wanted got
+	test_within 60 is_split "$@" && answer "${2-} $1" >got && answer "PRAGMA disabled_mechanisms = fragments; ${2-} $1" >wanted && test_cmp wanted got
 }
 # new_order ID: the 35 statements of TPC-C for ten lines.
 new_order() {
@@ -137,7 +137,7 @@ test_expect_success 'but the parts of one statement share a snapshot' '
 	test_within 30 eval "answer \"SELECT n > 1 FROM counter\" | grep -x t" &&
 	answer "BEGIN ISOLATION LEVEL READ COMMITTED;
 		WITH first AS (INSERT INTO seen SELECT n, pg_sleep(1)::text FROM counter RETURNING n)
-		SELECT counter.n - first.n FROM first, counter" | grep -x 0
+		SELECT counter.n - first.n FROM first, counter" | grep -x 0 && test_expect_code 137 test_stop count KILL
 '
 
 test_expect_success 'a fragment that loses its gateway and its range runs again, and counts once' '
@@ -148,7 +148,7 @@ test_expect_success 'a fragment that loses its gateway and its range runs again,
 
 test_expect_success 'a lone gateway uses its threads' '
 	cluster_down && kill "$(cat gateway-1.pid)" "$(cat gateway-2.pid)" && unset DDB_ORACLE &&
-	pg_up lone --data db --threads 2 --spin 0 && sql -f tables.sql && test_within 60 alike "$by_month"
+	pg_up lone --data db --threads 2 --spin 0 && sql -f tables.sql && alike "$by_month"
 '
 
 test_done

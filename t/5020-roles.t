@@ -1,5 +1,6 @@
 #!/bin/sh
 # Users, what they may do, and how they come in (SE6 to SE12).
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -23,8 +24,8 @@ serves() {
 	test_start gate ddb-route --listen "127.0.0.1:$rpc" --pg "127.0.0.1:$pg" --audit audit.log "$@" && test_within 10 grep "serves PostgreSQL" gate.err
 }
 
-test_expect_success 'a cluster, roles, and a gateway that asks for passwords' '
-	cluster_up && rpc=$((cluster_base + 50)) pg=$((cluster_base + 51)) && ddb-keys -d keys authority && ddb-keys -d keys gateway gate 127.0.0.1 && ddb-keys -d keys user ada &&
+test_set_up 'a cluster, roles, and a gateway that asks for passwords' '
+	cluster_up -m 1 && rpc=$((cluster_base + 50)) pg=$((cluster_base + 51)) && ddb-keys -d keys authority && ddb-keys -d keys gateway gate 127.0.0.1 && ddb-keys -d keys user ada &&
 	ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, a TEXT); INSERT INTO t VALUES (1, '\''one'\''), (2, '\''two'\''); CREATE ROLE ada LOGIN PASSWORD '\''love '\'''\''lace'\''; CREATE USER boss SUPERUSER PASSWORD '\''boss'\''" &&
 	export DDB_CERTS="$PWD/keys/gate" && serves --auth password && unset DDB_CERTS
 '
@@ -58,7 +59,7 @@ test_expect_success 'SE8: ddb-route -r is the whole shell, with nothing but what
 
 test_expect_success 'psql shows roles and rights, and a dump takes them along' '
 	sql boss boss -c "CREATE ROLE readers; GRANT readers TO ada; GRANT SELECT (a), UPDATE (a) ON t TO readers; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO readers" &&
-	sql boss boss -c "\\du" >du && cat du && grep "^ada|\(|{readers}\)\?$" du && grep "^readers|Cannot login\(|{}\)\?$" du &&
+	sql boss boss -c "\\du" >"du" && cat du && grep "^ada|\(|{readers}\)\?$" du && grep "^readers|Cannot login\(|{}\)\?$" du &&
 	sql boss boss -c "\\dp t" >dp && cat dp && grep "ada=r/" dp && grep "readers=rw/" dp && sql boss boss -c "\\ddp" >ddp && cat ddp && grep "readers=r/" ddp &&
 	sql ada "love '\''lace" -c "SELECT has_table_privilege('\''t'\'', '\''SELECT'\''), has_table_privilege('\''t'\'', '\''DELETE'\'')" >has && grep "^t|f$" has
 '

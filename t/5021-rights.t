@@ -1,5 +1,6 @@
 #!/bin/sh
 # Each kind of statement, setting and PRAGMA, by each protocol, has the verdict that rights/verdicts.txt records of PostgreSQL (SE16, SE17).
+test_seconds=900
 . t/lib/tap.sh
 
 /usr/bin/python3 -c 'import psycopg2' 2>/dev/null || test_skip_all 'no psycopg2: install python3-psycopg2'

@@ -1,6 +1,6 @@
 #!/bin/sh
 # ddb-backup: what is restored is what the cluster had at that moment, and what is damaged is named before anything is loaded.
-test_seconds=600
+test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -75,8 +75,8 @@ DELETE FROM log WHERE id = 3;
 PRAGMA user_version = 7;
 EOF
 
-test_expect_success 'a cluster with rows in several ranges' '
-	cluster_up && ddb-route <shop.sql >/dev/null && ddb-split at account 100 && ddb-split at log 1
+test_set_up 'a cluster with rows in several ranges' '
+	cluster_up -m 1 && ddb-route <shop.sql >/dev/null && ddb-split at account 100 && ddb-split at log 1
 '
 
 test_expect_success 'J11, J13: a full backup is restored with indexes, triggers, counters and settings' '
@@ -100,7 +100,7 @@ test_expect_success 'everything is not restored over tables, nor a table over it
 	test_expect_code 1 ddb-backup restore kept --table nothing 2>err && grep "has no table nothing" err
 '
 
-test_expect_consistent 'J12, J14: an increment has every moment since the backup before' '
+test_expect_success 'J12, J14: an increment has every moment since the backup before' '
 	sql "UPDATE account SET cents = 90 WHERE id = 1; UPDATE account SET cents = 110 WHERE id = 200; DELETE FROM tag WHERE name = '\''red'\''" &&
 	between=$(now) && sql "DELETE FROM note; INSERT INTO tag (name) VALUES ('\''RED'\'')" &&
 	ddb-backup incr kept && ls kept/*.incr &&
@@ -121,7 +121,7 @@ test_expect_success 'moments that the backups do not have are refused' '
 	test_expect_code 64 ddb-backup restore --data untouched kept --to yesterday 2>err && grep "is not a time" err
 '
 
-test_expect_consistent 'J9: rows that a transaction has stored before its table is known are not lost' '
+test_expect_success 'J9: rows that a transaction has stored before its table is known are not lost' '
 	mkfifo statements && { ddb-route <statements >loading.out 2>&1 & echo $! >loading.pid; } && exec 8>statements &&
 	echo "BEGIN; CREATE TABLE big (id INTEGER PRIMARY KEY, filler);" >&8 &&
 	echo "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 300) INSERT INTO big SELECT i, randomblob(40000) FROM n;" >&8 &&
@@ -161,7 +161,7 @@ test_expect_success 'J16: a backup has a low priority, and is stopped, continued
 exec 8<&-
 
 test_expect_success 'J15: a restore that is killed leaves no table, and the next one works' '
-	test_start killed ddb-backup restore kept --table big --as bigger &&
+	test_start killed ddb-backup restore --rate 1 kept --table big --as bigger &&
 	test_within 60 sh -c "ddb-oracle get --prefix draft/ --no-header | grep -q draft" && { test_stop killed KILL; test $? -eq 137; } &&
 	! sql "SELECT 1 FROM bigger" &&
 	ddb-oracle get --prefix gateway/ --no-header --tsv | cut -f 1 | sed -n "s|^gateway/\([0-9]*\)\$|\1|p" | xargs -n 1 ddb-oracle revoke &&
@@ -169,7 +169,7 @@ test_expect_success 'J15: a restore that is killed leaves no table, and the next
 	test -z "$(ddb-oracle get --prefix draft/ --no-header --tsv)" && sql "DROP TABLE big; DROP TABLE bigger"
 '
 
-test_expect_consistent 'J14: follow, killed and started again under transfers, while a node dies: moments are restored exactly' '
+test_expect_success 'J14: follow, killed and started again under transfers, while a node dies: moments are restored exactly' '
 	test_start transfers transfers && test_start follow ddb-backup follow --every 100ms live &&
 	test_within 60 has_saved live "$(now)" && now >moments &&
 	test_expect_code 75 ddb-backup incr live 2>err && grep "another ddb-backup is writing to live" err &&
@@ -191,7 +191,7 @@ test_expect_success 'a table that was dropped is restored as it was a moment bef
 	ddb-backup restore live --table tag --to "$before" && dump -t tag >actual && test_cmp expected actual
 '
 
-test_expect_consistent 'follow waits while its disk is full, and loses nothing' '
+test_expect_success 'follow waits while its disk is full, and loses nothing' '
 	prlimit --pid "$(cat follow.pid)" --fsize=2000:unlimited && sql "INSERT INTO note VALUES (hex(randomblob(5000)))" && moment=$(now) &&
 	test_within 60 grep "make space; the changes wait in the cluster" follow.err && ! has_saved live "$moment" && ddb-backup verify live &&
 	prlimit --pid "$(cat follow.pid)" --fsize=unlimited && test_within 60 has_saved live "$moment" && test_within 10 grep "room again" follow.err &&
@@ -217,8 +217,8 @@ test_expect_success 'prune removes what no moment of that time needs, by the tim
 '
 
 test_expect_success 'streams go through pipes, and follow each other' '
-	ddb-backup full - | gzip >0.gz && sql "INSERT INTO note VALUES (1)" && ddb-backup incr - >1 && sql "INSERT INTO note VALUES (2)" && ddb-backup incr - >2 &&
-	zcat 0.gz >0 && cat 0 1 2 | ddb-backup restore --data ninth - && same_as_of ninth "$(last_moment 2)" &&
+	ddb-backup full - | gzip >0.gz && sql "INSERT INTO note VALUES (1)" && ddb-backup incr - >./1 && sql "INSERT INTO note VALUES (2)" && ddb-backup incr - >./2 &&
+	zcat 0.gz >./0 && cat 0 1 2 | ddb-backup restore --data ninth - && same_as_of ninth "$(last_moment 2)" &&
 	cat 0 1 2 | ddb-backup list --no-header - | cut -f 1 | paste -s | grep -x "full.incr.incr" &&
 	test_expect_code 74 ddb-backup full - >&-
 '

@@ -99,12 +99,12 @@ DELETE FROM tag WHERE name = 'X';
 EOF
 
 test_expect_success 'a cluster; --snapshot begins with the rows that are there' '
-	cluster_up && ddb-route <first.sql >/dev/null && step --snapshot && test "$(grep -c "^{\"op\":\"create\"" actual)" -eq 4 &&
+	cluster_up -m 1 && ddb-route <first.sql >/dev/null && step --snapshot && test "$(grep -c "^{\"op\":\"create\"" actual)" -eq 4 &&
 	grep -xF "{\"op\":\"copy\",\"table\":\"item\",\"key\":{\"id\":1},\"row\":{\"id\":1,\"name\":\"lamp\",\"data\":null}}" actual &&
 	start=$(tail -n 1 lines | cut -d \" -f 8) && step --snapshot && test_cmp /dev/null actual
 '
 
-test_expect_consistent 'J2, J7: changes of rows come in commit order, without index entries and marks of locks' '
+test_expect_success 'J2, J7: changes of rows come in commit order, without index entries and marks of locks' '
 	psql -X "$DDB_PG" -v ON_ERROR_STOP=1 -c "BEGIN ISOLATION LEVEL READ COMMITTED" \
 		-c "SELECT id FROM item WHERE id = 1 FOR UPDATE" -c "INSERT INTO pair VALUES ('\''z'\'', 0)" -c COMMIT &&
 	ddb-route <changes.sql >/dev/null && step && test_cmp changes.json actual && cut -d \" -f 8 lines | sort -c &&
@@ -150,7 +150,7 @@ test_expect_success 'a reader that ends with lines unread gets them again' '
 	test "$(cat status)" -eq 141 && test_cmp /dev/null err && test_expect_code 75 ddb-changes --cursor steps >/dev/full && step && grep "\"a\":8" actual
 '
 
-test_expect_consistent '--sql keeps a copy in sqlite3, through changes of the schema and a kill' '
+test_expect_success '--sql keeps a copy in sqlite3, through changes of the schema and a kill' '
 	mkfifo pipe && { sqlite3 copy.db <pipe & } && { ddb-changes --sql --cursor copy >pipe & echo $! >feed.pid; } && test_within 30 is_copy &&
 	test_expect_code 75 ddb-changes --sql --cursor copy 2>err && grep "another ddb-changes uses copy" err &&
 	ddb-route <busy.sql >/dev/null && test_within 30 is_copy && cp copy earlier &&
@@ -159,7 +159,7 @@ test_expect_consistent '--sql keeps a copy in sqlite3, through changes of the sc
 	ddb-changes --once --sql --cursor copy | sqlite3 copy.db && is_copy
 '
 
-test_expect_consistent 'the copy stays right if it gets changes twice, and the cursor stays if sqlite3 fails' '
+test_expect_success 'the copy stays right if it gets changes twice, and the cursor stays if sqlite3 fails' '
 	ddb-changes --once --sql --cursor earlier | sqlite3 copy.db && is_copy &&
 	sql "INSERT INTO note VALUES (9)" && ! ddb-changes --once --sql --cursor copy | sqlite3 empty.db &&
 	ddb-changes --once --sql --cursor copy | sqlite3 copy.db && is_copy
@@ -182,7 +182,7 @@ has_told() {
 	told=$(wc -l <feed.out) && test_within 60 sh -c "test \$(wc -l <feed.out) -gt $((told + 20))"
 }
 
-test_expect_consistent 'J1, J7: transfers between ranges are never half done, while ranges split and a node dies' '
+test_expect_success 'J1, J7: transfers between ranges are never half done, while ranges split and a node dies' '
 	sql "CREATE TABLE account (id INTEGER PRIMARY KEY, cents INT)" && seq 20 | sed "s/.*/INSERT INTO account VALUES (&, 100);/" | ddb-route >/dev/null &&
 	ddb-split at account 11 && test_start feed ddb-changes -t account --snapshot && test_start transfers transfers &&
 	has_told && ddb-split at account 5 && has_told && cluster_kill "$(cluster_leader)" && has_told &&
@@ -195,7 +195,7 @@ test_expect_success 'wrong words and wrong cursors' '
 	test_expect_code 1 ddb-changes --database nothing 2>err && grep "there is no database nothing" err &&
 	test_expect_code 64 ddb-changes --from 2100-01-01 2>err && grep "has yet to come" err &&
 	test_expect_code 77 ddb-changes --cursor copy 2>err && grep "of a feed of another format" err &&
-	head -c -1 steps >cut && test_expect_code 65 ddb-changes --cursor cut 2>err && grep "cut is no cursor of ddb-changes, or is damaged" err &&
+	head -c -1 steps >"cut" && test_expect_code 65 ddb-changes --cursor cut 2>err && grep "cut is no cursor of ddb-changes, or is damaged" err &&
 	ddb-route --data other -c "SELECT 1" && test_expect_code 77 ddb-changes --data other --cursor steps 2>err && grep "another cluster" err
 '
 
@@ -256,14 +256,14 @@ test_expect_success '--typed has booleans, JSON and arrays as JSON values, and l
 '
 
 # The commit cannot lock the rows of table far, whose only node stands still.
-test_expect_consistent 'J3: a feed goes on while a large transaction commits, and has its rows afterwards' '
+test_expect_success 'J3: a feed goes on while a large transaction commits, and has its rows afterwards' '
 	cluster_down && cluster=$trash/pair cluster_base=$(cluster_free_base) && cluster_up -n 1 -m 1 && cluster_up -n 2 -m 1 &&
 	sql "CREATE TABLE near (id INTEGER PRIMARY KEY); CREATE TABLE far (id INTEGER PRIMARY KEY)" && ddb-split at far 0 &&
 	ddb-split move "$(ddb-split list --no-header | tail -n 1 | cut -f 1)" 1 2 && ddb-changes --once --cursor large -t near && sql "INSERT INTO near VALUES (0)" &&
 	mkfifo statements && { ddb-route --timeout 60s <statements >large.out 2>&1 & echo $! >large.pid; } && exec 8>statements &&
 	echo "BEGIN; INSERT INTO near SELECT value FROM generate_series(1, 2000); INSERT INTO far VALUES (1); SELECT '\''written'\'';" >&8 &&
 	test_within 30 grep -q written large.out && kill -STOP "$(cluster_pid node-2)" && echo "COMMIT;" >&8 && exec 8>&- && test_within 30 has_locks &&
-	timeout 20 ddb-changes --once --cursor large -t near >lines && test "$(grep -c insert lines)" -eq 1 && has_locks &&
+	timeout 40 ddb-changes --once --cursor large -t near >lines && test "$(grep -c insert lines)" -eq 1 && has_locks &&
 	kill -CONT "$(cluster_pid node-2)" && wait "$(cat large.pid)" && rm large.pid &&
 	ddb-changes --once --cursor large -t near >lines && test "$(grep -c insert lines)" -eq 2000
 '

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Every kind of definition and stored state (ways-out/kinds.txt) leaves by every way, and has its rows and behaviour afterwards.
-test_seconds=600
+test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

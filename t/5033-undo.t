@@ -29,7 +29,7 @@ state() {
 	ddb-dump "$@" >dumped && grep -v sqlite_sequence dumped | sort
 }
 
-test_expect_success 'a cluster, and its first backup' '
+test_set_up 'a cluster, and its first backup' '
 	cluster_up -n 1 -m 1 && pg -c "CREATE ROLE app LOGIN; GRANT CREATE ON SCHEMA public TO app" && ddb-backup incr saved
 '
 
@@ -53,7 +53,7 @@ test_expect_success 'J14, J17: each moment within one increment has its own defi
 
 # Without its entries in the metadata, the cluster is as a crash between the commit and the copy leaves it.
 test_expect_success 'J20: user_version has the timestamp of its commit, also if it was never copied' '
-	version_in() { ddb-backup restore "$@" --data then >&2 && ddb-route --data then --no-header -c "SELECT n FROM level; PRAGMA user_version" && rm -r then; } &&
+	version_in() { ddb-backup restore "$@" --data "then" >&2 && ddb-route --data "then" --no-header -c "SELECT n FROM level; PRAGMA user_version" && rm -r "then"; } &&
 	sql "CREATE TABLE level (n); INSERT INTO level VALUES (0)" && ddb-changes --once --cursor levels -t level &&
 	for n in 1 2; do sql "BEGIN; UPDATE level SET n = $n; PRAGMA user_version = $n; COMMIT" || return; done && ddb-backup incr saved &&
 	ddb-changes --once --cursor levels --hold 0 -t level | jq -r "select(.op == \"update\") | .ts" >commits && n=0 &&

@@ -35,7 +35,7 @@ CREATE TABLE twin (LIKE login INCLUDING ALL);
 EOF
 
 test_expect_success 'rules in two databases, set in both dialects' '
-	cluster_up && pg_up && ddb-route lite.sql && old 30 && answer "CREATE DATABASE other" && sql --dbname=other --file=pg.sql
+	cluster_up -m 1 && pg_up && ddb-route lite.sql && old 30 && answer "CREATE DATABASE other" && sql --dbname=other --file=pg.sql
 '
 
 test_expect_success 'a dry run counts what has expired and what is no time' '
@@ -73,7 +73,7 @@ test_expect_success 'a dump has the rule' '
 test_expect_success 'upkeep deletes as well, unless it is told not to' '
 	ddb-oracle put config/expire_interval 0 && old 10 && sql --dbname=other --command="UPDATE login SET ends = now() - interval '\''1 day'\''" &&
 	test_start auto ddb-split auto --every 100ms && test_within 30 grep -q event=in_charge auto.err && has_rows 15 &&
-	ddb-oracle put config/expire_interval 1 && test_within 30 grep "event=expired.*2 rows of other:login" auto.err && has_rows 4 &&
+	ddb-oracle put config/expire_interval 1 && test_within 30 grep "event=expired.*2 rows of other:login" auto.err && test_within 30 has_rows 4 &&
 	test "$(lite "SELECT count(*) FROM ended" --database other)" = 3 &&
 	ddb-oracle put config/expire_rate 1 && old 1000 && test_within 60 has_begun && test_stop auto && ! grep event=trouble auto.err &&
 	test "$(lite "SELECT count(*) FROM visit")" -gt 900
@@ -120,7 +120,9 @@ test_expect_success 'JB5: nothing expires until the last foreign key of a dump i
 
 test_expect_success 'JB4: times are in the zone of the database, and triggers have a session of the owner' '
 	lite "INSERT INTO cart VALUES (4, datetime(2451545))" --database shop &&
-	printf "%s\n" "LISTEN gone;" "\\! ddb-route expire --database shop" "SELECT pg_sleep(1);" | sql --dbname=shop >out 2>&1 && cat out &&
+	is_notified() { echo "SELECT 1;" && grep -q notification out; } &&
+	{ printf "%s\n" "LISTEN gone;" "\\! ddb-route expire --database shop" && test_within 60 is_notified && echo "SELECT pg_sleep(1);"; } |
+		sql --dbname=shop >out 2>&1 && cat out &&
 	grep "1 expired rows stay: not this one" out && test "$(grep -c "notification \"gone\"" out)" = 1 &&
 	test "$(lite "SELECT group_concat(id), who, said FROM cart, audit" --database shop)" = "2,4	ada	ada shop America/Los_Angeles t"
 '

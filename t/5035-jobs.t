@@ -24,13 +24,13 @@ database() {
 test_expect_success 'JB2: jobs wait once their gateways are gone, and ddb-status warns' '
 	cluster_up -n 1 -m 1 -t 1 && pg_up && database a && abandon a "PRAGMA group_tables = '\''g(t.firm)'\''" &&
 	database b && abandon b "CREATE UNIQUE INDEX twice ON t (firm)" &&
-	test_within 60 has_job "^b	t	index	index twice	waiting" && has_job "^a	t	move	move into group g	waiting" &&
+	test_within 60 has_job "^b	t	index	index twice	waiting" && test_within 60 has_job "^a	t	move	move into group g	waiting" &&
 	test_expect_code 1 ddb-status check >out && grep "table a:t, move into group g (and 1 more).*ddb-route finish" out
 '
 
 test_expect_success 'JB3: upkeep finishes one, and tells why it has undone the other' '
 	ddb-backup full --rate 0 saved && test_start auto ddb-split auto --every 200ms && test_within 60 has_job "^b.*undone.*UNIQUE" &&
-	grep "event=job_done.*a:t" auto.err && ! has_job ^a && lite "PRAGMA table_groups" --database a | grep ^g &&
+	test_within 60 grep "event=job_done.*a:t" auto.err && ! has_job ^a && lite "PRAGMA table_groups" --database a | grep ^g &&
 	test_expect_code 1 ddb-status check >out && grep "index twice was undone" out && test_stop auto &&
 	lite "CREATE INDEX twice ON t (firm)" --database b && ! has_job ^b
 '

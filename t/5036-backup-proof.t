@@ -1,5 +1,6 @@
 #!/bin/sh
 # Backups prove themselves (J21), and those that cannot are named (J22).
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -42,7 +43,7 @@ status_suspects() {
 }
 
 test_expect_success 'an earlier release without groups is not suspect' '
-	mkdir scratch && cluster_up -n 1 &&
+	mkdir scratch && cluster_up -m 1 -n 1 &&
 	sql "CREATE TABLE firm (id INTEGER PRIMARY KEY); CREATE TABLE sale (firm INT, id INT, price INT, PRIMARY KEY (firm, id));
 		CREATE TABLE note (firm INT, body); CREATE TABLE log (id INTEGER PRIMARY KEY, what); CREATE INDEX by_what ON log (what);
 		INSERT INTO firm VALUES (1), (2); INSERT INTO sale SELECT id, value, 5 FROM firm, generate_series(1, 10);

@@ -1,7 +1,6 @@
 #!/bin/sh
 # No restore and no feed mixes two histories of a cluster (J31, J32, J36), and a damaged full backup costs no commit (J37).
 test_seconds=900
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

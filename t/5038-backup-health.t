@@ -22,9 +22,13 @@ write() {
 	ddb-route -c 'INSERT INTO t VALUES (random())'
 }
 
-test_set_up 'a cluster that is saved to a bucket' '
-	bucket_mock s3 && export AWS_ENDPOINT_URL="http://$bucket_address" && echo old >s3/token && cluster_up -n 1 -m 1 && ddb-route -c "CREATE TABLE t (a)" &&
-	auto one && test_within 60 grep "is checked" one.err && is_content && { ddb-status summary || :; } | grep "^chain .*full .* ago, checked .* ago, pruned"
+test_set_up 'a cluster and a bucket' '
+	bucket_mock s3 && export AWS_ENDPOINT_URL="http://$bucket_address" && echo old >s3/token && cluster_up -n 1 -m 1 && ddb-route -c "CREATE TABLE t (a)"
+'
+
+test_expect_success 'the status shows a chain that is saved, checked and pruned' '
+	shows_chain() { ddb-status summary | grep "^chain .*full .* ago, checked .* ago, pruned"; } &&
+	auto one && test_within 60 grep "is checked" one.err && test_within 60 is_content && test_within 60 shows_chain
 '
 
 test_expect_success 'a prune that fails is named while increments succeed' '

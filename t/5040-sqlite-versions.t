@@ -1,5 +1,6 @@
 #!/bin/sh
 # Processes with the system's SQLite and with the newest one share a cluster (SV1 to SV4).
+test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
@@ -26,7 +27,7 @@ test_expect_success 'SQL tests with the newest SQLite' '
 		with_newest "$test_build/unit-pg" -sf="$(test_size "" "*scripts*,")*shared_functions*,*query/query*")
 '
 
-test_expect_success 'a cluster' 'cluster_up -n 1 -m 1 && pg_up'
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1 && pg_up'
 minor=$(old 'SELECT sqlite_version()' | cut -d . -f 2)
 if [ "$minor" -gt 46 ]; then
 	test_skip 'two versions' "the programs have SQLite 3.$minor, and this needs 3.46 or older"

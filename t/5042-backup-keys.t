@@ -16,7 +16,7 @@ refused() { # STATUS PATTERN ARGUMENTS...
 		cat err && grep "$pattern" err && test "$(wc -l <err)" = 1
 }
 
-test_set_up 'keygen makes a pair, and replaces none' '
+test_expect_success 'keygen makes a pair, and replaces none' '
 	for name in desk safe other; do ddb-backup keygen $name || return; done && test "$(stat -c %a desk)" = 600 &&
 	cp desk before && test_expect_code 73 ddb-backup keygen desk && cmp before desk &&
 	sql "CREATE TABLE item (id INTEGER PRIMARY KEY, name UNIQUE); INSERT INTO item VALUES (1, randomblob(3000)); CREATE TABLE gone (a)"
@@ -62,8 +62,8 @@ test_expect_success 'another key begins another chain, and pruning needs none' '
 '
 
 test_expect_success 'the same holds for pipes' '
-	save incr - --encrypt-to desk.pub >0 2>err && grep "taking a full backup" err && sql "DELETE FROM item WHERE id = 1" &&
-	test_expect_code 77 save incr - >1 && test ! -s 1 && save incr - --encrypt-to desk.pub >1 && cat 0 1 | restores - --key desk
+	save incr - --encrypt-to desk.pub >./0 2>err && grep "taking a full backup" err && sql "DELETE FROM item WHERE id = 1" &&
+	test_expect_code 77 save incr - >./1 && test ! -s 1 && save incr - --encrypt-to desk.pub >./1 && cat 0 1 | restores - --key desk
 '
 
 test_done

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Backups in a bucket, against a strict server that also throttles, fails and loses replies (J27 to J29).
-test_seconds=600
+test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/bucket.sh"
@@ -48,7 +48,7 @@ test_expect_success 'an upload outlasts throttling, lost replies, errors inside 
 	echo "jq -R '\''{Version: 1, AccessKeyId: \"MADEUP\", SecretAccessKey: \"made/up+secret\", SessionToken: .}'\'' $trash/s3/token" >issue &&
 	faults "list 503 SlowDown" "put lose" "begin 429 TooManyRequests" "part lose" "part pass" "part expire" "part 400 RequestTimeout" \
 		"complete 200 InternalError" "complete blank" "complete lose" &&
-	AWS_ACCESS_KEY_ID= AWS_PROFILE=short ddb-backup full --rate 0 --data big --part-size 9 --encrypt-to key.pub s3://shop/big &&
+	AWS_ACCESS_KEY_ID="" AWS_PROFILE=short ddb-backup full --rate 0 --data big --part-size 9 --encrypt-to key.pub s3://shop/big &&
 	test ! -s s3/faults && test -z "$(ls s3/uploads)"
 '
 rm -f s3/token
@@ -95,7 +95,7 @@ test_expect_success 'an outage is not taken for a broken chain' '
 test_expect_success 'certificates are checked, and neither redirects nor proxies are used' '
 	openssl req -x509 -newkey ed25519 -nodes -subj /CN=mock -addext subjectAltName=IP:127.0.0.1 -keyout tls.key -out tls.crt &&
 	cat tls.key tls.crt >tls.pem && bucket_mock tls tls.pem && fails 77 AWS_CA_BUNDLE ddb-backup list --endpoint "https://$bucket_address" s3://shop &&
-	AWS_CA_BUNDLE=tls.crt no_proxy= NO_PROXY= https_proxy=$AWS_ENDPOINT_URL ddb-backup full --rate 0 --endpoint "https://$bucket_address" s3://shop &&
+	AWS_CA_BUNDLE=tls.crt no_proxy="" NO_PROXY="" https_proxy=$AWS_ENDPOINT_URL ddb-backup full --rate 0 --endpoint "https://$bucket_address" s3://shop &&
 	ls tls/shop/*.full && faults "list 307 TemporaryRedirect" && fails 77 "not followed" ddb-backup list s3://shop && ! grep redirected s3/log
 '
 
@@ -122,11 +122,13 @@ test_expect_success 'follow waits for the bucket and loses nothing, not even a d
 	bucket_holds "" s3://shop/idle && test "$(ddb-backup verify s3://shop/idle | grep -c ^full)" = 1
 '
 
+# A copy is rehearsed, because follow would lose its lease in a long pause. The server may still be deleting a merged file during the copy.
 test_expect_success 'follow merges encrypted files, and notices one that is lost (J18)' '
 	: >s3/log && test_start follow ddb-backup follow --every 0 --encrypt-to key.pub s3://shop/live && write_to live &&
 	test_within 120 eval "test \$(requests ^delete) -ge 150" && write_to live && kill -STOP "$(cat follow.pid)" &&
-	ddb-backup rehearse --scratch . s3://shop/live --key key && kill -CONT "$(cat follow.pid)" && ! grep missing follow.err &&
-	rm s3/shop/live/*.full && test_within 60 grep "a backup is missing" follow.err && ! test_stop follow
+	{ cp -r s3/shop/live s3/shop/paused || :; } && kill -CONT "$(cat follow.pid)" && ! grep missing follow.err &&
+	rm s3/shop/live/*.full && test_within 60 grep "a backup is missing" follow.err && ! test_stop follow &&
+	ddb-backup rehearse --scratch . s3://shop/paused --key key
 '
 
 auto() { # NAME

@@ -56,7 +56,7 @@ test_set_up 'many databases, and a large one' '
 	define $main_tables "$terms" | ddb-route &&
 	ddb-route --database busy -c "CREATE TABLE step0 (a); CREATE TABLE state (n); INSERT INTO state VALUES (0)"
 '
-test_set_up 'backups, a feed and a copy end while one database never stands still' '
+test_expect_success 'backups, a feed and a copy end while one database never stands still' '
 	migrations >steps.sql && test_start migrations sh -c "exec ddb-route --database busy <steps.sql" && test_within 60 is_beyond 1 &&
 	ddb-backup full --rate 0 saved &&
 	test_start follow ddb-backup follow saved && test_within 300 has_files 2 &&
@@ -67,11 +67,11 @@ test_set_up 'backups, a feed and a copy end while one database never stands stil
 	{ test_stop follow || :; } && ddb-backup incr --rate 0 saved &&
 	test_within 60 is_beyond "$(step --database busy)" && { test_stop migrations || :; }
 '
-test_expect_consistent 'the copy, and a moment inside an increment, have whole transactions' '
+test_expect_success 'the copy, and a moment inside an increment, have whole transactions' '
 	is_between_steps --database copied &&
 	ddb-backup restore --database busy --as earlier --to "$(cat inside)" saved && is_between_steps --database earlier
 '
-test_expect_consistent 'everything is restored' '
+test_expect_success 'everything is restored' '
 	ddb-backup restore --data new saved && is_between_steps --data new --database busy &&
 	has_tables $main_tables --data new && has_tables $tables --data new --database shop$databases
 '

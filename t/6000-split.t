@@ -6,7 +6,7 @@ test_seconds=600
 
 # list COLUMN: of all ranges, by key.
 list() {
-	ddb-split list --tsv >ranges && awk -F '\t' -v wanted="$1" '
+	cluster_report ddb-split list --tsv >ranges && awk -F '\t' -v wanted="$1" '
 		NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
 		{ print $column[wanted] }' ranges
 }
@@ -14,8 +14,8 @@ ranges_are() {
 	test "$(list id | wc -l)" = "$1"
 }
 
-test_expect_success 'a cluster with two tables' '
-	cluster_up &&
+test_set_up 'a cluster with two tables' '
+	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT)" &&
 	ddb-route -c "CREATE TABLE place (shelf TEXT, level INT, what TEXT, PRIMARY KEY (shelf, level)) WITHOUT ROWID" &&
 	ddb-route -c "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000)
@@ -90,7 +90,7 @@ test_expect_success 'even: so many ranges of about as many rows' '
 	test "$(ddb-route --no-header -c "SELECT count(*), sum(id) FROM many")" = "4000	8002000"
 '
 
-test_expect_success 'a table to write to meanwhile' 'ddb-route -c "CREATE TABLE log (id INTEGER PRIMARY KEY)"'
+test_set_up 'a table to write to meanwhile' 'ddb-route -c "CREATE TABLE log (id INTEGER PRIMARY KEY)"'
 
 # A row that RETURNING prints is acknowledged.
 seq 1 1000000 2>/dev/null | sed 's/.*/INSERT INTO log VALUES (&) RETURNING id;/' 2>/dev/null |
@@ -98,14 +98,14 @@ seq 1 1000000 2>/dev/null | sed 's/.*/INSERT INTO log VALUES (&) RETURNING id;/'
 echo $! >writer.pid
 
 test_expect_success 'splits under writes, a node killed right after each' '
-	for round in 1 2 3; do
+	test_within 60 test -s acked && for round in 1 2 3; do
 		sleep 1
 		ddb-split at log $((round * 150)) $((round * 150 + 50)) >/dev/null &&
 		cluster_kill node-$round && cluster_up || return
 	done
 '
 
-test_expect_consistent 'nothing that was acknowledged is lost, and all replicas agree' '
+test_expect_success 'nothing that was acknowledged is lost, and all replicas agree' '
 	test_stop writer
 	ddb-route --no-header -c "SELECT id FROM log" | sort >there && sort acked >wanted && test -s wanted &&
 	comm -23 wanted there >lost && test_cmp /dev/null lost &&

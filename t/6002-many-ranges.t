@@ -1,7 +1,6 @@
 #!/bin/sh
 # A hundred ranges: transactions over all of them, what their gateways leave behind, and the same after every process was killed.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -9,7 +8,7 @@ says() {
 	test "$(ddb-route --timeout 60s --no-header -c "$1")" = "$2"
 }
 
-test_expect_success 'a table in a hundred ranges' '
+test_set_up 'a table in a hundred ranges' '
 	cluster_up &&
 	ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY, n INT)" &&
 	ddb-route -c "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10000) INSERT INTO item SELECT i, 0 FROM n" &&
@@ -35,7 +34,7 @@ test_expect_success 'every process is killed and started again: all ranges are r
 	sum=$(ddb-route --no-header -c "SELECT sum(n) FROM item") &&
 	for name in oracle-1 oracle-2 oracle-3 node-1 node-2 node-3 route-1; do
 		kill -KILL "$(cluster_pid $name)" || return 1
-	done && cluster_up &&
+	done && for file in "$cluster"/*/pid; do test_within 30 test_gone "$(cat "$file")" || return; done && cluster_up &&
 	says "SELECT count(*), sum(n) FROM item" "10000	$sum" &&
 	ddb-route --timeout 60s -c "UPDATE item SET n = n + 1" &&
 	says "SELECT sum(n) FROM item" $((sum + 10000)) &&

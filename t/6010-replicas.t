@@ -22,7 +22,7 @@ is_empty() {
 		END { exit found }'
 }
 
-test_expect_success 'three nodes, a table in three ranges, and a fourth node that comes later' '
+test_set_up 'three nodes, a table in three ranges, and a fourth node that comes later' '
 	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT)" &&
 	ddb-route -c "INSERT INTO item SELECT value, '\''item '\'' || value FROM generate_series(1, 3000)" &&
@@ -63,20 +63,18 @@ test_expect_success 'replicas: from three to one, to four, and back' '
 around() {
 	for range in $(column id); do
 		for from in 1 2 3 4; do
-			for to in 2 3 4 1 2 3; do
-				test "$to" != "$from" || continue
-				case ,$(nodes "$range"), in
-				*,$from,*) ;;
-				*) continue 2 ;;
-				esac
-				case ,$(nodes "$range"), in *,$to,*) continue ;; esac
+			members=,$(nodes "$range"),
+			case $members in *,$from,*) ;; *) continue ;; esac
+			for to in 2 3 4 1; do
+				case $members in *,$to,*) continue ;; esac
 				ddb-split move "$range" "$from" "$to" || return
+				break
 			done
 		done
 	done
 }
 
-test_expect_consistent 'every replica moves under load, and no answer is wrong' '
+test_expect_success 'every replica moves under load, and no answer is wrong' '
 	cluster_check_start --timeout 8s && around && cluster_check_verdict
 '
 

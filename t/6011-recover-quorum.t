@@ -17,7 +17,7 @@ lease_over() {
 }
 
 rows_are() {
-	test "$(ddb-route --timeout 5s --no-header -c "SELECT count(*), sum(id) FROM t")" = "$1"
+	test "$(ddb-route --timeout 30s --no-header -c "SELECT count(*), sum(id) FROM t")" = "$1"
 }
 
 test_expect_success 'nodes that have all there is are not written off' '

@@ -22,7 +22,7 @@ else
 	small=
 fi
 
-test_expect_success 'three nodes, a table in two ranges, and a fourth node' '
+test_set_up 'three nodes, a table in two ranges, and a fourth node' '
 	cluster_up -m 1 && ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT);
 		INSERT INTO item SELECT value, '\''item'\'' FROM generate_series(1, 1000)" &&
 	ddb-split at item 500 >/dev/null && cluster_up -n 4 && test "$(nodes 1)" = 1,2,3
@@ -56,7 +56,7 @@ if [ -n "$small" ]; then
 	test_expect_success 'a node whose disk is full gets no replica' '
 		ddb-split move 1 4 1 >/dev/null && { cat /dev/zero >"$disk/filler" 2>/dev/null; true; } &&
 		refused() { test_expect_code 77 ddb-split move 1 1 4 2>err && one_line "the disk of node 4 is full"; } &&
-		test_within 30 refused && test_expect_code 77 ddb-split replicas 1 4 2>err && one_line "no node can take 1 more replica" &&
+		test_within 60 grep "disk of node 4 is .*full" "$cluster/node-4/log" && test_within 30 refused && test_expect_code 77 ddb-split replicas 1 4 2>err && one_line "no node can take 1 more replica" &&
 		rm "$disk/filler" && test_within 30 ddb-split move 1 1 4 >/dev/null
 	'
 else

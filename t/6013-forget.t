@@ -19,17 +19,19 @@ test_expect_success 'a node that is up, or counted on, is not forgotten' '
 '
 
 test_expect_success 'ddb-status says that a range lacks a replica, and which' '
-	test_expect_code 69 ddb-status >out 2>err && cat out err && grep "^1 .* 2 of 3 .*1(down)" out && grep "$(cluster_port node-1)" err
+	is_missed() { test_expect_code 69 ddb-status >out 2>err && cat out err && grep "^1 .* 2 of 3 .*1(down)" out; } &&
+	test_within 30 is_missed && grep "$(cluster_port node-1)" err
 '
 
 test_expect_success 'once it is drained nobody misses it' '
-	ddb-split drain 1 >out && ddb-status >out 2>err && cat out && test_cmp /dev/null err && grep "^1 .* 3 of 3 .*2,3,4" out &&
+	is_whole() { ddb-status >out 2>err && cat out && test_cmp /dev/null err && grep "^1 .* 3 of 3 .*2,3,4" out; } &&
+	ddb-split drain 1 >out && test_within 30 is_whole &&
 	ddb-node status >out && ddb-split list >out && test "$(listed)" = 1,2,3,4
 '
 
 test_expect_success 'it is forgotten, and stays away' '
 	ddb-split forget 1 2>err && grep "node 1 at 127.0.0.1:$(cluster_port node-1) is forgotten" err && test "$(listed)" = 2,3,4 &&
-	cluster_up && test "$(listed)" = 2,3,4 && test_gone "$(cluster_pid node-1)" && cluster_down && cluster_up && ddb-status >out
+	cluster_up && test "$(listed)" = 2,3,4 && test_gone "$(cluster_pid node-1)" && cluster_down && cluster_up && cluster_report ddb-status >out
 '
 
 test_expect_success 'its place is for a new one' '

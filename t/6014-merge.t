@@ -30,8 +30,8 @@ rows_are_there() {
 	test "$(ddb-route --no-header -c "SELECT count(*), sum(id) FROM item")" = "4000	8002000"
 }
 
-test_expect_success 'a cluster with a table' '
-	cluster_up &&
+test_set_up 'a cluster with a table' '
+	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT)" &&
 	ddb-route -c "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 4000)
 		INSERT INTO item SELECT i, '\''item '\'' || i FROM n"
@@ -53,7 +53,7 @@ test_expect_success 'what cannot be is refused, and changes nothing' '
 	ranges_are 4
 '
 
-test_expect_consistent 'split 16 ways and merged again, several times, under a load whose answers must fit together' '
+test_expect_success 'split 16 ways and merged again, several times, under a load whose answers must fit together' '
 	test_start check ddb-bench check -d "$(test_size 12s 25s)" && test_within 20 ddb-route -c "SELECT 1 FROM check_bank LIMIT 1" &&
 	for round in $(test_size "1 2" "1 2 3"); do
 		ddb-split even item 16 >/dev/null && ddb-split at check_bank 3 5 >/dev/null &&
@@ -80,7 +80,7 @@ test_expect_success 'a node that is stopped: nothing is merged, and both halves 
 	kill -CONT "$(cluster_pid node-3)"; test "$status" -eq 0 && test_within 20 ranges_are "$before"
 '
 
-test_expect_consistent 'nodes killed while ranges merge: all is there in the end, and all replicas agree' '
+test_expect_success 'nodes killed while ranges merge: all is there in the end, and all replicas agree' '
 	for round in 1 2 3; do
 		ddb-split even item 8 >/dev/null &&
 		test_start merge ddb-split merge $(of item) && sleep 0.3 && cluster_kill node-$round && cluster_up &&

@@ -15,13 +15,14 @@ zones_apart() {
 		done <replicas
 }
 
-test_expect_success 'a cluster, and six more nodes in three zones' '
-	cluster_up && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t SELECT value FROM generate_series(1, 1000)" && ddb-split even t 4 &&
+test_set_up 'a cluster, and six more nodes in three zones' '
+	cluster_up -m 1 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t SELECT value FROM generate_series(1, 1000)" && ddb-split even t 4 &&
 	for node in 4 5 6 7 8 9; do
 		zone=$(echo "$node" | tr 456789 aabbcc) && mkdir "node-$node" &&
 		test_start "node-$node" ddb-node serve --data "node-$node/data" --listen 127.0.0.1:0 --locality "region=eu,zone=$zone" --log "node-$node/log" || return
 	done &&
-	test_within 30 sh -c "ddb-oracle stores | grep -c region=eu,zone | grep -qx 6"
+	test_within 30 sh -c "ddb-oracle stores | grep -c region=eu,zone | grep -qx 6" &&
+	for node in 4 5 6 7 8 9; do test_within 60 grep "of cluster .* serves" "node-$node/log" || return; done && cluster_report ddb-node status
 '
 
 test_expect_success 'what leaves a node goes where no other replica stands' '

@@ -7,10 +7,7 @@ test_seconds=600
 # node_up NUMBER REGION
 node_up() {
 	mkdir "node-$1" && test_start "node-$1" ddb-node serve --data "node-$1/data" --listen 127.0.0.1:0 --locality "region=$2" --log "node-$1/log" &&
-		test_within 30 registered "$1"
-}
-registered() {
-	ddb-oracle stores --tsv --no-header | cut -f 1 | grep -qx "$1"
+		test_within 60 grep -s "node $1 of cluster .* serves" "node-$1/log"
 }
 # places OF: what ddb-split list says of the ranges of a table or index that begin so, a line each.
 places() {
@@ -33,8 +30,8 @@ led() { # OF REGION
 	test "$(leaders "$1")" = "$2"
 }
 
-test_expect_success 'a cluster without labels, three nodes in eu, two in us and one in apac' '
-	cluster_up &&
+test_set_up 'a cluster without labels, three nodes in eu, two in us and one in apac' '
+	cluster_up -m 1 &&
 	ddb-route -c "CREATE TABLE customer (id INTEGER PRIMARY KEY, name TEXT);
 		CREATE TABLE orders (region TEXT, id INTEGER, customer REFERENCES customer, day TEXT, PRIMARY KEY (region, id));
 		CREATE INDEX orders_day ON orders (day); CREATE INDEX orders_customer ON orders (region, customer);
@@ -106,7 +103,7 @@ at_gateway() {
 	sed -n "s/.*event=serving .* address=//p" "gateway-$1.err"
 }
 
-test_expect_consistent 'answers stay right at gateways of two regions, while rules for their tables come and go' '
+test_expect_success 'answers stay right at gateways of two regions, while rules for their tables come and go' '
 	gateway_in eu && gateway_in us && test_start check ddb-bench check -d 20s --rpc "$(at_gateway eu),$(at_gateway us)" &&
 	for workload in bank register list_append set; do test_within 30 ddb-route -c "SELECT count(*) FROM check_$workload" || return; done &&
 	ddb-split place check_bank --region eu --readers us && ddb-split place check_register --global --lead us && ddb-split place check_list_append --region us,eu --survive region &&
@@ -116,7 +113,7 @@ test_expect_consistent 'answers stay right at gateways of two regions, while rul
 
 test_expect_success 'a region without nodes: everything stays, and ddb-split list and why say so' '
 	ddb-split place rate --region mars 2>err && grep "region mars has no nodes" err && sleep 2 &&
-	stand rate "mars:3: it stays: region mars has no nodes" &&
+	test_within 60 stand rate "mars:3: it stays: region mars has no nodes" &&
 	range=$(ddb-split list --tsv | awk -F "\t" '\''$2 == "rate" { print $1 }'\'') && ddb-split why "$range" >out && cat out && grep "place.*it stays: region mars has no nodes" out &&
 	test "$(ddb-split list --tsv | awk -F "\t" -v range="$range" '\''$1 == range { print gsub(",", ",", $5) }'\'')" = 4 &&
 	test "$(ddb-route --no-header -c "SELECT price FROM rate")" = 2
@@ -125,7 +122,7 @@ test_expect_success 'a region without nodes: everything stays, and ddb-split lis
 test_expect_success 'its region is lost: a table that is to survive that is read and written on' '
 	ddb-split place rate --region us,eu --survive region && test_within 30 led rate us || return
 	{ test_stop node-7 KILL; test_stop node-8 KILL; } ;
-	ddb-route -c "UPDATE rate SET price = 3" && test "$(ddb-route --no-header -c "SELECT price FROM rate")" = 3 &&
+	ddb-route --timeout 60s -c "UPDATE rate SET price = 3" && test "$(ddb-route --no-header -c "SELECT price FROM rate")" = 3 &&
 	test_within 30 led rate eu && test "$(ddb-route --no-header -c "SELECT name FROM customer")" = Ada
 '
 

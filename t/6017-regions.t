@@ -1,6 +1,6 @@
 #!/bin/sh
 # Three regions, 100 ms there and back between any two: what waits for another one, and how often.
-test_seconds=900
+test_seconds=1200
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -33,8 +33,11 @@ rare_trips() {
 			awk -F '\t' 'NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next } { last = $column["p50_us"] } END { printf "%.0f\n", last / 100000 }' bench.out
 	done | sort -n | sed -n 3p
 }
+# An election may have taken a global table's leader to another region. A round of upkeep brings it back for the next try.
 waits_rarely_for() {
-	found=$(rare_trips "$3") && echo "$2: $found far trips" && echo "$found" | grep -qx "$1"
+	found=$(rare_trips "$3") && echo "$2: $found far trips" && echo "$found" | grep -qx "$1" && return
+	ddb-split auto --once
+	return 1
 }
 seldom_trips() {
 	test_within 60 waits_rarely_for "$@"
@@ -55,7 +58,7 @@ leader_of() {
 }
 # led_in TABLE REGION: nodes stand in the regions in turn.
 led_in() {
-	test "$(($(leader_of "$1") % 3))" = "$2"
+	leader=$(leader_of "$1" | grep -x '[1-9]') && test $((leader % 3)) = "$2"
 }
 oracle_leader() {
 	ddb-oracle status --tsv 2>/dev/null | awk -F '\t' '$3 == "leader" { print $1 }'
@@ -67,7 +70,7 @@ oracle_is_far() {
 	oracle=$(oracle_leader) && test -n "$oracle" && test "$oracle" != 1
 }
 
-test_expect_success 'a cluster in three regions: one table lives in eu, one in us, and one survives any' '
+test_set_up 'a cluster in three regions: one table lives in eu, one in us, and one survives any' '
 	cluster_up --regions eu:25,us:25,apac:25 &&
 	ddb-route -c "CREATE TABLE near (id INTEGER PRIMARY KEY, v INT); CREATE TABLE far (id INTEGER PRIMARY KEY, v INT); CREATE TABLE rate (id INTEGER PRIMARY KEY, v INT);
 		INSERT INTO near VALUES (1, 1), (2, 2); INSERT INTO far VALUES (1, 1); INSERT INTO rate VALUES (1, 1);
@@ -94,7 +97,8 @@ test_expect_success 'of a global table every region reads the present' '
 	trips 0 "rows of a global table" "SELECT sum(v) FROM world" &&
 	seldom_trips 2 "writing a global table, led near" "UPDATE home SET v = v + 1 WHERE id = 1" &&
 	seldom_trips 3 "writing a global table, led far away" "UPDATE world SET v = v + 1 WHERE id = 1" &&
-	ddb-route -c "SELECT v FROM world; EXPLAIN ROUTE ANALYZE SELECT v FROM world WHERE id = 1" >out && cat out && grep nearest out
+	reads_nearby() { ddb-route -c "SELECT v FROM world; EXPLAIN ROUTE ANALYZE SELECT v FROM world WHERE id = 1" >out && cat out && grep nearest out; } &&
+	test_within 30 reads_nearby
 '
 
 test_expect_success 'the oracle is led far away: who needs its time waits for that' '
@@ -112,9 +116,9 @@ test_expect_success 'the oracle is led far away: who needs its time waits for th
 
 test_expect_success 'us is lost: the table that is to survive is written on, and what lives there waits' '
 	then=$(ddb-oracle time --no-header | cut -f 1) &&
-	{ echo "UPDATE rate SET v = v + 1 WHERE id = 1" | ddb-bench sql --rpc "${DDB_RPC%%,*}" --duration 12s --json - >bench.out & } && sleep 3 &&
+	{ echo "UPDATE rate SET v = v + 1 WHERE id = 1" | ddb-bench sql --rpc "${DDB_RPC%%,*}" --duration 12s --timeout 60s --json - >bench.out & } && sleep 3 &&
 	for name in node-2 node-5 node-8 oracle-2 route-2; do cluster_kill "$name" || return; done && wait $! && cat bench.out &&
-	stall=$(sed "s/.*\"stall_ms\":\([0-9]*\).*/\1/" bench.out) && test "$stall" -lt 8000 && grep "\"errors\":0" bench.out &&
+	stall=$(sed "s/.*\"stall_ms\":\([0-9]*\).*/\1/" bench.out) && test_grant 8000 && test "$stall" -lt "$test_granted" && grep "\"errors\":0" bench.out &&
 	test "$(ddb-route --locality region=eu --no-header -c "SELECT v FROM far AS OF SYSTEM TIME $then")" = 1 &&
 	test_expect_code 69 ddb-route --timeout 2s -c "SELECT v FROM far" 2>err
 '

@@ -51,7 +51,7 @@ test_expect_success 'stores take consecutive ports, and two processes are too fe
 '
 
 test_expect_success 'with a third, the ranges have a replica in each' '
-	start c 24 && test_within 30 has_nodes 6 &&
+	start c 24 && test_within 30 has_nodes 6 && cluster_report ddb-node status &&
 	ddb-route --timeout 60s -c "CREATE TABLE t (id INTEGER PRIMARY KEY)" && add_rows 0 && ddb-split even t 4 && in_three_processes
 '
 
@@ -88,6 +88,7 @@ test_expect_success 'a store is added by naming one more directory' '
 	test "$(cut -d " " -f 3 nodes | sort -u | wc -l)" = 3
 '
 
+# shellcheck disable=SC2046  # words on purpose
 test_expect_success 'many stores are not held to a low soft limit of open files' '
 	mkdir many && test_start many sh -c "ulimit -S -n 64 && exec ddb-node serve $(seq -f "--data=many/%g" 4 | paste -sd " ")" &&
 	test_within 60 has_nodes 11 && test_within 60 ddb-node status $(cut -d " " -f 2 nodes) && test_stop many

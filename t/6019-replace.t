@@ -49,7 +49,7 @@ test_expect_success 'an empty node is not ready, and is not mistaken for the for
 
 test_expect_success 'upkeep refills it without waiting for repair_after' '
 	ddb-oracle put config/repair_after 3600 && test_start auto ddb-split auto --tsv --every 500ms &&
-	test_within 60 readiness 2 " 200" && grep "node 4 is replaced by node 6" auto.out && has_rows
+	test_within 60 readiness 2 " 200" && test_within 60 grep "node 4 is replaced by node 6" auto.out && has_rows
 '
 
 test_expect_success 'the former nodes are forgotten, and their directories refused' '

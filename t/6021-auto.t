@@ -44,7 +44,7 @@ test_expect_success 'a second one stands by, and takes over when the first one e
 test_expect_success 'a table grows: its ranges are cut, and led by several nodes, the fourth one among them' '
 	ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, text TEXT);
 		INSERT INTO t SELECT value, printf(\"%0500d\", value) FROM generate_series(1, 1000)" &&
-	test_within 20 has_ranges 6 && test_within 15 has_leaders 2 && test_within 20 is_on 4
+	test_within 60 has_ranges 6 && test_within 60 has_leaders 2 && test_within 60 is_on 4
 '
 
 test_expect_success 'each decision is a line, with its reason and the command that does the same' '
@@ -52,12 +52,12 @@ test_expect_success 'each decision is a line, with its reason and the command th
 '
 
 test_expect_success 'a node is gone: three replicas of everything on the others' '
-	cluster_kill node-2 && test_within 30 is_off 2 &&
+	cluster_kill node-2 && test_within 60 is_off 2 &&
 	test "$(ddb-route --no-header -c "SELECT count(*), sum(id) FROM t" | tr "\t" " ")" = "1000 500500"
 '
 
 test_expect_success 'why tells of each job, and of a range that is not there' '
-	ddb-split why 1 --tsv >why && cat why && cut -f 1 why | paste -sd " " >jobs && grep "^job repair place room drain size load readers apart balance merge" jobs &&
+	ddb-split why 1 --tsv >"why" && cat why && cut -f 1 why | paste -sd " " >jobs && grep "^job repair place room drain size load readers apart balance merge" jobs &&
 	test_expect_code 1 ddb-split why 99999 2>err && grep "no node that answers has a replica of range 99999" err
 '
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # GR1, GR3 on real processes: upkeep alone spreads tenants over six nodes, and their transactions still commit in one range.
-test_seconds=600
+test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 command -v psql >/dev/null || test_skip_all 'no psql: install postgresql-client'

@@ -32,13 +32,13 @@ test_expect_success 'repeated reads and scans stay in the gateway' '
 	test_within 30 rises_by requests -le 5 "SELECT price FROM item WHERE id = 1; SELECT max(price) FROM item;"
 '
 
-test_expect_consistent 'a write at another gateway is seen at once' '
+test_expect_success 'a write at another gateway is seen at once' '
 	for new in 11 12 13; do
 		test "$(price)" = $((new - 1)) && ddb-route -c "UPDATE item SET price = $new WHERE id = 1" && test "$(price)" = "$new" || return
 	done
 '
 
-test_expect_consistent 'a transaction whose cached row has changed cannot commit' '
+test_expect_success 'a transaction whose cached row has changed cannot commit' '
 	! sql -d "$DDB_PG" -v VERBOSITY=verbose -c "BEGIN ISOLATION LEVEL SERIALIZABLE" -c "SELECT price FROM item WHERE id = 1" \
 		-c "\! ddb-route -c \"UPDATE item SET price = 20 WHERE id = 1\"" -c "INSERT INTO line (item) VALUES (3)" -c COMMIT 2>err &&
 	grep 40001 err

@@ -29,7 +29,7 @@ stored_rows() {
 }
 
 test_expect_success 'GR5: tables join a group, and the command says what a global id costs' '
-	cluster_up -t 1 && ddb-oracle put config/collect_age 5 &&
+	cluster_up -m 1 -t 1 && ddb-oracle put config/collect_age 5 &&
 	pg "CREATE TABLE firm (id int PRIMARY KEY, total int); CREATE TABLE line (firm int REFERENCES firm, n int, PRIMARY KEY (firm, n));
 		CREATE TABLE job (id serial PRIMARY KEY, firm int, note text); CREATE INDEX job_firm ON job (firm, note);
 		INSERT INTO firm SELECT i, 0 FROM generate_series(1, 9) i; INSERT INTO line SELECT i % 9 + 1, i FROM generate_series(1, 1800) i;

@@ -33,7 +33,7 @@ moves_of_checked_tables() {
 		FROM sqlite_schema t, pragma_table_info(t.name) c WHERE t.type = 'table' AND t.name LIKE 'check%' AND c.cid = 0 HAVING count(*) > 0" | grep .
 }
 
-test_expect_consistent 'GR9: a move whose process is killed is finished by the next, and a feed follows' '
+test_expect_success 'GR9: a move whose process is killed is finished by the next, and a feed follows' '
 	cluster_up -n 1 -m 1 -t 1 &&
 	sql "CREATE TABLE job (id INTEGER PRIMARY KEY, firm INT); CREATE TABLE log (firm INT, n INT);
 		CREATE TABLE event (id INTEGER PRIMARY KEY, at INT); CREATE INDEX event_at ON event (at);
@@ -83,11 +83,11 @@ test_expect_success 'J23: a feed has each change once, however often its table m
 	test "$(events --cursor outbox)" = "delete4 create copy5 delete5 drop"
 '
 
-test_expect_consistent 'GR6: transactions stay serializable while their tables are spread and grouped' '
+test_expect_success 'GR6: transactions stay serializable while their tables are spread and grouped' '
 	{ ddb-bench check -c 2 -d 15s --timeout 2m >checked 2>&1; echo $? >status; } &
 	checker=$!
 	test_within 60 moves_of_checked_tables || return
-	while [ ! -e status ]; do moves_of_checked_tables | ddb-route >>moved; sleep 1; done
+	while [ ! -e status ] || [ ! -e moved ]; do moves_of_checked_tables | ddb-route >>moved; sleep 1; done
 	wait $checker
 	cat checked && test "$(cat status)" = 0 && grep -c bucket moved && grep -c ^checked moved
 '

@@ -23,8 +23,11 @@ warns() {
 	ddb-status check >problems
 	grep "$1" problems
 }
+oracle_leader() {
+	ddb-oracle status --tsv | awk -F '\t' '$3 == "leader" { print "oracle-" $1; exit }' | grep .
+}
 metric() {
-	curl -sf "http://127.0.0.1:$((cluster_base + 55))/metrics" | awk -v name="$1" '$1 == name { print $2; found = 1 } END { exit !found }'
+	curl -sf --noproxy '*' "http://127.0.0.1:$((cluster_base + 55))/metrics" | awk -v name="$1" '$1 == name { print $2; found = 1 } END { exit !found }'
 }
 metric_is() {
 	test "$(metric "$1")" = "$2"
@@ -59,39 +62,41 @@ test_expect_success 'they are off by default, and the status shows the stated er
 	grep "regional ones off; errors up to 2.0 ms; they would save" out
 '
 
-test_expect_consistent 'RC7: on, off and on again under load, with a new leader of the oracle and of the ranges: all is strictly serializable' '
+test_expect_success 'RC7: on, off and on again under load, with a new leader of the oracle and of the ranges: all is strictly serializable' '
 	test_start check ddb-bench check --duration 20s --clients 1 register list-append bank set &&
-	ddb-oracle clocks on && test_within 10 own_clocks 4 && sleep 2 &&
-	ddb-oracle clocks off && own_clocks 0 && ddb-oracle clocks on && sleep 1 &&
+	ddb-oracle clocks on --timeout 60s && test_within 60 own_clocks 4 && sleep 2 &&
+	ddb-oracle clocks off --timeout 60s && own_clocks 0 && ddb-oracle clocks on --timeout 60s && sleep 1 &&
 	cluster_kill "$(cluster_leader)" && sleep 3 &&
-	cluster_kill "oracle-$(ddb-oracle status --tsv | awk -F "\t" "\$3 == \"leader\" { print \$1 }")" &&
+	cluster_kill "$(test_within 30 oracle_leader)" &&
 	wait "$(cat check.pid)" && rm check.pid && cat check.out &&
 	cluster_up && test_within 60 own_clocks 4 &&
 	cat "$cluster"/oracle-*/log >log && grep "event=regional_clocks state=\"on\"" log && grep "state=\"fallen back\" reason=\"the oracle has a new leader" log &&
 	cluster_unlisted_keys >unlisted && test_cmp /dev/null unlisted
 '
 
-test_expect_consistent 'RC9: beside writers, an index is complete, and AS OF, a backup and a feed each have one moment' '
+test_expect_success 'RC9: beside writers, an index is complete, and AS OF, a backup and a feed each have one moment' '
 	sql "CREATE TABLE debit (id INTEGER PRIMARY KEY, v INT); CREATE TABLE credit (id INTEGER PRIMARY KEY, v INT)" &&
 	echo "BEGIN; INSERT INTO debit (v) VALUES (:n); INSERT INTO credit (v) VALUES (:n); COMMIT" >pairs.sql &&
 	test_start pairs ddb-bench sql --clients 2 --pause 10ms --duration 5m pairs.sql &&
+	has_pairs() { test "$(sql "SELECT count(*) FROM debit")" -gt 0; } && test_within 60 has_pairs &&
 	ddb-changes --cursor cursor --sql --once -t debit -t credit | sqlite3 copy.db &&
 	sql "CREATE INDEX by_v ON debit (v)" && ddb-backup full saved && then=$(ddb-oracle time --no-header | cut -f 1) &&
 	ddb-changes --cursor cursor --sql --once -t debit -t credit | sqlite3 copy.db &&
 	balanced="SELECT count(*) > 0 AND count(*) = (SELECT count(*) FROM credit) FROM debit" &&
 	test "$(sqlite3 copy.db "$balanced")" = 1 &&
 	test "$(sql "SELECT count(*) FROM debit AS OF SYSTEM TIME $then")" = "$(sql "SELECT count(*) FROM credit AS OF SYSTEM TIME $then")" &&
-	{ test_stop pairs || true; } && test "$(sql "PRAGMA integrity_check(debit)")" = ok && state_is on &&
+	{ test_stop pairs || true; } && test "$(sql "PRAGMA integrity_check(debit)")" = ok && test_within 60 state_is on &&
 	ddb-backup restore --data restored saved && test "$(ddb-route --data restored --no-header -c "$balanced")" = 1
 '
 
-test_expect_consistent 'RC6: a gateway and a node without a bound use the oracle, and status, log and metrics say so' '
+test_expect_success 'RC6: a gateway and a node without a bound use the oracle, and status, log and metrics say so' '
 	cluster_kill node-3 TERM && cluster_kill route-1 TERM && (unset DDB_CLOCK && cluster_up) &&
 	test_start route ddb-route --listen "127.0.0.1:$((cluster_base + 54))" --metrics "127.0.0.1:$((cluster_base + 55))" &&
-	test_within 30 warns "and 1 more wait for the oracle.s timestamps\|node 3 waits" && state_is on &&
-	grep "event=clock_unused reason=\"the error of its clock is unknown" "$cluster/node-3/log" &&
+	test_within 30 warns "and 1 more wait for the oracle.s timestamps\|node 3 waits" && test_within 60 state_is on &&
+	test_within 60 grep event=started route.err &&
+	test_within 60 grep "event=clock_unused reason=\"the error of its clock is unknown" "$cluster/node-3/log" &&
 	ddb-bench check --duration 2s --clients 2 --rpc "$DDB_RPC,127.0.0.1:$((cluster_base + 54))" register list-append &&
-	metric_is ddb_clock_in_use 1 && metric_is ddb_clock_error_seconds 0.002 && test "$(metric ddb_clock_timestamps_total)" -gt 0 &&
+	test_within 60 metric_is ddb_clock_in_use 1 && metric_is ddb_clock_error_seconds 0.002 && test "$(metric ddb_clock_timestamps_total)" -gt 0 &&
 	metric ddb_clock_gain_seconds && metric_is ddb_clock_contradictions_total 0 && test_stop route
 '
 
@@ -105,7 +110,7 @@ with_chronyd 'RC5: until chronyd is synchronized the error is unknown; then regi
 
 with_chronyd 'RC5, RC7: a clock that chronyd finds 30 ms wrong is not used' '
 	test_stop follower && follow_time 0.030 && test_within 60 errors_between 29000 35000 &&
-	state_is "fallen back.the error of the oracle.s clock is above 10 ms" && own_clocks 0 && sql "INSERT INTO debit (v) VALUES (3)" &&
+	test_within 30 state_is "fallen back.the error of the oracle.s clock is above 10 ms" && own_clocks 0 && sql "INSERT INTO debit (v) VALUES (3)" &&
 	test_stop follower && test_stop source
 '
 

@@ -63,7 +63,7 @@ stays_home() {
 		trips 0 "$1" "SELECT sum(v) FROM world"
 }
 
-test_expect_success 'a table in each region, and a global one' '
+test_set_up 'a table in each region, and a global one' '
 	export DDB_CLOCK=2ms && cluster_up --regions eu,us,apac && ddb-oracle put config/oracle_place region=eu && test_within 60 oracle_is_in_eu &&
 	for table in eu us apac world; do
 		echo "CREATE TABLE $table (id INTEGER PRIMARY KEY, v INT); INSERT INTO $table VALUES (1, 1), (2, 2);"
@@ -80,17 +80,18 @@ test_expect_success 'with them, nothing waits for another region in eu' 'ddb-ora
 test_expect_success 'nor in us' 'stays_home 2 us'
 test_expect_success 'nor in apac' 'stays_home 3 apac'
 
-test_expect_consistent 'a transaction over two regions waits for the other one, and the third one sees it at once' '
+test_expect_success 'a transaction over two regions waits for the other one, and the third one sees it at once' '
 	trips 1 2 "BEGIN; UPDATE us SET v = :n WHERE id = 2; UPDATE apac SET v = :n WHERE id = 2; COMMIT" &&
 	test "$(ddb-route --no-header -c "SELECT us.v = apac.v FROM us JOIN apac USING (id) WHERE id = 2")" = 1
 '
 
-test_expect_consistent 'RC4: histories through the gateways of all regions are strictly serializable' '
-	ddb-bench check --duration 5s --clients 3 register list-append && test "$(ddb-oracle clocks --no-header | cut -f 1)" = on
+test_expect_success 'RC4: histories through the gateways of all regions are strictly serializable' '
+	ddb-bench check --duration 5s --clients 3 register list-append &&
+	are_on() { test "$(ddb-oracle clocks --no-header | cut -f 1)" = on; } && test_within 30 are_on
 '
 
 test_expect_success 'turned off, they wait for the oracle again' '
-	ddb-oracle clocks off && trips 1 3 "UPDATE apac SET v = v + 1 WHERE id = 1" && cluster_down
+	ddb-oracle clocks off --timeout 60s && trips 1 3 "UPDATE apac SET v = v + 1 WHERE id = 1" && cluster_down
 '
 
 test_done

@@ -7,6 +7,7 @@
 #   cluster_port node-2             its port
 #   cluster_kill node-2 [signal]    kills it (KILL) and waits until it is gone
 #   cluster_leader                  the name of the node that leads (the last table's) range; waits for an election
+#   cluster_report command...       prints what a command such as ddb-node status says once all servers answer it in time
 #   cluster_agree [nodes]           all replicas have applied the same and hold the same rows
 #   cluster_check_start [options]   starts all workloads of ddb-bench check, and waits until they run
 #   cluster_check_verdict           ends them when each has succeeded 20 more times; all their answers fit together
@@ -75,6 +76,14 @@ cluster_leader_now() {
 
 cluster_leader() {
 	test_within 30 cluster_leader_now
+}
+
+cluster_report_now() {
+	cluster_reported=$("$@") && printf '%s\n' "$cluster_reported"
+}
+
+cluster_report() {
+	test_within 30 cluster_report_now "$@"
 }
 
 cluster_agree() {
