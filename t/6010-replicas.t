@@ -78,6 +78,7 @@ test_expect_success 'every replica moves under load, and no answer is wrong' '
 	cluster_check_start --timeout 8s && around && cluster_check_verdict
 '
 
+# shellcheck disable=SC2046  # words on purpose
 test_expect_success 'killed at any moment, the tool goes on when it is run again' '
 	set -- $(nodes 2 | tr , " ") && from=$1 && to=$((10 - $1 - $2 - $3)) &&
 	for pause in 0.05 0.15 0.3 0.5; do
