@@ -226,8 +226,10 @@ std::string numbers_of_types(const sql::Schema& schema, std::string_view names) 
     if (one && one->find_first_not_of("0123456789") != one->npos) one = std::to_string(number_of_type(schema, *one));
   return array_text(out);
 }
-/// A cast to an array, whose type is told.
+/// pg__int4(value [, type [, 1: the value is a string]]) and its like. Other values may lack braces: vectors of the catalogs,
+/// and the operands of stored expressions, whose rows must stay readable.
 void to_array(const Call& call, std::string_view text) {
+  if (call.count() == 2 && !check_braces(text, oid::text_array)) return call.give_value(call.view(0));
   call.count() == 1 ? call.give(plain_array(text)) : cast(call, static_cast<uint32_t>(call.integer(1)));
 }
 std::vector<std::string> names_of_array_casts() {

@@ -223,8 +223,7 @@ Value Conversions::literal(Value value, uint32_t type) const {
   }
   if (const auto number = type == oid::numeric ? Decimal::of(trimmed(value.said)) : std::nullopt)
     return placed(number_constant(number->text(), type));
-  if (is_array(type) && type != oid::int2vector && type != oid::oidvector && !value.said.contains('{'))
-    stop("22P02", fmt::format("malformed array literal: \"{}\"", value.said), offset);
+  if (!check_braces(value.said, type)) stop("22P02", fmt::format("malformed array literal: \"{}\"", value.said), offset);
   const uint32_t inner = is_array(type) ? type_of(type).element : type;
   // 'now' is another moment at each run, and so is the zone of a time that names none.
   const bool depends = (inner == oid::timetz && !names_zone(value.said)) ||
@@ -269,7 +268,10 @@ Value Conversions::of_string(const Value& value, uint32_t type) const {
   if (type == oid::int2vector || type == oid::oidvector) return called("pg_vector", value, type);
   if (type == oid::regtype_array) return called("pg_regtype", value, type);
   if (has_object_numbers(type)) return called("pg_object_numbers", value, type, fmt::format(", {}", type_of(type).element));
-  if (is_array(type)) return called(fmt::format("pg_{}", type_of(type).name), value, type, number);
+  if (is_array(type)) {
+    const bool needs_braces = is_string(value.type()) && std::ranges::find(types(), type, &Type::oid) != types().end();
+    return called(fmt::format("pg_{}", type_of(type).name), value, type, needs_braces ? number + ", 1" : number);
+  }
   if (type == oid::oid) return called("pg_int8", value, type);
   if (type == oid::record) unsupported("input of anonymous composite types", value.offset);
   if (is_text(type) || type == jsonpath || type == oid::xml || type == oid::aclitem)

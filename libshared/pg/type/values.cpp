@@ -9,6 +9,7 @@
 #include <limits>
 #include <optional>
 
+#include "base/assert.hpp"
 #include "base/text.hpp"
 #include "pg/type/address.hpp"
 #include "pg/type/array.hpp"
@@ -216,6 +217,7 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     default: break;
   }
   if (is_range(type)) return written_by([](const Range& range) { return range.text(); }, Range::of(text, type, zone));
+  if (auto checked = check_braces(text, type); !checked) return std::unexpected(checked.error());
   return type_of(type).element == oid::unknown ? std::string{text} : array_of_type(text, type_of(type).element, zone);
 } catch (const sql::MissingLibrary& error) {  // for the letters of an ltree
   return refuse(sql::MissingLibrary::sqlstate, error.what());
@@ -349,6 +351,7 @@ void put_shortest(Bytes& out, Real value) {
     char digits[64];
     const auto done =
         std::to_chars(digits, digits + sizeof digits, value, plain ? std::chars_format::fixed : std::chars_format::scientific);
+    DDB_ASSERT(done.ec == std::errc{});
     out.append(digits, done.ptr);
   }
 }
@@ -461,6 +464,12 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
 
 SqlResult<Value> take_value(BytesView bytes, uint32_t type, Format format, const Zone& zone) {
   return format == Format::text ? take_text(bytes, type, zone) : take_binary(bytes, type);
+}
+
+SqlResult<void> check_braces(std::string_view text, uint32_t type) {
+  if (type_of(type).element == oid::unknown || type == oid::int2vector || type == oid::oidvector) return {};
+  if (trimmed(without_bounds(text)).starts_with('{')) return {};
+  return refuse("22P02", fmt::format("malformed array literal: \"{}\"", text));
 }
 
 SqlResult<Value> take_interval(std::string_view text, int32_t modifier) {

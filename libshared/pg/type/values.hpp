@@ -24,7 +24,10 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const codec::ValueView& va
 /// what clocks show in this one. 22P02, 22P03, 22003, 22007, 22021: no such value.
 SqlResult<codec::Value> take_value(BytesView bytes, uint32_t type, Format format, const Zone& zone = {});
 
-/// The same of a numeric that has to keep all its digits, with the zeros at their end: a text.
+/// 22P02 if `type` is an array type and `text` does not begin as an array. int2vector and oidvector have no braces.
+SqlResult<void> check_braces(std::string_view text, uint32_t type);
+
+/// take_value() of a numeric that has to keep all its digits, with the zeros at their end: a text.
 SqlResult<codec::Value> take_digits(BytesView bytes, Format format);
 
 /// The same of an interval in text, whose numbers count the fields of a modifier (interval.hpp).

@@ -220,3 +220,12 @@ TEST_CASE("arrays in binary: as PostgreSQL 15 sends them, and back") {
     CHECK(take_value(bytes, oid::int4_array, Format::binary) == codec::Value{std::string{text}});
   }
 }
+
+TEST_CASE("the text of an array needs braces, and that of a vector does not") {
+  for (const uint32_t type : {oid::int4_array, oid::text_array}) {
+    for (const char* text : {"", "1", "1 2", "1,2", "[1,2]", "x{1}", "1}"})
+      CHECK(state_of(take_value(text, type, Format::text)) == "22P02");
+    for (const char* text : {"{}", " {1,2} ", "[0:1]={1,2}", "{{1},{2}}"}) CHECK(take_value(text, type, Format::text).has_value());
+  }
+  CHECK(take_value("1 2", oid::int2vector, Format::text) == Value{std::string{"1 2"}});
+}
