@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/assert.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/session/shown_value.hpp"
 #include "pg/type/values.hpp"
@@ -36,6 +37,7 @@ bool put_plain_field(Bytes& out, const Field& field, const sql::ValueView& value
 
 SqlResult<void> encode(Bytes& out, size_t begin, const Encoding& encoding) {
   if (encoding.is_utf8()) return {};
+  DDB_ASSERT(begin <= out.size());
   auto text = encoding.from_utf8(std::string_view{out}.substr(begin));
   if (!text) return std::unexpected(text.error());
   out.resize(begin);

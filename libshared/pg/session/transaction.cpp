@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "pg/define/refusals.hpp"
 #include "sql/read/as_of.hpp"
 
@@ -133,6 +134,7 @@ SqlResult<void> Transaction::import_snapshot(const std::string& id) {
 
 SqlResult<void> Transaction::start_block(const TransactionModes& modes) {
   if (auto begun = begin_implicit(modes); !begun) return begun;
+  DDB_ASSERT(is_open());
   enter(Phase::block);
   return apply(modes);
 }

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "base/text.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
@@ -49,6 +50,7 @@ Bounds bounds_of(std::string_view text) {
     out.lower.push_back(first), out.upper.push_back(last);
   }
   if (out.lower.empty() || !accept('=') || !accept('{')) return {};
+  DDB_ASSERT(text[at - 1] == '{');
   out.size = at - 1;
   return out;
 }
@@ -108,6 +110,7 @@ bool fits_bounds(std::string_view text) {
   const Bounds bounds = bounds_of(text);
   const std::vector<size_t> sizes = sizes_of(text);
   if (bounds.size == 0 || sizes.size() != bounds.lower.size()) return false;
+  DDB_ASSERT(bounds.upper.size() == bounds.lower.size());
   for (size_t i = 0; i < sizes.size(); ++i)
     if (std::cmp_not_equal(bounds.upper[i] - bounds.lower[i] + 1, sizes[i])) return false;
   return true;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/assert.hpp"
 #include "pg/type/cut.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/lexer.hpp"
@@ -43,6 +44,7 @@ SqlResult<std::string> unpacked_bits(BytesView bytes) {
   const BytesView packed = in.take((count + 7) / 8);
   if (!in.done()) return refuse("22P03", "invalid length in external bit string");
   std::string out;
+  DDB_ASSERT(count <= 8 * packed.size());
   for (size_t i = 0; i < count; ++i) out += (packed[i / 8] & 0x80 >> i % 8) != 0 ? '1' : '0';
   return out;
 }

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/assert.hpp"
 #include "pg/type/scan.hpp"
 
 namespace ddb::pg {
@@ -31,6 +32,7 @@ std::string sum(std::string_view a, std::string_view b, int sign = 1) {
     carry = digit < 0 ? -1 : digit > 9 ? 1 : 0;
     out[out.size() - i] = static_cast<char>('0' + digit - 10 * carry);
   }
+  DDB_ASSERT(carry == 0);
   return without_zeros(std::move(out));
 }
 
@@ -43,6 +45,7 @@ std::string product(std::string_view a, std::string_view b) {
       out[i + j + 1] = static_cast<char>(digit % 10);
       carry = digit / 10;
     }
+    DDB_ASSERT(out[i] + carry <= 9);
     out[i] = static_cast<char>(out[i] + carry);
   }
   for (char& digit : out) digit = static_cast<char>(digit + '0');
@@ -67,6 +70,7 @@ std::string quotient(std::string_view a, std::string_view b, std::string& rest) 
     if (!rest.empty() || digit != '0') rest += digit;
     char count = '0';
     for (; compare(rest, b) >= 0; ++count) rest = sum(rest, b, -1);
+    DDB_ASSERT(count <= '9');
     out += count;
   }
   return without_zeros(std::move(out));
@@ -120,6 +124,7 @@ std::string Decimal::text() const {
 }
 
 std::string Decimal::digits_at(int scale) const {
+  DDB_ASSERT(scale >= scale_);
   return digits_.empty() ? digits_ : digits_ + std::string(static_cast<size_t>(scale - scale_), '0');
 }
 

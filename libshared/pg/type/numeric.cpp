@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "pg/type/cut.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/values.hpp"
@@ -41,6 +42,7 @@ std::optional<Bytes> numeric_bytes(std::string_view text) {
   const std::string zero(group, '0');
   for (; digits.starts_with(zero); --weight) digits.erase(0, group);
   while (digits.ends_with(zero)) digits.erase(digits.size() - group);
+  DDB_ASSERT(digits.size() % group == 0);
   Bytes out = numeric_header(digits.size() / group, digits.empty() ? 0 : weight, number->is_negative() ? negative : 0, number->scale());
   for (size_t at = 0; at < digits.size(); at += group) put_big_endian(out, std::stoi(digits.substr(at, group)), 2);
   return out;

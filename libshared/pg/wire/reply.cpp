@@ -3,6 +3,8 @@
 #include <array>
 #include <cstring>
 
+#include "base/assert.hpp"
+
 namespace ddb::pg {
 
 namespace {
@@ -13,6 +15,7 @@ std::array<char, 4> big_endian(size_t value) {
 
 /// The type, and the length of a message whose body has `size` bytes, which are fewer than 252.
 void put_head(Bytes& out, char type, size_t size) {
+  DDB_ASSERT(size < 252);
   const std::array<char, 5> head{type, 0, 0, 0, static_cast<char>(4 + size)};
   out.append(head.data(), head.size());
 }
@@ -51,7 +54,11 @@ size_t MessageWriter::open_length() {
   u32(0);
   return out_.size();
 }
-void MessageWriter::close_length(size_t at) { std::memcpy(&out_[at - 4], big_endian(out_.size() - at).data(), 4); }
+void MessageWriter::close_length(size_t at) {
+  DDB_ASSERT(at >= begin_ + 8);  // behind the length of the message, and its own
+  DDB_ASSERT(at <= out_.size());
+  std::memcpy(&out_[at - 4], big_endian(out_.size() - at).data(), 4);
+}
 void MessageWriter::end() { std::memcpy(&out_[begin_], big_endian(out_.size() - begin_).data(), 4); }  // itself included
 
 void put_plain(Bytes& out, char type) { put_head(out, type, 0); }
