@@ -71,4 +71,11 @@ Result<void> MemoryOption::apply() const {
   return {};
 }
 
+void MemoryOption::warn_if_short(const Context& context, size_t stores) const {
+  const size_t given = MemoryBudget::of_process().limit(), needed = stores * store_bytes_min;
+  if (given >= needed || (!text_ && !setting("DDB_MEMORY"))) return;
+  context.note(fmt::format("warning: a node can exceed {}MB during loads and index builds: allow it at least {}MB", given >> 20,
+                           needed >> 20));
+}
+
 }  // namespace ddb::cli

@@ -9,6 +9,7 @@ Result<void> serve(cli::Context& context, const ServeOptions& options) {
   server::NodeStoresOptions server = options.server;
   auto oracles = context.oracles();
   if (!oracles) return std::unexpected(oracles.error());
+  options.memory.warn_if_short(context, server.directories.size());
   server.oracles = *std::move(oracles);
   server.metrics.program = context.tool_name();
   server.metrics.version = cli::version;
