@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <signal.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -15,6 +16,7 @@
 #include "base/assert.hpp"
 #include "cli/init_process.hpp"
 #include "cli/settings.hpp"
+#include "cli/spelling.hpp"
 #include "cli/text.hpp"
 #include "cli/version_text.hpp"
 #include "codec/time_text.hpp"
@@ -324,6 +326,17 @@ Command& Command::hidden() {
   return *this;
 }
 
+Command& Command::group(const std::string& heading) {
+  app_->option_defaults()->group(heading);
+  return *this;
+}
+
+Command& Command::example(const std::string& line) {
+  const std::string earlier = app_->get_footer();
+  app_->footer((earlier.empty() ? "Examples:" : earlier) + "\n  $ " + line);  // without "$", completion would see a command
+  return *this;
+}
+
 Command& Command::action(Action action) {
   action_ = std::move(action);
   return *this;
@@ -340,6 +353,8 @@ Tool::~Tool() = default;
 
 Command& Tool::command(const std::string& name, const std::string& summary) {
   CLI::App* const app = impl_->app.add_subcommand(name, summary);
+  app->option_defaults()->group(app_->get_help_ptr()->get_group());  // CLI11 copies the program's heading and examples
+  app->footer(std::string{});
   impl_->app.require_subcommand(1);
   impl_->commands.push_back(std::unique_ptr<Command>{new Command{*this, app}});
   return *impl_->commands.back();
@@ -409,6 +424,19 @@ Result<bool> Command::spell_out(std::string& word) const {
   return false;
 }
 
+/// "perhaps ddb-x list" if the first argument looks like a misspelt command, and is no file; otherwise empty.
+std::string Tool::suggestion() const {
+  if (!app_->get_subcommands().empty()) return {};
+  std::vector<std::string> words = app_->remaining();
+  for (const auto* option : app_->get_options())
+    if (option->get_positional() && option->count() > 0) words = option->results();
+  if (words.empty() || ::access(words.front().c_str(), F_OK) == 0) return {};
+  std::vector<std::string> names;
+  for (const auto& command : impl_->commands) names.push_back(command->app_->get_name());
+  const std::string meant = nearest(words.front(), names);
+  return meant.empty() ? meant : fmt::format("perhaps {} {}", impl_->name, meant);
+}
+
 int Tool::run(int argc, const char* const* argv) {
   const std::string& name = impl_->name;
   if (const auto forked = fork_if_init(); !forked) return complain(name, to_string(forked.error()), exit_io);
@@ -427,6 +455,7 @@ int Tool::run(int argc, const char* const* argv) {
     // A word that nothing took is the likelier reason for whatever else is missing.
     const auto unknown = impl_->app.remaining(true);
     const std::string what = unknown.empty() ? sentence(error.what()) : fmt::format("\"{}\" is unknown", unknown.front());
+    if (const std::string hint = suggestion(); !hint.empty()) return complain(name, what + ": " + hint, exit_usage);
     return complain(name, fmt::format("{}: try {} --help", what, name), exit_usage);
   }
 
@@ -440,7 +469,8 @@ int Tool::run(int argc, const char* const* argv) {
   if (out.broken_pipe()) raise_default(SIGPIPE);  // as any filter ends whose reader has gone: the shell sees it, nobody reads of it
   for (const auto& result : {closed, done}) {
     if (result) continue;
-    const Error& error = result.error();
+    Error error = result.error();
+    if (const std::string hint = suggestion(); !hint.empty()) error.hint += (error.hint.empty() ? "" : "; or ") + hint;
     return error.message.empty() ? context.status_.value_or(exit_code(error.code)) : complain(name, to_string(error), exit_code(error.code));
   }
   return context.status_.value_or(exit_done);

@@ -104,6 +104,10 @@ class Command {
   Command& without(std::vector<std::string> words, std::string whose);
   /// No help tells of the option declared last.
   Command& hidden();
+  /// The help lists the options that are declared from now on under this heading.
+  Command& group(const std::string& heading);
+  /// Adds a command line to the examples at the end of the help.
+  Command& example(const std::string& line);
 
   Command& action(Action action);
 
@@ -150,6 +154,7 @@ class Tool : public Command {
   friend class Command;
   Result<void> act(Context& context);
   Result<void> use_keys() const;
+  std::string suggestion() const;
   Result<std::vector<std::string>> words_of(int argc, const char* const* argv) const;
 
   struct Impl;

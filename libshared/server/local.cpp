@@ -39,7 +39,7 @@ Result<void> check_free(const fs::path& directory) {
 Result<void> make_directories(const fs::path& directory) {
   if (std::error_code error; fs::exists(directory, error) && !fs::is_directory(directory, error))
     return fail(Code::cannot_create, "cannot create a database in " + directory.string() + ": it is a file, not a directory",
-                "a SQLite file comes over by sqlite3 FILE .dump | ddb-route --data DIR");
+                "to copy a SQLite file, run ddb-route import --data DIR FILE");
   if (auto free = check_free(directory); !free) return free;
   for (const char* name : {"oracle-1", "node-1"}) {
     std::error_code error;

@@ -10,6 +10,7 @@
 #include <cstring>
 #include <utility>
 
+#include "cli/spelling.hpp"
 #include "codec/json.hpp"
 #include "shell/file_input.hpp"
 #include "sql/parse/lexer.hpp"
@@ -74,10 +75,12 @@ std::string joined(const std::vector<std::string>& words) {
 const char* state(bool on) { return on ? "on" : "off"; }
 
 /// What people who know sqlite3 look for, and find elsewhere.
-std::string_view advice(std::string_view name) {
+std::string advice(std::string_view name) {
   if (name == ".open") return "start ddb-route with --oracle or --data";
   if (name == ".restore") return "ddb-route import FILE takes a SQLite database";
-  return ".help lists them";
+  const auto names = Commands::names();
+  const std::string meant = cli::nearest(name, std::vector<std::string>(names.begin(), names.end()));
+  return meant.empty() ? ".help lists them" : "perhaps " + meant;
 }
 
 /// Those by which sqlite3's shell looks into itself: scripts have them, and nothing here hangs on them.
@@ -161,7 +164,7 @@ Result<void> Commands::run(std::string_view line) {
   const Words words = split(rest_);
   const Command* const found = find(name);
   if (found == nullptr && is_about_sqlite(name)) return {};
-  if (found == nullptr) return fail(Code::usage, fmt::format("there is no command {}", name), std::string{advice(name)});
+  if (found == nullptr) return fail(Code::usage, fmt::format("there is no command {}", name), advice(name));
   if (words.size() < found->least || words.size() > found->most) return fail(Code::usage, fmt::format("write {} {}", found->name, found->words));
   if (!found->prints) return found->run(*this, words);
   at_.outlet.begin();

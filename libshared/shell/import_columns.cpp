@@ -6,7 +6,7 @@
 #include <cmath>
 #include <utility>
 
-#include "shell/remedy.hpp"
+#include "cli/spelling.hpp"
 #include "shell/written_number.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/schema_text/typed_table.hpp"
@@ -94,7 +94,7 @@ Result<void> ImportColumns::name(const std::vector<std::string>& names) {
     if (place == size()) {
       std::vector<std::string> known;
       for (const Column& one : columns_) known.push_back(one.name);
-      const std::string near = nearest(name, known);
+      const std::string near = cli::nearest(name, known);
       return fail(Code::bad_data, fmt::format("table {} has no column named \"{}\"", table_, name),
                   near.empty() ? "name columns in the first record, or say that it is data" : "perhaps it is " + near);
     }

@@ -25,7 +25,8 @@ constexpr std::array habits{
     Habit{"\\l", ".databases", ""},      Habit{"\\conninfo", ".databases", ""},
     Habit{"\\i", ".read", ".read"},      Habit{"\\o", ".output", ".output"},
     Habit{"\\!", ".shell", ".shell"},    Habit{"\\timing", ".timer on", ".timer"},
-    Habit{"\\x", ".mode line", ""},
+    Habit{"\\x", ".mode line", ""},      Habit{"\\dt+", ".tables", ".tables"},
+    Habit{"\\dv", ".tables", ".tables"}, Habit{"\\echo", ".print", ".print"},
 };
 
 }  // namespace
@@ -51,6 +52,14 @@ std::optional<ResolvedAlias> resolve_alias(std::string_view line, bool inside_st
   if (!word.starts_with('\\')) return std::nullopt;
   return ResolvedAlias{"\n",
                        cli::one_line(text) + " is for psql, which works with ddb-route --pg. Here .help lists the commands.\n"};
+}
+
+std::string advice_for_psql(std::string_view statement) {
+  statement.remove_prefix(std::min(statement.find_first_not_of(" \t\r\n"), statement.size()));
+  if (!statement.starts_with('\\')) return {};
+  const auto alias = resolve_alias(statement.substr(0, statement.find('\n')), false);
+  if (!alias || !alias->line.starts_with('.')) return "backslash commands are for psql; .help lists those of this shell";
+  return "perhaps " + alias->line.substr(0, alias->line.size() - 1);
 }
 
 }  // namespace ddb::shell

@@ -16,4 +16,7 @@ struct ResolvedAlias {
 /// identifiers, so they are kept and only advice is added. Returns nullopt for other lines.
 std::optional<ResolvedAlias> resolve_alias(std::string_view line, bool inside_statement);
 
+/// The hint for a failed statement of a script that begins with a backslash command. Empty for other statements.
+std::string advice_for_psql(std::string_view statement);
+
 }  // namespace ddb::shell

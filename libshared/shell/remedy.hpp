@@ -16,7 +16,4 @@ void add_remedy(Error& error, std::string_view statement, const sql::Schema& sch
 /// "datatype mismatch", with the column of the table that it is about.
 void name_mismatch(Error& error, const sql::Table& table);
 
-/// The one that differs from `name` by a letter or two, as typing errors do, if there is just one as near. Empty: none.
-std::string nearest(std::string_view name, const std::vector<std::string>& names);
-
 }  // namespace ddb::shell

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/spelling.hpp"
 #include "policy/thresholds.hpp"
 #include "proto/clocks.hpp"
 #include "proto/closed_lag.hpp"
@@ -25,11 +26,9 @@ Result<void> check_setting(const std::string& key, const std::string& value) {
                                           "config/repair_after",    "config/balance_after",       "config/expire_interval",
                                           "config/expire_rate"};
   if (std::ranges::find(settings, key) == settings.end()) {
-    const auto shared = [&](const std::string& one) { return std::ranges::mismatch(one, key).in1 - one.begin(); };
-    const std::string& nearest = *std::ranges::max_element(settings, {}, shared);
-    const bool is_near = 4 * static_cast<size_t>(shared(nearest)) > 3 * nearest.size();
+    const std::string meant = cli::nearest(key, settings);
     return fail(Code::refused, "there is no setting " + key,
-                (is_near ? "perhaps " + nearest : "ddb-oracle(1) lists them") + "; --yes writes it all the same");
+                (meant.empty() ? "ddb-oracle(1) lists them" : "perhaps " + meant) + "; --yes writes it all the same");
   }
   const bool is_number = !value.empty() && value.find_first_not_of("0123456789") == std::string::npos;
   if (is_number || key == proto::config_oracle_place) return {};

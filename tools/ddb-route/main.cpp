@@ -117,6 +117,10 @@ int main(int argc, char** argv) {
   std::optional<std::string> transaction_max;
   memory.add_to(with_place(tool, where))
       .option("--transaction-max", transaction_max, "how much one transaction may write, such as 20GB, or none; default: 4GB")
+      .option("-t,--timeout", where.timeout, "timeout of a request to the cluster")
+      .option("--locality", where.locality, "where this program runs, such as region=eu,zone=a; the past is read from nearby nodes")
+      .option("file", filter.files, "file with SQL; -: the standard input. Or the directory of a database, followed by SQL")
+      .group("Client options")
       .option("-c,--command", filter.commands, "run these statements; can be repeated")
       .flag("-k,--keep-going", filter.keep_going, "continue after a failed statement")
       .option("--batch", filter.batch, "for loads: commit after every N statements, and ignore BEGIN and COMMIT; 0: off")
@@ -126,29 +130,30 @@ int main(int argc, char** argv) {
       .flag("--skip-virtual", filter.skip_virtual, "skip virtual tables, such as full-text ones, and everything that uses them")
       .flag("--progress", filter.progress, "report the progress of a load every ten seconds; on a terminal this is the default")
       .flag("--no-pager", filter.no_pager, "print long results directly, not through $PAGER")
-      .option("-t,--timeout", where.timeout, "timeout of a request to the cluster")
-      .option("--locality", where.locality, "where this program runs, such as region=eu,zone=a; the past is read from nearby nodes")
+      .with_output()
+      .group("Server options")
       .option("--listen", serve.listen, "serve MessagePack-RPC clients at this address, see ddb-rpc(5); port 0: any")
       .option("--pg", serve.pg, "serve PostgreSQL clients at this address, see ddb-pg(7); port 0: any")
       .option("--http", serve.http, "serve SQL over HTTP, for libSQL's clients and curl, at this address, see ddb-http(7); port 0: any")
       .option("--http-idle", serve.http_idle, "for --http: roll a stream's transaction back after this long without a request")
       .option("--isolation", serve.isolation, "for --pg: isolation level of sessions that ask for none; default: serializable").one_of({"serializable", "repeatable read", "read committed"})
       .option("--threads", serve.threads, "for --pg and --http: number of threads that serve clients").between(1, 256)
-      .option("--auth", serve.auth, "for servers: how clients authenticate; default: trust on this machine, otherwise password").one_of({"trust", "password", "certificate"})
-      .option("--audit", serve.audit, "for servers: file that records logins, definitions, grants, and the use of audited tables")
-      .option("--metrics", serve.metrics, "for servers: HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
-      .option("--activity-port", serve.activity_port, "for servers: port at which the cluster's tools ask for sessions and statements, one for each thread; default: any").between(0, 65000)
-      .option("--slow", serve.slow, "for servers: log statements that take at least this long, such as 200ms; default: none")
-      .option("--drain", serve.drain, "for servers: how long open transactions may go on after SIGTERM")
-      .option("--spin", serve.spin, "for servers: while requests follow each other closely, poll this long before sleeping; 0: never")
-      .option("--node", serve.node.directory, "for servers: also run a node, with this data directory, in the same process")
+      .option("--auth", serve.auth, "how clients authenticate; default: trust on this machine, otherwise password").one_of({"trust", "password", "certificate"})
+      .option("--audit", serve.audit, "file that records logins, definitions, grants, and the use of audited tables")
+      .option("--metrics", serve.metrics, "HOST:PORT at which to serve /metrics, /healthz and /readyz, see ddb-metrics(7)")
+      .option("--activity-port", serve.activity_port, "port at which the cluster's tools ask for sessions and statements, one for each thread; default: any").between(0, 65000)
+      .option("--slow", serve.slow, "log statements that take at least this long, such as 200ms; default: none")
+      .option("--drain", serve.drain, "how long open transactions may go on after SIGTERM")
+      .option("--spin", serve.spin, "while requests follow each other closely, poll this long before sleeping; 0: never")
+      .option("--node", serve.node.directory, "also run a node, with this data directory, in the same process")
       .option("--node-listen", serve.node.listen, "for --node: as ddb-node serve --listen")
       .option("--node-advertise", serve.node.advertise, "for --node: as ddb-node serve --advertise")
       .option("--node-metrics", serve.node.metrics.listen, "for --node: as ddb-node serve --metrics")
-      .option("--log", serve.log, "for servers: log file, reopened on SIGHUP; default: stderr")
-      .flag("--insecure", serve.insecure, "for servers: allow addresses that are not loopback, to listen on and to connect to, without TLS")
-      .option("file", filter.files, "file with SQL; -: the standard input. Or the directory of a database, followed by SQL")
-      .with_output();
+      .option("--log", serve.log, "log file, reopened on SIGHUP; default: stderr")
+      .flag("--insecure", serve.insecure, "allow addresses that are not loopback, to listen on and to connect to, without TLS")
+      .example("ddb-route --data shop -c 'SELECT 1 + 1'      # a database in a directory")
+      .example("ddb-route -o 127.0.0.1:7101 schema.sql       # a script on a cluster")
+      .example("ddb-route --data shop --pg 127.0.0.1:5432    # a server for psql and drivers");
   bool bail = false;
   with_options_of_sqlite(tool, filter, bail);
 
@@ -270,6 +275,7 @@ int main(int argc, char** argv) {
       return fail(Code::usage, "--metrics and --slow are for servers", "add --listen, --pg or --http");
     if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen, --pg and --http serve a cluster", "leave out -r");
     if (auto fits = check_node(serve.node, where, serves); !fits) return fits;
+    if (!where.directory.empty() || !serve.node.directory.empty()) memory.warn_if_short(context, 1);
     serve.runs_jobs = !where.directory.empty();
     serve.node.locality = where.locality;
     if (serves) {

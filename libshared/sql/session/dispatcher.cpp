@@ -35,7 +35,7 @@ std::optional<Error> about_files(const ParsedStatement& s) {
   if (s.is(0, "ATTACH") || s.is(0, "DETACH"))
     return Error{Code::refused,
                  "ATTACH is not supported: a session has one database",
-                 "sqlite3 FILE .dump | ddb-route brings in what a file holds",
+                 "ddb-route import FILE copies the tables of a SQLite file",
                  {}};
   if (s.is(0, "VACUUM") && (s.is(1, "INTO") || s.is(2, "INTO")))
     return Error{Code::refused, "VACUUM INTO is not supported", "ddb-dump --sqlite FILE writes everything to a SQLite file", {}};

@@ -1,8 +1,8 @@
-#include "shell/remedy.hpp"
+#include "cli/spelling.hpp"
 
 #include <doctest/doctest.h>
 
-using ddb::shell::nearest;
+using ddb::cli::nearest;
 
 TEST_CASE("the name that was meant is a letter or two away, and the only one") {
   const std::vector<std::string> names{"customer", "order_line", "item", "items_old", "log"};

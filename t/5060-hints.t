@@ -1,0 +1,52 @@
+#!/bin/sh
+# Programs suggest the command that was meant, and the help of ddb-route has groups and examples.
+. t/lib/tap.sh
+
+# advises STATUS TEXT COMMAND...: the command fails with that status, and with one line that has the text.
+advises() {
+	wanted_status=$1 wanted_text=$2
+	shift 2
+	test_expect_code "$wanted_status" "$@" 2>err && cat err && grep -qF -e "$wanted_text" err && test "$(wc -l <err)" = 1
+}
+
+test_expect_success 'a program suggests its nearest command' '
+	advises 64 "perhaps ddb-split list" ddb-split lsit &&
+	advises 64 "perhaps ddb-sqlite enrol" ddb-sqlite enroll app.db &&
+	advises 64 "try ddb-split --help" ddb-split frobnicate
+'
+
+test_expect_success 'so it does where the word could be a file, unless that exists' '
+	advises 64 "perhaps ddb-route import" ddb-route improt rows.csv --create &&
+	advises 64 "perhaps ddb-status check" ddb-status chekc &&
+	mkdir chekc && advises 64 "holds no cluster" ddb-status chekc && ! grep perhaps err
+'
+
+test_expect_success 'a script suggests its nearest command' '
+	advises 64 "perhaps ddb-keys list" ddb-keys lsit && advises 64 usage: ddb-keys frobnicate &&
+	advises 64 "perhaps ddb-setup update" ddb-setup updat && advises 64 usage: ddb-setup add
+'
+
+test_expect_success 'the shell suggests dot commands' '
+	advises 1 "perhaps .tables" ddb-route --data db -c "\\dt" &&
+	advises 1 "perhaps .schema item" ddb-route --data db -c "\\d item" &&
+	advises 1 "are for psql" ddb-route --data db -c "\\du" &&
+	advises 64 "perhaps .tables" ddb-route --data db -c .tabels
+'
+
+test_expect_success 'a SQLite file is to be imported' '
+	touch app.db && advises 73 "ddb-route import" ddb-route --data app.db -c "SELECT 1"
+'
+
+test_expect_success 'the help of ddb-route has groups and examples, which its commands do not inherit' '
+	ddb-route --help >help && grep "^Examples:" help &&
+	sed -n "/^Client options:/,/^\$/p" help | grep -e --keep-going &&
+	sed -n "/^Server options:/,/^\$/p" help | grep -e --threads &&
+	ddb-route import --help >help && ! grep -E "^(Examples|Server options):" help
+'
+
+test_expect_success 'too little memory for a node gets one warning' '
+	advises 0 "at least 128MB" ddb-route --data db --memory 64MB -c "SELECT 1" &&
+	ddb-route --data db --memory 128MB -c "SELECT 1" 2>err && test_cmp /dev/null err
+'
+
+test_done
