@@ -2,7 +2,6 @@
 # The simulator: a set of seeds, each a whole cluster under every fault. More by hand: build/sim --seeds 10000.
 test_seconds=1800
 test_computes=50
-test_retry=no
 . t/lib/tap.sh
 
 # seeds COUNT: all of them in a long run, otherwise a quarter.

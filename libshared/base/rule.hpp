@@ -2,31 +2,17 @@
 //
 //   if (DDB_KEEPS("P3") && newest > read_ts) return conflict;
 //
-// In a product DDB_KEEPS is true, and neither switch nor name is compiled in. `make mutants` builds with
-// -DDDB_MUTATIONS: there a test drops one rule at a time. t/sim/mutants.txt says what finds each of them.
+// Tests and programs are made of the same objects. t/sim/mutants.txt says which test finds each rule.
 #pragma once
-
-#ifdef DDB_MUTATIONS
-
-#include <string_view>
 
 namespace ddb {
 
-inline std::string_view dropped_rule;           // empty: all are kept
-inline unsigned long dropped_rule_reached = 0;  // how often it would have mattered where the code has got to
+/// Returns true for the rule that a test runs without. Only test programs contain code that sets it (t/sim/drop_rule.hpp), and no
+/// library can bind to it. It is not a weak function, because gold gives an undefined hidden one an address that is not null.
+[[gnu::visibility("hidden")]] inline bool (*dropped_rule_hook)(const char* rule) noexcept = nullptr;
 
-inline bool keeps(std::string_view rule) {
-  if (rule != dropped_rule) return true;
-  ++dropped_rule_reached;
-  return false;
-}
+[[gnu::cold, gnu::noinline]] inline bool is_rule_dropped(const char* rule) noexcept { return dropped_rule_hook(rule); }
 
 }  // namespace ddb
 
-#define DDB_KEEPS(rule) ::ddb::keeps(rule)
-
-#else
-
-#define DDB_KEEPS(rule) true
-
-#endif
+#define DDB_KEEPS(rule) (::ddb::dropped_rule_hook == nullptr || !::ddb::is_rule_dropped(rule))

@@ -2,7 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <cstdio>
 
-#include "base/rule.hpp"
+#include "drop_rule.hpp"
 #include "seeds.hpp"
 
 namespace {
@@ -26,8 +26,7 @@ int run_many(const sim::SeedsOptions& options) {
 
 /// Without the rule a seed should fail. 0: one did.
 int mutate(sim::SeedsOptions options, const std::string& rule) {
-#ifdef DDB_MUTATIONS
-  ddb::dropped_rule = rule;
+  ddb::drop_rule(rule.c_str());
   options.until_found = true;
   options.run.ahead |= rule.starts_with('E') || rule == "RC4.promise";
   options.run.slow_reads |= rule.starts_with("OV");
@@ -42,11 +41,6 @@ int mutate(sim::SeedsOptions options, const std::string& rule) {
   std::printf("%s: not found by %lu seeds, in which it would have mattered %lu times\n", rule.c_str(), result.seeds,
               result.reached);
   return 1;
-#else
-  (void)options;
-  std::fprintf(stderr, "sim: rule %s cannot be dropped: run build-mutants/sim, which `make mutants` builds\n", rule.c_str());
-  return 64;
-#endif
 }
 
 }  // namespace

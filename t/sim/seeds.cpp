@@ -16,7 +16,7 @@
 #include <new>
 #include <utility>
 
-#include "base/rule.hpp"
+#include "drop_rule.hpp"
 #include "guest.hpp"
 
 namespace sim {
@@ -105,9 +105,7 @@ class Seeds {
     options.seed = seed;
     const auto result = run(options);
     for (size_t i = 0; i < tally_size; ++i) board_->tally[i] += result.tally[i];
-#ifdef DDB_MUTATIONS
-    board_->reached += std::exchange(ddb::dropped_rule_reached, 0);
-#endif
+    board_->reached += ddb::dropped_rule_reached.exchange(0);
     if (!result.violation.empty()) return failed(seed, result.violation);
     if (options_.until_found || (seed - options_.first) % replay_every != 0) return;
     if (run(options).digest != result.digest) failed(seed, "a second run of the same seed went another way");
