@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
 #include "codec/vector_state.hpp"
@@ -157,7 +158,7 @@ Result<void> SegmentWriter::put(BlockKind kind, BytesView plain) {
   append_little_endian(header, stored().size() + (cipher_ ? Cipher::overhead_bytes : 0), 4);
   append_little_endian(header, plain.size(), 4);
   if (cipher_) block.replace(block_header_bytes, Bytes::npos, cipher_->encrypt(stored(), header));
-  checksum_ = codec::crc64(stored(), codec::crc64(header, checksum_));
+  checksum_ = codec::crc64(stored(), codec::crc64(header, DDB_KEEPS("J15") ? checksum_ : 0));
   append_little_endian(header, checksum_, 8);
   header.copy(block.data(), header.size());
   bytes_ += block.size();
@@ -191,7 +192,7 @@ Result<std::optional<SegmentReader::Block>> SegmentReader::next_block() {
   if (!stored) return std::unexpected(stored.error());
   offset_ += stored->size();
   if (stored->size() < stored_bytes) return cut();
-  checksum_ = codec::crc64(*stored, codec::crc64(header.substr(0, summed_header_bytes), checksum_));
+  checksum_ = codec::crc64(*stored, codec::crc64(header.substr(0, summed_header_bytes), DDB_KEEPS("J15") ? checksum_ : 0));
   if (checksum_ != little_endian(header.substr(summed_header_bytes))) return damaged("has changed, or belongs elsewhere");
   const auto kind = static_cast<BlockKind>(header[4]);
   if (is_opaque()) return Block{kind, {}};

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "backup/moment.hpp"
+#include "base/rule.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/schema_store.hpp"
@@ -83,7 +84,7 @@ std::set<uint64_t> Replay::unexplained(const Head& next) const {
   std::vector<std::pair<Bytes, Bytes>> different;
   std::ranges::set_symmetric_difference(replayed.keys_, end.keys_, std::back_inserter(different));
   for (const auto& [key, value] : different) {
-    if (is_of_database(key)) databases.insert(database_of_key(key));
+    if (is_of_database(key) && DDB_KEEPS("J14")) databases.insert(database_of_key(key));
   }
   std::vector<std::pair<uint64_t, std::string>> renamed;
   std::ranges::set_symmetric_difference(replayed.database_names(), end.database_names(), std::back_inserter(renamed));

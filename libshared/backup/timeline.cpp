@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "backup/times.hpp"
+#include "base/rule.hpp"
 
 namespace ddb::backup {
 
@@ -91,12 +92,12 @@ bool is_own_timeline(std::span<const ChainRecord> records, const Parts& parts) {
   ChainRecord all;
   for (const ChainRecord& record : records) {
     const auto is_listed = [&](Timestamp end) { return std::ranges::binary_search(parts, end, {}, &Part::to); };
-    if (std::ranges::none_of(record.ends, is_listed)) continue;
+    if (std::ranges::none_of(record.ends, is_listed) && DDB_KEEPS("J31.listed")) continue;
     all.horizon = std::max(all.horizon, record.horizon);
     all.ends.insert(all.ends.end(), record.ends.begin(), record.ends.end());
   }
   std::ranges::sort(all.ends);
-  return all.explains(parts);
+  return all.explains(parts) || !DDB_KEEPS("J31");
 }
 
 }  // namespace ddb::backup

@@ -320,7 +320,8 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
   if (!min_commit_ts) return min_commit_ts.error();
   if (DDB_KEEPS("P10") && *min_commit_ts > command.commit_ts) return NeedsTimestamp{};
   command.commit_ts = std::max(command.commit_ts, *min_commit_ts);
-  if (request.latest && command.commit_ts > request.latest) return conflict("the commit came too late for its lease", {});  // SC5
+  if (request.latest && command.commit_ts > request.latest && DDB_KEEPS("SC5"))
+    return conflict("the commit came too late for its lease", {});
   auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, read_ts, command.commit_ts, true);
   if (!valid) return valid.error();
   command.writes.reserve(request.writes.size());

@@ -194,7 +194,7 @@ Verdict read_now(env::State& state, const Bytes& key, const replica::DataRecord&
 
 std::optional<Error> too_old(const proto::ReadRequest& request, const replica::DataRecord& record) {
   const auto changes = proto::changes_wanted(request.select);
-  const Timestamp oldest = changes ? std::min(changes->since, request.read_ts) : request.read_ts;  // J5
+  const Timestamp oldest = changes && DDB_KEEPS("J5") ? std::min(changes->since, request.read_ts) : request.read_ts;
   if (oldest >= record.threshold || !DDB_KEEPS("R5")) return std::nullopt;
   return Error{Code::too_old, "the versions of that time are no longer kept",
                fmt::format("read at {} or later", record.threshold.value), {}};

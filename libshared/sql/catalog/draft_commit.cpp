@@ -1,6 +1,7 @@
 // What a transaction has made of the schema becomes everybody's: SchemaChanger::commit and what follows it.
 #include <algorithm>
 
+#include "base/rule.hpp"
 #include "sql/catalog/frozen_tables.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/catalog/schema_change.hpp"
@@ -54,7 +55,7 @@ Result<ScannedTables> scanned_and_frozen(env::Kv& kv, Draft& draft) {
   ScannedTables tables{kv, draft.ticket().name()};
   for (const uint64_t id : frozen_tables(draft.base(), *draft.schema())) {
     const auto scanned = draft.scanned().find(id);
-    if (scanned == draft.scanned().end()) continue;
+    if (scanned == draft.scanned().end() || !DDB_KEEPS("SC15")) continue;
     if (auto added = tables.add(draft.base().tables.at(id), scanned->second); !added) return std::unexpected(added.error());
   }
   return tables;
@@ -150,7 +151,8 @@ Result<bool> SchemaChanger::try_commit(Draft& draft, const CommitRows& rows, boo
   if (!rows) return drafts_.publish(draft.ticket(), *before, *after, dropped);
 
   if (after->access != before->schema.access)
-    if (auto known = gateway_.all_know(level_of_drafted_rights); !known) return std::unexpected(known.error());
+    if (auto known = gateway_.all_know(level_of_drafted_rights); !known && DDB_KEEPS("SC11.rights"))
+      return std::unexpected(known.error());
   const auto prepared = drafts_.prepare(draft.ticket(), *before, *after, dropped);
   if (!prepared || !*prepared) return prepared;
   const std::string name = draft.ticket().name();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/rule.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/frozen_tables.hpp"
 #include "sql/catalog/journal.hpp"
@@ -265,7 +266,7 @@ Result<bool> GatewaySchema::enter_commit(uint64_t pin, LeaseId under) {
                 "others may have them: run it again");
   const auto at = pins_.find(pin);
   if (at == pins_.end() || at->second.epoch != lease_.epoch()) return moved_on();
-  const auto passes = frozen_.empty() ? Result<bool>{true} : passes_frozen(at->second);
+  const auto passes = frozen_.empty() || !DDB_KEEPS("SC16") ? Result<bool>{true} : passes_frozen(at->second);
   if (passes.value_or(false)) at->second.committing = true;
   return passes;
 }
@@ -337,7 +338,7 @@ Result<std::optional<StoredSchema>> GatewaySchema::make_way(StoredSchema before,
     before.revision = *raised;
     before.level = wanted;
   }
-  if (auto known = lease_.all_know(wanted.number); !known) {
+  if (auto known = lease_.all_know(wanted.number); !known && DDB_KEEPS("SC11")) {
     (void)store_.raise_level(before, now);  // else the next change does it
     return std::unexpected(known.error());
   }

@@ -8,6 +8,7 @@
 #include <ranges>
 #include <unordered_set>
 
+#include "base/rule.hpp"
 #include "codec/row.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/index_entries.hpp"
@@ -232,11 +233,11 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
       if (!lacking_) lacking_ = id;
       demand(id, std::move(values));
     } else {
-      if (!gone_.keys.empty()) {  // FK4
+      if (!gone_.keys.empty() && DDB_KEEPS("FK4")) {
         const Demand parent{id, folded(key, values)};
         if (has(gone_.keys, parent)) gone_.newer[parent].push_back(identity(*key.child, *after));
       }
-      demand(id, std::move(values));
+      if (DDB_KEEPS("FK2")) demand(id, std::move(values));
     }
   }
   // Who refers to the row cannot be told.
@@ -322,7 +323,7 @@ void ForeignKeyChecks::leave_parent(KeyId id, const ForeignKey& key, const RowVi
   if (!restrained_ || !has(restricted_, parent)) return;
   const auto newer = gone_.newer.find(parent);
   if (newer != gone_.newer.end() && std::ranges::find(newer->second, identity(*key.child, child)) != newer->second.end()) return;
-  restrained_ = restricts(key);
+  if (DDB_KEEPS("FK5")) restrained_ = restricts(key);
 }
 
 void ForeignKeyChecks::demand(KeyId key, std::vector<ValueView> values) {
@@ -519,7 +520,8 @@ Result<void> ForeignKeyChecks::act(std::span<const Gone> all, const NewerRows& n
   const ForeignKey& key = keys_.at(all.front().key);
   const KeyAction action = action_of(all.front());
   if (action == KeyAction::no_action || action == KeyAction::set_default) {  // it may be the default
-    for (const Gone& gone : all) demand(gone.key, views(gone.before));
+    for (const Gone& gone : all)
+      if (DDB_KEEPS("FK2.parent")) demand(gone.key, views(gone.before));
   }
   if (action == KeyAction::no_action) return {};
   const bool within = depth_ > 1;  // another action has parents_
@@ -541,6 +543,7 @@ Result<void> ForeignKeyChecks::search_children(KeyId id, const std::vector<std::
   if (parents.empty() || !postpone_(id.child, true)) return search();
   auto found = search();
   postpone_(id.child, false);
+  if (!DDB_KEEPS("FK6")) return found;
   for (const std::vector<Value>& values : parents)
     if (auto kept = postponed_.insert({id, codec::encode_row(0, views(values))}, spill_); !kept) return kept;
   return found;
