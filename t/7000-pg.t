@@ -5,7 +5,7 @@ test_seconds=600
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
 
-test_expect_success 'a cluster, and a gateway with --pg' 'cluster_up -n 1 -m 1 && pg_up'
+test_set_up 'a cluster, and a gateway with --pg' 'cluster_up -n 1 -m 1 && pg_up'
 
 test_expect_success 'psql: tables, rows, errors with their place' '
 	sql >out <<-\EOF &&
@@ -28,9 +28,16 @@ test_expect_success 'psql: what PostgreSQL refuses changes nothing here' '
 	test "$(answer "SELECT count(*) FROM ticket")" = 2 && sql --command="DROP TABLE ticket"
 '
 
+has_no_transaction() {
+	test "$(answer "SELECT count(*) FROM pg_stat_activity WHERE state = 'idle in transaction'")" = 0
+}
+
 test_expect_success 'psql: a statement that takes longer than it may, and a transaction that waits' '
 	test_expect_code 1 sql --command="SET statement_timeout = 200" --command="SELECT count(*) FROM generate_series(1, 2000000000)" 2>err && grep "statement timeout" err &&
-	{ echo "SET idle_in_transaction_session_timeout = 200; BEGIN; SELECT 1;"; sleep 2; echo "SELECT 2;"; } | test_expect_code 2 sql --tuples-only >out 2>err && grep "idle-in-transaction" err && ! grep 2 out
+	{
+		: >out && echo "SET idle_in_transaction_session_timeout = 200; BEGIN \; SELECT 1;" &&
+		test_within 30 grep -q 1 out && test_within 30 has_no_transaction && echo "SELECT 2;"
+	} | test_expect_code 2 sql --tuples-only >out 2>err && grep "idle-in-transaction" err && ! grep 2 out
 '
 
 test_expect_success 'psql: queries that may be recent find their own session'\''s writes, and those of another one that tells what it has seen' '
@@ -73,7 +80,8 @@ test_expect_success 'psql: a row that another client has locked' '
 '
 
 test_expect_success 'psql: LISTEN and NOTIFY' '
-	sql --command="LISTEN news" --command="NOTIFY news, '\''hello'\''" --command="SELECT pg_sleep(0.5)" --command="SELECT 1" >out &&
+	has_heard() { echo "SELECT 1;" && grep -q Asynchronous out; } &&
+	{ echo "LISTEN news; NOTIFY news, '\''hello'\'';" && test_within 30 has_heard; } | sql >out &&
 	grep "Asynchronous notification .news. with payload .hello. received" out
 '
 

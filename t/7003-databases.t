@@ -16,8 +16,9 @@ serve() {
 		sed -n 's/.*serves PostgreSQL clients on .*://p' "log-$1" >"port-$1"
 }
 
-test_expect_success 'two gateways, and an application with its rows, under a name that nobody has created' '
-	cluster_up && serve 1 && serve 2 &&
+test_set_up 'two gateways' 'cluster_up && serve 1 && serve 2'
+
+test_expect_success 'an application with its rows, under a name that nobody has created' '
 	ask shop "CREATE TABLE item (id SERIAL PRIMARY KEY, name TEXT UNIQUE); INSERT INTO item (name) VALUES ('\''tea'\''), ('\''milk'\'')" 2>notices && test_cmp /dev/null notices
 '
 
@@ -58,7 +59,7 @@ test_expect_success 'what rows are reached by is neither created anew nor droppe
 '
 
 test_expect_success 'a second alias is a warning and an event; a strict cluster refuses it, and keeps its old names' '
-	ask shpo "SELECT 1" 2>notices && grep "^WARNING.*shpo" notices && { ddb-status events || true; } | grep "database_alias.*shpo" &&
+	ask shpo "SELECT 1" 2>notices && grep "^WARNING.*shpo" notices && cluster_report ddb-status events | grep "database_alias.*shpo" &&
 	ddb-oracle del --yes databases/name/shpo && test_expect_code 77 ddb-oracle put config/strict yes && ddb-up --strict "$cluster" &&
 	for name in shpo "dbname=shpo options=-cddb.strict=off"; do
 		test_expect_code 2 ask "$name" "TRUNCATE item" 2>err && grep "\"shpo\" does not exist" err || return
@@ -77,9 +78,10 @@ test_expect_success 'the shell and dumps work in a database by its name' '
 test_expect_success 'refused: within a transaction, the open one, one that others have open' '
 	test_expect_code 1 ask postgres "BEGIN; CREATE DATABASE a" 2>err && grep "cannot run inside a transaction block" err &&
 	test_expect_code 1 ask test_shop "DROP DATABASE test_shop" 2>err && grep "currently open" err &&
-	{ ask test_shop "SELECT pg_sleep(10)" 2 & sleeper=$!; } && sleep 1 &&
+	test_start user psql -X -h 127.0.0.1 -p "$(cat port-2)" -d test_shop -c "SELECT 1" -c "\\! touch open; while [ -e open ]; do sleep 0.5; done" &&
+	test_within 30 test -e open &&
 	test_expect_code 1 ask postgres "DROP DATABASE test_shop" 2>err && grep "being accessed by other users" err &&
-	wait "$sleeper" && ask postgres "DROP DATABASE test_shop"
+	rm open && wait "$(cat user.pid)" && rm user.pid && ask postgres "DROP DATABASE test_shop"
 '
 
 test_expect_success 'TEMPLATE copies one moment of a database that is being written' '

@@ -51,7 +51,7 @@ ALTER TABLE visit ENABLE ROW LEVEL SECURITY;
 CREATE POLICY recent ON visit FOR SELECT USING (year > 2020);
 EOF
 
-test_expect_success 'a cluster, and tables of all sorts' '
+test_set_up 'a cluster, and tables of all sorts' '
 	cluster_up -n 1 -m 1 && pg_up &&
 	sql --file=shop.sql
 '

@@ -32,7 +32,7 @@ add() {
 	done | PGOPTIONS='-c default_transaction_isolation=read\ committed' psql -Xq -h 127.0.0.1 -p "$(cat "port-$1")" -d app
 }
 
-test_expect_success 'two gateways' '
+test_set_up 'two gateways' '
 	cluster_up && serve 1 && serve 2 && ask 1 "CREATE TABLE n (v int); INSERT INTO n VALUES (0)" && test "$(ask 2 "SELECT v FROM n")" = 0
 '
 
@@ -93,9 +93,8 @@ test_expect_success 'a client that vanishes frees its rows' '
 '
 
 test_expect_success 'a gateway that dies leaves its locks to others' '
-	{ printf "BEGIN; LOCK n;\n\\\\! touch locked\n\\\\! sleep 5\n" | psql -Xq -h 127.0.0.1 -p "$(cat port-1)" -d app >/dev/null 2>&1 & } &&
-	test_within 10 test -e locked && ! ask 2 "BEGIN; LOCK n NOWAIT" 2>err && grep "could not obtain lock on relation \"n\"" err &&
-	{ test_stop gateway-1 KILL || true; } && ask 2 "BEGIN; LOCK n; UPDATE n SET v = 0; COMMIT" && test "$(ask 2 "SELECT v FROM n")" = 0
+	hold "LOCK n" && ! ask 2 "BEGIN; LOCK n NOWAIT" 2>err && grep "could not obtain lock on relation \"n\"" err &&
+	{ test_stop gateway-1 KILL || true; } && exec 3>&- && ask 2 "BEGIN; LOCK n; UPDATE n SET v = 0; COMMIT" && test "$(ask 2 "SELECT v FROM n")" = 0
 '
 
 test_expect_success 'it takes a right to keep others out' '

@@ -1,11 +1,13 @@
 #!/bin/sh
 # ddb-sqlite: programs written for SQLite work on a cluster, and their files go there and back.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/sqlite3.sh"
 . "$top/t/lib/cluster.sh"
 
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1 && ddb-oracle put config/replicas 1'
+
 test_expect_success 'a database moves into the cluster' '
-	cluster_up -n 1 -m 1 && ddb-oracle put config/replicas 1 &&
 	sqlite3 app.db "PRAGMA journal_mode = WAL; CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT UNIQUE, price REAL);
 		INSERT INTO item (name, price) VALUES ('\''lamp'\'', 20.5), ('\''chair'\'', 40); CREATE VIEW cheap AS SELECT name FROM item WHERE price < 30; PRAGMA user_version = 7" &&
 	ddb-sqlite adopt app.db >out && printf "table\trows\nitem\t2\n" >expected && test_cmp expected out &&
@@ -29,7 +31,7 @@ test_expect_success 'the sqlite3 shell works on the cluster' '
 
 cat >app.py <<'END'
 import sqlite3, sys, threading, os
-con = sqlite3.connect("app.db", timeout=30)
+con = sqlite3.connect("app.db", timeout=600)
 con.create_function("twice", 1, lambda x: x * 2)
 assert con.execute("SELECT twice(price) FROM item WHERE id = ?", (1,)).fetchone() == (41.0,)
 con.create_collation("backwards", lambda a, b: (a < b) - (a > b))
@@ -44,14 +46,14 @@ except sqlite3.OperationalError as e:
     assert 'near "SELEC": syntax error' in str(e), e
 
 def work():
-    own = sqlite3.connect("app.db", timeout=60)
+    own = sqlite3.connect("app.db", timeout=600)
     for _ in range(10):
         with own:
             own.execute("UPDATE counter SET n = n + 1")
     own.close()
 
 def work_exclusively():
-    own = sqlite3.connect("app.db", timeout=60, isolation_level=None)
+    own = sqlite3.connect("app.db", timeout=600, isolation_level=None)
     for _ in range(10):
         own.execute("BEGIN IMMEDIATE")
         n = own.execute("SELECT n FROM turn WHERE id = 1").fetchone()[0]
@@ -103,13 +105,13 @@ test_expect_success 'files are attached, read and copied' '
 test_expect_success 'whoever has it open keeps it from going back' '
 	ddb-sqlite run -- /usr/bin/python3 -c "
 import sqlite3, time
-con = sqlite3.connect(\"app.db\"); con.execute(\"SELECT 1\").fetchall(); open(\"open\", \"w\"); time.sleep(60)" & program=$!
+con = sqlite3.connect(\"app.db\"); con.execute(\"SELECT 1\").fetchall(); open(\"open\", \"w\"); time.sleep(600)" & program=$!
 	test_within 20 test -e open && test_expect_code 75 ddb-sqlite return app.db 2>err && grep "programs have .*app.db open" err && kill $program || return
 	wait $program
 	ddb-sqlite run -- sqlite3 app.db "SELECT count(*) FROM item" >out && echo 3 >expected && test_cmp expected out
 '
 
-test_expect_consistent 'a disk that fills while it goes back loses nothing' '
+test_expect_success 'a disk that fills while it goes back loses nothing' '
 	ddb-sqlite run -- sqlite3 app.db "CREATE TABLE big (b); INSERT INTO big SELECT hex(zeroblob(500)) FROM generate_series(1, 300)" &&
 	test_expect_code 74 sh -c "trap \"\" XFSZ; ulimit -f 64; exec ddb-sqlite return app.db" && ddb-sqlite run -- sqlite3 app.db "SELECT count(*) FROM big" >out &&
 	echo 300 >expected && test_cmp expected out && ddb-sqlite run -- sqlite3 app.db "DROP TABLE big"

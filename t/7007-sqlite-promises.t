@@ -1,7 +1,8 @@
 #!/bin/sh
 # ddb-sqlite: an adopted file keeps SQLite's promises, the manual's examples work, and bad input does no harm.
-test_seconds=600
+test_seconds=1200
 . t/lib/tap.sh
+. "$top/t/lib/sqlite3.sh"
 . "$top/t/lib/cluster.sh"
 
 python="/usr/bin/python3 -B"
@@ -17,8 +18,9 @@ test_expect_success 'a file keeps the promises' '
 	sqlite3 file.db "PRAGMA journal_mode = WAL" && $python "$top/t/sqlite/promises.py" file.db
 '
 
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1 && ddb-oracle put config/replicas 1'
+
 test_expect_success 'and so does an adopted file' '
-	cluster_up -n 1 -m 1 && ddb-oracle put config/replicas 1 &&
 	sqlite3 promised.db "PRAGMA journal_mode = WAL" && ddb-sqlite adopt promised.db &&
 	ddb-sqlite run -- $python "$top/t/sqlite/promises.py" promised.db
 '

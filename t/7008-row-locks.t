@@ -27,7 +27,7 @@ held_for() {
 }
 
 # The third will stand still until its locks expire, which takes as long as the default timeout of its requests.
-test_expect_success 'three gateways' '
+test_set_up 'three gateways' '
 	cluster_up && pg_up three --timeout 300s && three=$PGPORT three_pid=$pg_pid && pg_up two && two=$PGPORT && pg_up one && one=$PGPORT &&
 	answer "CREATE TABLE stock (id int PRIMARY KEY, n int); INSERT INTO stock SELECT i, 0 FROM generate_series(1, 9) i"
 '
@@ -70,7 +70,7 @@ test_expect_success 'a row stays locked for longer than any timeout of the clust
 '
 
 test_expect_success 'SC13, SC14: five transactions add a column each, while five others create tables and roll back' '
-	storms= adds= failed=0
+	storms="" adds="" failed=0
 	for i in 1 2 3 4 5; do
 		port=$((i % 2 == 0 ? one : two))
 		yes "BEGIN; CREATE TABLE storm$i (x int); ROLLBACK;" | psql -Xq --port="$port" >/dev/null 2>"storm-$i" & storms="$storms $!"
@@ -89,7 +89,7 @@ test_expect_success 'SC15: a transaction that has written a table fails when its
 	grep 40001 err && test "$(answer "SELECT a FROM crate")" = t
 '
 
-test_expect_consistent 'SC15, SC16: a table is rebuilt while two gateways write it, and has every row that they committed' '
+test_expect_success 'SC15, SC16: a table is rebuilt while two gateways write it, and has every row that they committed' '
 	/usr/bin/python3 "$top/t/locks/rebuild.py" "port=$one" "port=$two"
 '
 
@@ -105,7 +105,7 @@ leader_of() {
 # outlasts_pause NAME: the query ends only when another node leads.
 outlasts_pause() {
 	hold "$one" "$1" "SELECT FROM stock WHERE id = 9 FOR UPDATE" && test_within 30 held_for 0.5 &&
-		paused=$(cluster_pid "$(leader_of stock 9)") && kill -STOP "$paused" || return 1
+		paused=$(cluster_pid "$(test_within 30 leader_of stock 9)") && kill -STOP "$paused" || return 1
 	job=$(answer "SELECT id FROM stock ORDER BY id DESC LIMIT 1 FOR UPDATE SKIP LOCKED")
 	kill -CONT "$paused" && finish "$1" "SELECT 1" && test_within 30 test -e "$1.done" && test "$job" = 8
 }
@@ -115,7 +115,7 @@ test_expect_success 'K10, K24: a lock outlasts a pause of its leader' '
 	outlasts_pause fourth || outlasts_pause fifth || outlasts_pause sixth
 '
 
-test_expect_consistent 'K21: each pair of conflicting locks books a seat once, though all nodes restart between them' '
+test_expect_success 'K21: each pair of conflicting locks books a seat once, though all nodes restart between them' '
 	answer "CREATE DATABASE seats" && mkfifo locked restarted || return 1
 	{
 		/usr/bin/python3 "$top/t/locks/lost.py" "port=$three dbname=seats" "$(test_size 11 1)" "echo more >locked; cat restarted" && touch right

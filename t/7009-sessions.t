@@ -19,7 +19,7 @@ say() {
 }
 # session COLUMN=VALUE... COLUMN: of the sessions that have these values; fails if there is none.
 session() {
-	ddb-route sessions --tsv | awk -F '\t' '
+	cluster_report ddb-route sessions --tsv | awk -F '\t' '
 		BEGIN { for (i = 1; i < ARGC; i++) asked[i] = ARGV[i]; last = ARGC - 1; ARGC = 1 }
 		NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i; next }
 		{
@@ -38,15 +38,15 @@ await() {
 }
 # totals STATEMENT: calls, errors and rows.
 totals() {
-	ddb-route top --tsv -n 0 | awk -F '\t' -v text="$1" '$10 == text { print $1, $2, $6 }'
+	cluster_report ddb-route top --tsv -n 0 | awk -F '\t' -v text="$1" '$10 == text { print $1, $2, $6 }'
 }
 as() {
 	PGUSER=$1 answer "$2"
 }
 
-test_expect_success 'two gateways' '
+test_set_up 'two gateways' '
 	cluster_up -n 1 -m 1 && one=$((cluster_base + 61)) rpc=127.0.0.1:$(cluster_port route-1) metrics=127.0.0.1:$((cluster_base + 50)) &&
-	pg_up two --slow 300ms --drain 1m --metrics "$metrics" --listen "127.0.0.1:$((cluster_base + 51))" && two=$PGPORT &&
+	pg_up two --slow 300ms --drain 10m --metrics "$metrics" --listen "127.0.0.1:$((cluster_base + 51))" && two=$PGPORT &&
 	answer "CREATE TABLE stock (id int PRIMARY KEY, n int); INSERT INTO stock SELECT i, 0 FROM generate_series(1, 9) i" &&
 	answer "CREATE ROLE ada LOGIN" && answer "CREATE ROLE bob LOGIN" && answer "CREATE ROLE lead LOGIN" && answer "GRANT ada TO lead" &&
 	answer "GRANT ALL ON stock TO ada, bob"
@@ -94,7 +94,7 @@ test_expect_success 'top and pg_stat_statements add up the statements of one sha
 	as ada "SELECT n FROM stock WHERE id IN (1, 2, 3)" && PGPORT=$one as ada "select n from stock where id in (4) -- by hand" &&
 	ddb-route -r "$rpc" -U ada -c "SELECT n FROM stock WHERE id IN (5, 6)" && as ada "INSERT INTO stock VALUES (10, 0), (11, 0)" &&
 	! as ada "INSERT INTO stock VALUES (1, 0), (2, 0), (3, 0)" && echo 12,0 | as ada "COPY stock FROM STDIN (FORMAT csv)" &&
-	ddb-route top --tsv --by calls -n 1 --no-header | cut -f 1,2,6,7 >first && printf "3\t0\t6\tada\n" | test_cmp - first &&
+	cluster_report ddb-route top --tsv --by calls -n 1 --no-header | cut -f 1,2,6,7 >first && printf "3\t0\t6\tada\n" | test_cmp - first &&
 	test "$(totals "INSERT INTO stock VALUES (\$1, \$2) /*, ... */")" = "1 1 2" && test "$(totals "COPY stock FROM STDIN (FORMAT csv)")" = "1 0 1" &&
 	answer "CREATE EXTENSION IF NOT EXISTS pg_stat_statements" &&
 	query="SELECT rows, min_exec_time <= mean_exec_time AND mean_exec_time <= max_exec_time, rolname, lower(query)
@@ -105,13 +105,15 @@ test_expect_success 'top and pg_stat_statements add up the statements of one sha
 
 test_expect_success 'a password is in no list, and not in the metadata' '
 	open_pg admin "$two" && say admin "ALTER ROLE lead PASSWORD '\''sesame'\''" && await application=admin state=idle "statement=ALTER ROLE lead PASSWORD" &&
-	ddb-route top -n 0 >all && grep "ALTER ROLE lead PASSWORD" all && ddb-oracle get --prefix activity/ >>all && ! grep -ie sesame -e 736573616d65 all two.log
+	cluster_report ddb-route top -n 0 >all && grep "ALTER ROLE lead PASSWORD" all && ddb-oracle get --prefix activity/ >>all && ! grep -ie sesame -e 736573616d65 all two.log
 '
 
+# Both ask at once, because a silent gateway is forgotten after ten seconds.
 test_expect_success 'a gateway that stands still is named, and the others are listed' '
-	kill -STOP "$(cluster_pid route-1)" && { ddb-route sessions >out 2>err; code=$?; answer "SELECT 1 FROM pg_stat_activity LIMIT 1" 2>warned; } &&
+	kill -STOP "$(cluster_pid route-1)" && test_start warned answer "SELECT 1 FROM pg_stat_activity LIMIT 1" &&
+	{ ddb-route sessions >out 2>err; code=$?; wait "$(cat warned.pid)"; } && rm warned.pid &&
 	kill -CONT "$(cluster_pid route-1)" && test $code = 69 && grep "no answer from the gateway at 127.0.0.1:$one" err && grep admin out &&
-	grep "WARNING.*no answer" warned
+	grep "WARNING.*no answer" warned.err
 '
 
 readiness() {

@@ -11,15 +11,15 @@ sleepers_are() {
 	test "$(answer "SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'SELECT pg_sleep%'")" = "$1"
 }
 
-test_expect_success 'three threads, beside a database in their process' '
+test_set_up 'three threads, beside a database in their process' '
 	pg_up pg --data db --threads 3 --drain 120s --metrics 127.0.0.1:0 --listen 127.0.0.1:0 && DDB_ORACLE=unix:$trash/db/oracle-1/socket && export DDB_ORACLE &&
 	sql -c "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0)"
 '
 
 test_expect_success 'each sees a definition at once, and no increment is lost' '
 	for i in 1 2 3; do sql -c "ALTER TABLE t ADD c$i int" && answer "SELECT c$i FROM t" || return; done &&
-	yes "UPDATE t SET n = n + 1;" | head -n 100 >more &&
-	for i in 1 2 3 4 5 6; do test_start "writer-$i" sql -f more; done && kill -HUP "$pg_pid" &&
+	yes "UPDATE t SET n = n + 1;" | head -n 100 >add.sql &&
+	for i in 1 2 3 4 5 6; do test_start "writer-$i" sql -f add.sql; done && kill -HUP "$pg_pid" &&
 	for i in 1 2 3 4 5 6; do wait "$(cat "writer-$i.pid")" && rm "writer-$i.pid" || return; done &&
 	test "$(answer "SELECT n FROM t")" = 600
 '
@@ -27,8 +27,8 @@ test_expect_success 'each sees a definition at once, and no increment is lost' '
 test_expect_success 'they get the connections in turn, and their counters add up' '
 	metrics && grep "^ddb_connections_total" metrics >counts && cat counts &&
 	test "$(grep -c "{thread=\"[123]\"} [4-6]$" counts)" = 3 && test "$(grep -c "^# TYPE ddb_connections_total" metrics)" = 1 &&
-	ddb-route status --json "$(sed -n "s/.*serves on .* address=//p" pg.log)" >status && cat status &&
-	grep "\"commits_one_range\":6[0-9][0-9]" status && ddb-status versions --tsv >versions && test "$(grep -c ^gateway versions)" = 1
+	cluster_report ddb-route status --json "$(sed -n "s/.*serves on .* address=//p" pg.log)" >status && cat status &&
+	grep "\"commits_one_range\":6[0-9][0-9]" status && cluster_report ddb-status versions --tsv >versions && test "$(grep -c ^gateway versions)" = 1
 '
 
 test_expect_success 'a cancel request finds its session, whichever thread gets it' '

@@ -17,8 +17,10 @@ define() {
 		CREATE UNIQUE INDEX item_mail ON item (lower(mail)); INSERT INTO item VALUES (1, 'Émil', 10)"
 }
 
+test_set_up 'a cluster' 'cluster_up && pg_up'
+
 test_expect_success 'psql, ddb-route and an import' '
-	cluster_up && pg_up && define && holds answer && holds ddb-route -c &&
+	define && holds answer && holds ddb-route -c &&
 	printf "id,mail,price\n2,b,5\n" >item.csv && ddb-route import item.csv item && test "$(answer "SELECT unit FROM item WHERE id = 2")" = 1.25
 '
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SQL over HTTP: Hrana 2 and 3, by curl; and by libSQL's clients and Drizzle, if NODE_PATH has them.
+test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -30,7 +31,7 @@ pipe() {
 	requests=$1
 	shift
 	post /v3/pipeline "{requests: [$requests | if type == \"string\" then execute else . end]}" "$@" &&
-		baton=$(jq -r '.baton // ""' out) && test "$status" = 200
+		baton=$(sed -n 's/.*"baton":"\([^"]*\)".*/\1/p' out) && test "$status" = 200
 }
 fresh() { baton='' && pipe "$@"; }
 
@@ -41,11 +42,14 @@ gives() {
 }
 holds() { jq -e "$@" out; }
 
-sessions() { ddb-route sessions --json | jq -s "map(select(.protocol == \"http\" and ($1)))"; }
-has_sessions() { test "$(sessions "$2" | jq length)" = "$1"; }
+# sessions CONDITION: their ids.
+sessions() { cluster_report ddb-route sessions --json | jq "select(.protocol == \"http\" and ($1)).id"; }
+has_sessions() { test "$(sessions "$2" | wc -l)" = "$1"; }
+
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1 -t 3'
 
 test_expect_success 'ddb-up serves HTTP, here by three threads' '
-	cluster_up -n 1 -m 1 -t 3 && url=$DDB_HTTP && curl -f --noproxy "*" "$url/v2" "$url/v3" && ! curl -f --noproxy "*" "$url/v3-protobuf" &&
+	url=$DDB_HTTP && curl -f --noproxy "*" "$url/v2" "$url/v3" && ! curl -f --noproxy "*" "$url/v3-protobuf" &&
 	fresh "{type: \"sequence\", sql: \"CREATE TABLE t (id INTEGER PRIMARY KEY, n INT UNIQUE); INSERT INTO t VALUES (1, 0)\"}, {type: \"close\"}, \"SELECT 1\"" &&
 	gives "[\"sequence\",\"close\",\"SQLITE_ERROR\"]" && holds ".baton == null"
 '
@@ -64,7 +68,8 @@ test_expect_success 'HR6: an idle stream without a transaction gives up its sess
 	baton=$first && pipe "({sql_id: 1} | execute)" && gives "[[\"0\"]]" &&
 	baton=$second && pipe "\"SELECT * FROM mine\"" && gives "[[\"7\"]]" && test_stop brief
 '
-url=$DDB_HTTP
+
+test_set_up 'a gateway whose transactions outlast any pause of this test' 'serve patient --threads 3 --http-idle 1h'
 
 test_expect_success 'the examples of the page' '
 	sed -n "/^[.]Sh EXAMPLES/,/^In Node/p" "$top/man/ddb-http.7" | sed -n "/^[.]Bd/,/^[.]Ed/p" | grep -v "^[.]" | no_proxy=127.0.0.1 sh -e >out &&
@@ -114,7 +119,7 @@ test_expect_success 'HR5: a transaction goes on over connections of all threads,
 	for baton in "$used" "${good}0" "9${good#?}" x; do ! pipe "\"COMMIT\"" && test $status = 400 && holds ".code == \"STREAM_EXPIRED\"" || return; done &&
 	baton=$good && pipe "{type: \"get_autocommit\"}, \"COMMIT\", \"SELECT n FROM t WHERE id = 1\"" &&
 	holds ".results[0].response.is_autocommit == false" && gives "[\"get_autocommit\",[],[\"-4\"]]" &&
-	ddb-route top --json -n 0 | grep "UPDATE t SET n = n -"
+	cluster_report ddb-route top --json -n 0 | grep "UPDATE t SET n = n -"
 '
 
 test_expect_success 'HR1, HR3: immediate transactions take turns, and one that only reads cannot write' '
@@ -133,8 +138,11 @@ test_expect_success 'HR2: after a conflict, the rest of the transaction does not
 endless='"WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n"'
 test_expect_success 'HR6: a statement ends at its timeout, or when its client hangs up; ddb-route end closes a stream' '
 	fresh "$endless" -H "Statement-Timeout: 50" && holds ".results[0].error.sqlstate == \"57014\"" &&
-	! fresh "\"BEGIN\", \"DELETE FROM t\", $endless, \"COMMIT\"" --max-time 0.5 && test_within 10 has_sessions 0 ".state != \"idle\"" &&
-	fresh "\"BEGIN\", \"DELETE FROM t\"" && ddb-route end "$(sessions ".state != \"idle\"" | jq ".[0].id")" && ! pipe "\"COMMIT\"" &&
+	jq -n "{requests: [{type: \"execute\", stmt: {sql: (\"BEGIN\", \"DELETE FROM t\", $endless, \"COMMIT\")}}]}" >request &&
+	test_start client curl -s --noproxy "*" --data-binary @request "$url/v3/pipeline" &&
+	test_within 30 has_sessions 1 ".state == \"active\" and (.statement | startswith(\"WITH\"))" &&
+	! test_stop client && test_within 10 has_sessions 0 ".state != \"idle\"" &&
+	fresh "\"BEGIN\", \"DELETE FROM t\"" && ddb-route end "$(sessions ".state != \"idle\"")" && ! pipe "\"COMMIT\"" &&
 	test "$(ddb-route --no-header -c "SELECT n FROM t")" = 7
 '
 
@@ -185,7 +193,8 @@ fi
 test_expect_success 'roles log in by password or certificate, over TLS, and have their rights' '
 	ddb-keys -d keys authority && ddb-keys -d keys gateway gate 127.0.0.1 && ddb-keys -d keys user ada &&
 	ddb-route -c "CREATE USER ada PASSWORD '\''a:b'\''; CREATE USER bob PASSWORD '\''c'\''; GRANT SELECT ON t TO ada" &&
-	serve gate --certs keys/gate --auth password --audit audit.log && url=https:${url#http:} && export CURL_CA_BUNDLE=keys/ca.crt &&
+	serve gate --certs keys/gate --auth password --audit audit.log --http-idle 1h --drain 1h &&
+	url=https:${url#http:} && export CURL_CA_BUNDLE=keys/ca.crt &&
 	fresh "\"SELECT n FROM t\", \"DELETE FROM t\"" -u ada:a:b && gives "[[\"7\"],\"SQLITE_AUTH\"]" &&
 	pipe "\"SELECT 1\"" -H "Authorization: Bearer ada:a:b" && pipe "\"SELECT 1\"" --cert keys/ada.crt --key keys/ada.key &&
 	! pipe "\"SELECT 1\"" -u bob:c && test $status = 403 && ! fresh "\"SELECT 1\"" && test $status = 401 &&

@@ -14,8 +14,10 @@ recipe() {
 	sed -n "/^[.]Ss $1/,/^[.]Ed/p" "$top/man/ddb-link.7" | sed '1,/^[.]Bd/d; $d; s/\\e/\\/g' >recipe && test -s recipe && sh -e recipe
 }
 
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1'
+
 test_expect_success 'the library is installed, and a file is adopted' '
-	make -s -C "$top" -o all BUILD="$trash/build" install PREFIX="$trash/prefix" && cp -R "$top"/t/link/* . && cluster_up -n 1 -m 1 &&
+	make -s -C "$top" -o all BUILD="$trash/build" install PREFIX="$trash/prefix" && cp -R "$top"/t/link/* . &&
 	sqlite3 app.db "CREATE TABLE visit (id INTEGER PRIMARY KEY, name TEXT)" && cp app.db plain.db && ddb-sqlite adopt app.db
 '
 

@@ -48,7 +48,7 @@ reads_little() {
 	awk -F '[|\t]' '{ print } $1 == "total" { ok = $6 < 10 && $13 >= $7 && $13 < 500 } END { exit !ok }'
 }
 
-test_expect_success 'tables with skewed values' '
+test_set_up 'tables with skewed values' '
 	pg_up pg --data db --slow 1ms && sql -f tables.sql && test_within 60 is_sampled member && test_within 60 is_sampled loan
 '
 
@@ -79,10 +79,12 @@ test_expect_success 'statistics follow programs that run one statement each' '
 	ddb-route --data db -c "DELETE FROM member WHERE id > 1202" && ddb-route --data db --tsv -c "PRAGMA statistics(member)" | grep "^id.1200"
 '
 
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1 && ddb-oracle put config/replicas 1'
+
 test_expect_success 'a program written for SQLite' '
 	sqlite3 app.db "CREATE TABLE loan (state, member); CREATE INDEX by_state ON loan (state); CREATE INDEX by_member ON loan (member);
 		INSERT INTO loan SELECT '\''closed'\'', value FROM generate_series(1, 2000)" &&
-	cluster_up -n 1 -m 1 && ddb-oracle put config/replicas 1 && ddb-sqlite adopt app.db &&
+	ddb-sqlite adopt app.db &&
 	ddb-sqlite run -- sqlite3 app.db "EXPLAIN QUERY PLAN $skewed" | grep "by_member(member=?) rows=1"
 '
 

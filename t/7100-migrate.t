@@ -85,8 +85,10 @@ test_expect_success 'plan refuses what cannot be served' '
 	test_expect_code 1 ddb-migrate plan --data nowhere migrations 2>err && grep "no database in nowhere" err && ! test -e nowhere
 '
 
-test_expect_success 'a cluster, with a table that the first file makes' '
-	cluster_up -m 1 -n 1 && ddb-migrate plan --json >out && cat out && grep -q "\"name\":\"kind\"" out &&
+test_set_up 'a cluster' 'cluster_up -m 1 -n 1'
+
+test_expect_success 'plan, with a table that the first file makes' '
+	ddb-migrate plan --json >out && cat out && grep -q "\"name\":\"kind\"" out &&
 	ddb-route -c "CREATE TABLE person (id INTEGER PRIMARY KEY, name TEXT NOT NULL, age INT)" && rm migrations/0001-person.sql &&
 	cat >>migrations/0002-names.sql <<-EOF
 	-- migrate:down
@@ -109,11 +111,11 @@ record() {
 }
 
 test_expect_success 'what is recorded is left out, and must not change' '
-	mkdir done && echo "CREATE TABLE a (x);" >done/01-a.sql && echo "CREATE TABLE c (x);" >done/03-c.sql && record 03-c done/03-c.sql &&
+	mkdir "done" && echo "CREATE TABLE a (x);" >done/01-a.sql && echo "CREATE TABLE c (x);" >done/03-c.sql && record 03-c done/03-c.sql &&
 	ddb-migrate list >out && cat out && test "$(tail -n 1 out)" = "1	03-c	03-c	1970-01-01T00:00:00.001Z	1970-01-01T00:00:00.002Z	ada" &&
 	test_expect_code 1 ddb-migrate list 04 2>err && grep "no migration 04" err &&
-	ddb-migrate plan done >out 2>err && cat out err && grep "^table	a	add" out && ! grep "^table	c" out && grep "01-a comes before" err &&
-	echo "CREATE TABLE c (y);" >done/03-c.sql && test_expect_code 65 ddb-migrate plan done 2>err && grep "done/03-c.sql: the file has changed since it was run" err
+	ddb-migrate plan "done" >out 2>err && cat out err && grep "^table	a	add" out && ! grep "^table	c" out && grep "01-a comes before" err &&
+	echo "CREATE TABLE c (y);" >done/03-c.sql && test_expect_code 65 ddb-migrate plan "done" 2>err && grep "done/03-c.sql: the file has changed since it was run" err
 '
 
 test_expect_success 'the examples of the page work' '

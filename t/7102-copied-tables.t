@@ -1,7 +1,6 @@
 #!/bin/sh
 # ddb-migrate with a table that the two schemas cannot share: it is there twice, and two releases write it, each in its own form.
 test_seconds=900
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -44,7 +43,7 @@ test_set_up 'a table with a column that is to be parted' '
 	EOF
 '
 
-test_expect_success 'in several ranges' 'ddb-split even person 3'
+test_set_up 'in several ranges' 'ddb-split even person 3'
 
 test_expect_success 'it is copied while the old release works, by whoever is left to do it' '
 	release old 1 name "'\''First'\'' || ID || '\'' Last'\'' || ID" "name = '\''First'\'' || id || '\'' Last'\'' || id" &&
@@ -75,7 +74,7 @@ test_expect_success 'who corrects what the old form can say leaves alone what on
 
 test_expect_success 'taken back, and rolled out to the end' '
 	names_before >before && ddb-migrate abort && ddb-route --no-header -c "SELECT id, name, age FROM person ORDER BY id" >now && test_cmp before now &&
-	ddb-migrate start && ddb-migrate finish | grep done && ddb-route --no-header -c "SELECT id, first || '\'' '\'' || last, age FROM person ORDER BY id" >now &&
+	ddb-migrate start && ddb-migrate finish | grep "done" && ddb-route --no-header -c "SELECT id, first || '\'' '\'' || last, age FROM person ORDER BY id" >now &&
 	test_cmp before now && test "$(ddb-route --no-header -c "PRAGMA integrity_check")" = ok
 '
 

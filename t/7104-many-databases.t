@@ -33,8 +33,10 @@ CREATE TABLE reading (device TEXT, n INT, PRIMARY KEY (device, n));
 CREATE TABLE alarm (device TEXT, n INT);
 END
 
+test_set_up 'a cluster' 'cluster_up -m 1 -n 1 && pg_up'
+
 test_expect_success 'one database is migrated, and no other' '
-	cluster_up -m 1 -n 1 && pg_up && printf "CREATE DATABASE %s;\n" shop_1 shop_2 shop_3 other | sql &&
+	printf "CREATE DATABASE %s;\n" shop_1 shop_2 shop_3 other | sql &&
 	ddb-migrate start --finish --database shop_1 && test "$(ask shop_1 "SELECT name FROM item")" = tea &&
 	test "$(ddb-migrate list --no-header --database shop_1 | cut -f 2)" = 1 && test -z "$(ddb-migrate list --no-header)" &&
 	ddb-migrate plan --database shop_1 2>&1 | grep "nothing to do" && ddb-migrate plan --database shop_2 | grep item

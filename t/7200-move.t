@@ -62,20 +62,20 @@ test_expect_success 'check lists what would fail, and leaves nothing on either s
 	grep "^differs.*stock" out && is_untouched && ! on "$ddb" "SELECT datname FROM pg_database UNION SELECT rolname FROM pg_roles" | grep -E "check|clerk"
 '
 
-test_set_up 'MV6: without a replica identity, or with a definition that fails, copy makes nothing in PostgreSQL' '
+test_expect_success 'MV6: without a replica identity, or with a definition that fails, copy makes nothing in PostgreSQL' '
 	refuses 77 "public.log has no replica identity" copy "$pg" "$ddb" && on "$pg" "ALTER TABLE log REPLICA IDENTITY FULL" &&
 	refuses 1 "CREATE COLLATION.*ddb_move.step" copy "$pg" "$ddb" && is_untouched &&
 	on "$ddb" "DELETE FROM ddb_move.step WHERE statement ~ \$\$COLLATION\$\$" && on "$pg" "DROP COLLATION plain"
 '
 
-test_set_up 'copy is killed when all tables but one are complete' '
+test_expect_success 'copy is killed when all tables but one are complete' '
 	start_load "$pg" && keep_open "$ddb" "INSERT INTO ddb_move.copied VALUES (\$\$public.sale\$\$)" &&
 	test_start copy ddb-move copy "$pg" "$ddb" && test_within 90 holds "$ddb" "count(*) = 3 FROM ddb_move.copied WHERE complete" &&
 	kill_now copy && end_session open "$ddb" && kill_leader && refuses 77 "not complete" follow "$pg" "$ddb" &&
 	refuses 77 "moved elsewhere" copy "$pg" "$ddb dbname=other"
 '
 
-test_expect_consistent 'MV2: it goes on from a later snapshot, after half a table and a definition whose outcome it has missed' '
+test_expect_success 'MV2: it goes on from a later snapshot, after half a table and a definition whose outcome it has missed' '
 	on "$ddb" "INSERT INTO sale VALUES (-1, 1, 1)" &&
 	on "$ddb" "$(on "$ddb" "UPDATE ddb_move.step SET begun = true WHERE statement ~ \$\$UNIQUE\$\$ RETURNING statement")" &&
 	on "$ddb" "INSERT INTO ddb_move.step VALUES (0, 1, true, \$\$ALTER TABLE public.item ADD PRIMARY KEY (id)\$\$)" &&
@@ -90,7 +90,7 @@ test_expect_success 'roles, rights and settings have moved' '
 	! on "$ddb user=clerk" "TABLE log" && holds "$ddb" "count >= 2 FROM stock"
 '
 
-test_expect_consistent 'MV1, MV4: follow applies each change once, and verify compares beside it' '
+test_expect_success 'MV1, MV4: follow applies each change once, and verify compares beside it' '
 	start_follow "$pg" "$ddb" && kill_now follow && end_session load "$pg" && sql -d "$pg" -f "$top/t/move/changes.sql" && start_load "$pg" &&
 	start_follow "$pg" "$ddb" && kill_leader && ddb-move verify "$pg" "$ddb" >out && test "$(grep -cw equal out)" = 4
 '
@@ -120,22 +120,22 @@ test_expect_success 'finish refuses while the application writes, or if the way 
 	refuses 77 "way back cannot read" finish --back cursor --certs absent "$pg" "$ddb"
 '
 
-test_set_up 'finish sets the sequences, removes the slot, and ends follow' '
+test_expect_success 'finish sets the sequences, removes the slot, and ends follow' '
 	on "$pg" "CALL trade(); SELECT setval(\$\$item_id_seq\$\$, 70000)" && start_follow "$pg" "$ddb" &&
 	ddb-move finish --back cursor "$pg" "$ddb" && ddb-move finish --back cursor "$pg" "$ddb" &&
 	test_within 60 grep finished follow.err && kill_now follow && holds "$pg" "count(*) = 0 FROM pg_replication_slots"
 '
 
-test_expect_consistent 'both sides are equal' '
+test_expect_success 'both sides are equal' '
 	have_same_rows && test "$(on "$ddb" "INSERT INTO item DEFAULT VALUES RETURNING id")" = 70001
 '
 
-test_expect_consistent 'changes flow back, each once' '
+test_expect_success 'changes flow back, each once' '
 	sql -d "$ddb" -f "$top/t/move/changes.sql" && start_load "$ddb" && start_follow "$ddb" "$pg" && kill_now follow &&
 	start_follow "$ddb" "$pg" && kill_leader && ddb-move verify "$ddb" "$pg" && end_session load "$ddb"
 '
 
-test_expect_consistent 'MV3: unique values change rows in a transaction of more than one batch' '
+test_expect_success 'MV3: unique values change rows in a transaction of more than one batch' '
 	on "$ddb" "INSERT INTO item (code, manual) SELECT i, repeat(\$\$x\$\$, 100000) FROM generate_series(101, 145) i" &&
 	ddb-move follow --once "$ddb" "$pg" &&
 	on "$ddb" "UPDATE item SET code = -code WHERE code > 100; UPDATE item SET code = 246 + code WHERE code < 0" &&

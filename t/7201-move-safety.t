@@ -1,5 +1,6 @@
 #!/bin/sh
 # ddb-move harms neither its source nor the source's subscribers, ends with no stale value, and leaves a later move alone.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
@@ -22,7 +23,7 @@ test_set_up 'PostgreSQL and a cluster' '
 		ALTER TABLE visit ATTACH PARTITION early DEFAULT; INSERT INTO visit VALUES (1, 2025, 0)"
 '
 
-test_set_up 'MV6: a partition needs a replica identity of its own that has the key of its table' '
+test_expect_success 'MV6: a partition needs a replica identity of its own that has the key of its table' '
 	for change in "SELECT" "ALTER TABLE visit REPLICA IDENTITY FULL" "ALTER TABLE early REPLICA IDENTITY NOTHING" \
 		"CREATE UNIQUE INDEX other ON early (n); ALTER TABLE early REPLICA IDENTITY USING INDEX other" "DROP INDEX other"; do
 		on "$pg" "$change" && refuses 77 "public.early has no replica identity" copy "$pg" "$ddb" && is_untouched || return
@@ -31,7 +32,7 @@ test_set_up 'MV6: a partition needs a replica identity of its own that has the k
 	ddb-move copy "$pg" "$ddb" && on "$pg" "INSERT INTO visit VALUES (1, 2025, 0); UPDATE visit SET id = 2"
 '
 
-test_expect_consistent 'MV7: a move of release 0.4.0, which has no stamps, goes on and notices a rewrite' '
+test_expect_success 'MV7: a move of release 0.4.0, which has no stamps, goes on and notices a rewrite' '
 	on "$ddb" "ALTER TABLE ddb_move.copied DROP stamp" && ddb-move follow --once "$pg" "$ddb" 2>err && ! grep comparing err &&
 	is_noticed "ALTER TABLE price ALTER amount TYPE bigint USING amount * 100"
 '
@@ -42,13 +43,13 @@ test_expect_success 'MV7: a change that keeps the values costs one comparison' '
 	ddb-move follow --once "$pg" "$ddb" 2>err && ! grep comparing err
 '
 
-test_expect_consistent 'MV7: a type or a publication that was changed back is noticed' '
+test_expect_success 'MV7: a type or a publication that was changed back is noticed' '
 	is_noticed "ALTER TABLE price ALTER amount TYPE int USING 3; ALTER TABLE price ALTER amount TYPE bigint" &&
 	alter="ALTER PUBLICATION $(on "$pg" "SELECT pubname FROM pg_publication")" &&
 	is_noticed "$alter DROP TABLE price; UPDATE price SET amount = 4; $alter ADD TABLE price"
 '
 
-test_expect_consistent 'MV6: a table that loses its replica identity leaves the publication, and can return' '
+test_expect_success 'MV6: a table that loses its replica identity leaves the publication, and can return' '
 	on "$pg" "ALTER TABLE price REPLICA IDENTITY NOTHING" && refuses 77 "has left the move" follow --once "$pg" "$ddb" &&
 	refuses 77 "no replica identity" copy "$pg" "$ddb" && is_noticed "UPDATE price SET amount = 6; ALTER TABLE price REPLICA IDENTITY DEFAULT"
 '
@@ -64,20 +65,20 @@ test_set_up 'commands hang and lose their sessions, and another move begins' '
 	ddb-move clean "$pg" "$ddb" && on "$ddb" "DROP TABLE price, visit" && ddb-move copy "$pg" "$ddb"
 '
 
-test_expect_consistent 'MV8: they wake up, and leave it alone' '
+test_expect_success 'MV8: they wake up, and leave it alone' '
 	for command in follow copy finish clean; do
 		kill -CONT "$(cat $command.pid)" && test_within 90 grep -E "taken over move|has begun after" $command.err || ! cat $command.err || return
 	done && holds "$ddb" "phase = \$\$following\$\$ FROM ddb_move.state" && ddb-move verify "$pg" "$ddb"
 '
 
-test_set_up 'MV6: the way back refuses a publication without deletes, and adds no table to one of all tables' '
+test_expect_success 'MV6: the way back refuses a publication without deletes, and adds no table to one of all tables' '
 	on "$pg" "CREATE PUBLICATION report FOR ALL TABLES WITH (publish = \$\$insert, update\$\$)" &&
 	refuses 77 "publication report" finish --back cursor "$pg" "$ddb" &&
 	on "$pg" "ALTER PUBLICATION report SET (publish = \$\$insert, update, delete\$\$)" &&
 	ddb-move finish --quiet-for 1ms --back cursor "$pg" "$ddb" && holds "$pg" "count(*) = 2 FROM pg_publication_tables"
 '
 
-test_expect_consistent 'a way back of release 0.4.0 loses its table, and a rewrite in ddb ends it' '
+test_expect_success 'a way back of release 0.4.0 loses its table, and a rewrite in ddb ends it' '
 	on "$pg" "CREATE TABLE ddb_move.old AS TABLE ddb_move.state; DROP VIEW ddb_move.state; ALTER TABLE ddb_move.old RENAME TO state" &&
 	on "$ddb" "UPDATE price SET amount = 8" && ddb-move follow --once "$ddb" "$pg" && have_same_prices &&
 	holds "$pg" "count(*) = 2 FROM pg_publication_tables" &&

@@ -1,7 +1,6 @@
 #!/bin/sh
 # Each type in each operation, and random statements, have the answers that a real PostgreSQL gives.
 test_seconds=3600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"

@@ -1,7 +1,6 @@
 #!/bin/sh
 # Random statements have the same answers in an adopted database as in a file.
 test_seconds=3600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -2,6 +2,7 @@
 # ddb-bench: what it prints, what it counts, what it refuses.
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
+. "$top/t/lib/load.sh"
 
 # The field of this name in the row of this operation.
 field() {
@@ -22,7 +23,7 @@ ordered() {
 		END { exit !rows }' "$1"
 }
 
-test_expect_success 'a cluster' 'cluster_up -n 1 -m 1'
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1'
 
 test_expect_success 'kv writes so many rows, and says how long it took' '
 	ddb-bench kv -n 300 -c 4 >out 2>err &&
@@ -73,12 +74,12 @@ test_expect_success 'a failed statement is counted, and rolls back its pass' '
 
 test_expect_success 'what only reads has no unknown outcome' '
 	echo "WITH RECURSIVE s(x) AS (SELECT 1 UNION ALL SELECT x + 1 FROM s) SELECT count(*) FROM s" >endless.sql &&
-	test_expect_code 69 ddb-bench sql -n 1 --timeout 100ms endless.sql >out 2>err && grep "unavailable=1" out
+	test_expect_code 69 ddb-bench sql -n 1 --timeout 1s endless.sql >out 2>err && grep "unavailable=1" out
 '
 
 test_expect_success '--plot draws the run, with what happened meanwhile' '
-	{ printf "1999-01-01T00:00:00Z\tlong ago\n" && printf "%s\tsize\t7\ta < b & \"c\"\n" "$(date -u -d "+4 seconds" +%FT%TZ)"; } >events &&
-	ddb-bench kv -c 4 -d 6s -r 50 --plot run.svg --events events >out && ordered out &&
+	printf "1999-01-01T00:00:00Z\tlong ago\n" >events && load_start -c 4 -r 50 --no-preload --plot run.svg --events events &&
+	sleep 1 && printf "%s\tsize\t7\ta < b & \"c\"\n" "$(date -u +%FT%TZ)" >>events && sleep 1 && load_stop && ordered load.out &&
 	head -n 1 run.svg | grep "^<svg " && tail -n 1 run.svg | grep "^</svg>" && grep "operations per second" run.svg && grep "99 of 100" run.svg &&
 	grep "1\. [0-9.]* s: size 7 a &lt; b &amp; &quot;c&quot;" run.svg && ! grep "long ago" run.svg &&
 	echo "SELECT 1" >one.sql && ddb-bench sql -n 50 one.sql --plot sql.svg >out && grep "ddb-bench sql one.sql, 1 client<" sql.svg &&
@@ -108,8 +109,7 @@ test_expect_success 'what cannot be written is an error' '
 '
 
 test_expect_success 'SIGINT ends the run early, with its result' '
-	test_start run ddb-bench kv -d 60s &&
-	sleep 1 && test_stop run INT && test "$(field run.out write operations)" -gt 0
+	load_start && load_stop && test "$(field load.out write operations)" -gt 0
 '
 
 test_done

@@ -1,12 +1,11 @@
 #!/bin/sh
 # Histories: what clients heard fits together, whatever happened to the servers meanwhile.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
 linear=$top/t/lib/linear.pl
-shared=${DDB_SHARED:-$top/../shared}/histories/lin
+shared=${DDB_SHARED:+$DDB_SHARED/histories/lin}
 
 line() {
 	printf '{"process": %s, "type": "%s", "f": "%s", "key": "k", "value": %s, "time": %s}\n' "$@"
@@ -42,14 +41,14 @@ if [ -d "$shared" ]; then
 		done >wrong && test_cmp /dev/null wrong
 	'
 else
-	test_skip 'the checker agrees with others about their histories' "no $shared"
+	test_skip 'the checker agrees with others about their histories' 'set DDB_SHARED to a directory with histories'
 fi
 
 test_set_up 'a cluster of three' 'cluster_up -n 3 -m 3'
 
 # Load in the background while the leader of something is hit.
 load() {
-	test_start load ddb-bench kv -d "$1" -c 12 -r 45 --cas-percent 15 -k 100 --history "$2"
+	test_start load ddb-bench kv -d "$1" -c 12 -r 45 --cas-percent 15 -k 100 --pause "$(test_size 10ms 0s)" --history "$2"
 	sleep 2
 }
 

@@ -1,10 +1,9 @@
 #!/bin/sh
 # The checker's verdicts: on histories that others have judged, on broken ones, and on what is no history.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 
-shared=${DDB_SHARED:-$top/../shared}/histories
+shared=${DDB_SHARED:+$DDB_SHARED/histories}
 
 # Prints "NAME OURS THEIRS" for each register history on which we differ.
 differing_registers() {
@@ -17,30 +16,24 @@ differing_registers() {
 # Prints a line for each level of isolation on which we differ about a history of lists. Where a process begins something before it has
 # ended another thing only the ends are given: ddb-history(5) has no such processes.
 differing_lists() {
-	perl -MJSON::PP -MIPC::Open2 -e '
-		my $json = JSON::PP->new->canonical;
-		my $checked = 0;
-		while (my $line = <>) {
-			my $history = decode_json($line);
-			my (%busy, $twice);
-			for (@{$history->{events}}) {
-				if ($_->{type} eq "invoke") { $twice = 1 if $busy{$_->{process}}++ } else { delete $busy{$_->{process}} }
-			}
-			open my $file, ">", "history" or die;
-			print $file $json->encode($_), "\n" for grep { !$twice || $_->{type} ne "invoke" } @{$history->{events}};
-			close $file;
-			my @rows = split /\n/, `ddb-bench check --no-header --file history 2>err`;
-			@rows == 1 or die "line $.: no verdict: @rows\n";
-			my %out = map { $_ => 1 } split / /, (split /\t/, $rows[0])[7] // "";
-			for my $level (sort keys %{$history->{elle_valid}}) {
-				my $theirs = $history->{elle_valid}{$level} ? 1 : 0;
-				my $ours = $out{$level} ? 0 : 1;
-				print "line $.: $level: ours $ours, theirs $theirs\n" if $ours != $theirs;
-			}
-			$checked++;
-		}
-		die "nothing checked\n" unless $checked;
-	' "$@"
+	/usr/bin/python3 - "$@" <<-'END'
+	import fileinput, json, subprocess
+	number = 0
+	for number, line in enumerate(fileinput.input(), 1):
+	    history, busy, twice = json.loads(line), {}, False
+	    for event in history["events"]:
+	        begins = event["type"] == "invoke"
+	        twice |= begins and busy.get(event["process"], False)
+	        busy[event["process"]] = begins
+	    text = "".join(json.dumps(event) + "\n" for event in history["events"] if not twice or event["type"] != "invoke")
+	    rows = subprocess.run("ddb-bench check --no-header --file -".split(), input=text, capture_output=True, text=True).stdout.splitlines()
+	    assert len(rows) == 1, f"line {number}: no verdict: {rows}"
+	    for level, theirs in history["elle_valid"].items():
+	        ours = level not in rows[0].split("\t")[7].split()
+	        if ours != bool(theirs):
+	            print(f"line {number}: {level}: ours {ours}, theirs {theirs}")
+	assert number, "nothing checked"
+	END
 }
 
 if [ -d "$shared" ]; then
@@ -56,9 +49,9 @@ if [ -d "$shared" ]; then
 		done
 	'
 else
-	test_skip 'registers: verdicts of others' "no $shared"
-	test_skip 'lists: verdicts of others, at every level of isolation' "no $shared"
-	test_skip 'lists: anomalies found in real databases' "no $shared"
+	test_skip 'registers: verdicts of others' 'set DDB_SHARED to a directory with histories'
+	test_skip 'lists: verdicts of others, at every level of isolation' 'set DDB_SHARED to a directory with histories'
+	test_skip 'lists: anomalies found in real databases' 'set DDB_SHARED to a directory with histories'
 fi
 
 cat >stale <<\EOF

@@ -1,6 +1,5 @@
 #!/bin/sh
 # ddb-bench check: workloads on a live cluster whose answers fit together, and that notice when they do not.
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

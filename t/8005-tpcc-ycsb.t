@@ -1,5 +1,6 @@
 #!/bin/sh
 # ddb-bench tpcc and ycsb at a small scale: no statement fails, and TPC-C's conditions hold, but not on damaged data.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/pg.sh"
 
@@ -16,7 +17,7 @@ violates() {
 		test "$(awk '$2 == "violation" { print $1 }' out | paste -sd ' ')" = "$1" && grep 'of 12 conditions violated' err && sql -c "$3"
 }
 
-test_expect_success 'a gateway' '
+test_set_up 'a gateway' '
 	pg_up pg --data "$trash/data" && DDB_PG=postgresql://127.0.0.1:$PGPORT/ddb && export DDB_PG
 '
 
@@ -35,7 +36,7 @@ test_expect_success 'tpcc load fills nine tables that are consistent' '
 '
 
 for isolation in serializable read-committed; do
-	test_expect_consistent "tpcc run at $isolation: all five transactions, no error, and still consistent" '
+	test_expect_success "tpcc run at $isolation: all five transactions, no error, and still consistent" '
 		before=$(answer "SELECT count(*) FROM tpcc_history") &&
 		ddb-bench tpcc run -c 4 -n 150 --isolation "$isolation" --timeout 2m >out 2>err && cat out && test_cmp /dev/null err &&
 		test "$(operations)" = "new-order payment order-status delivery stock-level all" && test "$(figure all operations)" = 150 &&

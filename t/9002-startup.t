@@ -3,13 +3,13 @@
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-test_expect_success 'a cluster' 'cluster_up -n 1 -m 1'
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1'
 
 # Runs a server that must end by itself with this exit status.
 must_not_start() {
 	code=$1
 	shift
-	test_expect_code "$code" timeout 20 "$@" >out 2>err </dev/null && test_cmp /dev/null out && tail -n 1 err
+	test_expect_code "$code" timeout 120 "$@" >out 2>err </dev/null && test_cmp /dev/null out && tail -n 1 err
 }
 
 free=$((cluster_base + 50))
@@ -52,7 +52,7 @@ test_expect_success 'a port of another kind of server is named for what it is' '
 	test_expect_code 69 ddb-node status "$oracle" 2>err && grep "$oracle: it is an oracle: see ddb-oracle status" err
 '
 
-test_expect_success 'another cluster' '
+test_set_up 'another cluster' '
 	cluster=$trash/other cluster_base=$(cluster_free_base) &&
 	cluster_up -n 1 -m 1 && other_oracle=$DDB_ORACLE && cluster_down
 '

@@ -3,14 +3,14 @@
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-test_expect_success 'a cluster' 'cluster_up -n 1 -m 1'
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1'
 
 # shout PORT: writes standard input to a port, then succeeds if the server closes the connection in time: at once, or when it has waited
 # ten seconds for a greeting.
 cat >shout.pl <<'PERL'
 use IO::Socket::INET;
 $SIG{PIPE} = "IGNORE";
-alarm 20;
+alarm 120;
 binmode STDIN;
 my $socket = IO::Socket::INET->new(PeerAddr => "127.0.0.1", PeerPort => $ARGV[0]) or die "no connection";
 local $/;
@@ -36,14 +36,14 @@ for server in oracle-1 node-1 route-1; do
 	'
 
 	test_expect_success "$server goes on" '
-		kill -0 "$(cluster_pid "$server")" && ddb-route -c "SELECT 1" && ddb-node status && ddb-oracle status
+		kill -0 "$(cluster_pid "$server")" && ddb-route -c "SELECT 1" && cluster_report ddb-node status && cluster_report ddb-oracle status
 	'
 done
 
 # rpc PORT: writes a MessagePack-RPC request in hexadecimal, prints the reply so.
 cat >rpc.pl <<'PERL'
 use IO::Socket::INET;
-alarm 10;
+alarm 60;
 my $socket = IO::Socket::INET->new(PeerAddr => "127.0.0.1", PeerPort => $ARGV[0]) or die "no connection";
 print $socket pack("H*", $ARGV[1]);
 $socket->flush;

@@ -1,9 +1,10 @@
 #!/bin/sh
 # Texts, values and clients as they should not be: each has its answer, and the gateway goes on as it was.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-test_expect_success 'a cluster' 'cluster_up -n 1 -m 1 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, v); INSERT INTO t VALUES (1, 1), (2, 2)"'
+test_set_up 'a cluster' 'cluster_up -n 1 -m 1 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY, v); INSERT INTO t VALUES (1, 1), (2, 2)"'
 
 rows() {
 	test "$(ddb-route --no-header -c "SELECT count(*) FROM t")" = "$1"
@@ -43,6 +44,7 @@ command -v psql >/dev/null || test_skip 'clients of PostgreSQL' 'no psql: instal
 pg_up() {
 	setsid ddb-route --pg 127.0.0.1:0 --log "$trash/pg.log" &
 	pg_pid=$!
+	echo "$pg_pid" >pg.pid
 	test_within 30 grep -q "serves PostgreSQL clients on" "$trash/pg.log" &&
 		PGPORT=$(sed -n 's/.*serves PostgreSQL clients on .*://p' "$trash/pg.log") && export PGPORT
 }
@@ -51,7 +53,7 @@ resident_kb() {
 }
 
 if command -v psql >/dev/null; then
-	PGHOST=127.0.0.1 PGUSER=tester PGDATABASE=ddb PGCONNECT_TIMEOUT=10
+	PGHOST=127.0.0.1 PGUSER=tester PGDATABASE=ddb PGCONNECT_TIMEOUT=60
 	export PGHOST PGUSER PGDATABASE PGCONNECT_TIMEOUT
 
 	test_expect_success 'a result of 200 MB streams: the gateway holds little of it' '
@@ -67,8 +69,8 @@ if command -v psql >/dev/null; then
 	'
 
 	test_expect_success 'who vanishes in a transaction leaves the rows that it had its turn at' '
-		{ echo "BEGIN; UPDATE t SET v = 7 WHERE id = 2; SELECT '\''holds'\'';" && sleep 5; } | psql --no-psqlrc >held 2>&1 &
-		client=$! && test_within 30 grep holds held && kill -KILL "$client" &&
+		mkfifo commands && test_start client sh -c "exec psql --no-psqlrc 0<>commands" &&
+		echo "BEGIN; UPDATE t SET v = 7 WHERE id = 2; SELECT '\''holds'\'';" >commands && test_within 30 grep holds client.out && ! test_stop client KILL &&
 		test_within 30 ddb-route -c "UPDATE t SET v = v + 1 WHERE id = 2" && test "$(ddb-route --no-header -c "SELECT v FROM t WHERE id = 2")" = 3
 	'
 

@@ -39,8 +39,8 @@ test_expect_success 'whoever ends takes away its own socket alone' '
 
 test_expect_success 'one of many that begin at once gets it' '
 	for i in 1 2 3 4; do serve "many-$i" "$socket" || return; done &&
-	test_within 30 ddb-oracle time -o "$socket" --timeout 1s && sleep 1 &&
-	test "$(grep -l "another program listens there" many-*.err | wc -l)" -eq 3
+	test_within 30 ddb-oracle time -o "$socket" --timeout 1s &&
+	others_gave_up() { test "$(grep -l "another program listens there" many-*.err | wc -l)" -eq 3; } && test_within 30 others_gave_up
 '
 
 test_done

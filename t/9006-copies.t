@@ -1,5 +1,6 @@
 #!/bin/sh
 # A copy of a cluster's directory, or of a database's, is one of its own; no server ends because of another cluster (Z4), or of SIGHUP.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -13,7 +14,7 @@ all_run() { # DIR
 	done
 }
 
-test_expect_success 'a cluster is copied while it is down, and started again' '
+test_set_up 'a cluster is copied while it is down, and started again' '
 	cluster_up && original=$DDB_ORACLE && ddb-route -c "CREATE TABLE t (x); INSERT INTO t VALUES (1)" &&
 	cluster_down && cp -a "$cluster" copy && cluster_up && ddb-route -c "INSERT INTO t VALUES (2)"
 '
@@ -42,7 +43,8 @@ test_expect_success 'another cluster at the address of a member ends nobody, and
 
 test_expect_success 'a copy of a database in a directory leaves the original alone, which is in use' '
 	ddb-route --data one -c "CREATE TABLE t (x); INSERT INTO t VALUES (1)" && cp -a one two && address=127.0.0.1:$((cluster_base + 50)) &&
-	test_start server ddb-route --data one --listen "$address" && test_within 20 ddb-route -r "$address" -c "INSERT INTO t VALUES (2)" &&
+	test_start server ddb-route --data one --listen "$address" && test_within 30 grep "serves on" server.err &&
+	ddb-route -r "$address" -c "INSERT INTO t VALUES (2)" &&
 	for x in 3 4 5; do ddb-route --data two -c "INSERT INTO t VALUES ($x)" || return; done &&
 	test "$(rows --data two)" = "1 3 4 5" && test "$(rows -r "$address")" = "1 2" && test_stop server && test "$(rows --data one)" = "1 2"
 '

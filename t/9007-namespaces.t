@@ -24,7 +24,7 @@ test_expect_success 'a server that listens on a wildcard advertises the address 
 	start_as_init oracle ddb-oracle serve --insecure --data oracle --listen 0.0.0.0:7101 --peers $DDB_ORACLE --replicas 1 &&
 	start_as_init node ddb-node serve --insecure --data node --listen 0.0.0.0:7121 &&
 	start_as_init route ddb-route --insecure --pg 0.0.0.0:5432 && test_within 60 grep event=started route.err &&
-	ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY)" && ddb-oracle members | grep -F $own:7101 &&
+	ddb-route --timeout 60s -c "CREATE TABLE t (id INTEGER PRIMARY KEY)" && ddb-oracle members | grep -F $own:7101 &&
 	ddb-oracle stores | grep -F $own:7121 && ddb-oracle get "" --prefix | grep -aF $own:5432
 '
 

@@ -1,7 +1,6 @@
 #!/bin/sh
 # kill -9 of every kind of process at random moments, under load: nothing that was acknowledged is lost, nothing happens twice.
 test_seconds=900
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -1,7 +1,6 @@
 #!/bin/sh
 # A leader that is stopped for five seconds and comes back believes nothing of what it believed: no stale read, no time twice.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

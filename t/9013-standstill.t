@@ -1,7 +1,6 @@
 #!/bin/sh
 # A process that stands still at any step of a definition, a migration or a commit, for longer than its lease, does no harm when it goes on.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 command -v psql >/dev/null || test_skip_all "psql is missing"

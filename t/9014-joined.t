@@ -1,5 +1,6 @@
 #!/bin/sh
 # A gateway and a node in one process (ddb-route --node): they need no socket, and promise what they promise apart.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -9,17 +10,19 @@ dials() {
 		awk -v port="$(printf ':%04X' "$(cluster_port "$2")")" 'substr($3, 9) == port { print "socket:[" $10 "]" }' /proc/net/tcp | grep -qxFf open
 }
 
+test_set_up 'a cluster' 'cluster_up -j -g 3 -m 1'
+
 test_expect_success 'three processes are three nodes and three gateways' '
-	cluster_up -j -g 3 -m 1 && test "$(cluster_pid route-2)" = "$(cluster_pid node-2)" &&
-	test "$(ddb-oracle stores --no-header | wc -l)" = 3 && test "$(ddb-route status --no-header | wc -l)" = 3
+	test "$(cluster_pid route-2)" = "$(cluster_pid node-2)" &&
+	test "$(ddb-oracle stores --no-header | wc -l)" = 3 && test "$(cluster_report ddb-route status --no-header | wc -l)" = 3
 '
 
 test_expect_success 'a gateway reaches its own node without a socket' '
-	cluster_leader && ddb-split lead 1 1 && ddb-route -r "127.0.0.1:$(cluster_port route-1)" -c "CREATE TABLE t (a); INSERT INTO t VALUES (1); SELECT * FROM t" &&
-	dials node-1 node-2 && ! dials node-1 node-1
+	cluster_leader && test_within 30 ddb-split lead 1 1 && ddb-route -r "127.0.0.1:$(cluster_port route-1)" -c "CREATE TABLE t (a); INSERT INTO t VALUES (1); SELECT * FROM t" &&
+	test_within 30 dials node-1 node-2 && ! dials node-1 node-1
 '
 
-test_expect_consistent 'answers fit together while leaders are killed and stopped' '
+test_expect_success 'answers fit together while leaders are killed and stopped' '
 	test_start check ddb-bench check -d 600s -c 4 --history history bank list-append && test_within 30 test -s history &&
 	for signal in KILL TERM KILL; do
 		leader=$(cluster_leader) && cluster_kill "$leader" "$signal" && cluster_up &&

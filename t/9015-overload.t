@@ -26,7 +26,7 @@ is_refused_in_pg() {
 scan='SELECT sum(v) FROM s WHERE v > 0'
 rows=300000
 
-test_expect_success 'a node whose rows are on disk only' '
+test_set_up 'a node whose rows are on disk only' '
 	cluster_up -n 1 -m 1 &&
 	ddb-route -c "CREATE TABLE s (id INTEGER PRIMARY KEY, v INT); CREATE TABLE t (id INTEGER PRIMARY KEY, v INT); INSERT INTO t VALUES (1, 0);
 		WITH RECURSIVE g(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM g WHERE i < $rows) INSERT INTO s SELECT i, 1 FROM g" &&
@@ -51,7 +51,7 @@ test_expect_success 'OV1: timeouts of sleepers are no overload' '
 '
 
 test_expect_success 'too many scans: the gateway refuses some, and the node drops expired reads' '
-	echo "$scan" >scan.sql && test_start load ddb-bench sql -c 200 -d 200s --timeout 300ms scan.sql &&
+	echo "$scan" >scan.sql && test_start load ddb-bench sql -c 200 -d 1h --timeout 300ms scan.sql &&
 	test_within 60 has_counted gateway ddb_statements_refused_total && test_within 60 has_counted node ddb_reads_expired_total
 '
 

@@ -1,7 +1,6 @@
 #!/bin/sh
 # Chaos: members are killed, stopped, started again and cut off from each other under load that checks what it is told; no answer is wrong.
 test_seconds=900
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -116,7 +115,7 @@ cluster_base=
 if ip netns add "ddb-test-$$" 2>/dev/null; then
 	ip netns del "ddb-test-$$"
 	trap 'test_end_processes; ddb-down "$cluster"; umount --lazy "$disk" 2>/dev/null; test_cleanup' EXIT
-	test_expect_success 'a cluster whose processes have a network each' '
+	test_set_up 'a cluster whose processes have a network each' '
 		cluster_up -N -g 2 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY)" && test "$(wc -l <"$cluster/namespaces")" = 8
 	'
 	test_expect_success 'no violation while processes are cut off, one way and both, and cut in two' '

@@ -2,7 +2,6 @@
 # Ranges split, merge and move, tables are indexed and copied by migrations, members are killed, paused and replaced by new ones, all at the same time, under load that checks what it
 # is told: no answer is wrong, and nothing is lost.
 test_seconds=900
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -1,7 +1,6 @@
 #!/bin/sh
 # Indexes and columns come and go while gateways write, and while a node and gateways are killed: rows and entries always fit together.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

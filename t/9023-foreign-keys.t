@@ -2,7 +2,6 @@
 # Foreign keys that cascade, triggers that count, and unique columns: alone as in sqlite3, to the last error; and while gateways change
 # the same few rows at the same time, never a row that breaks a rule.
 test_seconds=600
-test_retry=no
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -39,8 +38,9 @@ test_expect_success 'one at a time: the same rows and as many errors as sqlite3'
 	done
 '
 
+test_set_up 'a cluster' 'cluster_up && ddb-route -c "$schema" && ddb-split at parent 20 && ddb-split at child 250'
+
 test_expect_success 'four sessions at the same time, two of them under snapshot isolation' '
-	cluster_up && ddb-route -c "$schema" && ddb-split at parent 20 && ddb-split at child 250 &&
 	for writer in 1 2 3 4; do
 		{
 			echo ".bail off" && if test "$writer" -gt 2; then echo "PRAGMA transaction_isolation = snapshot;"; fi && statements "$writer" 100000

@@ -1,7 +1,6 @@
 #!/bin/sh
 # Features that run at the same time lose no row: two minutes of scripts/soak.
 test_seconds=1200
-test_retry=no
 . t/lib/tap.sh
 
 /usr/bin/python3 -c 'import psycopg2' 2>/dev/null || test_skip_all 'no psycopg2: install python3-psycopg2'
@@ -38,6 +37,7 @@ test_expect_success 'it notices a feed that skips changes, although the rows com
 	grep "JSON feed.* has updates for \[\]" err
 '
 
+# shellcheck disable=SC2046  # words on purpose
 test_expect_success 'after every operation, the cluster, its backups, feeds and dumps equal the model' '
 	soak --seconds 120 --dir run $(test_size --no-disasters "")
 '

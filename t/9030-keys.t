@@ -14,14 +14,36 @@ foreign() {
 }
 # refuses WORDS DIR: a program with these keys is told so in one line, and soon.
 refuses() {
-	test_expect_code 77 timeout 10 env DDB_CERTS="$2" ddb-oracle time --timeout 3s 2>err && cat err && test "$(wc -l <err)" = 1 && grep "$1" err
+	test_grant 10 && test_expect_code 77 timeout "$test_granted" env DDB_CERTS="$2" ddb-oracle time --timeout 1h 2>err &&
+		cat err && test "$(wc -l <err)" = 1 && grep "$1" err
 }
 listens() {
 	awk -v port="$(printf ":%04X" "$1")" '$4 == "0A" && substr($2, 9) == port { found = 1 } END { exit !found }' /proc/net/tcp
 }
+reloads() { # DIR
+	grep -c -e "has read its keys anew" -e "keeps the keys" "$1/log"
+}
+has_reloaded() { # DIR COUNT
+	test "$(reloads "$1")" -gt "$2"
+}
 reload_all() {
-	for pid in "$cluster"/*/pid; do kill -HUP "$(cat "$pid")" || return; done
-	sleep 0.5
+	for pid in "$cluster"/*/pid; do
+		count=$(reloads "${pid%/pid}")
+		kill -HUP "$(cat "$pid")" && test_within 30 has_reloaded "${pid%/pid}" "$count" || return
+	done
+}
+counter() {
+	DDB_CERTS=$load_keys ddb-route --no-header -c "SELECT a FROM t"
+}
+has_passed() {
+	test "$(counter)" -gt "$1"
+}
+start_load() { # KEYS
+	load_keys=$1 && echo "UPDATE t SET a = a + 1" >load.sql &&
+		test_start bench env DDB_CERTS="$1" ddb-bench sql --duration 1h --pause 20ms --timeout 60s --json load.sql && test_within 30 has_passed 1
+}
+load_had_no_error() {
+	test_within 30 has_passed "$(counter)" && test_stop bench INT && cat bench.out && grep '"errors":0' bench.out
 }
 
 test_expect_success 'ddb-keys makes keys, lists them, and says what is wrong' '
@@ -46,8 +68,10 @@ test_expect_success 'a signal leaves no private key behind, nor half of a pair' 
 	done && openssl verify -CAfile keys/ca.crt keys/ada.crt
 '
 
+test_set_up 'a cluster with keys' 'export DDB_CERTS="$PWD/keys/all" && cluster_up'
+
 test_expect_success 'SE1: a cluster whose programs all speak TLS, and one without keys on the same machine' '
-	export DDB_CERTS="$PWD/keys/all" && cluster_up && ddb-route -c "CREATE TABLE t (a); INSERT INTO t VALUES (1)" && test "$(ddb-route --no-header -c "SELECT a FROM t")" = 1 &&
+	ddb-route -c "CREATE TABLE t (a); INSERT INTO t VALUES (1)" && test "$(ddb-route --no-header -c "SELECT a FROM t")" = 1 &&
 	port=$(cluster_port oracle-1) && echo | openssl s_client -connect "127.0.0.1:$port" -cert keys/all.crt -key keys/all.key -CAfile keys/ca.crt >tls 2>&1 &&
 	grep "TLSv1.3" tls && grep "Verify return code: 0" tls &&
 	unset DDB_CERTS && test "$(ddb-route --no-header -c "SELECT a FROM t")" = 1
@@ -77,15 +101,15 @@ test_expect_success 'SE3: a key is for what its certificate says' '
 	test_expect_code 77 env DDB_CERTS=keys/gate ddb-oracle remove --yes 3 2>err && grep "certificate of an operator" err &&
 	DDB_CERTS=keys/anna ddb-oracle put --yes config/replicas 3 &&
 	test_expect_code 77 env DDB_CERTS=keys/ada ddb-route -c "SELECT a FROM t" 2>err && grep "certificate of a gateway" err &&
-	cat "$cluster"/oracle-*/log >log && grep "event=refused peer=127.0.0.1 .*operator" log
+	test_within 30 grep "event=refused peer=127.0.0.1 .*operator" "$cluster"/oracle-*/log
 '
 
 test_expect_success 'SE5: a thousand that begin and never go on keep nobody out' '
 	port=$(cluster_port oracle-1) && pid=$(cluster_pid oracle-1) &&
 	test_start idle perl -MIO::Socket::INET -e "
 		my @all; for (1 .. 1000) { my \$s = IO::Socket::INET->new(PeerAddr => \"127.0.0.1:$port\") or last; print \$s \"\\x16\\x03\\x01\\x02\\x00\\x01\"; \$s->flush; push @all, \$s }
-		print scalar(@all), \"\\n\"; \$| = 1; print \"ready\\n\"; sleep 60" && test_within 20 grep ready idle.out && cat idle.out &&
-	for i in 1 2 3 4 5; do DDB_CERTS=keys/all timeout 5 ddb-oracle time --no-header || return; done &&
+		print scalar(@all), \"\\n\"; \$| = 1; print \"ready\\n\"; sleep 600" && test_within 20 grep ready idle.out && cat idle.out &&
+	test_grant 5 && for i in 1 2 3 4 5; do DDB_CERTS=keys/all timeout "$test_granted" ddb-oracle time --no-header || return; done &&
 	test "$(awk "/VmRSS/ { print \$2 }" "/proc/$pid/status")" -lt 200000 && kill "$(cat idle.pid)"
 '
 
@@ -106,10 +130,10 @@ test_expect_success 'SE2: a new authority and new keys, and no request fails' '
 	test_start auto env DDB_CERTS="$PWD/keys/all" ddb-split auto --every 500ms && test_within 30 tended &&
 	cp -r keys stale && test_start follow ddb-backup follow --certs keys/all saved && test_start feed ddb-changes --certs keys/all &&
 	test_start stale ddb-backup follow --timeout 2s --certs stale/all unsaved && has_begun() { ls saved/*.full unsaved/*.full; } && test_within 30 has_begun &&
-	{ echo "UPDATE t SET a = a + 1" | DDB_CERTS="$PWD/keys/all" ddb-bench sql --duration 8s --json - >bench.out & } && sleep 1 &&
+	start_load "$PWD/keys/all" &&
 	before=$(openssl x509 -in keys/all.crt -noout -fingerprint) &&
 	ddb-keys -d keys authority && reload_all && ddb-keys -d keys renew all gate anna ada && reload_all && ddb-keys -d keys forget && reload_all &&
-	wait $! && cat bench.out && grep "\"errors\":0" bench.out && test "$before" != "$(openssl x509 -in keys/all.crt -noout -fingerprint)" &&
+	load_had_no_error && test "$before" != "$(openssl x509 -in keys/all.crt -noout -fingerprint)" &&
 	test "$(ddb-keys -d keys list | grep -c ^ca)" = 1 && for name in oracle-1 node-1 route-1; do grep "has read its keys anew" "$cluster/$name/log" || return; done &&
 	port=$(cluster_port node-2) && echo | openssl s_client -connect "127.0.0.1:$port" -cert keys/all.crt -key keys/all.key -CAfile keys/ca.crt 2>&1 | grep "Verify return code: 0" &&
 	DDB_CERTS=keys/all ddb-route -c "SELECT a > 1 FROM t" && cluster_kill node-1 TERM && DDB_CERTS="$PWD/keys/all" cluster_up && DDB_CERTS=keys/all ddb-route -c "SELECT a > 1 FROM t" &&
@@ -132,11 +156,11 @@ ip netns del "ddb-test-$$"
 
 test_expect_success 'SE4: TLS is turned on while everybody works, and then nothing else is spoken between machines' '
 	cluster=$PWD/apart && mkdir live && export DDB_CERTS="$PWD/live" && cluster_up -N && ddb-route -c "CREATE TABLE t (a); INSERT INTO t VALUES (1)" &&
-	{ echo "UPDATE t SET a = a + 1" | ddb-bench sql --duration 12s --json - >bench.out & } && load=$! && sleep 1 &&
+	start_load "$PWD/live" &&
 	cp keys/ca.crt keys/all.crt keys/all.key live && reload_all && sleep 2 && touch live/required && reload_all && sleep 2 &&
-	wait $load && cat bench.out && grep "\"errors\":0" bench.out && ddb-route -c "SELECT a > 1 FROM t" &&
+	load_had_no_error && ddb-route -c "SELECT a > 1 FROM t" &&
 	mv live gone && mkdir live && reload_all && grep "keeps the keys" "$cluster/oracle-1/log" && test_expect_code 69 env -u DDB_CERTS ddb-oracle time --timeout 2s && rmdir live && mv gone live &&
-	test_expect_code 69 env -u DDB_CERTS ddb-oracle time --timeout 2s 2>err && cat err && grep -e "--certs" err && grep "speaks no TLS" "$cluster"/oracle-*/log &&
+	test_expect_code 69 env -u DDB_CERTS ddb-oracle time --timeout 2s 2>err && cat err && grep -e "--certs" err && test_within 30 grep "speaks no TLS" "$cluster"/oracle-*/log &&
 	cluster_kill node-1 && cluster_up && ddb-route -c "SELECT a > 1 FROM t" && cluster_down
 '
 

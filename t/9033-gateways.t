@@ -23,7 +23,7 @@ insert_six() {
 PATH=$PATH:/usr/sbin:$top/build/haproxy/haproxy/usr/sbin
 libraries=$(printf '%s:' "$top"/build/haproxy/*/usr/lib/*-linux-*)
 
-test_expect_success 'three gateways' '
+test_set_up 'three gateways' '
 	cluster_up -n 1 -m 1 && ddb-route -c "CREATE TABLE t (a)" &&
 	echo "s/bind 127.0.0.1:6432/bind 127.0.0.1:$cluster_base/" >addresses &&
 	gateway 1 && gateway 2 && gateway 3

@@ -21,7 +21,7 @@ start_again() { # NAME [VARIABLE=VALUE]
 	env "$@" ddb-up -A "$cluster"
 }
 
-test_expect_success 'a cluster of release 0.1.0, whose oracle is new now' '
+test_set_up 'a cluster of release 0.1.0, whose oracle is new now' '
 	DDB_TEST_LEVEL=0 cluster_up -n 1 -m 1 && start_again oracle-1
 '
 

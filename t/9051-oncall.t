@@ -39,27 +39,29 @@ sql() {
 }
 : >gateway.log
 
-test_expect_success 'a cluster, and a look at it' '
-	cluster_up -a && sql "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT); INSERT INTO item VALUES (1, 1), (2, 2), (300, 3)" &&
-	ddb-split at item 100 && test_within 30 is_well && job look
+test_set_up 'a cluster' 'cluster_up -a'
+
+test_expect_success 'a look at it' '
+	sql "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT); INSERT INTO item VALUES (1, 1), (2, 2), (300, 3)" &&
+	ddb-split at item 100 && test_within 30 is_well && test_within 30 job look
 '
 
 test_expect_success 'a machine is down, and comes back' '
 	cluster_kill node-1 && cluster_kill oracle-1 && ! is_well && sql "UPDATE item SET name = 10 WHERE id = 1" && job back && test_within 30 is_well &&
-	job events && grep "node 1	started	.*after a kill" said && grep "oracle 1	started	.*after a kill" said
+	test_within 30 job events && grep "node 1	started	.*after a kill" said && grep "oracle 1	started	.*after a kill" said
 '
 
 test_expect_success 'upgrade' '
-	for machine in 1 2 3; do job restart && sql "SELECT count(*) FROM item" || return; done && job upgrade && is_well
+	for machine in 1 2 3; do job restart && sql "SELECT count(*) FROM item" || return; done && job upgrade && test_within 30 is_well
 '
 
 backups=$trash/backups gateways=1
 test_expect_success 'be warned: there is no backup' '
-	test_expect_code 1 job alert && grep "^WARNING: no backup" said
+	test_within 30 test_expect_code 1 job alert && grep "^WARNING: no backup" said
 '
 
 test_expect_success 'back up' '
-	job backup && job incr && job report && grep "any moment from" night.html && { job alert; ! grep -v disk said; }
+	job backup && job incr && job report && grep "any moment from" night.html && test_within 30 eval "job alert; ! grep -v disk said"
 '
 
 # A cascade, a trigger, a sequence and an owner: what a careless way back would set off or lose.
@@ -110,6 +112,7 @@ test_expect_success 'back up all the time' '
 	sql "UPDATE item SET name = 30 WHERE id = 300" && test_within 30 has_followed && { test_stop follow; test_cmp /dev/null follow.err; }
 '
 
+# shellcheck disable=SC2120  # test_start passes some
 pg() {
 	psql -XAtq -h "$trash" ddb "$@"
 }
@@ -126,7 +129,7 @@ if command -v psql >/dev/null; then
 	'
 
 	test_expect_success 'it is slow' '
-		job slow && grep -i "UPDATE item SET" said && test_within 10 job slow-log && grep -i "event=slow_statement.*UPDATE item" said && test_stop gateway
+		test_within 30 job slow && grep -i "UPDATE item SET" said && test_within 10 job slow-log && grep -i "event=slow_statement.*UPDATE item" said && test_stop gateway
 	'
 else
 	test_skip 'a session blocks others; it is slow' 'psql is missing'

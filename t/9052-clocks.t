@@ -1,5 +1,6 @@
 #!/bin/sh
 # A clock that is an hour off, in one program at a time: no moment, hold or age changes, and ddb-status names a server that has one.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -58,11 +59,12 @@ restart() {
 	test_start "$name" "$@" $words
 }
 
-test_expect_success 'a cluster with keys that were just made' '
+test_set_up 'a cluster with keys that were just made' '
 	ddb-keys -d keys authority && ddb-keys -d keys member all 127.0.0.1 && export DDB_CERTS="$PWD/keys/all" && cluster_up -a &&
 	sql "CREATE TABLE item (id INTEGER PRIMARY KEY, n); INSERT INTO item VALUES (1, 0)" && test_within 30 says ^OK
 '
 
+# shellcheck disable=SC2046  # words on purpose
 for off in +1h -1h; do
 	test_expect_success "$off: backups are of the cluster's time, follow each other, and are not pruned early" '
 		$(wrong_clock) date +%s >faked && ! is_recent "$(cat faked)" &&
@@ -81,7 +83,8 @@ for off in +1h -1h; do
 	test_expect_success "$off: a feed has the times of commits, and goes on from its cursor; ddb-status finds the backup fresh" '
 		$(wrong_clock) ddb-changes --once --cursor feed >/dev/null && sql "UPDATE item SET n = n + 1" && $(wrong_clock) ddb-changes --once --cursor feed >lines &&
 		test "$(grep -c update lines)" -eq 1 && is_recent "$(date -d "$(head -n 1 lines | cut -d \" -f 12)" +%s)" &&
-		$(wrong_clock) ddb-changes --once --from -1m | grep update && $(wrong_clock) ddb-status check --disk 100 --backup-age 10m
+		$(wrong_clock) ddb-changes --once --from -1m | grep update &&
+		test_within 30 $(wrong_clock) ddb-status check --disk 100 --backup-age 10m
 	'
 
 	test_expect_success "$off: a node leads as before, and is named" '
@@ -91,6 +94,7 @@ for off in +1h -1h; do
 	'
 done
 
+# shellcheck disable=SC2046  # words on purpose
 test_expect_success 'so is an oracle' '
 	restart oracle-1 $(wrong_clock) && test_within 30 says "^WARNING: the clock of oracle 1 is 1h00m behind" &&
 	sql "UPDATE item SET n = n + 1" && restart oracle-1 && test_within 30 says ^OK

@@ -1,5 +1,6 @@
 #!/bin/sh
 # What the person on call sees of a cluster: ddb-status events, and ddb-console in a browser. Watching writes nothing.
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -47,16 +48,18 @@ browse() {
 
 command -v curl >/dev/null || test_skip_all 'curl is missing'
 
+test_set_up 'a cluster' 'cluster_up -m 1'
+
 test_expect_success 'a cluster lists how it began' '
-	cluster_up -m 1 && sql "CREATE TABLE \"<script>\" (id INTEGER PRIMARY KEY, text TEXT); INSERT INTO \"<script>\" VALUES (1, 1), (2, 2);
+	sql "CREATE TABLE \"<script>\" (id INTEGER PRIMARY KEY, text TEXT); INSERT INTO \"<script>\" VALUES (1, 1), (2, 2);
 		CREATE TABLE big AS WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 8000) SELECT i, randomblob(1000) FROM n" &&
-	ddb-split at big 4000 && test_within 30 listed "	split_off	" && ddb-status events >events &&
+	ddb-split at big 4000 && test_within 30 listed "	split_off	" && cluster_report ddb-status events >events &&
 	test "$(head -n 1 events)" = "time	level	source	event	done	total	text" &&
 	test "$(grep -c "	info	[a-z]* [1-3]	started	" events)" = 4 && sed 1d events | cut -f 1 | sort -c
 '
 
 test_expect_success 'the console serves this machine, and no other web page' '
-	console_up --backups backups && shows "<h1>WORKS, but 1 thing" && grep "<kbd>ddb-split auto</kbd>" page &&
+	console_up --backups backups && test_within 30 shows "<h1>WORKS, but 1 thing" && grep "<kbd>ddb-split auto</kbd>" page &&
 	grep "http-equiv=.refresh. content=.1" page && answers 200 "${url}paused" && ! grep http-equiv=.refresh page &&
 	answers 403 --header "Host: example.org" "$url" && answers 403 --header "Origin: http://example.org" "$url" &&
 	answers 405 --request DELETE "$url" && answers 404 "${url}etc" &&
@@ -67,7 +70,7 @@ test_expect_success 'sessions, top and the console write nothing; a gateway with
 	open ada "BEGIN; UPDATE \"<script>\" SET text = \"id\" || '\''<img src=x>'\'' WHERE id = 1" && test_within 30 eval "ddb-route sessions | grep \"idle in.*UPDATE\"" &&
 	open bob "BEGIN; UPDATE \"<script>\" SET text = 3 WHERE id = 1" && test_within 30 eval "ddb-route sessions | grep \"row of <script>: 1\"" &&
 	test_within 30 watching_writes_nothing &&
-	ddb-oracle del --prefix activity/at/ && ddb-route sessions | grep ada && ddb-oracle get activity/asked &&
+	ddb-oracle del --prefix activity/at/ && cluster_report ddb-route sessions | grep ada && ddb-oracle get activity/asked &&
 	test_within 30 eval "ddb-oracle get --prefix activity/at/ | grep 127.0.0.1"
 '
 
@@ -78,7 +81,7 @@ test_expect_success 'a killed node is one event, and is named as not asked' '
 
 if command -v chromium >/dev/null; then
 	test_expect_success 'a browser shows the killed node, the blocked session with its remedy, and the table <script> as text' '
-		ada=$(ddb-route sessions | awk -F "\t" "\$7 == \"ada\" { print \$1 }") && test_within 30 shows "node bad" &&
+		ada=$(cluster_report ddb-route sessions | awk -F "\t" "\$7 == \"ada\" { print \$1 }") && test_within 30 shows "node bad" &&
 		test_within 30 shows "has blocked" && browse "$url" >dom &&
 		grep "<b>node 3 (127.0.0.1:$(cluster_port node-3)) is silent.*<kbd>ddb-split drain 3</kbd>" dom && grep "class=.node bad. id=.node-3" dom &&
 		grep "<b>session $ada (ada, idle in transaction) has blocked 1 other.*<kbd>ddb-route end $ada</kbd>" dom &&
@@ -104,24 +107,24 @@ test_expect_success 'the report is one file with all sections, also without a qu
 '
 
 test_expect_success 'events survive a restart of everything, which tells a kill from a stop' '
-	cluster_up && listed "node 3 is silent" && grep "	node 3	started	.*after a kill" events &&
+	cluster_up && cluster_report ddb-status events --tsv >events && grep "node 3 is silent" events && grep "	node 3	started	.*after a kill" events &&
 	test "$(grep -c "after a kill" events)" = 2 && grep "	oracle 1	stopping	" events &&
-	ddb-status events --since 1ms >events && ! grep started events
+	cluster_report ddb-status events --since 1ms >events && ! grep started events
 '
 
 test_expect_success 'work under way: a backup, a feed, a migration, a drain' '
 	test_start backup ddb-backup full --rate 1 backups && test_within 30 listed "^now	work	.*	backup	[01]	2	full backup to backups: " &&
-	ddb-changes --table big --cursor kafka.cursor --once && listed "	feed	.*kafka.cursor is .* behind" &&
+	ddb-changes --table big --cursor kafka.cursor --once && test_within 30 listed "	feed	.*kafka.cursor is .* behind" &&
 	mkdir migrations && echo "ALTER TABLE big ADD COLUMN n INT;" >migrations/0001-n.sql && ddb-migrate start &&
-	listed "	migration	.*migration 0001-n is open" && ddb-migrate finish && listed "	migration_done	" &&
-	{ ddb-split drain --partly --wait 1s 3; listed "	drain	0	2	drain of node 3: 0 of 2 ranges"; } && ddb-split undrain 3 &&
-	wait "$(cat backup.pid)" && rm backup.pid && listed "	backup	.*the last backup" && ! grep -E "^now.*	(backup|migration|drain)	" events
+	test_within 30 listed "	migration	.*migration 0001-n is open" && ddb-migrate finish && test_within 30 listed "	migration_done	" &&
+	{ ddb-split drain --partly --wait 1s 3; test_within 30 listed "	drain	0	2	drain of node 3: 0 of 2 ranges"; } && ddb-split undrain 3 &&
+	wait "$(cat backup.pid)" && rm backup.pid && test_within 30 listed "	backup	.*the last backup" && ! grep -E "^now.*	(backup|migration|drain)	" events
 '
 
 test_expect_success 'the console has found the cluster again, and shows its load and what can be restored' '
 	ddb-backup incr backups && sql "DROP TABLE \"<script>\"" && ddb-backup incr backups && ddb-console --report --backups backups >report &&
 	grep "drop table <b>&lt;script&gt;</b>.*<kbd>ddb-backup restore backups --to [0-9]* -t .&lt;script&gt;.</kbd>" report &&
-	test_within 60 shows "class=.line fill. d=.M" && grep "class=.h[1-8]. d=.M" page && grep "3 of 3</b>nodes up" page && test_stop console
+	test_within 60 shows "class=.line fill. d=.M" && grep "class=.h[1-8]. d=.M" page && test_within 30 shows "3 of 3</b>nodes up" && test_stop console
 '
 
 test_expect_success 'with keys it takes TLS, and a superuser or a certificate that runs the cluster' '
@@ -130,8 +133,10 @@ test_expect_success 'with keys it takes TLS, and a superuser or a certificate th
 	ddb-keys -d keys operator anna && ddb-keys -d keys user clerk && export DDB_CERTS="$trash/keys/all" CURL_CA_BUNDLE=keys/ca.crt && cluster_up &&
 	console_up --certs keys/console && answers 403 "http${url#https}" && answers 401 "$url" && answers 401 --user boss:wrong "$url" &&
 	answers 401 --user clerk:pencil "$url" && grep "for superusers" page && answers 401 --cert keys/clerk.crt --key keys/clerk.key "$url" &&
-	answers 200 --cert keys/anna.crt --key keys/anna.key "$url" && kill -HUP "$(cat console.pid)" && answers 200 --user boss:sesame "$url" &&
-	grep "<td class=..>oracle 1</td>" page && ! grep -e "not asked" -e "lack the gateways" page &&
+	answers 200 --cert keys/anna.crt --key keys/anna.key "$url" && kill -HUP "$(cat console.pid)" &&
+	shows_all() {
+		answers 200 --user boss:sesame "$url" && grep "<td class=..>oracle 1</td>" page && ! grep -e "not asked" -e "lack the gateways" page
+	} && test_within 30 shows_all &&
 	test_within 30 grep "read its keys anew" console.err && test_stop console && grep "event=log_in_refused role=boss" console.err
 '
 

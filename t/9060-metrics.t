@@ -45,7 +45,7 @@ clients_go_on() {
 	rm -f rounds/* && test_within 60 all_committed && cat clients.err && ! test_gone "$(cat clients.pid)"
 }
 
-test_expect_success 'a cluster, and 64 clients that write' '
+test_set_up 'a cluster, and 64 clients that write' '
 	cluster_up -g 2 && export PGPORT=$((cluster_base + 61)) && mkdir rounds &&
 	answer "CREATE TABLE written (client int, n int, PRIMARY KEY (client, n)); CREATE TABLE counter (client int PRIMARY KEY, n int);
 		INSERT INTO counter SELECT i, 0 FROM generate_series(0, 63) i" &&
@@ -63,7 +63,7 @@ test_expect_success 'gateways restart: clients connect to the other one, and eac
 '
 
 test_expect_success 'health checks, and requests that are none' '
-	for name in $servers; do test "$(get $name /healthz)" = ok && test "$(get $name "/readyz?verbose")" = ok || return; done &&
+	for name in $servers; do test "$(get $name /healthz)" = ok && test "$(cluster_report get $name "/readyz?verbose")" = ok || return; done &&
 	! get node-1 /other >body && grep /metrics body &&
 	test "$(curl -s --noproxy "*" -o body -w "%{http_code}" -d x "http://$(metrics_of node-1)/metrics")" = 405 &&
 	test_expect_code 2 psql -X -p "$(metrics_of node-1 | cut -d : -f 2)" -c "SELECT 1" && get node-1 /healthz
@@ -113,19 +113,19 @@ sum() {
 }
 
 test_expect_success 'statements and requests are counted by their kind' '
-	deletes=ddb_statement_duration_seconds_count{kind=\"delete\"} commits=ddb_request_duration_seconds_count{kind=\"commit\"} &&
+	deletes="ddb_statement_duration_seconds_count{kind=\"delete\"}" commits="ddb_request_duration_seconds_count{kind=\"commit\"}" &&
 	has route-1 "$deletes" 0 && before=$(sum node "$commits") &&
 	answer "DELETE FROM counter WHERE client = 0" && ddb-route -r "127.0.0.1:$(cluster_port route-1)" -c "DELETE FROM counter WHERE client = 1" &&
 	has route-1 "$deletes" 2 && test "$(sum node "$commits")" -ge $((before + 2)) &&
 	! answer "INSERT INTO counter VALUES (2, 0)" && has route-1 "ddb_statement_errors_total{class=\"23\"}" 1 &&
 	test "$(sum oracle "ddb_request_duration_seconds_count{kind=\"timestamp\"}")" -gt 0 &&
-	test "$(sum node ddb_log_sync_duration_seconds_count)" -gt 0 && test "$(sum oracle ddb_oracle_leading)" = 1
+	test "$(sum node ddb_log_sync_duration_seconds_count)" -gt 0 && test_within 30 eval "sum oracle ddb_oracle_leading | grep -x 1"
 '
 
 test_expect_success 'every oracle tells the time of the last backup' '
 	has oracle-1 ddb_backup_last_timestamp_seconds 0 && ddb-oracle put --yes backup/last "$(date +%s) full 1000" &&
 	at=$(ddb-oracle get --no-header --tsv backup/last | cut -f 2 | cut -d " " -f 1) &&
-	for i in 1 2 3; do has oracle-$i ddb_backup_last_timestamp_seconds "$at" || return; done
+	for i in 1 2 3; do test_within 30 has oracle-$i ddb_backup_last_timestamp_seconds "$at" || return; done
 '
 
 # rule_tests UNIT: of the lines of t/monitoring/alerts.txt whose time is in this unit, m or h. Rules are evaluated once in each.
@@ -197,7 +197,7 @@ if command -v prometheus >/dev/null && command -v promtool >/dev/null; then
 		while IFS="	" read -r api expression legend; do
 			test_within 20 shows "$api" "$expression" "$legend" || { echo "$expression" && cat result && return 1; }
 		done <panels &&
-		! query "ALERTS{severity=\"critical\"}"
+		test_within 30 query "absent(ALERTS{severity=\"critical\"})"
 	'
 
 	test_expect_success 'alerts fire: for an old backup, a node that is gone, a range without quorum, an oracle without' '

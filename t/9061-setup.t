@@ -56,9 +56,12 @@ test_expect_success 'the desk refuses bad input, and a dry run writes nothing' '
 	ddb-setup -n -b s3://shop/x new a b c && test ! -e cluster
 '
 
-test_set_up 'at most twelve commands lead to a cluster with backups' '
+test_set_up 'the commands of the page' '
+	if [ -n "${DDB_TEST_ARCHIVE-}" ]; then ln -s "$DDB_TEST_ARCHIVE" . && page 1; fi && page 2 >said && cat said
+'
+
+test_expect_success 'at most twelve commands lead to a cluster with backups' '
 	test "$(cat part-1 part-2 | sed "s/&&/\n/g" | wc -l)" -le 12 &&
-	if [ -n "${DDB_TEST_ARCHIVE-}" ]; then ln -s "$DDB_TEST_ARCHIVE" . && page 1; fi && page 2 >said && cat said &&
 	grep "starts when these are too: 10.0.0.3$" said && grep "database  postgresql://admin@10.0.0.1:5432," said && grep https://10.0.0.3:7100 said &&
 	page 3 && sql "CREATE TABLE t (id int PRIMARY KEY)"
 '
@@ -112,6 +115,7 @@ test_expect_long 'lost machines are replaced, at another address and at their ow
 '
 
 # How much is lost depends on the machine's speed, so only the long run measures it.
+# shellcheck disable=SC2046  # words on purpose
 test_expect_success 'all machines are destroyed under load; the bucket and the desk bring the commits back' '
 	test_start first load 1 && test_start third load 3 && test_within 60 test -s first.out -a -s third.out && due=$(date +%s%3N) &&
 	if [ -n "${DDB_TEST_LONG-}" ]; then sleep 20 && due=$(($(date +%s%3N) - 5000)); else test_within 90 saved_beyond "$due" ddb; fi &&

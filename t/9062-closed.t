@@ -1,5 +1,6 @@
 #!/bin/sh
 # What servers read from the directory of their keys, without a signal: that TLS is required, renewed keys, and revoked ones (SE1, SE2).
+test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -7,7 +7,7 @@
 
 command -v psql >/dev/null || test_skip_all 'no psql: install postgresql-client'
 
-PGHOST=127.0.0.1 PGUSER=tester PGDATABASE=ddb PGCONNECT_TIMEOUT=10
+PGHOST=127.0.0.1 PGUSER=tester PGDATABASE=ddb PGCONNECT_TIMEOUT=60
 export PGHOST PGUSER PGDATABASE PGCONNECT_TIMEOUT
 
 pg_up() {

@@ -42,7 +42,7 @@ def run(client):
             cursor.execute(statement)
         rows[client] += 1
         open(f"rounds/{client}", "a").close()
-        time.sleep(0.15)
+        time.sleep(0.4 + client / count / 2)  # out of step, so that some transaction is always open
 
 
 threading.excepthook = lambda caught: failures.append(f"{getattr(caught.exc_value, 'pgcode', '')} {caught.exc_value}")
