@@ -3,11 +3,9 @@
 
 #include <cstdlib>
 
-#include "base/rule.hpp"
+#include "sim/drop_rule.hpp"
 
 int main(int argc, char** argv) {
-#ifdef DDB_MUTATIONS
-  if (const char* rule = std::getenv("DDB_MUTATE")) ddb::dropped_rule = rule;
-#endif
+  ddb::drop_rule(std::getenv("DDB_MUTATE"));
   return doctest::Context{argc, argv}.run();
 }
