@@ -4,6 +4,7 @@
 
 #include "client/txn_runner.hpp"
 #include "fake_cluster.hpp"
+#include "unit/support/stopwatch.hpp"
 
 using namespace ddb;
 using namespace ddb::client;
@@ -111,10 +112,10 @@ TEST_CASE_FIXTURE(KvFixture, "a hung leader is not asked again because the other
   fake.nodes[0]->hang();
   net::Timer election{loop};
   election.after(std::chrono::milliseconds{250}, [&] { fake.ranges[1].leader = ReplicaId{3}; });
-  const Instant start = net::Loop::now();
+  const ddb::test::Stopwatch stopwatch;
   CHECK(get({"k"})->at(0) == "v");
   CHECK(fake.nodes[0]->calls.size() == before + 1);
-  CHECK(net::Loop::now() - start < std::chrono::milliseconds{450});
+  CHECK(stopwatch.elapsed() < std::chrono::milliseconds{450});
 }
 
 TEST_CASE_FIXTURE(KvFixture, "a commit whose answer was lost happens once (V5)") {
@@ -301,21 +302,21 @@ TEST_CASE_FIXTURE(Patient, "a commit that no frame can hold is refused, and noth
 
 TEST_CASE_FIXTURE(Impatient, "no oracle reachable: unavailable within the timeout, naming it") {
   fake.oracle.stop();
-  const Instant start = net::Loop::now();
+  const ddb::test::Stopwatch stopwatch;
   const auto result = put("k", "v");
-  CHECK(net::Loop::now() - start < std::chrono::milliseconds{1000});
+  CHECK(stopwatch.elapsed() < std::chrono::milliseconds{1000});
   CHECK(result.error().code == Code::unavailable);
   CHECK(result.error().message.find(fake.oracle.name()) != std::string::npos);
 }
 
 TEST_CASE_FIXTURE(Impatient, "no node reachable: unavailable, and certain, for nothing was sent") {
   for (auto& node : fake.nodes) node->stop();
-  const Instant start = net::Loop::now();
+  const ddb::test::Stopwatch stopwatch;
   const auto written = put("k", "v");
   CHECK(written.error().code == Code::unavailable);
   CHECK_MESSAGE(written.error().message.find("127.0.0.1:") != std::string::npos, written.error().message);
   CHECK(get({"k"}).error().code == Code::unavailable);
-  CHECK(net::Loop::now() - start < std::chrono::milliseconds{1500});
+  CHECK(stopwatch.elapsed() < std::chrono::milliseconds{1500});
 }
 
 TEST_CASE_FIXTURE(Impatient, "a commit that is never answered has an unknown outcome, a read has not") {

@@ -5,6 +5,7 @@
 
 #include "fake_server.hpp"
 #include "proto/meta_keys.hpp"
+#include "unit/support/stopwatch.hpp"
 
 using namespace ddb;
 using namespace ddb::client;
@@ -197,9 +198,9 @@ TEST_CASE("who is known to be silent is not asked again while the others elect")
   constexpr Duration election_time = std::chrono::milliseconds{300};
   net::Timer election{loop};
   election.after(election_time, [&] { group.leader = 2; });
-  const Instant start = net::Loop::now();
+  const ddb::test::Stopwatch stopwatch;
   CHECK(timestamp());
-  CHECK(net::Loop::now() - start < election_time + std::chrono::milliseconds{400});
+  CHECK(stopwatch.elapsed() < election_time + std::chrono::milliseconds{400});
 }
 
 TEST_CASE("Z1: a client learns who the members are, and hears of changes: what it was started with is a first hint") {
@@ -234,9 +235,9 @@ TEST_CASE("nobody reachable: unavailable within the timeout, every address named
   group.members[0]->stop();
   group.members[1]->answer = [](const FakeOracle::Call&) { return std::nullopt; };
   OracleClient client{loop, identity, options};
-  const Instant start = net::Loop::now();
+  const ddb::test::Stopwatch stopwatch;
   const auto result = get<Timestamp>(loop, [&](auto done) { client.timestamp(std::move(done)); });
-  CHECK(net::Loop::now() - start < std::chrono::milliseconds{600});
+  CHECK(stopwatch.elapsed() < std::chrono::milliseconds{600});
   REQUIRE(!result);
   CHECK(result.error().code == Code::unavailable);
   for (const auto& address : options.addresses)

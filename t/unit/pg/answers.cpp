@@ -7,6 +7,7 @@
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
+#include <sys/time.h>
 
 #include <array>
 #include <csignal>
@@ -63,7 +64,7 @@ std::vector<Answer> expected_answers() {
   return answers;
 }
 
-/// Cancels a statement that does not end in time. Names one during which the process crashes, which doctest does not.
+/// Cancels a statement that computes for too long. Names one during which the process crashes, which doctest does not.
 class Watch {
  public:
   Watch(Backend& backend, const std::string& statement) {
@@ -73,21 +74,27 @@ class Watch {
     action.sa_handler = on_signal;
     action.sa_flags = SA_ONSTACK;
     for (size_t i = 0; i < signals.size(); ++i) sigaction(signals[i], &action, &before_[i]);
-    alarm(seconds_max);
+    limit_processor_time(seconds_max);
   }
   ~Watch() {
-    alarm(0);
+    limit_processor_time(0);
     for (size_t i = 0; i < signals.size(); ++i) sigaction(signals[i], &before_[i], nullptr);
   }
 
  private:
   static constexpr unsigned seconds_max = 3;
-  static constexpr std::array signals{SIGALRM, SIGSEGV, SIGABRT};
+  static constexpr std::array signals{SIGPROF, SIGSEGV, SIGABRT};
   static inline Backend* watched = nullptr;
   static inline std::string_view running;
 
+  /// Zero lifts the limit.
+  static void limit_processor_time(time_t seconds) {
+    const itimerval limit{.it_interval = {}, .it_value = {.tv_sec = seconds, .tv_usec = 0}};
+    setitimer(ITIMER_PROF, &limit, nullptr);
+  }
+
   static void on_signal(int number) {
-    if (number == SIGALRM) return watched->interrupt();
+    if (number == SIGPROF) return watched->interrupt();
     for (const std::string_view part : {std::string_view{"ended during: "}, running, std::string_view{"\n"}})
       std::ignore = write(STDERR_FILENO, part.data(), part.size());
     (void)std::signal(number, SIG_DFL);

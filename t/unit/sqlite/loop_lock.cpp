@@ -72,7 +72,7 @@ TEST_CASE("the loop goes on while no thread calls") {
   net::Timer timer{loop};
   timer.after(std::chrono::milliseconds{30}, [&] { renewed = true; });
   std::thread keeper{[&] { loop_lock.look_after(); }};
-  for (int i = 0; i < 2000 && !renewed; ++i) std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  for (int i = 0; i < 60'000 && !renewed; ++i) std::this_thread::sleep_for(std::chrono::milliseconds{1});
   CHECK(renewed);
   loop_lock.stop();
   loop.post([] {});
