@@ -2,6 +2,7 @@
 // transactions are as honest as the real ones. Counts requests.
 #pragma once
 
+#include <cstring>
 #include <deque>
 #include <functional>
 #include <map>
@@ -91,14 +92,22 @@ class MemoryKv final : public env::Kv {
   std::vector<env::KeyValue> all(const env::KeySpan& span = {}) const {
     const std::lock_guard lock{mutex_};
     std::vector<env::KeyValue> rows;
-    for (auto at = data_.lower_bound(span.start); at != end_of(span); ++at)
+    for (auto at = data_.lower_bound(span.start), end = end_of(span); at != end; ++at)
       if (const Bytes* value = visible(at->second, Timestamp{clock_})) rows.push_back({at->first, *value});
     return rows;
   }
 
  private:
   using Versions = std::vector<std::pair<Timestamp, std::optional<Bytes>>>;  // oldest first
-  using Data = std::map<Bytes, Versions, std::less<>>;
+  /// Tests are compiled without optimization, where std::less takes two dozen calls for two strings.
+  struct KeyOrder {
+    bool operator()(const Bytes& a, const Bytes& b) const {
+      const size_t a_size = a.size(), b_size = b.size();
+      const int order = std::memcmp(a.data(), b.data(), a_size < b_size ? a_size : b_size);
+      return order < 0 || (order == 0 && a_size < b_size);
+    }
+  };
+  using Data = std::map<Bytes, Versions, KeyOrder>;
 
   class Txn : public env::KvTxn {
    public:
@@ -173,7 +182,10 @@ class MemoryKv final : public env::Kv {
     }
     ~Txn() override {
       const std::lock_guard lock{kv_.mutex_};
-      for (auto& [key, held] : kv_.locked_) held.erase(this);
+      for (auto at = kv_.locked_.begin(); at != kv_.locked_.end();) {
+        at->second.erase(this);
+        at = at->second.empty() ? kv_.locked_.erase(at) : std::next(at);
+      }
     }
 
     Result<std::optional<Bytes>> get_now(const Bytes& key) override {
@@ -364,7 +376,8 @@ class MemoryKv final : public env::Kv {
     return data_.lower_bound(std::max(span.end, span.start));
   }
   bool newer_than(const env::KeySpan& span, Timestamp at) const {
-    for (auto row = data_.lower_bound(span.start); row != end_of(span); ++row)
+    if (at >= Timestamp{clock_}) return false;
+    for (auto row = data_.lower_bound(span.start), end = end_of(span); row != end; ++row)
       if (!row->second.empty() && row->second.back().first > at && codec::is_of_member(row->first, span.member)) return true;
     return false;
   }
@@ -427,7 +440,7 @@ class MemoryKv final : public env::Kv {
 
   mutable std::mutex mutex_;
   Data data_;
-  std::map<Bytes, std::map<const env::KvTxn*, env::LockMode>> locked_;
+  std::map<Bytes, std::map<const env::KvTxn*, env::LockMode>, KeyOrder> locked_;
   uint64_t clock_ = 1;
   Counters counters_;
 };
