@@ -20,7 +20,7 @@ check_tests() {
 }
 
 test_expect_success 'a fault in a body is noticed, at its line' '
-	printf "test_set_up \047title\047 \047%b\047\n" true "\n\ttest a == b\n" >planted && check_tests planted &&
+	printf "test_set_up \047title\047 \047%b\047\n" true "\n\t[ a == b ]\n" >planted && check_tests planted &&
 	perl -i "$top/t/lib/unquote.pl" planted && test_expect_code 1 check_tests planted >found && grep "^planted:3:.*==" found
 '
 
