@@ -7,6 +7,7 @@
 #include "pg/type/time_pattern.hpp"
 #include "pg/type/written_time.hpp"
 #include "unit/pg/talk.hpp"
+#include "unit/support/setting.hpp"
 
 using namespace ddb::pg;
 
@@ -69,7 +70,7 @@ TEST_CASE("no text makes the readers of times and patterns fail otherwise than w
   constexpr uint32_t seed = 20240105;
   std::mt19937 random{seed};
   constexpr std::string_view letters = "0123456789:-/. +TJanpmbcYyMDdHh249SsFMG,0V\"\\EPRLIWQ";
-  for (int i = 0; i < 20'000; ++i) {
+  for (uint64_t left = ddb::test::test_size(5000, 20'000); left > 0; --left) {
     std::string text;
     std::string format;
     for (auto size = random() % 16; size > 0; --size) text += letters[random() % letters.size()];

@@ -1,4 +1,5 @@
 // Hours of a cluster that looks after itself, under loads that people know.
+#include "unit/support/setting.hpp"
 #include "upkeep_model.hpp"
 
 using namespace ddb;
@@ -8,7 +9,7 @@ using std::chrono::minutes;
 using test::ModelCluster;
 
 TEST_CASE("steady load with figures wrong by up to a factor of two: quiet after the first hour (U9)") {
-  for (const uint64_t seed : {1, 2, 3}) {
+  for (uint64_t seed = 1; seed <= ddb::test::test_size(1, 3); ++seed) {
     ModelCluster cluster{4};
     cluster.seed = seed;
     cluster.noise = 2;

@@ -13,6 +13,7 @@
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/sides.hpp"
 #include "unit/sql/database.hpp"
+#include "unit/support/setting.hpp"
 
 using namespace ddb;
 using test::run;
@@ -203,7 +204,7 @@ TEST_CASE("SC9: random statements on lagging gateways, through both schemas and 
                             {text, text, " WITHOUT ROWID", ""},
                             {number, text},
                             {text, number}};
-  for (uint64_t seed = 1; seed <= 80; ++seed) {
+  for (uint64_t seed = 1; seed <= ddb::test::test_size(24, 80); ++seed) {
     CAPTURE(seed);
     const Change& change = changes[seed % std::size(changes)];
     BothSides world{seed, change};

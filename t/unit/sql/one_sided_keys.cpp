@@ -14,6 +14,7 @@
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/sides.hpp"
 #include "unit/sql/database.hpp"
+#include "unit/support/setting.hpp"
 
 using namespace ddb;
 using test::run;
@@ -252,6 +253,7 @@ TEST_CASE(
     }
     unfit += library.unfit;
     refused += library.refused;
+    if (seed >= ddb::test::test_size(12, 40) && unfit > 5 && refused > 100) break;
   }
   CHECK(unfit > 5);
   CHECK(refused > 100);
