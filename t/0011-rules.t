@@ -66,7 +66,7 @@ matches_a_line() {
 	grep -qx -e "$(printf '%s\n' "$1" | sed 's/\\//g; s/[].^$[]/\\&/g; s/?/./g; s/[*]/.*/g')" "$2"
 }
 
-# A mutant that no test is there for would go unnoticed wherever mutants are not built (t/0013-mutants.t).
+# Finds a renamed case without a build; t/0013-mutants.t runs them.
 test_expect_success 'the tests that notice dropped rules are there' '
 	while read -r rule by layer name; do
 		[ "$by" = unit ] || continue

@@ -41,7 +41,7 @@ struct Desk : keeper::Cluster {
 /// Three nodes with one range that is too large. It refuses every split, and records what a successor would know at that moment.
 struct OversizedRange final : Desk {
   explicit OversizedRange(test::MemoryMeta& shared) : Desk{shared, "first"} {
-    model.add_keys(200, 1, 1'000'000);
+    model.add_keys(200, 1, policy::Thresholds{}.split_bytes / 150);
     for (int step = 0; step < 10; ++step) model.pass();
     for (const proto::NodeInfo& node : model.nodes)
       REQUIRE(store.txn({}, {{proto::node_prefix + proto::meta_id(node.node.value), codec::encode(node), {}, {}}}));
@@ -55,6 +55,17 @@ struct OversizedRange final : Desk {
       proto::CutsReply cuts;
       for (const auto& key : model.keys) cuts.keys.push_back(key.name);
       answers.emplace_back(proto::AdminReply{cuts});
+    } else if (std::holds_alternative<proto::NodeStatusRequest>(request)) {
+      const auto& range = model.ranges.front();
+      for (const proto::ReplicaInfo& replica : range.descriptor.replicas) {
+        proto::NodeStatusReply status;
+        status.store = replica.store;
+        proto::ReplicaStatus& own = status.replicas.emplace_back();
+        own.descriptor = range.descriptor;
+        own.replica = replica.id;
+        own.leader = range.leader;
+        answers.emplace_back(proto::AdminReply{status});
+      }
     } else {
       const policy::Figures figures = model.figures();
       for (const auto& said : figures.said) answers.emplace_back(proto::AdminReply{said});
