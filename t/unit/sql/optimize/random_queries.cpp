@@ -183,7 +183,8 @@ class PlannedBesideStock {
 
 TEST_CASE("optimizer: random queries give SQLite's answers, whatever the mechanisms and statistics are (BI5)") {
   const uint64_t first = setting("DDB_SEED", 1);
-  for (uint64_t seed = first; seed < first + setting("DDB_PLAN_SEEDS", 2 * sql::mechanism_names.size()); ++seed) {
+  for (uint64_t seed = first; seed < first + setting("DDB_PLAN_SEEDS", ddb::test::test_size(1, 2) * sql::mechanism_names.size());
+       ++seed) {
     CAPTURE(seed);
     PlannedBesideStock both{seed};
     for (int i = 0; i < 60; ++i) both.compare("%Q", 3);
