@@ -1,5 +1,7 @@
 #include "server/first_writes.hpp"
 
+#include <algorithm>
+
 #include "codec/archive.hpp"
 #include "proto/range.hpp"
 #include "server/store_host.hpp"
@@ -36,7 +38,9 @@ bool FirstWrites::hold(replica::RequestToken from, proto::ClientRequest& request
 
 void FirstWrites::poll() {
   const Instant now = net::Loop::now();
-  if (host_.core().is_collecting() || host_.core().has_unflushed()) freed_by_ = now + freeing_time;
+  // Freeing what was collected takes flushes and measurements, for an unknown time.
+  if (host_.core().is_collecting()) freed_by_ = deadline_;
+  if (host_.core().has_unflushed()) freed_by_ = std::max(freed_by_, now + freeing_time);
   if (host_.is_short_of_space() && now < deadline_ && now < freed_by_) {
     // One look is not enough: only leaders know of garbage, and a range may have none yet.
     host_.feed([](replica::Store& core, Instant) { core.collect_soon(); });
