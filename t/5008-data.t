@@ -100,7 +100,7 @@ test_expect_success 'ddb-up goes on from it, and it from ddb-up' '
 
 test_expect_success 'what cannot be a database says so' '
 	test_expect_code 64 ddb-route -d "" -c "SELECT 1" 2>err && test_expect_code 64 ddb-route -d db -o 127.0.0.1:1 -c "SELECT 1" 2>err &&
-	: >file && test_expect_code 73 ddb-route -d file -c "SELECT 1" 2>err && grep "cannot create.*it is a file.*sqlite3 FILE .dump" err &&
+	: >file && test_expect_code 73 ddb-route -d file -c "SELECT 1" 2>err && grep "cannot create.*it is a file.*ddb-route import" err &&
 	mkdir three && echo "3 3 1 7100" >three/cluster && test_expect_code 77 ddb-route -d three -c "SELECT 1" 2>err && grep "ddb-up" err &&
 	for part in db/node-1 db/node-1/data db/oracle-1/data; do test_expect_code 77 ddb-route -d $part -c "SELECT 1" 2>err && grep "one server" err && test ! -e $part/oracle-1 || return 1; done &&
 	mkdir taken && echo mine >taken/lock && test_expect_code 77 ddb-route -d taken -c "SELECT 1" 2>err && grep "a file named lock" err && test "$(cat taken/lock)" = mine &&

@@ -57,7 +57,7 @@ test_expect_success 'a node is gone: three replicas of everything on the others'
 '
 
 test_expect_success 'why tells of each job, and of a range that is not there' '
-	ddb-split why 1 --tsv >"why" && cat why && cut -f 1 why | paste -sd " " >jobs && grep "^job repair place room drain size load readers apart balance merge" jobs &&
+	ddb-split why 1 --tsv >"why" && cat why && cut -f 1 why | paste -sd " " >"jobs" && grep "^job repair place room drain size load readers apart balance merge" jobs &&
 	test_expect_code 1 ddb-split why 99999 2>err && grep "no node that answers has a replica of range 99999" err
 '
 
