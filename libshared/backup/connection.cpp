@@ -37,7 +37,8 @@ Result<void> Connection::run(const std::function<Result<void>()>& job) {
     done = reached ? job() : reached;
   });
   client_.loop().run_until([&] { return done.has_value() && fibers_.count() == 0; });
-  return done.value_or(fail(Code::unknown_outcome, "the program is stopping"));
+  if (!done) return fail(Code::unknown_outcome, "the program is stopping");
+  return std::move(*done);
 }
 
 /// A program that was started with its cluster may have been greeted before that had an id. Its backups and cursors would

@@ -2,6 +2,18 @@
 
 namespace ddb {
 
+Error::Error(Code kind, std::string what, std::string remedy, std::string for_programs)
+    : code{kind}, message{std::move(what)}, hint{std::move(remedy)}, detail{std::move(for_programs)} {}
+Error::Error(const Error&) = default;
+Error::Error(Error&&) noexcept = default;
+Error& Error::operator=(const Error&) = default;
+Error& Error::operator=(Error&&) noexcept = default;
+Error::~Error() = default;
+
+std::unexpected<Error> fail(Code code, std::string message, std::string hint, std::string detail) {
+  return std::unexpected(Error{code, std::move(message), std::move(hint), std::move(detail)});
+}
+
 const char* name_of(Code code) {
   switch (code) {
     case Code::failed: return "failed";

@@ -43,6 +43,15 @@ struct Error {
   std::string hint;     // what to do about it; may be empty
   std::string detail;   // for programs: a key, an address; may be empty
 
+  // Out of line: every use of a Result would otherwise contain the code of three strings.
+  Error() = default;
+  Error(Code kind, std::string what, std::string remedy = {}, std::string for_programs = {});
+  Error(const Error&);
+  Error(Error&&) noexcept;
+  Error& operator=(const Error&);
+  Error& operator=(Error&&) noexcept;
+  ~Error();
+
   bool operator==(const Error&) const = default;
   static constexpr auto fields() { return FieldList<&Error::code, &Error::message, &Error::hint, &Error::detail>{}; }
 };
@@ -53,10 +62,6 @@ std::string to_string(const Error& error);
 template <class T = void>
 using Result = std::expected<T, Error>;
 
-inline std::unexpected<Error> fail(Code code, std::string message, std::string hint = {},
-                                   std::string detail = {}) {
-  return std::unexpected(
-      Error{code, std::move(message), std::move(hint), std::move(detail)});
-}
+[[gnu::cold]] std::unexpected<Error> fail(Code code, std::string message, std::string hint = {}, std::string detail = {});
 
 }  // namespace ddb

@@ -60,7 +60,8 @@ Result<void> Gateway::run(std::function<Result<void>()> body) {
   std::optional<Result<void>> done;
   fibers_.spawn([&] { done = body(); });
   loop_.run_until([&] { return done.has_value(); });
-  return done.value_or(fail(Code::unknown_outcome, "the program is stopping"));
+  if (!done) return fail(Code::unknown_outcome, "the program is stopping");
+  return std::move(*done);
 }
 
 sql::CatalogOptions Gateway::catalog_options() {

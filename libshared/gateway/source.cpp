@@ -89,7 +89,8 @@ Result<void> Source::run(net::Loop& loop, std::function<Result<void>()> body) {
   std::optional<Result<void>> done;
   fibers().spawn([&] { done = body(); });
   loop.run_until([&] { return done.has_value(); });
-  return done.value_or(fail(Code::unknown_outcome, "the program is stopping"));
+  if (!done) return fail(Code::unknown_outcome, "the program is stopping");
+  return std::move(*done);
 }
 
 std::unique_ptr<Source> own_gateway(net::Loop& loop, const client::ClusterOptions& options) {

@@ -17,7 +17,7 @@ using sql::SqlResult;
 std::string_view sqlstate_of(std::string_view message);
 
 /// `sqlstate` from PostgreSQL's appendix A.
-inline std::unexpected<SqlError> refuse(std::string sqlstate, std::string message, std::string hint = {}) {
+[[gnu::cold]] inline std::unexpected<SqlError> refuse(std::string sqlstate, std::string message, std::string hint = {}) {
   return std::unexpected(SqlError{{Code::failed, std::move(message), std::move(hint), {}}, std::move(sqlstate), std::nullopt});
 }
 

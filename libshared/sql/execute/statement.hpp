@@ -41,7 +41,7 @@ struct Outcome {
 /// The result of a statement that has changed and returned no rows.
 inline StatementResult result_of(const ParsedStatement& s) { return {.kind = s.head.kind, .tag = s.head.tag}; }
 
-inline std::unexpected<SqlError> refuse(std::string message, Code code = Code::failed) {
+[[gnu::cold]] inline std::unexpected<SqlError> refuse(std::string message, Code code = Code::failed) {
   return std::unexpected(to_sql_error({code, std::move(message), {}, {}}));
 }
 

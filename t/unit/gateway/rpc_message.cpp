@@ -230,7 +230,7 @@ TEST_CASE("a reply has a limit, and says how to stay below it") {
 }
 
 TEST_CASE("an error tells what, where and what to do") {
-  const Bytes bytes = encode_error(3, {.error = {.code = Code::conflict, .message = "m", .hint = "h", .detail = {}},
+  const Bytes bytes = encode_error(3, {.error = {Code::conflict, "m", "h"},
                                        .sqlstate = "40001",
                                        .position = sql::Position{4, 1, 5}});
   auto in = codec::Unpacker::parse(bytes);
