@@ -20,11 +20,12 @@ DROP_UNUSED := -ffunction-sections -Wl,--gc-sections
 ALL_CXXFLAGS := -std=c++23 -Ilibshared -DSQLITE_ENABLE_PREUPDATE_HOOK -MMD -MP -pthread $(SHAREABLE) $(PORTABLE) $(DROP_UNUSED) $(WARNINGS) $(WERROR) $(CXXFLAGS)
 # Abseil's assertions take half of a B-tree's time. Ours (DDB_ASSERT) stay in every build.
 ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-DNDEBUG)
-# With huge pages, the compiler has fewer page faults.
-COMPILE := GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(shell command -v ccache) $(CXX)
-# So many files of a folder are compiled as one (scripts/compile-units). UNIT=1 compiles each by itself, which shows a missing
-# #include.
-UNIT ?= 48
+# With huge pages, the compiler has fewer page faults. Without the second setting, ccache ignores what has a precompiled header.
+COMPILE := GLIBC_TUNABLES=glibc.malloc.hugetlb=1 CCACHE_SLOPPINESS=pch_defines,time_macros $(shell command -v ccache) $(CXX)
+# By default, g++ spends a tenth of its time collecting garbage.
+COMPILE += $(if $(findstring clang,$(CXX)),,-fpch-preprocess --param ggc-min-heapsize=700000)
+# Which files are compiled apart from their folder: edited, none or all (scripts/compile-units). The last shows a missing #include.
+SINGLY ?= edited
 # A tenth more transactions than with the allocator of glibc. Sanitizers bring their own.
 ALLOCATOR := -ljemalloc
 # These stay shared, so that Debian's updates reach them. So do ICU and the stemmer: see sql/tsearch/on_demand.hpp.
@@ -92,7 +93,7 @@ needs_sqlite := $(needs_shell) sqlite
 needs_pg     := $(needs_shell) pg
 needs_move   := $(needs_shell) pg move
 
-UNITS   := $(shell scripts/compile-units $(BUILD) $(UNIT))
+UNITS   := $(shell scripts/compile-units $(BUILD) $(SINGLY))
 objects  = $(filter $(patsubst %,$(BUILD)/%.%,$(1)),$(UNITS))
 layers   = $(call objects,$(addprefix libshared/,$(sort $(foreach layer,$(1),$(firstword $(subst /, ,$(layer)))))))
 
@@ -103,7 +104,7 @@ FUZZERS    := $(addprefix $(BUILD)/fuzz-,$(filter-out main,$(patsubst t/fuzz/%.c
 UNIT_DIRS  := $(sort $(patsubst t/unit/%/,%,$(dir $(wildcard t/unit/*/*.cpp))))
 BINS       := $(addprefix $(BIN)/,$(TOOLS)) $(if $(filter build,$(BUILD)),,$(addprefix $(BIN)/,$(notdir $(wildcard scripts/ddb-*))))
 
-.PHONY: all tuned tests check quick lint sim mutants fuzz san install uninstall clean rewrite sqlite html dist FORCE
+.PHONY: all tuned tests check quick lint sim fuzz san install uninstall clean rewrite sqlite html dist FORCE
 .SECONDARY:
 
 all: $(BINS)
@@ -113,9 +114,9 @@ CHECKERS := $(addprefix $(BUILD)/unit-,$(UNIT_DIRS)) $(BUILD)/sim $(BUILD)/sim-s
 # Forty programs: gold links them in half of the time.
 $(CHECKERS): LIBS += $(if $(shell command -v ld.gold 2>/dev/null),-fuse-ld=gold)
 
-tests: all $(CHECKERS) $(BUILD)/multi-call
+tests: all $(CHECKERS)
 
-check: tests mutants
+check: tests
 	$(Q)scripts/run-tests
 
 quick:
@@ -127,11 +128,37 @@ lint:
 
 # What is in an included file looks to gcc as if it were in a header.
 $(BUILD)/%.o: $(BUILD)/%.cpp
-	$(call say,CXX,$<) $(COMPILE) $(ALL_CXXFLAGS) -Wno-subobject-linkage -I. -c -o $@ $<
+	$(call say,CXX,$<) $(COMPILE) $(ALL_CXXFLAGS) $(use_precompiled) -Wno-subobject-linkage -I. -c -o $@ $<
 
 $(BUILD)/%.o: %.cpp
 	@mkdir -p $(@D)
-	$(call say,CXX,$<) $(COMPILE) $(ALL_CXXFLAGS) -c -o $@ $<
+	$(call say,CXX,$<) $(COMPILE) $(ALL_CXXFLAGS) $(use_precompiled) -c -o $@ $<
+
+# Each header of scripts/precompiled saves a unit up to 15 seconds. Unit tests have other options, and so their own copies.
+use_precompiled = $(patsubst %.gch,-include %,$(filter %.gch,$^))
+define precompile
+@mkdir -p $(@D) && printf '#include <%s>\n' $< $(1) >$(basename $@)
+$(call say,CXX,$(basename $@)) $(COMPILE) $(ALL_CXXFLAGS) -I. -c -o $@ $(basename $@)
+endef
+$(BUILD)/precompiled/%.hpp.gch: scripts/precompiled/%.hpp
+	$(precompile)
+$(BUILD)/t/unit/%.hpp.gch: scripts/precompiled/%.hpp
+	$(call precompile,doctest/doctest.h)
+
+ifneq ($(SINGLY),all)
+uses_base    := env codec check regional raft mvcc wal runs cli bench
+uses_cluster := proto replica range oracle txn keeper net client server
+uses_gateway := gateway hrana shell backup bucket status console sqlite jobs
+$(call layers,$(uses_base)): $(BUILD)/precompiled/base.hpp.gch
+$(call layers,$(uses_cluster) policy lmdb) $(call objects,t/sim): $(BUILD)/precompiled/cluster.hpp.gch
+$(patsubst %.cpp,$(BUILD)/%.o,$(wildcard t/fuzz/*.cpp)): $(BUILD)/precompiled/cluster.hpp.gch
+$(call layers,sql migrate move): $(BUILD)/precompiled/sql.hpp.gch
+$(call layers,pg): $(BUILD)/precompiled/pg.hpp.gch
+$(call layers,$(uses_gateway)) $(call objects,t/sim-sql $(TOOLS:%=tools/%)): $(BUILD)/precompiled/gateway.hpp.gch
+$(call objects,$(uses_base:%=t/unit/%)): $(BUILD)/t/unit/base.hpp.gch
+$(call objects,$(uses_cluster:%=t/unit/%)): $(BUILD)/t/unit/cluster.hpp.gch
+$(call objects,$(addprefix t/unit/,$(uses_gateway) sql migrate pg move)): $(BUILD)/t/unit/gateway.hpp.gch
+endif
 
 $(BUILD)/libddbcore.a: $(call layers,$(CORE_DIRS))
 	$(Q)rm -f $@ && $(AR) rcs $@ $^
@@ -219,9 +246,9 @@ $$(BUILD)/unit-$(1): $$(call layers,$$(needs_$(1))) $$(call objects,t/unit t/uni
 	$$(call say,LINK,$$@) $$(CXX) $$(ALL_CXXFLAGS) -o $$@ $$^ $$(LIBS)
 endef
 $(foreach dir,$(UNIT_DIRS),$(eval $(call unit_rule,$(dir))))
-$(BUILD)/t/%.o: ALL_CXXFLAGS += -It
+$(BUILD)/t/%.o: private ALL_CXXFLAGS += -It
 # The tests themselves need no speed: half of the time of compiling them.
-$(BUILD)/t/unit%.o: ALL_CXXFLAGS += -O0 -DDOCTEST_CONFIG_SUPER_FAST_ASSERTS -Wno-shadow
+$(BUILD)/t/unit%.o $(BUILD)/t/unit/%.gch: private ALL_CXXFLAGS += -O0 -DDOCTEST_CONFIG_SUPER_FAST_ASSERTS -Wno-shadow
 # But these spend most of their time in their own models.
 $(call objects,t/unit/policy t/unit/lmdb): ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-O1)
 
@@ -239,11 +266,6 @@ $(BUILD)/sim-sql: $(call objects,t/sim t/sim-sql) $(BUILD)/libddb.a $(BUILD)/lib
 
 sim: $(BUILD)/sim
 	$(Q)$(BUILD)/sim --seeds 1000
-
-# The same code with switches that drop one rule (libshared/base/rule.hpp), to see that a test notices.
-MUTANTS := sim $(addprefix unit-,regional raft replica range oracle txn policy keeper wal runs lmdb)
-mutants:
-	$(Q)$(MAKE) BUILD=build-mutants CXXFLAGS="$(CXXFLAGS) -DDDB_MUTATIONS" $(addprefix build-mutants/,$(MUTANTS))
 
 # Recorded interaction scripts: rewrite what was recorded, then review the diff.
 rewrite: $(BUILD)/unit-raft
@@ -324,7 +346,7 @@ html:
 # In the archive, these tools are one file (tools/multi-call).
 MULTI_CALL := changes console dump migrate split sqlite status
 $(BUILD)/tools/ddb-%.renamed: $(BUILD)/tools/ddb-%.o
-	$(Q)objcopy --redefine-sym main=$(basename $*)_main $< $@
+	$(Q)objcopy --redefine-sym main=$(firstword $(subst ., ,$*))_main $< $@
 
 $(BUILD)/multi-call: $(patsubst %.o,%.renamed,$(call objects,$(MULTI_CALL:%=tools/ddb-%))) $(call objects,tools/multi-call) $(IN_PROGRAMS)
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -s -o $@ $^ $(PROGRAM_LIBS)

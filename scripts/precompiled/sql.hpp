@@ -1,0 +1,10 @@
+// Precompiled for the SQL engine.
+#include "base.hpp"
+#include "codec/row.hpp"
+#include "sql/catalog/catalog.hpp"
+#include "sql/catalog/databases.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/row/counterpart.hpp"
+#include "sql/row/spans.hpp"
+#include "sql/row/write_buffer.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
