@@ -103,9 +103,9 @@ bool OpenQueries::move_aside(OpenQuery& query) {
 }
 
 void OpenQueries::end_all() {
-  const sql::SqlError ending = sql::to_sql_error({Code::refused, "the program is ending", {}, {}});
+  const sql::SqlError refusal = sql::to_sql_error({Code::refused, "the program is ending", {}, {}});
   if (waiting_) moved_.push_back(std::exchange(waiting_, nullptr));
-  for (const auto& query : std::exchange(moved_, {})) query->fail(ending);
+  for (const auto& query : std::exchange(moved_, {})) query->fail(refusal);
 }
 
 }  // namespace ddb::sqlite

@@ -11,6 +11,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/depend/unbound.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/routine.hpp"

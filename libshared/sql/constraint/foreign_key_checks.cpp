@@ -582,7 +582,8 @@ Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newe
     set = cascade_list(key, [&](size_t place) { return fmt::format("?{}", key.child_columns.size() + place + 1); });
   }
   std::string spared;
-  for (const auto& row : newer_children(newer, {gone.key, folded(key, views(gone.before))})) {
+  const Demand parent{gone.key, folded(key, views(gone.before))};
+  for (const auto& row : newer_children(newer, parent)) {
     std::string marks;
     for (const Value& value : row) {
       parameters.push_back(codec::to_view(value));
