@@ -105,6 +105,7 @@ class Machine final : public replica::Machine {
   proto::OracleReply redirect() const;
   proto::OracleReply status() const;
   Watches::Tell tell();
+  using replica::Machine::tell;
 
   // Requests.
   Result<void> check_request(const proto::OracleRequest& request) const;
