@@ -30,8 +30,10 @@ SINGLY ?= edited
 ALLOCATOR := -ljemalloc
 # These stay shared, so that Debian's updates reach them. So do ICU and the stemmer: see sql/tsearch/on_demand.hpp.
 SHARED_LIBS := -lsqlite3 -lssl -lcrypto -lisal
+# Only later releases of Abseil have this library.
+ABSL_STRING_VIEW := $(if $(filter /%,$(shell $(CXX) -print-file-name=libabsl_string_view.so)),string_view)
 SMALL_LIBS  := -llmdb -luring -lboost_context -lpg_query -ledit -ltinfo -lmd -lbsd -lmd -lz -lzstd -lsodium \
-  $(addprefix -labsl_,time time_zone civil_time strings strings_internal int128 throw_delegate base spinlock_wait raw_logging_internal)
+  $(addprefix -labsl_,time time_zone civil_time strings strings_internal $(ABSL_STRING_VIEW) int128 throw_delegate base spinlock_wait raw_logging_internal)
 LIBS := -Wl,--as-needed $(ALLOCATOR) $(SHARED_LIBS) $(SMALL_LIBS) -lfmt
 # Programs contain the others, because loading twenty libraries takes longer than a statement. Sanitizers need the shared libstdc++,
 # and other systems than Debian have few static libraries.
