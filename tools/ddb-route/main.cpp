@@ -189,7 +189,7 @@ int main(int argc, char** argv) {
       .option("-t,--timeout", where.timeout, "timeout of a request to the cluster")
       .option("file", import.file, "file to import, which may be compressed by gzip or zstd; -: the standard input")
       .required()
-      .option("table", import.tables, "table for the rows; for a SQLite database: import only these tables")
+      .option("tables", import.tables, "table for the rows; for a SQLite database: import only these tables")
       .action([&](cli::Context& context) {
         return with_source(context, where, true, [&](const Workplace& at) { return route::import(context, at, import); });
       });
@@ -204,7 +204,7 @@ int main(int argc, char** argv) {
       .option("--database", expire.database, "only this database; default: all, or the main one if tables are named")
       .flag("-q,--quiet", expire.quiet, "print nothing but failures")
       .option("-t,--timeout", where.timeout, "timeout of a request to the cluster")
-      .option("table", expire.tables, "only these tables")
+      .option("tables", expire.tables, "only these tables")
       .action([&](cli::Context& context) -> Result<void> {
         if (!where.directory.empty() && !std::filesystem::is_directory(where.directory + "/oracle-1"))
           return fail(Code::not_found, "there is no database in " + where.directory);
