@@ -454,3 +454,10 @@ TEST_CASE("B5: deferred proposals are neither written nor sent until something n
     CHECK(defer() == 1);
   }
 }
+
+TEST_CASE("a follower commits no entry beyond those that an append vouches for") {
+  Member follower{2, Initial{.hard = {.term = Term{1}, .vote = {}, .commit = {}},
+                             .base = {}, .config = voters({1, 2, 3}), .entries = log_of({1, 1, 1}), .applied = {}}};
+  follower.step(1, 2, proto::AppendEntries{.prev = {LogIndex{1}, Term{1}}, .commit = LogIndex{3}, .round = 1, .entries = {}});
+  CHECK(follower.raft.commit_index() == LogIndex{1});
+}
