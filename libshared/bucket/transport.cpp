@@ -5,9 +5,11 @@
 #include <unistd.h>
 
 #include <array>
+#include <ctime>
 #include <vector>
 
 #include "base/assert.hpp"
+#include "bucket/signature.hpp"
 
 namespace ddb::bucket {
 
@@ -28,7 +30,7 @@ std::string percent_encoded(std::string_view text, std::string_view kept = "-._~
   return encoded;
 }
 
-/// libcurl 7 signs the URL as it is written, so it has the canonical form: parameters sorted and encoded, each with "=".
+/// In the canonical form that sign() needs.
 std::string url_of(const Settings& settings, const Request& request) {
   std::string url = settings.url;
   if (!request.file.empty()) url += "/" + percent_encoded(settings.prefix + request.file, "-._~/");
@@ -38,14 +40,16 @@ std::string url_of(const Settings& settings, const Request& request) {
   return url;
 }
 
-std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers_of(const Request& request, const Credentials& credentials) {
+std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers_of(const Settings& settings, const Request& request,
+                                                              const Credentials& credentials) {
+  Headers headers{{"x-amz-content-sha256", request.body != nullptr ? request.body->sha256_hex() : Payload{}.sha256_hex()}};
+  if (!credentials.token.empty()) headers["x-amz-security-token"] = credentials.token;
+  if (request.method == "PUT") headers["content-md5"] = request.body->md5_base64();  // Object Lock demands it
+  if (request.body != nullptr) headers["content-type"] = "application/octet-stream";
+  if (request.if_absent) headers["if-none-match"] = "*";
+  sign(headers, request.method, url_of(settings, request), settings.region, credentials, std::time(nullptr));
   curl_slist* list = nullptr;
-  const auto add = [&](const std::string& line) { list = curl_slist_append(list, line.c_str()); };
-  add("x-amz-content-sha256: " + (request.body != nullptr ? request.body->sha256_hex() : Payload{}.sha256_hex()));
-  if (!credentials.token.empty()) add("x-amz-security-token: " + credentials.token);
-  if (request.method == "PUT") add("Content-MD5: " + request.body->md5_base64());  // Object Lock demands it
-  if (request.body != nullptr) add("Content-Type: application/octet-stream");
-  if (request.if_absent) add("If-None-Match: *");
+  for (const auto& [name, value] : headers) list = curl_slist_append(list, fmt::format("{}: {}", name, value).c_str());
   return {list, curl_slist_free_all};
 }
 
@@ -90,7 +94,7 @@ Transport::Transport(const Settings& settings) : settings_{settings}, curl_{new_
   DDB_ASSERT(curl_ != nullptr);
 }
 
-void Transport::configure(const Request& request, const Credentials& credentials) {
+void Transport::configure(const Request& request) {
   CURL* const curl = curl_.get();
   curl_easy_setopt(curl, CURLOPT_URL, url_of(settings_, request).c_str());
   curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request.method.c_str());
@@ -98,9 +102,6 @@ void Transport::configure(const Request& request, const Credentials& credentials
   curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
   curl_easy_setopt(curl, CURLOPT_USERAGENT, "ddb-backup");
-  curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, ("aws:amz:" + settings_.region + ":s3").c_str());
-  curl_easy_setopt(curl, CURLOPT_USERNAME, credentials.id.c_str());
-  curl_easy_setopt(curl, CURLOPT_PASSWORD, credentials.secret.c_str());
   curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, connect_seconds_max);
   curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
   curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME,
@@ -119,11 +120,11 @@ std::string Transport::reply_header(const char* name) {
 
 Result<Reply> Transport::send(const Request& request, const Credentials& credentials) {
   CURL* const curl = curl_.get();
-  configure(request, credentials);
+  configure(request);
   Reply reply;
   BodyCursor cursor{request.body};
   std::array<char, CURL_ERROR_SIZE> reason{};
-  const auto headers = headers_of(request, credentials);
+  const auto headers = headers_of(settings_, request, credentials);
   curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, reason.data());
   curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, take_body);

@@ -40,7 +40,7 @@ class Transport {
   Result<Reply> send(const Request& request, const Credentials& credentials);
 
  private:
-  void configure(const Request& request, const Credentials& credentials);
+  void configure(const Request& request);
   std::string reply_header(const char* name);
 
   const Settings& settings_;
