@@ -23,8 +23,11 @@ test_set_up 'PostgreSQL and a cluster' '
 		ALTER TABLE visit ATTACH PARTITION early DEFAULT; INSERT INTO visit VALUES (1, 2025, 0)"
 '
 
+# From PostgreSQL 17 on, ATTACH adds a primary key beside an equal UNIQUE constraint, so the first two states are sound.
 test_expect_success 'MV6: a partition needs a replica identity of its own that has the key of its table' '
-	for change in "SELECT" "ALTER TABLE visit REPLICA IDENTITY FULL" "ALTER TABLE early REPLICA IDENTITY NOTHING" \
+	set -- "SELECT" "ALTER TABLE visit REPLICA IDENTITY FULL" &&
+	if holds "$pg" "count(*) = 1 FROM pg_constraint WHERE conname = \$\$early_pkey\$\$"; then set --; fi &&
+	for change in "$@" "ALTER TABLE early REPLICA IDENTITY NOTHING" \
 		"CREATE UNIQUE INDEX other ON early (n); ALTER TABLE early REPLICA IDENTITY USING INDEX other" "DROP INDEX other"; do
 		on "$pg" "$change" && refuses 77 "public.early has no replica identity" copy "$pg" "$ddb" && is_untouched || return
 	done &&
