@@ -91,9 +91,15 @@ void ChosenChange::pack_values(Edits& edits) {
 void ChosenChange::pack_table(const LoadedOnce::CommonTable& table) {
   const std::string name = quote_name(table.name);
   std::vector<std::string> cells;
-  while (cells.size() < table.width) cells.push_back(cell_at("value", cells.size()));
-  tables_.push_back({table.body, fmt::format("SELECT {} FROM json_each((SELECT {} FROM {}))", fmt::join(cells, ", "),
-                                             next_cell(0), chosen_names().table)});
+  // From SQLite 3.41 on, a column of a compound keeps its affinity only if all terms have it. A scalar subquery has that of its
+  // last term, and the value of its first.
+  while (cells.size() < table.width)
+    cells.push_back(fmt::format(R"((SELECT {} UNION ALL SELECT "${}" FROM "$typed" WHERE 0))", cell_at("value", cells.size()),
+                                cells.size() + 1));
+  tables_.push_back(
+      {table.body, fmt::format(R"("$typed"({}) AS NOT MATERIALIZED (SELECT * FROM "$body") )"
+                               R"(SELECT * FROM "$body" WHERE 0 UNION ALL SELECT {} FROM json_each((SELECT {} FROM {})))",
+                               numbered_names(table.width), fmt::join(cells, ", "), next_cell(0), chosen_names().table)});
   packs_.push_back(fmt::format(R"((WITH "$all"({0}) AS (SELECT * FROM {1}) SELECT {2}(json_group_array({2}({0}))) FROM "$all"))",
                                numbered_names(table.width), name, chosen_names().pack));
   reads_tables_ += fmt::format("AND (SELECT count(*) FROM {}) >= 0 ", name);
@@ -104,8 +110,8 @@ void ChosenChange::apply(const std::string& stage, Edits& edits) const {
   for (const auto& [span, text] : values_) edits.overwrite(s_.tokens[span.first].offset, end_of(span), text);
   // The body stays, without rows, for the names, affinities and collations of its columns.
   for (const auto& [body, rows] : tables_) {
-    edits.insert(s_.tokens[body.first].offset, "SELECT * FROM (");
-    edits.insert(end_of(body), ") WHERE 0 UNION ALL " + rows);
+    edits.insert(s_.tokens[body.first].offset, R"(WITH "$body" AS NOT MATERIALIZED ()");
+    edits.insert(end_of(body), "), " + rows);
   }
   std::vector<std::string> columns, cells;
   for (const std::string& column : key_) {
