@@ -14,7 +14,8 @@ struct ChosenRows::Module {
     const ChosenRows* chosen;
 
     static std::unique_ptr<List> connect(void* aux, const char*, std::string& declaration) {
-      declaration = "CREATE TABLE x(" + chosen_names().column + " HIDDEN)";
+      // Not HIDDEN: in a trigger, SQLite 3.54 reads the FROM of an UPDATE through a subquery.
+      declaration = "CREATE TABLE x(" + chosen_names().column + ")";
       return std::make_unique<List>(sqlite3_vtab{}, static_cast<const ChosenRows*>(aux));
     }
     static int best_index(sqlite3_index_info& info) {
