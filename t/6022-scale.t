@@ -6,7 +6,7 @@ test_seconds=900
 command -v psql >/dev/null || test_skip_all 'no psql: install postgresql-client'
 
 holds() { # WORKLOAD CONDITION, in which is["NAME"] is a column
-	awk -F '\t' -v workload="$1" '
+	cat table && awk -F '\t' -v workload="$1" '
 		NR == 1 { split($0, names) }
 		$1 == workload { for (i in names) is[names[i]] = $i; good = '"$2"' }
 		END { exit !good }' table
@@ -32,7 +32,7 @@ test_expect_success 'of two possible groups, advise prefers the one that commits
 '
 
 test_expect_success 'the benchmark runs, and leaves nothing' '
-	mkdir tmp && TMPDIR=$trash/tmp "$top/scripts/speed" --nodes 6 --only "tpcc|databases" --scale 6 --rate 6 --settle 110 --seconds 2 >table &&
+	mkdir tmp && TMPDIR=$trash/tmp "$top/scripts/speed" --nodes 6 --only "tpcc|databases" --scale 6 --rate 6 --settle 90 --overtime 240 --seconds 6 >table &&
 	cat table && test -z "$(ls tmp)"
 '
 
@@ -40,7 +40,7 @@ test_expect_success 'with a database for each tenant, no commit has two phases, 
 	holds databases "is[\"prepares\"] == 0 && is[\"ranges\"] >= 4 && is[\"requests_%\"] < 50"
 '
 
-# Nine in ten are expected, but a busy machine commits few in two seconds. Split by table, one in ten would be left.
+# Nine in ten are expected, but a busy machine commits few in six seconds. Split by table, one in ten would be left.
 test_expect_success 'in a group, most commits stay in one range' '
 	holds tpcc "is[\"one_range_%\"] >= 70 && is[\"ranges\"] >= 6 && is[\"requests_%\"] < 50"
 '

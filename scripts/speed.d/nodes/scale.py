@@ -17,6 +17,7 @@ from cpu_limit import cpu_limit
 from loads import LOADS, Load
 
 PART_LOAD = 0.7  # of the threshold: one warehouse stays below it, and two exceed it
+SPREAD_SHARE_MAX = 0.4  # of all requests, at the busiest node
 
 
 def values(counters: Counters, kind: str, key: str) -> list[float]:
@@ -57,16 +58,24 @@ class Run:
         self.start_clients(self.options.scale, f"--pause={pause_us}us")
         self.cluster.spawn("upkeep", "ddb-split", "auto", "--every=3s", "--tsv")
 
+    def calibrate(self) -> float:
+        """Sets the threshold for splits by the present load. Returns the busiest node's share of the requests."""
+        requests = values(self.cluster.count_for(min(20, self.options.settle / 2)), "node", "requests")
+        threshold = sum(requests) / min(self.options.scale, self.load.parts_max) / PART_LOAD
+        self.cluster.run("ddb-oracle", "put", "config/split_requests", str(max(1, round(threshold))))
+        return max(requests) / sum(requests) if any(requests) else 1
+
     def settle(self) -> None:
         """Upkeep arranges the ranges under a light load, with a threshold that is lower in proportion."""
         end = time.monotonic() + self.options.settle
         time.sleep(min(25, self.options.settle / 2))  # rules take effect, and caches fill
-        requests = sum(values(self.cluster.count_for(min(20, self.options.settle / 2)), "node", "requests"))
-        threshold = requests / min(self.options.scale, self.load.parts_max) / PART_LOAD
-        self.cluster.run("ddb-oracle", "put", "config/split_requests", str(max(1, round(threshold))))
+        self.calibrate()
         while time.monotonic() < end:
             self.cluster.check()
             time.sleep(0.5)
+        while time.monotonic() < end + self.options.overtime:
+            if self.calibrate() < SPREAD_SHARE_MAX and len(self.cluster.run("ddb-split", "list")) >= self.cluster.nodes:
+                break
         self.cluster.stop("upkeep")
         self.stop_clients()
         self.ranges = len(self.cluster.run("ddb-split", "list"))
@@ -178,7 +187,15 @@ def main() -> int:
     parser.add_argument("--only", default="")
     parser.add_argument("--tsv", action="store_true")
     parser.add_argument("--reports", action="store_true")
-    for name, default in {"scale": 24, "rate": 24, "settle": 240, "seconds": 5, "cpu-limit": 0, "delay": 0}.items():
+    for name, default in {
+        "scale": 24,
+        "rate": 24,
+        "settle": 240,
+        "overtime": 0,
+        "seconds": 5,
+        "cpu-limit": 0,
+        "delay": 0,
+    }.items():
         parser.add_argument(f"--{name}", type=int, default=default)
     options = parser.parse_args()
     loads, queries = [], []
