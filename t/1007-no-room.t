@@ -111,8 +111,9 @@ else
 	test_skip 'TRUNCATE of a PostgreSQL client' 'no psql'
 fi
 
+# Space returns in steps, and the write before may have taken all of the first.
 test_expect_success 'DROP TABLE, which changes a child; all replicas hold the same' '
-	sql "INSERT INTO log (id) VALUES (-1); INSERT INTO note VALUES (2, -1)" && fill 5000 &&
+	test_within 65 sql "BEGIN; INSERT INTO log (id) VALUES (-1); INSERT INTO note VALUES (2, -1); COMMIT" && fill 5000 &&
 	sql "PRAGMA foreign_keys = ON; DROP TABLE log" && test_within 65 writes 5000 && test_within 60 cluster_agree 3
 '
 
