@@ -31,7 +31,7 @@ pipe() {
 	requests=$1
 	shift
 	post /v3/pipeline "{requests: [$requests | if type == \"string\" then execute else . end]}" "$@" &&
-		baton=$(sed -n 's/.*"baton":"\([^"]*\)".*/\1/p' out) && test "$status" = 200
+		baton=$(LC_ALL=C grep -o '"baton":"[^"]*' out | cut -d '"' -f 4) && test "$status" = 200
 }
 fresh() { baton='' && pipe "$@"; }
 
@@ -43,8 +43,8 @@ gives() {
 holds() { jq -e "$@" out; }
 
 # sessions CONDITION: their ids.
-sessions() { cluster_report ddb-route sessions --json | jq "select(.protocol == \"http\" and ($1)).id"; }
-has_sessions() { test "$(sessions "$2" | wc -l)" = "$1"; }
+sessions() { cluster_report ddb-route sessions --json >all-sessions && jq "select(.protocol == \"http\" and ($1)).id" all-sessions; }
+has_sessions() { sessions "$2" >ids && test "$(wc -l <ids)" = "$1"; }
 
 test_set_up 'a cluster' 'cluster_up -n 1 -m 1 -t 3'
 
