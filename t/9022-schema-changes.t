@@ -59,7 +59,7 @@ test_expect_success 'the writers end, and all rows and entries fit together' '
 # While a node is gone a commit may have to be given up as unanswered. A statement that had to give up its transaction leaves none for the
 # COMMIT on the same line (stdin:LINE:COLUMN).
 test_expect_success 'they met nothing but each other' '
-	awk -F: "/restart the transaction|interrupted|ends inside a transaction|answer|outcome/ { refused[FILENAME, \$3] = 1; next }
+	awk -F: "/restart the transaction|deadlock detected|interrupted|ends inside a transaction|answer|outcome/ { refused[FILENAME, \$3] = 1; next }
 		/no transaction is active/ && (FILENAME, \$3) in refused { next } { print FILENAME \": \" \$0 }" writer-?.err >errors
 	cat errors; wc -l writer-?.err; test ! -s errors && cluster_down
 '

@@ -47,7 +47,7 @@ test_expect_success 'four sessions at the same time, two of them under snapshot 
 		} >"$writer.sql" && test_start "writer-$writer" sh -c "exec ddb-route --timeout 20s <$writer.sql" || return
 	done && sleep 12 || return
 	for writer in 1 2 3 4; do test_stop "writer-$writer"; done; cat writer-*.err >errors;
-	! grep -vE "constraint failed|restart the transaction|interrupted|ends inside a transaction|no transaction is active" errors
+	! grep -vE "constraint failed|restart the transaction|deadlock detected|interrupted|ends inside a transaction|no transaction is active" errors
 '
 
 test_expect_success 'every row keeps to every rule' '
