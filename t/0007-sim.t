@@ -62,6 +62,10 @@ test_expect_success 'SQL gateways lag and die while schemas change, and rows and
 	"$test_build/sim-sql" --seeds "$(seeds 60)"
 '
 
+test_expect_success 'no seed finds a violation while single links break, disks slow down and dates are false' '
+	"$test_build/sim" --gray --seeds "$(seeds 24)" && "$test_build/sim" --gray --locks --clocks --seeds "$(seeds 12)"
+'
+
 test_expect_success 'a seed replays exactly' '
 	"$test_build/sim" --seed 7 --trace >one 2>&1 &&
 	"$test_build/sim" --seed 7 --trace >two 2>&1 &&

@@ -275,7 +275,7 @@ void Client::renew_grant() {
 /// `done` gets the first.
 void Client::ask_oracle(uint32_t count, TimestampDone done) {
   const auto question = clock_->ask(count, world_.now());
-  oracle_.call(question.request, 2s, [this, clock = clock_, question, done = std::move(done)](ddb::Result<ddb::proto::OracleReply> reply) {
+  oracle_.call(question.request, world_.timeout(2s, 10s), [this, clock = clock_, question, done = std::move(done)](ddb::Result<ddb::proto::OracleReply> reply) {
     const auto* got = reply ? std::get_if<ddb::proto::TimestampReply>(&*reply) : nullptr;
     if (got == nullptr) return done(ddb::fail(ddb::Code::unavailable, "no timestamp"));
     clock->hear(question, *got, world_.now());

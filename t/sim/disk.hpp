@@ -62,6 +62,7 @@ struct Disk {
   // Faults in force.
   bool full = false;    // nothing can be written
   Instant stalled{};    // no sync ends before
+  Duration delay{};     // added to each sync
 
   /// W7: batches that a flush has made needless go, oldest first.
   void release(ddb::BatchNumber synced);

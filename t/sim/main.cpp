@@ -10,6 +10,7 @@ namespace {
 int run_one(const sim::RunOptions& options) {
   const auto result = sim::run(options);
   if (!result.violation.empty()) std::printf("seed %lu: %s\n", options.seed, result.violation.c_str());
+  if (!result.figures.empty()) std::printf("%s\n", result.figures.c_str());
   std::printf("digest %016lx\n", result.digest);
   return result.violation.empty() ? 0 : 1;
 }
@@ -67,6 +68,9 @@ int main(int argc, char** argv) {
   app.add_flag("--clocks", one.clocks, "regional clocks give timestamps, and are anywhere within their bounds");
   app.add_flag("--false-clocks", one.false_clocks, "the same outside of their bounds: order in real time is not required");
   app.add_flag("--locks", one.locks, "commits prove their row locks, and all pairs of conflicting locks meet while locks get lost");
+  app.add_flag("--gray", one.gray, "broken links, slow disks, starved processes and false dates come and go as well");
+  app.add_flag("--liveness", one.liveness, "such faults stay for good but spare a majority, and all clients must make progress");
+  app.add_option("--cell", one.cell, "run this cell of t/gray-failures.txt, such as cut:gateway:range-leader")->excludes("--liveness");
   app.add_flag("--restful", one.restful, "count it as a violation if upkeep does not come to rest");
   app.add_flag("--trace", one.trace, "tell each fault on stderr");
   CLI11_PARSE(app, argc, argv);

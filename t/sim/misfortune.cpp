@@ -1,11 +1,36 @@
 #include "misfortune.hpp"
 
+#include <fmt/format.h>
+
 #include <cstdio>
 #include <utility>
 
 namespace sim {
 
 using ddb::replica::Space;
+
+void tell_replicas(const Processes& processes) {
+  for (const auto& process : processes) {
+    if (!process->serving()) fmt::print(stderr, "{} does not serve\n", process->name());
+    for (uint64_t id = 1; process->serving() && id < 200; ++id) {
+      const auto* replica = process->core()->replica(ddb::RangeId{id});
+      if (replica == nullptr) continue;
+      const auto& raft = replica->raft();
+      std::string members;
+      for (const auto& member : replica->descriptor().replicas) {
+        members += fmt::format(" {}@{:x}:{}", member.id.value, member.store.value >> 48, static_cast<int>(member.role));
+      }
+      for (const auto& other : raft.progress()) {
+        if (other.match != raft.last().index) members += fmt::format(" ({} match {} next {}{})", other.id.value, other.match.value, other.next.value, other.snapshot ? " snapshot" : "");
+      }
+      fmt::print(stderr, "{} ({:x}) range {}: replica {} leader {} term {} commit {} applied {} last {} epoch {}.{}{}{}{} [{}..{})\n", process->name(),
+                 process->store().value >> 48, id, replica->id().value, raft.leader().value, raft.term().value, raft.commit_index().value,
+                 raft.applied_index().value, raft.last().index.value, replica->descriptor().epoch.conf, replica->descriptor().epoch.split,
+                 members, replica->quiesced() ? " quiet" : "", replica->installing() ? " installing" : "", replica->descriptor().span.start,
+                 replica->descriptor().span.end);
+    }
+  }
+}
 
 Misfortune::Misfortune(World& world, Network& network, Directory& directory, Processes& processes, bool bad_disk, bool trace)
     : world_{world}, network_{network}, directory_{directory}, processes_{processes}, trace_{trace} {
@@ -213,7 +238,9 @@ void Misfortune::jump() {
   Process& process = leader_or_anyone();
   tell("clock jump of " + process.name());
   constexpr int64_t hour = 3'600'000;
-  process.jump_wall_clock(static_cast<int64_t>(world_.random().below(2 * hour)) - hour);
+  const int64_t millis = static_cast<int64_t>(world_.random().below(2 * hour)) - hour;
+  process.jump_wall_clock(millis);
+  world_.after(6s, [&process, millis] { process.jump_wall_clock(-millis); });  // CK4: nothing is collected until then
 }
 
 void Misfortune::fill() {

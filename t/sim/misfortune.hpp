@@ -13,6 +13,9 @@ namespace sim {
 
 using Processes = std::vector<std::unique_ptr<Process>>;
 
+/// Prints the state of each replica of a range on stderr.
+void tell_replicas(const Processes& processes);
+
 /// Every run has its own mix: some kinds of misfortune often, some never, so that none hides what another finds
 /// (Groce et al., Swarm Testing, 2012).
 class Misfortune {

@@ -1,14 +1,15 @@
 #include "run.hpp"
 
-#include <fmt/format.h>
-
 #include <map>
 
 #include "caretaker.hpp"
+#include "cell.hpp"
 #include "codec/archive.hpp"
 #include "foresight.hpp"
+#include "gray_faults.hpp"
 #include "guest.hpp"
 #include "leftovers.hpp"
+#include "liveness.hpp"
 #include "lock_pairs.hpp"
 #include "loss.hpp"
 #include "member_changer.hpp"
@@ -59,6 +60,7 @@ class Run {
       if (spares_oracle) misfortune_->spare_oracle();
       if (clocks_) world_.run_until(world_.now() + 3s);  // until they have begun
       misfortune_->begin();
+      if (options_.gray) begin_gray_faults();
       if (clocks_) clocks_->begin(make_probes());
       if (world_.chance(0.6)) splitter_->begin();
       if (world_.chance(0.6) && !spares_oracle) changer_->begin();
@@ -85,7 +87,7 @@ class Run {
       finish();
     } catch (const Violation& violation) {
       result.violation = violation.what;
-      if (options_.trace) tell_replicas();
+      if (options_.trace) tell_replicas(processes_);
     }
     result.digest = world_.digest();
     result.tally[steps] = world_.steps();
@@ -135,6 +137,13 @@ class Run {
       oracle_loss_ = std::make_unique<OracleLoss>(world_, network_, directory_, processes_, oracle_observer_, [this] { begin_anew(); }, options_.trace);
     }
     if (make_guest) guest_ = make_guest({world_, [this] { return make_client(); }, options_.trace, options_.alone});
+  }
+
+  void begin_gray_faults() {
+    hosts_ = hosts_of(processes_);
+    hosts_.insert(hosts_.end(), {Host{"gateway-1"}, Host{"gateway-2"}});
+    for (const Endpoint client : directory_.clients) hosts_[processes_.size() + client % 2].endpoints.push_back(client);
+    gray_faults_.come_and_go(world_.now() + std::chrono::seconds{options_.seconds});
   }
 
   void add_clocks() {
@@ -371,12 +380,7 @@ class Run {
 
   // The end.
 
-  /// True as soon as it holds, if that is within `limit`.
-  bool within(Duration limit, const std::function<bool()>& holds) {
-    const Instant end = world_.now() + limit;
-    while (!holds() && world_.now() < end) world_.run_until(world_.now() + 500ms);
-    return holds();
-  }
+  bool within(Duration limit, const std::function<bool()>& holds) { return world_.within(limit, holds); }
 
   void finish() {
     // The clients go on for a while: a cluster that has healed must serve.
@@ -661,29 +665,6 @@ class Run {
     return applied.empty() ? "there is no range" : "";
   }
 
-  void tell_replicas() const {
-    for (const auto& process : processes_) {
-      if (!process->serving()) fmt::print(stderr, "{} does not serve\n", process->name());
-      for (uint64_t id = 1; process->serving() && id < 200; ++id) {
-        const auto* replica = process->core()->replica(ddb::RangeId{id});
-        if (replica == nullptr) continue;
-        const auto& raft = replica->raft();
-        std::string members;
-        for (const auto& member : replica->descriptor().replicas) {
-          members += fmt::format(" {}@{:x}:{}", member.id.value, member.store.value >> 48, static_cast<int>(member.role));
-        }
-        for (const auto& other : raft.progress()) {
-          if (other.match != raft.last().index) members += fmt::format(" ({} match {} next {}{})", other.id.value, other.match.value, other.next.value, other.snapshot ? " snapshot" : "");
-        }
-        fmt::print(stderr, "{} ({:x}) range {}: replica {} leader {} term {} commit {} applied {} last {} epoch {}.{}{}{}{} [{}..{})\n", process->name(),
-                   process->store().value >> 48, id, replica->id().value, raft.leader().value, raft.term().value, raft.commit_index().value,
-                   raft.applied_index().value, raft.last().index.value, replica->descriptor().epoch.conf, replica->descriptor().epoch.split,
-                   members, replica->quiesced() ? " quiet" : "", replica->installing() ? " installing" : "", replica->descriptor().span.start,
-                   replica->descriptor().span.end);
-      }
-    }
-  }
-
   const RunOptions options_;
   World world_;
   Network network_{world_};
@@ -702,6 +683,8 @@ class Run {
   std::vector<ddb::proto::RangeDescriptor> layout_;  // empty: the nodes found the first range
   Processes processes_;
   std::unique_ptr<Misfortune> misfortune_;
+  Hosts hosts_;
+  GrayFaults gray_faults_{world_, network_, hosts_, options_.trace};
   std::unique_ptr<Splitter> splitter_;
   std::unique_ptr<MemberChanger> changer_;
   std::unique_ptr<Mover> mover_;
@@ -742,6 +725,9 @@ class Run {
 
 }  // namespace
 
-RunResult run(const RunOptions& options) { return Run{options}.go(); }
+RunResult run(const RunOptions& options) {
+  if (!options.cell.empty()) return run_cell(options);
+  return options.liveness ? run_liveness(options) : Run{options}.go();
+}
 
 }  // namespace sim

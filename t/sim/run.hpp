@@ -21,6 +21,9 @@ struct RunOptions {
   bool false_clocks = false;  // the same, but outside of them
   bool slow_reads = false;  // some rows of nodes are not in memory, and take their time (OV6); upkeep is held back (OV12)
   bool locks = false;  // commits prove their locks, and pairs of transactions lose them (K21)
+  bool gray = false;  // the faults of t/gray-failures.txt come and go as well
+  bool liveness = false;  // see liveness.hpp
+  std::string cell{};  // see cell.hpp; empty: none
   bool trace = false; // tells faults on stderr
 };
 
@@ -32,6 +35,7 @@ struct RunResult {
   std::string violation;  // empty: none
   uint64_t digest = 0;
   Tally tally{};
+  std::string figures{};  // what a cell has measured, in one line
 };
 
 RunResult run(const RunOptions& options);

@@ -45,6 +45,19 @@ void lower(std::atomic<uint64_t>& value, uint64_t to) {
   }
 }
 
+std::string arguments_of(const RunOptions& run) {
+  if (!run.cell.empty()) return "--cell " + run.cell;
+  const std::pair<bool, const char*> flags[] = {
+      {run.busy, " --busy"},         {run.feeds, " --feeds"},     {run.alone, " --alone"}, {run.ahead, " --ahead"},
+      {run.bad_disk, " --bad-disk"}, {run.restful, " --restful"}, {run.ruled, " --ruled"}, {run.slow_reads, " --slow-reads"},
+      {run.clocks, " --clocks"},     {run.locks, " --locks"},     {run.gray, " --gray"},   {run.false_clocks, " --false-clocks"},
+      {run.liveness, " --liveness"}};
+  std::string arguments = "--seconds " + std::to_string(run.seconds);
+  for (const auto& [is_set, flag] : flags)
+    if (is_set) arguments += flag;
+  return arguments;
+}
+
 class Seeds {
  public:
   explicit Seeds(const SeedsOptions& options) : options_{options} {
@@ -117,10 +130,7 @@ class Seeds {
     if (options_.until_found) lower(board_->end, seed);
     std::printf("seed %lu: %s\n", seed, what.c_str());
     if (!options_.until_found)
-      std::printf("replay: build/%s --seed %lu --seconds %d%s%s%s%s%s%s%s%s --trace\n", make_guest ? "sim-sql" : "sim", seed, options_.run.seconds,
-                  options_.run.busy ? " --busy" : "", options_.run.feeds ? " --feeds" : "", options_.run.alone ? " --alone" : "", options_.run.ahead ? " --ahead" : "", options_.run.bad_disk ? " --bad-disk" : "", options_.run.restful ? " --restful" : options_.run.ruled ? " --ruled" : "",
-                  options_.run.slow_reads ? " --slow-reads" : "",
-                  options_.run.false_clocks ? " --false-clocks" : options_.run.clocks ? " --clocks" : "");
+      std::printf("replay: build/%s --seed %lu %s --trace\n", make_guest ? "sim-sql" : "sim", seed, arguments_of(options_.run).c_str());
     std::fflush(stdout);
   }
 

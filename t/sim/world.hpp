@@ -63,8 +63,19 @@ class World {
     }
     now_ = end;
   }
+  /// Runs until `holds`, for at most `limit`. Returns whether it holds.
+  bool within(Duration limit, const std::function<bool()>& holds) {
+    const Instant end = now_ + limit;
+    while (!holds() && now_ < end) run_until(now_ + 500ms);
+    return holds();
+  }
   uint64_t steps() const { return steps_; }
   uint64_t fresh_id() { return ++last_id_; }  // never given twice in a run
+
+  /// Runs that judge progress wait as long as programs do. The others give up early, so that more requests are repeated.
+  Duration timeout(Duration hasty, Duration in_programs) const { return is_patient ? in_programs : hasty; }
+  bool is_patient = false;
+  uint64_t forwarded = 0;  // requests that a follower has passed on
 
   ddb::Timestamp acknowledged;                               // the highest commit timestamp that a client has been told
   std::map<ddb::Bytes, ddb::Timestamp> acknowledged_by_key;  // the same for each written key
