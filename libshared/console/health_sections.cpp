@@ -45,10 +45,11 @@ Html resource_lines(const proto::Resources& used) {
   return lines;
 }
 
-Html node_card(const NodeHealth& node, const status::RangeCounts& ranges, size_t most_ranges) {
-  const std::string_view colour = node.retired ? "rest" : node.silence ? "bad" : node.full || node.drained ? "warn" : "good";
+Html node_card(const ClusterHealth& health, const NodeHealth& node, const status::RangeCounts& ranges, size_t most_ranges) {
+  const bool needs_care = node.full || node.drained || health.fault_at(node.info.address) != nullptr;
+  const std::string_view colour = node.retired ? "rest" : node.silence ? "bad" : needs_care ? "warn" : "good";
   const auto share = [](std::string_view style, size_t count) { return Share{style, static_cast<double>(count)}; };
-  Html card{R"(<h4>node {}<em>{}</em></h4><p class="note">{}</p>)", node.info.node.value, status::state_of(node),
+  Html card{R"(<h4>node {}<em>{}</em></h4><p class="note">{}</p>)", node.info.node.value, status::state_of(health, node),
             node.info.address};
   card.add("<p>{}<span>leads {}</span></p>{}", status::counted(ranges.all(), "range"), ranges.led,
            bar({share("good", ranges.whole), share("warn", ranges.weak), share("bad", ranges.lost)},
@@ -72,11 +73,11 @@ Html regions(const ClusterHealth& health) {
   }
   Html out;
   for (auto& [region, nodes] : by_region) {
-    std::ranges::stable_sort(nodes, std::greater{}, [](const NodeHealth* node) {
-      return node->retired ? 0 : node->silence || node->full ? 2 : 1;
+    std::ranges::stable_sort(nodes, std::greater{}, [&](const NodeHealth* node) {
+      return node->retired ? 0 : node->silence || node->full || health.fault_at(node->info.address) != nullptr ? 2 : 1;
     });
     Html cards;
-    for (const NodeHealth* node : nodes) cards.add("{}\n", node_card(*node, held[node->info.node], most_ranges));
+    for (const NodeHealth* node : nodes) cards.add("{}\n", node_card(health, *node, held[node->info.node], most_ranges));
     if (!region.empty() || by_region.size() > 1) out.add("<h3>{}</h3>", region.empty() ? "no region" : "region " + region);
     out.add(R"(<div class="nodes">{}</div>)", cards);
   }
@@ -151,10 +152,13 @@ Html nodes_section(const Snapshot& snapshot) {
   }
   Html oracles;
   for (const keeper::OracleHealth& oracle : health.oracles) {
-    oracles.add(R"(<span><i class="{}"></i>{}{}</span>)", oracle.silence ? "bad" : "good", oracle.address,
+    const keeper::Fault* fault = health.fault_at(oracle.address);
+    const std::string_view colour = oracle.silence ? "bad" : fault != nullptr ? "warn" : "good";
+    oracles.add(R"(<span><i class="{}"></i>{}{}{}</span>)", colour, oracle.address,
                 oracle.silence ? " is silent"
                 : oracle.leads ? " leads"
-                               : "");
+                               : "",
+                fault != nullptr ? ": " + status::state_of(*fault) : "");
   }
   Html facts{R"(<dt>oracles</dt><dd class="legend">{}</dd>)", oracles};
   for (const auto& [name, text] : status::facts_of(health))

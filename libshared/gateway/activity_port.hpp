@@ -13,7 +13,7 @@
 namespace ddb::gateway {
 
 /// On the wire: append only.
-enum class Topic : uint8_t { sessions, statements, traffic, fragment };
+enum class Topic : uint8_t { sessions, statements, traffic, fragment, probe };
 
 /// In the metadata: behind this, a gateway's name; the value is the address of its port.
 constexpr std::string_view ports_prefix = "activity/at/";
@@ -23,14 +23,15 @@ class ActivityPort {
  public:
   /// Called once, at any time; it does nothing if the peer is gone.
   using Reply = std::function<void(Result<Bytes>)>;
-  using FragmentHandler = std::function<void(BytesView request, Reply reply)>;
+  using Handler = std::function<void(BytesView request, Reply reply)>;
 
   struct Options {
     net::Address listen;
     bool insecure = false;               // as in net::ListenOptions
     std::string gateway;                 // its name: a question for another one is refused
     std::function<Bytes(Topic)> answer;  // must not wait
-    FragmentHandler fragments{};         // the same; empty: it takes none
+    Handler fragments{};                 // the same; empty: it takes none
+    Handler probes{};                    // the same, for a proto::ProbeRequest
   };
 
   /// With keys it answers only peers with a certificate above a user's (SE3), also on its own machine: the users there may have no

@@ -93,9 +93,10 @@ void AllGateways::serve(Here here) {
   });
 }
 
-Result<void> AllGateways::open_port(const net::Address& listen, bool insecure, ActivityPort::FragmentHandler fragments) {
-  auto port = ActivityPort::open(
-      room_.loop, {listen, insecure, here_->name, [this](Topic topic) { return answer_to(topic); }, std::move(fragments)});
+Result<void> AllGateways::open_port(const net::Address& listen, bool insecure, ActivityPort::Handler fragments,
+                                    ActivityPort::Handler probes) {
+  auto port = ActivityPort::open(room_.loop, {listen, insecure, here_->name, [this](Topic topic) { return answer_to(topic); },
+                                              std::move(fragments), std::move(probes)});
   if (!port) return std::unexpected(port.error());
   port_ = *std::move(port);
   traffic_.emplace(room_.loop, here_->statements);

@@ -64,7 +64,8 @@ class AllGateways {
   void serve(Here here);
   /// Right after serve(): opens the gateway's port. `listen` must be an address that others can connect to. Errors: as
   /// ActivityPort::open; it goes on answering through the oracle.
-  Result<void> open_port(const net::Address& listen, bool insecure, ActivityPort::FragmentHandler fragments = {});
+  Result<void> open_port(const net::Address& listen, bool insecure, ActivityPort::Handler fragments = {},
+                         ActivityPort::Handler probes = {});
   /// Answers no more. `done` is called once no fiber is at work.
   void stop(std::function<void()> done);
 

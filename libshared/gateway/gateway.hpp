@@ -77,6 +77,7 @@ class Gateway {
   Result<std::shared_ptr<const keeper::MeasuredSpace>> space(const std::string& database);
   TimedFibers& fibers() { return fibers_; }
   client::OracleClient& oracle() { return cluster_.oracle(); }
+  client::Router& router() { return cluster_.router(); }
   const client::Figures& figures() { return cluster_.figures(); }
   env::Kv& kv() { return kv_; }
   env::Meta& meta() { return meta_; }

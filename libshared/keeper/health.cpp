@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstdlib>
 #include <functional>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include "env/span.hpp"
 #include "keeper/backup_health.hpp"
 #include "keeper/clocks.hpp"
+#include "keeper/fault_problems.hpp"
 #include "proto/neighbours.hpp"
 
 namespace ddb::keeper {
@@ -22,11 +22,10 @@ using proto::ReplicaRole;
 
 constexpr uint64_t entries_behind_max = 10'000;  // nodes answer at different moments, so under load some lag is only apparent
 constexpr int64_t seconds_a_day = 86'400;
-constexpr int64_t clock_error_seconds_min = 300;  // well above what the recovery of an oracle adds to its time
-constexpr uint8_t leader_role = 3;                // raft::Role
+constexpr uint8_t leader_role = 3;  // raft::Role
 
 /// Whether more than half of the voters are such nodes. `half`: who else votes in that half of a joint configuration.
-bool most_voters(const proto::RangeDescriptor& range, ReplicaRole half, const std::function<bool(NodeId)>& is) {
+bool most_of_half(const proto::RangeDescriptor& range, ReplicaRole half, const std::function<bool(NodeId)>& is) {
   size_t all = 0, such = 0;
   for (const auto& replica : range.replicas) {
     if (replica.role != ReplicaRole::voter && replica.role != half) continue;
@@ -34,10 +33,6 @@ bool most_voters(const proto::RangeDescriptor& range, ReplicaRole half, const st
     such += is(replica.node) ? 1 : 0;
   }
   return 2 * such > all;
-}
-
-bool most_voters(const proto::RangeDescriptor& range, const std::function<bool(NodeId)>& is) {
-  return most_voters(range, ReplicaRole::incoming, is) && most_voters(range, ReplicaRole::outgoing, is);
 }
 
 bool has_vote(const proto::ReplicaInfo& replica) {
@@ -61,6 +56,7 @@ class Diagnosis {
   Diagnosis(const ClusterHealth& health, const HealthLimits& limits) : health_{health}, limits_{limits} {}
 
   std::vector<Problem> run() && {
+    sick_parts();
     // A leader that is left alone answers until its lease has run out.
     const auto silent = oracles_that([](const OracleHealth& oracle) { return oracle.id != 0 && oracle.silence; });
     const auto members = oracles_that([](const OracleHealth& oracle) { return oracle.id != 0; });
@@ -68,6 +64,7 @@ class Diagnosis {
       lost_oracle();
     } else {
       lost_ranges();
+      hung_majorities();
       silent_nodes();
       oracles();
       disks();
@@ -75,6 +72,7 @@ class Diagnosis {
       missing_replicas();
       services();
       jobs();
+      migrations();
       backup();
       clocks();
       if (health_.clocks) std::ranges::move(clock_problems(*health_.clocks), std::back_inserter(problems_));
@@ -116,6 +114,42 @@ class Diagnosis {
     return addresses;
   }
 
+  void sick_parts() {
+    std::vector<Fault> faults = health_.faults;
+    std::erase_if(faults, [](const Fault& fault) { return fault.cause == Cause::false_clock; });  // clocks() knows more
+    problems_ = fault_problems(faults);
+  }
+
+  /// The remedy for a group without a leader: `guess`, unless the probes have found a fault among such servers.
+  std::string remedy_among(Party::Role role, const char* guess) const {
+    const auto fault = std::ranges::find_if(health_.faults, [&](const Fault& one) {
+      return one.who.role == role && may_be_transient(one.cause) && one.cause != Cause::no_commit;
+    });
+    return fault == health_.faults.end() ? guess
+                                         : fmt::format("see to the {} of {} first", topic_of(fault->cause), fault->who.name());
+  }
+
+  /// Their leaders may live on, and still nothing commits.
+  void hung_majorities() {
+    std::set<uint64_t> nodes, members;
+    for (const Fault& fault : health_.faults)
+      if (fault.cause == Cause::hung_disk) (fault.who.role == Party::Role::node ? nodes : members).insert(fault.who.id);
+    const auto ids = ranges_that([&](const RangeHealth& range) {
+      const auto writes = [&](NodeId node) { return range.up.contains(node) && !nodes.contains(node.value); };
+      return range.has_quorum() && !most_voters(range.descriptor, writes);
+    });
+    constexpr const char* remedy = "see to the disks that hang";
+    if (!ids.empty())
+      alarm("disk",
+            fmt::format("{} {} no writes: too few replicas have working disks", with_tables(ids), verb_for(ids, "takes", "take")),
+            remedy);
+    const auto votes = [](const OracleHealth& oracle) { return oracle.id != 0 && oracle.votes; };
+    const auto writers = oracles_that(
+        [&](const OracleHealth& oracle) { return votes(oracle) && !oracle.silence && !members.contains(oracle.id); });
+    if (!members.empty() && 2 * writers.size() <= oracles_that(votes).size())
+      alarm("disk", "the oracle takes no writes: too few members have working disks", remedy);
+  }
+
   void lost_oracle() {
     const auto silent = oracles_that([](const OracleHealth& oracle) { return oracle.silence.has_value(); });
     if (silent.size() == health_.oracles.size() && !silent.empty()) {
@@ -124,7 +158,7 @@ class Diagnosis {
     }
     if (health_.no_metadata && 2 * silent.size() < health_.oracles.size()) {
       return alarm("oracle", "the oracle does not serve, so no transaction can begin: " + health_.no_metadata->message,
-                   "see why: ddb-oracle status; journalctl -u ddb-oracle@1");
+                   remedy_among(Party::Role::oracle, "see why: ddb-oracle status; journalctl -u ddb-oracle@1"));
     }
     alarm("oracle",
           fmt::format("{} of {} oracles are silent ({}), so no transaction can begin", silent.size(), health_.oracles.size(),
@@ -145,7 +179,7 @@ class Diagnosis {
     if (const auto ids = ranges_that([](const RangeHealth& range) { return range.has_quorum() && !range.leader; });
         !ids.empty()) {
       alarm("leader", fmt::format("{} {} no leader, though most replicas are up", with_tables(ids), verb_for(ids, "has", "have")),
-            "see whether the nodes reach each other: journalctl -u ddb-node@1");
+            remedy_among(Party::Role::node, "see why: ddb-status events; journalctl -u ddb-node@1"));
     }
     if (const auto ids = ranges_that([](const RangeHealth& range) { return range.stopped; }); !ids.empty()) {
       alarm("damage",
@@ -326,6 +360,17 @@ class Diagnosis {
            health_.keeper.empty() ? "ddb-route finish" : "upkeep will finish it; see ddb-status jobs");
   }
 
+  void migrations() {
+    if (health_.idle_migrations.empty()) return;
+    const auto& [name, database] = health_.idle_migrations.front();
+    const size_t more = health_.idle_migrations.size() - 1;
+    const std::string option = database.empty() ? "" : " --database " + database;
+    warn("job",
+         fmt::format("migration {}{}{}: its backfill has stopped", name, database.empty() ? "" : " of database " + database,
+                     more == 0 ? "" : fmt::format(" (and {} more)", more)),
+         fmt::format("ddb-migrate run{0}; or give it up: ddb-migrate abort{0}", option));
+  }
+
   void backup() {
     last_backup();
     for (const Problem& problem : backup_problems(health_.backup_reports, health_.now))
@@ -351,24 +396,23 @@ class Diagnosis {
     }
   }
 
-  /// Without regional clocks no answer depends on clocks, but people do: they name moments of backups, and sort logs.
   void clocks() {
-    std::vector<std::string> wrong;
-    int64_t most = 0;
-    const auto compare = [&](const std::string& whose, int64_t clock) {
-      const int64_t ahead = clock - health_.now;
-      if (clock == 0 || std::abs(ahead) < clock_error_seconds_min) return;
-      wrong.push_back(whose);
-      if (std::abs(ahead) > std::abs(most)) most = ahead;
-    };
-    for (const OracleHealth& oracle : health_.oracles) compare(fmt::format("oracle {}", oracle.id), oracle.clock);
-    for (const NodeHealth& node : health_.nodes) compare(fmt::format("node {}", node.info.node.value), node.clock);
-    if (wrong.empty()) return;
-    const auto error = std::chrono::round<std::chrono::minutes>(std::chrono::seconds{std::abs(most)});
-    warn("clock",
-         fmt::format("the clock of {} is {}{} {} the cluster's time", brief_list(wrong, ", "), wrong.size() == 1 ? "" : "up to ",
-                     brief_time(error), most > 0 ? "ahead of" : "behind"),
-         "see which is right: ddb-oracle time, and timedatectl there");
+    const proto::ClusterTime time =
+        health_.clocks && !health_.clocks->time.is_gathering ? health_.clocks->time : proto::ClusterTime{};
+    for (Problem& problem : fault_problems(false_clocks(health_))) {
+      if (time.is_disputed()) {  // CK4
+        problem.text += ": nothing expires, and old versions and backups are kept";
+        problem.remedy = time.has_majority
+                             ? "set that clock, or stop that server: timedatectl"
+                             : "set the clocks, and start missing servers; if these clocks are right: ddb-oracle leap";
+      }
+      problems_.push_back(std::move(problem));
+    }
+    const Duration ahead = std::chrono::milliseconds{time.timestamps_ms - time.trusted_ms};
+    if (ahead >= clock_error_min)
+      warn("clock", "the cluster's time is " + brief_time(ahead) + " ahead of its clocks", "see Time in ddb-oracle(1)");
+    if (-ahead >= clock_error_min)
+      warn("clock", "the cluster's time is " + brief_time(-ahead) + " behind its clocks", "if these are right: ddb-oracle leap");
   }
 
   void keys() {
@@ -404,6 +448,10 @@ uint64_t NodeHealth::disk_percent() const {
          static_cast<uint64_t>(100.0 * static_cast<double>(std::min(disk_free, disk_size)) / static_cast<double>(disk_size));
 }
 
+bool most_voters(const proto::RangeDescriptor& range, const std::function<bool(NodeId)>& is) {
+  return most_of_half(range, ReplicaRole::incoming, is) && most_of_half(range, ReplicaRole::outgoing, is);
+}
+
 bool RangeHealth::has_quorum() const {
   return most_voters(descriptor, [this](NodeId node) { return up.contains(node); });
 }
@@ -419,6 +467,14 @@ size_t RangeHealth::voters_up() const {
   return static_cast<size_t>(std::ranges::count_if(descriptor.replicas, is_up));
 }
 
+const Fault* ClusterHealth::fault_at(const std::string& address) const {
+  const auto found = std::ranges::find_if(faults, [&](const Fault& fault) {
+    const bool is_down = fault.cause == Cause::down || fault.cause == Cause::failed_disk;  // another may have its address (U20)
+    return !is_down && (fault.who.address == address || (fault.peer && fault.peer->address == address));
+  });
+  return found == faults.end() ? nullptr : &*found;
+}
+
 void ClusterHealth::add_mapped(const proto::RangeDescriptor& range) { health_of(ranges, range).mapped = true; }
 
 void ClusterHealth::add_replicas(const proto::NodeStatusReply& node) {
@@ -428,6 +484,7 @@ void ClusterHealth::add_replicas(const proto::NodeStatusReply& node) {
     range.up.insert(node.node);
     if (node.full) range.full.insert(node.node);
     range.applied = std::min(range.applied.value_or(replica.applied), replica.applied);
+    if (!replica.installing) range.applied_by[node.node] = replica.applied;
     range.installing |= replica.installing;
     if (!range.leader) range.stopped |= replica.health.stopped;
     // A leader that was cut off may still think that it leads: the higher term knows better.
@@ -436,6 +493,7 @@ void ClusterHealth::add_replicas(const proto::NodeStatusReply& node) {
     range.term = replica.term;
     range.last = replica.last;
     range.damaged = !replica.health.damaged.empty();
+    range.damaged_replicas = replica.health.damaged;
     range.stopped = replica.health.stopped;
   }
 }

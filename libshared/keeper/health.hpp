@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "env/clock.hpp"
+#include "keeper/faults.hpp"
 #include "policy/replica_counts.hpp"
 #include "proto/admin.hpp"
 #include "proto/backup_report.hpp"
@@ -26,6 +28,11 @@ struct OracleHealth {
   bool full = false;      // its disk
   std::string version{};  // of its program; empty: it is silent, or of an earlier release
   int64_t clock = 0;      // Unix seconds on its machine; zero: unknown
+  StoreId store{};
+  uint64_t applied = 0;
+  bool knows_probes = true;                  // false: an earlier release
+  bool votes = true;                         // false: it is being added
+  std::optional<proto::ProbeReply> probe{};  // nullopt: it was not probed
 };
 
 struct NodeHealth {
@@ -43,6 +50,8 @@ struct NodeHealth {
   std::optional<uint64_t> disk_reusable{};  // of what is not free: pages that the node can use again; nullopt: it does not tell
   std::optional<proto::Resources> resources{};  // nullopt: it is silent, or of an earlier release
   bool cramped = false;                         // U14: too full to receive replicas
+  bool knows_probes = true;                     // false: an earlier release
+  std::optional<proto::ProbeReply> probe{};     // nullopt: it was not probed
 
   /// Rounded up; zero: unknown.
   uint64_t disk_percent() const;
@@ -60,6 +69,8 @@ struct RangeHealth {
   bool installing = false;            // a replica gets its rows from a snapshot
   bool damaged = false;               // a replica is (H1)
   bool stopped = false;
+  std::map<NodeId, LogIndex> applied_by{};    // without replicas that are being installed
+  std::vector<ReplicaId> damaged_replicas{};  // as the leader says
 
   /// A majority of its voters is up; of a joint configuration, of both halves.
   bool has_quorum() const;
@@ -70,6 +81,9 @@ struct RangeHealth {
   /// Else it is a remnant of a merge, on a node that has yet to hear of that.
   bool is_alive() const { return mapped || static_cast<bool>(leader); }
 };
+
+/// Whether more than half of the voters are such nodes; in a joint configuration, of both halves.
+bool most_voters(const proto::RangeDescriptor& range, const std::function<bool(NodeId)>& is);
 
 struct LastBackup {
   int64_t at = 0;  // Unix seconds of the moment that was saved
@@ -98,6 +112,12 @@ struct JobHealth {
   std::optional<Error> error{};  // of its last run
 };
 
+/// An open migration whose backfill is neither done, paused nor worked on.
+struct IdleMigration {
+  std::string name{};
+  std::string database{};  // empty: the main one
+};
+
 /// One look at a cluster.
 struct ClusterHealth {
   uint64_t cluster = 0;
@@ -121,7 +141,12 @@ struct ClusterHealth {
   std::vector<KeyEnd> keys{};
   std::optional<proto::ClocksStatus> clocks{};  // as the oracle's leader says
   std::vector<JobHealth> jobs{};
+  std::vector<IdleMigration> idle_migrations{};
+  std::map<std::string, proto::ProbeReply> gateway_probes{};  // by address
+  std::vector<Fault> faults{};                                // those of find_faults() that have lasted (DG4)
 
+  /// The first of `faults` that the running server at `address` has a part in; null: none.
+  const Fault* fault_at(const std::string& address) const;
   void add_mapped(const proto::RangeDescriptor& range);
   void add_replicas(const proto::NodeStatusReply& node);
 };

@@ -51,9 +51,10 @@ class MetricsServer::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   void checked(const Result<void>& ready) {
+    const std::string warnings = source_.warnings ? source_.warnings() : "";
     for (const auto& [path, reply] : std::exchange(waiting_, {})) {
       if (path == "/metrics") reply.send(text(200, scrape(ready.has_value())));
-      else reply.send(ready ? text(200, "ok\n") : text(503, ready.error().message + "\n"));
+      else reply.send(ready ? text(200, "ok\n" + warnings) : text(503, ready.error().message + "\n" + warnings));
     }
   }
 

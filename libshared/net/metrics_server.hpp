@@ -31,6 +31,8 @@ class MetricsServer {
     /// Adds the server's own families.
     std::function<void(Exposition&)> figures;
     std::function<void(const std::string& line)> refused{};  // as in ListenOptions
+    /// Lines that follow the first one in each answer of /readyz.
+    std::function<std::string()> warnings{};
   };
 
   /// Errors: as Listener::open.

@@ -44,6 +44,18 @@ std::string peaks_fact(const ClusterHealth& health) {
                      brief_time(std::chrono::milliseconds{peak(&Resources::flush_lag_ms)}));
 }
 
+/// The processes that run and were not probed; empty: none.
+std::string unprobed_fact(const ClusterHealth& health) {
+  std::vector<std::string> names;
+  for (const keeper::OracleHealth& oracle : health.oracles)
+    if (!oracle.silence && !oracle.probe) names.push_back("oracle " + oracle.address);
+  for (const NodeHealth& node : health.nodes)
+    if (!node.silence && !node.probe) names.push_back(fmt::format("node {}", node.info.node.value));
+  for (const std::string& gateway : health.gateways)
+    if (!health.gateway_probes.contains(gateway)) names.push_back("gateway " + gateway);
+  return brief_list(names, ", ");
+}
+
 void add_range(RangeCounts& counts, RangeState state) {
   ++(state == RangeState::lost ? counts.lost : state == RangeState::weak ? counts.weak : counts.whole);
 }
@@ -109,9 +121,16 @@ std::string title_of(const ClusterHealth& health, const std::vector<Problem>& pr
 
 std::string counted(size_t count, const char* noun) { return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s"); }
 
-std::string state_of(const NodeHealth& node) {
+std::string state_of(const keeper::Fault& fault) {
+  std::string words = keeper::cause_name(fault.cause);
+  std::ranges::replace(words, '_', ' ');
+  return words;
+}
+
+std::string state_of(const ClusterHealth& health, const NodeHealth& node) {
   if (node.retired) return "drained";
   if (node.silence) return node.silent_for ? "silent " + brief_time(*node.silent_for) : "silent";
+  if (const keeper::Fault* fault = health.fault_at(node.info.address)) return state_of(*fault);
   return node.full ? "disk nearly full" : node.drained ? "draining" : "ok";
 }
 
@@ -151,6 +170,7 @@ std::vector<std::pair<std::string, std::string>> facts_of(const ClusterHealth& h
     if (std::string peaks = peaks_fact(health); !peaks.empty()) facts.emplace_back("peaks", std::move(peaks));
     facts.emplace_back("gateways", gateways.empty() ? "none serves clients"
                                                     : fmt::format("{}: {}", gateways.size(), brief_list(gateways, ", ")));
+    if (std::string names = unprobed_fact(health); !names.empty()) facts.emplace_back("unprobed", std::move(names));
     facts.emplace_back("upkeep", health.keeper.empty() ? "by nobody" : "by " + health.keeper);
     std::vector<std::string> running;
     for (const keeper::JobHealth& job : health.jobs)

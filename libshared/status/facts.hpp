@@ -21,7 +21,9 @@ std::string title_of(const keeper::ClusterHealth& health, const std::vector<keep
 /// "1 node", "2 nodes".
 std::string counted(size_t count, const char* noun);
 /// "ok", "silent 3m12s", "disk nearly full", "draining" or "drained".
-std::string state_of(const keeper::NodeHealth& node);
+std::string state_of(const keeper::ClusterHealth& health, const keeper::NodeHealth& node);
+/// "slow disk".
+std::string state_of(const keeper::Fault& fault);
 std::string shown_version(const std::string& version);
 
 enum class RangeState : uint8_t { whole, weak, lost };  // weak: it lacks a replica; lost: it has no leader or no quorum

@@ -1,6 +1,7 @@
 #include "status/look.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <ctime>
 #include <list>
 #include <map>
@@ -18,6 +19,7 @@
 #include "policy/place_rules.hpp"
 #include "policy/retired.hpp"
 #include "policy/thresholds.hpp"
+#include "proto/migration.hpp"
 #include "proto/version.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/job_list.hpp"
@@ -25,6 +27,7 @@
 #include "sql/row/spans.hpp"
 #include "status/certificate_expiry.hpp"
 #include "status/hot_ranges.hpp"
+#include "status/probes.hpp"
 
 namespace ddb::status {
 
@@ -32,7 +35,12 @@ namespace {
 
 constexpr Duration metadata_patience = std::chrono::seconds{5};
 constexpr Duration election_patience = std::chrono::seconds{3};
+constexpr Duration stall_patience = std::chrono::seconds{1};
+constexpr int64_t migration_start_seconds = 15;  // a worker reports only once it copies rows
 constexpr const char* last_backup_key = "backup/last";
+
+/// How much a look finds out. Each depth includes those before it.
+enum class Depth : uint8_t { members, services, probes };
 
 /// No more than a timestamp can hold, so that differences fit into a Duration.
 int64_t seconds_of(uint64_t millis) { return static_cast<int64_t>(std::min(millis, Timestamp{UINT64_MAX}.millis()) / 1000); }
@@ -53,12 +61,16 @@ class OracleSurvey {
     for (const Member& member : members_) term = std::max(term, *member.answer ? (*member.answer)->term : 0);
     for (const Member& member : members_) {
       const auto& said = look.oracles.emplace_back(member.answer->value_or(proto::OracleStatusReply{}));
-      look.health.oracles.push_back({.id = said.self != 0 ? said.self : member.id,
+      look.health.oracles.push_back({.id = said.self != 0 ? said.self : member.known.id,
                                      .address = to_string(member.address),
                                      .silence = *member.answer ? std::nullopt : std::optional{member.answer->error()},
                                      .leads = said.self != 0 && said.self == said.leader && said.term == term,
                                      .version = said.version,
-                                     .clock = seconds_of(said.wall_millis)});
+                                     .clock = seconds_of(said.wall_millis),
+                                     .store = member.known.store,
+                                     .applied = said.applied,
+                                     .knows_probes = knows_probes(said.version),
+                                     .votes = member.known.id == 0 || member.known.state >= proto::MemberState::voter});
       if (look.health.oracles.back().leads) look.health.clocks = said.clocks;
       if (said.cluster != 0) look.health.cluster = said.cluster;
     }
@@ -67,7 +79,7 @@ class OracleSurvey {
  private:
   struct Member {
     net::Address address;
-    uint64_t id = 0;  // as others know it
+    proto::OracleMember known{};  // as others know it
     std::unique_ptr<client::Channel> channel{};
     std::optional<Result<proto::OracleStatusReply>> answer{};
   };
@@ -91,7 +103,7 @@ class OracleSurvey {
     }
     member.answer = *status;
     for (const auto& other : status->members)
-      if (const auto address = net::parse_address(other.address)) ask(*address).id = other.id;
+      if (const auto address = net::parse_address(other.address)) ask(*address).known = other;
   }
 
   net::Loop& loop_;
@@ -104,11 +116,16 @@ class Looker {
   explicit Looker(const std::vector<net::Address>& oracles)
       : addresses_{oracles}, cluster_{loop_, {.oracles = oracles, .timeout = metadata_patience}} {}
 
-  Look run(bool closely) && {
+  Look run(Depth depth) && {
+    const bool closely = depth >= Depth::services;
     health_.now = std::time(nullptr);
     OracleSurvey{loop_}.run(addresses_, look_);
     if (auto done = read_all(closely); !done) health_.no_metadata = std::move(done.error());
     if (closely) health_.keys = key_ends(servers());
+    if (depth == Depth::probes) {
+      run_probes(loop_, gateway_ports_, health_);
+      health_.faults = keeper::find_faults(health_);
+    }
     return std::move(look_);
   }
 
@@ -124,7 +141,7 @@ class Looker {
     read_disks();
     read_tables();
     read_jobs();
-    read_stray_roles();
+    read_databases();
     return {};
   }
 
@@ -158,6 +175,7 @@ class Looker {
       }
       node.full = status->full;
       node.version = status->version;
+      node.knows_probes = knows_probes(status->version);
       node.clock = seconds_of(status->wall_millis);
       health_.add_replicas(*status);
     }
@@ -216,6 +234,10 @@ class Looker {
       health_.gateways.push_back(address);
       health_.gateway_versions[address] = versions[name];
     }
+    for (const auto& entry : read_under(gateway::ports_prefix).entries) {
+      const std::string name = entry.key.substr(gateway::ports_prefix.size());
+      if (last[address_in(name)] == name && knows_probes(versions[name])) gateway_ports_.push_back({name, entry.value});
+    }
   }
 
   void read_settings() {
@@ -259,24 +281,56 @@ class Looker {
   }
 
   /// Asks for several databases at a time, because a cluster may have thousands.
-  void read_stray_roles() {
+  void read_databases() {
     constexpr size_t pending_max = 64;
-    const auto databases = sql::Databases{admin_client_.meta()}.list();
+    const auto databases = sql::Databases{admin_client_.meta()}.list().value_or(std::vector<sql::NamedDatabase>{});
     size_t pending = 0;
-    for (const sql::NamedDatabase& database : databases.value_or(std::vector<sql::NamedDatabase>{})) {
-      if (database.record.kind != sql::DatabaseKind::own) continue;
-      const Bytes key = sql::DatabaseMeta{admin_client_.meta(), database.record.number}.outside(sql::SchemaStore::access_key);
+    const auto ask = [&](const Bytes& key, const Bytes& end, auto heard) {
       ++pending;
-      cluster_.oracle().range(key, {}, [this, &pending, name = database.name](Result<env::MetaRange> found) {
+      cluster_.oracle().range(key, end, [&pending, heard](Result<env::MetaRange> found) {
         --pending;
-        if (!found || found->entries.empty()) return;
-        const auto access = codec::decode<sql::Access>(found->entries.front().value);
-        if (access && !access->roles.empty()) health_.stray_roles.push_back(name);
+        if (found && !found->entries.empty()) heard(*found);
       });
       loop_.run_until([&] { return pending < pending_max; });
+    };
+    std::map<std::string, uint64_t> migrating;  // numbers by name
+    for (const sql::NamedDatabase& database : databases) {
+      if (database.record.kind != sql::DatabaseKind::own) continue;
+      const sql::DatabaseMeta own{admin_client_.meta(), database.record.number};
+      ask(own.outside(sql::SchemaStore::access_key), {}, [&](const env::MetaRange& found) {
+        const auto access = codec::decode<sql::Access>(found.entries.front().value);
+        if (access && !access->roles.empty()) health_.stray_roles.push_back(database.name);
+      });
+      const Bytes migrations = own.outside(proto::migration_prefix);
+      ask(migrations, prefix_end(migrations), [&](const env::MetaRange& found) {
+        if (has_open_migration(found)) migrating[database.name] = database.record.number;
+      });
     }
     loop_.run_until([&] { return pending == 0; });
     std::ranges::sort(health_.stray_roles);
+    if (has_open_migration(read_under(proto::migration_prefix))) read_backfill(admin_client_.meta(), {});
+    for (const auto& [name, number] : migrating) {
+      sql::DatabaseMeta own{admin_client_.meta(), number};
+      read_backfill(own, name);
+    }
+  }
+
+  bool has_open_migration(const env::MetaRange& records) const {
+    return std::ranges::any_of(records.entries, [&](const env::MetaEntry& entry) {
+      const auto record = codec::decode<proto::MigrationRecord>(entry.value);
+      return record && record->done_ms == 0 && std::abs(health_.now - seconds_of(record->started_ms)) >= migration_start_seconds;
+    });
+  }
+
+  /// Upkeep does not take a migration over, as it does other jobs: its pace and its hours are the operator's.
+  void read_backfill(env::Meta& meta, const std::string& database) {
+    const auto workers = meta.range(proto::migration_work_prefix, prefix_end(proto::migration_work_prefix));
+    if (!workers || !workers->entries.empty()) return;
+    const auto stored = sql::SchemaStore{meta}.load();
+    if (!stored) return;
+    for (const sql::OpenMigration& open : stored->schema.open)
+      if (!open.paused && (open.step == sql::MigrationStep::filling || open.step == sql::MigrationStep::proving))
+        health_.idle_migrations.push_back({open.name, database});
   }
 
   /// A schema may be large, and is of use only to say what a range in trouble holds.
@@ -320,6 +374,7 @@ class Looker {
   client::LoopScheduler scheduler_{loop_};
   client::AdminClient admin_client_{cluster_, scheduler_};
   policy::Thresholds thresholds_;
+  std::vector<gateway::GatewayPort> gateway_ports_;
   Look look_;
   keeper::ClusterHealth& health_ = look_.health;
   Result<void> so_far_;  // the first error of the metadata
@@ -327,14 +382,24 @@ class Looker {
 
 }  // namespace
 
-Look look(const std::vector<net::Address>& oracles) { return Looker{oracles}.run(false); }
+Look look(const std::vector<net::Address>& oracles) { return Looker{oracles}.run(Depth::members); }
+
+keeper::ClusterHealth look_without_probes(const std::vector<net::Address>& oracles) {
+  return Looker{oracles}.run(Depth::services).health;
+}
 
 keeper::ClusterHealth look_closely(const std::vector<net::Address>& oracles, const keeper::HealthLimits& limits) {
-  keeper::ClusterHealth health = Looker{oracles}.run(true).health;
-  const auto may_pass = [](const keeper::Problem& problem) { return problem.topic == "leader" || problem.topic == "quorum"; };
-  if (std::ranges::none_of(keeper::diagnose(health, limits), may_pass)) return health;
-  std::this_thread::sleep_for(election_patience);
-  return Looker{oracles}.run(true).health;
+  keeper::ClusterHealth first = Looker{oracles}.run(Depth::probes).health;
+  const bool may_be_electing = std::ranges::any_of(keeper::diagnose(first, limits), [](const keeper::Problem& problem) {
+    return problem.topic == "leader" || problem.topic == "quorum";
+  });
+  const bool may_pass =
+      !first.idle_migrations.empty() || std::ranges::any_of(first.faults, keeper::may_be_transient, &keeper::Fault::cause);
+  if (!may_be_electing && !may_pass) return first;
+  std::this_thread::sleep_for(may_be_electing ? election_patience : stall_patience);
+  keeper::ClusterHealth second = Looker{oracles}.run(Depth::probes).health;
+  second.faults = keeper::lasting_faults(first.faults, std::move(second.faults));
+  return second;
 }
 
 }  // namespace ddb::status

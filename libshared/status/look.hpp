@@ -1,4 +1,4 @@
-// Collects the state of a cluster, without changing it.
+// Collects the state of a cluster, without changing its data.
 #pragma once
 
 #include <vector>
@@ -17,7 +17,10 @@ struct Look {
 /// Oracles, nodes, ranges and upkeep. Whoever does not answer within two seconds is silent.
 Look look(const std::vector<net::Address>& oracles);
 
-/// All that diagnose() goes by. What may be only an election under way is looked at a second time.
+/// Also settings, gateways, disks, jobs, backups and keys.
+keeper::ClusterHealth look_without_probes(const std::vector<net::Address>& oracles);
+
+/// All that diagnose() goes by. What may be only an election or a short stall is looked at a second time.
 keeper::ClusterHealth look_closely(const std::vector<net::Address>& oracles, const keeper::HealthLimits& limits);
 
 }  // namespace ddb::status

@@ -84,6 +84,44 @@ groups:
         annotations:
           summary: "Syncs of {{ $labels.instance }} take {{ $value | humanizeDuration }} (p99)"
           description: "Commits wait for them. Check the disk, and what else uses it."
+      - alert: DdbDiskSick
+        expr: max without (cause) (ddb_fault{cause=~"slow_disk|hung_disk"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is slow or hangs"
+          description: "Look at iostat -x 1 and journalctl -k there. ddb-status says how to give the server up."
+      - alert: DdbServerStarved
+        expr: ddb_fault{cause="starved"}
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is starved of processor time"
+          description: "Look for other load, a quota, steal time or swapping there: vmstat 1."
+      # Only links to peers that run, and are not starved.
+      - alert: DdbLinkBroken
+        expr: >
+          max without (cause) (ddb_fault{cause=~"cut_link|lossy_link"})
+          and on (job, peer) (ddb_peer_info unless on (job, instance) ddb_fault{cause="starved"})
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The link from {{ $labels.instance }} to {{ $labels.peer }} is cut or loses packets"
+          description: "Check routes and firewalls between them."
+      - alert: DdbClocksDisagree
+        expr: max by (job, server) (abs(ddb_clock_offset_seconds)) > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.server }} is {{ $value | humanizeDuration }} off: nothing is deleted by age"
+          description: "Set that clock, or stop that server."
+      - alert: DdbClockWrong
+        expr: ddb_fault{cause="false_clock"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the cluster's time"
+          description: "ddb-status says which is right, and what helps."
       - alert: DdbBackupFailing
         expr: max by (job) (ddb_backup_problems) > 0
         labels: {severity: warning}

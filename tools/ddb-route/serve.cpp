@@ -16,6 +16,7 @@
 #include "cli/ready.hpp"
 #include "cli/tool.hpp"
 #include "client/oracle_check.hpp"
+#include "codec/archive.hpp"
 #include "gateway_threads.hpp"
 #include "gateway/all_gateways.hpp"
 #include "gateway/database_lock.hpp"
@@ -33,6 +34,7 @@
 #include "pg/function/fragment_context.hpp"
 #include "pg/server.hpp"
 #include "policy/locality.hpp"
+#include "server/probe_host.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::route {
@@ -342,9 +344,10 @@ class Daemon {
       return {};
     }
     const auto port = static_cast<uint16_t>(options_.activity_port == 0 ? 0 : options_.activity_port + number_ - 1);
+    const auto probes = std::bind_front(&Daemon::answer_probe, this);
     const bool v6 = std::ranges::any_of(cluster_.oracles, [](const net::Address& oracle) { return oracle.host.contains(':'); });
     const auto address = net::advertised_address({v6 ? "::" : "0.0.0.0", port}, {}, cluster_.oracles);
-    const auto opened = address ? gateways_.open_port(*address, options_.insecure, fragments) : std::unexpected(address.error());
+    const auto opened = address ? gateways_.open_port(*address, options_.insecure, fragments, probes) : std::unexpected(address.error());
     if (opened) return {};
     return fail(opened.error().code, "ddb-console cannot ask this gateway: " + opened.error().message, "see --activity-port in ddb-gateway(7)");
   }
@@ -407,14 +410,33 @@ class Daemon {
                            .kv = &gateway_.kv()};
   }
 
-  // --- Metrics ---
+  // --- Probes and metrics ---
+
+  server::ProbeHost::Subject probe_subject() {
+    client::RangeCache& ranges = gateway_.router().cache();
+    if (serves_ && !ranges.loaded()) ranges.load([](const Result<void>&) {});
+    std::set<std::string> nodes;
+    for (const auto& route : ranges.map().routes())
+      for (const proto::ReplicaInfo& replica : route.descriptor.replicas)
+        if (const std::string* address = ranges.map().address(replica.node)) nodes.insert(*address);
+    return {.oracle = &gateway_.oracle(), .peers = {nodes.begin(), nodes.end()}, .link_faults = gateway_.router().link_faults()};
+  }
+
+  void answer_probe(BytesView body, const gateway::ActivityPort::Reply& reply) {
+    const auto request = codec::decode<proto::ProbeRequest>(body);
+    if (!request) return reply(std::unexpected(request.error()));
+    probes_.run(*request, [reply](const Result<proto::ProbeReply>& probe) {
+      reply(probe ? Result<Bytes>{codec::encode(*probe)} : std::unexpected(probe.error()));
+    });
+  }
 
   Result<void> serve_metrics() {
     if (options_.metrics.host.empty()) return {};
-    auto server = net::MetricsServer::open(loop_, {options_.metrics, "ddb-route", cli::version}, options_.insecure,
-                                           {.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); },
+    const net::MetricsServer::Source source{.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); },
                                             .figures = [this](net::Exposition& out) { add_all_metrics(out); },
-                                            .refused = [this](const std::string& line) { log_.warning(line); }});
+                                            .refused = [this](const std::string& line) { log_.warning(line); }};
+    auto server = net::MetricsServer::open(loop_, {options_.metrics, "ddb-route", cli::version}, options_.insecure,
+                                           probes_.extend(source, [this] { return serves_ ? &gateway_.oracle() : nullptr; }));
     if (!server) return std::unexpected(server.error());
     metrics_ = *std::move(server);
     log_.info("event=metrics address=" + net::to_string(metrics_->address()));
@@ -424,6 +446,7 @@ class Daemon {
   void check_ready(net::MetricsServer::Checked done) {
     if (stopping_) return done(fail(Code::unavailable, "stopping"));
     if (!serves_) return done(fail(Code::unavailable, "starting: waiting for the cluster"));
+    if (probes_.has_heard_oracle()) return done({});  // DG6
     client::check_oracle(gateway_.oracle(), net::readiness_timeout, std::move(done));
   }
 
@@ -515,6 +538,7 @@ class Daemon {
   gateway::DefaultLimits limits_{gateway_.meta(), [this](std::function<void()> changed) {
                                    gateway_.main().watch(gateway::session_defaults_key, {}, [changed](BytesView) { changed(); });
                                  }};
+  server::ProbeHost probes_{loop_, [this] { return probe_subject(); }};
   std::optional<gateway::LogIns> log_ins_;
   std::unique_ptr<gateway::RpcServer> rpc_;
   std::unique_ptr<pg::Server> pg_;

@@ -40,7 +40,9 @@ void add_nodes(cli::Page& page, const ClusterHealth& health, bool crowded) {
   auto held = count_ranges_by_node(health);
   std::vector<NodeHealth> nodes = health.nodes;
   std::ranges::stable_sort(nodes, std::greater{}, [&](const NodeHealth& node) {
-    return std::tuple{!node.retired, node.silence.has_value(), node.full, node.drained, crowded ? node.disk_percent() : 0};
+    const bool is_sick = health.fault_at(node.info.address) != nullptr;
+    return std::tuple{!node.retired, node.silence.has_value(),         is_sick, node.full,
+                      node.drained,  crowded ? node.disk_percent() : 0};
   });
   page.rows = {{"node", "address", "version", "level", "ranges", "leads", "requests/s", "disk", "free", "reusable", "state"}};
   page.alignment = "rllrrrrrrrl";
@@ -52,7 +54,7 @@ void add_nodes(cli::Page& page, const ClusterHealth& health, bool crowded) {
                          node.silence ? "-" : shown_version(node.version), level_of(health, node), std::to_string(ranges.all()),
                          std::to_string(ranges.led), node.requests ? std::to_string(*node.requests) : "-",
                          measured ? fmt::format("{}%", node.disk_percent()) : "-", measured ? brief_size(node.disk_free) : "-",
-                         node.disk_reusable ? brief_size(*node.disk_reusable) : "-", state_of(node)});
+                         node.disk_reusable ? brief_size(*node.disk_reusable) : "-", state_of(health, node)});
   }
 }
 

@@ -180,3 +180,27 @@ TEST_CASE("releases: the rarest first, without those who are silent") {
         std::vector<keeper::Release>{
             {"3", {"node 1"}}, {"", {"node 2", "gateway g:1"}}, {"2", {"oracle 1", "oracle 2", "oracle 3", "gateway g:2"}}});
 }
+
+TEST_CASE("clocks are compared with the majority's, and so is the cluster's time") {
+  Watched cluster;
+  const int64_t now_ms = cluster.health.now * 1000;
+  proto::ClusterTime& time = cluster.health.clocks.emplace().time;
+  time = {.timestamps_ms = now_ms, .trusted_ms = now_ms, .has_majority = true, .clocks = {{"oracle 2", 120'000}}};
+  CHECK(cluster.said().starts_with("! the clock of oracle 2 is 2m00s ahead of the cluster's time: nothing expires"));
+  time.clocks.clear();
+  cluster.health.gateway_probes["g:1"].wall_millis = now_ms - 3'600'000;
+  CHECK(cluster.said() == "! the clock of gateway g:1 is 1h00m behind the cluster's time\n");
+  time.trusted_ms -= 3'600'000;
+  CHECK(cluster.said() == "! the cluster's time is 1h00m ahead of its clocks\n");
+}
+
+TEST_CASE("a range without a leader points to slow disks, and an oracle on hung disks is critical") {
+  Watched cluster;
+  cluster.health.ranges.at(RangeId{1}).leader = {};
+  cluster.health.nodes[1].probe.emplace().store.sync_ms = 1500;
+  for (const size_t i : {0, 2}) cluster.health.oracles[i].probe.emplace().store.stuck_ms = 9000;
+  cluster.health.faults = keeper::find_faults(cluster.health);
+  const auto problems = keeper::diagnose(cluster.health, {});
+  CHECK(problems.at(0).remedy == "see to the disk of node 2 first");
+  CHECK(cluster.said().contains("!! the oracle takes no writes"));
+}
