@@ -37,9 +37,9 @@ class Raft::Impl {
   void hesitate(bool yes) { hesitates_ = yes; }
   void spare(std::vector<ReplicaId> members);
   void initialise(const Base& base, Config config, Instant now);
-  Result<LogIndex> propose(Bytes data, Instant now);
+  Result<LogIndex> propose(EntryKind kind, Bytes data, Instant now);
   Result<LogIndex> propose_config(ConfigChange change, Instant now);
-  Result<void> transfer(ReplicaId to, Instant now);
+  Result<void> transfer(ReplicaId to, Instant now, Duration extra);
   void read_index(uint64_t context, Instant now);
   void synced(BatchNumber batch);
   void applied(LogIndex index);
@@ -142,6 +142,7 @@ class Raft::Impl {
   void become_candidate(bool transfer);
   void ask_for_votes(Term term, bool pre, bool transfer);
   void count_votes();
+  void count_late_vote(ReplicaId from);
   void record_vote(ReplicaId from, bool granted);
   bool must_not_vote(bool transfer) const;  // L1
   bool unheard(const RaftMessage& m) const;
@@ -217,6 +218,7 @@ class Raft::Impl {
   void forget_written_from(LogIndex index);
   bool term_synced() const { return synced_.term == hard_.term; }
   bool vote_synced() const { return term_synced() && synced_.vote == hard_.vote; }
+  bool is_syncing_vote() const { return hard_.vote && !vote_synced(); }
   bool hard_state_due() const { return hard_.term != handed_.term || hard_.vote != handed_.vote; }
 
   Options options_;
@@ -231,6 +233,7 @@ class Raft::Impl {
   Role role_ = Role::follower;
   ReplicaId leader_;
   int campaigns_ = 0;            // since a leader was last heard
+  int candidacies_ = 0;          // those of them that won their pre-vote
   Duration election_timeout_{};  // drawn by change_role()
   Instant election_deadline_;
   Instant heard_ = Instant::min();         // when a leader last spoke to us
@@ -241,6 +244,7 @@ class Raft::Impl {
   bool hesitates_ = false;    // A7
   std::vector<ReplicaId> without_room_;  // A7; of other members
   std::vector<std::pair<ReplicaId, bool>> votes_;
+  std::vector<ReplicaId> supporters_;  // SK7: who has voted for us in this term; empty unless we still campaign
   std::optional<Leadership> lead_;
 
   Effects fx_;

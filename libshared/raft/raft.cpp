@@ -18,11 +18,12 @@ void Raft::stand_back(bool yes) { impl_->stand_back(yes); }
 void Raft::hesitate(bool yes) { impl_->hesitate(yes); }
 void Raft::spare(std::vector<ReplicaId> members) { impl_->spare(std::move(members)); }
 void Raft::initialise(const Base& base, Config config, Instant now) { impl_->initialise(base, std::move(config), now); }
-Result<LogIndex> Raft::propose(Bytes data, Instant now) { return impl_->propose(std::move(data), now); }
+Result<LogIndex> Raft::propose(Bytes data, Instant now) { return impl_->propose(EntryKind::command, std::move(data), now); }
+Result<LogIndex> Raft::propose_noop(Instant now) { return impl_->propose(EntryKind::noop, {}, now); }
 Result<LogIndex> Raft::propose_config(ConfigChange change, Instant now) {
   return impl_->propose_config(std::move(change), now);
 }
-Result<void> Raft::transfer(ReplicaId to, Instant now) { return impl_->transfer(to, now); }
+Result<void> Raft::transfer(ReplicaId to, Instant now, Duration extra) { return impl_->transfer(to, now, extra); }
 void Raft::read_index(uint64_t context, Instant now) { impl_->read_index(context, now); }
 void Raft::synced(BatchNumber batch) { impl_->synced(batch); }
 void Raft::applied(LogIndex index) { impl_->applied(index); }

@@ -100,7 +100,7 @@ class Raft {
   void campaign(Instant now);
   /// Whether it stands back: it never campaigns, nor takes over, and votes as ever (H1). Not in the log: the host tells.
   void stand_back(bool yes);
-  /// Whether it hesitates: it campaigns only if nobody has led for two election timeouts more than others wait (A7). The host tells, as
+  /// Whether it hesitates: it campaigns only if nobody has led for two election timeouts more than others wait (A7, SK4). The host tells, as
   /// before.
   void hesitate(bool yes);
   /// Members without room for entries (A7): they are sent none as long as the others that answer are a quorum.
@@ -110,6 +110,8 @@ class Raft {
   void initialise(const Base& base, Config config, Instant now);
   /// The index it will have if it commits. not_leader; try_again: too much uncommitted, or handing over.
   Result<LogIndex> propose(Bytes data, Instant now);
+  /// As propose(), of an entry that the state machine does not see.
+  Result<LogIndex> propose_noop(Instant now);
   /// B5: nobody waits for the last proposal, so it may wait for the next one, or for hurry().
   void defer();
   void hurry();
@@ -117,8 +119,8 @@ class Raft {
   /// One change at a time, after an entry of the own term (thesis 4.1, raft-dev 2015).
   /// not_leader; refused: says why (one in flight, no entry of the own term yet, no voters left, illegal step).
   Result<LogIndex> propose_config(ConfigChange change, Instant now);
-  /// Leadership to `to` (thesis 3.10); gives up after an election timeout. refused: unknown, self, learner.
-  Result<void> transfer(ReplicaId to, Instant now);
+  /// Leadership to `to` (thesis 3.10); gives up after an election timeout and `extra` (SK8). refused: unknown, self, learner.
+  Result<void> transfer(ReplicaId to, Instant now, Duration extra = {});
   /// Asks a quorum whether we still lead (thesis 6.4); answered in Effects::reads or reads_failed. The caller
   /// bounds how many it has waiting; those between two take() share one heartbeat round.
   void read_index(uint64_t context, Instant now);

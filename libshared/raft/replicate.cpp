@@ -19,14 +19,14 @@ Instant next_multiple(Instant after, Duration period) {
 
 }  // namespace
 
-Result<LogIndex> Raft::Impl::propose(Bytes data, Instant now) {
+Result<LogIndex> Raft::Impl::propose(EntryKind kind, Bytes data, Instant now) {
   advance(now);
   if (!lead_) return fail(Code::not_leader, "this replica does not lead");
   if (handing_over()) return fail(Code::try_again, "leadership is being handed over");
   const size_t size = data.size() + entry_overhead;
   if (lead_->uncommitted_bytes > 0 && lead_->uncommitted_bytes + size > options_.uncommitted_bytes_max)
     return fail(Code::try_again, "too many bytes wait for a quorum");
-  return append_own(proto::EntryKind::command, std::move(data));
+  return append_own(kind, std::move(data));
 }
 
 LogIndex Raft::Impl::append_own(proto::EntryKind kind, Bytes data) {

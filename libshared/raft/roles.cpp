@@ -5,6 +5,8 @@
 namespace ddb::raft {
 namespace {
 
+constexpr int backoff_max = 8;  // SK7, in election timeouts
+
 Config decode_config(const Entry& entry) {
   const auto change = codec::decode<ConfigChange>(entry.data);
   DDB_ASSERT(change.has_value());  // ours was encoded, a peer's checked before it was appended
@@ -51,6 +53,9 @@ Raft::Impl::Impl(const Options& options, Initial initial, Instant now)
 
 void Raft::Impl::advance(Instant now) {
   DDB_ASSERT(now >= now_);
+  // SK7: the timer stops while our vote is being synced, and others get twice that time for theirs.
+  if (is_syncing_vote() && DDB_KEEPS("SK7.sync"))
+    election_deadline_ = std::min(election_deadline_ + 3 * (now - now_), now + backoff_max * options_.election_timeout);
   now_ = now;
   if (lead_ && lead_->trail_until && now >= *lead_->trail_until) lead_->replicate = true;
 }
@@ -144,6 +149,7 @@ bool Raft::Impl::follow(ReplicaId leader) {
   if (lead_) return false;
   if (role_ != Role::follower || leader_ != leader) become_follower(hard_.term, leader);
   heard_ = now_;
+  candidacies_ = 0;
   if (std::exchange(campaigns_, 0) > 0) change_role(Role::follower);
   arm_election_timer();
   return true;
@@ -156,6 +162,7 @@ void Raft::Impl::become_follower(Term term, ReplicaId leader) {
     hard_.vote = ReplicaId{};
   }
   leader_ = leader;
+  supporters_.clear();
   if (lead_) fail_reads();
   lead_.reset();
   if (role_ != Role::follower) change_role(Role::follower);
@@ -164,7 +171,8 @@ void Raft::Impl::become_follower(Term term, ReplicaId leader) {
 void Raft::Impl::become_leader() {
   DDB_ASSERT(role_ == Role::candidate);
   DDB_ASSERT(vote_synced());
-  campaigns_ = 0;
+  campaigns_ = candidacies_ = 0;
+  supporters_.clear();
   change_role(Role::leader);
   leader_ = id();
   lead_ = Leadership{};
@@ -187,6 +195,9 @@ void Raft::Impl::change_role(Role role) {
   Duration least = options_.election_timeout + options_.heartbeat_interval;
   Duration spread = most - least;
   if (options_.pre_vote && campaigns_ > 0 && campaigns_ < 3) spread = least = options_.election_timeout / 8 * (1 << campaigns_);
+  // SK7: a quorum would vote, and yet elections fail. Rivals need more time, and more distance.
+  if (role == Role::candidate && candidacies_ > 2 && DDB_KEEPS("SK7.backoff"))
+    spread = least = options_.election_timeout * (candidacies_ == 3 ? backoff_max / 4 : backoff_max / 2);
   election_timeout_ = least + Duration{static_cast<Duration::rep>(random_.below(static_cast<uint64_t>(spread.count())))};
   arm_election_timer();
 }

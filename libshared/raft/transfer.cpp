@@ -3,7 +3,7 @@
 
 namespace ddb::raft {
 
-Result<void> Raft::Impl::transfer(ReplicaId to, Instant now) {
+Result<void> Raft::Impl::transfer(ReplicaId to, Instant now, Duration extra) {
   advance(now);
   if (!lead_) return fail(Code::not_leader, "this replica does not lead");
   if (to == id()) return fail(Code::refused, "this replica leads already");
@@ -13,7 +13,7 @@ Result<void> Raft::Impl::transfer(ReplicaId to, Instant now) {
   if (lead_->transferee == to) return {};
   lead_->transferee = to;
   lead_->transfer_from = log_.last().index;
-  lead_->transfer_deadline = now + options_.election_timeout;
+  lead_->transfer_deadline = now + options_.election_timeout + extra;
   maybe_finish_transfer();
   return {};
 }

@@ -23,6 +23,8 @@ void Raft::Impl::become_candidate(bool transfer) {
   leader_ = ReplicaId{};
   hard_.term = hard_.term.next();
   hard_.vote = id();
+  supporters_ = {id()};
+  if (role_ == Role::pre_candidate) ++candidacies_;
   change_role(Role::candidate);
   votes_.emplace_back(id(), true);  // counted by synced()
   ask_for_votes(hard_.term, false, transfer);
@@ -60,6 +62,17 @@ void Raft::Impl::count_votes() {
   role_ == Role::pre_candidate ? become_candidate(false) : become_leader();
 }
 
+// SK7: a vote holds for its whole term, and a pre-vote does not end the term. So votes from slow disks still elect a candidate that
+// has timed out.
+void Raft::Impl::count_late_vote(ReplicaId from) {
+  if (supporters_.empty()) return;
+  const auto supports = [&](ReplicaId voter) { return uint64_t{std::ranges::find(supporters_, voter) != supporters_.end()}; };
+  if (supports(from) == 0) supporters_.push_back(from);
+  if (role_ != Role::pre_candidate || !vote_synced() || quorum_value(configs_.latest(), supports) == 0) return;
+  change_role(Role::candidate);
+  become_leader();
+}
+
 // L1: a leader that we answered counts on us for an election timeout; after a restart we no longer know whom we
 // answered. A leader that hands over has given up its lease: the votes it asks for may be given.
 bool Raft::Impl::must_not_vote(bool transfer) const {
@@ -78,6 +91,7 @@ void Raft::Impl::on(const RaftMessage& m, const proto::RequestVote& request) {
   const bool up_to_date = !DDB_KEEPS("raft.up-to-date") || request.last.term > log_.last().term ||
                           (request.last.term == log_.last().term && request.last.index >= log_.last().index);
   if (request.pre) {
+    if (is_syncing_vote() && DDB_KEEPS("SK7.pending")) return;  // a new term would waste that vote
     const bool granted = m.term > hard_.term && up_to_date;
     const RaftMessage reply{.from = id(), .to = m.from, .term = granted ? m.term : hard_.term,
                             .body = proto::RequestVoteReply{.pre = true, .granted = granted}};
@@ -105,6 +119,7 @@ void Raft::Impl::give_way(ReplicaId candidate) {
 }
 
 void Raft::Impl::on(const RaftMessage& m, const proto::RequestVoteReply& reply) {
+  if (!reply.pre && reply.granted && DDB_KEEPS("SK7.late")) count_late_vote(m.from);
   const Role asking = reply.pre ? Role::pre_candidate : Role::candidate;
   const Term asked = reply.pre && reply.granted ? hard_.term.next() : hard_.term;
   if (role_ == asking && m.term == asked) record_vote(m.from, reply.granted);

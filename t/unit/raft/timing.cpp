@@ -62,6 +62,39 @@ TEST_CASE("who has asked for votes in vain asks again soon, and then less often"
   }
 }
 
+TEST_CASE("SK7: a candidate waits for its own sync and then twice as long for those of others") {
+  Member member{1, fresh(voters({1, 2, 3}))};
+  member.raft.campaign(member.now);
+  member.step(2, 1, proto::RequestVoteReply{.pre = true, .granted = true});
+  (void)member.take();
+  for (int i = 0; i < 30; ++i) member.raft.tick(member.now += 100ms);
+  member.raft.synced(member.batch);
+  CHECK(member.raft.role() == Role::candidate);
+  CHECK(member.raft.next_deadline() > member.now + 6s);
+}
+
+TEST_CASE("SK7: candidates back off up to a bound until they hear of a leader") {
+  Member member{1, fresh(voters({1, 2, 3}))};
+  const auto stand = [&] {
+    member.raft.tick(member.now = member.raft.next_deadline());
+    member.step(2, member.raft.term().value + 1, proto::RequestVoteReply{.pre = true, .granted = true});
+    (void)member.flush();
+    return member.raft.next_deadline() - member.now;
+  };
+  for (int leaders = 0; leaders < 2; ++leaders) {
+    for (const Duration least : {250ms, 500ms, 2000ms, 4000ms, 4000ms}) CHECK(stand() / least == 1);
+    member.step(2, member.raft.term().value, proto::Heartbeat{.commit = {}, .round = 1});
+  }
+}
+
+TEST_CASE("SK7: a repeated vote does not elect a leader again in the term that it has given up") {
+  Member member{1, fresh(voters({1, 2, 3}))};
+  member.elect();
+  while (member.raft.role() != Role::pre_candidate) member.raft.tick(member.now += 100ms);
+  for (const uint64_t voter : {2, 3}) member.step(voter, 1, proto::RequestVoteReply{.granted = true});
+  CHECK(member.raft.role() == Role::pre_candidate);
+}
+
 TEST_CASE("A7: who hesitates campaigns after all others, and leads if nobody else does") {
   Member member{1, fresh(voters({1, 2, 3}))};
   member.raft.hesitate(true);
