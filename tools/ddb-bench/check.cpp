@@ -154,6 +154,7 @@ void Checked::work(Running& running, Client& client) {
   while (!stopping_) {
     const auto done = running.workload->operate(client);
     ++ended_;
+    if (options_.pause > Duration{}) pause(options_.pause);
     if (done) {
       ++succeeded_;
       continue;

@@ -19,6 +19,7 @@ struct CheckOptions {
   uint32_t clients = 4;                // of each workload
   Duration duration = std::chrono::seconds{10};
   Duration timeout = std::chrono::seconds{10};  // of one statement
+  Duration pause{};                    // of a client after each operation
   std::string history;                 // empty: none
   uint64_t seed = 1;
   bool search = false;                 // the workload set has a full-text table

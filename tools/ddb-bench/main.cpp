@@ -101,6 +101,7 @@ int main(int argc, char** argv) {
       .option("--database", check.database, database_help)
       .option("-c,--clients", check.clients, "number of logical clients for each workload").between(1, 1'000)
       .option("-d,--duration", check.duration, "duration, such as 10s")
+      .option("--pause", check.pause, "pause of each client between two operations, such as 100ms")
       .option("--timeout", check.timeout, "timeout of a statement over all its attempts, such as 10s")
       .option("--history", check.history, "record every operation in this file; see ddb-history(5)")
       .option("--seed", check.seed, "seed of random keys and operations")
