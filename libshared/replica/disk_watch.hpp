@@ -1,47 +1,43 @@
-// Detects a stalled disk (A8). If a sync takes an election timeout or longer, the store transfers its leaderships, and neither
-// sends heartbeats nor campaigns for as long again.
+// Measures how long a store's disk takes. StoreHealth judges the figures.
 #pragma once
 
 #include <optional>
-#include <utility>
 
 #include "env/clock.hpp"
+#include "replica/moving_median.hpp"
 
 namespace ddb::replica {
 
+/// All times leave out what a modest disk needs for the bytes written, so that a large batch does not look like a slow disk.
 class DiskWatch {
  public:
-  explicit DiskWatch(Duration election_timeout) : patience_{election_timeout} {}
+  void began_write(Instant now, size_t bytes = 0);
+  void wrote(Instant now);
+  /// The shell has found that reads do not end. It repeats this while that lasts.
+  void reads_stall(Instant now);
+  /// To be called at regular intervals. Sampling by time gives a slow sync the weight that it has for those who wait.
+  void sample(Instant now);
 
-  /// Of so many bytes: a slow disk that answers writes them in time.
-  void began_write(Instant now, size_t bytes = 0) {
-    writing_since_ = now;
-    allowed_ = patience_ + std::chrono::milliseconds{bytes / bytes_per_ms};
-  }
-  void wrote() { writing_since_.reset(); }
-
-  /// To be called now and then. True: a stall is noticed, which is said once of each.
-  bool has_stalled(Instant now) {
-    const bool stalls = writing_since_ && now - *writing_since_ >= allowed_;
-    if (stalls) calm_until_ = now + patience_;
-    const bool stalled = std::exchange(stalls_, stalls);
-    return stalls && !stalled;
-  }
-  /// The shell has found that reads do not end.
-  void reads_stall(Instant now) { calm_until_ = now + patience_; }
-  bool is_calm(Instant now) const { return now < calm_until_; }
-  Instant calm_until() const { return calm_until_; }
-  /// When the write under way will have taken too long; max: there is none.
-  Instant due() const { return writing_since_ ? *writing_since_ + allowed_ : Instant::max(); }
+  /// The median of the latest samples. An idle disk gives none, and keeps its figure.
+  Duration sync_time() const { return median_.get(); }
+  Duration last_sync_time() const { return last_; }
+  /// The age of the unfinished write, or of stalled reads; zero: nothing waits.
+  Duration wait(Instant now) const;
+  /// Since the last write ended; zero while one is under way.
+  Duration idle_time(Instant now) const { return expected_at_ ? Duration{} : now - wrote_at_; }
+  uint64_t bytes_per_s() const;
 
  private:
-  static constexpr size_t bytes_per_ms = 16 << 10;
+  Duration write_wait(Instant now) const;
 
-  const Duration patience_;
-  Duration allowed_{};
-  std::optional<Instant> writing_since_;
-  Instant calm_until_{};
-  bool stalls_ = false;
+  std::optional<Instant> expected_at_;  // of the write under way, if its sync took no time
+  Instant wrote_at_{};
+  Instant sampled_at_{};
+  Instant reads_stall_since_{};
+  Instant reads_stall_until_{};
+  Duration last_{};
+  MovingMedian median_;
+  uint64_t recent_bytes_ = 0;  // decays with time
 };
 
 }  // namespace ddb::replica

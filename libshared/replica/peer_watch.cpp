@@ -17,7 +17,8 @@ PeerWatch::News PeerWatch::heard(const proto::PeerBatch& batch, Instant now) {
   const bool was_silent = peer.silent;
   full_ -= peer.space != proto::Space::ample;
   full_ += batch.space != proto::Space::ample;
-  peer = {batch.incarnation, now, batch.ailing, false, batch.level, batch.space, batch.is_congested};
+  if (batch.vitals || batch.incarnation != peer.incarnation) peer.vitals = batch.vitals;
+  peer = {batch.incarnation, now, batch.ailing, false, batch.level, batch.space, batch.is_congested, std::move(peer.vitals)};
   return changed ? News::changed : was_silent ? News::back : News::none;
 }
 
@@ -31,6 +32,16 @@ bool PeerWatch::is_silent(StoreId peer) const {
 bool PeerWatch::is_well(StoreId peer) const {
   const auto found = peers_.find(peer);
   return found != peers_.end() && !found->second.silent && !found->second.ailing;
+}
+
+const proto::Vitals* PeerWatch::vitals_of(StoreId peer) const {
+  const auto found = peers_.find(peer);
+  return found != peers_.end() && found->second.vitals ? &*found->second.vitals : nullptr;
+}
+
+proto::Ailment PeerWatch::ailment_of(StoreId peer) const {
+  const proto::Vitals* vitals = vitals_of(peer);
+  return vitals != nullptr ? vitals->ailment : proto::Ailment::none;
 }
 
 std::optional<uint32_t> PeerWatch::level_of(StoreId peer) const {

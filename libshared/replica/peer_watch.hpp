@@ -32,6 +32,9 @@ class PeerWatch {
   bool is_silent(StoreId peer) const;
   /// OV11: it is well, and has reported that its flushes lag.
   bool is_congested(StoreId peer) const { return is_well(peer) && peers_.at(peer).is_congested; }
+  /// As last heard, also while it is silent. Null: it has sent none since it started, or is of an earlier release.
+  const proto::Vitals* vitals_of(StoreId peer) const;
+  proto::Ailment ailment_of(StoreId peer) const;
   /// What its program knows (proto::program_level); nullopt: it was never heard.
   std::optional<uint32_t> level_of(StoreId peer) const;
   /// As last heard; zero: it never was.
@@ -56,6 +59,7 @@ class PeerWatch {
     uint32_t level = 0;
     proto::Space space = proto::Space::ample;
     bool is_congested = false;
+    std::optional<proto::Vitals> vitals{};
   };
 
   const Duration silence_;

@@ -78,6 +78,16 @@ bool has_rows(const Replica& leader, ReplicaId member) {
   return at != progress.end() && !at->snapshot && at->match;
 }
 
+/// SK13: voters that are left behind, and lack entries.
+std::vector<ReplicaId> lagging_members(const Replica& leader) {
+  std::vector<ReplicaId> laggards;
+  for (const auto& peer : leader.raft().progress()) {
+    const bool lags = !peer.learner && peer.match < leader.raft().last().index;
+    if (lags && leader.is_left_behind(peer.id) && DDB_KEEPS("SK13")) laggards.push_back(peer.id);
+  }
+  return laggards;
+}
+
 }  // namespace
 
 std::vector<ReplicaId> Quiescence::silent_members(const Replica& replica) const {
@@ -93,24 +103,24 @@ void Quiescence::note_deadline(const Replica& replica) {
   if (!replica.quiesced()) raft_due_ = std::min(raft_due_, replica.raft().next_deadline());
 }
 
-void Quiescence::tick(std::optional<Instant> calm_until) {
+bool Quiescence::tick() {
   // What others have said meanwhile may have yet to be read.
   const Duration late = due() == Instant{} ? Duration{} : turn_.now - due();
   // Q2: their leader may be gone. Those it followed may have to tell it who leads.
   for (const StoreId peer : peers_.fallen_silent(turn_.now)) wake_relying_on(peer);
-  raft_due_ = calm_until.value_or(Instant::max());
-  if (!calm_until) {
-    wake_dormant();
-    for (const RangeId range : std::set{awake_}) {
-      Replica& replica = *replicas_.find(range);
-      if (late > late_max_) replica.raft().forgive(late, turn_.now);
-      if (retire(replica)) continue;
-      replica.tick();
-      note_deadline(replica);
-    }
-    tick_quiet_leaders();
+  raft_due_ = Instant::max();
+  wake_dormant();
+  for (const RangeId range : std::set{awake_}) {
+    Replica& replica = *replicas_.find(range);
+    if (late > late_max_) replica.raft().forgive(late, turn_.now);
+    if (retire(replica)) continue;
+    replica.tick();
+    note_deadline(replica);
   }
-  if (peers_.beat_due(turn_.now)) send_heartbeats();
+  tick_quiet_leaders();
+  if (!peers_.beat_due(turn_.now)) return false;
+  send_heartbeats();
+  return true;
 }
 
 void Quiescence::wake_dormant() {
@@ -122,10 +132,13 @@ void Quiescence::wake_dormant() {
 /// Q1, at a leader, at the moment when it would have to send heartbeats: the last ones have been answered by now.
 bool Quiescence::retire(Replica& replica) {
   if (turn_.now < replica.raft().next_deadline()) return false;
-  const auto without = silent_members(replica);
-  const auto rest = replica.restful(turn_.now - idle_, without);
+  const auto laggards = lagging_members(replica);
+  auto without = silent_members(replica);
+  without.insert(without.end(), laggards.begin(), laggards.end());
+  auto rest = replica.restful(turn_.now - idle_, without);
   if (!rest) return false;
   for (const auto& member : replica.descriptor().replicas) {
+    rest->is_left_behind = std::ranges::find(laggards, member.id) != laggards.end();
     if (member.id != replica.id()) outbox_.send(replica, member.id, *rest);
   }
   sleep(replica, without);
@@ -143,17 +156,24 @@ void Quiescence::tick_quiet_leaders() {
   }
 }
 
-void Quiescence::send_heartbeats() {
-  for (const auto& [neighbour, members] : neighbours_) {
-    if (neighbour != outbox_.self().store) outbox_.send_heartbeat(neighbour);
+std::vector<StoreId> Quiescence::neighbours() const {
+  std::vector<StoreId> stores;
+  for (const auto& [store, members] : neighbours_) {
+    if (store != outbox_.self().store) stores.push_back(store);
   }
+  return stores;
+}
+
+void Quiescence::send_heartbeats() {
+  for (const StoreId neighbour : neighbours()) outbox_.send_heartbeat(neighbour);
 }
 
 bool Quiescence::hears(const proto::PeerBatch& batch) {
   const auto news = peers_.heard(batch, turn_.now);
   if (DDB_KEEPS("A6") && news == PeerWatch::News::stale) return false;
   if (news == PeerWatch::News::changed) wake_relying_on(batch.from);
-  if (news == PeerWatch::News::back) wake_those_without(batch.from);
+  const bool keeps_up = batch.vitals && !batch.vitals->is_slow() && DDB_KEEPS("SK13.wake");
+  if (news == PeerWatch::News::back || keeps_up) wake_those_without(batch.from);
   return true;
 }
 
@@ -183,6 +203,10 @@ void Quiescence::wake_those_without(StoreId peer) {
 
 /// Q1. One that is behind says so, lest its timer runs out.
 void Quiescence::told_to_rest(Replica& replica, ReplicaId leader, const proto::Rest& rest) {
+  if (rest.is_left_behind && replica.initialised() && replica.leader() == leader && replica.term() == rest.term) {
+    sleep(replica);
+    return rounds_.forget(replica.range());  // F12: nothing is closed for a replica that lacks entries
+  }
   if (!replica.agrees(leader, rest)) return outbox_.send(replica, leader, proto::Unrest{});
   sleep(replica);
 }
@@ -201,10 +225,11 @@ bool Quiescence::lets_in(Replica& replica, StoreId from, const proto::PeerMessag
   const StoreId leader = replica.store_of(replica.leader());
   const bool was_to_wake = is_to_wake(replica.range());
   wake(replica);
-  // L4: the leader is woken by the same request, and counts on us.
   const auto* vote = raft != nullptr ? std::get_if<proto::RequestVote>(&raft->body) : nullptr;
-  return leads || vote == nullptr || was_to_wake || vote->transfer || from == leader || !peers_.is_well(leader) ||
-         !DDB_KEEPS("L4.votes");
+  if (leads || vote == nullptr || was_to_wake || vote->transfer || from == leader || !peers_.is_well(leader)) return true;
+  // L4: the leader counts on us. The candidate may not reach it, and would win our vote next time if it slept on.
+  if (DDB_KEEPS("L4.wake")) outbox_.send(replica, replica.leader(), proto::Unrest{});
+  return !DDB_KEEPS("L4.votes");
 }
 
 }  // namespace ddb::replica

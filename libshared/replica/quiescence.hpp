@@ -12,7 +12,6 @@
 // After a restart every replica is quiesced (Q3); a few wake at a time.
 #pragma once
 
-#include <optional>
 #include <set>
 
 #include "replica/closed_ts_side_transport.hpp"
@@ -50,14 +49,15 @@ class Quiescence {
   /// False: the batch is from before its sender's restart, and void (A6).
   bool hears(const proto::PeerBatch& batch);
   void lost(StoreId peer);
-  /// Sends one to each store that shares a range with this one.
+  /// The other stores that share a range with this one.
+  std::vector<StoreId> neighbours() const;
+  /// Sends one to each neighbour.
   void send_heartbeats();
 
-  /// Lets time go by for those that are awake, and sends heartbeats. `calm_until`: until then the disk does not answer (A8), and
-  /// nobody here sends a heartbeat of Raft's or campaigns, so that the others elect one whose disk does.
-  void tick(std::optional<Instant> calm_until);
-  /// When tick() has something to do, unless some are still to wake after a restart: they do so with the next one.
+  /// Lets time go by for those that are awake. True: it has sent a round of the store's heartbeats.
+  bool tick();
   const PeerWatch& peers() const { return peers_; }
+  /// When tick() has something to do, unless some are still to wake after a restart: they do so with the next one.
   Instant due() const { return std::min(raft_due_, peers_.next_beat()); }
   bool any_to_wake() const { return !dormant_.empty(); }
   /// It sleeps, and should not: who asks for it has it wake now.

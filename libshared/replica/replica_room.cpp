@@ -15,9 +15,6 @@ using proto::ReplicaInfo;
 using proto::ReplicaRole;
 using proto::Space;
 
-/// While leadership is being handed over the members cannot change: so it is not tried all the time.
-constexpr Duration make_room_interval = std::chrono::seconds{3};
-
 /// "node 2", or "nodes 2 and 3"; empty: these are no nodes, but members of an oracle.
 std::string names_of(const std::vector<NodeId>& nodes) {
   std::string names;
@@ -76,35 +73,15 @@ std::optional<Error> Replica::no_room_from(Space mark) const {
   return waiting(descriptor_, nodes_at(Space::none));
 }
 
-bool Replica::has_more_room(StoreId store) const { return context_.space_of(store) < context_.space_of(store_of(id())); }
-
-bool Replica::should_make_way() const {
-  if (!context_.any_full()) return false;
-  return std::ranges::any_of(descriptor_.replicas, [&](const ReplicaInfo& member) {
-    return member.role == ReplicaRole::voter && has_more_room(member.store) && !context_.is_silent(member.store);
-  });
-}
-
-void Replica::make_way() {
-  const Membership group = membership();
-  if (context_.now() < make_way_due_ || !config_settled()) return;
-  for (const ReplicaInfo& member : descriptor_.replicas) {
-    if (!has_more_room(member.store) || is_damaged(member.id) || !check_successor(group, member.id)) continue;
-    if (!transfer(member.id)) continue;
-    make_way_due_ = context_.now() + make_room_interval;
-    return context_.touch(*this);
-  }
-}
-
 /// Of a leader: who cannot append is sent nothing that the others can do without. While clients only delete, all need the entries (A11).
-void Replica::spare_full() {
-  if (!context_.any_full()) return raft_.spare({});
-  if (!is_quorum_of([&](StoreId store) { return context_.space_of(store) == Space::ample; })) return raft_.spare({});
+std::vector<ReplicaId> Replica::members_without_room() const {
+  if (!context_.any_full()) return {};
+  if (!is_quorum_of([&](StoreId store) { return context_.space_of(store) == Space::ample; })) return {};
   std::vector<ReplicaId> full;
   for (const ReplicaInfo& member : descriptor_.replicas) {
     if (member.id != id() && context_.space_of(member.store) == Space::none) full.push_back(member.id);
   }
-  raft_.spare(std::move(full));
+  return full;
 }
 
 }  // namespace ddb::replica

@@ -10,6 +10,7 @@ namespace ddb::replica {
 namespace {
 constexpr size_t batch_max = 1024;
 constexpr Duration retry_delay = std::chrono::milliseconds{20};
+constexpr Duration streak_gap_max = std::chrono::milliseconds{1200};
 }  // namespace
 
 void TimestampQueue::pump(Instant now) {
@@ -21,10 +22,19 @@ void TimestampQueue::pump(Instant now) {
                             std::make_move_iterator(queued_.begin() + static_cast<ptrdiff_t>(count))};
   queued_.erase(queued_.begin(), queued_.begin() + static_cast<ptrdiff_t>(count));
   in_flight_ = true;
+  asked_since_ = std::min(asked_since_, now);
   const auto question = clock_.ask(static_cast<uint32_t>(count), now);
   calls_.call(question.request, [this, question, held = std::move(waiters)](Result<proto::OracleReply> reply) mutable {
     answered(question, std::move(held), std::move(reply));
   });
+}
+
+void TimestampQueue::probe() {
+  if (!in_flight_ && queued_.empty()) want([](Timestamp) {});
+}
+
+Duration TimestampQueue::streak(Instant now) const {
+  return now > answered_at_ + streak_gap_max ? Duration{} : answered_at_ - streak_since_;
 }
 
 bool TimestampQueue::give_regional(Instant now) {
@@ -67,6 +77,9 @@ void TimestampQueue::answered(const regional::Clock::Question& question, std::ve
     not_before_ = now_ + retry_delay;
     return;
   }
+  if (now_ > answered_at_ + streak_gap_max) streak_since_ = now_;
+  answered_at_ = now_;
+  asked_since_ = Instant::max();
   clock_.hear(question, *got, now_);
   latest_ = got->first;
   Timestamp next = got->first;

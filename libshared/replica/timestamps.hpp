@@ -35,6 +35,14 @@ class TimestampQueue {
   /// To be called before an answer of the oracle is passed on.
   void set_time(Instant now) { now_ = now; }
 
+  // SK5.
+  /// Asks for a timestamp that nobody needs, unless one is asked for already.
+  void probe();
+  /// How long the oracle has been asked in vain; zero: nothing is asked.
+  Duration wait(Instant now) const { return now - std::min(now, asked_since_); }
+  /// How long answers have come without a long gap; zero: none came lately.
+  Duration streak(Instant now) const;
+
   /// The last one that the oracle has given, to whoever had asked; zero: none yet.
   Timestamp latest() const { return latest_; }
   /// RC4: `ts`, or the highest timestamp that is past if that is lower.
@@ -58,6 +66,9 @@ class TimestampQueue {
   std::deque<Done> queued_;
   Timestamp latest_;
   bool in_flight_ = false;
+  Instant asked_since_ = Instant::max();
+  Instant streak_since_{};
+  Instant answered_at_ = Instant::min();
   Instant not_before_{};
   Instant now_{};
 };

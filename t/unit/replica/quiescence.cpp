@@ -229,7 +229,7 @@ TEST_CASE("heartbeats go to the stores that have members of ranges here, and to 
   const auto told = [&] {
     parts.turn.now += 1s;
     parts.outbox.take_messages();
-    parts.quiescence.tick({});
+    parts.quiescence.tick();
     std::vector<StoreId> to;
     for (const auto& batch : parts.outbox.take_messages()) to.push_back(batch.to);
     std::ranges::sort(to);

@@ -20,6 +20,8 @@ class AskingMachine final : public Machine {
   void apply(LogIndex, Term, BytesView, std::optional<uint64_t>, env::WriteBatch&) override {}
   void request(RequestToken from, BytesView body) override {
     if (!host_.leads()) return host_.reply(from, "elsewhere");
+    if (body == "try") return (void)host_.propose(Bytes{body}, ++last_);
+    if (body.starts_with("lead ")) return host_.reply(from, hand_over(ReplicaId{static_cast<uint64_t>(body.back() - '0')}));
     if (body == "write" || body == "defer") {
       REQUIRE(host_.propose(Bytes{body}, ++last_));
       if (body == "defer") host_.defer();
@@ -35,6 +37,10 @@ class AskingMachine final : public Machine {
   std::vector<env::TableSpan> spans(const proto::RangeDescriptor&) const override { return {}; }
 
  private:
+  Bytes hand_over(ReplicaId to) {
+    const auto done = host_.hand_over(to);
+    return done ? "yes" : done.error().message;
+  }
   void answer(uint64_t cookie, Bytes what) {
     if (const auto found = waiting_.extract(cookie)) host_.reply(found.mapped(), std::move(what));
   }
@@ -58,6 +64,13 @@ class StoreGroup : private env::SnapshotFiles {
     std::unique_ptr<Store> store;         // null: down
     std::optional<proto::LogBatch> writing;
     bool disk_stalls = false;
+    Duration sync_time{};
+    Instant write_began{};
+    Duration pause{};      // between its turns; messages wait
+    bool is_busy = false;  // it computes during those pauses
+    Instant last_turn{};
+    bool gets_timestamps = false;
+    std::set<size_t> deaf_to;
     uint64_t ticks = 0;
     std::deque<std::pair<Bytes, uint64_t>> replies;  // with the requests' numbers
   };
@@ -138,7 +151,10 @@ class StoreGroup : private env::SnapshotFiles {
   void turn(size_t i) {
     Member& member = members[i];
     Store& store = *member.store;
-    if (member.writing && !member.disk_stalls) {
+    if (now < member.last_turn + member.pause) return;
+    member.last_turn = now;
+    if (member.is_busy) store.worked(member.pause, now);
+    if (member.writing && !member.disk_stalls && now >= member.write_began + member.sync_time) {
       member.last_batch = member.writing->number;
       member.log.push_back(*std::exchange(member.writing, std::nullopt));
       store.batch_synced(member.last_batch, now);
@@ -153,20 +169,26 @@ class StoreGroup : private env::SnapshotFiles {
     REQUIRE_FALSE(out.failed);
     for (auto& batch : out.messages) inbox_[batch.to.value - 100].push_back(std::move(batch));
     for (auto& reply : out.replies) member.replies.emplace_back(std::move(reply.body), reply.to.request);
-    for (auto& call : out.oracle_calls) answer(store, call);
-    if (!member.writing) member.writing = store.next_batch(now);
+    for (auto& call : out.oracle_calls) answer(member, call);
+    if (!member.writing) {
+      member.writing = store.next_batch(now);
+      member.write_began = now;
+    }
     if (store.wants_flush()) flush(member);
   }
 
   void deliver(size_t to, proto::PeerBatch batch) {
     const size_t from = batch.from.value - 100;
-    if (!members[from].store || cut_off == from || cut_off == to) return;
+    if (!members[from].store || cut_off == from || cut_off == to || members[to].deaf_to.contains(from)) return;
     if (loses) std::erase_if(batch.messages, [&](const auto& message) { return loses(from, to, message); });
     messages += batch.messages.size();
     members[to].store->peer(batch, now);
   }
 
-  void answer(Store& store, const OracleCall& call) {
+  void answer(Member& member, const OracleCall& call) {
+    Store& store = *member.store;
+    if (member.gets_timestamps && std::holds_alternative<proto::TimestampRequest>(call.request))
+      return store.oracle_answer(call.token, proto::OracleReply{proto::TimestampReply{Timestamp{1}}}, now);
     const bool heartbeat = std::holds_alternative<proto::StoreHeartbeatRequest>(call.request);
     if (heartbeat && oracle_answers) return store.oracle_answer(call.token, proto::OracleReply{proto::DoneReply{}}, now);
     store.oracle_answer(call.token, fail(Code::unavailable, "no oracle"), now);

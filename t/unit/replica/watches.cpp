@@ -61,30 +61,27 @@ TEST_CASE("a peer's silence is noticed once, and not by who stood still himself 
   CHECK(peers.fallen_silent(dawn + 11s) == std::vector{neighbour});
 }
 
-TEST_CASE("a write that takes too long is noticed once, and the store keeps calm for as long again (A8)") {
-  DiskWatch disk{1s};
-  CHECK(disk.due() == Instant::max());
-  disk.began_write(dawn);
-  CHECK(disk.due() == dawn + 1s);
-  CHECK_FALSE(disk.has_stalled(dawn + 999ms));
-  CHECK_FALSE(disk.is_calm(dawn + 999ms));
-  CHECK(disk.has_stalled(dawn + 1s));
-  CHECK_FALSE(disk.has_stalled(dawn + 1500ms));
-  disk.wrote();
-  CHECK_FALSE(disk.has_stalled(dawn + 2s));
-  CHECK(disk.is_calm(dawn + 2s));
-  CHECK_FALSE(disk.is_calm(dawn + 2500ms));
-  disk.began_write(dawn + 3s);
-  CHECK(disk.has_stalled(dawn + 4s));
+TEST_CASE("one slow sync does not change a disk's figure, and idleness does not either") {
+  DiskWatch disk;
+  Instant now = dawn;
+  const auto sync = [&](Duration time) {
+    disk.began_write(now);
+    disk.wrote(now += time);
+    disk.sample(now);
+  };
+  for (int i = 0; i < 9; ++i) sync(30ms);
+  sync(2s);
+  for (int i = 0; i < 9; ++i) disk.sample(now += 1s);
+  CHECK(disk.sync_time() == 30ms);
+  CHECK(disk.last_sync_time() == 2s);
+  CHECK(disk.wait(now) == 0s);
 }
 
 TEST_CASE("a large write may take longer, as long as the disk gets on with it (A8)") {
-  DiskWatch disk{1s};
-  disk.began_write(dawn, 32 << 20);
-  CHECK_FALSE(disk.has_stalled(dawn + 3s));
-  CHECK(disk.has_stalled(dawn + 3100ms));
-  disk.began_write(dawn + 5s);
-  CHECK(disk.due() == dawn + 6s);
+  DiskWatch disk;
+  disk.began_write(dawn, 32'000'000);
+  CHECK(disk.wait(dawn + 1s) == 0s);
+  CHECK(disk.wait(dawn + 3s) == 1s);
 }
 
 TEST_CASE("what a peer's disk has left is as it last said, also while it is silent (A7)") {
