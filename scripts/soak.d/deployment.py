@@ -8,10 +8,12 @@ import socket
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from harness import Harness
 from model import Answer
+from network import identify
 from pg_session import PgSession
 from processes import Service, run, run_offline
 
@@ -37,6 +39,14 @@ class Deployment:
         self.gateways = [self.add_service(f"route-{n}", *gateway, at) for n, at in enumerate(self.pg, 1)]
         self.upkeep = self.add_service("upkeep", "ddb-split", "auto", "--every", "2s")
         self.servers = [*self.oracles, *self.nodes, *self.gateways, self.upkeep]
+
+    def allow_faults(self, library: Path | None, links: bool) -> None:
+        """Prepares the servers for faults of disks and clocks, and of links. Call it before start()."""
+        for server in self.servers:
+            server.library = library
+        if links:
+            ports = [int(address.rpartition(":")[2]) for address in (*self._addresses, *self.pg, self._new_address())]
+            identify(self._harness, dict(zip(self.servers, ports, strict=True)))
 
     def start(self) -> None:
         self.change_keys("authority")

@@ -13,6 +13,7 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
+import gray_failures
 from bucket import BUCKET
 from checker import INSPECT
 from harness import Fault, TryAgain
@@ -207,7 +208,8 @@ def switch_clocks(world: World, random: Random) -> None:
     if not was_off:
         world.cluster.run("ddb-oracle", "clocks", "off")
     if was_off or random.random() < 0.3:
-        world.cluster.run("ddb-oracle", "clocks", "on")
+        with world.true_clocks:
+            world.cluster.run("ddb-oracle", "clocks", "on")
 
 
 def back_up(world: World, kind: str, directory: str, *options: str) -> list[int]:
@@ -366,4 +368,12 @@ OPERATIONS = {
     "kill-gateway": Operation(lambda w, r: interrupt(w, r, [*w.cluster.gateways, w.cluster.upkeep]), "kill a gateway or upkeep"),
     "restart": Operation(lambda w, r: interrupt(w, r, w.cluster.servers, signal.SIGTERM), "restart a server with SIGTERM"),
     "pause": Operation(pause, "suspend a server for up to 12 seconds"),
+    "cut-link": Operation(gray_failures.cut_link, "cut one link, in one direction or both"),
+    "lossy-link": Operation(gray_failures.lossy_link, "lose some packets of one link"),
+    "hung-link": Operation(gray_failures.hung_link, "let the open connections of one link hang"),
+    "slow-disk": Operation(gray_failures.slow_disk, "delay the syncs of a node or an oracle"),
+    "hung-disk": Operation(gray_failures.hung_disk, "let its syncs hang"),
+    "bad-disk": Operation(gray_failures.bad_disk, "let its syncs fail, and restart it"),
+    "starve": Operation(gray_failures.starve, "let a server run for a twentieth of the time"),
+    "false-clock": Operation(gray_failures.false_clock, "set a server's clock an hour or a month ahead"),
 }

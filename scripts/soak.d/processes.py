@@ -60,19 +60,29 @@ class Service:
 
     def __init__(self, harness: Harness, name: str, command: Sequence[str]) -> None:
         self.name = name
+        self.group: int | None = None  # its group id; see network.py
+        self.library: Path | None = None  # ddb-faults.so, which faulty() needs
         self.outputs: list[Path] = []
         self._harness, self._command = harness, command
         self._log, self._pid_file = Path(f"{name}.log"), Path(f"{name}.pid")
+        self._faults = Path(f"{name}.faults").absolute()
         self._process: subprocess.Popen[bytes] | None = None
-        self._lock = threading.RLock()  # held for as long as the process is down or paused on purpose
+        self._lock = threading.RLock()  # held for as long as the process is down, paused or faulty on purpose
 
     def start(self) -> None:
         with self._lock:
             self._harness.note(f"start {self.name}")
             path = Path(f"{self.name}.{len(self.outputs)}.out")
+            preload = {"LD_PRELOAD": str(self.library), "DDB_FAULTS": str(self._faults)} if self.library else {}
             with path.open("w") as output, self._log.open("a") as log:
                 self._process = subprocess.Popen(
-                    self._command, stdin=subprocess.DEVNULL, stdout=output, stderr=log, start_new_session=True
+                    self._command,
+                    stdin=subprocess.DEVNULL,
+                    stdout=output,
+                    stderr=log,
+                    start_new_session=True,
+                    env=os.environ | preload,
+                    group=self.group,
                 )
             self._pid_file.write_text(f"{self._process.pid}\n")
             self.outputs.append(path)
@@ -103,6 +113,26 @@ class Service:
             self._signal(signal.SIGSTOP)
             self._harness.sleep(seconds)
             self._signal(signal.SIGCONT)
+
+    @contextlib.contextmanager
+    def faulty(self, part: str, fault: object) -> Iterator[None]:
+        """Gives its "disk" or "clock" a fault; see FILES in ddb-chaos(1)."""
+        with self._lock:
+            self._harness.note(f"the {part} of {self.name}: {fault}")
+            self._faults.mkdir(exist_ok=True)
+            (self._faults / part).symlink_to(str(fault))
+            yield
+            (self._faults / part).unlink()
+
+    def fail_disk(self, seconds: float) -> None:
+        """Lets its syncs fail, and restarts it. Raises a Fault if it crashes instead of reporting the error."""
+        with self._lock:
+            with self.faulty("disk", "bad"):
+                self._harness.sleep(seconds)
+            if self._process and (status := self._process.poll()) is not None:
+                self._check_status(status, os.EX_IOERR)
+            self.stop()
+            self.start()
 
     def reload(self) -> None:
         """Sends SIGHUP, as soon as that no longer kills a process that is starting."""

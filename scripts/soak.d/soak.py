@@ -13,7 +13,9 @@ from random import Random
 from typing import NoReturn
 
 from disasters import lose_most_replicas, return_to_snapshot, start_clone
+from gray_failures import NEED_LIBRARY, NEED_NAMESPACE
 from harness import Harness
+from network import isolate
 from operations import OPERATIONS
 from pairs import Pairs
 from recovery import recover_after_missed_move
@@ -65,6 +67,21 @@ def parse_options() -> argparse.Namespace:
         if getattr(options, name.replace("-", "_")) < least:
             parser.error(f"--{name} must be at least {least}")
     return options
+
+
+def prepare_faults(options: argparse.Namespace) -> tuple[Path | None, bool]:
+    """Returns the library to preload, and whether links are cut. Leaves out the operations that are impossible here."""
+    prefix, wanted = options.bin.resolve().parent, set(options.names)
+    places = (place / "ddb-faults.so" for place in (prefix / "lib/ddb", prefix / "lib", SCRIPTS.parent / "build/lib"))
+    library = next(filter(Path.exists, places), None) if wanted.intersection(NEED_LIBRARY) else None
+    links = bool(wanted.intersection(NEED_NAMESPACE)) and isolate()
+    for is_ready, names, need in (bool(library), NEED_LIBRARY, "ddb-faults.so"), (links, NEED_NAMESPACE, "root, ip and nft"):
+        for name in [] if is_ready else sorted(wanted.intersection(names)):
+            print(f"soak: no {name}: it takes {need}", file=sys.stderr)
+            options.names.remove(name)
+    if not options.names:
+        fail(os.EX_UNAVAILABLE, "no operation is left")
+    return library, links
 
 
 def enter_directory(options: argparse.Namespace) -> Path:
@@ -143,9 +160,11 @@ def main() -> None:
     if options.list:
         print("\n".join(f"{name:14}{OPERATIONS[name].summary}" for name in options.names))
         return
+    library, links = prepare_faults(options)
     directory = enter_directory(options)
     harness, pairs = Harness(directory, options.patience), Pairs(options.names)
     world = World(harness, options.seed)
+    world.cluster.allow_faults(library, links)
     harness.say(f"seed {options.seed}, in {directory}")
     for which in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         signal.signal(which, lambda *_: harness.interrupt())

@@ -23,6 +23,7 @@ class World:
         self.follower = self.cluster.add_service("follow", "ddb-backup", "follow", "--rate", "0", "followed")
         self.bucket = Bucket(harness, self.cluster)
         self.pruning = threading.Lock()  # keeps prune from removing files that a restore is about to read
+        self.true_clocks = threading.Lock()  # keeps regional clocks off while a clock breaks the bound of DDB_CLOCK
 
     def start(self, grouped: bool) -> None:
         self.cluster.start()
