@@ -30,7 +30,7 @@ _ddb() {
 _ddb_script() {
 	local options=''
 	case $1 in
-	*ddb-up) options='-a -A -j -N -n -m -g -t -p -s --regions --strict' ;;
+	*ddb-up) options='-a -A -F -j -N -n -m -g -t -p -s --regions --strict' ;;
 	*ddb-keys)
 		options='-d -t'
 		[[ $2 == -* ]] || mapfile -t COMPREPLY < <(compgen -W 'authority member gateway operator user renew revoke forget list' -- "$2")
@@ -40,7 +40,10 @@ _ddb_script() {
 		[[ $2 == -* ]] || mapfile -t COMPREPLY < <(compgen -W 'new add replace remove update rehearse' -- "$2")
 		;;
 	*ddb-slt) options='-s' ;;
-	*ddb-chaos) options='--duration --calm --down --kinds --members --seed' ;;
+	*ddb-chaos)
+		options='--duration --calm --down --kinds --members --seed'
+		[[ $2 == -* || -z $2 ]] || mapfile -t COMPREPLY < <(compgen -W 'inject heal' -- "$2")
+		;;
 	esac
 	[[ $2 == -* ]] && mapfile -t COMPREPLY < <(compgen -W "$options" -- "$2")
 }

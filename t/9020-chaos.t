@@ -116,7 +116,7 @@ if ip netns add "ddb-test-$$" 2>/dev/null; then
 	ip netns del "ddb-test-$$"
 	trap 'test_end_processes; ddb-down "$cluster"; umount --lazy "$disk" 2>/dev/null; test_cleanup' EXIT
 	test_set_up 'a cluster whose processes have a network each' '
-		cluster_up -N -g 2 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY)" && test "$(wc -l <"$cluster/namespaces")" = 8
+		cluster_up -F -N -g 2 && ddb-route -c "CREATE TABLE t (id INTEGER PRIMARY KEY)" && test "$(wc -l <"$cluster/namespaces")" = 8
 	'
 	test_expect_success 'no violation while processes are cut off, one way and both, and cut in two' '
 		cluster_check_start --timeout 5s &&
@@ -129,6 +129,12 @@ if ip netns add "ddb-test-$$" 2>/dev/null; then
 		test_start chaos ddb-chaos --kinds cut --members node --calm 0 --down 600 --seed 4 "$cluster" &&
 		test_within 20 eval "test \$(lost) -gt 0" && kill "$(cat chaos.pid)" && { wait "$(cat chaos.pid)"; test $? -eq 143; } &&
 		rm -f chaos.pid && test "$(lost)" = 0 && test_within 60 cluster_agree
+	'
+	gray=slow-disk,hung-disk,bad-disk,starve,clock
+	! command -v nft >/dev/null || gray=$gray,link,oneway,firewall,lossy,hang
+	test_expect_long 'no violation under random gray failures, and none of them stays' '
+		cluster_check_start --timeout 5s --pause 100ms && ddb-chaos --duration 90 --calm 1 --kinds "$gray" "$cluster" &&
+		cluster_check_verdict && all_up && test -z "$(find "$cluster" -path "*/faults/*")"
 	'
 	test_expect_success 'ddb-down leaves no namespace, and ddb-up makes them anew' '
 		cluster_down && ! ip netns list | grep "ddb$cluster_base-" && test ! -e "/sys/class/net/ddb$cluster_base" &&
