@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "client/detour_link.hpp"
 #include "codec/archive.hpp"
 #include "proto/disk_notice.hpp"
 
@@ -14,23 +15,17 @@ namespace ddb::client {
 namespace {
 
 constexpr Instant never = Instant::max();
-constexpr size_t body_bytes_max = proto::frame_bytes_max - 64;  // a ClientRequest adds less than that
 constexpr size_t early_bytes_max = 1 << 10;  // SE5: a server takes only small frames before it has read the Hello
 constexpr size_t early_requests_max = 32;
 constexpr Duration disk_notice_lasts = std::chrono::seconds{2};
 
-// A machine that is cut off acknowledges nothing, one that is merely busy does: so the first is left long before a request's time is up.
-constexpr Duration unanswered_max = std::chrono::milliseconds{700};
-
-net::PeerLinkOptions for_requests(net::PeerLinkOptions options) {
-  options.connection.output_bytes_max = 4 * size_t{proto::frame_bytes_max};  // several of the longest rows may be on their way at once
-  options.connection.unanswered_max = unanswered_max;
-  return options;
-}
-
 }  // namespace
 
 struct Channel::Impl : std::enable_shared_from_this<Impl> {
+  /// The direct connection, or the one through a forwarder. After a switch, both may have requests under way.
+  struct Way {
+    uint64_t heard = 0;  // last_id when something last came from the server
+  };
   struct Waiting {
     Stream reply;                            // of a stream; else `done`
     Done<Bytes> done;
@@ -39,6 +34,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     Extend extend;                           // may be empty
     std::optional<proto::ClientRequest> unsent;  // waits for the link to come up
     bool left_early = false;                     // a copy of it has left with the Hello
+    const Way* way = nullptr;                    // by which it was sent; null: `unsent`
   };
   using Waiters = std::map<uint64_t, Waiting>;
 
@@ -47,18 +43,28 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
       : loop{the_loop}, identity{the_identity}, address{the_address}, up{std::move(on_up)}, options{the_options}, timer{loop} {}
 
   void connect() {
+    options.link.connection = net::for_requests(options.link.connection);
     link = std::make_unique<net::PeerLink>(
         loop, identity, address,
-        net::PeerLink::Events{.up = [this](const proto::Hello& hello) { came_up(hello); },
+        net::PeerLink::Events{.up = [this](const proto::Hello& hello) { came_up(direct, hello); },
                               .down = [this](const Error& reason) { went_down(reason); },
-                              .packet = [this](proto::Packet&& packet) { received(std::move(packet)); },
+                              .packet = [this](proto::Packet&& packet) { received(direct, std::move(packet)); },
                               .greeting = [this] { return early_requests(); }},
-        for_requests(options.link));
+        options.link);
+    detour.emplace(loop, identity, *link, options.link,
+                   DetourLink::Events{.up = [this](const proto::Hello& hello) { came_up(forwarded, hello); },
+                                      .down = [this](const Error& reason) { fail_all(forwarded, reason); },
+                                      .packet = [this](proto::Packet&& packet) { received(forwarded, std::move(packet)); },
+                                      .resumed = [this] { end_streams(forwarded); }});
   }
 
+  /// For new requests.
+  net::PeerLink& link_in_use() { return detour->is_active() ? detour->link() : *link; }
+  const Way& way_in_use() const { return detour->is_active() ? forwarded : direct; }
+
   Result<void> check(const Bytes& body) const {
-    if (body.size() > body_bytes_max)
-      return fail(Code::too_long, "a request of " + std::to_string(body.size()) + " bytes is over the limit of " + std::to_string(body_bytes_max),
+    if (body.size() > proto::request_body_bytes_max)
+      return fail(Code::too_long, "a request of " + std::to_string(body.size()) + " bytes is over the limit of " + std::to_string(proto::request_body_bytes_max),
                   "make the transaction smaller");
     if (waiters.size() >= options.waiting_max) return fail(Code::try_again, "too many requests wait for " + to_string(address));
     return {};
@@ -67,8 +73,9 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   uint64_t add(RangeId range, Bytes&& body, Waiting&& waiting, proto::Errand errand = proto::Errand::goes_on, proto::Queueing queueing = {}) {
     const uint64_t id = ++last_id;
     proto::ClientRequest request{.id = id, .range = range, .body = std::move(body), .errand = errand, .queueing = queueing};
-    if (link->up()) {
-      link->send(std::move(request));
+    if (net::PeerLink& to = link_in_use(); to.up()) {
+      to.send(std::move(request));
+      waiting.way = &way_in_use();
     } else {
       waiting.unsent = std::move(request);
       link->retry_now();
@@ -89,23 +96,37 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     return early;
   }
 
-  void came_up(const proto::Hello& hello) {
+  void came_up(Way& way, const proto::Hello& hello) {
     const auto self = shared_from_this();
-    heard = last_id;
-    responsive = true;
+    way.heard = last_id;
     refusal.reset();
     if (up) up(hello);
     for (auto& [id, waiting] : waiters)
       if (waiting.unsent) {
-        if (!waiting.left_early) link->send(std::move(*waiting.unsent));
+        if (!waiting.left_early || &way == &forwarded) link_in_use().send(std::move(*waiting.unsent));
         waiting.unsent.reset();
+        waiting.way = &way;
       }
+    if (&way == &forwarded) end_streams(direct);
   }
 
-  void received(proto::Packet&& packet) {
+  /// Only requests notice that a connection hangs, so streams must not stay on one that gets no more. Their owners open them again.
+  void end_streams(const Way& way) {
+    const auto is_stream = [&](const auto& one) { return one.second.reply && one.second.way == &way; };
+    if (std::ranges::none_of(waiters, is_stream)) return;
+    give_up(way);
+    fail_all(way, {Code::unavailable, "it is reached by another way now", {}, {}});
+  }
+
+  void give_up(const Way& way) {
+    has_failed = true;
+    &way == &direct ? link->redial() : detour->close();
+  }
+
+  void received(Way& way, proto::Packet&& packet) {
     auto* reply = std::get_if<proto::ClientReply>(&packet);
     if (reply == nullptr) return;  // nothing else is meant for a client
-    heard = last_id;
+    way.heard = last_id;
     if (reply->id == proto::DiskNotice::reply_id) return hear_of_disk(reply->body);
     const auto found = waiters.find(reply->id);
     if (found == waiters.end()) return;  // it gave up
@@ -124,6 +145,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     const auto notice = codec::decode<proto::DiskNotice>(body);
     if (!notice) return;
     slow_until = net::Loop::now() + disk_notice_lasts;
+    slow_node = notice->node;
     for (const uint64_t id : notice->requests) {
       const auto found = waiters.find(id);
       if (found == waiters.end()) continue;
@@ -134,9 +156,8 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   }
 
   void went_down(const Error& reason) {
-    responsive = false;
     refusal = reason.code == Code::refused ? std::optional{reason} : std::nullopt;
-    fail_all(reason);
+    fail_all(direct, reason);
   }
 
   Error reason_for(const Waiting& waiting, const Error& reason) const {
@@ -152,9 +173,16 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     }
   }
 
-  void fail_all(const Error& reason) {
+  /// Unsent requests wait for the direct link.
+  void fail_all(const Way& way, const Error& reason) {
     const auto self = shared_from_this();
-    for (auto& [id, waiting] : std::exchange(waiters, {})) {
+    has_failed = true;
+    Waiters failed;
+    for (auto it = waiters.begin(); it != waiters.end();) {
+      const auto one = it++;
+      if ((one->second.unsent ? &direct : one->second.way) == &way) failed.insert(waiters.extract(one));
+    }
+    for (auto& [id, waiting] : failed) {
       const Error error = reason_for(waiting, reason);
       end(std::move(waiting), error);
     }
@@ -170,13 +198,13 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     const auto self = shared_from_this();
     const Instant now = net::Loop::now();
     const Error silent{Code::unavailable, to_string(address) + " does not answer in time", {}, {}};
-    const Error slow{Code::unavailable, "its disk is slow", {}, {}};
+    const Error slow{Code::unavailable, slow_node ? "it waits for node " + std::to_string(slow_node.value) : "its disk is slow", {}, {}};
     timer_at = never;
-    bool hung = false;
+    const Way* hung = nullptr;
     std::vector<Waiting> late;
     for (auto it = waiters.begin(); it != waiters.end();) {
       if (it->second.deadline <= now) {
-        hung = hung || (!it->second.unsent && heard < it->first);
+        if (const Way* way = it->second.way; way != nullptr && way->heard < it->first) hung = way;
         late.push_back(std::move(it->second));
         it = waiters.erase(it);
       } else {
@@ -184,18 +212,16 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
         ++it;
       }
     }
-    if (hung) {
-      responsive = false;
-      link->redial();
-    }
+    if (hung != nullptr) give_up(*hung);
     for (auto& waiting : late) {
       const Error error = reason_for(waiting, waiting.waits_for_disk ? slow : silent);
       end(std::move(waiting), error);
     }
-    if (hung) fail_all(silent);
+    if (hung != nullptr) fail_all(*hung, silent);
   }
 
   void stop() {
+    detour.reset();
     link.reset();
     timer.cancel();
     waiters.clear();
@@ -208,13 +234,16 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   ChannelOptions options;
   net::Timer timer;
   Instant timer_at = never;
-  uint64_t heard = 0;  // last_id when something last came from the server
-  bool responsive = true;
+  Way direct;
+  Way forwarded;
+  bool has_failed = false;  // ever
   Instant slow_until{};
+  NodeId slow_node{};  // as in the last DiskNotice
   std::optional<Error> refusal;
   uint64_t last_id = 0;
   Waiters waiters;
   std::unique_ptr<net::PeerLink> link;
+  std::optional<DetourLink> detour;  // with `link`
 };
 
 Channel::Channel(net::Loop& loop, const net::Identity& identity, const net::Address& address,
@@ -243,12 +272,15 @@ uint64_t Channel::open_stream(RangeId range, Bytes body, Stream stream) {
   return impl_->add(range, std::move(body), std::move(waiting));
 }
 
+bool Channel::wants_forwarders(Instant now) const { return impl_->link->health().is_impaired(now) && impl_->detour->is_idle(); }
+void Channel::offer_forwarders(std::function<std::vector<net::Address>()> forwarders) { impl_->detour->offer(std::move(forwarders)); }
+std::optional<proto::LinkFault> Channel::link_fault() const { return impl_->link->fault(); }
 void Channel::cancel(uint64_t id) { impl_->waiters.erase(id); }
 void Channel::expect_gateway() { impl_->link->expect_gateway(); }
-bool Channel::up() const { return impl_->link->up(); }
-bool Channel::responsive() const { return impl_->responsive; }
+bool Channel::up() const { return impl_->link_in_use().up(); }
+bool Channel::responsive() const { return !impl_->has_failed || up(); }
 const std::optional<Error>& Channel::refusal() const { return impl_->refusal; }
-bool Channel::has_slow_disk() const { return up() && net::Loop::now() < impl_->slow_until; }
+bool Channel::has_slow_disk(NodeId node) const { return up() && node == impl_->slow_node && net::Loop::now() < impl_->slow_until; }
 bool Channel::idle() const { return impl_->waiters.empty(); }
 size_t Channel::waiting() const { return impl_->waiters.size(); }
 const net::Address& Channel::address() const { return impl_->address; }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "net/link.hpp"
 
@@ -24,6 +25,7 @@ struct ChannelOptions {
 };
 
 /// Keeps one PeerLink and tells replies apart. Requests that are made while it is down leave once it is up.
+/// If its owner offers forwarders, requests go through one of them while the direct link is broken (FW1).
 /// Errors of requests: unavailable (never sent), unknown_outcome (sent, and no answer), refused or bad_data (a process
 /// of another cluster or version), try_again, too_long (a frame cannot hold it).
 class Channel {
@@ -49,11 +51,19 @@ class Channel {
   /// As net::PeerLink.
   void expect_gateway();
 
+  /// Whether the direct link is impaired, and no forwarder is in use or being looked for.
+  bool wants_forwarders(Instant now) const;
+  /// Allows one search for a forwarder. `forwarders` is called later, and only if the direct link stays impaired.
+  void offer_forwarders(std::function<std::vector<net::Address>()> forwarders);
+  /// Of the direct link; nullopt: it has none.
+  std::optional<proto::LinkFault> link_fault() const;
+
+  /// Directly or through a forwarder.
   bool up() const;
   /// False from when it broke, could not be made or was given up as hung, until it is up again.
   bool responsive() const;
-  /// OV9: the node has said in the last seconds that requests wait for its disk.
-  bool has_slow_disk() const;
+  /// OV9: the node has said in the last seconds that requests wait for the disk of `node`; zero: for its own.
+  bool has_slow_disk(NodeId node = {}) const;
   /// Why one side refused the last connection, such as a certificate; nullopt: neither did.
   const std::optional<Error>& refusal() const;
   /// Nobody waits for anything from it.

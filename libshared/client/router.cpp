@@ -199,11 +199,38 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     return leader != replicas.end() ? cache.map().address(leader->node) : nullptr;
   }
 
+  /// FW1.
+  void offer_replicas(Channel& to, const txn::RangeMap::Route& route, Instant now) {
+    if (!to.wants_forwarders(now)) return;
+    to.offer_forwarders([this, replicas = route.descriptor.replicas] {
+      std::vector<net::Address> addresses;
+      for (const auto& replica : replicas) {
+        const std::string* text = cache.map().address(replica.node);
+        if (const auto address = net::parse_address(text != nullptr ? *text : "")) addresses.push_back(*address);
+      }
+      return addresses;
+    });
+  }
+
+  /// FW1, for a request to no range. Otherwise upkeep would take a node that it cannot reach for dead.
+  void offer_connected(Channel& to) {
+    if (!to.wants_forwarders(net::Loop::now())) return;
+    to.offer_forwarders([this] {
+      std::vector<net::Address> addresses;
+      for (const auto& [text, other] : channels)
+        if (other->up() && !other->link_fault()) addresses.push_back(other->address());
+      return addresses;
+    });
+  }
+
   /// The leader, or who comes next if its process is known not to answer: one that is connected, for another may have gone as well.
   Result<Target> choose(const txn::RangeMap::Route* route) {
     if (route == nullptr) return fail(Code::unavailable, "no range holds the key", "start nodes: they form the first range");
-    if (const std::string* address = leader_of(*route))
-      if (Channel* to = channel(*address); to != nullptr && to->up()) return Target{route->leader, to};
+    const std::string* leader = leader_of(*route);
+    if (Channel* to = leader != nullptr ? channel(*leader) : nullptr) {
+      if (to->up()) return Target{route->leader, to};
+      offer_replicas(*to, *route, net::Loop::now());
+    }
     Target first, unheard;
     for (const auto& replica : txn::RangeMap::targets(*route)) {
       const auto* address = cache.map().address(replica.node);
@@ -262,6 +289,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     if (left <= Duration::zero())
       return fail_later(std::move(request), {Code::unavailable, "no time is left to ask " + to_string(target.channel->address()), {}, {}});
     count(&Figures::requests);
+    offer_replicas(*target.channel, route, now);
     Bytes encoded = encode_request(route.descriptor.epoch, *request.body);
     // Sent again too early, a large request would only add to what the node has to do.
     const Duration patience = request.near ? patience_with_near(*target.channel) : options.attempt_timeout;
@@ -382,7 +410,9 @@ void Router::send(const Bytes& key, std::shared_ptr<const RangeRequestBody> body
 }
 
 void Router::ask(const net::Address& address, const proto::AdminRequest& request, Duration timeout, Done<proto::AdminReply> done) {
-  impl_->channel(to_string(address))->request(RangeId{}, codec::encode(request), timeout, [done = std::move(done)](Result<Bytes> body) mutable {
+  Channel& to = *impl_->channel(to_string(address));
+  impl_->offer_connected(to);
+  to.request(RangeId{}, codec::encode(request), timeout, [done = std::move(done)](Result<Bytes> body) mutable {
     if (!body) return done(std::unexpected(std::move(body.error())));
     done(codec::decode<proto::AdminReply>(*body));
   });
@@ -402,12 +432,20 @@ bool Router::cannot_reach(NodeId node) const {
 
 bool Router::has_slow_disk(NodeId node) const {
   const Channel* const channel = impl_->find_channel(node);
-  return channel != nullptr && channel->has_slow_disk();
+  if (channel != nullptr && channel->has_slow_disk()) return true;
+  return std::ranges::any_of(impl_->channels, [&](const auto& other) { return other.second->has_slow_disk(node); });
 }
 
 std::optional<Error> Router::refusal(NodeId node) const {
   const Channel* const channel = impl_->find_channel(node);
   return channel != nullptr ? channel->refusal() : std::nullopt;
+}
+
+std::vector<proto::LinkFault> Router::link_faults() const {
+  std::vector<proto::LinkFault> faults;
+  for (const auto& [address, channel] : impl_->channels)
+    if (auto fault = channel->link_fault()) faults.push_back(*std::move(fault));
+  return faults;
 }
 
 Router::Answerer Router::answerer() const {

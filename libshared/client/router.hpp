@@ -19,6 +19,7 @@ struct RouterOptions {
 
 /// Sends each request once, to the replica that most likely leads, and learns from the answer. Whether to send it
 /// again is the caller's to decide (txn::Coordinator); when, is decided here: after a pause that grows with `repeats`.
+/// A replica behind a broken link is reached through another one (FW1).
 /// A read of the past goes to the nearest replica (X4), and on to the leader if that one cannot answer (X5).
 class Router {
  public:
@@ -42,10 +43,12 @@ class Router {
 
   /// The last attempt to connect to the node has failed, or it has stopped answering.
   bool cannot_reach(NodeId node) const;
-  /// Channel::has_slow_disk() of the connection to the node.
+  /// OV9: the node, or a leader that it follows, has said lately that requests wait for its disk.
   bool has_slow_disk(NodeId node) const;
   /// Channel::refusal() of the connection to the node.
   std::optional<Error> refusal(NodeId node) const;
+  /// Channel::link_fault() of all addresses that were ever asked, also those of nodes that are down or have left.
+  std::vector<proto::LinkFault> link_faults() const;
 
   /// Of the answer whose callback is running.
   struct Answerer {

@@ -35,15 +35,22 @@ constexpr int first_bytes_looks = 10;
 
 /// Asks the peer's kernel whether it is still there while nothing is sent; see also watch_answers().
 void keep_alive(Stream::socket& socket, Duration silence_max) {
-  constexpr int probes = 2;
   const auto set = [&](int level, int name, int value) {
     (void)::setsockopt(socket.native_handle(), level, name, &value, sizeof value);  // a local socket has none of these
   };
   const auto seconds = static_cast<int>(std::chrono::ceil<std::chrono::seconds>(silence_max).count());
+  const int probes = std::clamp(seconds / 2, 2, 10);  // many, so that a few lost packets do not end it
   set(IPPROTO_TCP, TCP_KEEPIDLE, std::max(1, seconds / 2));
   set(IPPROTO_TCP, TCP_KEEPINTVL, std::max(1, seconds / 2 / probes));
   set(IPPROTO_TCP, TCP_KEEPCNT, probes);
   set(SOL_SOCKET, SO_KEEPALIVE, 1);
+}
+
+/// Whether an acknowledgement is overdue. The kernel of a busy or stopped process still sends it, at most 40 ms or a round trip late.
+bool is_overdue(const tcp_info& info) {
+  constexpr Duration delay_max = std::chrono::milliseconds{100};
+  const Duration quiet = std::chrono::milliseconds{std::min(info.tcpi_last_data_sent, info.tcpi_last_ack_recv)};
+  return info.tcpi_unacked > 0 && (info.tcpi_retransmits > 0 || quiet > delay_max + 2 * std::chrono::microseconds{info.tcpi_rtt});
 }
 
 namespace ssl = boost::asio::ssl;
@@ -148,6 +155,7 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   void watch_answers();
   bool may_send(size_t payload);
   bool answers();
+  void note_stall(const tcp_info& info);
   void broken(Error reason);
   void shut();
 
@@ -170,6 +178,7 @@ struct Connection::Impl : std::enable_shared_from_this<Impl> {
   std::optional<InputWatch> input;  // of an unencrypted socket, once it is read
   Timer linger;
   Timer watch;
+  Instant stalled_at{};  // when the last stall was reported
   std::unique_ptr<Secured> secured;  // null: not encrypted
   std::optional<proto::PeerIdentity> party;
   bool has_twin = false;      // in place of a socket
@@ -391,9 +400,19 @@ bool Connection::Impl::answers() {
   tcp_info info{};
   socklen_t size = sizeof info;
   if (::getsockopt(socket.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return true;  // a local socket
+  note_stall(info);
   // Who does not read is asked ever more rarely whether it does by now, and answers: one question may be under way.
   const bool asked = info.tcpi_unacked > 0 || info.tcpi_probes > 1;
   return !asked || std::chrono::milliseconds{info.tcpi_last_ack_recv} < options.unanswered_max;
+}
+
+/// Once until the next acknowledgement, so that a cut is not taken for loss.
+void Connection::Impl::note_stall(const tcp_info& info) {
+  if (!options.stalled || !events || !is_overdue(info)) return;
+  const Instant now = Loop::now();
+  if (now - std::chrono::milliseconds{info.tcpi_last_ack_recv} < stalled_at) return;
+  stalled_at = now;
+  options.stalled();
 }
 
 void Connection::Impl::shut() {

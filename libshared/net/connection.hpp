@@ -29,6 +29,8 @@ struct ConnectionOptions {
   /// The same while it was sent something, and up to a quarter more.
   Duration unanswered_max = std::chrono::seconds{60};
   std::shared_ptr<Keys> keys{};  // by which it is encrypted; null: Keys::in_use()
+  /// FW3: called when the connection is found waiting for a lost packet. It must leave the connection alone. May be empty.
+  std::function<void()> stalled{};
 };
 
 /// TCP_NODELAY; what is sent in one turn of the loop leaves in one system call.

@@ -15,6 +15,12 @@ constexpr const char* another_cluster = "the other side belongs to another clust
 
 }  // namespace
 
+ConnectionOptions for_requests(ConnectionOptions options) {
+  options.output_bytes_max = 4 * size_t{proto::frame_bytes_max};  // several of the longest rows may be on their way at once
+  options.unanswered_max = std::chrono::milliseconds{700};
+  return options;
+}
+
 Result<void> check_hello(const proto::Hello& theirs, const Identity& ours) {
   if (theirs.version != proto::protocol_version)
     return fail(Code::bad_data,
@@ -32,8 +38,9 @@ struct Link::Impl : std::enable_shared_from_this<Impl> {
   Impl(Loop& loop, ConnectionPtr the_connection, const Identity& the_identity, Events the_events)
       : connection{std::move(the_connection)}, identity{the_identity}, events{std::move(the_events)}, silence{loop} {}
 
-  void start() {
-    send(proto::Hello{.version = proto::protocol_version, .cluster = identity.cluster, .store = identity.store});
+  void start(const Hop& hop) {
+    send(proto::Hello{.version = proto::protocol_version, .cluster = identity.cluster, .store = identity.store,
+                      .level = proto::program_level, .forward_to = hop.forward_to, .origin = hop.origin});
     connection->limit_frames(hello_bytes_max);
     silence.after(hello_timeout, [this] { end({Code::unavailable, connection->peer() + " does not say Hello", {}, {}}); });
     connection->start({.frame = [self = shared_from_this()](BytesView payload) { self->received(payload); },
@@ -59,12 +66,13 @@ struct Link::Impl : std::enable_shared_from_this<Impl> {
     const auto* hello = std::get_if<proto::Hello>(&packet);
     if ((hello != nullptr) == greeted) return end({Code::bad_data, connection->peer() + ": a packet out of order", {}, {}});
     if (hello != nullptr) return greet(*hello);
-    events.packet(std::move(packet));
+    if (!std::holds_alternative<proto::Ping>(packet)) events.packet(std::move(packet));
   }
 
   void greet(const proto::Hello& hello) {
     if (auto fits = check_hello(hello, identity); !fits) return end(fits.error());
     greeted = true;
+    origin = hello.origin;
     connection->limit_frames(proto::frame_bytes_max);
     silence.cancel();
     events.hello(hello);
@@ -93,13 +101,14 @@ struct Link::Impl : std::enable_shared_from_this<Impl> {
   const Identity& identity;
   Events events;
   Timer silence;
+  std::string origin;  // as the other side claims
   bool greeted = false;
   bool closed = false;
 };
 
-Link::Link(Loop& loop, ConnectionPtr connection, const Identity& identity, Events events)
+Link::Link(Loop& loop, ConnectionPtr connection, const Identity& identity, Events events, const Hop& hop)
     : impl_{std::make_shared<Impl>(loop, std::move(connection), identity, std::move(events))} {
-  impl_->start();
+  impl_->start(hop);
 }
 
 Link::~Link() {
@@ -115,7 +124,10 @@ void Link::finish() {
 }
 bool Link::open() const { return !impl_->closed && impl_->connection->open(); }
 size_t Link::output_bytes() const { return impl_->connection->output_bytes(); }
-const std::string& Link::peer() const { return impl_->connection->peer(); }
+bool Link::encrypted() const { return impl_->connection->encrypted(); }
+const std::string& Link::peer() const {
+  return !impl_->origin.empty() && rank() == proto::PeerRole::member ? impl_->origin : impl_->connection->peer();
+}
 proto::PeerRole Link::rank() const {
   const auto& party = impl_->connection->party();
   return party ? party->rank : proto::PeerRole::member;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "net/connection.hpp"
+#include "proto/link_health.hpp"
 
 namespace ddb::net {
 
@@ -15,6 +16,15 @@ struct Identity {
   uint64_t cluster = 0;  // zero: not known yet
   StoreId store;         // zero: a client
 };
+
+/// FW1: which half of a forwarded connection a link is, as in proto::Hello. Both are empty for a direct one.
+struct Hop {
+  std::string forward_to{};
+  std::string origin{};
+};
+
+/// A machine that is cut off acknowledges nothing, one that is merely busy does: so the first is left long before a request's time is up.
+ConnectionOptions for_requests(ConnectionOptions options = {});
 
 /// bad_data: another protocol version. refused: another cluster.
 Result<void> check_hello(const proto::Hello& theirs, const Identity& ours);
@@ -27,12 +37,12 @@ class Link {
  public:
   struct Events {
     std::function<void(const proto::Hello&)> hello;   // accepted by check_hello; before any packet
-    std::function<void(proto::Packet&&)> packet;      // never a Hello
+    std::function<void(proto::Packet&&)> packet;      // never a Hello or a Ping
     std::function<void(const Error& reason)> closed;  // once; not after close()
   };
 
   /// `identity` must outlive the link. Destruction closes; it may happen within a callback.
-  Link(Loop& loop, ConnectionPtr connection, const Identity& identity, Events events);
+  Link(Loop& loop, ConnectionPtr connection, const Identity& identity, Events events, const Hop& hop = {});
   ~Link();
   Link(const Link&) = delete;
   Link& operator=(const Link&) = delete;
@@ -42,6 +52,8 @@ class Link {
   void finish();  // after what is queued has left
   bool open() const;
   size_t output_bytes() const;
+  bool encrypted() const;
+  /// The address of the other side, or of the client that it forwards.
   const std::string& peer() const;
   /// What the other side may do: everything, where connections are not encrypted.
   proto::PeerRole rank() const;
@@ -55,7 +67,8 @@ struct PeerLinkOptions {
   Duration connect_timeout = std::chrono::seconds{2};
   Duration retry_min = std::chrono::milliseconds{20};  // doubled with every failure
   Duration retry_max = std::chrono::seconds{1};
-  ConnectionOptions connection{};
+  ConnectionOptions connection{.unanswered_max = std::chrono::seconds{2}};  // FW5
+  Hop hop{};  // with `forward_to`, the link is up once the forwarder has reached that server
 };
 
 /// Keeps one outgoing link to an address: dials, says Hello, dials again with back-off when it breaks.
@@ -77,7 +90,12 @@ class PeerLink {
   PeerLink& operator=(const PeerLink&) = delete;
 
   bool send(proto::Packet&& packet);  // false: down, dropped
+  void ping();                        // unless it is down, or the peer is of an earlier release
   bool up() const;
+  bool encrypted() const;
+  const proto::LinkHealth& health() const;
+  /// LinkHealth::fault() of now.
+  std::optional<proto::LinkFault> fault() const;
   void retry_now();  // skips what is left of a back-off
   /// The peer may have a gateway's or an operator's certificate, not only a member's. Call it right after the constructor.
   void expect_gateway();

@@ -6,13 +6,17 @@
 
 namespace ddb::net {
 
+constexpr uint32_t ping_level = 9;
+
 // down --dial--> dialing --connected--> greeting --Hello--> up
 //   ^---------------+----------------------+---------------'  any failure; dials again after the back-off
 struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
   Impl(Loop& the_loop, const Identity& the_identity, const Address& the_address, Events the_events,
        const PeerLinkOptions& the_options)
       : loop{the_loop}, identity{the_identity}, address{the_address}, events{std::move(the_events)},
-        options{the_options}, delay{options.retry_min}, retry{loop} {}
+        options{the_options}, delay{options.retry_min}, retry{loop} {
+    options.connection.stalled = [this] { health.stalled(Loop::now()); };
+  }
 
   void dial() {
     retry.cancel();
@@ -31,21 +35,32 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
   void greet(ConnectionPtr connection) {
     link = std::make_unique<Link>(
         loop, std::move(connection), identity,
-        Link::Events{.hello = [self = shared_from_this()](const proto::Hello& hello) { self->greeted(hello); },
-                     .packet = [self = shared_from_this()](proto::Packet&& packet) { self->events.packet(std::move(packet)); },
-                     .closed = [self = shared_from_this()](const Error& reason) { self->failed(reason); }});
+        Link::Events{.hello = [self = shared_from_this()](const proto::Hello& hello) {
+                       if (self->options.hop.forward_to.empty()) self->greeted(hello);
+                     },
+                     .packet = [self = shared_from_this()](proto::Packet&& packet) { self->received(std::move(packet)); },
+                     .closed = [self = shared_from_this()](const Error& reason) { self->failed(reason); }},
+        options.hop);
     if (!events.greeting) return;
     for (proto::Packet& packet : events.greeting()) link->send(std::move(packet));
   }
 
+  void received(proto::Packet&& packet) {
+    if (up) return events.packet(std::move(packet));
+    if (const auto* forwarding = std::get_if<proto::Forwarding>(&packet)) greeted(forwarding->target);
+  }
+
   void greeted(const proto::Hello& hello) {
     up = true;
+    level = hello.level;
+    health.connected(Loop::now());
     delay = options.retry_min;
     events.up(hello);
   }
 
   void failed(const Error& reason) {
     up = false;
+    health.failed(Loop::now(), reason.code == Code::refused);
     link.reset();
     retry.after(delay, [self = shared_from_this()] { self->dial(); });
     delay = std::min(2 * delay, options.retry_max);
@@ -70,6 +85,8 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
   std::optional<Dialer> dialer;
   std::unique_ptr<Link> link;
   proto::PeerRole rank_min = proto::PeerRole::member;
+  proto::LinkHealth health{Loop::now()};
+  uint32_t level = 0;  // of the peer
   bool up = false;
 };
 
@@ -86,12 +103,22 @@ bool PeerLink::send(proto::Packet&& packet) {
   return impl_->up;
 }
 
+void PeerLink::ping() {
+  if (impl_->level >= ping_level) send(proto::Ping{});
+}
+
 bool PeerLink::up() const { return impl_->up; }
+bool PeerLink::encrypted() const { return impl_->link && impl_->link->encrypted(); }
+const proto::LinkHealth& PeerLink::health() const { return impl_->health; }
+std::optional<proto::LinkFault> PeerLink::fault() const { return impl_->health.fault(to_string(impl_->address), Loop::now()); }
 void PeerLink::retry_now() {
   if (impl_->retry.pending()) impl_->dial();
 }
 void PeerLink::expect_gateway() { impl_->rank_min = proto::PeerRole::gateway; }
-void PeerLink::redial() { impl_->dial(); }
+void PeerLink::redial() {
+  impl_->health.failed(Loop::now());
+  impl_->dial();
+}
 size_t PeerLink::output_bytes() const { return impl_->link ? impl_->link->output_bytes() : 0; }
 const Address& PeerLink::address() const { return impl_->address; }
 

@@ -35,7 +35,7 @@ void Incoming::accept(net::ConnectionPtr connection) {
   const replica::ConnectionId id = last_ = last_.next();
   links_[id] = std::make_unique<net::Link>(
       loop_, std::move(connection), identity_,
-      net::Link::Events{.hello = [](const proto::Hello&) {},
+      net::Link::Events{.hello = [this, id](const proto::Hello& hello) { greeted(id, hello); },
                         .packet = [this, id](proto::Packet&& packet) { received(id, std::move(packet)); },
                         .closed =
                             [this, id](const Error& why) {
@@ -43,8 +43,20 @@ void Incoming::accept(net::ConnectionPtr connection) {
                               if (is_stranger && events_.refused) events_.refused(net::refusal_line(peer(id), why.message));
                               events_.closed(id);
                               if (times_) times_->closed(id);
+                              forwarder_.forget(id);
                               links_.erase(id);
                             }});
+}
+
+void Incoming::greeted(replica::ConnectionId from, const proto::Hello& hello) {
+  if (!hello.forward_to.empty()) forwarder_.open(from, *links_.at(from), hello);
+}
+
+/// The target's last replies still leave.
+void Incoming::end_forwarded(replica::ConnectionId id) {
+  forwarder_.forget(id);
+  links_.at(id)->finish();
+  links_.erase(id);
 }
 
 /// SE3. Members alone speak to each other; whoever else does is let go.
@@ -63,6 +75,7 @@ bool Incoming::permits(replica::ConnectionId from, const proto::Packet& packet) 
   if (events_.refused) events_.refused(net::refusal_line(link.peer(), may.error().message));
   if (request == nullptr) {
     link.close();
+    forwarder_.forget(from);
     events_.closed(from);
     if (times_) times_->closed(from);
     loop_.post([this, from] { links_.erase(from); });
@@ -75,6 +88,7 @@ bool Incoming::permits(replica::ConnectionId from, const proto::Packet& packet) 
 
 void Incoming::received(replica::ConnectionId from, proto::Packet&& packet) {
   if (!permits(from, packet)) return;
+  if (forwarder_.forwards(from)) return forwarder_.forward(from, std::move(packet));
   if (auto* request = std::get_if<proto::ClientRequest>(&packet)) {
     if (times_) times_->arrived(from, *request, net::Loop::now());
     events_.request({from, request->id}, std::move(*request));
@@ -90,11 +104,11 @@ std::string Incoming::peer(replica::ConnectionId connection) const {
   return found == links_.end() ? std::string{} : found->second->peer();
 }
 
-void Incoming::tell_waiting(const std::vector<replica::RequestToken>& requests, bool is_stalled) {
+void Incoming::tell_waiting(const std::vector<replica::RequestToken>& requests, bool is_stalled, NodeId node) {
   std::map<replica::ConnectionId, std::vector<uint64_t>> ids;
   for (const replica::RequestToken& request : requests) ids[request.connection].push_back(request.request);
   for (auto& [connection, own] : ids)
-    reply({{connection, proto::DiskNotice::reply_id}, codec::encode(proto::DiskNotice{std::move(own), is_stalled})});
+    reply({{connection, proto::DiskNotice::reply_id}, codec::encode(proto::DiskNotice{std::move(own), is_stalled, node})});
 }
 
 void Incoming::reply(replica::StoreReply reply) {

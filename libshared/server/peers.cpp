@@ -1,5 +1,6 @@
 #include "server/peers.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "replica/batch_parts.hpp"
@@ -31,6 +32,24 @@ void Peers::send(proto::PeerBatch batch) {
     return;
   }
   for (auto& part : replica::in_parts(std::move(batch), batch_bytes_max)) peer.link->send(std::move(part));
+}
+
+bool Peers::has(const net::Address& address, StoreId store) const {
+  return std::ranges::any_of(peers_, [&](const auto& one) { return one.second.address == address && (!store || one.first == store); });
+}
+
+std::vector<proto::LinkFault> Peers::link_faults() const {
+  std::vector<proto::LinkFault> faults;
+  for (const auto& [store, peer] : peers_)
+    if (auto fault = peer.link ? peer.link->fault() : std::nullopt) faults.push_back(*std::move(fault));
+  return faults;
+}
+
+std::vector<std::string> Peers::addresses() const {
+  std::vector<std::string> all;
+  for (const auto& [store, peer] : peers_)
+    if (peer.link) all.push_back(net::to_string(peer.address));
+  return all;
 }
 
 void Peers::dial(StoreId store, Peer& peer) {

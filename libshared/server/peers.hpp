@@ -25,6 +25,13 @@ class Peers {
   void set_address(StoreId store, const net::Address& address);
   void send(proto::PeerBatch batch);
 
+  /// Whether `store` is to be found at `address`; any store, if it is zero.
+  bool has(const net::Address& address, StoreId store) const;
+  /// Of the stores whose links are in use.
+  std::vector<std::string> addresses() const;
+  /// Of the links in use, also those to stores that are down.
+  std::vector<proto::LinkFault> link_faults() const;
+
  private:
   struct Peer {
     net::Address address;

@@ -5,7 +5,7 @@
 namespace sim {
 
 namespace {
-constexpr Duration attempt_timeout = 150ms;
+constexpr Duration hasty_attempt_timeout = 150ms;
 constexpr Duration redirect_delay = 10ms;
 }  // namespace
 
@@ -31,9 +31,13 @@ void OracleStub::attempt(uint64_t id) {
     return finish(id, ddb::fail(ddb::Code::unavailable, "no oracle answers"));
   }
   const uint64_t attempt = ++call.attempt;
-  network_.send(self_, oracles_[call.oracle], ddb::proto::ClientRequest{id, ddb::proto::oracle_range, call.body});
-  world_.after(attempt_timeout, [this, alive = alive_, id, attempt] {
-    if (*alive) next_attempt(id, attempt);
+  call.oracle = channels_.choose(oracles_, call.oracle);
+  const auto sent = channels_.send(oracles_[call.oracle], {id, ddb::proto::oracle_range, call.body},
+                                   world_.timeout(hasty_attempt_timeout, attempt_timeout));
+  channels_.await(id, sent.timeout, [this, id, attempt, sent] {
+    if (!calls_.contains(id) || calls_.at(id).attempt != attempt) return;
+    channels_.timed_out(sent);
+    next_attempt(id, attempt);
   });
 }
 
@@ -44,7 +48,8 @@ void OracleStub::next_attempt(uint64_t id, uint64_t made) {
   attempt(id);
 }
 
-void OracleStub::received(Endpoint, const ddb::proto::ClientReply& reply) {
+void OracleStub::received(Endpoint from, const ddb::proto::ClientReply& reply) {
+  channels_.received(from, reply);
   const auto found = calls_.find(reply.id);
   if (found == calls_.end()) return;
   auto body = ddb::codec::decode<ddb::proto::OracleReply>(reply.body);

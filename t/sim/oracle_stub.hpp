@@ -5,7 +5,7 @@
 #include <map>
 #include <memory>
 
-#include "network.hpp"
+#include "channels.hpp"
 
 namespace sim {
 
@@ -25,6 +25,12 @@ class OracleStub {
   void forget(uint64_t id) { calls_.erase(id); }
 
   void received(Endpoint from, const ddb::proto::ClientReply& reply);
+
+  /// Of this endpoint, to nodes as well.
+  Channels& channels() { return channels_; }
+
+  /// In patient runs: that of a gateway, unless it is set.
+  Duration attempt_timeout = 1500ms;
 
   /// Replies lack the oracle's bounds of time, so RC8 notices nothing, and false clocks stay in use.
   static inline bool hides_bounds = false;
@@ -46,6 +52,7 @@ class OracleStub {
   Network& network_;
   const Endpoint self_;
   const std::vector<Endpoint> oracles_;
+  Channels channels_{world_, network_, self_};
   size_t guess_ = 0;
   std::map<uint64_t, Call> calls_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

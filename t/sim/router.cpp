@@ -11,7 +11,8 @@
 namespace sim {
 
 namespace {
-constexpr Duration request_timeout = 400ms;
+constexpr Duration request_timeout = 1500ms;
+constexpr Duration hasty_request_timeout = 400ms;
 constexpr Duration repeat_delay = 15ms;
 
 void ask_leader(ddb::proto::RangeRequestBody& body) {
@@ -56,21 +57,23 @@ void Router::send_now(const ddb::txn::Send& wanted, Done done) {
   auto body = *wanted.body;
   const bool anywhere = ask_anybody(body) && wanted.repeats == 0;
   if (!anywhere) ask_leader(body);
-  const auto target = anywhere ? range.replicas[world_.random().below(range.replicas.size())] : ddb::txn::RangeMap::targets(*route).front();
+  const auto targets = ddb::txn::RangeMap::targets(*route);
+  std::vector<Endpoint> group;
+  for (const auto& replica : targets) group.push_back(directory_.stores.contains(replica.store) ? directory_.stores.at(replica.store) : 0);
+  Channels& channels = oracle_.channels();
+  const size_t chosen = channels.choose(group, anywhere ? world_.random().below(group.size()) : 0);
   const uint64_t id = world_.fresh_id();
-  requests_[id] = {range.id, target.id, wanted.key, std::move(done)};
-  const auto endpoint = directory_.stores.find(target.store);
-  if (endpoint != directory_.stores.end()) {
-    network_.send(self_, endpoint->second,
-                  ddb::proto::ClientRequest{id, range.id, ddb::codec::encode(ddb::proto::RangeRequest{range.epoch, std::move(body)})});
-  }
-  later(request_timeout, [this, id] { timed_out(id); });
+  const auto sent = channels.send(group[chosen], {id, range.id, ddb::codec::encode(ddb::proto::RangeRequest{range.epoch, std::move(body)})},
+                                  world_.timeout(hasty_request_timeout, request_timeout));
+  requests_[id] = {range.id, targets[chosen].id, wanted.key, std::move(done), sent};
+  channels.await(id, sent.timeout, [this, id] { timed_out(id); });
 }
 
 bool Router::received(const ddb::proto::ClientReply& reply) {
   const auto found = requests_.extract(reply.id);
   if (!found) return false;
   const Request request = std::move(found.mapped());
+  oracle_.channels().received(request.sent.way, reply);
   auto body = ddb::codec::decode<ddb::proto::RangeReply>(reply.body);
   require(body.has_value(), "a range's reply cannot be read");
   if (const auto* redirect = std::get_if<ddb::proto::Redirect>(&*body)) {
@@ -94,6 +97,7 @@ void Router::timed_out(uint64_t id) {
   const auto found = requests_.extract(id);
   if (!found) return;
   const Request request = std::move(found.mapped());
+  oracle_.channels().timed_out(request.sent);
   map_.suspect(request.range, request.replica);
   request.done(ddb::fail(ddb::Code::unknown_outcome, "no answer"));
 }

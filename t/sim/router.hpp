@@ -39,6 +39,7 @@ class Router {
     ddb::ReplicaId replica;
     ddb::Bytes key;
     Done done;
+    Channels::Sent sent;
   };
   bool ask_anybody(ddb::proto::RangeRequestBody& body);
   void send_now(const ddb::txn::Send& wanted, Done done);
