@@ -94,6 +94,17 @@ test_expect_long 'writers are measured beside backups and alone, and nothing is 
 	test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
 '
 
+if unshare --net --mount nft add table test 2>/dev/null; then
+	command -v etcd >/dev/null && others='' || others=--alone
+	test_expect_long 'a fault reaches each system, and nothing is left' '
+		test_expect_code 64 "$speed" --faults --only nothing && "$speed" --faults $others --only two-slow --seconds 10 >table && cat table &&
+		grep "^two-slow	ddb	" table && awk -F "\t" "NR > 1 && !(\$4 > \$5 && (\$7 == \"-\" || \$7 >= 1500)) { exit 1 }" table &&
+		test -z "$(ls "$TMPDIR")" && ! pgrep -f "$TMPDIR"
+	'
+else
+	test_skip 'a fault reaches each system' 'cutting links takes root and nftables'
+fi
+
 test_expect_success 'a run that is ended ends what it started' '
 	"$speed" --alone --scale 1 >/dev/null 2>&1 &
 	running=$! &&
