@@ -52,7 +52,10 @@ test_expect_success 'a machine is down, and comes back' '
 '
 
 test_expect_success 'upgrade' '
-	for machine in 1 2 3; do job restart && sql "SELECT count(*) FROM item" || return; done && job upgrade && test_within 30 is_well
+	for machine in 1 2 3; do
+		address=127.0.0.1:$((cluster_base + machine)),127.0.0.1:$((cluster_base + 20 + machine)) &&
+		job restart && sql "SELECT count(*) FROM item" || return
+	done && job upgrade && test_within 30 is_well
 '
 
 backups=$trash/backups gateways=1

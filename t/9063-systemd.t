@@ -27,9 +27,9 @@ test_set_up 'the earlier release, set up by hand' '
 '
 
 test_expect_success 'the new packages restart nothing; the command of the page does' '
-	restart=$(grep "^[.]Dl systemctl" "$top/man/ddb-upgrade.7" | manual_render) && for host in $all; do
+	restart=$(grep "^[.]Dl .*systemctl" "$top/man/ddb-upgrade.7" | manual_render) && for host in $all; do
 		node_process $host >before && install_packages $host "$DDB_TEST_PACKAGES" && node_process $host | cmp before - &&
-		ssh $host "$restart" && ! node_process $host | cmp before - && is_well $host && ssh $host "ddb-route -c \"INSERT INTO t VALUES (1)\"" || return
+		test_within 60 ssh $host "address=$host && $restart" && ! node_process $host | cmp before - && is_well $host && ssh $host "ddb-route -c \"INSERT INTO t VALUES (1)\"" || return
 	done && test_within 60 ssh 10.0.0.1 ddb-oracle upgrade
 '
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "can_stop.hpp"
 #include "clocks.hpp"
 #include "codec/time_text.hpp"
 #include "event_rows.hpp"
@@ -64,6 +65,14 @@ int main(int argc, char** argv) {
         status::print_check(context, health, problems, quiet);
       }));
   with_cluster(tool.command("tables", "print a line for each oracle and each range; the default in a pipe")).action(tables);
+  std::string servers;
+  with_cluster(tool.command("can-stop", "succeed if the oracle and all ranges keep a healthy majority without some servers")
+                   .option("servers", servers, "HOST[:PORT],... of oracles and nodes")
+                   .required())
+      .action([&](cli::Context& context) -> Result<void> {
+        const auto oracles = oracles_of(context, directory);
+        return oracles ? status::can_stop(*oracles, servers) : std::unexpected(oracles.error());
+      });
   std::string since = "24h";
   with_cluster(tool.command("events", "print what has happened in the whole cluster, and the work under way"))
       .with_output()
@@ -78,7 +87,7 @@ int main(int argc, char** argv) {
     return [&, print](cli::Context& context) -> Result<void> {
       const auto oracles = oracles_of(context, directory);
       if (!oracles) return std::unexpected(oracles.error());
-      const keeper::ClusterHealth health = status::look_closely(*oracles, {});
+      const keeper::ClusterHealth health = status::look_without_probes(*oracles);
       if (health.no_metadata) return std::unexpected(*health.no_metadata);
       print(context, health);
       return {};
