@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "codec/pack.hpp"
+#include "gateway/lost_peer.hpp"
 #include "gateway/rpc_value.hpp"
 #include "net/keys.hpp"
 #include "sql/access/password.hpp"
@@ -61,7 +62,7 @@ struct RpcClient::Impl : std::enable_shared_from_this<Impl> {
   }
 
   Result<void> connect() {
-    net::ConnectionOptions with{.framed = false};
+    net::ConnectionOptions with = stream_with_timeout(lost_gateway_timeout);
     // Without an authority's certificate the password has to prove the gateway as well: see authenticate().
     const auto& keys = net::Keys::in_use();
     verified = keys && !keys->missing();

@@ -6,6 +6,7 @@
 
 #include "cli/text.hpp"
 #include "gateway/clients.hpp"
+#include "gateway/lost_peer.hpp"
 #include "gateway/rpc_message.hpp"
 #include "gateway/served_session.hpp"
 #include "gateway/unread.hpp"
@@ -377,7 +378,8 @@ std::vector<std::pair<std::string, uint64_t>> RpcServer::Impl::figures() const {
 Result<std::unique_ptr<RpcServer>> RpcServer::open(net::Loop& loop, RpcServerOptions options) {
   auto impl = std::make_shared<Impl>(loop, std::move(options));
   // Users may have a password in place of a certificate.
-  net::ListenOptions listen{.insecure = impl->options.insecure, .connection = {.framed = false}, .opening = net::Opening::asking, .refused = impl->options.refused};
+  net::ListenOptions listen{.insecure = impl->options.insecure, .opening = net::Opening::asking, .refused = impl->options.refused};
+  listen.connection = stream_with_timeout(lost_client_timeout);
   listen.connection.frame_bytes_max = 2 * reply_bytes_max;
   auto listener = net::Listener::open(loop, impl->options.listen, listen,
                                       [server = impl.get()](net::ConnectionPtr connection) { server->accepted(std::move(connection)); });

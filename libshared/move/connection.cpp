@@ -29,18 +29,29 @@ bool is_transient_state(std::string_view sqlstate) {
 }
 
 PGconn* open_connection(const std::string& server, const char* keyword, const char* value) {
-  // libpq's reason is left out, because it may quote a password.
-  PQconninfoOption* const parsed = PQconninfoParse(server.c_str(), nullptr);
-  const bool valid = parsed != nullptr && !server.empty();
-  PQconninfoFree(parsed);
-  if (!valid) stop(Code::usage, "FROM and TO must be connection strings", "write postgresql://user@host:port/database");
-  const char* const keywords[]{
-      "connect_timeout", "keepalives_idle", "keepalives_interval", "dbname", "application_name", keyword, nullptr};
-  const char* const values[]{"10", "30", "5", server.c_str(), "ddb-move", value, nullptr};
+  const std::string parameters = with_tcp_timeouts(server);
+  const char* const keywords[]{"dbname", "application_name", keyword, nullptr};
+  const char* const values[]{parameters.c_str(), "ddb-move", value, nullptr};
   return PQconnectdbParams(keywords, values, 1);
 }
 
 }  // namespace
+
+std::string with_tcp_timeouts(const std::string& server) {
+  // libpq's reason is left out, because it may quote a password.
+  const std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> parsed{PQconninfoParse(server.c_str(), nullptr),
+                                                                              PQconninfoFree};
+  if (!parsed || server.empty())
+    stop(Code::usage, "FROM and TO must be connection strings", "write postgresql://user@host:port/database");
+  std::string text = "connect_timeout=10 keepalives_idle=10 keepalives_interval=2 tcp_user_timeout=30000";  // later ones win
+  for (const PQconninfoOption* option = parsed.get(); option->keyword != nullptr; ++option) {
+    if (option->val == nullptr) continue;
+    text.append(" ").append(option->keyword).append("='");
+    for (const char c : std::string_view{option->val}) text.append(c == '\'' || c == '\\' ? "\\" : "").push_back(c);
+    text += '\'';
+  }
+  return text;
+}
 
 uint64_t to_number(std::string_view digits) {
   uint64_t number = 0;

@@ -17,6 +17,9 @@ using Answer = std::vector<std::vector<std::string>>;
 /// The value of a server's digits. Throws bad_data.
 uint64_t to_number(std::string_view digits);
 
+/// A connection string that notices a lost machine after 30 seconds, unless `server` says otherwise. Throws usage.
+std::string with_tcp_timeouts(const std::string& server);
+
 /// All sessions write values in the same forms, and have no timeouts. Calls throw a Failure that names the server's kind.
 /// For one thread at a time.
 class Connection {

@@ -69,7 +69,7 @@ std::string scratch_database(Connection& postgres) {
 std::vector<Step> dump_schema(const Job& job) {
   const auto dump = [&](const char* section) {
     return Child{{job.pg_dump, "--section", section, "--encoding=UTF8", "--exclude-schema=ddb_move", "--no-publications",
-                  "--no-subscriptions", "--no-tablespaces", "--no-password", "--dbname", job.postgres}}
+                  "--no-subscriptions", "--no-tablespaces", "--no-password", "--dbname", with_tcp_timeouts(job.postgres)}}
         .read_all();
   };
   try {

@@ -1,10 +1,12 @@
 #include "pg/server.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <set>
 #include <utility>
 
 #include "gateway/clients.hpp"
+#include "gateway/lost_peer.hpp"
 #include "gateway/unread.hpp"
 #include "net/log_pairs.hpp"
 #include "pg/backend.hpp"
@@ -15,6 +17,8 @@ namespace ddb::pg {
 namespace {
 
 constexpr size_t surplus_max = 256;  // clients beyond those that are served, and yet to be told so
+constexpr size_t read_ahead_per_second = 512 << 10;  // Linux opens a window only when a sixteenth of its buffer is free
+constexpr size_t read_ahead_max = 32 << 20;          // of all clients together
 
 }  // namespace
 
@@ -31,6 +35,7 @@ struct Server::Impl : std::enable_shared_from_this<Impl> {
   std::unique_ptr<net::Listener> listener;
   gateway::Clients<uint32_t, Client> clients{loop};  // by process
   size_t surplus = 0;  // of the clients: those who are told that there are too many
+  size_t read_ahead = 0;  // the sum of the clients'
   std::set<const env::Meta*> heard;  // databases
 };
 
@@ -137,12 +142,30 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
   void received(BytesView bytes) {
     if (closed_) return;
     backend_.feed(bytes);
-    if (working_ && backend_.waiting() > input_waiting_max) {
+    if (working_ && backend_.waiting() > input_waiting_max + read_ahead_) {
       paused_ = true;
       connection_->pause(true);
+      read_ahead_soon();
     }
     came_ = true;
     if (!working_) work();
+  }
+
+  /// A client's tcp_user_timeout also ends a connection whose window stays closed, as while COPY waits for a lock or a slow disk.
+  void read_ahead_soon() {
+    read_ahead_timer_.after(std::chrono::seconds{1}, [this] {
+      if (!paused_ || closed_) return;
+      allow_read_ahead(std::max(backend_.waiting(), input_waiting_max) - input_waiting_max + read_ahead_per_second);
+      if (backend_.waiting() > input_waiting_max + read_ahead_) return read_ahead_soon();
+      paused_ = false;
+      connection_->pause(false);
+    });
+  }
+
+  void allow_read_ahead(size_t bytes) {
+    const size_t of_others = server_.read_ahead - read_ahead_;
+    read_ahead_ = std::min(bytes, read_ahead_max - of_others);
+    server_.read_ahead = of_others + read_ahead_;
   }
 
   void work() {
@@ -153,6 +176,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
   void run() {
     while (!closed_ && std::exchange(came_, false)) {
       if (!backend_.work()) closed_ = true;
+      allow_read_ahead(0);
       if (std::exchange(paused_, false) && !closed_) connection_->pause(false);
     }
     working_ = false;
@@ -177,6 +201,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
 
   void end() {
     timer_.cancel();
+    allow_read_ahead(0);
     if (dismissal_) backend_.say_goodbye(dismissal_->first, dismissal_->second);
     backend_.end();
     connection_->finish();
@@ -193,6 +218,8 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
   net::Timer timer_{server_.loop};
   net::Timer greeting_{server_.loop};
   net::Timer farewell_{server_.loop};
+  net::Timer read_ahead_timer_{server_.loop};
+  size_t read_ahead_ = 0;  // bytes that may wait beyond input_waiting_max
   Backend backend_;
   std::optional<std::pair<std::string, std::string>> dismissal_;
   bool working_ = false;  // a fiber is
@@ -237,8 +264,9 @@ Result<void> Server::Impl::listen(const LockContext& database) {
 
 Result<std::unique_ptr<Server>> Server::open(net::Loop& loop, ServerOptions options) {
   auto impl = std::make_shared<Impl>(loop, std::move(options));
-  net::ListenOptions listen{.insecure = impl->options.insecure, .connection = {.framed = false}, .opening = net::Opening::asking, .refused = impl->options.refused};
+  net::ListenOptions listen{.insecure = impl->options.insecure, .opening = net::Opening::asking, .refused = impl->options.refused};
   listen.shared = impl->options.shared_port;
+  listen.connection = gateway::stream_with_timeout(gateway::lost_client_timeout);
   listen.connection.frame_bytes_max = 2 * portal_bytes_max;
   listen.connection.output_bytes_max = 4 * portal_bytes_max;
   auto listener = net::Listener::open(loop, impl->options.listen, listen,

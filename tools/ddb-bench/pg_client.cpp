@@ -103,7 +103,10 @@ struct PgClient::Impl {
   bool connect() {
     if (error) return false;
     if (connection) return true;
-    connection.reset(PQconnectStart(server.c_str()));
+    // Loads have no deadline, so TCP has to notice a lost machine. What `server` says comes later, and wins.
+    const char* const keywords[]{"keepalives_idle", "keepalives_interval", "tcp_user_timeout", "dbname", nullptr};
+    const char* const values[]{"10", "2", "30000", server.c_str(), nullptr};
+    connection.reset(PQconnectStartParams(keywords, values, 1));
     for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK; state = PQconnectPoll(connection.get())) {
       const auto what = state == PGRES_POLLING_READING ? PgSocket::wait_read : PgSocket::wait_write;
       if (state == PGRES_POLLING_FAILED || !follow_socket() || !wait(what)) return broken(Code::unavailable);

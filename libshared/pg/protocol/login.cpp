@@ -38,6 +38,11 @@ sql::UnknownName if_unknown(const std::string& database, const SessionState& sta
   return may_work ? sql::UnknownName::alias : sql::UnknownName::borrow;
 }
 
+/// Drivers such as pgx send the parameters of a connection string that they do not know as settings. That of ddb-setup has these.
+bool is_socket_option(std::string_view name) {
+  return name.starts_with("keepalives") || name == "tcp_user_timeout" || name == "connect_timeout";
+}
+
 }  // namespace
 
 void Login::start(const Startup& message) {
@@ -50,7 +55,7 @@ void Login::start(const Startup& message) {
     else if (name == "replication" && !Settings::is_off(value))
       return output_.say_goodbye("0A000", "replication is not supported");
     else if (name.starts_with("_pq_.")) unknown.push_back(name);
-    else if (name != "replication" && name != "options") wanted.emplace_back(name, value);
+    else if (name != "replication" && name != "options" && !is_socket_option(name)) wanted.emplace_back(name, value);
     if (name != "options") continue;
     auto options = command_line(value);
     if (!options) return turn_away(options.error());

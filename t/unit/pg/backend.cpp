@@ -70,6 +70,16 @@ TEST_CASE("simple queries: types as declared, of literals and of the first row")
   CHECK(talk.sql(" ; -- nothing") == "I\nZ I\n");
 }
 
+TEST_CASE("the socket options of libpq are ignored when a driver sends them as settings") {
+  const auto answer_to = [](const char* name) {
+    Talk talk{false};
+    return talk.ask(untyped(number(3 << 16, 4) + cstring("user") + cstring("ann") + cstring(name) + cstring("5") + '\0'));
+  };
+  for (const char* name : {"connect_timeout", "keepalives_idle", "keepalives_interval", "tcp_user_timeout"})
+    CHECK(answer_to(name).ends_with("Z I\n"));
+  CHECK(has(answer_to("nonsense"), "42704"));
+}
+
 TEST_CASE("errors have a state, and a place in characters") {
   Talk talk;
   CHECK(talk.sql("SELECT 1; SELEC") == "T ?column?:23\nD 1\nC SELECT 1\nE 42601 syntax error at or near \"SELEC\" @11\nZ I\n");
