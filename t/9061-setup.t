@@ -23,6 +23,10 @@ sql() {
 bundle() {
 	scp "cluster/10.0.0.$1.bundle" "10.0.0.$1:" && ssh "10.0.0.$1" sh "10.0.0.$1.bundle" ${2-}
 }
+# outdate NUMBER node|oracle: the next bundle has to restart that service.
+outdate() {
+	ssh "10.0.0.$1" "echo >>/etc/ddb/$2"
+}
 processes() {
 	ssh 10.0.0.1 'grep -slxE "ddb-(oracle|node|route|console)" /proc/[0-9]*/comm; true'
 }
@@ -90,6 +94,20 @@ test_expect_success 'a bundle changes nothing on a machine that does not fit, or
 	test_within 30 test -s squatter.err && test_expect_code 78 ssh 10.0.0.4 sh 10.0.0.4.bundle 2>err && ! test_stop squatter &&
 	grep "port 5432 is in use" err && grep "cannot reach port 7121 of 10.0.0.9" err &&
 	ssh 10.0.0.4 sh 10.0.0.4.bundle -f -n >said && grep "would write /etc/ddb/node" said && ssh 10.0.0.4 "test ! -e /etc/ddb && ! id ddb"
+'
+
+test_expect_success 'a bundle restarts no node while another is down, not even with -f; later it does' '
+	ssh 10.0.0.2 systemctl stop ddb-node@1 && outdate 1 node && processes >before &&
+	test_expect_code 75 bundle 1 -f 2>err && grep "would lose its majority, because node . is down" err && processes | test_cmp before - &&
+	ssh 10.0.0.2 systemctl start ddb-node@1 && test_within 120 bundle 1 && ! processes | cmp before -
+'
+
+test_expect_long 'a dry run says that an oracle is needed; -r restarts it, and so does any run in a cluster that is down' '
+	ssh 10.0.0.2 systemctl stop ddb-oracle@1 && outdate 1 oracle && test_expect_code 75 bundle 1 -n 2>err && grep "the oracle would lose" err &&
+	processes >before && test_start forced bundle 1 -r && test_within 60 eval "! processes | cmp before -" &&
+	ssh 10.0.0.2 systemctl start ddb-oracle@1 && wait "$(cat forced.pid)" &&
+	ssh 10.0.0.2 systemctl stop ddb-oracle@1 && ssh 10.0.0.3 systemctl stop ddb-oracle@1 && outdate 1 oracle && processes >before &&
+	bundle 1 && ! processes | cmp before - && ssh 10.0.0.2 systemctl start ddb-oracle@1 && bundle 3
 '
 
 if [ -n "${DDB_TEST_ROOT-}" ]; then

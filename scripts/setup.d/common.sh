@@ -36,9 +36,10 @@ fixed_ports() {
 	echo 7100 7101 7121 7141 7161 7181 9101 9102 9103
 }
 
-# connection_string MACHINES PORT
+# connection_string MACHINES PORT: keepalives notice a lost gateway while the client waits, and the user timeout while it sends.
 connection_string() {
-	echo "postgresql://admin@$(with_port "$2" "$1")/ddb?sslmode=verify-full&connect_timeout=5"
+	timeouts='connect_timeout=5&keepalives_idle=5&keepalives_interval=1&tcp_user_timeout=10000'
+	echo "postgresql://admin@$(with_port "$2" "$1")/ddb?sslmode=verify-full&$timeouts"
 }
 
 # probe HOST PORT: prints open, closed or unreachable. Bare systems have no nc, but all have bash.

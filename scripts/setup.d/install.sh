@@ -7,11 +7,12 @@ bundle=${0%/*}
 . "$bundle/common.sh"
 . "$bundle/checks.sh"
 
-force='' dry_run=''
-while getopts :fn option; do
+force='' dry_run='' force_restart=''
+while getopts :fnr option; do
 	case $option in
 	f) force=yes ;;
 	n) dry_run=yes ;;
+	r) force_restart=yes ;;
 	*) fail 64 "-$OPTARG is unknown: try --help" ;;
 	esac
 done
@@ -19,6 +20,10 @@ done
 
 patience_seconds=180
 stale=/run/ddb-setup # has a file for each service that has yet to be restarted, also after an interruption
+if [ -n "$dry_run" ]; then
+	[ ! -d $stale ] || cp -R $stale "$bundle/stale"
+	stale=$bundle/stale
+fi
 services="ddb-node@1 ddb-route@1 ddb-auto ddb-console${backup:+ ddb-backup}"
 ! is_among "$address" "$oracles" || services="ddb-oracle@1 $services"
 DDB_ORACLE=$(with_port 7101 "$oracles")
@@ -26,9 +31,9 @@ export DDB_ORACLE DDB_CERTS=/etc/ddb/certs PATH="$bundle/programs/bin:$PATH:/usr
 
 # change DESCRIPTION [SERVICES]: announces a change after which these need a restart. False in a dry run.
 change() {
-	[ -z "$dry_run" ] || { echo "would $1" && return 1; }
-	mkdir -p $stale
+	mkdir -p "$stale"
 	for service in ${2-}; do : >"$stale/$service"; done
+	[ -z "$dry_run" ] || { echo "would $1" && return 1; }
 }
 
 # put FILE OWNER MODE [SERVICES]: the standard input becomes the file, at once, if it differs.
@@ -120,9 +125,34 @@ install_units() {
 	{ echo '[Unit]' && printf 'Wants=%s.service\n' $services; } | put /etc/systemd/system/ddb.target.d/services.conf root 644
 }
 
+# stop_if_spare ADDRESS SERVICE...: the lock keeps bundles that run at the same time from counting on each other's servers.
+stop_if_spare() {
+	ddb-status can-stop "$1" || case $? in
+	1 | 69) return 0 ;; # they have never joined, or the cluster is down already
+	*) return 1 ;;
+	esac
+	# shellcheck disable=SC2016  # for the inner shell
+	[ -n "$dry_run" ] || ddb-oracle lock --ttl 60s setup/restart sh -ec 'ddb-status can-stop "$0"; for one; do systemctl stop "$one"; done' "$@"
+}
+
+# Stops the node and the oracle that need a restart, or fails if that would cost a majority.
+stop_voters() {
+	[ -n "$is_installed" ] && [ -z "$force_restart" ] || return 0
+	voters='' at=''
+	for voter in ddb-node@1:7121 ddb-oracle@1:7101; do
+		if [ ! -e "$stale/${voter%:*}" ] || ! listens "${voter#*:}"; then continue; fi
+		[ -z "$voters" ] && at=$address:${voter#*:} || at=$address
+		voters="$voters ${voter%:*}"
+	done
+	# shellcheck disable=SC2086  # words on purpose
+	if [ -z "$voters" ] || within 5 stop_if_spare "$at" $voters; then return 0; fi
+	[ -n "$dry_run" ] || systemctl start --no-block ddb.target
+	note "${said##*ddb-status: }"
+	fail 75 'the restart has to wait: run this bundle again later, or with -r, which accepts an outage'
+}
+
 # Nodes and gateways do not finish starting before the other machines are there, so systemctl must not wait for them.
 start_services() {
-	systemctl daemon-reload
 	systemctl enable --quiet ddb.target
 	for service in $services; do
 		[ -e "$stale/$service" ] || continue
@@ -202,6 +232,8 @@ install_keys
 install_options
 [ -z "$backup" ] || install_backup
 install_units
+[ -n "$dry_run" ] || systemctl daemon-reload
+stop_voters
 change "start ddb.target: $services" || exit 0
 start_services
 
