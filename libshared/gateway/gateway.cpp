@@ -10,6 +10,7 @@
 #include "client/row_locks.hpp"
 #include "codec/database_keys.hpp"
 #include "gateway/fragment_client.hpp"
+#include "gateway/reference_time.hpp"
 #include "gateway/transaction_limit.hpp"
 #include "gateway/writer_turn.hpp"
 #include "keeper/space.hpp"
@@ -96,6 +97,7 @@ Result<std::unique_ptr<OpenDatabase>> Gateway::find(const std::string& database)
 
 Result<void> Gateway::open(const std::string& address, const std::string& database) {
   address_ = address;
+  refresh_reference_time(oracle());
   auto main = find(database);
   if (!main) return std::unexpected(main.error());
   if (auto opened = (*main)->open(kv_, catalog_options()); !opened) return opened;
@@ -145,6 +147,7 @@ Result<std::shared_ptr<sql::Catalog>> Gateway::catalog_named(const std::string& 
 
 void Gateway::look_after_others() {
   looker_.after(look_interval, [this] {
+    if (!is_embedded_) refresh_reference_time(oracle());
     looking_ = true;
     fibers_.spawn([this] {
       others_.look_after();

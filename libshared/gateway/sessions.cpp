@@ -1,13 +1,12 @@
 #include "gateway/sessions.hpp"
 
-#include <chrono>
 #include <utility>
+
+#include "sql/row/sql_clock.hpp"
 
 namespace ddb::gateway {
 
-int64_t unix_microseconds() {
-  return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch()).count();
-}
+int64_t unix_microseconds() { return sql::time_of_day().count(); }
 
 uint32_t Sessions::next_number() {
   ++accepted_;

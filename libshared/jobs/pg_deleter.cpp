@@ -1,11 +1,10 @@
 #include "jobs/pg_deleter.hpp"
 
-#include <chrono>
-
 #include "net/entropy.hpp"
 #include "pg/dispatcher.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
+#include "sql/row/sql_clock.hpp"
 
 namespace ddb::jobs {
 
@@ -40,7 +39,7 @@ pg::Surroundings PgDeleter::surroundings(gateway::Gateway& gateway, gateway::Ope
   };
   given.schema = [&database] { return database.catalog().schema(); };
   given.access = [&gateway] { return gateway.schema()->access; };
-  given.unix_microseconds = [] { return std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds{1}; };
+  given.unix_microseconds = [] { return sql::time_of_day().count(); };
   given.send = [](BytesView) { return true; };
   given.alarm = [](int64_t) {};
   given.process = sql::first_unlisted_session | static_cast<uint32_t>(net::entropy());

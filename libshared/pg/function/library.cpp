@@ -1,9 +1,8 @@
 #include "pg/function/library.hpp"
 
-#include <chrono>
-
 #include "pg/function/call.hpp"
 #include "pg/query/signatures.hpp"
+#include "sql/row/sql_clock.hpp"
 #include "sql/row/sqlite_features.hpp"
 
 namespace ddb::pg {
@@ -16,9 +15,7 @@ std::unique_ptr<Environment> environment_without_client() {
   auto out = std::make_unique<Environment>();
   out->settings = &defaults;
   out->schema = [none = std::make_shared<const sql::Schema>()] { return none; };
-  out->unix_microseconds = [] {
-    return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch()).count();
-  };
+  out->unix_microseconds = [] { return sql::time_of_day().count(); };
   return out;
 }
 

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "sql/row/guest.hpp"
+#include "sql/row/sql_clock.hpp"
 
 namespace ddb::sql {
 
@@ -129,6 +130,13 @@ int open(sqlite3_vfs*, const char* name, sqlite3_file* file, int flags, int* fla
   return SQLITE_OK;
 }
 
+/// CK6. SQLite counts milliseconds from the first Julian day.
+int current_julian_time(sqlite3_vfs*, sqlite3_int64* out) {
+  constexpr sqlite3_int64 unix_epoch = 210'866'760'000'000;
+  *out = unix_epoch + time_of_day() / std::chrono::milliseconds{1};
+  return SQLITE_OK;
+}
+
 }  // namespace
 
 void close_temporary_files_aside() {
@@ -138,6 +146,7 @@ void close_temporary_files_aside() {
   vfs.pNext = nullptr;
   vfs.szOsFile = std::max(vfs.szOsFile, static_cast<int>(sizeof(TemporaryFile)));
   vfs.xOpen = open;
+  vfs.xCurrentTimeInt64 = current_julian_time;
   sqlite3_vfs_register(&vfs, 1);
 }
 
