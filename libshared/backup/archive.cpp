@@ -13,6 +13,7 @@
 #include "backup/suspect.hpp"
 #include "backup/timeline.hpp"
 #include "backup/times.hpp"
+#include "proto/cluster_time.hpp"
 #include "sql/row/nameless_file.hpp"
 
 namespace ddb::backup {
@@ -397,6 +398,10 @@ Result<Parts> Archive::prune(Duration keep) {
 }
 
 Result<Parts> Archive::prune_timeline(const Parts& parts, Duration keep) {
+  // CK4: the newest backup of a cluster that has leapt is dated in the future, and would make all others look old.
+  const auto ahead = std::chrono::milliseconds{parts.empty() ? 0 : parts.back().to.millis()} -
+                     std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch());
+  if (ahead.count() > proto::clock_tolerance_ms) keep += ahead;
   Parts old = outdated(parts, keep);
   if (old.empty()) return old;
   const Part& base = *full_before(parts, earlier(parts.back().to, keep));

@@ -8,6 +8,7 @@
 #include "backup/reporter.hpp"
 #include "backup/timeline.hpp"
 #include "backup/times.hpp"
+#include "proto/cluster_time.hpp"
 
 namespace ddb::backup {
 
@@ -62,17 +63,19 @@ class Renewal {
   Result<void> check_and_prune(const Parts& parts) {
     const Timestamp newest = full_moment(parts, Timestamp{UINT64_MAX});
     if (newest <= checked_) return {};
+    const bool prunes = may_prune();
     Result<Parts> checked, removed;
     auto done = connection_.aside([&]() -> Result<void> {
       Archive archive{options_.storage};
       const auto found = archive.use_timeline(timeline_);
       checked = found ? archive.verify(full_moment(parts, newest.prev())) : std::unexpected(found.error());
-      removed = checked ? archive.prune(schedule_.keep) : checked;
+      if (!checked) return std::unexpected(checked.error());
+      if (prunes) removed = archive.prune(schedule_.keep);
       return removed ? Result<void>{} : std::unexpected(removed.error());
     });
     if (connection_.client().loop().stopped()) return done;
     report(&proto::BackupReport::check, checked);
-    if (checked) report(&proto::BackupReport::prune, removed);
+    if (checked && prunes) report(&proto::BackupReport::prune, removed);
     if (done || done.error().code == Code::bad_data) checked_ = newest;
     if (!checked && checked.error().code == Code::bad_data) {
       damaged_ = newest;
@@ -81,6 +84,16 @@ class Renewal {
     if (done)
       connection_.note(fmt::format("the full backup of {} is checked; old files removed: {}", shown(newest), removed->size()));
     return done;
+  }
+
+  /// CK4. What stays now goes after the next full backup.
+  bool may_prune() {
+    const auto time = proto::await_undisputed_time(connection_.meta(), [this] {
+      connection_.sleep(standby_pause);
+      return !connection_.client().loop().stopped();
+    });
+    if (!time) connection_.note(to_string(time.error()));
+    return time.has_value();
   }
 
   void report(Reporter::Step step, const Result<Parts>& outcome) {

@@ -13,7 +13,9 @@
 #include "pg/type/datetime.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/zone.hpp"
+#include "proto/cluster_time.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/row/sql_clock.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::jobs {
@@ -58,6 +60,16 @@ Result<sql::LocalToUtc> latest_reading(const std::vector<gateway::SessionDefault
       latest = std::max(latest, zone.to_moment(local - pg::unix_microseconds_at_2000) + pg::unix_microseconds_at_2000);
     return latest;
   };
+}
+
+/// JB4, CK4.
+Result<int64_t> present_ms(gateway::Gateway& gateway, const RunOptions& options) {
+  const auto pause = [&] { return gateway.sleep(expiry_nap_max) && !options.is_stopping(); };
+  const auto time = options.dry_run ? proto::ClusterTime{} : proto::await_undisputed_time(gateway.meta(), pause);
+  const auto now = time ? gateway.kv().now() : std::unexpected(time.error());
+  if (!now) return std::unexpected(now.error());
+  const auto present = static_cast<int64_t>(std::min(now->millis(), unix_millis()));
+  return time->trusted_ms == 0 || proto::clocks_agree(present, time->trusted_ms) ? present : std::min(present, time->trusted_ms);
 }
 
 PgDeleter::Login login_of(uint64_t owner, const sql::Schema& main, const sql::Job& job,
@@ -111,9 +123,7 @@ Result<ExpirySettings> read_expiry_settings(env::Meta& meta) {
   return settings;
 }
 
-uint64_t unix_millis() {
-  return static_cast<uint64_t>(std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1});
-}
+uint64_t unix_millis() { return static_cast<uint64_t>(sql::time_of_day() / std::chrono::milliseconds{1}); }
 
 RunResult Expirer::run(gateway::OpenDatabase& database, const sql::Job& job) {
   const auto schema = database.catalog().schema();
@@ -129,7 +139,6 @@ RunResult Expirer::run(gateway::OpenDatabase& database, const sql::Job& job) {
     return {.done = fail(Code::try_again, "no row expires until the foreign keys and triggers of its dump are loaded",
                          "if they will not come, run " + plain_rule_of(job)),
             .awaits_load = true};
-  paced_at_ = net::Loop::now();
   longest_step_ = {};
   RunResult result;
   result.done = expire(database, *schema, job, result.counts);
@@ -142,8 +151,9 @@ Result<void> Expirer::expire(gateway::OpenDatabase& database, const sql::Schema&
                              sql::ExpiryCounts& counts) {
   const sql::Table& table = schema.tables.at(job.table_id);
   const uint64_t owner = schema.access ? schema.access->owner_of(table.id) : sql::everybody;
-  const auto now = gateway_.kv().now();
-  const auto defaults = now ? defaults_in(gateway_, job.database) : std::unexpected(now.error());
+  const auto now_ms = present_ms(gateway_, options_);
+  paced_at_ = net::Loop::now();  // a wait for the clocks is no search
+  const auto defaults = now_ms ? defaults_in(gateway_, job.database) : std::unexpected(now_ms.error());
   if (!defaults) return std::unexpected(defaults.error());
   const bool is_utc =
       job.rule.ticks_per_second != 0 || pg::declared_type(table.find_column(job.rule.column)->type).oid == pg::oid::timestamptz;
@@ -166,8 +176,7 @@ Result<void> Expirer::expire(gateway::OpenDatabase& database, const sql::Schema&
   if (std::ranges::any_of(schema.triggers, [](const auto& one) { return pg::trigger_command(one.second).has_value(); }))
     options.deleter = std::make_shared<PgDeleter>(gateway_, database, login_of(owner, *gateway_.schema(), job, *defaults),
                                                   options_.is_stopping);
-  const uint64_t now_ms = std::min(now->millis(), unix_millis());  // JB4
-  sql::TableExpiry expiry{*session, table, job.rule, static_cast<int64_t>(now_ms) * 1000, std::move(options)};
+  sql::TableExpiry expiry{*session, table, job.rule, *now_ms * 1000, std::move(options)};
   auto done = options_.dry_run ? expiry.count() : expiry.erase();
   counts = expiry.counts();
   return done;

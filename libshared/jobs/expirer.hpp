@@ -21,7 +21,7 @@ struct ExpirySettings {
 /// Errors: of env::Meta.
 Result<ExpirySettings> read_expiry_settings(env::Meta& meta);
 
-/// The time by this machine's clock.
+/// The time by this machine's clock, unless most servers contradict it (CK6).
 uint64_t unix_millis();
 
 struct RunOptions {

@@ -7,6 +7,7 @@
 
 #include "cli/daemon.hpp"
 #include "jobs/definition_upgrade.hpp"
+#include "proto/cluster_time.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_copy.hpp"
 
@@ -22,6 +23,12 @@ std::vector<sql::Job> jobs_in_state(const sql::JobList& list, sql::JobState stat
   std::vector<sql::Job> jobs;
   std::ranges::copy_if(list.jobs, std::back_inserter(jobs), [&](const sql::Job& job) { return job.state == state; });
   return jobs;
+}
+
+/// CK4. A run would fail, and its failure would be reported until the next one.
+bool is_time_disputed(env::Meta& meta) {
+  const auto time = proto::read_cluster_time(meta.range(proto::cluster_time_key, {}));
+  return time && time->is_disputed();
 }
 
 }  // namespace
@@ -54,7 +61,7 @@ Result<void> Scheduler::round() {
   const bool is_off = !duties_.expires || settings->interval == Duration{};
   if (is_off) expiry_.is_stopping = true;
   const Duration rest = std::max<Duration>(settings->interval, expiry_rest_factor * expiry_search_time_);
-  const bool expires = !is_off && !expiry_.gateway && (!expired_at_ || began >= *expired_at_ + rest);
+  const bool expires = !is_off && !expiry_.gateway && (!expired_at_ || began >= *expired_at_ + rest) && !is_time_disputed(meta);
   const bool is_full = expires || began >= full_search_due_;
   if (!lister_) lister_.emplace(meta);
   const auto list = lister_->list(is_full ? sql::JobSearch::all : sql::JobSearch::recorded, unix_millis());

@@ -92,7 +92,7 @@ void Machine::settled(uint64_t cookie, const OracleReply& outcome) {
   if (cookie == clocks_note_) clocks_note_ = 0;
   if (cookie != extension_) return;
   extension_ = 0;
-  clock_.raise(record_.mark);
+  clock_.raise(record_.mark, host_.now() - mark_proposed_);
   for (auto& waiting : std::exchange(beyond_mark_, {})) admit(std::move(waiting));
 }
 

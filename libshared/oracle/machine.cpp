@@ -161,7 +161,7 @@ void Machine::request(RequestToken from, BytesView body) {
   std::visit(
       Overloaded{
           [&](const proto::MetaTxnRequest& txn) {
-            const auto heard = hear(txn);
+            const auto heard = is_suspended(txn) ? std::nullopt : hear(txn);
             heard ? propose_txn(from, *heard) : reply(from, env::MetaTxnResult{false, record_.revision});
           },
           [&](const proto::MetaStageRequest& page) { propose(from, page); },
@@ -238,6 +238,7 @@ void Machine::serve(const Waiting& waiting) {
                    reply(from, heartbeat(beat));
                  },
                  [&](const proto::WatchRequest& wanted) { watch(from, wanted); },
+                 [&](const proto::LeapRequest& order) { reply(from, serve_leap(order)); },
                  [&](const auto&) { DDB_ASSERT(false); },  // request() admits nothing else
              },
              waiting.request);
@@ -251,7 +252,7 @@ void Machine::serve_timestamps(RequestToken from, const proto::TimestampRequest&
   if (is_regional) {
     if (auto ready = prepare_timestamps(from, request); !ready) return reply(from, ready.error());
   }
-  if (const auto first = clock_.take(request.count, host_.now(), host_.wall_millis())) {
+  if (const auto first = clock_.take(request.count, host_.now(), trusted_millis())) {
     drawn_ = true;
     proto::TimestampReply given{*first};
     if (is_regional) given.regional = regional_time(request, *first);
@@ -269,6 +270,8 @@ void Machine::serve_timestamps(RequestToken from, const proto::TimestampRequest&
 }
 
 OracleReply Machine::range(const proto::MetaRangeRequest& request) {
+  if (request.key == proto::cluster_time_key && request.end.empty())
+    return env::MetaRange{record_.revision, {{request.key, codec::encode(cluster_time()), {}, {}, 0, {}}}};
   if (auto whole = check_whole(); !whole) return whole.error();
   if (request.changes) {
     auto page = read_changes(host_.state(), record_, *request.changes);
@@ -317,6 +320,7 @@ OracleReply Machine::heartbeat(const proto::StoreHeartbeatRequest& request) {
                      std::to_string(request.incarnation.value),
                  "it was started from a copy of its directory, or somewhere else");
   }
+  hear_wall_clock(request.store, request.wall_millis);
   if (auto wait = no_lease_yet(request.store)) return *std::move(wait);
   note_level(request.store, {request.level, request.incarnation});
   stores_.set(request.store, store_lease, host_.now());
@@ -336,6 +340,12 @@ void Machine::watch(RequestToken from, const proto::WatchRequest& request) {
     return reply(from, error(Code::try_again, "the oracle has too many watches"));
   }
   watches_.open(from, request, first, record_.revision, host_.state(), tell());
+}
+
+void Machine::list_disk_waiters(std::vector<RequestToken>& out, bool is_log_slow) const {
+  if (!is_log_slow) return;
+  for (const auto& [cookie, from] : pending_) out.push_back(from);
+  for (const Waiting& waiting : beyond_mark_) out.push_back(waiting.from);
 }
 
 void Machine::connection_closed(replica::ConnectionId connection) { watches_.close(connection); }

@@ -1,6 +1,6 @@
 // The oracle's state machine: time (timestamps.hpp), metadata (metadata.hpp), leases, watches, who is who.
 //
-// Kept here: L1, L2, O1-O4, A6, D5, N5, N6, Z1-Z3, RC7; etcd's semantics of revisions, leases, watches.
+// Kept here: L1, L2, O1-O4, A6, D5, N5, N6, Z1-Z3, RC7, CK1-CK5; etcd's semantics of revisions, leases, watches.
 //
 //   answered by the leader under its lease, or once a quorum has confirmed it (ReadIndex):
 //                               timestamps, ranges, keep-alives, heartbeats, the start of a watch
@@ -16,6 +16,7 @@
 #include <variant>
 #include <vector>
 
+#include "oracle/clock_quorum.hpp"
 #include "oracle/command.hpp"
 #include "oracle/lease.hpp"
 #include "oracle/members.hpp"
@@ -48,6 +49,8 @@ struct Options {
   regional::GrantOptions regional{};
   /// A leader tells each new state of regional clocks, and its reason. May be empty.
   std::function<void(proto::ClocksState, const std::string&)> clocks_changed{};
+  /// Hears of leaps and disputes of time, as lines for the log of events. May be empty.
+  std::function<void(bool is_warning, const std::string&)> story{};
 };
 
 /// D5: what a store's heartbeat is good for.
@@ -71,6 +74,7 @@ class Machine final : public replica::Machine {
              env::WriteBatch& out) override;
   void request(replica::RequestToken from, BytesView body) override;
   void connection_closed(replica::ConnectionId connection) override;
+  void list_disk_waiters(std::vector<replica::RequestToken>& out, bool is_log_slow) const override;
   void became_leader() override;
   void lost_leadership() override;
   void dropped(uint64_t cookie) override;
@@ -78,6 +82,7 @@ class Machine final : public replica::Machine {
   void applied() override;
   void config_applied(env::WriteBatch& out) override;
   void tick() override;
+  void told(ReplicaId from, const proto::PeerBody& body) override;
   std::vector<env::TableSpan> spans(const proto::RangeDescriptor& descriptor) const override;
   uint64_t hash() const override { return record_.hash; }
   void loaded() override;
@@ -143,6 +148,22 @@ class Machine final : public replica::Machine {
   void serve_level(replica::RequestToken from, const proto::LevelRequest& request);
   void note_needed();
 
+  // The servers' wall clocks (wall_clocks.cpp).
+  uint64_t trusted_millis() const;
+  proto::ClusterTime cluster_time() const;
+  StoreId store_of(ReplicaId id) const;
+  bool reports_clock(ReplicaId member) const;
+  std::vector<ClockWitness> clock_witnesses() const;
+  void begin_time();
+  void tend_time();
+  void hear_wall_clock(StoreId store, uint64_t wall_millis);
+  bool awaits_first_witness() const;
+  void count_clocks();
+  void leap(uint64_t from_millis);
+  proto::OracleReply serve_leap(const proto::LeapRequest& request);
+  void tell_dispute();
+  bool is_suspended(const proto::MetaTxnRequest& txn) const;
+
   // Regional clocks (clocks.cpp).
   void read_clock_settings();
   void tend_clocks();
@@ -195,6 +216,10 @@ class Machine final : public replica::Machine {
 
   // Of the leader.
   Clock clock_;
+  ClockQuorum quorum_;
+  Instant probes_due_{};       // the other members are asked for their clocks then
+  Instant keeps_all_until_{};  // after a leap (CK5)
+  bool told_dispute_ = false;
   regional::Grants grants_;
   Revision clock_settings_at_;  // they were read
   bool is_clocks_noted_ = false;
@@ -217,7 +242,7 @@ class Machine final : public replica::Machine {
   uint64_t confirmation_ = 0;                        // its cookie; zero: none
   std::vector<Waiting> beyond_mark_;                 // timestamps that the mark has no room for yet
   bool drawn_ = false;                               // timestamps have been given out since the mark was raised
-  Instant mark_due_{};                               // it is raised anyway, if there are outcomes to be forgotten
+  Instant mark_proposed_{};                          // when the last mark was
   uint64_t extension_ = 0;                           // cookie of the mark on its way; zero: none
   uint64_t compaction_ = 0;                          // the same of a compaction
   uint64_t page_ = 0;                                // the same of an ApplyPage

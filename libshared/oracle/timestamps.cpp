@@ -11,13 +11,13 @@ namespace {
 
 using std::chrono::milliseconds;
 
-/// No clock is believed beyond the year 2200: 48 bits of milliseconds must last.
-constexpr uint64_t wall_millis_max = 7'258'118'400'000;
-static_assert(wall_millis_max < uint64_t{1} << 47);
-
 /// Time is steered by no more than this factor, either way (3).
 constexpr int steer = 2;
 constexpr Duration reach_min = milliseconds{4};
+/// CK7: the next mark is proposed when half of the reach is left, and may take twice as long as the last.
+constexpr int commits_per_reach = 4;
+constexpr Duration slow_commit_min = milliseconds{250};
+constexpr Duration slow_commit_max = milliseconds{4500};  // keeps the reach well within the minute that a recovery skips
 
 Duration to_time(uint64_t wall_millis) { return milliseconds{std::min(wall_millis, wall_millis_max)}; }
 Duration to_time(Timestamp mark) { return milliseconds{mark.millis()}; }
@@ -47,6 +47,7 @@ void Clock::start(Timestamp mark, Instant now, uint64_t wall_millis) {
   time_ = std::max(floor, believed);
   at_ = started_ = now;
   mark_ = mark;
+  commit_time_ = {};
   next_ = DDB_KEEPS("O1.start") ? mark : Timestamp{};
 }
 
@@ -78,10 +79,11 @@ void Clock::skip_to(Timestamp ts) {
   time_ = std::max(time_, to_time(ts));
 }
 
-/// How far the next mark is ahead of time (5).
+/// How far the next mark is ahead of time (5, 6).
 Duration Clock::reach(uint64_t wall_millis) const {
   const Duration lead = time_ - to_time(wall_millis), made_up = (at_ - started_) / steer;
-  return std::min(options_.window, std::max({options_.window - lead, made_up, reach_min}));
+  const Duration usual = std::min(options_.window, std::max({options_.window - lead, made_up, reach_min}));
+  return commit_time_ >= slow_commit_min && DDB_KEEPS("CK7") ? std::max(usual, commits_per_reach * commit_time_) : usual;
 }
 
 bool Clock::low(Instant now, uint64_t wall_millis) {
@@ -94,8 +96,9 @@ Timestamp Clock::next_mark(Instant now, uint64_t wall_millis) {
   return std::max(mark_, Timestamp::of(to_millis(time_ + reach(wall_millis)), 0));
 }
 
-void Clock::raise(Timestamp mark) {
+void Clock::raise(Timestamp mark, Duration commit_time) {
   DDB_ASSERT(running_);
+  commit_time_ = std::clamp(commit_time, commit_time_ / 2, slow_commit_max);
   mark_ = std::max(mark_, mark);
 }
 

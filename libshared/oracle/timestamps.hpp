@@ -13,6 +13,8 @@
 //    known (all may have been down): up to `leap_max` above the mark is believed, beyond it nothing.
 // 5. A leader starts at the last mark, which is ahead of the wall clock. While it is ahead, its marks reach only as far
 //    beyond a window from the wall clock as it has made up since. Otherwise each restart would add a window.
+// 6. While commits are slow, the window grows with them (CK7).
+// The wall clock here is the one that clock_quorum.hpp trusts, so 3 and 4 matter most where a single clock has no witness.
 // Order never hangs on the clock, only how close a timestamp is to the hour on the wall.
 #pragma once
 
@@ -28,6 +30,10 @@ struct ClockOptions {
   Duration window = std::chrono::seconds{3};
   Duration leap_max = std::chrono::hours{24 * 366};
 };
+
+/// No clock is believed beyond the year 2200: 48 bits of milliseconds must last.
+constexpr uint64_t wall_millis_max = 7'258'118'400'000;
+static_assert(wall_millis_max < uint64_t{1} << 47);
 
 /// Largest `count` of one take().
 constexpr uint32_t timestamps_max = 65'536;
@@ -48,10 +54,9 @@ class Clock {
   /// The first of `count` (1 to timestamps_max) timestamps in a row; nullopt: they would pass the mark.
   std::optional<Timestamp> take(uint32_t count, Instant now, uint64_t wall_millis);
 
-  // For regional clocks.
   /// The lowest timestamp that take() may give now.
   Timestamp peek(Instant now, uint64_t wall_millis);
-  /// Time jumps to `ts`, unless it is there already (RC3, RC7).
+  /// Time jumps to `ts`, unless it is there already (RC3, RC7, CK1).
   void skip_to(Timestamp ts);
   Timestamp mark() const { return mark_; }
 
@@ -59,8 +64,8 @@ class Clock {
   bool low(Instant now, uint64_t wall_millis);
   /// The mark to make durable next; never below the last.
   Timestamp next_mark(Instant now, uint64_t wall_millis);
-  /// `mark` is durable.
-  void raise(Timestamp mark);
+  /// `mark` is durable, `commit_time` after it was proposed.
+  void raise(Timestamp mark, Duration commit_time = {});
 
  private:
   void advance(Instant now, uint64_t wall_millis);
@@ -73,6 +78,7 @@ class Clock {
   Duration time_{};  // since the Unix epoch
   Instant at_{};     // when it was that
   Instant started_{};
+  Duration commit_time_{};  // of recent marks; it falls by at most half with each
 
   struct Sighting {
     Timestamp mark;

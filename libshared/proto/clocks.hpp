@@ -11,6 +11,7 @@
 
 #include "base/field_list.hpp"
 #include "base/ids.hpp"
+#include "proto/cluster_time.hpp"
 
 namespace ddb::proto {
 
@@ -73,10 +74,11 @@ struct ClocksStatus {
   ClocksState state = ClocksState::off;
   std::string reason{};  // for fallen_back
   std::vector<KnownClock> clocks{};
+  ClusterTime time{};
 
   bool operator==(const ClocksStatus&) const = default;
   static constexpr auto fields() {
-    return FieldList<&ClocksStatus::error_us, &ClocksStatus::state, &ClocksStatus::reason, &ClocksStatus::clocks>{};
+    return FieldList<&ClocksStatus::error_us, &ClocksStatus::state, &ClocksStatus::reason, &ClocksStatus::clocks, &ClocksStatus::time>{};
   }
 };
 

@@ -31,6 +31,10 @@ env::MetaOp put(Bytes key, Timestamp ts, LeaseId lease = {}) {
   return {.key = std::move(key), .value = std::to_string(ts.value), .end = {}, .lease = lease};
 }
 
+env::MetaOp put_hold(BytesView name, Timestamp renewed, Timestamp until) {
+  return {Bytes{keep_prefix}.append(name), std::to_string(renewed.value) + " " + std::to_string(until.value), {}, {}};
+}
+
 Result<void> read_timestamp(const env::MetaEntry& entry, CollectState& state) {
   const auto number = parse(entry.value);
   if (!number) return fail(Code::bad_data, "metadata key " + entry.key + " does not hold a timestamp");
@@ -121,10 +125,7 @@ std::optional<MetaTxnRequest> place_hold(const CollectState& state, BytesView na
   if (!request) return std::nullopt;
   const Timestamp until = Timestamp::of(now.millis() + static_cast<uint64_t>(time / std::chrono::milliseconds{1}), 0);
   request->ops.back().key = Bytes{reader_prefix}.append(name);
-  request->ops.push_back({.key = Bytes{keep_prefix}.append(name),
-                          .value = std::to_string(now.value) + " " + std::to_string(until.value),
-                          .end = {},
-                          .lease = {}});
+  request->ops.push_back(put_hold(name, now, until));
   return request;
 }
 
@@ -145,6 +146,18 @@ std::vector<MetaTxnRequest> end_holds(const CollectState& state, Timestamp now, 
     requests.back().compares = {{Bytes{keep_prefix} + hold.name, hold.seen}};
   }
   return requests;
+}
+
+MetaTxnRequest postpone_hold(const Hold& hold, Duration by) {
+  const uint64_t units = Timestamp::of(static_cast<uint64_t>(by / std::chrono::milliseconds{1}), 0).value;
+  return {{{Bytes{keep_prefix} + hold.name, hold.seen}}, {put_hold(hold.name, {hold.renewed.value + units}, {hold.until.value + units})}, 0};
+}
+
+/// A hold's owner releases it without a compare.
+bool gives_up_by_age(const MetaTxnRequest& request) {
+  return !request.compares.empty() && std::ranges::any_of(request.ops, [](const env::MetaOp& op) {
+    return op.value ? op.key == allowed_key : op.key.starts_with(keep_prefix);
+  });
 }
 
 uint64_t lowest_gateway(const env::MetaRange& gateways, uint64_t otherwise) {

@@ -78,6 +78,10 @@ MetaTxnRequest release_hold(BytesView name);
 /// Releases those whose time is up, unless they are renewed meanwhile. `short_of_room`: and the one that was not renewed for longest, if
 /// that is more than a minute (J6).
 std::vector<MetaTxnRequest> end_holds(const CollectState& state, Timestamp now, bool short_of_room);
+/// CK5: moves a hold's times forward, unless it is renewed meanwhile.
+MetaTxnRequest postpone_hold(const Hold& hold, Duration by);
+/// CK4: whether this is a request of raise_allowed() or end_holds().
+bool gives_up_by_age(const MetaTxnRequest& request);
 
 /// The lowest schema version that a living gateway is at, `otherwise` where there is none. Zero: one cannot be read.
 uint64_t lowest_gateway(const env::MetaRange& gateways, uint64_t otherwise);

@@ -23,11 +23,11 @@ std::optional<uint32_t> level_in(const env::MetaRange& orders) {
 
 }  // namespace
 
-void StoreLease::tick() {
+void StoreLease::tick(uint64_t wall_millis) {
   if (asking_ || turn_.now < next_) return;
   asking_ = true;
   const auto report = clock_ != nullptr ? clock_->report(turn_.now) : proto::ClockReport{};
-  calls_.call(proto::StoreHeartbeatRequest{self_.store, self_.incarnation, self_.knows, report},
+  calls_.call(proto::StoreHeartbeatRequest{self_.store, self_.incarnation, self_.knows, report, wall_millis},
               [this, sent = turn_.now](const Result<proto::OracleReply>& reply) { answered(sent, reply); });
 }
 

@@ -21,7 +21,8 @@ class StoreLease {
   StoreLease(StoreTurn& turn, const StoreIdentity& self, OracleCalls& calls, Orders orders, regional::Clock* clock = nullptr)
       : turn_{turn}, self_{self}, calls_{calls}, orders_{std::move(orders)}, clock_{clock} {}
 
-  void tick();
+  /// `wall_millis`: this machine's clock, for the oracle to compare (CK1); zero: unknown.
+  void tick(uint64_t wall_millis = 0);
   /// Counted from when the request for it was sent, less what clocks may drift apart meanwhile.
   bool is_valid() const { return turn_.now < until_; }
   Instant due() const { return asking_ ? Instant::max() : next_; }

@@ -118,6 +118,10 @@ int main(int argc, char** argv) {
       .option("setting", setting, "on or off").one_of({"on", "off"})
       .action([&](cli::Context& context) { return oracle::clocks(context, client, setting); });
 
+  verb("leap", "advance the cluster's time to this machine's clock, if the servers' clocks have no majority")
+      .flag("--yes", yes, "do it; default: print what would be done")
+      .action([&](cli::Context& context) { return oracle::leap(context, client, yes); });
+
   std::vector<std::string> directories;
   tool.command("check", "look for damage in the data directories of stopped members").with_output()
       .option("dir", directories, "data directory; can be repeated").required()

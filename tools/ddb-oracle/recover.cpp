@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "cli/text.hpp"
 #include "lmdb/stopped_store.hpp"
 #include "net/entropy.hpp"
 #include "oracle/command.hpp"
@@ -127,8 +128,9 @@ Result<void> recover(cli::Context& context, const std::string& directory, bool y
                       here ? std::optional{survivor->last} : std::nullopt);
   }
   if (!yes) {
-    context.note(name +
-                 " would go on without the others, which are never let in again; what only they were told would be gone: to do "
+    context.note(name + " would go on without the others, which are never let in again; the cluster's time would advance to " +
+                 cli::utc(server::wall_clock_millis()) + ", by this machine's clock" +
+                 "; what only the others were told would be gone: to do "
                  "so, say --yes");
     return {};
   }

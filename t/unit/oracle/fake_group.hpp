@@ -4,6 +4,7 @@
 #include <doctest/doctest.h>
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 
@@ -57,6 +58,7 @@ class FakeHost final : public replica::MachineHost {
     members_proposed = next;
     return LogIndex{applied + 1};
   }
+  void tell(ReplicaId to, proto::PeerBody body) override { deliver(to, body); }
   void transfer_away() override { transferred = true; }
   Result<void> hand_over(ReplicaId to) override {
     heir = to;
@@ -70,6 +72,8 @@ class FakeHost final : public replica::MachineHost {
     answers.push_back({to, std::move(*reply)});
   }
 
+  std::function<void(ReplicaId to, const proto::PeerBody&)> deliver;
+  bool is_cut_off = false;  // from what machines tell each other
   ReplicaId self;
   Instant clock{std::chrono::hours{5}};
   uint64_t wall = 1'700'000'000'000;
@@ -115,6 +119,9 @@ class FakeGroup {
       found(three_members(), 3, birth, level);
       members[i].durable.apply(birth);
       members[i].host.range = founding_descriptor(three_members());
+      members[i].host.deliver = [this, i](ReplicaId to, const proto::PeerBody& body) {
+        if (to.value <= size && !members[to.value - 1].host.is_cut_off) members[to.value - 1].machine->told(ReplicaId{i + 1}, body);
+      };
       restart(i);
     }
     elect(0);
