@@ -65,7 +65,7 @@ void Raft::Impl::count_votes() {
 // SK7: a vote holds for its whole term, and a pre-vote does not end the term. So votes from slow disks still elect a candidate that
 // has timed out.
 void Raft::Impl::count_late_vote(ReplicaId from) {
-  if (supporters_.empty()) return;
+  if (supporters_.empty() || !may_lead()) return;
   const auto supports = [&](ReplicaId voter) { return uint64_t{std::ranges::find(supporters_, voter) != supporters_.end()}; };
   if (supports(from) == 0) supporters_.push_back(from);
   if (role_ != Role::pre_candidate || !vote_synced() || quorum_value(configs_.latest(), supports) == 0) return;
