@@ -49,7 +49,7 @@ Result<policy::RangeState> Survey::range(RangeId id) const {
       if (replica.descriptor.id != id) continue;
       known = true;
       state.applied.push_back({replica.replica, replica.applied});
-      if (status.full) state.full.push_back(replica.replica);
+      if (status.full || status.vitals.ailment != proto::Ailment::none) state.unfit.push_back(replica.replica);
       if (replica.leader != replica.replica || replica.term < term) continue;
       term = replica.term;
       state.range = replica.descriptor;
@@ -69,7 +69,7 @@ std::vector<policy::StoreState> Survey::stores() const {
     const bool answers = said != said_.end();
     const bool full = answers && said->second.full;
     stores.push_back({{node.store, node.node}, answers, drained_.contains(node.node), answers ? said->second.replica_count : 0, full,
-                      node.locality, false, full});
+                      node.locality, false, full, answers && said->second.vitals.is_slow()});
   }
   return stores;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/rule.hpp"
 #include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/neighbours.hpp"
@@ -63,6 +64,17 @@ void sum_up(NodeView& node, const proto::FiguresReply& said, const Thresholds& l
       weight_of_none * static_cast<double>(said.replicas) + static_cast<double>(said.bytes) / static_cast<double>(range_bytes);
 }
 
+/// SK14. A link to a node that is down is no fault of this one.
+void note_health(NodeView& node, const proto::Vitals& vitals, const Figures& figures) {
+  if (!DDB_KEEPS("SK14")) return;
+  const auto is_cut = [&](const proto::BadLink& link) {
+    return link.is_cut && std::ranges::count(figures.said, link.store, &proto::FiguresReply::store) > 0;
+  };
+  node.store.slow = vitals.is_slow();
+  node.store.unfit = vitals.ailment != proto::Ailment::none || std::ranges::any_of(vitals.bad_links, is_cut);
+  if (vitals.is_slow()) node.slow = std::chrono::milliseconds{vitals.ailing_ms};
+}
+
 /// Drops ranges that were merged away, but are still reported by a store that was offline.
 void drop_absorbed(std::vector<RangeView>& ranges) {
   std::map<Bytes, const RangeView*> led;
@@ -120,6 +132,7 @@ ClusterSnapshot::ClusterSnapshot(const Figures& figures, const Thresholds& limit
     node->second.store.replicas = said.replicas;
     node->second.store.full = is_cramped(said, range_bytes);
     node->second.store.sheds = said.full;
+    note_health(node->second, said.vitals, figures);
     for (const auto& range : said.ranges) {
       if (!range.descriptor.id) continue;  // an uninitialised replica
       RangeView& view = found[range.descriptor.id];

@@ -21,6 +21,7 @@ struct Figures {
 struct NodeView {
   StoreState store;
   Duration silent{};   // time without an answer; zero if it answers
+  Duration slow{};     // SK14: for how long it has been; zero if it is not
   std::string region;  // from its locality; may be empty
   uint64_t leaders = 0;
   uint64_t unmeasured = 0;  // leaders with less than a minute of figures, if the report is partial

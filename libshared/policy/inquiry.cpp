@@ -49,7 +49,7 @@ std::vector<StoreId> Inquiry::troubled() const {
   const uint64_t range_bytes = full_size(figures_, limits_);
   for (const auto& node : figures_.nodes) {
     const auto said = std::ranges::find(figures_.said, node.store, &proto::FiguresReply::store);
-    if (said == figures_.said.end() || is_cramped(*said, range_bytes)) stores.push_back(node.store);
+    if (said == figures_.said.end() || is_cramped(*said, range_bytes) || said->vitals.is_slow()) stores.push_back(node.store);
   }
   return stores;
 }

@@ -49,6 +49,7 @@ class Merger::View {
   explicit View(const std::vector<proto::NodeStatusReply>& stores) {
     for (const auto& store : stores) {
       if (store.full) full_.insert(store.store);
+      if (store.vitals.is_slow() && DDB_KEEPS("SK14.merge")) slow_.insert(store.store);
       for (const auto& replica : store.replicas) {
         if (replica.descriptor.id) replicas_[replica.descriptor.id][store.store] = &replica;
       }
@@ -77,7 +78,7 @@ class Merger::View {
     return newest;
   }
 
-  /// M1: the first member that does not answer, or lags far behind; nullopt: all are near.
+  /// M1: the first member that does not answer, is slow, or lags far behind; nullopt: all are near.
   std::optional<Error> trouble(const RangeDescriptor& range) const {
     const auto found = replicas_.find(range.id);
     for (const auto& member : range.replicas) {
@@ -85,6 +86,10 @@ class Merger::View {
       if (!here) {
         return Error{Code::unavailable, fmt::format("node {} does not answer for {}", member.node.value, name_of(range)),
                      "a merge needs every replica: see ddb-split list", {}};
+      }
+      if (slow_.contains(member.store)) {
+        return Error{Code::try_again, fmt::format("node {} is much slower than others", member.node.value),
+                     "a merge needs every replica: see ddb-status", {}};
       }
       if (*here < find(range.id)->applied) {
         return Error{Code::try_again, fmt::format("node {} has not caught up with {} yet", member.node.value, name_of(range)),
@@ -125,6 +130,7 @@ class Merger::View {
 
   std::map<RangeId, Replicas> replicas_;
   std::set<StoreId> full_;
+  std::set<StoreId> slow_;
 };
 
 Merger::Step Merger::next(const std::vector<proto::NodeStatusReply>& stores, Instant now) {

@@ -74,7 +74,7 @@ Error no_room(const RangeState& state, size_t missing) {
           {}};
 }
 
-/// So many voters: first those that do not answer, then those of stores that are drained, then who stands closest to the others, then of
+/// So many voters: first those that do not answer, then those of stores that are drained or slow, then who stands closest to the others, then of
 /// the fullest; the leader last.
 std::vector<StoreId> leavers(const RangeState& state, size_t count, const std::vector<StoreState>& stores) {
   std::vector<StoreId> out;
@@ -89,8 +89,9 @@ std::vector<StoreId> leavers(const RangeState& state, size_t count, const std::v
       Closeness apart = answers ? closeness(store->locality, localities(state, stores, others)) : Closeness{};
       std::ranges::transform(apart, apart.begin(), [](size_t close) { return ~close; });
       apart.resize(labels_max, ~size_t{0});
-      std::tuple rank{replica.id == state.leader,     answers,      answers && !store->draining, std::move(apart),
-                      answers ? ~store->replicas : 0, replica.store};
+      const bool is_fit = answers && !store->draining && !store->slow;
+      const uint64_t emptiness = answers ? ~store->replicas : 0;
+      std::tuple rank{replica.id == state.leader, answers, is_fit, std::move(apart), emptiness, replica.store};
       if (!std::get<StoreId>(first) || rank < first) first = std::move(rank);
     }
     out.push_back(std::get<StoreId>(first));
@@ -106,6 +107,8 @@ Error refusal(const StoreState& store) {
     return {Code::refused, fmt::format("node {} does not answer", node), "start it first, or name another one", {}};
   if (store.draining)
     return {Code::refused, fmt::format("node {} is drained", node), "undrain it first, or name another one", {}};
+  if (store.slow && !store.full)
+    return {Code::refused, fmt::format("node {} is much slower than others", node), "see ddb-status, or name another one", {}};
   return {Code::refused, fmt::format("the disk of node {} is full", node), "make room there, or name another one", {}};
 }
 

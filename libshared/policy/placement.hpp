@@ -21,15 +21,17 @@ struct StoreState {
   Locality locality{};
   bool barred = false;  // a rule keeps the range away from there (Y2)
   bool sheds = false;   // its disk is past the first mark: what it leads it hands over (A7)
+  bool slow = false;    // its disk or processor is much slower than those of its peers (SK14)
+  bool unfit = false;   // it has an ailment or a cut link, so it hands over what it leads
 };
 
 /// It may be given replicas.
 constexpr bool takes_replicas(const StoreState& store) {
-  return store.answers && !store.draining && !store.full && !store.barred;
+  return store.answers && !store.draining && !store.full && !store.barred && !store.slow;
 }
 
 /// It may be given leaderships of ranges that it has.
-constexpr bool takes_leaders(const StoreState& store) { return store.answers && !store.draining && !store.sheds; }
+constexpr bool takes_leaders(const StoreState& store) { return store.answers && !store.draining && !store.sheds && !store.unfit; }
 
 /// Why it may not be given replicas.
 Error refusal(const StoreState& store);

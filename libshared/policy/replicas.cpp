@@ -44,11 +44,11 @@ Step exchange(const RangeState& state, const std::vector<ReplicaId>& newcomers, 
   if (std::ranges::find(leavers, state.leader) == leavers.end()) return request;
   const auto heirs = ids_of(state, [&](const ReplicaInfo& replica) {
     return replica.role == ReplicaRole::voter && std::ranges::find(leavers, replica.id) == leavers.end() && is_ready(state, replica.id) &&
-           std::ranges::find(state.full, replica.id) == state.full.end();
+           std::ranges::find(state.unfit, replica.id) == state.unfit.end();
   });
   if (!heirs.empty()) return proto::LeadRequest{state.range.id, state.range.span.start, heirs.front()};
   request.remove.clear();
-  if (newcomers.empty()) return Wait{"for a replica that can lead, on a disk with room"};
+  if (newcomers.empty()) return Wait{"for a replica that can lead, on a healthy disk with room"};
   return request;
 }
 

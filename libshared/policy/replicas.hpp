@@ -23,7 +23,7 @@ struct RangeState {
     LogIndex index;
   };
   std::vector<Applied> applied{};  // of those that answer
-  std::vector<ReplicaId> full{};   // on disks that are: they would not lead for long (A7)
+  std::vector<ReplicaId> unfit{};  // on full or sick stores: they would not lead for long (A7, SK14)
 };
 
 struct Place {

@@ -41,10 +41,10 @@ bool all_answer(const Round& round, const RangeView& range) {
   });
 }
 
-bool any_full(const Round& round, const RangeView& range) {
+bool any_store(const Round& round, const RangeView& range, bool StoreState::* state) {
   return std::ranges::any_of(range.range.replicas, [&](const auto& replica) {
     const auto node = round.snapshot.nodes.find(replica.node);
-    return node != round.snapshot.nodes.end() && node->second.store.sheds;
+    return node != round.snapshot.nodes.end() && node->second.store.*state;
   });
 }
 
@@ -101,7 +101,8 @@ std::string why_not(const Round& round, const RangeView& left, const RangeView& 
                                             : why_not_quiet(round, *left.figures, *right.figures, steps_min);
   if (!why.empty()) return why;
   if (!all_answer(round, left) || !all_answer(round, right)) return "a merge needs all their nodes, and one is silent";
-  if (any_full(round, left)) return "a merge needs all their nodes, and the disk of one is nearly full";
+  if (any_store(round, left, &StoreState::sheds)) return "a merge needs all their nodes, and the disk of one is nearly full";
+  if (any_store(round, left, &StoreState::slow)) return "a merge needs all their nodes, and one is much slower than others";
   return {};
 }
 

@@ -1,4 +1,4 @@
-// Adds missing replicas, and moves those that are damaged, or on nodes that are dead, full or drained.
+// Adds missing replicas, and moves those that are damaged, or on nodes that are dead, slow, full or drained.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -35,8 +35,11 @@ bool is_region_silent(const ClusterSnapshot& snapshot, const NodeView& node) {
   return others;
 }
 
+enum class Distance : uint8_t { any, kept };  // of a new replica from the others, compared with the one that it replaces
+
 /// What the node has of the range goes to another one, as `ddb-split drain` would have it.
-bool replace(Round& round, Job job, RangeView& range, const Place& from, const std::string& why) {
+bool replace(Round& round, Job job, RangeView& range, const Place& from, const std::string& why,
+             Distance distance = Distance::any) {
   const RangeState state{range.range, range.leader, {}, {}};
   const auto& rule = round.places.at(range.range.span.start).rule;
   const StoreId leaver = from.store;
@@ -47,6 +50,10 @@ bool replace(Round& round, Job job, RangeView& range, const Place& from, const s
   }
   if (goal->present.empty()) return false;  // a learner, which goes with the next change
   const Place to = goal->present.front();
+  if (distance == Distance::kept && !keeps_apart(state, leaver, to.store, round.snapshot.stores())) {
+    round.tell(job, range, why + ": a move would bring replicas closer together: start another node in its locality");
+    return false;
+  }
   if (!round.can_copy(range, to.node)) {
     round.explain(job, range, "due when other copies are done: two at a time go in and out of a node");
     return false;
@@ -155,9 +162,28 @@ bool replace_damaged(Round& round, RangeView& range) {
   return false;
 }
 
+/// SK14. A slow replica still holds its copy, so it is not traded for one that stands closer to the others (Y1).
+/// Returns false if no voter is on a slow store.
+bool replace_slow(Round& round, RangeView& range) {
+  bool has_slow = false;
+  for (const auto& replica : range.range.replicas) {
+    if (replica.role == proto::ReplicaRole::learner) continue;
+    const NodeView& node = round.snapshot.nodes.at(replica.node);
+    if (!node.store.slow) continue;
+    has_slow = true;
+    const std::string why = fmt::format("node {} is much slower than others for {}", replica.node.value, text_of(node.slow));
+    if (const Duration left = round.limits.repair_after - node.slow; left > Duration{}) {
+      if (round.is_asked(range)) round.tell(Job::repair, range, fmt::format("{}: moved elsewhere in {}", why, text_of(left)));
+    } else if (!round.is_free(Job::repair, range) || replace(round, Job::repair, range, node.store.place, why, Distance::kept)) {
+      break;
+    }
+  }
+  return has_slow;
+}
+
 void repair_one(Round& round, RangeView& range, uint64_t living) {
   if (living < count_voters(range.range)) return replace_absent(round, range);
-  const bool is_weak = replace_damaged(round, range) || add_missing(round, range);
+  const bool is_weak = replace_damaged(round, range) || add_missing(round, range) || replace_slow(round, range);
   if (!range.busy) forget_learner(round, range);
   if (is_weak || range.busy || !round.is_asked(range)) return;
   const WantedReplicas wanted = round.wanted(range);

@@ -92,6 +92,12 @@ TEST_CASE("A7: no merge begins while a disk has no room for it: clients would wa
   CHECK(error.message.find("disk of node 2") != std::string::npos);
 }
 
+TEST_CASE("SK14: no merge begins while a store is slow") {
+  Cluster cluster;
+  cluster.stores[1].vitals.ailment = proto::Ailment::slow_disk;
+  CHECK(refused(Merger{left}.next(cluster.stores, start)).message == "node 2 is much slower than others");
+}
+
 TEST_CASE("M1, M2: freeze, wait until every replica holds that, absorb") {
   Cluster cluster;
   Merger merger{left};

@@ -254,6 +254,44 @@ TEST_CASE("a full store gives away, gets nothing, and says so where there is no 
   CHECK(reason_of(said, Job::room).find("is nearly full: no node can take 1 more replica") != std::string::npos);
 }
 
+TEST_CASE("SK14: replicas leave a store that stays slow, if there is as good a place") {
+  ModelCluster cluster{4};
+  cluster.add_keys(100, 1);
+  proto::Vitals& sick = cluster.vitals[NodeId{3}] = {.ailment = proto::Ailment::slow_disk, .ailing_ms = 240'000};
+  Upkeep upkeep;
+  CHECK(cluster.round(upkeep) == 0);
+  const auto said = upkeep.decide(cluster.figures(), cluster.limits, cluster.now, RangeId{1});
+  CHECK(reason_of(said, Job::repair) == "node 3 is much slower than others for 4 min: moved elsewhere in 60 s");
+  sick.ailing_ms = 300'000;
+  uint64_t kept = 1;
+  SUBCASE("there is") { kept = 0; }
+  SUBCASE("the other store is slow too") { cluster.vitals[NodeId{4}] = sick; }
+  SUBCASE("it only lacks timestamps") { sick.ailment = proto::Ailment::no_timestamps; }
+  SUBCASE("all are equally slow") {
+    for (const auto& node : cluster.nodes) cluster.vitals[node.node] = {.sync_us = 1'500'000};
+  }
+  SUBCASE("the other store shares a zone with a replica") {
+    for (auto& node : cluster.nodes) node.locality = "zone=z" + std::to_string(node.node.value % 3);
+  }
+  CHECK(cluster.run(upkeep, minutes{2}) == 1 - kept);
+  CHECK(cluster.replicas_on(NodeId{3}) == kept);
+}
+
+TEST_CASE("SK14: no leadership moves to a store that would hand it back") {
+  ModelCluster cluster{3};
+  cluster.add_keys(100, 100);
+  cut_by_hand(cluster, 10);
+  SUBCASE("it ails") { cluster.vitals[NodeId{3}].ailment = proto::Ailment::no_timestamps; }
+  SUBCASE("a link is cut") { cluster.vitals[NodeId{3}].bad_links = {{.store = StoreId{101}, .is_cut = true}}; }
+  Upkeep upkeep;
+  cluster.run(upkeep, minutes{15});
+  CHECK(cluster.rate_led_by(NodeId{2}) > 0);
+  CHECK(cluster.rate_led_by(NodeId{3}) == 0);
+  cluster.vitals.clear();
+  cluster.run(upkeep, minutes{15});
+  CHECK(cluster.rate_led_by(NodeId{3}) > 0);
+}
+
 TEST_CASE("of two that both say they lead, and of a store that is not the one expected, nothing is believed") {
   ModelCluster cluster{3};
   cluster.add_keys(200, 1, 1'000'000);

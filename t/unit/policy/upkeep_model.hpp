@@ -102,6 +102,7 @@ struct ModelCluster {
       reply.node = node.node;
       reply.store = node.store;
       reply.full = full.contains(node.node);
+      reply.vitals = vitals[node.node];
       for (const Range& range : ranges) {
         const auto* replica = proto::find_replica(range.descriptor, node.store);
         if (replica == nullptr) continue;
@@ -325,6 +326,7 @@ struct ModelCluster {
   std::vector<Range> ranges;
   std::vector<Key> keys;  // by name
   std::set<NodeId> down, drained, full;
+  std::map<NodeId, proto::Vitals> vitals;
   Thresholds limits{.split_bytes = 64 << 20};
   Timestamp now = Timestamp::of(1'000'000'000, 0);
   double noise = 1;                                  // figures are wrong by this factor, up or down
