@@ -56,6 +56,7 @@ std::unexpected<Error> lmdb_error(const std::string& what, int rc) {
     case MDB_CORRUPTED:
     case MDB_VERSION_MISMATCH:
     case MDB_INVALID: return fail(Code::bad_data, message, rebuild_hint);
+    case EIO: return fail(Code::io, message, "see the kernel's log, and replace the disk if it is failing");
     default: return fail(Code::io, message);
   }
 }

@@ -8,24 +8,22 @@
 #include "base/ids.hpp"
 #include "env/clock.hpp"
 
-namespace ddb::raft {
-class Raft;
-}
-
 namespace ddb::replica {
 
+class Replica;
 class Store;
 
-/// Of a voter that answers its leader, and lacks entries.
+/// Of a voter that answers its leader, lacks entries, and is not left behind (SK10).
 struct FollowerLag {
   ReplicaId id;
+  NodeId node;
   LogIndex match;
   size_t bytes = 0;        // of the committed entries that it lacks
   bool is_ailing = false;  // its store has reported that its disk stalls (A8)
 };
 
-/// Empty unless `raft` leads. Counts no further than `bytes_max`.
-std::vector<FollowerLag> follower_lags(const raft::Raft& raft, size_t bytes_max);
+/// Empty unless `replica` leads. Counts no further than `bytes_max`.
+std::vector<FollowerLag> follower_lags(const Replica& replica, size_t bytes_max);
 /// The same for a range of `store`, with `is_ailing` set, and without followers whose disks are full: these get no entries (A7).
 std::vector<FollowerLag> awaited_lags(const Store& store, RangeId range, size_t bytes_max);
 
@@ -40,8 +38,8 @@ class FlowControl {
   /// `window_bytes`: by how much the slowest followers of all ranges may lag together.
   FlowControl(size_t window_bytes, Lags lags) : window_bytes_{window_bytes}, lags_{std::move(lags)} {}
 
-  /// Whether a large write to `range` may begin.
-  bool admits(RangeId range, Instant now);
+  /// The node of the follower that lags most, if a large write to `range` has to wait; zero: it may begin.
+  NodeId awaited_node(RangeId range, Instant now);
 
  private:
   struct Seen {
@@ -50,7 +48,7 @@ class FlowControl {
   };
   using Followers = std::map<ReplicaId, Seen>;
 
-  size_t awaited_bytes(RangeId range, Followers& followers, Instant now) const;
+  FollowerLag largest_lag(RangeId range, Followers& followers, Instant now) const;
 
   const size_t window_bytes_;
   const Lags lags_;

@@ -3,11 +3,15 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/rule.hpp"
 #include "replica/replica.hpp"
 
 namespace ddb::replica {
 
 namespace {
+
+/// SK12: of those that wait for one batch. Raft repeats what is dropped.
+constexpr size_t synced_messages_max = 32'768;
 
 proto::PeerBatch& batch_for(std::vector<proto::PeerBatch>& out, const StoreIdentity& self, StoreId to) {
   const auto found = std::ranges::find(out, to, &proto::PeerBatch::to);
@@ -45,7 +49,11 @@ void Outbox::send(const Replica& from, ReplicaId to, proto::PeerBody body) {
 void Outbox::send(const Replica& from, std::vector<proto::RaftMessage> messages) { add(messages_, from, std::move(messages)); }
 
 void Outbox::send_synced(const Replica& from, std::vector<proto::RaftMessage> messages) {
-  if (!messages.empty()) add(bound_[gathering_], from, std::move(messages));
+  if (messages.empty()) return;
+  auto& batches = bound_[gathering_];
+  size_t waiting = 0;
+  for (const auto& batch : batches) waiting += batch.messages.size();
+  if (waiting < synced_messages_max || !DDB_KEEPS("SK12.messages")) add(batches, from, std::move(messages));
 }
 
 void Outbox::send_heartbeat(StoreId to) { batch_for(messages_, self_, to); }

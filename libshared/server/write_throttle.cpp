@@ -28,7 +28,8 @@ bool WriteThrottle::push(replica::RequestToken from, proto::ClientRequest reques
 }
 
 bool WriteThrottle::admits(const proto::ClientRequest& request) {
-  if (events_.followers_admit && !events_.followers_admit(request.range)) return false;
+  awaited_ = events_.awaited_follower ? events_.awaited_follower(request.range) : NodeId{};
+  if (awaited_) return false;
   const auto pause = brake_.pause(request.body.size(), events_.overlay_bytes());
   if (!pause || *pause == Duration{}) return pause.has_value();
   const Instant now = net::Loop::now();
@@ -50,7 +51,7 @@ void WriteThrottle::poll() {
   next_notice_ = net::Loop::now() + throttle_notice_interval;
   std::vector<replica::RequestToken> waiters;
   for (const Held& one : held_) waiters.push_back(one.from);
-  events_.waiting(waiters);
+  events_.waiting(waiters, awaited_);
 }
 
 void WriteThrottle::closed(replica::ConnectionId connection) {

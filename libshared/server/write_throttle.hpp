@@ -17,10 +17,10 @@ class WriteThrottle {
   struct Events {
     std::function<size_t()> overlay_bytes;
     std::function<void(replica::RequestToken from, proto::ClientRequest request)> resume;
-    /// OV9: several times a second, with the writes that are held.
-    std::function<void(const std::vector<replica::RequestToken>&)> waiting;
-    /// Whether followers let a write to this range begin. Empty: always.
-    std::function<bool(RangeId)> followers_admit{};
+    /// OV9: several times a second, with the writes that are held, and awaited_node().
+    std::function<void(const std::vector<replica::RequestToken>&, NodeId)> waiting;
+    /// The follower that a write to this range has to wait for; zero: none. May be empty.
+    std::function<NodeId(RangeId)> awaited_follower{};
   };
 
   WriteThrottle(net::Loop& loop, const Brake& brake, Events events) : brake_{brake}, events_{std::move(events)}, timer_{loop} {}
@@ -30,6 +30,8 @@ class WriteThrottle {
   void closed(replica::ConnectionId connection);
 
   size_t waiting() const { return held_.size(); }
+  /// The follower that the first write waits for; zero: it waits for this store.
+  NodeId awaited_node() const { return awaited_; }
   uint64_t delayed() const { return delayed_; }  // writes that were held
 
  private:
@@ -46,6 +48,7 @@ class WriteThrottle {
   net::Timer timer_;
   std::deque<Held> held_;
   size_t held_bytes_ = 0;
+  NodeId awaited_{};
   Instant next_write_{};
   Instant next_notice_{};
   uint64_t delayed_ = 0;

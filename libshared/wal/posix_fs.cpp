@@ -218,6 +218,7 @@ std::unexpected<Error> file_error(const std::string& what, const std::string& pa
     case EDQUOT:
     case EFBIG: return fail(Code::store_full, message, "make space");
     case ENOENT: return fail(Code::not_found, message);
+    case EIO: return fail(Code::io, message, "see the kernel's log, and replace the disk if it is failing");
     default: return fail(Code::io, message);
   }
 }

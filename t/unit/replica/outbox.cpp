@@ -80,3 +80,13 @@ TEST_CASE("within a batch a later record of a replica replaces what it voids (W5
   CHECK_FALSE(outbox.next_batch());
   CHECK(outbox.cover_batch().number == BatchNumber{6});
 }
+
+TEST_CASE("SK12: a bounded number of messages waits for a sync that does not end") {
+  Parts parts;
+  const Replica& replica = parts.live(Parts::range(1, "a", "c", {other}));
+  parts.outbox.write(record_of(1));
+  const auto batch = parts.outbox.next_batch();
+  for (int i = 0; i < 33'000; ++i) parts.outbox.send_synced(replica, a_vote());
+  parts.outbox.synced(batch->number);
+  CHECK(parts.outbox.take_messages().at(0).messages.size() == 32'768);
+}

@@ -43,7 +43,7 @@ TEST_CASE("throttle: writes wait in order for a flush, and their senders are tol
                                  {500, 1'000, 1s},
                                  {.overlay_bytes = [&] { return overlay; },
                                   .resume = [&](replica::RequestToken from, const auto&) { resumed.push_back(from.request); },
-                                  .waiting = [&](const auto& held) { told = held.size(); }}};
+                                  .waiting = [&](const auto& held, NodeId) { told = held.size(); }}};
   proto::ClientRequest write;
   write.body.resize(200);
   for (uint64_t id = 1; id <= 4; ++id) CHECK(throttle.push({replica::ConnectionId{id}, id}, write) == (id < 4));
@@ -58,7 +58,9 @@ TEST_CASE("throttle: writes wait in order for a flush, and their senders are tol
 
 TEST_CASE("notice: a node that waits for its disk gets more time, and is not taken for dead (OV9)") {
   bool is_stalled = false;
+  NodeId follower;
   SUBCASE("the disk works") {}
+  SUBCASE("a follower's disk has stalled") { is_stalled = true, follower = NodeId{3}; }
   SUBCASE("the disk has stalled") { is_stalled = true; }
   net::Loop loop;
   const net::Identity identity;
@@ -67,7 +69,7 @@ TEST_CASE("notice: a node that waits for its disk gets more time, and is not tak
   server::Incoming::Events events;
   events.closed = [](replica::ConnectionId) {};
   events.request = [&](replica::RequestToken from, const proto::ClientRequest&) {
-    node->tell_waiting({from}, is_stalled);
+    node->tell_waiting({from}, is_stalled, follower);
     if (!is_stalled) disk.after(2'100ms, [&node, from] { node->reply({from, "rows"}); });
   };
   node = server::Incoming::open(loop, {"127.0.0.1", 0}, false, proto::Asked::node, identity, events).value();
@@ -80,7 +82,7 @@ TEST_CASE("notice: a node that waits for its disk gets more time, and is not tak
   loop.run_until([&] { return answer.has_value(); });
   CHECK(channel.responsive());
   REQUIRE(answer->has_value() != is_stalled);
-  if (is_stalled) CHECK(answer->error().message.ends_with("its disk is slow"));
+  if (is_stalled) CHECK(answer->error().message.ends_with(follower ? "it waits for node 3" : "its disk is slow"));
 }
 
 TEST_CASE("map: its size follows the disk beyond 1 TiB, where there is address space") {
