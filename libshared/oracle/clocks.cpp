@@ -11,7 +11,7 @@ constexpr Duration forget_interval = std::chrono::seconds{1};
 proto::ClocksStatus Machine::clocks() const {
   if (!host_.leads()) return {.error_us = grants_.error_us()};
   proto::ClocksStatus status = grants_.status(host_.now());
-  status.time = cluster_time();
+  status.time = wall_.status();
   return status;
 }
 
@@ -34,7 +34,7 @@ void Machine::tend_clocks() {
     grants_.forget_silent(now);
   }
   if (clock_settings_at_ != record_.revision) read_clock_settings();
-  if (grants_.is_active()) clock_.skip_to(grants_.advance(clock_.peek(now, trusted_millis()), now));
+  if (grants_.is_active()) clock_.skip_to(grants_.advance(clock_.peek(now, wall_.trusted()), now));
   tell_clocks();
   if (clocks_note_ != 0 || grants_.wants_note() == is_clocks_noted_) return;
   const auto value = is_clocks_noted_ ? std::nullopt : std::optional<Bytes>{""};
@@ -60,12 +60,12 @@ void Machine::hear_clock(replica::RequestToken from, const proto::ClockReport& r
 Result<void> Machine::prepare_timestamps(replica::RequestToken from, const proto::TimestampRequest& request) {
   if (request.clock) hear_clock(from, *request.clock);
   const Instant now = host_.now();
-  clock_.skip_to(grants_.advance(clock_.peek(now, trusted_millis()), now));
+  clock_.skip_to(grants_.advance(clock_.peek(now, wall_.trusted()), now));
   if (!grants_.shares_counters()) return {};
   if (request.count > regional::oracle_counters)
     return fail(Code::usage, std::to_string(request.count) + " timestamps are asked for while regional clocks are on",
                 "ask for 1 to " + std::to_string(regional::oracle_counters));
-  const Timestamp next = clock_.peek(now, trusted_millis());
+  const Timestamp next = clock_.peek(now, wall_.trusted());
   if (next.counter() + request.count > regional::oracle_counters) clock_.skip_to(Timestamp::of(next.millis() + 1, 0));
   return {};
 }

@@ -25,7 +25,7 @@ void Machine::became_leader() {
   const Instant now = host_.now();
   last_tick_ = leads_since_ = now;
   home_due_ = now + home_interval;  // whoever is elected while others start lets them
-  begin_time();
+  wall_.begin();
   clocks_note_ = 0;
   read_clock_settings();
   grants_.begin(is_clocks_noted_, record_.mark, now);
@@ -34,7 +34,7 @@ void Machine::became_leader() {
                      [&](uint64_t id, const LeaseRow& row) { leases_.set(LeaseId{id}, milliseconds{row.ttl_ms}, now); });
   each_row<StoreRow>(host_.state(), store_rows,
                      [&](uint64_t id, const StoreRow&) { stores_.set(StoreId{id}, store_lease, now); });
-  tend_time();
+  wall_.tick(!beyond_mark_.empty());
 }
 
 void Machine::lost_leadership() {
@@ -69,12 +69,12 @@ void Machine::tick() {
   const Instant now = host_.now();
   const Duration pause = now - std::exchange(last_tick_, now);
   if (pause >= pause_min) leases_.forgive(pause);
-  tend_time();
+  wall_.tick(!beyond_mark_.empty());
   // While nobody asks for timestamps the mark only has to tell the log how time goes by, until nothing is left to be
   // forgotten. An idle oracle writes nothing, and the next to ask waits for one commit.
   const bool remembers = record_.first_remembered < record_.next_remembered;
   const bool wanted = drawn_ || (remembers && now >= mark_proposed_ + mark_interval);
-  if ((wanted && clock_.low(now, trusted_millis())) || !beyond_mark_.empty()) extend_mark();
+  if ((wanted && clock_.low(now, wall_.trusted())) || !beyond_mark_.empty()) extend_mark();
   end_leases();
   compact();
   apply_pages();
@@ -103,8 +103,8 @@ void Machine::go_home() {
 }
 
 void Machine::extend_mark() {
-  if (extension_ != 0 || !quorum_.is_decided()) return;
-  const Timestamp mark = clock_.next_mark(host_.now(), trusted_millis());
+  if (extension_ != 0 || !wall_.has_started()) return;
+  const Timestamp mark = clock_.next_mark(host_.now(), wall_.trusted());
   if (mark <= record_.mark) return;
   if (!host_.propose(codec::encode(Command{RaiseMark{mark}}), ++last_cookie_)) return;
   extension_ = last_cookie_;

@@ -36,7 +36,20 @@ Result<void> check_name(StoreId store, Incarnation incarnation, const std::strin
 }  // namespace
 
 Machine::Machine(replica::MachineHost& host, const Options& options)
-    : host_{host}, options_{options}, clock_{options.clock}, grants_{options.regional}, history_{options.history_age, options.history_bytes_max} {}
+    : host_{host},
+      options_{options},
+      clock_{options.clock},
+      wall_{{.host = host,
+             .record = record_,
+             .members = members_,
+             .clock = clock_,
+             .is_alone = options.alone,
+             .level = [this] { return level(); },
+             .propose = [this](const proto::MetaTxnRequest& txn) { return host_.propose(codec::encode(Command{txn}), ++last_cookie_).has_value(); },
+             .extend_mark = [this] { extend_mark(); },
+             .story = options.story}},
+      grants_{options.regional},
+      history_{options.history_age, options.history_bytes_max} {}
 
 void Machine::loaded() {
   auto record = get_row<Record>(host_.state(), env::Table::range, record_key);
@@ -161,7 +174,7 @@ void Machine::request(RequestToken from, BytesView body) {
   std::visit(
       Overloaded{
           [&](const proto::MetaTxnRequest& txn) {
-            const auto heard = is_suspended(txn) ? std::nullopt : hear(txn);
+            const auto heard = wall_.forbids(txn) ? std::nullopt : hear(txn);
             heard ? propose_txn(from, *heard) : reply(from, env::MetaTxnResult{false, record_.revision});
           },
           [&](const proto::MetaStageRequest& page) { propose(from, page); },
@@ -238,7 +251,7 @@ void Machine::serve(const Waiting& waiting) {
                    reply(from, heartbeat(beat));
                  },
                  [&](const proto::WatchRequest& wanted) { watch(from, wanted); },
-                 [&](const proto::LeapRequest& order) { reply(from, serve_leap(order)); },
+                 [&](const proto::LeapRequest& order) { reply(from, wall_.serve(order)); },
                  [&](const auto&) { DDB_ASSERT(false); },  // request() admits nothing else
              },
              waiting.request);
@@ -252,7 +265,7 @@ void Machine::serve_timestamps(RequestToken from, const proto::TimestampRequest&
   if (is_regional) {
     if (auto ready = prepare_timestamps(from, request); !ready) return reply(from, ready.error());
   }
-  if (const auto first = clock_.take(request.count, host_.now(), trusted_millis())) {
+  if (const auto first = clock_.take(request.count, host_.now(), wall_.trusted())) {
     drawn_ = true;
     proto::TimestampReply given{*first};
     if (is_regional) given.regional = regional_time(request, *first);
@@ -271,7 +284,7 @@ void Machine::serve_timestamps(RequestToken from, const proto::TimestampRequest&
 
 OracleReply Machine::range(const proto::MetaRangeRequest& request) {
   if (request.key == proto::cluster_time_key && request.end.empty())
-    return env::MetaRange{record_.revision, {{request.key, codec::encode(cluster_time()), {}, {}, 0, {}}}};
+    return env::MetaRange{record_.revision, {{request.key, codec::encode(wall_.status()), {}, {}, 0, {}}}};
   if (auto whole = check_whole(); !whole) return whole.error();
   if (request.changes) {
     auto page = read_changes(host_.state(), record_, *request.changes);
@@ -320,7 +333,7 @@ OracleReply Machine::heartbeat(const proto::StoreHeartbeatRequest& request) {
                      std::to_string(request.incarnation.value),
                  "it was started from a copy of its directory, or somewhere else");
   }
-  hear_wall_clock(request.store, request.wall_millis);
+  wall_.hear(request.store, request.wall_millis);
   if (auto wait = no_lease_yet(request.store)) return *std::move(wait);
   note_level(request.store, {request.level, request.incarnation});
   stores_.set(request.store, store_lease, host_.now());
@@ -346,6 +359,10 @@ void Machine::list_disk_waiters(std::vector<RequestToken>& out, bool is_log_slow
   if (!is_log_slow) return;
   for (const auto& [cookie, from] : pending_) out.push_back(from);
   for (const Waiting& waiting : beyond_mark_) out.push_back(waiting.from);
+}
+
+void Machine::told(ReplicaId from, const proto::PeerBody& body) {
+  if (const auto* probe = std::get_if<proto::ClockProbe>(&body)) wall_.told(from, *probe);
 }
 
 void Machine::connection_closed(replica::ConnectionId connection) { watches_.close(connection); }

@@ -1,6 +1,6 @@
 // The oracle's state machine: time (timestamps.hpp), metadata (metadata.hpp), leases, watches, who is who.
 //
-// Kept here: L1, L2, O1-O4, A6, D5, N5, N6, Z1-Z3, RC7, CK1-CK5; etcd's semantics of revisions, leases, watches.
+// Kept here: L1, L2, O1-O4, A6, D5, N5, N6, Z1-Z3, RC7; etcd's semantics of revisions, leases, watches.
 //
 //   answered by the leader under its lease, or once a quorum has confirmed it (ReadIndex):
 //                               timestamps, ranges, keep-alives, heartbeats, the start of a watch
@@ -16,12 +16,12 @@
 #include <variant>
 #include <vector>
 
-#include "oracle/clock_quorum.hpp"
 #include "oracle/command.hpp"
 #include "oracle/lease.hpp"
 #include "oracle/members.hpp"
 #include "oracle/record.hpp"
 #include "oracle/timestamps.hpp"
+#include "oracle/wall_clocks.hpp"
 #include "oracle/watch.hpp"
 #include "proto/held_ids.hpp"
 #include "proto/wire.hpp"
@@ -148,22 +148,6 @@ class Machine final : public replica::Machine {
   void serve_level(replica::RequestToken from, const proto::LevelRequest& request);
   void note_needed();
 
-  // The servers' wall clocks (wall_clocks.cpp).
-  uint64_t trusted_millis() const;
-  proto::ClusterTime cluster_time() const;
-  StoreId store_of(ReplicaId id) const;
-  bool reports_clock(ReplicaId member) const;
-  std::vector<ClockWitness> clock_witnesses() const;
-  void begin_time();
-  void tend_time();
-  void hear_wall_clock(StoreId store, uint64_t wall_millis);
-  bool awaits_first_witness() const;
-  void count_clocks();
-  void leap(uint64_t from_millis);
-  proto::OracleReply serve_leap(const proto::LeapRequest& request);
-  void tell_dispute();
-  bool is_suspended(const proto::MetaTxnRequest& txn) const;
-
   // Regional clocks (clocks.cpp).
   void read_clock_settings();
   void tend_clocks();
@@ -216,10 +200,7 @@ class Machine final : public replica::Machine {
 
   // Of the leader.
   Clock clock_;
-  ClockQuorum quorum_;
-  Instant probes_due_{};       // the other members are asked for their clocks then
-  Instant keeps_all_until_{};  // after a leap (CK5)
-  bool told_dispute_ = false;
+  WallClocks wall_;
   regional::Grants grants_;
   Revision clock_settings_at_;  // they were read
   bool is_clocks_noted_ = false;

@@ -83,7 +83,10 @@ void Clock::skip_to(Timestamp ts) {
 Duration Clock::reach(uint64_t wall_millis) const {
   const Duration lead = time_ - to_time(wall_millis), made_up = (at_ - started_) / steer;
   const Duration usual = std::min(options_.window, std::max({options_.window - lead, made_up, reach_min}));
-  return commit_time_ >= slow_commit_min && DDB_KEEPS("CK7") ? std::max(usual, commits_per_reach * commit_time_) : usual;
+  if (commit_time_ < slow_commit_min || !DDB_KEEPS("CK7")) return usual;
+  // Time that is far ahead runs at half speed. With the full reach, elections in a row would add to its lead.
+  const Duration slow = commits_per_reach * commit_time_;
+  return std::max(usual, lead > slow ? slow / steer : slow);
 }
 
 bool Clock::low(Instant now, uint64_t wall_millis) {

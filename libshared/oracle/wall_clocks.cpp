@@ -1,10 +1,13 @@
-// How an oracle's leader gathers the servers' wall clocks, and acts on them (CK1 to CK5): clock_quorum.hpp decides.
+#include "oracle/wall_clocks.hpp"
+
 #include "base/brief.hpp"
 #include "base/rule.hpp"
+#include "oracle/command.hpp"
 #include "oracle/levels.hpp"
-#include "oracle/machine.hpp"
+#include "oracle/members.hpp"
 #include "oracle/metadata.hpp"
 #include "proto/collect.hpp"
+#include "proto/recovery.hpp"
 
 namespace ddb::oracle {
 
@@ -14,136 +17,137 @@ constexpr Duration clock_probe_interval = std::chrono::seconds{1};
 /// CK5: readers, feeds and backups that were running at a leap have this long to protect what they need.
 constexpr Duration leap_grace = std::chrono::minutes{1};
 
-bool is_leap(uint64_t from_ms, uint64_t to_ms) { return to_ms > from_ms + proto::clock_tolerance_ms; }
+/// Zero unless `to_ms` is ahead by more than the tolerance.
+Duration leap_between(int64_t from_ms, uint64_t to_ms) {
+  const int64_t length_ms = static_cast<int64_t>(std::min(to_ms, wall_millis_max)) - from_ms;
+  return std::chrono::milliseconds{length_ms > proto::clock_tolerance_ms ? length_ms : 0};
+}
 
 }  // namespace
 
-uint64_t Machine::trusted_millis() const { return quorum_.trusted(host_.wall_millis(), host_.now()); }
+uint64_t WallClocks::trusted() const { return quorum_.trusted(host_.wall_millis(), host_.now()); }
 
-proto::ClusterTime Machine::cluster_time() const {
+proto::ClusterTime WallClocks::status() const {
   proto::ClusterTime time = quorum_.status(host_.now());
-  time.timestamps_ms = static_cast<int64_t>(Clock{clock_}.peek(host_.now(), trusted_millis()).millis());
+  time.timestamps_ms = static_cast<int64_t>(oracle_.clock.peek(host_.now(), trusted()).millis());
   return time;
 }
 
-StoreId Machine::store_of(ReplicaId id) const {
-  const auto member = std::ranges::find(members_, id, &Member::id);
-  return member == members_.end() ? StoreId{} : member->store;
+StoreId WallClocks::store_of(ReplicaId id) const {
+  const auto member = std::ranges::find(oracle_.members, id, &Member::id);
+  return member == oracle_.members.end() ? StoreId{} : member->store;
 }
 
 /// UP4: an earlier release could not read the probe.
-bool Machine::reports_clock(ReplicaId member) const {
-  return member && host_.level_of(member).value_or(level()) >= proto::level_of_clock_quorum;
+bool WallClocks::reports_clock(ReplicaId member) const {
+  return member && host_.level_of(member).value_or(oracle_.level()) >= proto::level_of_clock_quorum;
 }
 
-std::vector<ClockWitness> Machine::clock_witnesses() const {
+std::vector<ClockWitness> WallClocks::witnesses() const {
   std::vector<ClockWitness> all;
-  for (const Member& member : members_) {
+  for (const Member& member : oracle_.members) {
     if (member.id != host_.id() && !reports_clock(member.id)) continue;
     const bool votes = state_of(member, host_.descriptor()) == proto::MemberState::voter;
     all.push_back({member.store, fmt::format("oracle {}", member.id.value), member.address, votes});
   }
-  if (options_.alone) return all;
+  if (oracle_.is_alone) return all;
   each_row<StoreRow>(host_.state(), store_rows, [&](uint64_t, const StoreRow& row) {
     const proto::NodeInfo& node = row.info;
     const bool reports =
         quorum_.has_heard(node.store) ||
-        known_level(host_.state(), node.store, node.incarnation).value_or(level()) >= proto::level_of_clock_quorum;
-    if (reports && !written_off(host_.state(), node.store))
+        known_level(host_.state(), node.store, node.incarnation).value_or(oracle_.level()) >= proto::level_of_clock_quorum;
+    if (reports && !read_entry(host_.state(), proto::written_off_key(node.store)))
       all.push_back({node.store, fmt::format("node {}", node.node.value), node.address, false});
   });
   return all;
 }
 
-void Machine::begin_time() {
-  quorum_ = {store_of(host_.id()), record_.mark.millis(), host_.now()};
-  clock_.start(record_.mark, host_.now(), record_.mark.millis());
-  probes_due_ = {};
+void WallClocks::begin() {
+  quorum_ = {store_of(host_.id()), oracle_.record.mark.millis(), host_.now()};
+  oracle_.clock.start(oracle_.record.mark, host_.now(), oracle_.record.mark.millis());
+  has_started_ = false;
 }
 
-void Machine::tend_time() {
+void WallClocks::tick(bool is_wanted) {
+  if (!is_wanted && awaits_first_witness()) return begin();
   const bool has_stepped = quorum_.hear(store_of(host_.id()), host_.wall_millis(), host_.now());
-  if (!has_stepped && quorum_.is_decided() && host_.now() < probes_due_) return;
+  if (!has_stepped && has_started_ && host_.now() < probes_due_) return;
   probes_due_ = host_.now() + clock_probe_interval;
-  for (const Member& member : members_) {
+  for (const Member& member : oracle_.members) {
     if (member.id != host_.id() && reports_clock(member.id)) host_.tell(member.id, proto::ClockProbe{});
   }
-  count_clocks();
+  count();
 }
 
-void Machine::told(ReplicaId from, const proto::PeerBody& body) {
-  const auto* probe = std::get_if<proto::ClockProbe>(&body);
-  if (probe == nullptr) return;
-  if (probe->wall_millis != 0) return hear_wall_clock(store_of(from), probe->wall_millis);
+void WallClocks::told(ReplicaId from, const proto::ClockProbe& probe) {
+  if (probe.wall_millis != 0) return hear(store_of(from), probe.wall_millis);
   if (host_.wall_millis() != 0) host_.tell(from, proto::ClockProbe{host_.wall_millis()});
 }
 
-void Machine::hear_wall_clock(StoreId store, uint64_t wall_millis) {
-  if (host_.leads() && quorum_.hear(store, wall_millis, host_.now())) count_clocks();
+void WallClocks::hear(StoreId store, uint64_t wall_millis) {
+  if (host_.leads() && quorum_.hear(store, wall_millis, host_.now())) count();
 }
 
 /// CK2: a new single oracle leaves its time open until that is needed, because a node may have come by then.
-bool Machine::awaits_first_witness() const {
-  const bool is_unused = record_.mark.millis() == 0 && !record_.last_node && record_.next_remembered == 0;
-  return is_unused && members_.size() == 1 && !options_.alone && !quorum_.is_decided() && beyond_mark_.empty();
+bool WallClocks::awaits_first_witness() const {
+  const bool is_unused = oracle_.record.mark.millis() == 0 && !oracle_.record.last_node && oracle_.record.next_remembered == 0;
+  return !has_started_ && is_unused && oracle_.members.size() == 1 && !oracle_.is_alone;
 }
 
-void Machine::count_clocks() {
-  if (awaits_first_witness()) return begin_time();
+void WallClocks::count() {
   const Instant now = host_.now();
-  const bool was_decided = quorum_.is_decided();
-  const uint64_t before = clock_.peek(now, trusted_millis()).millis();
   quorum_.hear(store_of(host_.id()), host_.wall_millis(), now);
-  quorum_.count(clock_witnesses(), now);
+  const int64_t before_ms = status().timestamps_ms;
+  quorum_.count(witnesses(), now);
   if (!quorum_.is_decided()) return;
-  if (!was_decided) clock_.start(record_.mark, now, trusted_millis());
-  if (quorum_.allows_leap() && is_leap(before, trusted_millis())) {
-    leap(before);
-    if (was_decided) keeps_all_until_ = now + leap_grace;
-  }
-  if (!was_decided) extend_mark();
+  const Duration lag = leap_between(before_ms, trusted());
+  const bool leaps = quorum_.allows_leap() && lag > Duration{};
+  if (leaps && !postpone_holds(lag)) return;
+  if (!has_started_) oracle_.clock.start(oracle_.record.mark, now, trusted());
+  if (leaps) leap(lag);
+  if (!std::exchange(has_started_, true)) oracle_.extend_mark();
   tell_dispute();
 }
 
-/// Advances to the trusted time. CK5: the holds move in the log before the mark does, so no store sees them expired.
-void Machine::leap(uint64_t from_millis) {
-  const uint64_t to = trusted_millis();
-  clock_.skip_to(Timestamp::of(to, 0));
-  if (record_.mark.millis() == 0) return;
-  const std::chrono::milliseconds length{to - from_millis};
+/// CK5: the holds move in the log before the mark does, so no store sees them expired. False: try again later.
+bool WallClocks::postpone_holds(Duration by) {
   const auto entries = read_entries(host_.state(), proto::collect_prefix, prefix_end(proto::collect_prefix));
-  const auto state = proto::read_collect_state({record_.revision, entries.value_or(std::vector<env::MetaEntry>{})});
-  if (state && DDB_KEEPS("CK5")) {
-    for (const proto::Hold& hold : state->holds)
-      (void)host_.propose(codec::encode(Command{proto::postpone_hold(hold, length)}), ++last_cookie_);
-  }
-  extend_mark();
-  if (options_.story) options_.story(false, "event=time_leapt by=" + brief_time(length));
+  const auto state = proto::read_collect_state({oracle_.record.revision, entries.value_or(std::vector<env::MetaEntry>{})});
+  if (!state || !DDB_KEEPS("CK5")) return true;  // stores end no hold that they cannot read
+  return std::ranges::all_of(state->holds,
+                             [&](const proto::Hold& hold) { return oracle_.propose(proto::postpone_hold(hold, by)); });
 }
 
-proto::OracleReply Machine::serve_leap(const proto::LeapRequest& request) {
-  const proto::ClusterTime time = cluster_time();
-  if (time.is_gathering) return error(Code::try_again, "the oracle has yet to compare the clocks", "try again");
-  const auto before = static_cast<uint64_t>(time.timestamps_ms);
-  if (!is_leap(before, request.wall_millis)) return proto::DoneReply{};
+void WallClocks::leap(Duration by) {
+  oracle_.clock.skip_to(Timestamp::of(trusted(), 0));
+  if (has_started_) keeps_all_until_ = host_.now() + leap_grace;
+  oracle_.extend_mark();
+  if (oracle_.story && oracle_.record.mark.millis() != 0) oracle_.story(false, "event=time_leapt by=" + brief_time(by));
+}
+
+proto::OracleReply WallClocks::serve(const proto::LeapRequest& request) {
+  const proto::ClusterTime time = status();
+  if (time.is_gathering || !has_started_) return error(Code::try_again, "the oracle has yet to compare the clocks", "try again");
+  const Duration lag = leap_between(time.timestamps_ms, request.wall_millis);
+  if (lag == Duration{}) return proto::DoneReply{};
   if (!quorum_.vouch(request.wall_millis, host_.now()))
     return error(Code::refused, "no server's clock agrees with that of this machine", "set the clocks first");
-  if (trusted_millis() > before) leap(before);
-  keeps_all_until_ = host_.now() + leap_grace;
-  count_clocks();
+  if (!postpone_holds(lag)) return error(Code::try_again, "the oracle is busy", "try again");
+  leap(lag);
+  count();
   return proto::DoneReply{};
 }
 
-void Machine::tell_dispute() {
+void WallClocks::tell_dispute() {
   const proto::ClusterTime time = quorum_.status(host_.now());
-  if (time.is_gathering || time.is_disputed() == told_dispute_ || !options_.story) return;
+  if (time.is_gathering || time.is_disputed() == told_dispute_ || !oracle_.story) return;
   told_dispute_ = time.is_disputed();
-  options_.story(told_dispute_, told_dispute_ ? "event=clocks_disagree reason=\"" + proto::describe_false_clocks(time) + "\""
-                                              : "event=clocks_agree");
+  oracle_.story(told_dispute_, told_dispute_ ? "event=clocks_disagree reason=\"" + proto::describe_false_clocks(time) + "\""
+                                             : "event=clocks_agree");
 }
 
 /// CK4. The oracle enforces it, so it also binds nodes of earlier releases.
-bool Machine::is_suspended(const proto::MetaTxnRequest& txn) const {
+bool WallClocks::forbids(const proto::MetaTxnRequest& txn) const {
   if (!proto::gives_up_by_age(txn) || !DDB_KEEPS("CK4")) return false;
   const proto::ClusterTime time = quorum_.status(host_.now());
   return time.is_gathering || time.is_disputed() || host_.now() < keeps_all_until_;
