@@ -39,7 +39,7 @@ TEST_CASE("timeouts are drawn anew on each change, up to half as much again, and
     drawn.insert(timeout);
     member.now = member.raft.next_deadline();
     member.raft.tick(member.now);  // a candidate again
-    (void)member.take();
+    (void)member.flush();
   }
   CHECK(drawn.size() == 16);
 }
