@@ -230,6 +230,13 @@ $(BUILD)/lib/ddb-sqlite-engine.so: $(call objects,tools/sqlite-engine tools/fmt)
 	@mkdir -p $(@D)
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -Wl,--version-script=$(lastword $^) -o $@ $(filter-out %/exports,$^) $(ENGINE_LIBS)
 
+# What `ddb-up -F` preloads into servers, for the disk and clock faults of ddb-chaos.
+all: $(BUILD)/lib/ddb-faults.so
+$(BUILD)/lib/ddb-faults.so: $(call objects,tools/faults-preload)
+	@mkdir -p $(@D)
+	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -shared -nodefaultlibs -o $@ $^ -lc
+$(call objects,tools/faults-preload): private ALL_CXXFLAGS += -fno-exceptions
+
 # A current SQLite in place of the system's, for the programs and for `make install`. Nothing is compiled again.
 PINNED_SQLITE := build/sqlite/lib/libsqlite3.so.0
 $(PINNED_SQLITE): scripts/fetch-sqlite

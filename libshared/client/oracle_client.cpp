@@ -25,6 +25,7 @@ constexpr Duration pause_min = std::chrono::milliseconds{10};  // when nobody le
 constexpr Duration pause_max = std::chrono::milliseconds{100};
 constexpr Duration silence_max = std::chrono::seconds{5};  // of watches, before the leader is probed
 constexpr Duration quiet_wait = std::chrono::seconds{2};    // an election is over by then
+constexpr Duration notice_extension = std::chrono::milliseconds{1500};  // OV9: of an attempt that waits for the oracle's disks
 constexpr uint32_t timestamps_max = regional::oracle_counters;  // in one request
 constexpr Duration recent_max = std::chrono::milliseconds{10};  // a commit at an older one would often have to ask for another
 constexpr uint32_t spares_asked = 128;                      // P14
@@ -112,6 +113,7 @@ struct OracleClient::Impl : std::enable_shared_from_this<Impl> {
   void follow(const std::string& leader, size_t from);
   void leave(size_t member);
   void set_leader(size_t member);
+  void offer_members(Channel& to, Instant now);
   bool is_spare(const Member& member) const;
   std::optional<size_t> place_of(const net::Address& address);
 
@@ -191,6 +193,17 @@ void OracleClient::Impl::set_leader(size_t member) {
   if (!watches.empty()) resume_later();
 }
 
+/// FW1.
+void OracleClient::Impl::offer_members(Channel& to, Instant now) {
+  if (!to.wants_forwarders(now)) return;
+  to.offer_forwarders([this] {
+    std::vector<net::Address> addresses;
+    for (const Member& member : members)
+      if (!is_spare(member)) addresses.push_back(member.address);
+    return addresses;
+  });
+}
+
 /// `from` says that `address` leads; empty: it does not know.
 void OracleClient::Impl::follow(const std::string& address, size_t from) {
   const auto parsed = net::parse_address(address);
@@ -200,8 +213,9 @@ void OracleClient::Impl::follow(const std::string& address, size_t from) {
   if (*member == leader) return;
   // The others may take an election timeout to notice what is known here already.
   const auto& channel = members[*member].channel;
-  if (channel && !channel->responsive()) return leave(from);
-  set_leader(*member);
+  if (!channel || channel->responsive()) return set_leader(*member);
+  offer_members(*channel, net::Loop::now());
+  leave(from);
 }
 
 /// To the next one that answers, as far as is known; who is silent costs an attempt's time, and is heard of once it is back. If none
@@ -269,17 +283,20 @@ void OracleClient::Impl::learn(const Bytes& addresses) {
 }
 
 void OracleClient::Impl::attempt(CallPtr call) {
-  const Duration left = call->deadline - net::Loop::now();
+  const Instant now = net::Loop::now();
+  const Duration left = call->deadline - now;
   if (left <= Duration::zero()) return give_up(*call);
   ++call->attempts;
+  offer_members(channel(leader), now);
   Bytes body = call->body;
   const Duration timeout = std::min(left, options.attempt_timeout);
   const auto timeout_ms = static_cast<uint32_t>(std::chrono::ceil<std::chrono::milliseconds>(timeout).count());
   const proto::Queueing queueing{.timeout_ms = call->is_harmless ? timeout_ms : 0};
+  Extend extend = [end = call->deadline] { return std::min(end, net::Loop::now() + notice_extension); };
   channel(leader).request(proto::oracle_range, std::move(body), timeout,
                           [this, call = std::move(call), member = leader](Result<Bytes> reply) mutable {
                             answered(std::move(call), member, std::move(reply));
-                          }, proto::Errand::goes_on, queueing);
+                          }, proto::Errand::goes_on, queueing, std::move(extend));
 }
 
 void OracleClient::Impl::answered(CallPtr call, size_t member, Result<Bytes> body) {
@@ -645,6 +662,13 @@ void OracleClient::unwatch(WatchId id) {
   if (found == impl_->watches.end()) return;
   impl_->close(found->second);
   impl_->watches.erase(found);
+}
+
+std::vector<proto::LinkFault> OracleClient::link_faults() const {
+  std::vector<proto::LinkFault> faults;
+  for (const auto& member : impl_->members)
+    if (auto fault = member.listed && member.channel ? member.channel->link_fault() : std::nullopt) faults.push_back(*std::move(fault));
+  return faults;
 }
 
 net::Loop& OracleClient::loop() { return impl_->loop; }

@@ -86,6 +86,8 @@ class OracleClient {
   void set_cluster(uint64_t cluster);
   /// Of the members, as far as they are known by now.
   std::vector<net::Address> addresses() const;
+  /// Channel::link_fault() of the members that were ever asked.
+  std::vector<proto::LinkFault> link_faults() const;
 
  private:
   struct Impl;

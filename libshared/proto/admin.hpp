@@ -9,6 +9,7 @@
 
 #include "base/field_list.hpp"
 #include "proto/figures.hpp"
+#include "proto/probe.hpp"
 #include "proto/range.hpp"
 #include "proto/space.hpp"
 
@@ -97,12 +98,13 @@ struct NodeStatusReply {
   bool full = false;                    // its disk is: it takes no client's writes, and no more replicas
   std::string version{};                // of its program; empty: an earlier release
   uint64_t wall_millis = 0;             // Unix time by its machine's clock; zero: the same
+  Vitals vitals{};
 
   bool operator==(const NodeStatusReply&) const = default;
   static constexpr auto fields() {
     return FieldList<&NodeStatusReply::cluster, &NodeStatusReply::node, &NodeStatusReply::store, &NodeStatusReply::incarnation,
                      &NodeStatusReply::replicas, &NodeStatusReply::replica_count, &NodeStatusReply::full,
-                     &NodeStatusReply::version, &NodeStatusReply::wall_millis>{};
+                     &NodeStatusReply::version, &NodeStatusReply::wall_millis, &NodeStatusReply::vitals>{};
   }
 };
 
@@ -133,7 +135,7 @@ struct EventsReply {
 };
 
 /// A process that does not know a request, being older, answers bad_data.
-using AdminRequest = std::variant<NodeStatusRequest, CheckRequest, FiguresRequest, CutsRequest, EventsRequest, SpaceRequest, ShrinkRequest>;
-using AdminReply = std::variant<Error, NodeStatusReply, CheckReply, FiguresReply, CutsReply, EventsReply, SpaceReply, ShrinkReply>;
+using AdminRequest = std::variant<NodeStatusRequest, CheckRequest, FiguresRequest, CutsRequest, EventsRequest, SpaceRequest, ShrinkRequest, ProbeRequest>;
+using AdminReply = std::variant<Error, NodeStatusReply, CheckReply, FiguresReply, CutsReply, EventsReply, SpaceReply, ShrinkReply, ProbeReply>;
 
 }  // namespace ddb::proto

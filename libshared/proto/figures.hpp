@@ -10,6 +10,7 @@
 #include "base/field_list.hpp"
 #include "proto/range.hpp"
 #include "proto/resources.hpp"
+#include "proto/vitals.hpp"
 
 namespace ddb::proto {
 
@@ -117,13 +118,15 @@ struct FiguresReply {
   uint64_t disk_available = 0;
   uint64_t disk_reusable = 0;            // of disk_used: free pages in the store's file
   std::optional<Resources> resources{};  // nullopt: an earlier release
+  Vitals vitals{};
 
   bool operator==(const FiguresReply&) const = default;
   static constexpr auto fields() {
     return FieldList<&FiguresReply::node, &FiguresReply::store, &FiguresReply::replicas, &FiguresReply::leaders,
                      &FiguresReply::bytes, &FiguresReply::disk_size, &FiguresReply::disk_free, &FiguresReply::full,
                      &FiguresReply::steps, &FiguresReply::ranges, &FiguresReply::unmeasured, &FiguresReply::disk_used,
-                     &FiguresReply::disk_available, &FiguresReply::disk_reusable, &FiguresReply::resources>{};
+                     &FiguresReply::disk_available, &FiguresReply::disk_reusable, &FiguresReply::resources,
+                     &FiguresReply::vitals>{};
   }
 };
 

@@ -78,6 +78,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"cluster/oracles", nothing, cluster, left_out, vital, knows},
       MetaKey{"cluster/regional_clocks", nothing, cluster, left_out, vital, harms},
       MetaKey{"cluster/replica_counts", nothing, cluster, left_out, little, ignores},
+      MetaKey{"cluster/time", nothing, cluster, left_out, little, ignores},  // computed, never stored
       MetaKey{"cluster/told/", nothing, cluster, left_out, little, ignores},
       MetaKey{"collect/allowed", nothing, cluster, left_out, little, knows},
       MetaKey{"collect/dropped/", nothing, database, left_out, little, knows},

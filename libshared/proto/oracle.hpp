@@ -195,11 +195,12 @@ struct StoreHeartbeatRequest {
   Incarnation incarnation;
   uint32_t level = 0;  // as RegisterStoreRequest's
   ClockReport clock{};
+  uint64_t wall_millis = 0;  // Unix time by its machine's clock (CK1); zero: an earlier release
 
   bool operator==(const StoreHeartbeatRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&StoreHeartbeatRequest::store, &StoreHeartbeatRequest::incarnation, &StoreHeartbeatRequest::level,
-                     &StoreHeartbeatRequest::clock>{};
+                     &StoreHeartbeatRequest::clock, &StoreHeartbeatRequest::wall_millis>{};
   }
 };
 
@@ -318,7 +319,7 @@ using OracleRequest =
     std::variant<TimestampRequest, MetaRangeRequest, MetaTxnRequest, LeaseGrantRequest, LeaseKeepAliveRequest,
                  LeaseRevokeRequest, WatchRequest, WatchCancelRequest, RegisterStoreRequest, StoreHeartbeatRequest,
                  OracleStatusRequest, RegisterMemberRequest, AddMemberRequest, RemoveMemberRequest, LevelRequest,
-                 MetaStageRequest>;
+                 MetaStageRequest, LeapRequest>;
 
 /// Not the leader: ask there. Empty: unknown, try the others.
 struct OracleRedirect {

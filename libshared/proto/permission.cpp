@@ -34,6 +34,7 @@ struct ForOracle {
   PeerRole operator()(const MetaStageRequest& page) const { return (*this)(page.txn); }
   PeerRole operator()(const AddMemberRequest&) const { return PeerRole::operator_; }
   PeerRole operator()(const RemoveMemberRequest&) const { return PeerRole::operator_; }
+  PeerRole operator()(const LeapRequest&) const { return PeerRole::operator_; }
   PeerRole operator()(const RegisterStoreRequest&) const { return PeerRole::member; }
   PeerRole operator()(const StoreHeartbeatRequest&) const { return PeerRole::member; }
   PeerRole operator()(const RegisterMemberRequest&) const { return PeerRole::member; }
@@ -57,6 +58,7 @@ struct ForNode {
 };
 
 struct ForOracleStore {
+  PeerRole operator()(const ProbeRequest&) const { return PeerRole::gateway; }
   PeerRole operator()(const EventsRequest&) const { return PeerRole::gateway; }
   PeerRole operator()(const auto&) const { return PeerRole::member; }
 };

@@ -13,10 +13,12 @@
 #include "proto/oracle.hpp"
 #include "proto/raft.hpp"
 #include "proto/range.hpp"
+#include "proto/vitals.hpp"
 
 namespace ddb::proto {
 
 constexpr uint32_t frame_bytes_max = 64 << 20;
+constexpr size_t request_body_bytes_max = frame_bytes_max - 64;  // a ClientRequest adds less than that
 constexpr uint32_t protocol_version = 1;
 
 /// The Raft group of an oracle, in its own store.
@@ -27,9 +29,28 @@ struct Hello {
   uint32_t version = protocol_version;
   uint64_t cluster = 0;
   StoreId store;  // zero: a client
+  uint32_t level = 0;        // the sender's `program_level`; zero: below 9
+  std::string forward_to{};  // FW1, from a client: the address of the server that its requests are for; empty: the receiver
+  std::string origin{};      // from a forwarder: the address of its client
 
   bool operator==(const Hello&) const = default;
-  static constexpr auto fields() { return FieldList<&Hello::version, &Hello::cluster, &Hello::store>{}; }
+  static constexpr auto fields() {
+    return FieldList<&Hello::version, &Hello::cluster, &Hello::store, &Hello::level, &Hello::forward_to, &Hello::origin>{};
+  }
+};
+
+/// FW1, from a forwarder: it has reached Hello::forward_to. The client sends nothing before this, and earlier releases never send it.
+struct Forwarding {
+  Hello target{};
+
+  bool operator==(const Forwarding&) const = default;
+  static constexpr auto fields() { return FieldList<&Forwarding::target>{}; }
+};
+
+/// FW4: gives TCP something to acknowledge. It has no answer. From level 9 on.
+struct Ping {
+  bool operator==(const Ping&) const = default;
+  static constexpr auto fields() { return FieldList<>{}; }
 };
 
 /// What a node that has too much to do may refuse (U11). Numbers are on the wire.
@@ -115,9 +136,10 @@ struct Mismatch {
 struct Rest {
   Term term;
   Base last;
+  bool is_left_behind = false;  // SK13: the receiver lacks entries, and is to rest without them
 
   bool operator==(const Rest&) const = default;
-  static constexpr auto fields() { return FieldList<&Rest::term, &Rest::last>{}; }
+  static constexpr auto fields() { return FieldList<&Rest::term, &Rest::last, &Rest::is_left_behind>{}; }
 };
 
 /// The answer of a replica that does not agree: let the leader go on.
@@ -195,7 +217,7 @@ struct LockTable {
 };
 
 using PeerBody = std::variant<RaftMessage, SnapshotChunk, SnapshotAck, Mismatch, Rest, Unrest, CheckQuestion, CheckAnswer, Ahead, TakeBack,
-                              TakenBack, LockTable>;
+                              TakenBack, LockTable, ClockProbe>;
 
 /// From a replica to a replica of the same range on another store (D3).
 struct PeerMessage {
@@ -260,14 +282,16 @@ struct PeerBatch {
   uint32_t level = 0;  // what the sender's program knows, of `program_level`
   Space space = Space::ample;  // on the sender's disk
   bool is_congested = false;   // the sender's flushes lag, so leaders hold back large writes to its ranges (OV11)
+  std::optional<Vitals> vitals{};  // with the periodic heartbeats only
 
   bool operator==(const PeerBatch&) const = default;
   static constexpr auto fields() {
     return FieldList<&PeerBatch::cluster, &PeerBatch::from, &PeerBatch::to, &PeerBatch::incarnation, &PeerBatch::messages,
-                     &PeerBatch::ailing, &PeerBatch::rest, &PeerBatch::level, &PeerBatch::space, &PeerBatch::is_congested>{};
+                     &PeerBatch::ailing, &PeerBatch::rest, &PeerBatch::level, &PeerBatch::space, &PeerBatch::is_congested,
+                     &PeerBatch::vitals>{};
   }
 };
 
-using Packet = std::variant<Hello, ClientRequest, ClientReply, PeerBatch, FoundingMessage>;
+using Packet = std::variant<Hello, ClientRequest, ClientReply, PeerBatch, FoundingMessage, Forwarding, Ping>;
 
 }  // namespace ddb::proto

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "base/assert.hpp"
 #include "base/rule.hpp"
@@ -10,10 +11,14 @@
 #include "proto/replicas.hpp"
 #include "raft/config.hpp"
 #include "raft/log.hpp"
+#include "replica/handicap.hpp"
 
 namespace ddb::replica {
 
 namespace {
+
+/// Members cannot change during a transfer, so one that fails is not repeated at once.
+constexpr Duration make_way_pause = std::chrono::seconds{3};
 
 /// F6: where a leader's message has one. Null: it is another message.
 template <class Message>
@@ -207,7 +212,7 @@ void Replica::closed(ConnectionId connection) { machine_->connection_closed(conn
 
 void Replica::tick() {
   raft_.hesitate(should_make_way());
-  if (led_term_) spare_full();
+  if (led_term_) spare_members();
   if (!quiesced_) {
     if (!switching()) raft_.tick(context_.now());
     follow_role();
@@ -234,17 +239,40 @@ void Replica::synced(BatchNumber batch) {
   follow_role();
 }
 
+bool Replica::should_make_way() const {
+  return (context_.any_full() || context_.may_have_fitter_peer()) && Handicaps{*this, context_}.has_fitter_voter();
+}
+
+void Replica::make_way() {
+  if (context_.now() < make_way_due_ || !DDB_KEEPS("SK4")) return;
+  const Handicaps handicaps{*this, context_};
+  // A change of members is finished first, unless this leader may never get that far.
+  if (!config_settled() && !context_.may_have_fitter_peer()) return;
+  const Membership group = membership();
+  // Chance spreads a store's ranges over its peers, and gets past a successor that declines.
+  std::optional<std::tuple<Handicap, bool, uint64_t, ReplicaId>> best;
+  for (const ReplicaId voter : raft_.config().voters) {
+    if (voter == id() || is_damaged(voter) || !handicaps.is_fitter(voter, id()) || !check_successor(group, voter)) continue;
+    const std::tuple rank{handicaps.of(voter), handicaps.is_suspect(voter), context_.random(), voter};
+    if (!best || rank < *best) best = rank;
+  }
+  if (!best) return;
+  const ReplicaId successor = std::get<ReplicaId>(*best);
+  if (!transfer(successor)) return;
+  make_way_due_ = context_.now() + make_way_pause + handicaps.transfer_delay(successor);
+  context_.touch(*this);
+}
+
 void Replica::transfer_away() {
   if (raft_.role() != raft::Role::leader) return;
-  const auto rank = [&](const raft::Raft::Progress& peer) {
-    return std::pair{context_.space_of(store_of(peer.id)) == proto::Space::ample, peer.match};
-  };
-  std::optional<raft::Raft::Progress> best;
+  const Handicaps handicaps{*this, context_};
+  std::optional<std::tuple<Handicap, uint64_t, ReplicaId>> best;
   for (const auto& peer : raft_.progress()) {
     if (peer.learner || !peer.active || is_damaged(peer.id) || !context_.may_take_over(store_of(peer.id))) continue;
-    if (!best || rank(peer) > rank(*best)) best = peer;
+    const std::tuple rank{handicaps.of(peer.id), last().value - peer.match.value, peer.id};
+    if (!best || rank < *best) best = rank;
   }
-  if (best) (void)transfer(best->id);
+  if (best) (void)transfer(std::get<ReplicaId>(*best));
 }
 
 void Replica::bow_out() {
@@ -363,14 +391,6 @@ bool Replica::apply_command(const proto::Entry& entry, env::WriteBatch& out) {
   if (!awaited_ && !has_postponed_entry_) return true;
   if (cookie) proposals_.emplace(entry.index, Proposal{entry.term, *cookie});
   return false;
-}
-
-/// A lease that outlasts a proposal by an election timeout proves that a majority answers. So it is their disks that lag.
-void Replica::list_disk_waiters(std::vector<RequestToken>& out, Duration election_timeout) const {
-  constexpr Duration patience = std::chrono::minutes{10};
-  const auto oldest = proposals_.upper_bound(raft_.applicable());
-  const Duration age = oldest != proposals_.end() ? context_.now() - oldest->second.at : Duration{};
-  machine_->list_disk_waiters(out, age > election_timeout && age < patience && lease_valid() && !context_.any_full());
 }
 
 void Replica::postpone_entry() {
@@ -544,12 +564,6 @@ std::vector<MachineHost::Follower> Replica::followers() const {
   return out;
 }
 
-bool Replica::has_congested_voter() const {
-  return std::ranges::any_of(descriptor_.replicas, [&](const proto::ReplicaInfo& member) {
-    return member.role == proto::ReplicaRole::voter && context_.is_congested(member.store);
-  });
-}
-
 Result<LogIndex> Replica::propose_members(const proto::RangeDescriptor& next) {
   context_.touch(*this);
   return raft_.propose_config({config_of(next), codec::encode(next)}, context_.now());
@@ -597,11 +611,7 @@ Result<LogIndex> Replica::change_replicas(const proto::ChangeReplicasRequest& re
 
 Result<void> Replica::hand_over(ReplicaId to) {
   if (auto ok = check_successor(membership(), to); !ok) return ok;
-  const StoreId store = store_of(to);
-  if (context_.space_of(store) > context_.space_of(store_of(id()))) {
-    return fail(Code::refused, fmt::format("the disk of node {} is nearly full: it would not lead for long", proto::find_replica(descriptor_, to)->node.value),
-                "make room there, or name another one");
-  }
+  if (auto objection = Handicaps{*this, context_}.objection_to(to)) return std::unexpected(*std::move(objection));
   context_.touch(*this);
   return transfer(to);
 }
@@ -610,7 +620,7 @@ Result<void> Replica::hand_over(ReplicaId to) {
 Result<void> Replica::transfer(ReplicaId to) {
   auto bequest = level_of(to).value_or(0) >= proto::level_said_since ? machine_->bequest(Machine::Heir::successor) : std::nullopt;
   if (bequest) context_.tell(*this, to, *std::move(bequest));
-  return raft_.transfer(to, context_.now());
+  return raft_.transfer(to, context_.now(), Handicaps{*this, context_}.transfer_delay(to));
 }
 
 void Replica::confirm(uint64_t cookie) {
@@ -706,13 +716,16 @@ void Replica::truncate(const KeptLog& kept) {
   if (kept.pinned) target = std::min(target, *kept.pinned);
   if (frozen() != nullptr) target = std::min(target, frozen()->index);  // nobody frozen takes a snapshot (M2)
   if (raft_.role() == raft::Role::leader) {
-    for (const auto& peer : raft_.progress())
-      if (kept.slow_followers || (kept.active_voters && peer.active && !peer.learner)) target = std::min(target, peer.match);
+    for (const auto& peer : raft_.progress()) {
+      const bool is_awaited = peer.active && !peer.learner && !is_left_behind(peer.id);
+      if (kept.slow_followers || (kept.active_voters && is_awaited)) target = std::min(target, peer.match);
+    }
   }
   size_t bytes = raft_.log_bytes();
   LogIndex index = raft_.base().index;
   while (index < target && bytes > kept.bytes) bytes -= raft::size_of(raft_.entry(index = index.next()));
   if (index > raft_.base().index) raft_.compact(index);
+  if (led_term_) spare_members();
 }
 
 ptrdiff_t Replica::log_growth() {

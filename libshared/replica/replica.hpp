@@ -36,6 +36,8 @@ class ReplicaContext {
   virtual proto::Space space_of(StoreId) const { return proto::Space::ample; }
   virtual bool is_silent(StoreId) const { return false; }
   virtual bool is_congested(StoreId) const { return false; }  // OV11; false for this store
+  virtual const proto::Vitals* vitals_of(StoreId) const { return nullptr; }  // as PeerWatch, and of this store too
+  virtual bool may_have_fitter_peer() const { return false; }                // as StoreHealth
   virtual std::optional<uint32_t> level_of(StoreId store) const = 0;  // as PeerWatch
   /// As StoreLease has it.
   virtual std::optional<uint32_t> cluster_level() const { return std::nullopt; }
@@ -72,6 +74,9 @@ class ReplicaContext {
 };
 
 using MachineFactory = std::function<std::unique_ptr<Machine>(MachineHost&)>;
+
+/// OV9: requests, by the node whose disk they wait for; zero: this store's.
+using DiskWaiters = std::map<NodeId, std::vector<RequestToken>>;
 
 /// How much log one replica may keep for others of what it has applied and flushed.
 struct KeptLog {
@@ -123,9 +128,13 @@ class Replica final : public MachineHost {
   /// OV6: its next entry waits for the disk.
   bool has_postponed_entry() const { return has_postponed_entry_; }
   /// As Machine::list_disk_waiters().
-  void list_disk_waiters(std::vector<RequestToken>& out, Duration election_timeout) const;
+  void list_disk_waiters(DiskWaiters& out, Duration election_timeout) const;
+  /// SK10: the store of that other member is slow, and those that are not make a quorum.
+  bool is_left_behind(ReplicaId member) const;
+  /// OV11: the node of another voter whose flushes lag, and which is not left behind; zero: there is none.
+  NodeId congested_voter() const;
   void bow_out();  // before it is no more (C3): whoever waits for it is told
-  /// A7: whether another member could lead whose disk has more room than this one's. Then make_way() asks it to, once it is near.
+  /// SK4, A7: whether another member is fitter to lead. Then make_way() asks it to, once it is near.
   bool should_make_way() const;
   void make_way();
   raft::Raft& raft() { return raft_; }
@@ -262,7 +271,7 @@ class Replica final : public MachineHost {
   void cleared(const env::KeySpan& span) override { context_.cleared(span); }
   bool config_settled() const override;
   std::vector<Follower> followers() const override;
-  bool has_congested_voter() const override;
+  bool has_congested_voter() const override { return static_cast<bool>(congested_voter()); }
   Result<LogIndex> propose_members(const proto::RangeDescriptor& next) override;
   void transfer_away() override;
   bool has_trace(RangeId range) const override { return context_.has_trace(range); }
@@ -322,8 +331,9 @@ class Replica final : public MachineHost {
   bool holds_freeze() const;
   void apply_config(const proto::Entry& entry, env::WriteBatch& out);
   void release_removed();
-  bool has_more_room(StoreId store) const;
-  void spare_full();
+  std::vector<ReplicaId> members_without_room() const;
+  void spare_members();
+  std::optional<NodeId> awaited_disk(Duration election_timeout) const;
   Membership membership() const;
   void note_proposal(LogIndex index, uint64_t cookie);
   std::optional<uint64_t> own_cookie(const proto::Entry& entry);

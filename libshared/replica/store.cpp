@@ -69,7 +69,7 @@ bool mentions_regional_clocks(const env::MetaRange& orders) {
 bool voters_keep_up(const Replicas& replicas, size_t bytes_max) {
   size_t bytes = 0;
   for (auto at = replicas.begin(); at != replicas.end() && bytes < bytes_max; ++at) {
-    const auto lags = follower_lags(at->second->raft(), bytes_max - bytes);
+    const auto lags = follower_lags(*at->second, bytes_max - bytes);
     if (!lags.empty()) bytes += std::ranges::max(lags, {}, &FollowerLag::bytes).bytes;
   }
   return bytes < bytes_max;
@@ -96,7 +96,6 @@ Store::Store(const StoreOptions& options, const StoreIdentity& identity, env::St
       shedding_{now},
       outbox_{identity, next},
       write_pace_{defer_max},
-      disk_{options.raft.election_timeout},
       quiescence_{turn_, replicas_, outbox_, rest_rounds_, options.raft},
       clearings_{state},
       bulk_rows_{turn_, replicas_, outbox_, files, clearings_, options.bulk_bytes},
@@ -200,15 +199,18 @@ void Store::forget(const Replica& replica) {
 void Store::tick(Instant now, uint64_t wall_millis) {
   turn_.now = now;
   wall_millis_ = wall_millis;
-  if (disk_.has_stalled(now)) drain(now);  // A8: at once, for that needs no write
-  if (space_ != Space::ample && now >= make_way_due_) make_way();
-  quiescence_.tick(disk_.is_calm(now) ? std::optional{disk_.calm_until()} : std::nullopt);
+  health_.ticked(quiescence_.due(), now);
+  if (may_make_way() && now >= make_way_due_) make_way();
+  if (quiescence_.tick()) {
+    health_.examine(quiescence_.neighbours(), now);
+    has_new_vitals_ = true;
+  }
   if (log_bytes_ > truncated_to_ + options_.truncation.keep_bytes / 8) truncate_logs();
   sender_.tick(now);
   bulk_rows_.tick();
   if (!options_.has_oracle) return;
   removals_.tick();
-  lease_.tick();
+  lease_.tick(wall_millis);
   founder_.tick(now);
   reporter_.tick(now);
   collection_.tick(now, space_ != Space::ample);
@@ -227,11 +229,16 @@ bool Store::busy() const {
 Instant Store::next_tick() const {
   Instant due = quiescence_.due();
   if (busy()) due = std::min(due, turn_.now + busy_tick);
-  if (space_ != Space::ample) due = std::min(due, make_way_due_);
+  if (may_make_way()) due = std::min(due, make_way_due_);
   if (options_.has_oracle)
     due = std::min(
         {due, lease_.due(), rest_rounds_.due(), collection_.due(), checker_.due(), cutter_.due(), timestamps_.renewal_due()});
-  return std::min(due, std::max(turn_.now + busy_tick, disk_.due()));
+  return due;
+}
+
+void Store::worked(Duration time, Instant now) {
+  figures_.worked(time, now);
+  health_.worked(time);
 }
 
 /// Called when logs have grown, and when a flush has made more of them needless: of very many replicas each look takes its time.
@@ -281,7 +288,7 @@ void Store::tell_space(bool full) {
   turn_.warnings.push_back(fmt::format("{} {}", here, what));
 }
 
-/// A7: who has room leads. Again and again, for others may have been behind, or away.
+/// SK4, A7: the fittest member leads. Again and again, for others may have been behind, or away.
 void Store::make_way() {
   make_way_due_ = turn_.now + make_way_interval;
   size_t left = make_way_max;
@@ -307,7 +314,8 @@ bool Store::has_room(const proto::AppendEntries& append) {
 /// OV10: the leader sees a follower that answers heartbeats alone, and repeats the entries.
 bool Store::has_memory(const Replica& replica, const proto::AppendEntries& append) const {
   const bool cannot_apply = replica.has_postponed_entry() || (replica.is_being_installed() && DDB_KEEPS("OV10.install"));
-  const size_t bytes_max = cannot_apply && log_bytes_ > options_.log_bytes_max ? 0 : append_bytes_max_;
+  const bool cannot_sync = vitals().is_slow() && outbox_.has_records() && DDB_KEEPS("SK12");
+  const size_t bytes_max = (cannot_apply || cannot_sync) && log_bytes_ > options_.log_bytes_max ? 0 : append_bytes_max_;
   return bytes_max == SIZE_MAX || raft::size_of(append.entries) <= bytes_max;
 }
 
@@ -461,11 +469,31 @@ size_t Store::check(const std::vector<RangeId>& ranges, Instant now) {
   return checker_.want(ranges);
 }
 
+void Store::append_noop(RangeId range, Instant now) {
+  turn_.now = now;
+  Replica* replica = replicas_.find(range);
+  if (replica == nullptr || !replica->leads()) return;
+  quiescence_.wake(*replica);
+  (void)replica->raft().propose_noop(now);  // refused only while other entries, or a successor's, are to come
+  replicas_.touch(range);
+}
+
 // --- Disk ---
+
+std::vector<proto::PeerBatch> Store::disk_failed() {
+  (void)outbox_.take_messages();
+  quiescence_.send_heartbeats();
+  auto batches = outbox_.take_messages();
+  for (auto& batch : batches) {
+    batch.ailing = true;
+    batch.vitals = proto::Vitals{.ailment = proto::Ailment::failed_disk};
+  }
+  return batches;
+}
 
 void Store::batch_synced(BatchNumber batch, Instant now) {
   turn_.now = now;
-  disk_.wrote();
+  health_.disk().wrote(now);
   for (auto range = unsynced_.begin(); range != unsynced_.end();) {
     Replica* replica = replicas_.find(*range);
     if (replica != nullptr) replica->synced(batch);
@@ -486,13 +514,8 @@ void Store::fetched(Instant now) {
   }
 }
 
-void Store::reads_stall(Instant now) {
-  if (!disk_.is_calm(now)) drain(now);
-  disk_.reads_stall(now);
-}
-
-std::vector<RequestToken> Store::disk_waiters() const {
-  std::vector<RequestToken> waiters;
+DiskWaiters Store::disk_waiters() const {
+  DiskWaiters waiters;
   std::vector<RangeId> ranges;
   std::ranges::set_union(fetching_, quiescence_.awake(), std::back_inserter(ranges));
   for (const RangeId range : ranges) {
@@ -636,8 +659,10 @@ void Store::write(proto::LogRecord record) {
 
 StoreOutputs Store::take() {
   auto messages = outbox_.take_messages();
+  const bool sends_vitals = std::exchange(has_new_vitals_, false);
   for (auto& batch : messages) {
-    batch.ailing = is_leaving_ || disk_.is_calm(turn_.now);
+    if (sends_vitals) batch.vitals = vitals();
+    batch.ailing = is_leaving_ || vitals().ailment == proto::Ailment::stalled_disk;
     batch.space = space_;
     batch.is_congested = is_congested_;
   }
@@ -647,16 +672,23 @@ StoreOutputs Store::take() {
 
 std::optional<proto::LogBatch> Store::next_batch(Instant now) {
   auto batch = outbox_.next_batch();
-  if (!batch) return batch;
+  if (!batch) return probe_batch(now);
   size_t bytes = 0;
   for (const auto& record : batch->records) bytes += raft::size_of(record.entries);
-  disk_.began_write(now, bytes);
+  health_.disk().began_write(now, bytes);
   write_pace_.wrote(now);
   return batch;
 }
 
+/// SK3.
+std::optional<proto::LogBatch> Store::probe_batch(Instant now) {
+  if (!health_.wants_probe(now) || space_ == Space::none || is_leaving_) return std::nullopt;
+  turn_.unflushed = true;  // only a flush frees the log
+  return cover_batch(now);
+}
+
 proto::LogBatch Store::cover_batch(Instant now) {
-  disk_.began_write(now);
+  health_.disk().began_write(now);
   return outbox_.cover_batch();
 }
 
@@ -701,6 +733,7 @@ std::set<uint64_t> Store::snapshot_files() const {
 proto::NodeStatusReply Store::status(const proto::NodeStatusRequest& of) const {
   proto::NodeStatusReply status{identity_.cluster, identity_.node,        identity_.store, identity_.incarnation, {},
                                 replicas_.size(),  space_ != Space::ample};
+  status.vitals = vitals();
   const std::set<RangeId> named{of.ranges.begin(), of.ranges.end()};
   const auto is_wanted = [&](RangeId range, const env::KeySpan* span) {
     if ((of.ranges.empty() && of.keys.empty()) || named.contains(range)) return true;
@@ -722,6 +755,7 @@ proto::FiguresReply Store::figures(const proto::FiguresRequest& of, Instant now)
   figures.node = identity_.node;
   figures.store = identity_.store;
   figures.full = space_ != Space::ample;
+  figures.vitals = vitals();
   return figures;
 }
 

@@ -19,13 +19,13 @@
 #include "replica/collection.hpp"
 #include "replica/commit_wait.hpp"
 #include "replica/split_key_finder.hpp"
-#include "replica/disk_watch.hpp"
 #include "replica/figures.hpp"
 #include "replica/founder.hpp"
 #include "replica/loss_recovery.hpp"
 #include "replica/removals.hpp"
 #include "replica/reporter.hpp"
 #include "replica/snapshot_receiver.hpp"
+#include "replica/store_health.hpp"
 #include "replica/store_lease.hpp"
 #include "replica/write_pace.hpp"
 
@@ -101,7 +101,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   /// OV6: a fetch is done, or more of a snapshot file is cached.
   void fetched(Instant now);
   /// A8: the disk has ended no read for seconds. To be repeated while that lasts.
-  void reads_stall(Instant now);
+  void reads_stall(Instant now) { health_.disk().reads_stall(now); }
   /// OV10: from now on, followers drop appends whose entries have more bytes than this.
   void limit_appends(size_t bytes) { append_bytes_max_ = bytes; }
   /// OV11: tells the other stores whether flushes lag here.
@@ -110,6 +110,11 @@ class Store final : private ReplicaContext, private SnapshotHost {
   size_t drain(Instant now);
   /// UP5, before a clean stop: as drain(), and from now on the store takes over no leadership. Ranges without a successor do not count.
   size_t leave(Instant now);
+
+  /// DG1: proposes an empty entry, if the range is led here.
+  void append_noop(RangeId range, Instant now);
+  /// DG5: the last heartbeats of a store whose disk has failed. They acknowledge nothing.
+  std::vector<proto::PeerBatch> disk_failed();
 
   /// H1: begins a check of those of the ranges that are led here; none named: of all. Returns how many.
   size_t check(const std::vector<RangeId>& ranges, Instant now);
@@ -145,13 +150,15 @@ class Store final : private ReplicaContext, private SnapshotHost {
   /// What its ranges are asked and hold. The shell adds how large the disk is.
   proto::FiguresReply figures(const proto::FiguresRequest& of, Instant now);
   /// The shell has computed for so long since it last said so: that is shared out among those replicas that had something to do.
-  void worked(Duration time, Instant now) { figures_.worked(time, now); }
+  void worked(Duration time, Instant now);
   /// Answered by a reply as others are.
   void find_cuts(RequestToken from, const proto::CutsRequest& request, Instant now);
   const Replica* replica(RangeId range) const { return replicas_.find(range); }
   // For the log of whoever runs it.
   const Replicas& replicas() const { return replicas_; }
   const PeerWatch& peers() const { return quiescence_.peers(); }
+  const proto::Vitals& vitals() const { return health_.vitals(); }
+  Duration last_sync_time() const { return health_.disk().last_sync_time(); }
   bool has_lease() const { return store_lease_valid(); }
   const regional::Clock& regional_clock() const override { return timestamps_.clock(); }
   uint64_t commit_waits() const { return commit_wait_.count(); }
@@ -165,7 +172,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   bool is_collecting() const;
 
   /// OV9: the requests that wait for the disk, or may be queued behind one that does.
-  std::vector<RequestToken> disk_waiters() const;
+  DiskWaiters disk_waiters() const;
   size_t log_bytes() const { return log_bytes_; }  // of all replicas, in memory
 
   bool has_unflushed() const { return turn_.unflushed; }
@@ -187,6 +194,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
   Space space_of(StoreId store) const override { return is_here(store) ? space_ : quiescence_.peers().space_of(store); }
   bool is_silent(StoreId store) const override { return !is_here(store) && quiescence_.peers().is_silent(store); }
   bool is_congested(StoreId store) const override { return quiescence_.peers().is_congested(store); }
+  const proto::Vitals* vitals_of(StoreId store) const override { return is_here(store) ? &vitals() : peers().vitals_of(store); }
+  bool may_have_fitter_peer() const override { return health_.may_have_fitter_peer(); }
   std::optional<uint32_t> level_of(StoreId store) const override {
     return is_here(store) ? std::optional{identity_.knows} : quiescence_.peers().level_of(store);
   }
@@ -225,7 +234,9 @@ class Store final : private ReplicaContext, private SnapshotHost {
   TimestampQueue::Done timestamp_for(const Replica& replica, uint64_t leadership, uint64_t cookie);
   void follow_clock();
   void tell_space(bool full);
+  bool may_make_way() const { return space_ != Space::ample || may_have_fitter_peer(); }
   void make_way();
+  std::optional<proto::LogBatch> probe_batch(Instant now);
   bool has_memory(const Replica& replica, const proto::AppendEntries& append) const;
   bool has_room(const proto::AppendEntries& append);
   std::unique_ptr<Replica> make_replica(RangeId range, ReplicaRecord record, raft::Initial initial);
@@ -256,6 +267,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   size_t append_bytes_max_ = SIZE_MAX;
   bool is_congested_ = false;
   bool is_leaving_ = false;
+  bool has_new_vitals_ = false;  // for the next messages
 
   // What all of them work on.
   StoreTurn turn_;
@@ -270,7 +282,6 @@ class Store final : private ReplicaContext, private SnapshotHost {
   std::set<RangeId> unsynced_;  // took part in batches that may not be synced yet
   WritePace write_pace_;
   std::set<RangeId> deferring_;  // those that may have deferred entries (B5)
-  DiskWatch disk_;
   std::set<RangeId> fetching_;  // those that wait for a fetch (OV6)
 
   // The life of replicas.
@@ -286,6 +297,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   OracleCalls calls_;
   TimestampQueue timestamps_;
   CommitWait commit_wait_{timestamps_.clock()};
+  StoreHealth health_{identity_.store, quiescence_.peers(), timestamps_};
   StoreLease lease_;
   Founder founder_;
   Reporter reporter_{calls_};

@@ -38,6 +38,7 @@ void EventLog::finish(const replica::Store& core, Instant now) {
 void EventLog::compare(const replica::Store& core, Instant now) {
   for (auto& [store, peer] : peers_) compare_peer(core.peers(), store, peer, now);  // first: a loss is the cause of elections
   compare_clock(core.regional_clock(), now);
+  compare_health(core.vitals());
   ++looks_;
   for (const auto& [id, replica] : core.replicas()) {
     if (!replica->initialised()) continue;
@@ -131,6 +132,14 @@ void EventLog::compare_clock(const regional::Clock& clock, Instant now) {
   }
   used_clock_ = uses;
   clock_obstacle_ = std::move(obstacle);
+}
+
+void EventLog::compare_health(const proto::Vitals& vitals) {
+  if (std::exchange(ailment_, vitals.ailment) == vitals.ailment) return;
+  if (ailment_ == proto::Ailment::none) return tell(false, "event=healthy");
+  tell(true, fmt::format("event=sick cause={} sync={} peer_sync={} late={}", proto::ailment_name(ailment_),
+                         brief_time(Duration{vitals.sync_us}), brief_time(Duration{vitals.peer_sync_us}),
+                         brief_time(Duration{vitals.lateness_us})));
 }
 
 void EventLog::compare_disk(Instant now) {

@@ -73,6 +73,7 @@ class EventLog {
   void compare_peer(const replica::PeerWatch& watch, StoreId store, Peer& peer, Instant now);
   void compare_lease(bool held, Instant now);
   void compare_clock(const regional::Clock& clock, Instant now);
+  void compare_health(const proto::Vitals& vitals);
   void compare_disk(Instant now);
   void slow_write(Duration took, Instant now);
   void gather(Change change, RangeId range, Instant now);
@@ -88,6 +89,7 @@ class EventLog {
   std::map<StoreId, Peer> peers_;
   std::map<Change, std::set<RangeId>> gathered_;
   Instant gathered_since_{};
+  proto::Ailment ailment_ = proto::Ailment::none;
   bool had_lease_ = false;
   std::string clock_obstacle_;  // the last one told
   bool used_clock_ = false;

@@ -30,6 +30,7 @@
 #include "server/known_level.hpp"
 #include "server/mend_store.hpp"
 #include "server/peers.hpp"
+#include "server/probe_host.hpp"
 #include "server/request_queue.hpp"
 #include "server/run_options.hpp"
 #include "server/space_meter.hpp"
@@ -89,6 +90,9 @@ Result<std::unique_ptr<NodeServer>> NodeServer::open(net::Loop& loop, const Node
   node->to_oracle_.store = node->identity().store;
   node->oracle_ = std::make_unique<client::OracleClient>(loop, node->to_oracle_, client_options);
   node->events_.info(fmt::format("store {:016x} listens on {}", node->identity().store.value, net::to_string(node->incoming_->address())));
+  node->probes_ = std::make_unique<ProbeHost>(loop, [&self = *node] {
+    return ProbeHost::Subject{self.address_, self.host_.get(), self.oracle_.get(), self.peers_->addresses(), self.peers_->link_faults()};
+  });
   if (auto served = node->serve_metrics(); !served) return std::unexpected(served.error());
   node->register_store();
   return node;
@@ -152,7 +156,8 @@ Result<void> NodeServer::listen() {
              host_->feed([&](replica::Store& core, Instant now) { core.closed(connection, now); });
            },
        .founding = {},
-       .refused = events_.warning});
+       .refused = events_.warning,
+       .is_peer = [this](const net::Address& at, StoreId peer) { return peers_ && peers_->has(at, peer); }});
   if (!incoming) return std::unexpected(incoming.error());
   incoming_ = std::move(*incoming);
   const auto advertised = net::advertised_address(incoming_->address(), options_.advertise, options_.oracles, events_.warning);
@@ -181,13 +186,14 @@ void NodeServer::request(replica::RequestToken from, proto::ClientRequest reques
   enqueue(from, std::move(request));
 }
 
-std::unique_ptr<WriteThrottle> NodeServer::make_throttle(const Brake& brake, std::function<bool(RangeId)> followers_admit) {
+std::unique_ptr<WriteThrottle> NodeServer::make_throttle(const Brake& brake, std::function<NodeId(RangeId)> awaited_follower) {
+  const auto tell = [this](const auto& held, NodeId node) { incoming_->tell_waiting(held, host_->flush_lag() > flush_lag_max, node); };
   return std::make_unique<WriteThrottle>(
       loop_, brake,
       WriteThrottle::Events{.overlay_bytes = [this] { return throttled_bytes(*host_); },
                             .resume = std::bind_front(&NodeServer::enqueue, this),
-                            .waiting = [this](const auto& held) { incoming_->tell_waiting(held, host_->flush_lag() > flush_lag_max); },
-                            .followers_admit = std::move(followers_admit)});
+                            .waiting = tell,
+                            .awaited_follower = std::move(awaited_follower)});
 }
 
 /// OV10. A follower only names the leader, so it holds nothing back.
@@ -197,9 +203,11 @@ void NodeServer::throttle(replica::RequestToken from, proto::ClientRequest reque
   const replica::Replica* replica = is_large || host_->unflushed_bytes() >= brake.slows_at ? host_->core().replica(request.range) : nullptr;
   if (replica == nullptr || !replica->leads()) return enqueue(from, std::move(request));
   const bool is_stuck = is_large && host_->is_short_of_space() && host_->unflushed_bytes() >= brake.stops_at;
-  if (!is_stuck && (is_large ? large_writes_ : small_writes_)->push(from, std::move(request))) return;
-  incoming_->tell_waiting({from}, is_stuck || host_->flush_lag() > flush_lag_max);
-  const Error busy{Code::try_again, "this node's disk is too slow for its writes", "try again in a moment", {}};
+  WriteThrottle& writes = is_large ? *large_writes_ : *small_writes_;
+  if (!is_stuck && writes.push(from, std::move(request))) return;
+  const NodeId slow = !is_stuck && writes.awaited_node() ? writes.awaited_node() : identity().node;
+  incoming_->tell_waiting({from}, is_stuck || host_->flush_lag() > flush_lag_max, slow);
+  const Error busy{Code::try_again, fmt::format("the disk of node {} is too slow for its writes", slow.value), "try again in a moment", {}};
   incoming_->reply({from, codec::encode(proto::RangeReply{busy})});
 }
 
@@ -243,6 +251,7 @@ void NodeServer::administer(replica::RequestToken from, BytesView body) {
                         [&](const proto::FiguresRequest& of) { answer(tell_figures(of)); },
                         [&](const proto::SpaceRequest& of) { tell_space(from, of); },
                         [&](const proto::ShrinkRequest& how) { answer(shrink(how)); },
+                        [&](const proto::ProbeRequest& probe) { probes_->answer(probe, *incoming_, from); },
                         [&](const proto::CutsRequest& cuts) {
                           if (cut_sampler_->take(from, cuts)) return;
                           host_->feed([&](replica::Store& core, Instant now) { core.find_cuts(from, cuts, now); });
@@ -302,7 +311,8 @@ Result<void> NodeServer::serve_metrics() {
   };
   auto server = net::MetricsServer::open(
       loop_, options_.metrics, options_.insecure,
-      {.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); }, .figures = figures, .refused = events_.warning});
+      probes_->extend({.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); }, .figures = figures, .refused = events_.warning},
+                      [this] { return host_ ? oracle_.get() : nullptr; }));
   if (!server) return std::unexpected(server.error());
   metrics_ = *std::move(server);
   events_.info("event=metrics address=" + net::to_string(metrics_->address()));
@@ -415,7 +425,8 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   replica::FlowControl flow{options.memory.follower_lag_bytes(), lags};
   large_writes_ = make_throttle(options.memory.large_writes(), [this, flow](RangeId range) mutable {
     const replica::Replica* replica = host_->core().replica(range);
-    return (replica == nullptr || !replica->has_congested_voter()) && flow.admits(range, net::Loop::now());
+    const NodeId congested = replica != nullptr ? replica->congested_voter() : NodeId{};
+    return congested ? congested : flow.awaited_node(range, net::Loop::now());
   });
   cut_sampler_ = std::make_unique<CutSampler>(
       loop_, engine, host_->core(), [this](replica::RequestToken to, const proto::AdminReply& reply) { incoming_->reply({to, codec::encode(reply)}); });

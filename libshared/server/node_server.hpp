@@ -39,6 +39,7 @@ class EventHistory;
 class FirstWrites;
 class Incoming;
 class Peers;
+class ProbeHost;
 class CutSampler;
 class RequestQueue;
 class SpaceMeter;
@@ -104,7 +105,7 @@ class NodeServer {
   Result<void> start(uint64_t cluster, NodeId node);
 
   void request(replica::RequestToken from, proto::ClientRequest request);
-  std::unique_ptr<WriteThrottle> make_throttle(const Brake& brake, std::function<bool(RangeId)> followers_admit = {});
+  std::unique_ptr<WriteThrottle> make_throttle(const Brake& brake, std::function<NodeId(RangeId)> awaited_follower = {});
   void throttle(replica::RequestToken from, proto::ClientRequest request);
   void enqueue(replica::RequestToken from, proto::ClientRequest request);
   void serve(replica::RequestToken from, const proto::ClientRequest& request, Duration waited, Duration longest_wait);
@@ -145,6 +146,7 @@ class NodeServer {
   std::unique_ptr<client::OracleClient> oracle_;
   std::unique_ptr<client::ClusterClient> cluster_;  // when there was something to clear away
   std::unique_ptr<client::Cleaner> cleaner_;
+  std::unique_ptr<ProbeHost> probes_;
   std::unique_ptr<net::MetricsServer> metrics_;
   bool stopping_ = false;
 };

@@ -64,7 +64,8 @@ Result<void> OracleHost::listen(const net::Address& address) {
            [this](const proto::FoundingMessage& message) {
              if (founding_) founding_->receive(message);
            },
-       .refused = events_.refused});
+       .refused = events_.refused,
+       .is_peer = [this](const net::Address& at, StoreId peer) { return peers_ && peers_->has(at, peer); }});
   if (!incoming) return std::unexpected(incoming.error());
   incoming_ = std::move(*incoming);
   const auto advertised = net::advertised_address(incoming_->address(), options_.advertise, options_.contacts, events_.refused);
@@ -164,6 +165,7 @@ Result<void> OracleHost::start_store() {
   }
   options_.machine.regional.source = net::open_wall_clock(loop_);
   (void)regional::read_wall(options_.machine.regional.source);  // the first reading asks chronyd
+  options_.machine.story = told.story;
   options_.machine.clocks_changed = [story = told.story](proto::ClocksState state, const std::string& reason) {
     const std::string why = reason.empty() ? "" : " reason=\"" + reason + "\"";
     if (story) story(!reason.empty(), std::string{"event=regional_clocks state=\""} + regional::name_of(state) + "\"" + why);
@@ -180,7 +182,8 @@ Result<void> OracleHost::start_store() {
        .oracle = [](replica::OracleCall) {},
        .warning = told.warning,
        .failed = told.failed,
-       .story = told.story});
+       .story = told.story,
+       .waiting = [this](const auto& requests, bool is_stalled, NodeId) { incoming_->tell_waiting(requests, is_stalled); }});
   if (!host) return std::unexpected(host.error());
   host_ = std::move(*host);
   return {};
@@ -245,6 +248,11 @@ std::vector<oracle::Member> OracleHost::members() const {
   return replica() == nullptr ? std::vector<oracle::Member>{} : machine_->members();
 }
 
+ProbeHost::Subject OracleHost::probe_subject() const {
+  if (!host_) return {};
+  return {.address = options_.advertise, .store = host_.get(), .peers = peers_->addresses(), .link_faults = peers_->link_faults()};
+}
+
 /// To who asks for the status of a member that does not serve yet.
 proto::OracleReply OracleHost::waiting_reply() const {
   if (founding_) {
@@ -269,6 +277,7 @@ void OracleHost::request(replica::RequestToken from, RangeId range, Bytes body) 
                       "ask a node", {}};
   if (range) return incoming_->reply({from, codec::encode(proto::RangeReply{refusal})});
   const auto asked = codec::decode<proto::AdminRequest>(body);
+  if (const auto* probe = asked ? std::get_if<proto::ProbeRequest>(&*asked) : nullptr) return probes_.answer(*probe, *incoming_, from);
   if (const auto* of = asked ? std::get_if<proto::EventsRequest>(&*asked) : nullptr)
     return incoming_->reply({from, codec::encode(proto::AdminReply{history_ ? history_->tell(*of) : proto::EventsReply{}})});
   incoming_->reply({from, codec::encode(asked ? proto::AdminReply{host_->core().status()} : proto::AdminReply{asked.error()})});

@@ -14,6 +14,7 @@
 #include "server/founding_host.hpp"
 #include "server/incoming.hpp"
 #include "server/peers.hpp"
+#include "server/probe_host.hpp"
 #include "server/store_host.hpp"
 
 namespace ddb::server {
@@ -53,6 +54,7 @@ class OracleHost {
   const std::string& advertised() const { return options_.advertise; }
   const lmdb::Identity& identity() const;
   net::Identity& net_identity() { return net_identity_; }
+  ProbeHost& probes() { return probes_; }
   Incoming& incoming() { return *incoming_; }
   proto::ClocksStatus clocks() const { return replica() == nullptr ? proto::ClocksStatus{} : machine_->clocks(); }
   const StoreHost* store_host() const { return host_.get(); }  // nullptr: it has not started
@@ -90,6 +92,7 @@ class OracleHost {
   Result<void> follow_succession();
   void set_peer(StoreId store, const std::string& address);
   const replica::Replica* replica() const;
+  ProbeHost::Subject probe_subject() const;
   proto::OracleReply waiting_reply() const;
   void request(replica::RequestToken from, RangeId range, Bytes body);
 
@@ -113,6 +116,7 @@ class OracleHost {
   const oracle::Machine* machine_ = nullptr;  // of the replica, while it lives
   std::unique_ptr<EventHistory> history_;     // with `host_`, if somebody reads the story
   std::unique_ptr<StoreHost> host_;           // from start_store() on
+  ProbeHost probes_{loop_, [this] { return probe_subject(); }};
 };
 
 }  // namespace ddb::server

@@ -93,7 +93,8 @@ Result<void> OracleServer::serve_metrics() {
   };
   auto server = net::MetricsServer::open(
       loop_, options_.metrics, options_.insecure,
-      {.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); }, .figures = figures, .refused = events_.warning});
+      host_->probes().extend({.check = [this](net::MetricsServer::Checked done) { check_ready(std::move(done)); }, .figures = figures, .refused = events_.warning},
+                             [this] { return connected_ ? oracle_.get() : nullptr; }));
   if (!server) return std::unexpected(server.error());
   metrics_ = *std::move(server);
   events_.info("event=metrics address=" + net::to_string(metrics_->address()));

@@ -212,7 +212,9 @@ void StoreHost::fetched() {
 
 void StoreHost::tell_waiting(bool is_stalled) {
   next_notice_ = net::Loop::now() + 2 * DiskFetcher::watch_interval;
-  if (events_.waiting) events_.waiting(core_->disk_waiters(), is_stalled);
+  for (const auto& [node, requests] : core_->disk_waiters()) {
+    if (events_.waiting) events_.waiting(requests, is_stalled, node);
+  }
   if (is_stalled) feed([](replica::Store& core, Instant now) { core.reads_stall(now); });
 }
 
@@ -329,7 +331,7 @@ void StoreHost::batch_synced(BatchNumber number, const Result<void>& written) {
   writing_ = waits_to_write_ = false;
   if (event_log_) event_log_->wrote(net::Loop::now());
   cover_at_ = net::Loop::now() + cover_after;
-  if (!written) return events_.failed(written.error());  // W4
+  if (!written) return write_failed(written.error());  // W4
   synced_ = number;
   sync_times_.add(net::Loop::now() - write_began_);
   core_->batch_synced(number, net::Loop::now());
@@ -420,7 +422,7 @@ void StoreHost::maintain(Instant now) {
 }
 
 void StoreHost::maintained(const Result<lmdb::SpaceState>& space) {
-  if (!space && space.error().code != Code::store_full) return events_.failed(space.error());
+  if (!space && space.error().code != Code::store_full) return write_failed(space.error());
   store_->follow();
   unmeasured_ = 0;
   above_mark_ = store_->room().above_mark;
@@ -436,7 +438,7 @@ void StoreHost::maintained(const Result<lmdb::SpaceState>& space) {
 
 void StoreHost::flushed(const Result<void>& done) {
   waits_to_flush_ = owed_ = false;
-  if (!done) return events_.failed(done.error());
+  if (!done) return write_failed(done.error());
   store_->finish(*flush_);
   core_->flushed(checkpoint_, net::Loop::now());
   files_.flush_ended();
@@ -454,6 +456,16 @@ void StoreHost::flushed(const Result<void>& done) {
     }));
   });
   turn_soon();
+}
+
+/// W4: nothing more is written or answered. The process ends after the connections have had a turn to send its last words (DG5).
+void StoreHost::write_failed(const Error& error) {
+  auto last_words = error.code == Code::io ? core_->disk_failed() : std::vector<proto::PeerBatch>{};
+  if (last_words.empty()) return events_.failed(error);
+  *alive_ = false;  // no more turns
+  tick_timer_.cancel();
+  for (auto& batch : last_words) events_.send(std::move(batch));
+  loop_.post([failed = events_.failed, error] { failed(error); });
 }
 
 void StoreHost::maybe_stop(Instant now) {

@@ -47,8 +47,8 @@ struct StoreHostEvents {
   /// A write or sync failed: the store has stopped for good (W4). The process must end.
   std::function<void(const Error&)> failed;
   EventLog::Tell story = {};
-  /// OV9: these requests wait for the disk. `is_stalled`: it ends no reads.
-  std::function<void(const std::vector<replica::RequestToken>&, bool is_stalled)> waiting = {};
+  /// OV9: these requests wait for the disk of that node; zero: of this store. `is_stalled`: it ends no reads.
+  std::function<void(const std::vector<replica::RequestToken>&, bool is_stalled, NodeId)> waiting = {};
 };
 
 class StoreHost {
@@ -116,6 +116,7 @@ class StoreHost {
   void take_flush_back();
   void maintain(Instant now);
   void maintained(const Result<lmdb::SpaceState>& space);
+  void write_failed(const Error& error);
   void maybe_stop(Instant now);
 
   net::Loop& loop_;

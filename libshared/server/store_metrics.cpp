@@ -113,6 +113,8 @@ void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::
     for (const proto::StoreStatus& one : facts.status->stores)
       out.sample({{"node", std::to_string(one.node.value)}, {"address", one.address}}, one.lease_ms > 0 ? 1 : 0);
   }
+  out.family(MetricType::gauge, "ddb_clock_offset_seconds", "How far a server's clock is ahead of most; only from the leader.");
+  for (const proto::ServerClock& clock : facts.clocks.time.clocks) out.sample({{"server", clock.name}}, clock.ahead_ms / 1000.0);
   client::add_clock_error(out, facts.clocks.error_us);
   out.family(MetricType::gauge, "ddb_regional_clocks", "1 for the present state of regional clocks; only from the leader.");
   if (is_leader(own)) out.sample({{"state", regional::name_of(facts.clocks.state)}}, 1);

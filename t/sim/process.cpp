@@ -7,6 +7,8 @@
 #include "env/span.hpp"
 #include "mvcc/key.hpp"
 #include "oracle/machine.hpp"
+#include "proto/disk_notice.hpp"
+#include "proto/forwarding.hpp"
 #include "replica/sealed.hpp"
 #include "replica/snapshot_format.hpp"
 
@@ -60,7 +62,11 @@ void Process::start() {
   network_.attach(options_.endpoint, [this, life = life_](Endpoint from, const Packet& packet) {
     if (life == life_ && running_) when_awake([this, from, packet] { receive(from, *packet); });
   });
+  network_.attach_forwarder(options_.endpoint, [this](Endpoint from, Endpoint to, const Packet& packet) {
+    when_awake([this, from, to, packet] { forward(from, to, *packet); });
+  });
   oracle_ = std::make_unique<OracleStub>(world_, network_, options_.endpoint, directory_.oracles);
+  if (!options_.oracle) oracle_->attempt_timeout = 500ms;  // as server/node_server.cpp has it
   router_ = std::make_unique<Router>(world_, network_, options_.endpoint, directory_, *oracle_);
   cleaner_ = std::make_unique<Cleaner>(world_, *router_);
   if (!options_.oracle) return enroll();
@@ -187,6 +193,7 @@ void Process::open() {
   }
   next_flush_ = world_.now() + options_.flush_interval;
   core_->space(space_, local_now());
+  if (world_.is_patient) tell_disk_waiters();
   tick();
 }
 
@@ -229,6 +236,14 @@ bool Process::leads() const {
   return std::any_of(status.replicas.begin(), status.replicas.end(), [](const auto& replica) {
     return replica.role == static_cast<uint8_t>(ddb::raft::Role::leader);
   });
+}
+
+void Process::feed(Duration delay, std::function<void(ddb::replica::Store&, Instant)> input) {
+  world_.after(delay, alive([this, input = std::move(input)] {
+                 if (core_ == nullptr) return;
+                 input(*core_, local_now());
+                 turn();
+               }));
 }
 
 void Process::hand_over() {
@@ -293,7 +308,7 @@ void Process::turn() {
   for (const auto& reply : out.replies) answer(reply);
   cleaner_->clear_away(std::move(out.orphans));
   for (auto& call : out.oracle_calls) {
-    oracle_->call(std::move(call.request), 1s, [this, token = call.token](ddb::Result<ddb::proto::OracleReply> reply) {
+    oracle_->call(std::move(call.request), world_.timeout(1s, 5s), [this, token = call.token](ddb::Result<ddb::proto::OracleReply> reply) {
       when_awake([this, token, reply = std::move(reply)]() mutable {
         core_->oracle_answer(token, std::move(reply), local_now());
         turn();
@@ -342,6 +357,17 @@ bool Process::go_alone(const ddb::oracle::Succession& next) {
   return false;
 }
 
+/// As server/forwarder.cpp has it.
+void Process::forward(Endpoint from, Endpoint to, const ddb::proto::Packet& packet) {
+  if (stands_alone_ || core_ == nullptr) return;
+  if (const auto* request = std::get_if<ddb::proto::ClientRequest>(&packet)) {
+    const bool is_peer = std::ranges::count(options_.oracle ? directory_.oracles : directory_.nodes, to) > 0;
+    if (!ddb::proto::may_forward({ddb::proto::PeerRole::gateway, from != far_end(from), is_peer})) return;
+    world_.forwarded += request->id != Channels::hello_id;
+  }
+  network_.send(through(options_.endpoint, from), to, packet);
+}
+
 void Process::receive(Endpoint from, const ddb::proto::Packet& packet) {
   if (stands_alone_) return;
   if (const auto* reply = std::get_if<ddb::proto::ClientReply>(&packet)) {
@@ -354,6 +380,7 @@ void Process::receive(Endpoint from, const ddb::proto::Packet& packet) {
     core_->peer(*batch, local_now());
     turn();
   } else if (const auto* request = std::get_if<ddb::proto::ClientRequest>(&packet)) {
+    if (request->id == Channels::hello_id) return network_.send(options_.endpoint, from, ddb::proto::ClientReply{request->id, {}});
     auto& connection = connection_of_[from];
     if (!connection) connection = ddb::replica::ConnectionId{from};
     connections_[connection] = from;
@@ -374,6 +401,7 @@ void Process::administer(ddb::replica::RequestToken from, ddb::BytesView body) {
                              },
                              [&](const ddb::proto::FiguresRequest& of) { say(tell_figures(of)); },
                              [&](const ddb::proto::CutsRequest& cuts) { core_->find_cuts(from, cuts, local_now()); },
+                             [&](const ddb::proto::EventsRequest&) { say(ddb::proto::EventsReply{}); },
                              [](const auto&) {}},
              *request);
   turn();
@@ -411,14 +439,23 @@ void Process::answer(const ddb::replica::StoreReply& reply) {
   network_.send(options_.endpoint, found->second, ddb::proto::ClientReply{reply.to.request, reply.body});
 }
 
+/// OV9, as server/store_host.cpp has it.
+void Process::tell_disk_waiters() {
+  using ddb::proto::DiskNotice;
+  for (const auto& [node, waiters] : core_->disk_waiters()) {
+    for (const auto& waiter : waiters) answer({{waiter.connection, DiskNotice::reply_id}, ddb::codec::encode(DiskNotice{{waiter.request}, false, node})});
+  }
+  world_.after(200ms, alive([this] { tell_disk_waiters(); }));
+}
+
 Duration Process::sync_time() {
   const Duration stall = std::max(Duration{}, disk_.stalled - world_.now());
-  return stall + (world_.chance(0.01) ? world_.between(5ms, 60ms) : world_.between(100us, 2ms));
+  return stall + disk_.delay + (world_.chance(0.01) ? world_.between(5ms, 60ms) : world_.between(100us, 2ms));
 }
 
 /// Log and tables are files of their own: either may be the slower one.
 Duration Process::flush_time() {
-  const Duration sync = world_.chance(0.5) ? sync_time() : world_.between(100us, 2ms);
+  const Duration sync = world_.chance(0.5) || disk_.delay > Duration{} ? sync_time() : world_.between(100us, 2ms);
   return world_.chance(0.3) ? sync : sync + world_.between(1ms, 40ms);
 }
 
@@ -442,7 +479,10 @@ void Process::write_next() {
 }
 
 /// W4: a failed write stops the store at once.
-void Process::die_of_full_disk() { crash(false); }
+void Process::die_of_full_disk() {
+  if (core_ != nullptr) send(core_->disk_failed());
+  crash(false);
+}
 
 void Process::maybe_flush() {
   const bool due = core_->wants_flush() || (core_->has_unflushed() && world_.now() >= next_flush_);

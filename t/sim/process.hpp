@@ -52,6 +52,8 @@ class Process final : private ddb::env::SnapshotFiles {
   void pause(Duration length) { paused_until_ = world_.now() + length; }
   /// Nothing wakes it for so long but what others send.
   void delay_timers(Duration length) { timers_late_until_ = world_.now() + length; }
+  /// Calls `input` with the core and the local time after `delay`, or after a pause that lasts longer. A crash cancels the call.
+  void feed(Duration delay, std::function<void(ddb::replica::Store&, Instant)> input);
   void hand_over();  // every leadership
   /// Replaces the data directory: by an empty one, or, for a while, by a copy that was taken in an earlier life.
   void lose_directory();
@@ -68,6 +70,7 @@ class Process final : private ddb::env::SnapshotFiles {
     registered_ = {};
   }
   void stall_disk(Duration length) { disk_.stalled = world_.now() + length; }
+  void slow_disk(Duration delay) { disk_.delay = delay; }
   void fill_disk(bool full) { disk_.full = full; }
   /// A7: how much room the disk has.
   void crowd_disk(ddb::replica::Space left);
@@ -131,10 +134,12 @@ class Process final : private ddb::env::SnapshotFiles {
   void turn();
   void settle_later();
   void receive(Endpoint from, const ddb::proto::Packet& packet);
+  void forward(Endpoint from, Endpoint to, const ddb::proto::Packet& packet);
   void administer(ddb::replica::RequestToken from, ddb::BytesView body);
   ddb::proto::FiguresReply tell_figures(const ddb::proto::FiguresRequest& of);
   void send(std::vector<ddb::proto::PeerBatch> batches);
   void answer(const ddb::replica::StoreReply& reply);
+  void tell_disk_waiters();
   void write_next();
   void written(ddb::proto::LogBatch batch);
   void maybe_flush();
