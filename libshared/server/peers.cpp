@@ -12,6 +12,12 @@ namespace {
 constexpr size_t batch_bytes_max = 16 << 20;  // beyond: in parts. One message more always fits into a frame
 constexpr size_t waiting_max = 8;             // batches; so the first vote or snapshot offer need not be repeated
 
+/// FW5: TCP sees nothing wrong, yet heartbeats have not arrived for seconds. Those that wait behind a large batch do not count.
+bool hangs(const net::PeerLink& link, const proto::PeerBatch& batch) {
+  const proto::BadLink* bad = batch.vitals ? batch.vitals->bad_link(batch.to) : nullptr;
+  return bad != nullptr && bad->is_cut && link.output_bytes() == 0 && link.health().is_stable(net::Loop::now());
+}
+
 }  // namespace
 
 void Peers::set_address(StoreId store, const net::Address& address) {
@@ -26,7 +32,7 @@ void Peers::send(proto::PeerBatch batch) {
   if (found == peers_.end()) return;
   Peer& peer = found->second;
   peer.used = true;
-  if (!peer.link) dial(batch.to, peer);
+  if (!peer.link || hangs(*peer.link, batch)) dial(batch.to, peer);
   if (peer.waiting) {
     if (peer.waiting->size() < waiting_max) peer.waiting->push_back(std::move(batch));
     return;
@@ -36,6 +42,12 @@ void Peers::send(proto::PeerBatch batch) {
 
 bool Peers::has(const net::Address& address, StoreId store) const {
   return std::ranges::any_of(peers_, [&](const auto& one) { return one.second.address == address && (!store || one.first == store); });
+}
+
+bool Peers::is_lossy(StoreId store) const {
+  const auto found = peers_.find(store);
+  const auto fault = found != peers_.end() && found->second.link ? found->second.link->fault() : std::nullopt;
+  return fault && fault->is_lossy;
 }
 
 std::vector<proto::LinkFault> Peers::link_faults() const {

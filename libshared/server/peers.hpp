@@ -27,6 +27,7 @@ class Peers {
 
   /// Whether `store` is to be found at `address`; any store, if it is zero.
   bool has(const net::Address& address, StoreId store) const;
+  bool is_lossy(StoreId store) const;
   /// Of the stores whose links are in use.
   std::vector<std::string> addresses() const;
   /// Of the links in use, also those to stores that are down.

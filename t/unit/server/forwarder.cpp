@@ -158,12 +158,12 @@ TEST_CASE("FW2: a forwarded request has the rights of its sender, and its addres
   events.is_peer = [&](const net::Address& at, StoreId) { return at == leader->address(); };
   const auto follower = server::Incoming::open(loop, net::any_port, false, proto::Asked::oracle, identity, events).value();
 
-  const auto ask = [&](const char* rank, const net::Hop& hop, const proto::OracleRequest& request) {
+  const auto ask = [&](const char* rank, const net::Hop& hop, const std::optional<proto::OracleRequest>& request) {
     net::PeerLinkOptions options{.connect_timeout = 30s, .hop = hop};
     options.connection.keys = net::Keys::open(directory.path / rank).value();
     client::Channel channel{loop, identity, (hop.forward_to.empty() ? leader : follower)->address(), {}, {options}};
     std::optional<Bytes> answer;
-    channel.request(proto::oracle_range, codec::encode(request), 30s,
+    channel.request(proto::oracle_range, request ? codec::encode(*request) : "unknown", 30s,
                     [&](Result<Bytes>&& reply) { answer = reply.value_or("error"); });
     loop.run_until([&] { return answer.has_value(); });
     return *answer;
@@ -171,6 +171,7 @@ TEST_CASE("FW2: a forwarded request has the rights of its sender, and its addres
   const net::Hop to_leader{.forward_to = to_string(leader->address())};
   CHECK(ask("gateway", to_leader, proto::TimestampRequest{}).starts_with("127.0.0.1:"));
   CHECK(ask("gateway", to_leader, proto::RemoveMemberRequest{}).contains("certificate of an operator"));
+  CHECK(ask("gateway", to_leader, std::nullopt).contains("certificate of a member"));
   CHECK(ask("user", to_leader, proto::TimestampRequest{}) == "error");
   CHECK(ask("member", {.origin = "client"}, proto::TimestampRequest{}) == "client");
   CHECK(ask("gateway", {.origin = "client"}, proto::TimestampRequest{}).starts_with("127.0.0.1:"));

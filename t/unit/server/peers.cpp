@@ -78,3 +78,17 @@ TEST_CASE_FIXTURE(TwoStores, "a store that is not there is reported, and is reac
   run_until(loop, [&] { return !moved.got.empty(); });
   CHECK(moved.got == std::vector<uint64_t>{2});
 }
+
+TEST_CASE_FIXTURE(TwoStores, "FW5: a connection whose heartbeats do not arrive is replaced, without losing a batch") {
+  server::Peers lasting{loop, identity, [](StoreId) {}};
+  lasting.set_address(StoreId{2}, other.listener->address());
+  proto::PeerBatch heartbeat;
+  heartbeat.to = StoreId{2};
+  heartbeat.vitals = proto::Vitals{.bad_links = {{.store = StoreId{2}, .is_cut = true}}};
+  for (size_t sent = 1; other.links.size() < 2; ++sent) {
+    REQUIRE(sent < 30);
+    lasting.send(heartbeat);
+    run_until(loop, [&] { return other.got.size() == sent; });
+    run_for(loop, 100ms);
+  }
+}
