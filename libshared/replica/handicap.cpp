@@ -49,6 +49,8 @@ bool Handicaps::is_fitter(ReplicaId challenger, ReplicaId incumbent) const {
   feared.cut_voters = static_cast<size_t>(std::ranges::count_if(replica_.raft().config().voters, [&](ReplicaId voter) {
     return vitals == nullptr || vitals->bad_link(replica_.store_of(voter)) != nullptr;
   }));
+  feared.lacks_quorum |=
+      to_beat.lacks_quorum && vitals != nullptr && 2 * feared.cut_voters >= replica_.raft().config().voters.size();
   return feared < to_beat || !DDB_KEEPS("SK4.fitter");
 }
 

@@ -83,7 +83,7 @@ std::vector<ReplicaId> lagging_members(const Replica& leader) {
   std::vector<ReplicaId> laggards;
   for (const auto& peer : leader.raft().progress()) {
     const bool lags = !peer.learner && peer.match < leader.raft().last().index;
-    if (lags && leader.is_left_behind(peer.id) && DDB_KEEPS("SK13")) laggards.push_back(peer.id);
+    if (lags && leader.laggards().is_left_behind(peer.id) && DDB_KEEPS("SK13")) laggards.push_back(peer.id);
   }
   return laggards;
 }
@@ -226,10 +226,10 @@ bool Quiescence::lets_in(Replica& replica, StoreId from, const proto::PeerMessag
   const bool was_to_wake = is_to_wake(replica.range());
   wake(replica);
   const auto* vote = raft != nullptr ? std::get_if<proto::RequestVote>(&raft->body) : nullptr;
-  if (leads || vote == nullptr || was_to_wake || vote->transfer || from == leader || !peers_.is_well(leader)) return true;
-  // L4: the leader counts on us. The candidate may not reach it, and would win our vote next time if it slept on.
+  if (leads || was_to_wake || (vote != nullptr && vote->transfer) || from == leader || !peers_.is_well(leader)) return true;
+  // L4: the leader counts on us. If it slept on, we would miss its heartbeats, and elect the sender or campaign ourselves.
   if (DDB_KEEPS("L4.wake")) outbox_.send(replica, replica.leader(), proto::Unrest{});
-  return !DDB_KEEPS("L4.votes");
+  return vote == nullptr || !DDB_KEEPS("L4.votes");
 }
 
 }  // namespace ddb::replica

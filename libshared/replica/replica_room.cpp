@@ -73,15 +73,4 @@ std::optional<Error> Replica::no_room_from(Space mark) const {
   return waiting(descriptor_, nodes_at(Space::none));
 }
 
-/// Of a leader: who cannot append is sent nothing that the others can do without. While clients only delete, all need the entries (A11).
-std::vector<ReplicaId> Replica::members_without_room() const {
-  if (!context_.any_full()) return {};
-  if (!is_quorum_of([&](StoreId store) { return context_.space_of(store) == Space::ample; })) return {};
-  std::vector<ReplicaId> full;
-  for (const ReplicaInfo& member : descriptor_.replicas) {
-    if (member.id != id() && context_.space_of(member.store) == Space::none) full.push_back(member.id);
-  }
-  return full;
-}
-
 }  // namespace ddb::replica

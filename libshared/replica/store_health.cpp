@@ -94,8 +94,12 @@ bool StoreHealth::is_linked(StoreId peer) const {
 }
 
 void StoreHealth::examine_links(const std::vector<StoreId>& neighbours, Instant now) {
+  // Loss shows mostly on busy links, so it may seem to end when the leaders have left (SK2).
+  for (const StoreId peer : lossy_peers_) losses_.try_emplace(peer, Duration{});
+  for (auto& [peer, loss] : losses_) loss.observe(lossy_peers_.erase(peer) > 0 && DDB_KEEPS("SK6.lossy"), now);
   for (const StoreId peer : neighbours) {
-    if (is_linked(peer)) continue;
+    const bool is_lossy = losses_.contains(peer) && losses_.at(peer).is_confirmed();
+    if (is_linked(peer) && !is_lossy) continue;
     const auto [outage, is_new] = outages_.try_emplace(peer);
     if (is_new || outage->second.last != examined_at_) outage->second.since = now;
     outage->second.last = now;

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "proto/vitals.hpp"
@@ -30,6 +31,8 @@ class StoreHealth {
   void ticked(Instant due, Instant now);
   /// The store's thread has computed for so long.
   void worked(Duration time) { worked_ += time; }
+  /// Counts for the next examination.
+  void loses_packets(StoreId peer) { lossy_peers_.insert(peer); }
   /// Renews the vitals; to be called with each round of heartbeats. `neighbours` share a range with this store.
   void examine(const std::vector<StoreId>& neighbours, Instant now);
 
@@ -65,6 +68,8 @@ class StoreHealth {
   MovingMedian lateness_;
   MovingMedian delay_;
   std::map<StoreId, Outage> outages_;
+  std::set<StoreId> lossy_peers_;      // since the last examination
+  std::map<StoreId, Symptom> losses_;  // of the links that were ever lossy
 
   Symptom slow_disk_;
   Symptom stalled_disk_;

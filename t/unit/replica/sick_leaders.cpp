@@ -244,6 +244,20 @@ TEST_CASE("SK6: with any one-way cuts a connected majority gets a leader that st
   }
 }
 
+TEST_CASE("SK6: a leader whose links lose packets hands over unless all links do") {
+  for (const bool are_all : {false, true}) {
+    Ward ward;
+    for (int i = 0; i < 200; ++i) {
+      for (size_t way = 0; way < 9; ++way) {
+        const size_t from = way / 3, to = way % 3;
+        if (are_all || from == ward.first || to == ward.first) ward.members[from].store->loses_packets(StoreId{100 + to});
+      }
+      ward.work(100ms);
+    }
+    CHECK(ward.elections() == (are_all ? 0 : 1));
+  }
+}
+
 TEST_CASE("SK6: a store that returns moves no leader by reaching it last") {
   Ward ward;
   ward.kill(ward.third);
