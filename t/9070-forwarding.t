@@ -54,6 +54,10 @@ test_expect_success 'FW1: a gateway that reaches neither leader is served' '
 	inject link route-1 node-1 && inject oneway "$(oracle_leader)" route-1 && test_within 30 writes && ! reads_directly
 '
 
+test_expect_success 'FW5: no closed connection keeps a request, to deliver it when the link heals' '
+	beside_gateway ss --no-header --tcp state fin-wait-1 dport "$(cluster_port node-1)" >closed && test_cmp /dev/null closed
+'
+
 test_expect_success 'O1: a tool that starts during the cut gets a timestamp newer than its request' '
 	ddb-oracle time --no-header --tsv >stamps && beside_gateway ddb-oracle time --timeout 60s --no-header --tsv >>stamps &&
 	ddb-oracle time --no-header --tsv >>stamps && sort --check --unique --numeric-sort stamps

@@ -53,6 +53,21 @@ bool is_overdue(const tcp_info& info) {
   return info.tcpi_unacked > 0 && (info.tcpi_retransmits > 0 || quiet > delay_max + 2 * std::chrono::microseconds{info.tcpi_rtt});
 }
 
+/// FW5: the kernel goes on retransmitting after close(). A request would then arrive when the link heals, long after it was repeated
+/// elsewhere, and lock a row for a transaction that is over.
+void discard_unacknowledged(Stream::socket& socket) {
+  constexpr linger at_once{.l_onoff = 1, .l_linger = 0};
+  (void)::setsockopt(socket.native_handle(), SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+}
+
+/// All zero for a local socket.
+tcp_info tcp_info_of(Stream::socket& socket) {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  (void)::getsockopt(socket.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size);
+  return info;
+}
+
 namespace ssl = boost::asio::ssl;
 
 struct Secured {
@@ -391,15 +406,14 @@ void Connection::Impl::watch_answers() {
   watch.after(options.unanswered_max / 4, [this] {
     int unanswered = 0;
     if (::ioctl(socket.native_handle(), SIOCOUTQ, &unanswered) != 0 || unanswered == 0) return;
-    if (!answers()) return broken({Code::unavailable, peer + ": does not answer", {}, {}});
-    watch_answers();
+    if (answers()) return watch_answers();
+    discard_unacknowledged(socket);
+    broken({Code::unavailable, peer + ": does not answer", {}, {}});
   });
 }
 
 bool Connection::Impl::answers() {
-  tcp_info info{};
-  socklen_t size = sizeof info;
-  if (::getsockopt(socket.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return true;  // a local socket
+  const tcp_info info = tcp_info_of(socket);
   note_stall(info);
   // Who does not read is asked ever more rarely whether it does by now, and answers: one question may be under way.
   const bool asked = info.tcpi_unacked > 0 || info.tcpi_probes > 1;
@@ -420,6 +434,7 @@ void Connection::Impl::shut() {
   linger.cancel();
   watch.cancel();
   boost::system::error_code ignored;
+  if (options.stalled && is_overdue(tcp_info_of(socket))) discard_unacknowledged(socket);
   socket.close(ignored);
   output = {};
   packets.clear();
