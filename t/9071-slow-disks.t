@@ -35,13 +35,13 @@ use_cluster() {
 }
 
 test_set_up 'a table in two ranges' '
-	cluster_up -F -g 0 &&
+	cluster_up -F &&
 	sql "CREATE TABLE doc (id INTEGER PRIMARY KEY, body); CREATE TABLE account (id INTEGER PRIMARY KEY, n);
 		INSERT INTO account VALUES (1, 0), (2, 0)" &&
 	ddb-split at account 2
 '
 
-test_expect_success 'large writes do not wait for a hung disk' '
+test_expect_success 'a load of many times the allowed lag passes a hung disk' '
 	inject hung-disk node-3 &&
 	sql "UPDATE account SET n = n + 1" &&
 	test_within 60 is_slow 3 &&

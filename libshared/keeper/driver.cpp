@@ -65,9 +65,9 @@ Result<policy::RangeState> Driver::look(RangeId range) {
 }
 
 /// What is waited for then may never come.
-std::optional<policy::StoreState> Driver::unfit_target(const policy::ReplicaGoal& goal) const {
+std::optional<policy::StoreState> Driver::full_target(const policy::ReplicaGoal& goal) const {
   for (const auto& store : survey_.stores()) {
-    if ((store.full || store.slow) && std::ranges::find(goal.present, store.place) != goal.present.end()) return store;
+    if (store.full && std::ranges::find(goal.present, store.place) != goal.present.end()) return store;
   }
   return std::nullopt;
 }
@@ -93,7 +93,7 @@ Result<policy::RangeState> Driver::drive(RangeId range, const Choose& choose) {
       if (std::holds_alternative<policy::Reached>(step)) return state;
       if (const auto* wait = std::get_if<policy::Wait>(&step)) {
         waits_for = wait->what_for;
-        if (const auto unfit = unfit_target(*goal)) return std::unexpected(policy::refusal(*unfit));
+        if (const auto full = full_target(*goal)) return std::unexpected(policy::refusal(*full));
       }
       const auto taken = take(step);
       if (taken || is_passing(taken.error().code)) {

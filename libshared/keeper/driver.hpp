@@ -49,7 +49,7 @@ class Driver {
 
  private:
   Result<policy::RangeState> look(RangeId range);
-  std::optional<policy::StoreState> unfit_target(const policy::ReplicaGoal& goal) const;
+  std::optional<policy::StoreState> full_target(const policy::ReplicaGoal& goal) const;
   Result<void> take(const policy::Step& step);
   Result<void> send(const proto::RangeRequestBody& body, const Bytes& start);
 

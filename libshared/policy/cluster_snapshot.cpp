@@ -64,11 +64,12 @@ void sum_up(NodeView& node, const proto::FiguresReply& said, const Thresholds& l
       weight_of_none * static_cast<double>(said.replicas) + static_cast<double>(said.bytes) / static_cast<double>(range_bytes);
 }
 
-/// SK14. A link to a node that is down is no fault of this one.
+/// SK14. A link to a node that is down, or has more bad links, is no fault of this one.
 void note_health(NodeView& node, const proto::Vitals& vitals, const Figures& figures) {
   if (!DDB_KEEPS("SK14")) return;
   const auto is_cut = [&](const proto::BadLink& link) {
-    return link.is_cut && std::ranges::count(figures.said, link.store, &proto::FiguresReply::store) > 0;
+    const auto peer = std::ranges::find(figures.said, link.store, &proto::FiguresReply::store);
+    return link.is_cut && peer != figures.said.end() && peer->vitals.bad_links.size() <= vitals.bad_links.size();
   };
   node.store.slow = vitals.is_slow();
   node.store.unfit = vitals.ailment != proto::Ailment::none || std::ranges::any_of(vitals.bad_links, is_cut);

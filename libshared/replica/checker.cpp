@@ -146,7 +146,7 @@ bool Checker::is_complete(const Replica& replica, const Underway& check) const {
   return std::ranges::all_of(members_of(replica), [&](ReplicaId member) {
     if (check.answers.contains(member)) return true;
     const auto heard = check.heard.find(member);
-    const bool at_work = heard != check.heard.end() && has_entry(replica, member, check.check) && !replica.is_left_behind(member);
+    const bool at_work = heard != check.heard.end() && has_entry(replica, member, check.check) && !replica.laggards().is_left_behind(member);
     return turn_.now - (at_work ? heard->second : check.begun) > patience;
   });
 }

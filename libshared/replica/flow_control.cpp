@@ -17,7 +17,7 @@ std::vector<FollowerLag> follower_lags(const Replica& replica, size_t bytes_max)
   for (const auto& peer : raft.progress()) {
     if (!peer.active || peer.learner || peer.match >= raft.last().index) continue;
     const proto::ReplicaInfo* member = proto::find_replica(replica.descriptor(), peer.id);
-    if (member == nullptr || replica.is_left_behind(peer.id)) continue;
+    if (member == nullptr || replica.laggards().is_left_behind(peer.id)) continue;
     FollowerLag lag{peer.id, member->node, peer.match};
     for (LogIndex index = std::max(peer.match, raft.base().index).next(); index <= raft.commit_index() && lag.bytes < bytes_max;
          index = index.next())

@@ -26,7 +26,7 @@ struct LaggardGroup : SplitGroup {
   }
 
   const replica::Replica& at(size_t i) { return *nodes[i].replica(left); }
-  bool is_left_behind(size_t i) { return at(lead).is_left_behind(at(i).id()); }
+  bool is_left_behind(size_t i) { return at(lead).laggards().is_left_behind(at(i).id()); }
 
   /// Begins a sync that lasts until end_sync().
   void begin_sync(size_t i) {

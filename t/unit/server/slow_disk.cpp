@@ -82,7 +82,7 @@ TEST_CASE("notice: a node that waits for its disk gets more time, and is not tak
   loop.run_until([&] { return answer.has_value(); });
   CHECK(channel.responsive());
   REQUIRE(answer->has_value() != is_stalled);
-  if (is_stalled) CHECK(answer->error().message.ends_with(follower ? "it waits for node 3" : "its disk is slow"));
+  if (is_stalled) CHECK(answer->error().message.ends_with(follower ? "a slow disk at node 3" : "its disk is slow"));
 }
 
 TEST_CASE("map: its size follows the disk beyond 1 TiB, where there is address space") {
