@@ -11,6 +11,14 @@ sample='^(healthy|cut:gateway:range-leader|hung-disk:oracle-leader)$'
 apart=''
 ! faults_can_cut || apart=-N
 
+ask_status() {
+	ddb-status check --disk 100 --tsv --no-header >status || grep -qE '^(WARNING|CRITICAL)' status
+}
+# The healthy cluster has no upkeep, which would split ranges and move leaders for their load.
+is_quiet() {
+	ask_status && ! grep -v 'nobody looks after the ranges' status
+}
+
 # Each cell has a new cluster, so that none inherits a verdict on a disk or link. Only the namespaces stay.
 new_cluster() {
 	test_end_processes
@@ -19,7 +27,7 @@ new_cluster() {
 	done
 	rm -f check.pid "$cluster"/*/faults/kill "$cluster"/*/faults/disk
 	[ ! -e "$cluster" ] || heal || return
-	rm -rf "$cluster"/*-[0-9] "$cluster/oracles" && cluster_up -F $apart "$@" && test_within 60 ddb-status check
+	rm -rf "$cluster"/*-[0-9] "$cluster/oracles" && cluster_up -F $apart "$@" && test_within 20 is_quiet
 }
 
 # has_served LINE COUNT: after that line of the history, so many writes of each of the two workloads have begun and succeeded.
@@ -61,7 +69,8 @@ begin_fault() {
 	case $fault in
 	cut) inject link "$member" "$other" ;;
 	one-way) inject oneway "$member" "$other" ;;
-	lossy | firewall | hang) inject "$fault" "$member" "$other" ;;
+	lossy) inject lossy "$member" "$other" ;;
+	bad-nic) inject lossy "$(grep -oE '[a-z]+-[0-9]' "$cluster/namespaces" | grep -vx "$member" | paste -sd ,)" "$member" ;;
 	slow-disk | hung-disk) inject "$fault" "$member" ;;
 	failing-disk) inject bad-disk "$member" ;;
 	starved) inject starve "$member" ;;
@@ -81,8 +90,7 @@ pattern_of() {
 
 # Status names the cause, and blames no other link, disk, processor or clock.
 is_diagnosed() {
-	ddb-status check --tsv --no-header >status
-	[ $? -le 2 ] && awk -F '\t' -v fault="$fault" -v cause="$cause" -v member="$(pattern_of "$member")" -v other="$(pattern_of "${other:-$member}")" '
+	ask_status && awk -F '\t' -v fault="$fault" -v cause="$cause" -v member="$(pattern_of "$member")" -v other="$(pattern_of "${other:-$member}")" '
 		{ fits = $3 ~ member && $3 ~ other }
 		fits && (cause == "down" ? $3 ~ /silent/ : $2 == cause) { named = 1; next }
 		fault == "slow-election" && $2 == "disk" { next }
@@ -104,7 +112,7 @@ terms() {
 stays_calm() {
 	terms >before && start_clients --clients 16 || return
 	for _ in $(seq "$(test_size 2 20)"); do
-		sleep 1 && serves 50 && ddb-status check || return
+		sleep 1 && serves 50 && is_quiet || return
 	done
 	is_consistent && terms >after && test_cmp before after
 }
@@ -122,7 +130,7 @@ while read -r cell fault role peer cause; do
 	if [ "$fault" = healthy ]; then
 		test_set_up 'a cluster' new_cluster
 		test_expect_success 'a healthy cluster under full load raises no alarm, and moves no leader' stays_calm
-	elif [ "$peer" != - ] && [ -z "$apart" ]; then
+	elif [ "$cause" = link ] && [ -z "$apart" ]; then
 		test_skip "$cell" "$faults_need"
 		continue
 	else
