@@ -198,7 +198,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     const auto self = shared_from_this();
     const Instant now = net::Loop::now();
     const Error silent{Code::unavailable, to_string(address) + " does not answer in time", {}, {}};
-    const Error slow{Code::unavailable, slow_node ? "it waits for node " + std::to_string(slow_node.value) : "its disk is slow", {}, {}};
+    const Error slow{Code::unavailable, slow_node ? "it waits for a slow disk at node " + std::to_string(slow_node.value) : "its disk is slow", {}, {}};
     timer_at = never;
     const Way* hung = nullptr;
     std::vector<Waiting> late;
