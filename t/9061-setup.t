@@ -102,6 +102,13 @@ test_expect_success 'a bundle restarts no node while another is down, not even w
 	ssh 10.0.0.2 systemctl start ddb-node@1 && test_within 120 bundle 1 && ! processes | cmp before -
 '
 
+test_expect_long 'of two bundles at once, only one restarts while its node stays away' '
+	for n in 1 2; do outdate $n node && ssh 10.0.0.$n "echo OPTIONS=--broken >/etc/ddb/node-1" || return; done &&
+	test_start one bundle 1 && test_start two bundle 2 && test_within 90 grep "has to wait" one.err two.err && test_within 60 sql "SELECT * FROM t" &&
+	for n in 1 2; do ssh 10.0.0.$n "rm /etc/ddb/node-1 && systemctl stop ddb-node@1 && systemctl start --no-block ddb-node@1" || return; done &&
+	{ wait "$(cat one.pid)" || wait "$(cat two.pid)"; } && test_within 120 bundle 1 && test_within 120 bundle 2
+'
+
 test_expect_long 'a dry run says that an oracle is needed; -r restarts it, and so does any run in a cluster that is down' '
 	ssh 10.0.0.2 systemctl stop ddb-oracle@1 && outdate 1 oracle && test_expect_code 75 bundle 1 -n 2>err && grep "the oracle would lose" err &&
 	processes >before && test_start forced bundle 1 -r && test_within 60 eval "! processes | cmp before -" &&

@@ -127,10 +127,11 @@ install_units() {
 
 # stop_if_spare ADDRESS SERVICE...: the lock keeps bundles that run at the same time from counting on each other's servers.
 stop_if_spare() {
-	ddb-status can-stop "$1" || case $? in
-	1 | 69) return 0 ;; # they have never joined, or the cluster is down already
-	*) return 1 ;;
-	esac
+	ddb-status can-stop "$1" || {
+		# A cluster that is down has nothing to lose, but it looks the same from behind a broken link.
+		[ $? = 69 ] && ! for one in $oracles; do probe "$one" 7101; done | grep -q unreachable
+		return
+	}
 	# shellcheck disable=SC2016  # for the inner shell
 	[ -n "$dry_run" ] || ddb-oracle lock --ttl 60s setup/restart sh -ec 'ddb-status can-stop "$0"; for one; do systemctl stop "$one"; done' "$@"
 }
