@@ -177,7 +177,7 @@ class Etcd(System):
 
     def find_leaders(self) -> None:
         said = {member: self.caller(host)("maintenance/status", {}) for member, host in self.hosts.items()}
-        members = sorted(said, key=lambda member: said[member].get("leader") != said[member]["header"]["member_id"])
+        members = sorted(said, key=lambda member: bool(said[member].get("leader") != said[member]["header"]["member_id"]))
         self.machines, self.endpoints = [[member] for member in members], [self.hosts[member] for member in members]
 
     def connect(self, endpoint: str) -> Writer:

@@ -116,10 +116,14 @@ def measure(fault: Fault, system: System, seconds: int) -> dict[str, str]:
 def measure_together(trials: list[tuple[Fault, System]], seconds: int) -> list[dict[str, str]]:
     """No cluster starts or ends while another is measured."""
     with contextlib.ExitStack() as undo, ThreadPoolExecutor(len(trials)) as pool:
-        systems = [undo.enter_context(contextlib.closing(system)) for _, system in trials]
-        list(pool.map(lambda system: system.start(), systems))
-        list(pool.map(lambda system: system.find_leaders(), systems))
-        return list(pool.map(lambda trial: measure(trial[0], trial[1], seconds), trials))
+        for _, system in trials:
+            undo.callback(system.close)
+        for started in [pool.submit(system.start) for _, system in trials]:
+            started.result()
+        for _, system in trials:
+            system.find_leaders()
+        rows = [pool.submit(measure, fault, system, seconds) for fault, system in trials]
+    return [row.result() for row in rows]
 
 
 def compare(faults: list[Fault], options: argparse.Namespace) -> None:
