@@ -10,7 +10,7 @@ sql() {
 }
 # in_days DAYS command...: runs it with a clock that is so far ahead.
 in_days() {
-	mkdir -p "days$1" && ln -sfn $(($1 * 86400)) "days$1/clock" && days_faults=$PWD/days$1 && shift &&
+	mkdir -p "days$1" && ln -sfn -- $(($1 * 86400)) "days$1/clock" && days_faults=$PWD/days$1 && shift &&
 		env "LD_PRELOAD=$test_build/lib/ddb-faults.so" "DDB_FAULTS=$days_faults" "$@"
 }
 # is_in_days DAYS DATE
@@ -37,12 +37,12 @@ continues() {
 }
 # another_cluster NAME [ddb-up's options]
 another_cluster() {
-	cluster_down && cluster=$trash/$1 && cluster_base= && shift && cluster_up -m 1 "$@"
+	cluster_down && cluster=$trash/$1 && unset cluster_base && shift && cluster_up "$@"
 }
 table="CREATE TABLE visit (id INTEGER PRIMARY KEY, at TEXT); ALTER TABLE visit ALTER COLUMN at EXPIRE AFTER '90 days'"
 
 test_set_up 'one oracle and two nodes, with fresh rows, a feed and a backup' '
-	cluster_up -F -t 1 -n 2 -m 1 && sql "$table; $(add_rows 50 0)" && ddb-changes --cursor cursor --hold 24h --once && ddb-backup full kept
+	cluster_up -F -n 2 -m 1 && sql "$table; $(add_rows 50 0)" && ddb-changes --cursor cursor --hold 24h --once && ddb-backup full kept
 '
 
 for days in $(test_size '30 200' '30 200 -200'); do
@@ -80,7 +80,7 @@ test_expect_success 'a cluster that has leapt says so, and keeps its rows, feeds
 '
 
 test_expect_success 'the way back is a restore into a new cluster' '
-	sql "SELECT * FROM visit" >rows && ddb-backup full move && another_cluster new -F -t 3 -n 1 && ddb-backup restore move &&
+	sql "SELECT * FROM visit" >rows && ddb-backup full move && another_cluster new -F -m 3 -n 1 && ddb-backup restore move &&
 	time_is_ahead 0 && ddb-route expire && sql "SELECT * FROM visit" | test_cmp rows - &&
 	rm -r cursor kept && ddb-changes --cursor cursor --once && ddb-backup full kept && sql "$(add_rows 1 0)" && continues 1
 '
