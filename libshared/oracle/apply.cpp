@@ -59,11 +59,10 @@ std::string name_of(StoreId store) { return "store " + std::to_string(store.valu
 
 }  // namespace
 
-void Machine::apply(LogIndex index, Term, BytesView command, std::optional<uint64_t> cookie, env::WriteBatch& out) {
+void Machine::apply(LogIndex, Term, BytesView command, std::optional<uint64_t> cookie, env::WriteBatch& out) {
   const auto decoded = codec::decode<Command>(command);
   DDB_ASSERT(decoded);  // an unknown command: stop rather than diverge (A4)
   DDB_ASSERT(record_.mark);  // founded, before there was a log
-  last_applied_ = index;
   env::WriteBatch writes;
   const Outcome outcome = std::visit([&](const auto& it) { return run(it, writes); }, *decoded);
   record_.hash = chain_hash(record_.hash, writes);

@@ -80,8 +80,8 @@ OracleReply Machine::status() const {
   status.self = host_.id().value;
   status.leader = host_.leader().value;
   status.term = host_.term().value;
-  status.commit = last_applied_.value;  // what is committed as far as this member can tell a client
-  status.applied = last_applied_.value;
+  status.commit = host_.reached().value;  // what is committed as far as this member can tell a client
+  status.applied = host_.reached().value;
   status.revision = record_.revision;
   status.clocks = clocks();
   for (const auto& member : members_) {

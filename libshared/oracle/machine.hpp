@@ -194,7 +194,6 @@ class Machine final : public replica::Machine {
   // Of the state, on every member.
   Record record_;
   std::vector<Member> members_;
-  LogIndex last_applied_;
   uint32_t needed_ = 0;
   Revision needed_at_;  // it was looked at
 
