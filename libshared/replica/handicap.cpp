@@ -39,6 +39,16 @@ Handicap Handicaps::of(ReplicaId member) const {
           .cut_voters = static_cast<size_t>(std::ranges::count_if(config.voters, is_cut))};
 }
 
+/// Whether its disk is slow, and commits would wait for such a disk under any leader.
+bool Handicaps::is_quorum_as_slow(ReplicaId member) const {
+  if (ailment_of(member) != Ailment::slow_disk) return false;
+  const auto is_faster = [&](ReplicaId voter) {
+    const bool is_slow = ailment_of(voter) == Ailment::slow_disk || is_suspect(voter);
+    return uint64_t{!is_slow || 2 * vitals_of(voter)->sync_us < vitals_of(member)->sync_us};
+  };
+  return raft::quorum_value(replica_.raft().config(), is_faster) == 0;
+}
+
 bool Handicaps::is_fitter(ReplicaId challenger, ReplicaId incumbent) const {
   const Handicap to_beat = of(incumbent);
   if (to_beat == Handicap{}) return false;
@@ -51,6 +61,8 @@ bool Handicaps::is_fitter(ReplicaId challenger, ReplicaId incumbent) const {
   }));
   feared.lacks_quorum |=
       to_beat.lacks_quorum && vitals != nullptr && 2 * feared.cut_voters >= replica_.raft().config().voters.size();
+  // An election on slow disks stops the range for several syncs, so it has to gain something.
+  feared.is_slow |= is_quorum_as_slow(incumbent) && DDB_KEEPS("SK4.gain");
   return feared < to_beat || !DDB_KEEPS("SK4.fitter");
 }
 

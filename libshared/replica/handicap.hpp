@@ -43,6 +43,7 @@ class Handicaps {
   Duration transfer_delay(ReplicaId member) const;
 
  private:
+  bool is_quorum_as_slow(ReplicaId member) const;
   const proto::Vitals* vitals_of(ReplicaId member) const;
   proto::Ailment ailment_of(ReplicaId member) const;
 

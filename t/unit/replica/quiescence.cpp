@@ -77,7 +77,7 @@ TEST_CASE("a follower that lacks something does not agree, and the leader goes o
   CHECK(group.quiesced() == 3);
 }
 
-TEST_CASE("a group does not rest while a member cannot make its log durable (Q1)") {
+TEST_CASE("a group rests without a member whose disk stalls, and that member catches up afterwards (Q1, SK13)") {
   StoreGroup group;
   const size_t leader = put_to_sleep(group);
   const size_t slow = (leader + 1) % 3;
@@ -87,9 +87,12 @@ TEST_CASE("a group does not rest while a member cannot make its log durable (Q1)
   group.start(leader);
   group.run(10s);
   REQUIRE(group.leader());
-  CHECK(group.quiesced() == 0);
+  const LogIndex last = group.replica(*group.leader()).last();
+  CHECK(group.quiesced() == 3);
+  CHECK(group.replica(slow).reached() < last);
   group.members[slow].disk_stalls = false;
-  group.run(10s);
+  group.run(15s);
+  CHECK(group.replica(slow).reached() == last);
   CHECK(group.quiesced() == 3);
 }
 

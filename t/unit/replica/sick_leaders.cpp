@@ -70,20 +70,18 @@ TEST_CASE("SK4: a leader with a slow disk hands over once and is not given the r
   }
 }
 
-TEST_CASE("SK4: of two slow stores neither hands over to the other") {
+TEST_CASE("SK4: of two slow stores neither hands over until the other has healed") {
   Ward ward;
   ward.members[ward.first].sync_time = ward.members[ward.second].sync_time = 1500ms;
-  // The fast store is heard, but takes no part in the range.
-  ward.loses = [&](size_t, size_t to, const proto::PeerMessage&) { return to == ward.third; };
   ward.work(30s);
   CHECK(ward.ailment(ward.first) == Ailment::slow_disk);
   CHECK(ward.ailment(ward.second) == Ailment::slow_disk);
   CHECK(ward.elections() == 0);
-  ward.loses = {};
+  CHECK(ward.commits_within(4s));
+  ward.members[ward.second].sync_time = {};
   ward.work(10s);
   CHECK(ward.leader() == ward.third);
   CHECK(ward.elections() == 1);
-  CHECK(ward.commits_within(4s));
 }
 
 TEST_CASE("SK1: equally slow disks are healthy and their leader stays") {
