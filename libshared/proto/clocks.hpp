@@ -78,7 +78,8 @@ struct ClocksStatus {
 
   bool operator==(const ClocksStatus&) const = default;
   static constexpr auto fields() {
-    return FieldList<&ClocksStatus::error_us, &ClocksStatus::state, &ClocksStatus::reason, &ClocksStatus::clocks, &ClocksStatus::time>{};
+    return FieldList<&ClocksStatus::error_us, &ClocksStatus::state, &ClocksStatus::reason, &ClocksStatus::clocks,
+                     &ClocksStatus::time>{};
   }
 };
 
