@@ -129,9 +129,8 @@ Result<void> recover(cli::Context& context, const std::string& directory, bool y
   }
   if (!yes) {
     context.note(name + " would go on without the others, which are never let in again; the cluster's time would advance to " +
-                 cli::utc(server::wall_clock_millis()) + ", by this machine's clock" +
-                 "; what only the others were told would be gone: to do "
-                 "so, say --yes");
+                 cli::utc(server::wall_clock_millis()) +
+                 ", by this machine's clock; what only the others were told would be gone: to do so, say --yes");
     return {};
   }
   if (auto done = run_alone(directory); !done) return done;
