@@ -53,6 +53,10 @@ test_expect_success 'the hung disk of an idle node is named everywhere, and the 
 	serves route-1 /readyz 200 "^ok$" && heal && says && serves node-1 /readyz 200 "^ok$"
 '
 
+test_expect_success 'so is the slow disk of the only oracle, by the first check' '
+	inject slow-disk oracle-1 1300 && ddb-status check | grep "the disk of .*oracle 1" && heal && says
+'
+
 test_expect_success 'a gateway with a false clock is named, and stays ready' '
 	inject clock route-1 +2h && says "the clock of gateway .* is 2h00m ahead" &&
 	serves route-1 /readyz 200 "^warning: the clock of this server is 2h00m ahead" && heal && says

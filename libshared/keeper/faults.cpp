@@ -127,6 +127,12 @@ bool has_failed_disk(const Witness& silent, const std::vector<Witness>& all) {
   });
 }
 
+/// OV10: under a bulk load, a healthy store takes no entries until its flush has ended.
+bool may_hold_writes_back(const NodeHealth& node) {
+  constexpr uint64_t flush_ms_min = 1000, flush_ms_max = 60'000;
+  return node.resources && node.resources->flush_lag_ms >= flush_ms_min && node.resources->flush_lag_ms < flush_ms_max;
+}
+
 /// False for a range with a known problem, or with a removed replica, which gets no more entries.
 bool should_commit_everywhere(const RangeHealth& range) {
   const auto is_member = [&](NodeId node) {
@@ -187,7 +193,7 @@ std::vector<Fault> find_faults(const ClusterHealth& health) {
     if (auto fault = one.probe != nullptr ? machine_fault(one.party, *one.probe) : std::nullopt)
       faults.push_back(*std::move(fault));
   add_link_faults(all, faults);
-  const bool is_explained = !faults.empty();
+  const bool is_explained = !faults.empty() || std::ranges::any_of(health.nodes, may_hold_writes_back);
   for (const Witness& one : all) {
     if (one.is_silent) faults.push_back({has_failed_disk(one, all) ? Cause::failed_disk : Cause::down, one.party});
     else if (!is_explained && one.probe != nullptr && !one.probe->store.committed.value_or(true))

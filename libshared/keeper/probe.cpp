@@ -17,7 +17,7 @@ constexpr Duration retransmission_min = std::chrono::milliseconds{150};  // TCP 
 constexpr uint32_t pings_on_clean_link = 8;
 constexpr uint32_t pings_max = 16;
 constexpr Duration timer_delay_min = std::chrono::milliseconds{70};  // below the 100 ms period of a processor quota
-constexpr uint64_t loop_window_ms_min = 100;
+constexpr uint64_t loop_window_ms_min = 300;  // a starved process begins its probe just when it has got its turn
 static_assert(Probe::bad_pings_min * (ping_timeout + Probe::tick_interval) < Probe::duration_max);
 
 uint64_t whole_millis(Duration time) { return time / std::chrono::milliseconds{1}; }
@@ -25,7 +25,7 @@ uint64_t whole_millis(Duration time) { return time / std::chrono::milliseconds{1
 }  // namespace
 
 Probe::Probe(const proto::ProbeRequest& request, const std::vector<std::string>& peers, Send send)
-    : send_{std::move(send)}, awaited_{request.ranges} {
+    : send_{std::move(send)}, ranges_{request.ranges} {
   for (const std::string& address : peers)
     if (std::ranges::count(request.silent, address) == 0) links_.push_back({.report = {.address = address}});
 }
@@ -36,7 +36,7 @@ bool Probe::tick(Instant now, Duration computed, replica::Store* store) {
   computed_ = computed;
   for (const Link& link : links_)
     if (link.ping != 0 && now - link.sent >= ping_timeout) ping_ended(link.ping, false, now);
-  const bool is_writing = store != nullptr && !is_full_ && watch_store(*store);
+  const bool is_writing = store != nullptr && !is_full_ && watch_store(*store, now);
   const bool is_pinging = std::ranges::any_of(links_, [](const Link& link) { return link.ping != 0; });
   const bool is_timing = processor_.window_ms < std::max(loop_window_ms_min, 2 * processor_.stalled_ms);
   return now - *began_ >= duration_max || (!is_writing && !is_pinging && !is_timing);
@@ -50,10 +50,9 @@ void Probe::begin(Instant now, replica::Store* store) {
     if (store->peers().ailment_of(link.store) == proto::Ailment::failed_disk && DDB_KEEPS("DG5"))
       store_.failed_peers.push_back(link.store);
   is_full_ = store->status({.ranges = {RangeId{}}, .keys = {}}).full;
-  for (auto& [range, after] : awaited_) {
+  for (auto& [range, after] : ranges_) {
     const replica::Replica* replica = store->replica(range);
     if (replica == nullptr || is_full_) continue;
-    store_.committed = false;
     // A range that clients write to needs no entry of ours, and a replica that is catching up only has to make progress.
     if (replica->raft().last().index <= after && DDB_KEEPS("DG1")) store->append_noop(range, now);
     after = std::min(after, replica->raft().applied_index());
@@ -71,18 +70,22 @@ void Probe::time_loop(Instant now, Duration computed) {
 }
 
 /// True while there is more to see. An applied entry is committed, and synced on this store (A1).
-bool Probe::watch_store(const replica::Store& store) {
-  std::erase_if(awaited_, [&](const proto::ProbedRange& probed) {
-    const replica::Replica* replica = store.replica(probed.range);
-    return replica == nullptr || replica->raft().applied_index() > probed.after;
-  });
-  if (store_.committed.has_value()) store_.committed = awaited_.empty();
-  // The median of an idle store is stale, and the last sync may be an exception.
+bool Probe::watch_store(replica::Store& store, Instant now) {
+  // The median of an idle store is stale, and the last sync may be an exception: further entries decide.
   const uint64_t last_ms = whole_millis(store.last_sync_time());
   store_.sync_ms = std::min(store.vitals().sync_us / 1000, last_ms);
   store_.stuck_ms = store.vitals().disk_wait_ms;
   store_.ailment = store.vitals().ailment;
-  return !awaited_.empty() || (last_ms >= slow_sync_ms && store_.sync_ms < slow_sync_ms);
+  const bool is_in_doubt = last_ms >= slow_sync_ms && store_.sync_ms < slow_sync_ms;
+  store_.committed.reset();
+  for (const auto& [range, after] : ranges_) {
+    const replica::Replica* replica = store.replica(range);
+    if (replica == nullptr) continue;
+    const LogIndex applied = replica->raft().applied_index();
+    store_.committed = store_.committed.value_or(true) && applied > after;
+    if (is_in_doubt && applied == replica->raft().last().index) store.append_noop(range, now);
+  }
+  return is_in_doubt || !store_.committed.value_or(true);
 }
 
 void Probe::ping_ended(uint64_t ping, bool is_answered, Instant now) {

@@ -1,6 +1,6 @@
 // One self-test of a process: it commits an empty entry, pings its peers, and times its own event loop (DG1).
 //
-// It takes about 0.1 s where all is well and near, and at most `duration_max`.
+// It takes about 0.3 s where all is well and near, and at most `duration_max`.
 #pragma once
 
 #include <cstdint>
@@ -52,11 +52,11 @@ class Probe {
 
   void begin(Instant now, replica::Store* store);
   void time_loop(Instant now, Duration computed);
-  bool watch_store(const replica::Store& store);
+  bool watch_store(replica::Store& store, Instant now);
   void ping_again(Link& link, Instant now);
 
   const Send send_;
-  std::vector<proto::ProbedRange> awaited_;
+  std::vector<proto::ProbedRange> ranges_;
   bool is_full_ = false;  // such a disk takes no writes, and is reported as full (A7)
   std::vector<Link> links_;
   uint64_t last_ping_ = 0;

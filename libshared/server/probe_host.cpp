@@ -115,6 +115,7 @@ void ProbeHost::remember(const Subject& subject, const proto::ProbeReply& reply)
     const keeper::Fault* fault = fault_of_link(lasting_, peer);
     return fault != nullptr && fault->cause == keeper::Cause::cut_link;
   };
+  // Never with more nodes than one probe pings: the others may be within reach.
   reaches_no_node_ = subject.store == nullptr && !subject.peers.empty() && std::ranges::all_of(subject.peers, is_cut);
   probed_at_ = net::Loop::now();
 }

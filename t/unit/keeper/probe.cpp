@@ -125,8 +125,11 @@ TEST_CASE("a probe finds the hung or slow disk of an idle leader or follower, un
 
 TEST_CASE("disks that are all slow are named, and most disks that hang are critical") {
   ProbedNodes nodes;
-  for (auto& member : nodes.members) member.sync_time = 1500ms;
+  for (auto& member : nodes.members) member.sync_time = 700ms;
   CHECK(nodes.said() == "the disk of node 1, node 2, node 3 is slow\n");
+  ProbedNodes slower;
+  for (auto& member : slower.members) member.sync_time = 1500ms;
+  CHECK(slower.said() == "the disk of node 1, node 2, node 3 is slow\n");
   nodes.members[0].disk_stalls = nodes.members[1].disk_stalls = true;
   CHECK(nodes.said().contains("!! range 1 takes no writes\nthe disk of node 1, node 2 hangs\n"));
 }
