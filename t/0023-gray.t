@@ -1,7 +1,7 @@
 #!/bin/sh
 # In the simulator, a cluster serves while machines half work: each cell of t/gray-failures.txt, and random faults that stay for good.
 test_seconds=1800
-test_computes=20
+test_computes=30
 . t/lib/tap.sh
 
 simulate() {
@@ -18,7 +18,13 @@ while read -r cell; do
 done <cells
 
 test_expect_success 'with a healthy and connected majority, each gateway commits on each range' '
-	simulate --liveness --seeds "${DDB_SIM_SEEDS:-$(test_size 12 200)}"
+	simulate --liveness --seconds "$(test_size 5 20)" --seeds "${DDB_SIM_SEEDS:-$(test_size 12 200)}"
+'
+
+test_expect_success 'both modes notice a dropped rule' '
+	simulate --mutate FW1 --liveness --seconds 4 --seeds 30 >out && grep "no commit" out &&
+	simulate --mutate SK4 --cell slow-disk:range-leader --seeds 1 >out && grep latency out &&
+	simulate --mutate CK1 --cell clock-ahead:oracle-leader --seeds 1
 '
 
 test_expect_success 'an unknown cell is refused' '

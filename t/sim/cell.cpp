@@ -110,6 +110,9 @@ class CellRun {
   void inflict() {
     if (const auto kind = GrayFault::parse(cell_.fault)) {
       faults_.push_back({*kind, roles_.at(cell_.role), cell_.peer == "-" ? nullptr : roles_.at(cell_.peer)});
+    } else if (cell_.fault == "bad-nic") {
+      for (Host& peer : cluster_.hosts)
+        if (&peer != roles_.at(cell_.role)) faults_.push_back({GrayFault::lossy, roles_.at(cell_.role), &peer});
     } else if (cell_.fault == "slow-nodes") {
       slow_disks(1500ms, {"range-leader", "range-follower"});
     } else if (cell_.fault == "slow-oracles") {
@@ -142,10 +145,12 @@ class CellRun {
     Duration outage = worst(&Prober::outage, began_);
     for (Prober* prober : late_probers_) outage = std::max(outage, prober->outage(began_ + settling));
     const Duration latency = worst(&Prober::latency, began_ + settling);
-    figures_ = fmt::format("outage {:.1f} s, latency {:.1f} ms (healthy {:.1f}), {} elections, {} forwarded", outage / 1.0s,
-                           latency / 1.0ms, healthy / 1.0ms, cluster_.elections(began_), world_.forwarded);
+    figures_ = fmt::format("outage {} ms, latency {} ms (healthy {} ms), {} elections, {} forwarded", outage / 1ms, latency / 1ms,
+                           healthy / 1ms, cluster_.elections(began_), world_.forwarded);
     require(outage <= outage_allowed(), "service does not return in time");
-    require(!cell_.fault.ends_with("-disk") || latency <= 2 * healthy, "one bad disk more than doubles the latency");
+    const bool is_one_server =
+        cell_.fault.ends_with("-disk") || cell_.fault == "bad-nic" || (cell_.fault == "starved" && cell_.role != "gateway");
+    require(!is_one_server || latency <= 2 * healthy, "one bad server more than doubles the latency");
     require(!faults_.empty() || world_.forwarded == 0, "a healthy cluster forwards requests");
   }
 
@@ -164,12 +169,20 @@ class CellRun {
     }
     for (const auto& fault : inspector_->diagnose())
       found.insert(finding(topic_of(fault.cause), {fault.who.address, fault.peer ? fault.peer->address : ""}));
-    require(found == expected, fmt::format("status names [{}], not [{}]", fmt::join(found, ", "), fmt::join(expected, ", ")));
+    // A few pings can miss one lossy link of many.
+    const bool names_most =
+        cell_.fault == "bad-nic" && 2 * found.size() > expected.size() && std::ranges::includes(expected, found);
+    require(found == expected || names_most,
+            fmt::format("status names [{}], not [{}]", fmt::join(found, ", "), fmt::join(expected, ", ")));
   }
 
   void check_leaders() const {
-    const bool hits_leader = faults_.size() > 1 || cell_.role.ends_with("leader") || cell_.peer.ends_with("leader");
-    require(hits_leader || cluster_.elections(began_) == 0, "a leader without a fault has moved");
+    const bool hits_leader = std::ranges::any_of(faults_, [&](const GrayFault& fault) {
+      const auto is_hit = [&](const char* role) { return fault.host == roles_.at(role) || fault.peer == roles_.at(role); };
+      return is_hit("range-leader") || is_hit("oracle-leader");
+    });
+    require((hits_leader && cell_.fault != "slow-oracles") || cluster_.elections(began_) == 0,
+            "a leader that is no worse than its followers has moved");
     require(cluster_.elections(began_) <= 2 && cluster_.elections(began_ + settling) == 0, "leadership flaps");
   }
 

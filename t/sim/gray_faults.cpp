@@ -15,6 +15,10 @@ constexpr Duration starved_period = 500ms;
 constexpr Duration starved_slice = 25ms;
 constexpr Duration false_date = std::chrono::days{30};
 
+bool are_peers(const Host& a, const Host& b) {
+  return a.process != nullptr && b.process != nullptr && a.process->is_oracle() == b.process->is_oracle();
+}
+
 }  // namespace
 
 Hosts hosts_of(const Processes& processes) {
@@ -49,11 +53,17 @@ void GrayFaults::inflict(const GrayFault& fault, Duration length) {
   const Instant until = world_.now() + length;
   const double share = fault.kind == GrayFault::lossy ? lossy_share : 1;
   Process* const process = fault.host->process;
+  if (fault.kind == GrayFault::cut && are_peers(*fault.host, *fault.peer)) {
+    break_connection(*fault.host, *fault.peer, until);
+    break_connection(*fault.peer, *fault.host, until);
+  } else if (fault.kind == GrayFault::lossy && are_peers(*fault.host, *fault.peer)) {
+    ddb::proto::LinkHealth link{world_.now()};
+    link.connected(world_.now());
+    count_stalls(*fault.host, *fault.peer, until, link);
+    count_stalls(*fault.peer, *fault.host, until, link);
+  }
   switch (fault.kind) {
     case GrayFault::cut:
-      break_connection(*fault.host, *fault.peer, until);
-      break_connection(*fault.peer, *fault.host, until);
-      [[fallthrough]];
     case GrayFault::lossy: degrade(*fault.peer, *fault.host, share, until); [[fallthrough]];
     case GrayFault::one_way: return degrade(*fault.host, *fault.peer, share, until);
     case GrayFault::slow_disk: process->slow_disk(fault.sync); return world_.after(length, [process] { process->slow_disk({}); });
@@ -87,11 +97,20 @@ void GrayFaults::degrade(const Host& from, const Host& to, double share, Instant
 
 /// TCP gives up on the connection, and on each attempt to make it again. A one-way cut stays unnoticed, as behind a proxy.
 void GrayFaults::break_connection(const Host& from, const Host& to, Instant until) {
-  if (from.process == nullptr || to.process == nullptr || from.process->is_oracle() != to.process->is_oracle()) return;
   from.process->feed(2s, [this, &from, &to, until](ddb::replica::Store& core, Instant now) {
     if (world_.now() >= until) return;
     core.unreachable(to.process->store(), now);
     break_connection(from, to, until);
+  });
+}
+
+/// FW3: a store learns from its shell that the connection to a peer keeps stalling.
+void GrayFaults::count_stalls(const Host& from, const Host& to, Instant until, ddb::proto::LinkHealth link) {
+  from.process->feed(250ms, [this, &from, &to, until, link](ddb::replica::Store& core, Instant) mutable {
+    if (world_.now() >= until) return;
+    if (network_.is_stalled(from.process->endpoint(), to.process->endpoint())) link.stalled(world_.now());
+    if (link.is_impaired(world_.now())) core.loses_packets(to.process->store());
+    count_stalls(from, to, until, link);
   });
 }
 

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "misfortune.hpp"
+#include "proto/link_health.hpp"
 
 namespace sim {
 
@@ -50,6 +51,7 @@ class GrayFaults {
  private:
   void degrade(const Host& from, const Host& to, double share, Instant until);
   void break_connection(const Host& from, const Host& to, Instant until);
+  void count_stalls(const Host& from, const Host& to, Instant until, ddb::proto::LinkHealth link);
   void starve(Host& host, Instant until);
   void shift_clock(Host& host, Duration by, Duration length);
 

@@ -63,9 +63,10 @@ class Liveness {
   }
 
   void freeze_faults() {
-    for (uint64_t draws = uint64_t{2} << world_.random().below(5); draws > 0; --draws) {
+    const bool links_only = world_.chance(0.4);  // a sick member leaves few links that may fail
+    for (uint64_t draws = uint64_t{4} << world_.random().below(6); draws > 0; --draws) {
       frozen_.push_back(cluster_.faults.draw());
-      if (!is_service_promised()) frozen_.pop_back();
+      if ((links_only && frozen_.back().peer == nullptr) || !is_service_promised()) frozen_.pop_back();
     }
     for (const GrayFault& fault : frozen_) cluster_.faults.inflict(fault);
   }
@@ -106,7 +107,7 @@ class Liveness {
   std::vector<Quorum> good_quorums(const Group& group) {
     using enum ddb::proto::ReplicaRole;
     auto members = group.descriptor.replicas;
-    std::erase_if(members, [](const auto& member) { return member.role == learner || member.role == removed; });
+    std::erase_if(members, [](const ddb::proto::ReplicaInfo& one) { return one.role == learner || one.role == removed; });
     std::vector<Quorum> good;
     for (size_t subset = 1; subset < size_t{1} << members.size(); ++subset) {
       Quorum quorum;
