@@ -212,7 +212,7 @@ void Replica::closed(ConnectionId connection) { machine_->connection_closed(conn
 
 void Replica::tick() {
   raft_.hesitate(should_make_way());
-  if (led_term_) spare_members();
+  if (led_term_) raft_.spare(laggards().spared());
   if (!quiesced_) {
     if (!switching()) raft_.tick(context_.now());
     follow_role();
@@ -391,6 +391,19 @@ bool Replica::apply_command(const proto::Entry& entry, env::WriteBatch& out) {
   if (!awaited_ && !has_postponed_entry_) return true;
   if (cookie) proposals_.emplace(entry.index, Proposal{entry.term, *cookie});
   return false;
+}
+
+void Replica::list_disk_waiters(DiskWaiters& out, Duration election_timeout) const {
+  constexpr Duration patience = std::chrono::minutes{10};
+  const auto oldest = proposals_.upper_bound(raft_.applicable());
+  const Duration age = oldest != proposals_.end() ? context_.now() - oldest->second.at : patience;
+  std::optional<NodeId> node;
+  if (age < patience && lease_valid() && !context_.any_full()) {
+    node = laggards().awaited_disk();
+    // A lease that outlasts a proposal by an election timeout proves that a majority answers. So it is their disks that lag.
+    if (!node && age > election_timeout) node = laggards().congested_voter();
+  }
+  machine_->list_disk_waiters(out[node.value_or(NodeId{})], node.has_value());
 }
 
 void Replica::postpone_entry() {
@@ -717,7 +730,7 @@ void Replica::truncate(const KeptLog& kept) {
   if (frozen() != nullptr) target = std::min(target, frozen()->index);  // nobody frozen takes a snapshot (M2)
   if (raft_.role() == raft::Role::leader) {
     for (const auto& peer : raft_.progress()) {
-      const bool is_awaited = peer.active && !peer.learner && !is_left_behind(peer.id);
+      const bool is_awaited = peer.active && !peer.learner && !laggards().is_left_behind(peer.id);
       if (kept.slow_followers || (kept.active_voters && is_awaited)) target = std::min(target, peer.match);
     }
   }
@@ -725,7 +738,7 @@ void Replica::truncate(const KeptLog& kept) {
   LogIndex index = raft_.base().index;
   while (index < target && bytes > kept.bytes) bytes -= raft::size_of(raft_.entry(index = index.next()));
   if (index > raft_.base().index) raft_.compact(index);
-  if (led_term_) spare_members();
+  if (led_term_) raft_.spare(laggards().spared());
 }
 
 ptrdiff_t Replica::log_growth() {

@@ -14,6 +14,7 @@
 #include "replica/closed_ts.hpp"
 #include "replica/machine.hpp"
 #include "replica/installer.hpp"
+#include "replica/laggards.hpp"
 #include "replica/membership.hpp"
 #include "replica/rate.hpp"
 #include "replica/record.hpp"
@@ -129,10 +130,7 @@ class Replica final : public MachineHost {
   bool has_postponed_entry() const { return has_postponed_entry_; }
   /// As Machine::list_disk_waiters().
   void list_disk_waiters(DiskWaiters& out, Duration election_timeout) const;
-  /// SK10: the store of that other member is slow, and those that are not make a quorum.
-  bool is_left_behind(ReplicaId member) const;
-  /// OV11: the node of another voter whose flushes lag, and which is not left behind; zero: there is none.
-  NodeId congested_voter() const;
+  Laggards laggards() const { return {*this, context_}; }
   void bow_out();  // before it is no more (C3): whoever waits for it is told
   /// SK4, A7: whether another member is fitter to lead. Then make_way() asks it to, once it is near.
   bool should_make_way() const;
@@ -271,7 +269,7 @@ class Replica final : public MachineHost {
   void cleared(const env::KeySpan& span) override { context_.cleared(span); }
   bool config_settled() const override;
   std::vector<Follower> followers() const override;
-  bool has_congested_voter() const override { return static_cast<bool>(congested_voter()); }
+  bool has_congested_voter() const override { return static_cast<bool>(laggards().congested_voter()); }
   Result<LogIndex> propose_members(const proto::RangeDescriptor& next) override;
   void transfer_away() override;
   bool has_trace(RangeId range) const override { return context_.has_trace(range); }
@@ -331,9 +329,6 @@ class Replica final : public MachineHost {
   bool holds_freeze() const;
   void apply_config(const proto::Entry& entry, env::WriteBatch& out);
   void release_removed();
-  std::vector<ReplicaId> members_without_room() const;
-  void spare_members();
-  std::optional<NodeId> awaited_disk(Duration election_timeout) const;
   Membership membership() const;
   void note_proposal(LogIndex index, uint64_t cookie);
   std::optional<uint64_t> own_cookie(const proto::Entry& entry);

@@ -94,6 +94,8 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void oracle_answer(uint64_t token, Result<proto::OracleReply> reply, Instant now);
   void batch_synced(BatchNumber batch, Instant now);
   void unreachable(StoreId peer, Instant now);
+  /// SK6: the link to `peer` keeps losing packets. To be repeated with each heartbeat while that lasts.
+  void loses_packets(StoreId peer) { health_.loses_packets(peer); }
   void snapshot_made(uint64_t id, Result<env::SnapshotMade> made, Instant now);
   void snapshot_sealed(uint64_t id, Result<void> done, Instant now);
   void scanned(uint64_t id, Result<RowSum> sum, Instant now);

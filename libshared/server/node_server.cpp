@@ -411,6 +411,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
       loop_, std::move(store_), options_.directory, options,
       [data](replica::MachineHost& machine_host) { return std::make_unique<range::DataMachine>(machine_host, data); },
       {.send = [this](proto::PeerBatch batch) { peers_->send(std::move(batch)); },
+       .is_lossy = [this](StoreId peer) { return peers_->is_lossy(peer); },
        .reply = [this](replica::StoreReply reply) { incoming_->reply(std::move(reply)); },
        .oracle = [this](replica::OracleCall call) { ask(std::move(call)); },
        .orphans = [this](std::vector<proto::Locked> orphans) { clear_away(std::move(orphans)); },
@@ -425,7 +426,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   replica::FlowControl flow{options.memory.follower_lag_bytes(), lags};
   large_writes_ = make_throttle(options.memory.large_writes(), [this, flow](RangeId range) mutable {
     const replica::Replica* replica = host_->core().replica(range);
-    const NodeId congested = replica != nullptr ? replica->congested_voter() : NodeId{};
+    const NodeId congested = replica != nullptr ? replica->laggards().congested_voter() : NodeId{};
     return congested ? congested : flow.awaited_node(range, net::Loop::now());
   });
   cut_sampler_ = std::make_unique<CutSampler>(

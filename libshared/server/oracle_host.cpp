@@ -178,6 +178,7 @@ Result<void> OracleHost::start_store() {
         return machine;
       },
       {.send = [this](proto::PeerBatch batch) { peers_->send(std::move(batch)); },
+       .is_lossy = [this](StoreId peer) { return peers_->is_lossy(peer); },
        .reply = [this](replica::StoreReply reply) { incoming_->reply(std::move(reply)); },
        .oracle = [](replica::OracleCall) {},
        .warning = told.warning,

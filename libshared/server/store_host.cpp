@@ -255,7 +255,10 @@ void StoreHost::turn() {
   auto out = core_->take();
   if (out.failed) return events_.failed(*out.failed);
   note_needs(now);
-  for (auto& batch : out.messages) events_.send(std::move(batch));
+  for (auto& batch : out.messages) {
+    if (batch.vitals && events_.is_lossy && events_.is_lossy(batch.to)) core_->loses_packets(batch.to);
+    events_.send(std::move(batch));
+  }
   write_next();
   // Before the replies: the next commits wait for this, and each client that wakes may take the processor.
   for (auto& call : out.oracle_calls) events_.oracle(std::move(call));

@@ -40,6 +40,7 @@ struct StoreHostOptions {
 /// What the host does with the core's outputs; called on the loop's thread.
 struct StoreHostEvents {
   std::function<void(proto::PeerBatch)> send;
+  std::function<bool(StoreId)> is_lossy{};  // the link to that store (SK6); may be empty
   std::function<void(replica::StoreReply)> reply;
   std::function<void(replica::OracleCall)> oracle;
   std::function<void(std::vector<proto::Locked>)> orphans = {};  // see replica::StoreOutputs
