@@ -41,7 +41,8 @@ void Peers::send(proto::PeerBatch batch) {
 }
 
 bool Peers::has(const net::Address& address, StoreId store) const {
-  return std::ranges::any_of(peers_, [&](const auto& one) { return one.second.address == address && (!store || one.first == store); });
+  return std::ranges::any_of(peers_,
+                             [&](const auto& one) { return one.second.address == address && (!store || one.first == store); });
 }
 
 bool Peers::is_lossy(StoreId store) const {

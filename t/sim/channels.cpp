@@ -42,7 +42,7 @@ Channels::Sent Channels::send(Endpoint server, ddb::proto::ClientRequest request
 void Channels::await(uint64_t request, Duration timeout, std::function<void()> expired) {
   later(timeout, [this, request, expired = std::move(expired)] {
     const auto extended = extended_.extract(request);
-    extended && extended.mapped() > world_.now() ? await(request, extended.mapped() - world_.now(), expired) : expired();
+    extended&& extended.mapped() > world_.now() ? await(request, extended.mapped() - world_.now(), expired) : expired();
   });
 }
 
