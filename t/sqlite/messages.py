@@ -82,9 +82,9 @@ class Messages(unittest.TestCase):
             INSERT INTO card SELECT id, id % 4, -id, id / 2, 'card ' || id FROM large WHERE id <= 100"""
         )
 
-    def assert_costs(self, most: int, count: Callable[[], int]) -> None:
+    def assert_costs(self, most: int, count: Callable[[], int], tries: int = TRIES) -> None:
         counts = [count()]
-        while counts[-1] > most and len(counts) < TRIES:
+        while counts[-1] > most and len(counts) < tries:
             counts.append(count())
         self.assertIn(counts[-1], range(1, most + 1), counts)
 
@@ -165,7 +165,8 @@ class Messages(unittest.TestCase):
 
         for _ in range(20):
             chain()
-        self.assert_costs(2, chain)
+        # A copy is due after 16 runs. It is dropped if its changes come late, as on a busy machine, and is then due after 16 more.
+        self.assert_costs(2, chain, tries=20 * TRIES)
 
     def test_copies_answer_as_a_file_does(self) -> None:
         """TC1, TC3. One connection changes rows and indexes, while another reads the present and a third an older snapshot."""
