@@ -91,6 +91,12 @@ test_expect_success 'of three oracles, one moves no time; two do, but a third cl
 	test_expect_code 75 in_days 200 ddb-route expire && has_rows 53 && continues 0
 '
 
+test_expect_success 'automatic backups go on meanwhile, and remove none' '
+	ls kept >files && test_start auto ddb-backup auto --every 500ms --full-every 2s --keep 0 kept &&
+	test_within 90 grep "nothing is deleted by age" auto.err && test_expect_code 143 test_stop auto TERM &&
+	ls kept | comm -23 files - | test_cmp /dev/null -
+'
+
 test_expect_success 'a database in one process believes its only clock' '
 	cluster_down && sql "$table; $(add_rows 2 0); $(add_rows 1 70)" --data alone && in_days 30 ddb-route expire --data alone &&
 	test "$(sql "SELECT count(*) FROM visit" --data alone)" = 2
