@@ -214,7 +214,8 @@ TEST_CASE("slow commits keep nobody waiting for timestamps once they are measure
     for (Duration time{}; time < 100s; time += 100ms) {
       group.pass(100ms);
       group.tick();
-      if (!group.host().proposals.empty() && (under_way += 100ms) >= commit_time) {
+      if (!group.host().proposals.empty()) under_way += 100ms;
+      if (under_way >= commit_time) {
         group.commit(1);
         under_way = {};
       }
