@@ -87,6 +87,7 @@ class Ddb(System):
         with contextlib.closing(psycopg2.connect(self.endpoints[0])) as connection:
             connection.autocommit = True
             connection.cursor().execute("CREATE TABLE kv (k int PRIMARY KEY, v int)")
+            connection.cursor().execute("SELECT * FROM kv")  # waits for the first election
 
     def find_leaders(self) -> None:
         def rows(*command: str) -> list[dict[str, str]]:
