@@ -94,6 +94,19 @@ TEST_CASE("M2, D1: the right half becomes part of the left, on every store, and 
   group.check_states_agree();
 }
 
+TEST_CASE("T6: tentative versions of the right half can still be aborted after a merge") {
+  MergeGroup group;
+  const Timestamp ts = group.next_timestamp();
+  proto::PrepareRequest large{{ts, ts}, "z", ts, {{env::WriteKind::put, "m", "never"}}, {}, proto::RecordKind::none, {}};
+  large.large = true;
+  for (size_t i = 0; i < group[0].data.tentative.keys_min; ++i) large.writes.push_back({env::WriteKind::put, "n" + std::to_string(10'000 + i), ""});
+  REQUIRE(group.ask<proto::PrepareReply>(group.leader_of(right), right, large).tentative);
+  group.merge();
+  group.wait_until_whole();
+  group.ask<proto::Done>(group.leader_of(left), left, proto::ResolveRequest{large.attempt, std::nullopt, {"m"}});
+  CHECK(group.get(left, "m") == "m");
+}
+
 TEST_CASE("M1: a frozen range serves nobody; who was on his way is sent on, and told of the left half once that has the keys") {
   MergeGroup group;
   Node& leader = group.leader_of(right);

@@ -1,6 +1,7 @@
 // Entries that wait for the next batch of their store (B5).
 #include <doctest/doctest.h>
 
+#include "replica/sealed.hpp"
 #include "unit/replica/store_group.hpp"
 
 using namespace ddb;
@@ -42,4 +43,25 @@ TEST_CASE("B5: a deferred entry shares the next batch of a busy store") {
     propose(deferring, "defer");
   }
   CHECK(is_applied());
+}
+
+TEST_CASE("W6: a flush carries no hard state that the log has yet to sync") {
+  replica::test::StoreGroup group;
+  group.run(std::chrono::seconds{7});
+  const size_t leader = group.leader().value(), stalled = (leader + 1) % 3, successor = (leader + 2) % 3;
+  const Term synced = group.replica(stalled).term();
+  auto& member = group.members[stalled];
+  member.disk_stalls = true;
+  group.request(leader, 1);
+  group.run(std::chrono::milliseconds{150});
+  group.members[leader].store->request({replica::ConnectionId{1}, 2}, RangeId{1}, "lead " + std::to_string(successor + 1),
+                                       group.now);
+  group.run(std::chrono::milliseconds{500});
+  REQUIRE(group.replica(stalled).term() > synced);
+
+  env::WriteBatch records;
+  (void)member.store->checkpoint(records);
+  member.live.apply(records);
+  const Bytes key = replica::record_key(RangeId{1});
+  CHECK(replica::open_record<replica::ReplicaRecord>(key, member.live.get(env::Table::range, key).value())->hard.term == synced);
 }
