@@ -10,6 +10,7 @@
 #include "codec/archive.hpp"
 #include "codec/group_key.hpp"
 #include "env/span.hpp"
+#include "proto/replicas.hpp"
 #include "raft/log.hpp"
 #include "replica/check_request.hpp"
 #include "replica/flow_control.hpp"
@@ -374,6 +375,8 @@ void Store::deliver(StoreId from, const proto::PeerMessage& message) {
   if (options_.has_oracle && removals_.turns_away(*replica, from, message)) return;
   if (is_of_leader(message.body)) replica->note_leader(turn_.now);
   replica->heard(message.from, from);
+  // SK11: a store that no descriptor here lists gets no heartbeats, and would go by our old vitals for good.
+  if (proto::find_replica(replica->descriptor(), from) == nullptr && DDB_KEEPS("SK11.vitals")) has_new_vitals_ = true;
   if (replica->quiesced() && !quiescence_.lets_in(*replica, from, message)) return;
   step(*replica, message);
   replicas_.touch(message.range);

@@ -307,3 +307,16 @@ TEST_CASE("SK8: a transfer under load succeeds on slow disks") {
   CHECK(ward.leader() == ward.second);
   CHECK(ward.elections() == 1);
 }
+
+TEST_CASE("SK11: a store tells its vitals to a leader that gets none of its heartbeats") {
+  Ward ward;
+  Store& store = *ward.members[0].store;
+  const StoreId stranger{999};
+  const proto::PeerMessage message{RangeId{9}, ReplicaId{1}, ReplicaId{2}, {}, proto::Rest{Term{6}, {}}};
+  store.peer({1, stranger, store.status().store, Incarnation{1}, {message}}, ward.now);
+  store.settle(ward.now);
+  const auto answers = store.take().messages;
+  const auto answer = std::ranges::find(answers, stranger, &proto::PeerBatch::to);
+  REQUIRE(answer != answers.end());
+  CHECK(answer->vitals.has_value());
+}
