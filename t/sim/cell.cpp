@@ -183,7 +183,9 @@ class CellRun {
     });
     require((hits_leader && cell_.fault != "slow-oracles") || cluster_.elections(began_) == 0,
             "a leader that is no worse than its followers has moved");
-    require(cluster_.elections(began_) <= 2 && cluster_.elections(began_ + settling) == 0, "leadership flaps");
+    // Until a bad network card is recognized, its store can win an election back.
+    const Instant judged = began_ + (cell_.fault == "bad-nic" ? 10s : 0s);
+    require(cluster_.elections(judged) <= 2 && cluster_.elections(began_ + settling) == 0, "leadership flaps");
   }
 
   void check_time() const {
