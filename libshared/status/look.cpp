@@ -393,9 +393,9 @@ keeper::ClusterHealth look_closely(const std::vector<net::Address>& oracles, con
   const bool may_be_electing = std::ranges::any_of(keeper::diagnose(first, limits), [](const keeper::Problem& problem) {
     return problem.topic == "leader" || problem.topic == "quorum";
   });
-  const bool may_pass =
+  const bool may_end_soon =
       !first.idle_migrations.empty() || std::ranges::any_of(first.faults, keeper::may_be_transient, &keeper::Fault::cause);
-  if (!may_be_electing && !may_pass) return first;
+  if (!may_be_electing && !may_end_soon) return first;
   std::this_thread::sleep_for(may_be_electing ? election_patience : stall_patience);
   keeper::ClusterHealth second = Looker{oracles}.run(Depth::probes).health;
   second.faults = keeper::lasting_faults(first.faults, std::move(second.faults));

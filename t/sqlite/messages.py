@@ -165,7 +165,7 @@ class Messages(unittest.TestCase):
 
         for _ in range(20):
             chain()
-        # A copy is due after 16 runs. It is dropped if its changes come late, as on a busy machine, and is then due after 16 more.
+        # A copy is due after 16 runs. On a busy machine, late changes drop it for 16 more.
         self.assert_costs(2, chain, tries=20 * TRIES)
 
     def test_copies_answer_as_a_file_does(self) -> None:
