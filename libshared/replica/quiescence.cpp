@@ -205,7 +205,8 @@ void Quiescence::wake_those_without(StoreId peer) {
 /// Q1. One that is behind says so, lest its timer runs out.
 void Quiescence::told_to_rest(Replica& replica, ReplicaId leader, const proto::Rest& rest) {
   // SK13: only a leader that the descriptor lists gets the heartbeat which says that this store has recovered.
-  if (rest.is_left_behind && proto::lists(replica.descriptor(), leader) && replica.leader() == leader && replica.term() == rest.term) {
+  if (rest.is_left_behind && proto::lists(replica.descriptor(), leader) && replica.leader() == leader &&
+      replica.term() == rest.term) {
     sleep(replica);
     return rounds_.forget(replica.range());  // F12: nothing is closed for a replica that lacks entries
   }
