@@ -81,4 +81,8 @@ test_expect_success 'metrics and /readyz know the authority' '
 	test_within 30 eval "page readyz | grep \"has expired (the authority\""
 '
 
+test_expect_success 'upkeep logs each renewal, also while it keeps making connections' '
+	! test_stop oracle KILL && servers=auto && for _ in 1 2 3; do after ddb-keys -d keys renew m || return; done
+'
+
 test_done

@@ -19,7 +19,9 @@ void tell_key_concern(Log& log) {
 }
 
 KeyWatch::KeyWatch(net::Loop& loop, Log& log) : log_{log}, timer_{loop} {
-  if (net::Keys::in_use()) poll_later();
+  if (!net::Keys::in_use()) return;
+  net::Keys::in_use()->stop_refreshing();
+  poll_later();
 }
 
 void KeyWatch::poll_later() {

@@ -75,7 +75,7 @@ bool Keys::has_changed() const {
 void Keys::refresh(Instant now) {
   Instant last = refreshed_;
   if (now - last < refresh_interval || !refreshed_.compare_exchange_strong(last, now)) return;
-  if (!current().server && has_changed()) (void)reload();
+  if (is_refreshing_ && !current().server && has_changed()) (void)reload();
 }
 
 Result<void> Keys::check_valid() const {

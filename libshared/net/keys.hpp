@@ -43,6 +43,8 @@ class Keys {
   /// Reloads the keys of a client that is about to connect, if the files have changed. It looks at most once a second (SE2).
   /// Any thread may call it.
   void refresh(Instant now);
+  /// Turns refresh() off, for a caller that reloads the keys itself and must see each change.
+  void stop_refreshing() { is_refreshing_ = false; }
 
   const std::string& place() const { return place_; }
   bool loaded() const { return current().context != nullptr; }
@@ -83,6 +85,7 @@ class Keys {
 
   std::string place_;
   std::atomic<Instant> refreshed_{};
+  std::atomic<bool> is_refreshing_{true};
   const std::shared_ptr<Revocations> revocations_ = std::make_shared<Revocations>();
   mutable std::mutex mutex_;  // guards the next two
   KeysInUse in_use_;
