@@ -51,8 +51,10 @@ Result<DiskSpace::Report> DiskSpace::maintain(uint64_t unflushed) {
   if (*disk < 3 * reserve + unflushed) {
     if (auto trimmed = log_.drop_extra_spares(); !trimmed) return std::unexpected(trimmed.error());
   }
+  // Giving back walks all free pages, so a large store gathers more of them first, unless it needs the space.
+  const uint64_t worth = std::max(worth_giving_bytes, *disk < 3 * reserve ? 0 : pages->used / 1024);
   // From 90 percent on, people are warned.
-  const bool gives_back = *disk < std::max(3 * reserve, size_of_disk(directory_) / 10) && pages->reusable >= worth_giving_bytes;
+  const bool gives_back = *disk < std::max(3 * reserve, size_of_disk(directory_) / 10) && pages->reusable >= worth;
   if (gives_back) {
     if (auto given = pages_.give_back(); !given) return std::unexpected(given.error());
   }

@@ -146,9 +146,11 @@ class DiskEngine final : public Engine, private env::State {
  private:
   // env::State
   std::optional<BytesView> get(env::Table table, BytesView key) override {
+    reads_ += table == env::Table::data ? 1 : 0;
     return runs_of(table) != nullptr ? run_state_->get(memtables(), key) : view().get(table, key);
   }
   std::unique_ptr<env::Cursor> cursor(env::Table table, BytesView end) override {
+    reads_ += table == env::Table::data ? 1 : 0;
     return runs_of(table) != nullptr ? run_state_->cursor(memtables(), end) : view().cursor(table, end);
   }
   void apply(const env::WriteBatch& batch) override;
@@ -161,6 +163,7 @@ class DiskEngine final : public Engine, private env::State {
   std::array<const Memtable*, 2> memtables() const { return {current_.get(), flushing_.get()}; }
   RunView* runs_of(env::Table table) const { return run_state_ && table == env::Table::data ? &run_state_->view() : nullptr; }
   bool needs_deletion(env::Table table, BytesView key);
+  bool wants_runs() const;
   void fatal(const Error& error) const;
   Result<void> edit_record(const std::function<void(StoreRecord&)>& edit);
   void write_to_state();
@@ -186,7 +189,7 @@ class DiskEngine final : public Engine, private env::State {
   RunStore run_store_{context_, options_.runs.sizes, identity_.incarnation};
   RunMerger merger_{run_store_};
   std::atomic<bool> allows_runs_ = false;
-  std::atomic<bool> has_outgrown_tree_ = false;  // as of the last maintain()
+  std::atomic<uint64_t> state_bytes_ = 0;        // as of the last maintain()
   std::atomic<bool> is_short_of_space_ = false;  // as of the last maintain()
   std::atomic<bool> uses_runs_ = false;          // from the first flush that may have published some, for ever
 
@@ -198,6 +201,8 @@ class DiskEngine final : public Engine, private env::State {
   std::shared_ptr<Memtable> flushing_;
   bool sliced_ = false;         // the flush under way is
   uint64_t commits_seen_ = 0;
+  uint64_t reads_ = 0;  // of table `data`, since the last flush
+  TreeWaste waste_;
 };
 
 void DiskEngine::fatal(const Error& error) const {
@@ -309,11 +314,19 @@ size_t DiskEngine::flushable_bytes() const {
   return run_state_ && DDB_KEEPS("LS13") ? std::max(current_->live_bytes(), current_->bytes() / 2) : current_->bytes();
 }
 
+/// LS10, LS15. The conversion writes the state once, so it begins when the tree has wasted as much.
+bool DiskEngine::wants_runs() const {
+  if (options_.runs.from_bytes == 0) return true;
+  const uint64_t bytes = state_bytes_;
+  const bool would_pay = bytes > options_.runs.scattered_from_bytes && waste_.bytes() > bytes && DDB_KEEPS("LS15");
+  return (bytes > options_.runs.from_bytes || would_pay) && !is_short_of_space_;
+}
+
 std::shared_ptr<Flush> DiskEngine::cut(FlushPoint point) {
   DDB_ASSERT(flushing_ == nullptr);
   flushing_ = std::exchange(current_, std::make_shared<Memtable>());
   unflushed_ = 0;
-  if ((allows_runs_ || !DDB_KEEPS("LS10")) && (has_outgrown_tree_ || options_.runs.from_bytes == 0)) uses_runs_ = true;
+  if ((allows_runs_ || !DDB_KEEPS("LS10")) && wants_runs()) uses_runs_ = true;
   const FlushJob::Slice slice{options_.slice_ops, options_.slice_pages};
   std::shared_ptr<Flush> job;
   if (uses_runs_ && (!flushing_->table(env::Table::data).empty() || !flushing_->erased_spans().empty()))
@@ -327,6 +340,7 @@ std::shared_ptr<Flush> DiskEngine::cut(FlushPoint point) {
 void DiskEngine::finish(Flush& flush) {
   DDB_ASSERT(flushing_ != nullptr);
   DDB_ASSERT(flush.done());
+  waste_.add(flush.tree_writes(), std::exchange(reads_, 0));
   commits_seen_ = commits_.load(std::memory_order_acquire);
   renew_reader();  // before the memtable goes (A3)
   flushing_.reset();
@@ -384,7 +398,7 @@ Result<SpaceState> DiskEngine::maintain() {
   const auto report = space_->maintain(unflushed_);
   if (!report) return std::unexpected(report.error());
   is_short_of_space_ = report->state != SpaceState::ample;
-  has_outgrown_tree_ = report->used > options_.runs.from_bytes && !is_short_of_space_;
+  state_bytes_ = report->used;
   if (report->wants_commit) {
     const auto done = edit_record([](StoreRecord&) {});
     if (!done && done.error().code != Code::store_full) return std::unexpected(done.error());

@@ -32,6 +32,7 @@
 #include "base/result.hpp"
 #include "env/fs.hpp"
 #include "env/state.hpp"
+#include "lmdb/tree_waste.hpp"
 #include "proto/log.hpp"
 #include "proto/wire.hpp"
 #include "runs/layer_figures.hpp"
@@ -60,6 +61,7 @@ constexpr uint32_t level_of_runs = 8;
 /// When and how table `data` is kept in runs (../runs/README.md).
 struct RunOptions {
   uint64_t from_bytes = UINT64_MAX;  // runs begin when the state is larger; zero: at once, even on a full disk
+  uint64_t scattered_from_bytes = UINT64_MAX;  // or larger than this, if scattered rows make them pay (LS15)
   size_t cache_bytes = 32 << 20;     // of decoded blocks, indexes and filters
   runs::Sizes sizes{};
 };
@@ -144,6 +146,8 @@ class Flush {
   virtual bool done() const = 0;
   /// Whether LMDB may show a part of it (A2). The core asks this before the first step.
   virtual bool sliced() const = 0;
+  /// Once it is done.
+  virtual TreeWrites tree_writes() const { return {}; }
 };
 
 /// The state as of the last finished flush, for one reader (I1): no overlay, its own LMDB transaction.

@@ -123,8 +123,8 @@ Result<void> Environment::open_tables() {
   return pages_->committed(true);
 }
 
-Result<WriteTxn> WriteTxn::begin(const Environment& env) {
-  if (auto sound = env.pages().check_free(); !sound) return std::unexpected(sound.error());
+Result<WriteTxn> WriteTxn::begin(const Environment& env, WriteSize size) {
+  if (auto sound = env.pages().check_free(size); !sound) return std::unexpected(sound.error());
   MDB_txn* raw = nullptr;
   if (const int rc = mdb_txn_begin(env.handle(), nullptr, 0, &raw); rc != 0) return lmdb_error("write", rc);
   WriteTxn txn{env, raw};

@@ -79,7 +79,7 @@ enum class Durability { now, late };
 /// checksum before.
 class WriteTxn {
  public:
-  static Result<WriteTxn> begin(const Environment& env);
+  static Result<WriteTxn> begin(const Environment& env, WriteSize size = WriteSize::any);
   WriteTxn(WriteTxn&& other) noexcept : env_{other.env_}, txn_{std::exchange(other.txn_, nullptr)}, wrote_{other.wrote_}, before_{std::move(other.before_)}, cursors_{other.cursors_}, leaf_{other.leaf_}, leaves_{other.leaves_}, bytes_{other.bytes_} {}
   WriteTxn& operator=(WriteTxn&&) = delete;
   ~WriteTxn() { if (txn_ != nullptr) mdb_txn_abort(txn_); }

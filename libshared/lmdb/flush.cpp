@@ -17,13 +17,15 @@ constexpr uint64_t pages_in_transit = 6000;
 constexpr size_t tight_slice_pages = 64;
 constexpr uint64_t tight_pages_in_transit = 8 * tight_slice_pages;
 
+size_t bytes_of(const Memtable::Entry& entry) { return entry.key().size() + (entry.erased() ? 0 : entry.value().size()); }
+
 /// About.
 uint64_t image_bytes_of(const Memtable& memtable) {
   constexpr uint64_t around_each = 6;
   uint64_t bytes = 0;
   for (int i = 0; i < env::table_count; ++i) {
     for (const Memtable::Entry& entry : memtable.table(static_cast<env::Table>(i)))
-      bytes += around_each + entry.key().size() + (entry.erased() ? 0 : entry.value().size());
+      bytes += around_each + bytes_of(entry);
   }
   return bytes;
 }
@@ -173,7 +175,9 @@ Result<void> FlushJob::write_table(WriteTxn& txn, size_t& ops) {
   for (; place_.at != end && !is_full(txn, ops); ++place_.at, ++ops) {
     auto done = write(writer, *place_.at);
     if (!done) return done;
+    if (table == env::Table::data) tree_writes_.row_bytes += bytes_of(*place_.at);
   }
+  if (table == env::Table::data) tree_writes_.leaf_bytes += writer.leaves_with_new_rows() * context_.env.pages().page_bytes();
   if (place_.at == end) place_ = start_of(place_.table + 1);
   return writer.finish();
 }

@@ -62,6 +62,7 @@ class FlushJob final : public Flush {
   bool has_begun() const override { return has_begun_; }
   bool done() const override { return done_; }
   bool sliced() const override { return sliced_; }
+  TreeWrites tree_writes() const override { return tree_writes_; }
 
  private:
   /// The next operation. Range records come last: they move the applied indexes.
@@ -91,6 +92,7 @@ class FlushJob final : public Flush {
   bool sliced_;
   std::optional<uint64_t> image_;  // once it is durable: its size
   Place place_;
+  TreeWrites tree_writes_;
   wal::Position position_;  // that the last slice wrote
   bool is_planned_ = false;
   bool is_tight_ = false;  // space is, so slices are small

@@ -34,19 +34,17 @@ Result<FreePages::Usage> FreePages::usage() const {
   const Head head = env_.pages().newest_head();
   const uint64_t page_bytes = env_.pages().page_bytes();
   Usage usage;
-  uint64_t free = 0;
+  uint64_t used = 2 + head.free.pages + head.tables.pages;  // the file begins with two heads
+  for (size_t table = 0; table < table_names.size(); ++table) used += txn->tree(table).pages;
   PageCursor cursor = txn->free_pages();  // by the transaction that freed them; each value starts with their number
-  for (bool on = cursor.first(); on; on = cursor.next()) {
-    const auto pages = load<uint64_t>(cursor.value(), 0);
-    free += pages;
-    if (load<uint64_t>(cursor.key(), 0) == head.transaction) usage.newest = pages * page_bytes;
-  }
+  if (cursor.last() && load<uint64_t>(cursor.key(), 0) == head.transaction)
+    usage.newest = load<uint64_t>(cursor.value(), 0) * page_bytes;
   if (cursor.damaged() != 0) return damaged_page(cursor.damaged());
   struct stat file{};
   if (::stat(path_.c_str(), &file) != 0) return lmdb_error("examine", errno);
   MDB_envinfo info{};
   mdb_env_info(env_.handle(), &info);
-  usage.used = (head.pages - std::min(free, head.pages)) * page_bytes;
+  usage.used = used * page_bytes;
   const uint64_t on_disk =
       std::min(static_cast<uint64_t>(file.st_blocks) * stat_block_bytes, static_cast<uint64_t>(file.st_size));
   usage.reusable = on_disk - std::min(on_disk, usage.used);

@@ -4,6 +4,7 @@
 
 #include "base/below.hpp"
 #include "lmdb/long_rows.hpp"
+#include "runs/entry.hpp"
 
 namespace ddb::lmdb {
 
@@ -30,6 +31,7 @@ Result<void> OrderedWriter::write(BytesView key, std::optional<BytesView> value)
   const PageCursor& old = txn_.old_place(table_);
   run_end_ = old.valid() ? old.key() : BytesView{};
   run_ = run_end_ == key ? 0 : 1;
+  if (runs::stem_of(run_end_) != runs::stem_of(key) && std::exchange(counted_leaf_, old.leaf()) != old.leaf()) ++leaves_;
   return {};
 }
 

@@ -24,6 +24,8 @@ class OrderedWriter {
   Result<void> write(BytesView key, std::optional<BytesView> value);
   /// Before the commit.
   Result<void> finish();
+  /// Of table `data`: the old leaves that have got a row without an older version, about. Long keys do not count.
+  size_t leaves_with_new_rows() const { return leaves_; }
 
  private:
   using Rows = std::vector<std::pair<BytesView, BytesView>>;
@@ -40,6 +42,8 @@ class OrderedWriter {
   Rows held_;
   size_t room_ = 0;        // bytes that the run's last page has left behind these, at least; a wrong figure only wastes space
   size_t last_bytes_ = 0;  // of the run's last row in a page
+  size_t leaves_ = 0;
+  const char* counted_leaf_ = nullptr;
 };
 
 }  // namespace ddb::lmdb

@@ -59,10 +59,12 @@ struct Tree {
   uint16_t depth = 0;
   uint64_t rows = 0;
   uint64_t root = no_page;
+  uint64_t pages = 0;  // branches, leaves and those of long values
 };
 
 inline Tree read_tree(BytesView bytes) {
-  return {load<uint16_t>(bytes, 6), load<uint64_t>(bytes, 32), load<uint64_t>(bytes, 40)};
+  const uint64_t pages = load<uint64_t>(bytes, 8) + load<uint64_t>(bytes, 16) + load<uint64_t>(bytes, 24);
+  return {load<uint16_t>(bytes, 6), load<uint64_t>(bytes, 32), load<uint64_t>(bytes, 40), pages};
 }
 
 /// Page numbers under one transaction of the list of free pages: how many, then which.

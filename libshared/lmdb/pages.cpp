@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "base/rule.hpp"
 #include "lmdb/environment.hpp"
 #include "lmdb/page_cursor.hpp"
 #include "lmdb/residency.hpp"
@@ -24,6 +25,17 @@ constexpr BytesView signature_key = "sums";  // among the names of tables: the n
 constexpr uint64_t room_step = 16 << 10;     // pages, in the file of sums
 constexpr uint64_t freed_max = 4096;         // pages that wait for the sums to be synced before they are used anew
 constexpr uint64_t few_pages = 4;            // of a long value: not worth asking whether they are in memory
+
+/// How many values of `length` pages fit into one entry of the list of free pages, whose numbers descend.
+uint64_t count_extents(BytesView entry, uint64_t length) {
+  uint64_t extents = 0, streak = 0, last = 0;
+  each_free(entry, [&](uint64_t number) {
+    streak = number + 1 == last && streak < length ? streak + 1 : 1;
+    extents += streak == length ? 1 : 0;
+    last = number;
+  });
+  return extents;
+}
 
 }  // namespace
 
@@ -228,11 +240,22 @@ Result<void> Pages::committed(bool lasts) {
   return lasts || freed_ >= freed_max ? sync() : Result<void>{};
 }
 
-Result<void> Pages::check_free() const {
-  if (amid_) return {};
+/// A13: LMDB reads the list from its start until it has enough neighbouring pages for a value, and adds to its end.
+Result<uint64_t> Pages::check_free(WriteSize size) const {
+  constexpr uint64_t piece_bytes = 256 << 10;  // the longest value of a step
+  constexpr uint64_t pieces_max = 256;         // a usual step writes 16
+  if (amid_) return 0;
+  const uint64_t piece_pages = piece_bytes / page_bytes_;
+  uint64_t listed = 0, pieces = 0;
   PageCursor cursor{*this, newest_head().free};
-  for (bool on = cursor.first(); on;) on = cursor.next();
-  return cursor.damaged() == 0 ? Result<void>{} : damaged_page(cursor.damaged());
+  bool on = cursor.first();
+  for (; on && pieces < pieces_max; on = cursor.next()) {
+    listed += load<uint64_t>(cursor.value(), 0);
+    if (size == WriteSize::step && DDB_KEEPS("A13")) pieces += count_extents(cursor.value(), piece_pages);
+  }
+  if (on && cursor.check_neighbours()) cursor.last();
+  if (cursor.damaged() != 0) return damaged_page(cursor.damaged());
+  return listed;
 }
 
 /// What the last transaction let go is listed last, under its number.

@@ -30,6 +30,9 @@ struct Head {
   Tree tables;
 };
 
+/// `step`: it writes at most one run and a few thousand other pages, and frees little.
+enum class WriteSize : uint8_t { any, step };
+
 /// Any thread reads what its own snapshot pins; committed() belongs to who writes.
 class Pages {
  public:
@@ -61,7 +64,8 @@ class Pages {
   }
 
   /// Before a transaction that writes: LMDB takes its new pages from the list of free ones. Once for those of one flush.
-  Result<void> check_free() const;
+  /// Returns the number of free pages whose entries it has verified.
+  Result<uint64_t> check_free(WriteSize size) const;
   /// The last write of each transaction: it says who wrote.
   static int sign(MDB_txn* txn);
   /// After each transaction that wrote. `lasts`: it is synced.

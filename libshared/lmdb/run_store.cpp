@@ -74,7 +74,7 @@ Result<void> RunStore::commit(const std::function<Result<void>(WriteTxn&)>& writ
 
 Result<void> RunStore::try_commit(const std::function<Result<void>(WriteTxn&)>& write) {
   const FlushContext& to = context();
-  auto txn = WriteTxn::begin(to.env);
+  auto txn = WriteTxn::begin(to.env, WriteSize::step);
   if (!txn) return std::unexpected(txn.error());
   auto done = write(*txn);
   const auto note_level = [](StoreRecord& record) { need(record, DDB_KEEPS("LS10.needs") ? level_of_runs : 0); };

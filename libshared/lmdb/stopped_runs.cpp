@@ -101,7 +101,10 @@ bool StoppedRuns::verify(const runs::Slice& slice, std::vector<env::KeySpan>& lo
 Result<std::vector<env::KeySpan>> StoppedRuns::scan_sound(const env::KeySpan& span, runs::Manifest sound,
                                                           const ScanTree& scan_tree, const PageFile::Visit& visit) {
   const std::vector<env::KeySpan> live = sound.tree_spans();
-  if (!live.empty()) std::erase_if(sound.layers.back().slices, [](const runs::SlicePtr& slice) { return slice->run.is_tree(); });
+  for (const env::KeySpan& keys : live) {
+    runs::SliceList& slices = sound.layers.back().slices;
+    slices.replace(slices.ending_by(keys.start), slices.starting_below(keys.end), {});
+  }
   Result<void> status;
   runs::MergeCursor newer{
       {.end = span.end, .shows_tombstones = true, .failed = [&](const Error& error) { status = std::unexpected(error); }}};

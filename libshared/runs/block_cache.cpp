@@ -73,4 +73,11 @@ void BlockCache::grow() {
   }
 }
 
+ShardedBlockCache::ShardedBlockCache(size_t bytes_max) {
+  constexpr size_t shards_max = 1024;  // for a process without a limit
+  const size_t shards = std::min(1 + (bytes_max >> 30), shards_max);
+  shards_.reserve(shards);
+  while (shards_.size() < shards) shards_.emplace_back(bytes_max / shards);
+}
+
 }  // namespace ddb::runs

@@ -51,4 +51,20 @@ class BlockCache {
   size_t probation_bytes_ = 0;
 };
 
+/// A cache of any size. A BlockCache pauses in proportion to its size when its table doubles, or CLOCK finds every item used.
+/// So each of these has at most a gigabyte.
+class ShardedBlockCache {
+ public:
+  explicit ShardedBlockCache(size_t bytes_max);
+
+  /// The one that may have `address`.
+  BlockCache& shard_of(Address address) {
+    constexpr uint64_t odd = 0xff51afd7ed558ccd;  // not that of the shards' own hash, whose slots would fill unevenly
+    return shards_[((address.run + address.offset) * odd >> 32) * shards_.size() >> 32];
+  }
+
+ private:
+  std::vector<BlockCache> shards_;
+};
+
 }  // namespace ddb::runs

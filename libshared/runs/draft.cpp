@@ -1,6 +1,7 @@
 #include "runs/draft.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "base/assert.hpp"
 #include "env/span.hpp"
@@ -28,8 +29,8 @@ void Draft::add(uint64_t layer, Slice slice) {
   DDB_ASSERT(at->within(slice.keys.start, slice.keys.end).empty());
   slice.id = new_id();
   slice.layer = layer;
-  const auto place = at->slices.begin() + static_cast<ptrdiff_t>(at->slices_before(slice.keys.start));
-  at->slices.insert(place, std::make_shared<const Slice>(std::move(slice)));
+  const size_t place = at->slices.ending_by(slice.keys.start);
+  at->slices.replace(place, place, std::array{std::make_shared<const Slice>(std::move(slice))});
 }
 
 void Draft::add(uint64_t layer, const BuiltRun& built) {
@@ -57,8 +58,8 @@ Result<void> Draft::cut_layer(Reader& reader, const env::KeySpan& span, Layer& l
       rests.push_back(std::make_shared<const Slice>(*std::move(rest)));
     }
   }
-  const auto first = layer.slices.begin() + (touched.data() - layer.slices.data());
-  layer.slices.insert(layer.slices.erase(first, first + std::ssize(touched)), rests.begin(), rests.end());
+  const size_t first = layer.slices.ending_by(span.start);
+  layer.slices.replace(first, first + touched.size(), rests);
   return {};
 }
 

@@ -9,7 +9,7 @@ namespace ddb::runs {
 
 /// The versions of one row may be in several slices.
 bool LayerSource::may_hold(const Probe& probe) {
-  for (const SlicePtr& one : std::span{layer_.slices}.subspan(slices_before(probe.key))) {
+  for (const SlicePtr& one : layer_.slices.view(slices_before(probe.key), layer_.slices.size())) {
     if (one->keys.start > probe.key && !one->keys.start.starts_with(stem_of(probe.key))) break;
     const Run& run = one->run;
     if (run.is_tree()) return true;
@@ -119,6 +119,7 @@ LayerSource::Move LayerSource::arrive_in_tree() {
 bool LayerSource::open(size_t number) {
   if (number == slice_ && index_) return true;
   slice_ = number;
+  opened_ = layer_.slices[number].get();
   index_.reset();
   block_.reset();
   has_block_number_ = false;

@@ -12,7 +12,7 @@ class LayerSource final : public Source {
   LayerSource(Reader& reader, const Layer& layer, BytesView end) : reader_{reader}, layer_{layer}, end_{end} {}
 
   void seek(BytesView key) override { first_from(slices_before(key), key); }
-  void seek_before(BytesView key) override { last_before(layer_.within({}, key).size(), key); }
+  void seek_before(BytesView key) override { last_before(layer_.slices.starting_below(key), key); }
   void seek_newer(BytesView key, uint64_t timestamp) override;
   void next() override;
   void prev() override;
@@ -27,9 +27,9 @@ class LayerSource final : public Source {
   /// The outcome of a move within one slice.
   enum class Move : uint8_t { arrived, left_slice, failed };
 
-  const Slice& slice() const { return *layer_.slices[slice_]; }
+  const Slice& slice() const { return *opened_; }
   bool is_beyond_end(BytesView key) const { return !end_.empty() && key >= end_; }
-  size_t slices_before(BytesView key) { return sought_slice_ = layer_.slices_before(key, sought_slice_); }
+  size_t slices_before(BytesView key) { return sought_slice_ = layer_.slices.ending_by(key, sought_slice_); }
   void first_from(size_t number, BytesView key);
   void last_before(size_t slices, BytesView key);
   Move seek_in_slice(BytesView key);
@@ -49,6 +49,7 @@ class LayerSource final : public Source {
   size_t streak_ = 0;  // of blocks that were loaded one after the other
   size_t sought_slice_ = 0;
   size_t slice_ = 0;
+  const Slice* opened_ = nullptr;            // the one with that number
   std::unique_ptr<Source> tree_;             // once a slice of the tree was met
   std::shared_ptr<const BlockIndex> index_;  // of the slice; null: not loaded, or it is of the tree
   std::shared_ptr<const Block> block_;       // of the slice; may be null

@@ -1,10 +1,10 @@
 #include "runs/manifest.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 
-#include "base/below.hpp"
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "runs/entry.hpp"
@@ -44,28 +44,21 @@ std::optional<Record> decode_row(BytesView value) {
   return record ? std::optional{*std::move(record)} : std::nullopt;
 }
 
-bool ends_by(const Slice& slice, BytesView key) { return !slice.keys.end.empty() && !is_below(key, slice.keys.end); }
-
 bool is_well_formed(const Slice& slice) {
   const Run& run = slice.run;
-  if (ends_by(slice, slice.keys.start)) return false;
+  if (slice.ends_by(slice.keys.start)) return false;
   if (run.is_tree()) return slice.layer == 0;
   return run.piece_bytes > 0 && run.filter_parts > 0 && slice.first_block < slice.end_block && slice.end_block <= run.blocks &&
          slice.first_byte < slice.end_byte && slice.end_byte <= run.data_bytes;
 }
 
-/// The slices that `one` has and `other` has not. Equal pointers are passed without a look at their slices.
+/// The slices that `one` has and `other` has not.
 std::vector<const Slice*> only_in(const Manifest& one, const Manifest& other) {
+  const SliceList none;
   std::vector<const Slice*> found;
   for (const Layer& layer : one.layers) {
     const auto same = std::ranges::find(other.layers, layer.id, &Layer::id);
-    std::span<const SlicePtr> rest;
-    if (same != other.layers.end()) rest = same->slices;
-    for (const SlicePtr& slice : layer.slices) {
-      while (!rest.empty() && rest.front() != slice && rest.front()->keys.start <= slice->keys.start) rest = rest.subspan(1);
-      if (!rest.empty() && rest.front() == slice) rest = rest.subspan(1);
-      else found.push_back(slice.get());
-    }
+    std::ranges::copy(layer.slices.missing_in(same != other.layers.end() ? same->slices : none), std::back_inserter(found));
   }
   return found;
 }
@@ -82,13 +75,15 @@ std::vector<PieceId> pieces_needed_by(const Slice& slice) {
 
 std::set<PieceId> pieces_freed_by(const std::vector<const Slice*>& removed, const Manifest& after) {
   std::set<PieceId> freed;
+  std::vector<uint64_t> runs;
   for (const Slice* slice : removed) {
+    runs.push_back(slice->run.id);
     for (const PieceId piece : pieces_needed_by(*slice)) freed.insert(piece);
   }
+  if (!DDB_KEEPS("LS5")) return freed;
+  std::ranges::sort(runs);
   for (const Layer& layer : after.layers) {
-    for (const SlicePtr& slice : layer.slices) {
-      const auto first = freed.lower_bound({slice->run.id, 0});
-      if (first == freed.end() || first->run != slice->run.id || !DDB_KEEPS("LS5")) continue;
+    for (const Slice* slice : layer.slices.of_runs(runs)) {
       for (const PieceId piece : pieces_needed_by(*slice)) freed.erase(piece);
     }
   }
@@ -96,23 +91,6 @@ std::set<PieceId> pieces_freed_by(const std::vector<const Slice*>& removed, cons
 }
 
 }  // namespace
-
-size_t Layer::slices_before(BytesView key) const {
-  const auto found = std::ranges::partition_point(slices, [&](const SlicePtr& slice) { return ends_by(*slice, key); });
-  return static_cast<size_t>(found - slices.begin());
-}
-
-size_t Layer::slices_before(BytesView key, size_t guess) const {
-  const bool is_right =
-      (guess == slices.size() || !ends_by(*slices[guess], key)) && (guess == 0 || ends_by(*slices[guess - 1], key));
-  return is_right ? guess : slices_before(key);
-}
-
-std::span<const SlicePtr> Layer::within(BytesView start, BytesView end) const {
-  const auto rest = std::span{slices}.subspan(slices_before(start));
-  if (end.empty()) return rest;
-  return {rest.begin(), std::ranges::partition_point(rest, [&](const SlicePtr& slice) { return slice->keys.start < end; })};
-}
 
 bool Manifest::may_hold(BytesView key, uint64_t layer) const {
   const uint64_t timestamp = timestamp_of(key);
@@ -126,8 +104,7 @@ bool Manifest::may_hold(BytesView key, uint64_t layer) const {
 std::vector<env::KeySpan> Manifest::tree_spans() const {
   std::vector<env::KeySpan> spans;
   if (layers.empty()) return spans;
-  for (const SlicePtr& slice : layers.back().slices)
-    if (slice->run.is_tree()) spans.push_back(slice->keys);
+  for (const Slice* slice : layers.back().slices.of_runs(std::array{Run{}.id})) spans.push_back(slice->keys);
   return spans;
 }
 
@@ -161,9 +138,9 @@ std::optional<Manifest> decode_manifest(std::span<const env::KeyValue> rows) {
   Manifest manifest{.generation = head->generation, .merges = head->merges};
   for (auto& [id, slices] : layers) {
     std::ranges::sort(slices, {}, [](const SlicePtr& slice) { return BytesView{slice->keys.start}; });
-    const auto overlap = [](const SlicePtr& left, const SlicePtr& right) { return !ends_by(*left, right->keys.start); };
+    const auto overlap = [](const SlicePtr& left, const SlicePtr& right) { return !left->ends_by(right->keys.start); };
     if (std::ranges::adjacent_find(slices, overlap) != slices.end()) return std::nullopt;
-    manifest.layers.push_back({id, std::move(slices)});
+    manifest.layers.emplace_back(Layer{.id = id}).slices.replace(0, 0, slices);
   }
   return manifest;
 }

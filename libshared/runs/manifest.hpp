@@ -8,44 +8,18 @@
 #include <vector>
 
 #include "env/kv.hpp"
-#include "runs/run.hpp"
+#include "runs/slice_list.hpp"
 
 namespace ddb::runs {
 
-/// The entries of a run within a span of keys. Immutable. On disk: fields append only.
-struct Slice {
-  uint64_t id = 0;
-  uint64_t layer = 0;
-  Run run{};
-  env::KeySpan keys{};
-  uint32_t first_block = 0;  // blocks [first_block, end_block) can have these keys
-  uint32_t end_block = 0;
-  uint32_t first_byte = 0;  // and their frames are bytes [first_byte, end_byte) of the run
-  uint32_t end_byte = 0;
-
-  uint32_t bytes() const { return end_byte - first_byte; }
-  /// Estimates the slice's part of one of the run's counts, rounded up.
-  uint64_t share(uint64_t count) const {
-    return run.is_tree() ? 0 : (count * (end_block - first_block) + run.blocks - 1) / run.blocks;
-  }
-
-  static constexpr auto fields() {
-    return FieldList<&Slice::id, &Slice::layer, &Slice::run, &Slice::keys, &Slice::first_block, &Slice::end_block,
-                     &Slice::first_byte, &Slice::end_byte>{};
-  }
-};
-using SlicePtr = std::shared_ptr<const Slice>;
-
 struct Layer {
-  uint64_t id = 0;                 // higher is newer
-  std::vector<SlicePtr> slices{};  // disjoint, in key order; at least one
+  uint64_t id = 0;     // higher is newer
+  SliceList slices{};  // at least one
 
-  /// The number of slices that end at or below `key`.
-  size_t slices_before(BytesView key) const;
-  /// The same, but quicker if `guess` is right.
-  size_t slices_before(BytesView key, size_t guess) const;
   /// The slices that overlap [start, end); an empty `end` means no bound.
-  std::span<const SlicePtr> within(BytesView start, BytesView end) const;
+  SliceList::View within(BytesView start, BytesView end) const {
+    return slices.view(slices.ending_by(start), slices.starting_below(end));
+  }
 };
 
 /// A merge of the layers with ids in [oldest, newest] into the layer `oldest`. On disk: fields append only.

@@ -48,8 +48,7 @@ class MergeStep {
   Result<SlicePtr> next_to_keep() const {
     SlicePtr first;
     for (const Layer& layer : inputs()) {
-      const auto ahead = layer.within(merge_.position, {});
-      for (const SlicePtr& slice : ahead.first(std::min(ahead.size(), slices_ahead))) {
+      for (const SlicePtr& slice : layer.within(merge_.position, {}) | std::views::take(slices_ahead)) {
         if (first && first->keys.start <= slice->keys.start) break;
         const auto keeps = can_keep(*slice);
         if (!keeps) return std::unexpected(keeps.error());

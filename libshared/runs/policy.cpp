@@ -69,16 +69,7 @@ std::optional<Merge> choose(Figures idle, bool has_base, const Sizes& sizes) {
 
 std::vector<LayerFigures> figures_of(const Manifest& manifest) {
   std::vector<LayerFigures> all;
-  for (const Layer& layer : manifest.layers) {
-    LayerFigures figures{.id = layer.id};
-    for (const SlicePtr& slice : layer.slices) {
-      figures.bytes += slice->bytes();
-      figures.entries += slice->share(slice->run.entries);
-      figures.tombstones += slice->share(slice->run.tombstones);
-      figures.has_tree = figures.has_tree || slice->run.is_tree();
-    }
-    all.push_back(figures);
-  }
+  for (const Layer& layer : manifest.layers) all.emplace_back(layer.slices.figures()).id = layer.id;
   return all;
 }
 

@@ -30,14 +30,15 @@ Result<Bytes> Reader::read(const Run& run, uint64_t offset, size_t size) {
 template <class Decoded, class... Arguments>
 Reader::Loaded<Decoded> Reader::load(const Run& run, uint64_t offset, size_t size, bool is_scanned, Arguments... arguments) {
   const Address address{run.id, offset};
-  if (auto cached = cache_.find(address)) return std::static_pointer_cast<const Decoded>(std::move(cached));
+  BlockCache& cache = cache_.shard_of(address);
+  if (auto cached = cache.find(address)) return std::static_pointer_cast<const Decoded>(std::move(cached));
   auto frame = read(run, offset, size);
   if (!frame) return std::unexpected(frame.error());
   auto payload = open_frame(*std::move(frame), address);
   auto decoded = payload ? Decoded::decode(*std::move(payload), arguments...) : std::nullopt;
   if (!decoded) return damaged_run(run.id);
   auto shared = std::make_shared<const Decoded>(*std::move(decoded));
-  cache_.insert(address, shared, shared->memory_bytes(), is_scanned);
+  cache.insert(address, shared, shared->memory_bytes(), is_scanned);
   return shared;
 }
 
@@ -55,8 +56,9 @@ Reader::Loaded<Filter> Reader::filter(const Run& run, uint32_t part) {
 
 Result<bool> Reader::may_hold(const Run& run, uint64_t hash) {
   const uint32_t part = Filter::part_of(hash, run.filter_parts);
+  const Address address{run.id, run.filter_offset(part)};
   // A copy of the shared pointer would cost more than the probe.
-  if (const auto& cached = cache_.find({run.id, run.filter_offset(part)}))
+  if (const auto& cached = cache_.shard_of(address).find(address))
     return static_cast<const Filter*>(cached.get())->may_hold(hash);
   const auto loaded = filter(run, part);
   if (!loaded) return std::unexpected(loaded.error());

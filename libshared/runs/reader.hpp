@@ -46,7 +46,7 @@ class Reader {
   Result<Bytes> read(const Run& run, uint64_t offset, size_t size);
 
   Storage& storage_;
-  BlockCache cache_;
+  ShardedBlockCache cache_;
 };
 
 /// bad_data, with advice.

@@ -24,9 +24,10 @@ long forced_piece_pages() {
 bool has_small_runs() { return forced_piece_pages() % usual_piece_pages != 0; }
 
 lmdb::RunOptions run_options(size_t memory_bytes) {
-  constexpr size_t cache_bytes_max = size_t{4} << 30;  // the kernel's cache holds the same blocks in less space
+  constexpr uint64_t small_state_bytes = 64 << 20;  // a flush may as well rewrite all of it
   lmdb::RunOptions options{.from_bytes = forced_piece_pages() > 0 ? 0 : memory_bytes,
-                           .cache_bytes = std::min(memory_bytes / 8, cache_bytes_max)};
+                           .scattered_from_bytes = small_state_bytes,
+                           .cache_bytes = memory_bytes / 8};
   if (!has_small_runs()) return options;
   const auto piece = static_cast<uint32_t>(forced_piece_pages() * ::sysconf(_SC_PAGESIZE) - lmdb::page_header_bytes);
   options.sizes = {.block = std::min(piece / 2, options.sizes.block), .piece = piece};

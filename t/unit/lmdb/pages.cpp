@@ -13,6 +13,7 @@
 
 #include "env/random.hpp"
 #include "lmdb/environment.hpp"
+#include "lmdb/free_pages.hpp"
 #include "unit/lmdb/scratch.hpp"
 
 using namespace ddb;
@@ -345,4 +346,45 @@ TEST_CASE("cached branches are those of the present snapshot, and damage to the 
   CHECK(count_untold(*txn, rows) == 0);
   REQUIRE(txn->renew());
   CHECK(count_untold(*txn, rows) == rows.size());
+}
+
+TEST_CASE("the pages that the trees count are exactly those that are not free (A13)") {
+  const test::Scratch scratch;
+  const auto env = open_environment(scratch.path());
+  Random random{1};
+  Rows rows;
+  for (int round = 0; round < 30; ++round) {
+    change(*env, random, rows, round % 5 == 0 ? 2000 : 100);
+    const uint64_t used = env->pages().newest_head().pages - env->pages().check_free(lmdb::WriteSize::any).value();
+    REQUIRE(lmdb::FreePages{*env, scratch.path()}.usage()->used == used * page_size);
+  }
+}
+
+TEST_CASE("a step verifies the start of the list of free pages, however long that is (A13)") {
+  constexpr int values = 30;
+  const test::Scratch scratch{std::filesystem::temp_directory_path()};  // too large for a container's /dev/shm
+  const auto env = open_environment(scratch.path());
+  const Bytes value(4 << 20, 'v');
+  const auto write = [&](int first, int end, bool erases) {
+    for (int i = first; i < end; i += 2) {
+      auto txn = lmdb::WriteTxn::begin(*env);
+      for (const Bytes& key : {std::to_string(i), std::to_string(i + 1)})
+        REQUIRE((erases ? txn->erase(table, key) : txn->put(table, key, value)));
+      REQUIRE(txn->commit());
+    }
+  };
+  const auto verified = [&](lmdb::WriteSize size) { return env->pages().check_free(size).value() * page_size >> 20; };  // MB
+  write(0, values, false);
+  write(0, 20, true);
+  const uint64_t of_shorter_list = verified(lmdb::WriteSize::step);
+  write(20, values, true);
+  CHECK(verified(lmdb::WriteSize::any) > 110);
+  CHECK(of_shorter_list >= 64);
+  CHECK(verified(lmdb::WriteSize::step) <= of_shorter_list + 8);
+
+  const uint64_t root = env->pages().newest_head().free.root;
+  Bytes page = read_page(scratch.path(), root);
+  page.back() ^= 1;
+  write_page(scratch.path(), root, page);
+  CHECK_FALSE(lmdb::WriteTxn::begin(*env, lmdb::WriteSize::step));
 }

@@ -474,6 +474,40 @@ TEST_CASE("runs begin only in a large store whose cluster allows them, and then 
   CHECK(store.tree_rows == 0);
 }
 
+TEST_CASE("scattered new rows begin runs within memory, unless the store is small or mostly read (LS15)") {
+  constexpr uint64_t end = 200'000, stride = 10, rows_per_flush = 500;
+  lmdb::StoreOptions options = tiny_runs();
+  options.slice_ops = 0;
+  options.runs = {.scattered_from_bytes = 1 << 20};
+  std::function<uint64_t(uint64_t, uint64_t)> row_of = [](uint64_t flush, uint64_t i) {
+    return i * (end / rows_per_flush) + flush;
+  };
+  uint64_t reads = 0;
+  bool begins_runs = false;
+  SUBCASE("scattered") { begins_runs = true; }
+  SUBCASE("small") { options.runs.scattered_from_bytes = 64 << 20; }
+  SUBCASE("read") { reads = 5 * rows_per_flush; }
+  SUBCASE("updated") {
+    row_of = [](uint64_t flush, uint64_t i) { return i * (end / rows_per_flush) + flush * stride; };
+  }
+  SUBCASE("appended") {
+    row_of = [](uint64_t flush, uint64_t i) { return end + flush * rows_per_flush + i; };
+  }
+  Store store{1, options};
+  store.engine->allow_runs();
+  store.load(0, end, stride);
+  store.flush();
+  for (uint64_t flush = 1; flush < stride; ++flush) {
+    store.maintain();
+    for (uint64_t i = 0; i < rows_per_flush; ++i) store.write(key_of(row_of(flush, i), ++store.now), "v");
+    for (uint64_t i = 0; i < reads; ++i) (void)store.engine->state().cursor(data);
+    store.flush();
+    if (flush == 2) CHECK(store.engine->layers().empty());  // a short burst is not worth the conversion
+  }
+  CHECK(store.engine->layers().empty() == !begins_runs);
+  store.check_recovered(*store.engine);
+}
+
 TEST_CASE("the flush of a deleted span writes no tombstones, and frees its pieces without a merge (LS9, A11)") {
   Store store;
   store.engine->allow_runs();
@@ -516,7 +550,7 @@ TEST_CASE("a merge keeps the runs that nothing overlaps, and a shrink frees the 
   store.check_stopped();
   REQUIRE(store.manifest.layers.size() == 1);
   const auto is_rewritten = [&](const runs::SlicePtr& slice) { return slice->run.id > generation; };
-  CHECK(std::ranges::count_if(store.manifest.layers[0].slices, is_rewritten) <= 4);
+  CHECK(std::ranges::count_if(store.manifest.layers[0].within({}, {}), is_rewritten) <= 4);
 
   store.reopen();
   for (uint64_t row = 0; row < 2000; row += 20) store.erase(key_of(row, 0), 1);

@@ -140,6 +140,19 @@ TEST_CASE("a cold seek asks for the bytes of all layers at once, and can be repe
   CHECK(table.pieces_ahead == 3);
 }
 
+TEST_CASE("a cache of 16 GB holds 12 GB, in shards of at most one") {
+  constexpr size_t gigabyte = 1 << 30;
+  constexpr uint64_t blocks = 12 << 10;
+  ShardedBlockCache cache{16 * gigabyte};
+  const auto address_of = [](uint64_t block) { return Address{block / 100 * 4, block % 100 * 4096}; };
+  const auto value = std::make_shared<int>();
+  for (uint64_t i = 0; i < blocks; ++i) cache.shard_of(address_of(i)).insert(address_of(i), value, 1 << 20, false);
+  for (uint64_t i = 0; i < blocks; ++i) {
+    BlockCache& shard = cache.shard_of(address_of(i));
+    REQUIRE((shard.find(address_of(i)) && shard.bytes() <= gigabyte));
+  }
+}
+
 TEST_CASE("the block cache stays within its size and the budget's count, and a scan does not displace what lookups use") {
   BlockCache cache{100'000};
   const auto value = std::make_shared<int>();
