@@ -4,13 +4,21 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/rule.hpp"
 #include "codec/group_key.hpp"
 #include "mvcc/key.hpp"
 
 namespace ddb::mvcc {
 
+namespace {
+
+constexpr size_t bytes_around_write = 96;  // a node of the map, or a place in the vector and its spare one
+
+}  // namespace
+
 void RecentWrites::start(Timestamp ts) {
-  now_ = before_ = {};
+  now_ = {};
+  before_ = {};
   complete_above_ = ts;
   tombstones_.clear();
 }
@@ -20,8 +28,18 @@ void RecentWrites::note(BytesView key, Timestamp ts) {
   tombstones_.written(key);
   now_.unsorted.emplace_back(key, ts);
   now_.highest = std::max(now_.highest, ts);
-  if (now_.newest.size() + now_.unsorted.size() < keys_max_ / 2) return;
-  complete_above_ = std::max(*complete_above_, before_.highest);
+  now_.bytes += bytes_around_write + key.size();
+  if (now_.newest.size() + now_.unsorted.size() >= keys_max_ / 2) begin_generation();
+}
+
+void RecentWrites::age() {
+  if (!complete_above_) return;
+  begin_generation();
+  tombstones_.age();
+}
+
+void RecentWrites::begin_generation() {
+  if (DDB_KEEPS("OV13.writes")) complete_above_ = std::max(*complete_above_, before_.highest);
   before_ = std::exchange(now_, {});
 }
 
@@ -55,8 +73,9 @@ std::vector<Bytes> RecentWrites::all_newer_in(const env::KeySpan& span, Timestam
 
 void RecentWrites::sort(Generation& generation) {
   for (auto& [key, ts] : std::exchange(generation.unsorted, {})) {
-    Timestamp& newest = generation.newest[std::move(key)];
-    newest = std::max(newest, ts);
+    const auto [at, is_new] = generation.newest.try_emplace(std::move(key), ts);
+    at->second = std::max(at->second, ts);
+    if (!is_new) generation.bytes -= bytes_around_write + at->first.size();
   }
 }
 

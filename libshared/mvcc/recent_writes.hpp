@@ -28,6 +28,11 @@ class RecentWrites {
   /// There are versions at `ts` that were not noted.
   void miss(Timestamp ts);
 
+  /// Forgets what was there at the last call. knows_since() stays true from the newest write on.
+  void age();
+  /// Of the heap, about.
+  size_t bytes() const { return now_.bytes + before_.bytes + tombstones_.bytes(); }
+
   /// Whether all versions newer than `ts` are noted: else ask the rows.
   bool knows_since(Timestamp ts) const { return complete_above_ && ts >= *complete_above_; }
 
@@ -44,7 +49,9 @@ class RecentWrites {
     std::map<Bytes, Timestamp, std::less<>> newest;    // by key
     std::vector<std::pair<Bytes, Timestamp>> unsorted;  // noted since somebody asked: sorted only if anybody does
     Timestamp highest;
+    size_t bytes = 0;
   };
+  void begin_generation();
   static const Bytes* find(Generation& generation, const env::KeySpan& span, Timestamp ts);
   static void sort(Generation& generation);
 

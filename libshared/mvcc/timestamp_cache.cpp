@@ -1,10 +1,12 @@
 #include "mvcc/timestamp_cache.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <tuple>
 #include <utility>
 
 #include "base/below.hpp"
+#include "base/rule.hpp"
 #include "codec/crc.hpp"
 
 namespace ddb::mvcc {
@@ -13,6 +15,7 @@ namespace {
 
 constexpr size_t buckets_min = 64;
 constexpr size_t raises_per_bucket = 8;  // then there is traffic enough for twice as many
+constexpr size_t bytes_around_step = 96;
 
 size_t place_of(BytesView key, size_t buckets) { return codec::crc32c(key) & (buckets - 1); }
 
@@ -42,6 +45,7 @@ void TimestampCache::settle(uint64_t question, Timestamp answer) {
 /// Of a read.
 TimestampCache::Bucket& TimestampCache::bucket_of(BytesView key) {
   if (buckets_.empty()) buckets_.resize(buckets_min);
+  while (buckets_.size() < buckets_min) double_buckets();
   if (++raises_ > buckets_.size() * raises_per_bucket && buckets_.size() < buckets_max) double_buckets();
   return buckets_[place_of(key, buckets_.size())];
 }
@@ -51,7 +55,24 @@ void TimestampCache::double_buckets() {
   const size_t size = buckets_.size();
   buckets_.resize(2 * size);
   std::copy_n(buckets_.begin(), size, buckets_.begin() + static_cast<std::ptrdiff_t>(size));
-  raises_ = 0;
+}
+
+/// Each bucket that stays answers for all those whose keys it gets.
+void TimestampCache::fold_buckets(size_t size) {
+  if (size >= buckets_.size()) return;
+  for (size_t i = size; i < buckets_.size(); ++i) {
+    Bucket& into = buckets_[i & (size - 1)];
+    if (DDB_KEEPS("OV13.floor")) raise_to(into.floor, buckets_[i].floor);
+    if (DDB_KEEPS("OV13.open")) into.open = std::max(into.open, buckets_[i].open);
+  }
+  buckets_.resize(size);
+  buckets_.shrink_to_fit();
+}
+
+void TimestampCache::age() {
+  fold_buckets(std::bit_ceil(std::exchange(raises_, 0)));
+  forget_steps(aged_);
+  for (const auto& [key, floor] : steps_) raise_to(aged_, floor);
 }
 
 void TimestampCache::raise(const env::KeySpan& span, Timestamp ts) {
@@ -68,6 +89,7 @@ TimestampCache::Steps::iterator TimestampCache::step_at(BytesView key) {
   const auto next = steps_.lower_bound(key);
   if (next != steps_.end() && next->first == key) return next;
   const Timestamp here = next == steps_.begin() ? Timestamp{} : std::prev(next)->second;
+  step_bytes_ += bytes_around_step + key.size();
   return steps_.emplace_hint(next, key, here);
 }
 
@@ -77,6 +99,7 @@ void TimestampCache::merge_equal_steps(BytesView start, BytesView end) {
   while (step != steps_.end() && (end.empty() || step->first <= end)) {
     const bool equal = step->second == before;
     before = step->second;
+    if (equal) step_bytes_ -= bytes_around_step + step->first.size();
     step = equal ? steps_.erase(step) : std::next(step);
   }
 }
@@ -88,11 +111,13 @@ void TimestampCache::forget_older_half() {
   for (const auto& [key, floor] : steps_) {
     if (floor > all_) floors.push_back(floor);  // the rest is gaps
   }
-  if (!floors.empty()) {
-    const auto middle = floors.begin() + static_cast<std::ptrdiff_t>(floors.size() / 2);
-    std::nth_element(floors.begin(), middle, floors.end());
-    raise_all(*middle);
-  }
+  const auto middle = floors.begin() + static_cast<std::ptrdiff_t>(floors.size() / 2);
+  std::nth_element(floors.begin(), middle, floors.end());
+  forget_steps(floors.empty() ? all_ : *middle);
+}
+
+void TimestampCache::forget_steps(Timestamp through) {
+  raise_all(through);
   for (auto& [key, floor] : steps_) {
     if (floor <= all_) floor = Timestamp{};
   }

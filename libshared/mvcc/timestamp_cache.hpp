@@ -32,6 +32,10 @@ class TimestampCache {
   Timestamp at(BytesView key, Timestamp fresh = {}) const;
   Timestamp of_all() const { return all_; }  // the lowest floor of any key
   void clear();
+  /// Forgets the spans that were there at the last call, and keeps about one bucket for each key that was read since.
+  void age();
+  /// Of the heap, about. The last bucket does not count, because age() never frees it.
+  size_t bytes() const { return (buckets_.size() > 1 ? buckets_.size() * sizeof(Bucket) : 0) + step_bytes_; }
 
   /// at() of many keys, which mostly lie on the step of the one before. The cache must not change meanwhile.
   class Lookups {
@@ -69,14 +73,18 @@ class TimestampCache {
   Steps::iterator step_at(BytesView key);
   void merge_equal_steps(BytesView start, BytesView end);
   void forget_older_half();
+  void forget_steps(Timestamp through);
   void double_buckets();
+  void fold_buckets(size_t size);
 
   Timestamp all_;
   std::vector<Bucket> buckets_;  // by checksum of the key; a power of two
-  size_t raises_ = 0;            // since the buckets were last doubled
+  size_t raises_ = 0;            // of single keys, since the last age()
   uint64_t questions_ = 0;
   bool any_open_ = false;
   Steps steps_;                  // the floor from this key up to the next; zero before the first
+  size_t step_bytes_ = 0;
+  Timestamp aged_;               // the highest floor of a step at the last age()
 };
 
 }  // namespace ddb::mvcc

@@ -34,6 +34,18 @@ void TombstoneRuns::written(BytesView user_key) {
   entries_.insert(at + 1, std::move(above));
 }
 
+void TombstoneRuns::age() {
+  std::erase_if(entries_, [&](const Entry& entry) { return entry.used <= aged_at_; });
+  entries_.shrink_to_fit();
+  aged_at_ = clock_;
+}
+
+size_t TombstoneRuns::bytes() const {
+  size_t sum = entries_.capacity() * sizeof(Entry);
+  for (const Entry& entry : entries_) sum += entry.run.start.size() + entry.run.end.size();
+  return sum;
+}
+
 void TombstoneRuns::add(TombstoneRun run) {
   const auto first = first_ending_above(run.start);
   const auto last = std::find_if(first, entries_.end(), [&](const Entry& entry) { return entry.run.start >= run.end; });

@@ -32,6 +32,10 @@ class TombstoneRuns {
   void written(BytesView user_key);
   void clear() { entries_.clear(); }
   size_t size() const { return entries_.size(); }
+  /// Forgets the runs that were not used since the last call.
+  void age();
+  /// Of the heap, about.
+  size_t bytes() const;
 
   class Scan;
 
@@ -47,6 +51,7 @@ class TombstoneRuns {
   size_t stride_;
   std::vector<Entry> entries_;  // ascending
   uint64_t clock_ = 0;
+  uint64_t aged_at_ = 0;  // by clock_
 };
 
 /// Follows one scan, in either direction, which must call tombstone() or end_run() for every key and end_run() at its end.

@@ -3,11 +3,12 @@
 
 #include <algorithm>
 #include <chrono>
-#include <deque>
+#include <list>
 #include <memory>
 #include <optional>
 #include <vector>
 
+#include "env/byte_pace.hpp"
 #include "env/clock.hpp"
 #include "env/kv.hpp"
 #include "env/state.hpp"
@@ -19,21 +20,7 @@
 namespace ddb::range {
 
 /// H5: how many bytes of rows the sweeps of one store may pass that are no garbage.
-class SweepPace {
- public:
-  explicit SweepPace(uint64_t bytes_per_second) : bytes_per_second_{bytes_per_second} {}
-
-  bool admits(Instant now) const { return paid_at_ <= now + burst; }
-  void charge(uint64_t bytes, Instant now) {
-    paid_at_ = std::max(paid_at_, now) + std::chrono::microseconds{bytes * 1'000'000 / bytes_per_second_};
-  }
-
- private:
-  static constexpr Duration burst = std::chrono::milliseconds{100};
-
-  const uint64_t bytes_per_second_;
-  Instant paid_at_;  // when all that was charged will have been within the rate
-};
+using SweepPace = env::BytePace;
 
 struct CollectOptions {
   uint32_t piece_max = 1000;             // keys looked at in one go, and versions erased by one entry
@@ -58,6 +45,10 @@ class Collector {
 
   /// There is something that a threshold could let go.
   static bool has_garbage(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance);
+  /// The thresholds that the range may have. `level`: MachineHost::level().
+  static ThresholdCommand allowed(const env::KeySpan& range, const replica::Allowance& allowance, uint32_t level);
+  /// Whether the command raises the threshold of any key of the range.
+  static bool raises(const ThresholdCommand& command, const replica::DataRecord& record, const env::KeySpan& range);
   /// H5: enough of it is old enough, or it has waited for long.
   bool is_worth_a_sweep(const replica::DataRecord& record, const env::KeySpan& range, const replica::Allowance& allowance) const;
   /// While it is sweeping. What is dropped has no live rows.
@@ -85,6 +76,7 @@ class Collector {
     Timestamp since{};    // it may skip keys without a later version (H7); zero: none
     Timestamp through{};  // it leaves no garbage of this time
     uint32_t skipping = 0;  // sweeps in a row that have had `since`, this one included
+    proto::Thresholds thresholds{};
   };
 
   static std::optional<EraseSpanCommand> next_extent(env::State& state, const env::KeySpan& left, Part& part, const replica::DataRecord& record);
@@ -96,7 +88,7 @@ class Collector {
   Sweep sweep_;  // under way
   Sweep swept_;  // the last one that has ended
   GarbageHistory history_;
-  std::deque<Part> left_;  // of the sweep
+  std::list<Part> left_;  // of the sweep
   std::vector<env::KeySpan> cleared_;
 };
 

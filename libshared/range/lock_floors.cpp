@@ -18,11 +18,13 @@ void LockFloors::raise_all(Timestamp ts) {
   raise_each(forgotten_, {ts, ts, ts, ts});
 }
 
+void LockFloors::age() {
+  raise_each(forgotten_, old_.highest);
+  old_ = std::exchange(young_, {});
+}
+
 void LockFloors::raise(BytesView key, env::LockMode mode, Timestamp ts) {
-  if (young_.rows.size() >= generation_rows) {
-    raise_each(forgotten_, old_.highest);
-    old_ = std::exchange(young_, {});
-  }
+  if (young_.rows.size() >= generation_rows) age();
   using enum env::LockMode;
   ModeFloors floors{};
   for (const env::LockMode other : {key_share, share, no_key_update, update}) {
@@ -34,7 +36,7 @@ void LockFloors::raise(BytesView key, env::LockMode mode, Timestamp ts) {
 
 ModeFloors LockFloors::of(BytesView key) const {
   ModeFloors floors = forgotten_;
-  if (young_.rows.empty()) return floors;
+  if (young_.rows.empty() && old_.rows.empty()) return floors;
   const size_t hash = std::hash<BytesView>{}(key);
   for (const Generation* generation : {&old_, &young_}) {
     if (const auto row = generation->rows.find(hash); row != generation->rows.end()) raise_each(floors, row->second);

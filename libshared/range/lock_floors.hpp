@@ -22,7 +22,7 @@ inline size_t mode_index(env::LockMode mode) { return static_cast<size_t>(mode) 
 /// recent rows apart, because a floor that is too high can fail a commit.
 class LockFloors {
  public:
-  static constexpr size_t generation_rows = 2'048;  // it remembers at least so many rows, and at most twice as many
+  static constexpr size_t generation_rows = 2'048;  // it ages by itself after so many
 
   /// Other leaders may have accepted any proof up to `ts`.
   void raise_all(Timestamp ts);
@@ -32,6 +32,10 @@ class LockFloors {
   ModeFloors of(BytesView key) const;
   /// True if a floor of the row is above the timestamp of raise_all().
   bool has_risen(BytesView key) const { return of(key).back() > all_; }
+  /// Forgets the rows that were there at the last call.
+  void age();
+  /// Of the heap, about.
+  size_t bytes() const { return (old_.rows.size() + young_.rows.size()) * 2 * sizeof(ModeFloors); }
 
  private:
   struct Generation {

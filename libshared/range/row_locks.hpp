@@ -78,6 +78,8 @@ class RowLocks {
 
   /// K22: other leaders may have accepted any proof up to `ts`. It comes before the two calls below, in each term and after a merge.
   void raise_floors(Timestamp ts) { floors_.raise_all(ts); }
+  void age_floors() { floors_.age(); }
+  size_t floor_bytes() const { return floors_.bytes(); }
   /// K22: returns the floor of a lock that was granted. For its holder it stays the same from the first call on.
   Timestamp fix_floor(const Bytes& key, Timestamp id, env::LockMode mode);
   /// K21: checks the locks of a transaction that commits at `at` or later, and raises their floors. Returns the first failure.

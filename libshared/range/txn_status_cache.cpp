@@ -6,8 +6,8 @@ namespace ddb::range {
 
 void TxnStatusCache::note(const proto::Attempt& attempt, std::optional<Timestamp> commit_ts) {
   if (find(attempt) != nullptr) return;
-  newest_.push_front({attempt, commit_ts});
-  if (newest_.size() > kept_max) newest_.pop_back();
+  if (newest_.size() == kept_max) newest_.pop_back();
+  newest_.insert(newest_.begin(), {attempt, commit_ts});
 }
 
 const TxnStatusCache::Verdict* TxnStatusCache::find(const proto::Attempt& attempt) const {

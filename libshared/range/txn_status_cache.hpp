@@ -1,8 +1,8 @@
 // Caches the outcomes of transaction attempts whose locks are being resolved (K4).
 #pragma once
 
-#include <deque>
 #include <optional>
+#include <vector>
 
 #include "proto/range.hpp"
 
@@ -21,10 +21,11 @@ class TxnStatusCache {
   void note(const proto::Attempt& attempt, std::optional<Timestamp> commit_ts);
   /// Returns null for an unknown attempt. The pointer is valid until the next note().
   const Verdict* find(const proto::Attempt& attempt) const;
-  void clear() { newest_.clear(); }
+  void clear() { newest_ = std::vector<Verdict>{}; }
+  size_t bytes() const { return newest_.capacity() * sizeof(Verdict); }
 
  private:
-  std::deque<Verdict> newest_;  // newest first
+  std::vector<Verdict> newest_;  // newest first
 };
 
 }  // namespace ddb::range

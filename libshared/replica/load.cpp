@@ -14,7 +14,7 @@ constexpr size_t anchor_bytes_max = 64;  // the figures of a thousand ranges are
 
 void Load::begin_anew(Instant now) {
   since_ = number_of(now);
-  steps_ = {};
+  steps_ = std::vector<Step>{};
   anchors_ = std::vector<Bytes>{};
   sample_.clear();
   sampling_ = false;
@@ -76,10 +76,11 @@ void Load::worked(Duration time, Instant now) {
 }
 
 void Load::forget_old(Instant now) {
-  if (steps_.empty() || steps_.back().number + steps_max >= number_of(now)) return;
-  steps_ = {};
-  anchors_ = std::vector<Bytes>{};
-  sample_.clear();
+  if (steps_.empty()) return;
+  const uint64_t last = steps_.back().number, number = number_of(now);
+  if (last + 1 < number) sample_.clear();
+  if (last + steps_of_growth < number) anchors_ = std::vector<Bytes>{};
+  if (last + steps_max < number) steps_ = std::vector<Step>{};
 }
 
 std::vector<proto::LoadStep> Load::steps(Instant now) const {

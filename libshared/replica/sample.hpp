@@ -31,7 +31,11 @@ class Sample {
     complete_ = std::exchange(running_, {});
     seen_ = 0;
   }
-  void clear() { complete_ = running_ = {}, seen_ = 0; }
+  /// Also frees the memory.
+  void clear() {
+    running_ = std::vector<proto::TouchedRows>{};
+    begin_step();
+  }
 
   const std::vector<proto::TouchedRows>& complete() const { return complete_; }  // of the step before
   const std::vector<proto::TouchedRows>& running() const { return running_; }

@@ -12,6 +12,9 @@ namespace ddb::server {
 /// From this size on, a request or an append counts as large.
 inline constexpr size_t large_write_bytes = 64 << 10;
 
+/// What a replica takes without its log and caches, about.
+inline constexpr size_t idle_replica_bytes = 10 << 10;
+
 /// Sizes of the overlay, in bytes, at which writes begin to slow down and at which they stop.
 struct Brake {
   size_t slows_at = 0;
@@ -32,7 +35,8 @@ struct MemoryPlan {
   explicit MemoryPlan(size_t memory_bytes)
       : flush_bytes{std::clamp<size_t>(memory_bytes / 40, 1 << 20, 64 << 20)},
         overlay_bytes_max{std::clamp(memory_bytes / 5, 8 * flush_bytes, 32 * flush_bytes)},
-        row_lock_bytes{memory_bytes / 16} {}
+        row_lock_bytes{memory_bytes / 16},
+        range_cache_bytes{memory_bytes / 16} {}
 
   /// Large writes stop early, so that small ones have room until a slow flush ends.
   Brake large_writes() const { return {3 * flush_bytes, 4 * flush_bytes, std::chrono::milliseconds{200}}; }
@@ -47,7 +51,8 @@ struct MemoryPlan {
 
   size_t flush_bytes;  // of overlay: flush at once
   size_t overlay_bytes_max;
-  size_t row_lock_bytes;  // K20
+  size_t row_lock_bytes;     // K20
+  size_t range_cache_bytes;  // OV13
 };
 
 }  // namespace ddb::server

@@ -231,6 +231,7 @@ class Run {
     data.sweep = {.piece_max = 20, .round_min = 200ms, .patience = patience_};
     if (world_.chance(0.7)) data.tentative = {.keys_min = 1 + world_.random().below(2), .attempts_max = size_t{4} << world_.random().below(8)};
     data.latched_many = 1 + world_.random().below(4);
+    if (data.latched_many == 1) options.core.cache_bytes_max = 8 << 10;  // OV13
     if (world_.chance(0.3)) data.recent_writes_max = 1 + world_.random().below(20);
     options.machine = [data](ddb::replica::MachineHost& host) { return std::make_unique<ddb::range::DataMachine>(host, data); };
     options.layout = [this] { return std::vector(layout_.begin() + !layout_.empty(), layout_.end()); };

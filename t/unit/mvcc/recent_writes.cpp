@@ -50,3 +50,18 @@ TEST_CASE("P4: where it vouches for all that is newer, it finds what a list of a
   CHECK(vouched > 4000);
   CHECK_FALSE(recent.knows_since(Timestamp{10'000}));  // the old is forgotten
 }
+
+TEST_CASE("OV13: aged writes take no memory, and it vouches only for what is newer") {
+  mvcc::RecentWrites recent;
+  recent.start(Timestamp{1});
+  recent.note("k", Timestamp{4});
+  const size_t of_one_key = recent.bytes();
+  recent.note("k", Timestamp{5});
+  recent.age();
+  CHECK(recent.newer_in({"", ""}, Timestamp{1}) == "k");
+  CHECK(recent.bytes() == of_one_key);
+  recent.age();
+  CHECK(recent.bytes() == 0);
+  CHECK_FALSE(recent.knows_since(Timestamp{4}));
+  CHECK(recent.knows_since(Timestamp{5}));
+}

@@ -110,3 +110,30 @@ TEST_CASE("R3: no key is closed by more traffic") {
   for (uint64_t n = 0; n < 100'000; ++n) floor.raise(numbered(n), Timestamp{n});
   CHECK(floor.at("k") == mvcc::TimestampCache::unknown);
 }
+
+TEST_CASE("OV13: ageing lowers no floor, closes no key, and frees all in two calls") {
+  Random random{6};
+  mvcc::TimestampCache floor;
+  std::map<uint64_t, Timestamp> model;
+  uint64_t now = 0;
+  for (int round = 0; round < 60; ++round) {
+    for (uint64_t reads = random.below(1 << round % 12); reads > 0; --reads) {
+      const uint64_t n = random.below(300);
+      model[n] = Timestamp{++now};
+      random.one_in(4) ? floor.raise(env::point_span(numbered(n)), model[n]) : floor.raise(numbered(n), model[n]);
+    }
+    floor.age();
+    for (const auto& [n, read_at] : model) REQUIRE((read_at <= floor.at(numbered(n)) && floor.at(numbered(n)) <= Timestamp{now}));
+  }
+  const uint64_t before = floor.ask();
+  floor.raise_to_now("k");
+  floor.raise(env::KeySpan{"a", "b"}, Timestamp{++now});
+  floor.age();
+  CHECK(floor.of_all() < Timestamp{now});
+  floor.age();
+  CHECK(floor.bytes() == 0);
+  floor.settle(before, Timestamp{++now});
+  CHECK(floor.at("k") == mvcc::TimestampCache::unknown);
+  floor.settle(floor.ask(), Timestamp{++now});
+  CHECK(floor.at("k") == Timestamp{now});
+}

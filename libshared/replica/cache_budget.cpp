@@ -1,0 +1,37 @@
+#include "replica/cache_budget.hpp"
+
+#include <utility>
+
+#include "base/rule.hpp"
+
+namespace ddb::replica {
+
+void CacheBudget::look_at(const Replica& replica) {
+  const size_t bytes = replica.cache_bytes();
+  if (bytes > 0) bytes_ = bytes_ + bytes - std::exchange(counted_[replica.range()], bytes);
+}
+
+/// A quarter stays for good, because even old keys spare an incremental backup the scan of their range (J4).
+void CacheBudget::trim(Instant now) {
+  if (bytes_ > bytes_max_ && DDB_KEEPS("OV13")) age_down_to(bytes_max_, 2);
+  if (now < sweep_due_) return;
+  sweep_due_ = now + std::chrono::minutes{1};
+  age_down_to(bytes_max_ / 4, 1);
+  for (const auto& [range, replica] : replicas_) replica->load()->forget_old(now);
+}
+
+void CacheBudget::age_down_to(size_t bytes, size_t rounds) {
+  for (size_t left = rounds * counted_.size(); left > 0 && bytes_ > bytes; --left) {
+    auto next = counted_.upper_bound(hand_);
+    if (next == counted_.end()) next = counted_.begin();
+    hand_ = next->first;
+    bytes_ -= next->second;
+    counted_.erase(next);
+    if (Replica* replica = replicas_.find(hand_)) {
+      replica->age_caches();
+      look_at(*replica);
+    }
+  }
+}
+
+}  // namespace ddb::replica
