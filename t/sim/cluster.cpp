@@ -102,6 +102,11 @@ void Cluster::watch_leaders() {
     fmt::print(stderr, "{:8} ms  {} leads {} in term {}\n", world.now().time_since_epoch() / 1ms, group.leader->name,
                id == oracle_group ? "the oracle" : fmt::format("range {} from '{}'", id.value, group.descriptor.span.start),
                group.term.value);
+    for (const auto& member : group.descriptor.replicas) {
+      const Host* host = host_of(member.store);
+      const auto ailment = host != nullptr && host->process->serving() ? host->process->core()->vitals().ailment : ddb::proto::Ailment::none;
+      if (ailment != ddb::proto::Ailment::none) fmt::print(stderr, "{:15}{}: {}\n", "", host->name, ailment_name(ailment));
+    }
   }
   world.after(100ms, [this] { watch_leaders(); });
 }

@@ -87,7 +87,12 @@ class Liveness {
       const Duration outage = prober->outage(since);
       require(outage <= outage_max, fmt::format("no commit of {} for {} s", prober->key(), outage / 1s));
     }
-    require(cluster_.elections(since) <= 2,
+    // SK2: a store that gets timestamps only now and then relapses after 5, 10 and 20 seconds, and each time costs two elections.
+    const bool may_relapse = std::ranges::any_of(frozen_, [](const GrayFault& fault) {
+      return fault.kind == GrayFault::lossy && fault.host->name.starts_with("oracle") != fault.peer->name.starts_with("oracle") &&
+             fault.host->process != nullptr && fault.peer->process != nullptr;
+    });
+    require(cluster_.elections(since) <= (may_relapse ? 6 : 2),
             fmt::format("leadership flaps: {} elections of one group", cluster_.elections(since)));
   }
 
