@@ -34,7 +34,14 @@ void Raft::Impl::send_heartbeats() {
 
 void Raft::Impl::on_round_answered(Follower& follower, uint64_t round) {
   follower.round = std::max(follower.round, DDB_KEEPS("L1.named") ? std::min(round, lead_->round) : lead_->round);
+  follower.contact = std::max(follower.contact, sent_at(follower.round));
   release_reads();
+}
+
+void Raft::Impl::note_contact(ReplicaId member, Instant at, Instant now) {
+  advance(now);
+  if (Follower* follower = find(member)) follower->contact = std::max(follower->contact, at);
+  if (!lead_) heard_ = std::max(heard_, at);
 }
 
 /// The latest round that a quorum of the configuration in force has answered; zero: none.
@@ -54,8 +61,8 @@ Instant Raft::Impl::sent_at(uint64_t round) const {
 }
 
 Instant Raft::Impl::quorum_contact(Instant now) const {
-  const uint64_t round = answered_round();
-  return round == every_round ? now : sent_at(round);
+  const auto contact_of = [&](ReplicaId voter) { return (voter == id() ? now : find(voter)->contact).time_since_epoch().count(); };
+  return Instant{Instant::duration{quorum_value<Instant::rep>(configs_.latest(), contact_of)}};
 }
 
 bool Raft::Impl::lease_valid(Instant now) const {
@@ -72,7 +79,12 @@ bool Raft::Impl::leader_alive() const {
 }
 
 bool Raft::Impl::is_active(const Follower& follower) const {
-  return now_ < sent_at(follower.round) + options_.election_timeout;
+  return now_ < follower.contact + options_.election_timeout;
+}
+
+bool Raft::Impl::is_active(ReplicaId member) const {
+  const Follower* follower = find(member);
+  return follower != nullptr && is_active(*follower);
 }
 
 void Raft::Impl::read_index(uint64_t context, Instant now) {

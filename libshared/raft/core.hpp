@@ -8,7 +8,7 @@
 // 4. lead_ exists exactly while role_ is leader.
 #pragma once
 
-#include <deque>
+#include <list>
 #include <string_view>
 #include <utility>
 
@@ -31,6 +31,9 @@ class Raft::Impl {
   void tick(Instant now);
   void forgive(Duration late, Instant now);
   void wake(Instant now);
+  void postpone_heartbeats(Instant due);
+  void backdate_timer(Instant since);
+  void note_contact(ReplicaId member, Instant at, Instant now);
   void step(RaftMessage message, Instant now);
   void campaign(Instant now);
   void stand_back(bool yes) { stands_back_ = yes; }
@@ -68,6 +71,8 @@ class Raft::Impl {
   bool lease_valid(Instant now) const;
   Instant next_deadline() const;
   bool at_rest(const std::vector<ReplicaId>& without) const;
+  bool is_idle() const;
+  bool is_active(ReplicaId member) const;
   std::vector<Progress> progress() const;
 
  private:
@@ -106,7 +111,7 @@ class Raft::Impl {
     uint64_t round = 0;          // the latest one; marks.front().round <= round
     bool round_unsent = false;   // its heartbeats have not left yet, so a read may still join it
     std::vector<Mark> marks;     // the heartbeats of the last election timeout, oldest first
-    std::deque<PendingRead> reads;         // by round
+    std::list<PendingRead> reads;          // by round
     std::vector<uint64_t> reads_postponed;  // contexts, until an entry of the own term is committed
 
     ReplicaId transferee;  // zero: none
@@ -234,6 +239,7 @@ class Raft::Impl {
   ReplicaId leader_;
   int campaigns_ = 0;            // since a leader was last heard
   int candidacies_ = 0;          // those of them that won their pre-vote
+  int postponements_ = 0;        // of the election timer, since it was armed (Q7)
   Duration election_timeout_{};  // drawn by change_role()
   Instant election_deadline_;
   Instant heard_ = Instant::min();         // when a leader last spoke to us

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "env/clock.hpp"
 #include "proto/raft.hpp"
 
 namespace ddb::raft {
@@ -59,6 +60,7 @@ struct Follower {
   LogIndex next;         // the next entry to send; above match
   LogIndex commit_told;  // the highest commit index it may have learnt
   uint64_t round = 0;    // the latest heartbeat round it answered (L1)
+  Instant contact = Instant::min();  // when the latest heartbeat that it answered was sent (L1, L5)
   uint64_t append_round = 0;  // the round in force when it was last sent an append
   bool paused = false;   // probe: waits for an answer
   bool nudge = false;    // an append, or the answer to a snapshot, may have been lost: ask with an empty append

@@ -38,6 +38,9 @@ void Log::compact(LogIndex index) {
     bytes_ -= size_of(entries_.front());
     entries_.pop_front();
   }
+  // A deque keeps the table of blocks that its largest size has needed.
+  constexpr size_t few = 16;
+  if (entries_.size() <= few) entries_ = std::deque<Entry>(std::move_iterator{entries_.begin()}, std::move_iterator{entries_.end()});
 }
 
 void Log::reset(Base base) {

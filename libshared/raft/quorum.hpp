@@ -15,11 +15,11 @@ namespace ddb::raft {
 constexpr size_t voters_max = 32;  // of one half; config.cpp refuses more
 
 /// The highest value that a majority of `voters` has reached. Nobody to ask agrees to everything: the maximum.
-template <class ValueOf>
-uint64_t majority_value(std::span<const ReplicaId> voters, ValueOf&& value_of) {
-  if (voters.empty()) return std::numeric_limits<uint64_t>::max();
+template <class Value = uint64_t, class ValueOf>
+Value majority_value(std::span<const ReplicaId> voters, ValueOf&& value_of) {
+  if (voters.empty()) return std::numeric_limits<Value>::max();
   DDB_ASSERT(voters.size() <= voters_max);
-  std::array<uint64_t, voters_max> values;
+  std::array<Value, voters_max> values;
   const auto end = std::transform(voters.begin(), voters.end(), values.begin(), value_of);
   // Ascending, the value that a majority reaches has n/2 + 1 values at or above it.
   const auto reached = values.begin() + (voters.size() - 1) / 2;
@@ -28,9 +28,9 @@ uint64_t majority_value(std::span<const ReplicaId> voters, ValueOf&& value_of) {
 }
 
 /// The same over both halves: a joint configuration decides by both majorities (thesis 4.3).
-template <class ValueOf>
-uint64_t quorum_value(const proto::Config& config, ValueOf&& value_of) {
-  return std::min(majority_value(config.voters, value_of), majority_value(config.outgoing, value_of));
+template <class Value = uint64_t, class ValueOf>
+Value quorum_value(const proto::Config& config, ValueOf&& value_of) {
+  return std::min(majority_value<Value>(config.voters, value_of), majority_value<Value>(config.outgoing, value_of));
 }
 
 enum class Ballot : uint8_t { pending, granted, refused };

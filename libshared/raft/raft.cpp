@@ -12,6 +12,9 @@ Raft::Raft(Raft&&) noexcept = default;
 void Raft::tick(Instant now) { impl_->tick(now); }
 void Raft::forgive(Duration late, Instant now) { impl_->forgive(late, now); }
 void Raft::wake(Instant now) { impl_->wake(now); }
+void Raft::postpone_heartbeats(Instant due) { impl_->postpone_heartbeats(due); }
+void Raft::backdate_timer(Instant since) { impl_->backdate_timer(since); }
+void Raft::note_contact(ReplicaId member, Instant at, Instant now) { impl_->note_contact(member, at, now); }
 void Raft::step(RaftMessage message, Instant now) { impl_->step(std::move(message), now); }
 void Raft::campaign(Instant now) { impl_->campaign(now); }
 void Raft::stand_back(bool yes) { impl_->stand_back(yes); }
@@ -60,6 +63,8 @@ bool Raft::in_own_term() const { return impl_->in_own_term(); }
 bool Raft::lease_valid(Instant now) const { return impl_->lease_valid(now); }
 Instant Raft::next_deadline() const { return impl_->next_deadline(); }
 bool Raft::at_rest(const std::vector<ReplicaId>& without) const { return impl_->at_rest(without); }
+bool Raft::is_idle() const { return impl_->is_idle(); }
+bool Raft::is_active(ReplicaId member) const { return impl_->is_active(member); }
 size_t Raft::log_bytes() const { return impl_->log().bytes(); }
 std::vector<Raft::Progress> Raft::progress() const { return impl_->progress(); }
 

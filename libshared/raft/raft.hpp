@@ -91,9 +91,17 @@ class Raft {
   // Inputs.
   void tick(Instant now);  // at least every heartbeat_interval / 2, unless the group is quiet (Q1)
   /// The host has not looked at its clock, nor at what came, for so long, for it was busy or stood still itself: that is nobody's silence.
+  /// An election is postponed only a few times in a row (Q7).
   void forgive(Duration late, Instant now);
-  /// The group was quiet, and tick() not called: timers begin anew. A lease has to be confirmed anew (L4).
+  /// The group was quiet, and tick() not called: timers begin anew. A leader's heartbeats are due at once.
   void wake(Instant now);
+  /// Q4, after wake(): a leader's first heartbeats are due at `due` instead.
+  void postpone_heartbeats(Instant due);
+  /// Q6, after wake(): a follower's election timer runs from `since` instead, as far as L1 allows.
+  void backdate_timer(Instant since);
+  /// L5: a heartbeat that the hosts have exchanged in this term. At a leader, `member` has answered one that was sent at `at`. At a
+  /// follower, one of its leader was answered at `at`.
+  void note_contact(ReplicaId member, Instant at, Instant now);
   void step(RaftMessage message, Instant now);  // move it in: its entries go into the log
   /// A pre-election at once (S3). Nothing on a learner, a leader or a non-member, nor while a leader heard from or
   /// the life before a restart may rely on our vote being withheld (L1).
@@ -162,10 +170,12 @@ class Raft {
   bool in_own_term() const;   // leads, and has applied an entry of its own term
   bool lease_valid(Instant now) const;  // L1, but for the store's lease; false after TimeoutNow was sent
   Instant next_deadline() const;  // tick() does nothing before it
-  /// Leads a group that may become quiet (Q1): every member holds everything and was told that it is committed, it is
-  /// applied here, and nothing is under way. A follower agrees if it has the same term, last entry and commit index.
+  /// Leads a group that may become quiet (Q1): every member holds everything, it is applied here, and nothing is under
+  /// way. The host tells the followers that it is committed.
   /// `without`: members that cannot be reached, and need not have it, as long as the others are a quorum.
   bool at_rest(const std::vector<ReplicaId>& without = {}) const;
+  bool is_idle() const;  // leads, and has no effects, no entry to apply, no read to confirm and no transfer under way
+  bool is_active(ReplicaId member) const;  // as Progress::active
   size_t log_bytes() const;       // entries held in memory
   struct Progress {
     ReplicaId id;

@@ -281,16 +281,19 @@ Follower* Raft::Impl::find(ReplicaId peer) {
   return nullptr;
 }
 
+bool Raft::Impl::is_idle() const {
+  return lead_ && applied_ == log_.last().index && !lead_->transferee && lead_->reads.empty() && !has_effects();
+}
+
 bool Raft::Impl::at_rest(const std::vector<ReplicaId>& without) const {
   const LogIndex last = log_.last().index;
-  if (!lead_ || applied_ != last || hard_.commit != last || durable_ != last) return false;
-  if (is_joint(configs_.latest()) || lead_->transferee || !lead_->reads.empty()) return false;
+  if (!is_idle() || durable_ != last || is_joint(configs_.latest())) return false;
   const auto counts = [&](ReplicaId member) { return std::ranges::find(without, member) == without.end(); };
   // A leader that no quorum answers must stay awake to step down: followers that still hear its store would elect nobody (L4).
   const auto answers = [&](ReplicaId voter) { return voter == id() || is_active(*find(voter)) || !DDB_KEEPS("L4.quorum"); };
   if (quorum_value(configs_.latest(), [&](ReplicaId voter) { return uint64_t{counts(voter) && answers(voter)}; }) == 0) return false;
   return std::ranges::all_of(lead_->followers, [&](const Follower& follower) {
-    return !counts(follower.id) || (follower.match == last && follower.commit_told == last);
+    return !counts(follower.id) || follower.match == last;
   });
 }
 

@@ -6,6 +6,7 @@ namespace ddb::raft {
 namespace {
 
 constexpr int backoff_max = 8;  // SK7, in election timeouts
+constexpr int postponements_max = 8;  // Q7
 
 Config decode_config(const Entry& entry) {
   const auto change = codec::decode<ConfigChange>(entry.data);
@@ -74,10 +75,11 @@ void Raft::Impl::tick(Instant now) {
 
 void Raft::Impl::forgive(Duration late, Instant now) {
   advance(now);
-  if (!lead_) {
-    election_deadline_ += late;
-  } else {
+  if (lead_) {
     lead_->since = std::min(now, std::max(quorum_contact(now), lead_->since) + late);
+  } else if (postponements_ < postponements_max || !DDB_KEEPS("Q7")) {
+    ++postponements_;
+    election_deadline_ += late;
   }
 }
 
@@ -105,6 +107,18 @@ void Raft::Impl::wake(Instant now) {
   }
   lead_->since = now;  // a quorum has an election timeout to answer
   lead_->heartbeat_due = now;
+}
+
+void Raft::Impl::postpone_heartbeats(Instant due) {
+  DDB_ASSERT(lead_);
+  lead_->heartbeat_due = std::clamp(due, now_, now_ + options_.heartbeat_interval);
+}
+
+/// The random part of the timer stays, or the members of all groups would campaign at the same moment.
+void Raft::Impl::backdate_timer(Instant since) {
+  const Instant free = std::max({now_, heard_ + options_.election_timeout, silent_until_, since + options_.election_timeout});
+  const Instant earlier = election_deadline_ - (now_ + options_.election_timeout - free);
+  if (earlier > free) election_deadline_ = earlier;
 }
 
 /// Who was elected last, for all it knows, is the one to begin after everybody was restarted: one of them, and at once (Q3).
@@ -203,6 +217,7 @@ void Raft::Impl::change_role(Role role) {
 }
 
 void Raft::Impl::arm_election_timer() {
+  postponements_ = 0;
   election_deadline_ = now_ + election_timeout_ + patience() - options_.election_timeout;
   // All others have asked for votes by then, those whose turn came late a second time.
   if (hesitates_ && DDB_KEEPS("A7.campaign")) election_deadline_ += 2 * options_.election_timeout;

@@ -51,49 +51,69 @@ void ClosedTsSideTransport::rests(const Replica& replica, const std::vector<Repl
   for (const auto& member : replica.descriptor().replicas) {
     const bool counts = replica.leads() ? member.id != replica.id() : member.id == replica.id();
     if (counts && std::ranges::find(without, member.id) == without.end())
-      resting.terms.emplace_back(member.store, term_of(replica.range(), member.id, raft.term(), raft.last()));
+      resting.terms.push_back({member.id, member.store, term_of(replica.range(), member.id, raft.term(), raft.last())});
   }
+  if (replica.leads() && !raft.lease_valid(replica.now())) unleased_[part_of(replica.range())] = turn_;
   change(resting, replica.range(), true);
   resting_[replica.range()] = std::move(resting);
 }
 
 void ClosedTsSideTransport::change(const Resting& resting, RangeId range, bool more) {
   const bool led = resting.under == outbox_.self().store;
-  for (const auto& [store, term] : resting.terms) {
+  for (const auto& [member, store, term] : resting.terms) {
     uint64_t& sum = (led ? led_[store] : followed_[resting.under])[part_of(range)];
     sum += more ? term : -term;
   }
 }
 
 void ClosedTsSideTransport::forget(RangeId range) {
-  if (const auto found = resting_.extract(range)) change(found.mapped(), range, false);
+  if (const Resting* resting = resting_.find(range)) change(*resting, range, false);
+  resting_.erase(range);
 }
 
 void ClosedTsSideTransport::wakes(Replica& replica) {
   replica.know_closed(closed(replica));
+  if (replica.leads()) {
+    renew(replica);
+  } else if (const Resting* resting = resting_.find(replica.range()); resting != nullptr && DDB_KEEPS("L5.votes")) {
+    const Contact& last = promised_[resting->under][part_of(replica.range())];
+    replica.raft().note_contact(replica.leader(), last.at, replica.now());
+  }
   forget(replica.range());
-  const auto told = taken_.find(outbox_.self().store);
-  if (replica.leads() && told != taken_.end() && DDB_KEEPS("F12.floor"))
-    replica.raise_floor(told->second[part_of(replica.range())].ts);
+}
+
+bool ClosedTsSideTransport::renew(Replica& leader) {
+  const size_t part = part_of(leader.range());
+  if (DDB_KEEPS("F12.floor")) leader.raise_floor(taken_[outbox_.self().store][part].ts);
+  const Resting* resting = resting_.find(leader.range());
+  if (resting == nullptr || !DDB_KEEPS("L5")) return false;
+  bool all_answer = true;
+  for (const Summand& term : resting->terms) {
+    const Contact& last = supported_[term.store][part];
+    const bool is_covered = last.turn > resting->since || !DDB_KEEPS("L5.since");
+    leader.raft().note_contact(term.member, is_covered ? last.at : Instant::min(), leader.now());
+    all_answer &= leader.raft().is_active(term.member);
+  }
+  return all_answer && leader.lease_valid();
 }
 
 Timestamp ClosedTsSideTransport::closed(const Replica& replica) const {
-  const auto resting = resting_.find(replica.range());
-  if (resting == resting_.end()) return {};
-  const auto taken = taken_.find(resting->second.under);
+  const Resting* resting = resting_.find(replica.range());
+  if (resting == nullptr) return {};
+  const auto taken = taken_.find(resting->under);
   if (taken == taken_.end()) return {};
   const Taken& last = taken->second[part_of(replica.range())];
-  return last.turn > resting->second.since ? last.ts : Timestamp{};
+  return last.turn > resting->since ? last.ts : Timestamp{};
 }
 
 // Rounds.
 
 void ClosedTsSideTransport::tick(Instant now) {
   std::erase_if(led_, [](const auto& store) { return std::ranges::all_of(store.second, [](uint64_t sum) { return sum == 0; }); });
-  if (led_.empty() || now < next_) return;
+  if (now < due()) return;
   next_ = now + interval;
   close();
-  rounds_.push_back({++last_round_, heard_, led_, {}});
+  rounds_.push_back({++last_round_, {now, ++turn_}, heard_, led_, {}});
   if (rounds_.size() > rounds_kept) rounds_.pop_front();
   for (const auto& [store, sums] : led_) {
     proto::RestRound& round = outbox_.rest_round(store);
@@ -122,22 +142,28 @@ void ClosedTsSideTransport::close() {
   take(outbox_.self().store, closed_parts_, closed_);
 }
 
-/// The parts whose checksums all other stores confirmed, and in which no replica has woken or quiesced since.
+/// The parts whose checksums all other stores confirmed. A leader that has quiesced since is not covered by that, but by the lease
+/// that it had then, as in F5.
 uint64_t ClosedTsSideTransport::agreed_parts(const Round& round) const {
   uint64_t agreed = ~uint64_t{0};
-  for (const auto& [store, sums] : led_) {
-    const Sums asked = of_store(round.sums, store);
+  for (const auto& [store, sums] : round.sums) {
     const auto answer = round.agreed.find(store);
     const uint64_t equal = answer == round.agreed.end() ? 0 : answer->second;
     for (size_t part = 0; part < parts; ++part) {
       const bool same = sums[part] == 0 || (equal >> part & 1) != 0 || !DDB_KEEPS("F11");
-      if (sums[part] != asked[part] || !same) agreed &= ~(uint64_t{1} << part);
+      if (!same) agreed &= ~(uint64_t{1} << part);
     }
   }
-  for (const auto& [store, sums] : round.sums) {
-    if (!led_.contains(store)) return 0;
+  for (size_t part = 0; part < parts; ++part) {
+    if (unleased_[part] > round.sent.turn && DDB_KEEPS("F11.lease")) agreed &= ~(uint64_t{1} << part);
   }
   return agreed;
+}
+
+void ClosedTsSideTransport::note(std::array<Contact, parts>& contacts, uint64_t of_parts, Contact contact) {
+  for (size_t part = 0; part < parts; ++part) {
+    if ((of_parts >> part & 1) != 0 && contact.turn > contacts[part].turn) contacts[part] = contact;
+  }
 }
 
 void ClosedTsSideTransport::take(StoreId leader, uint64_t of_parts, Timestamp ts) {
@@ -149,16 +175,24 @@ void ClosedTsSideTransport::take(StoreId leader, uint64_t of_parts, Timestamp ts
   }
 }
 
-void ClosedTsSideTransport::hear(StoreId from, const proto::RestRound& round) {
+void ClosedTsSideTransport::hear(StoreId from, const proto::RestRound& round, Instant now) {
   const auto asked = std::ranges::find(rounds_, round.answered, &Round::number);
-  if (asked != rounds_.end()) asked->agreed[from] = equal_parts(of_store(asked->sums, from), round.own);
+  if (asked != rounds_.end()) {
+    const uint64_t agreed = asked->agreed[from] = equal_parts(of_store(asked->sums, from), round.own);
+    const Contact contact{DDB_KEEPS("L5.sent") ? asked->sent.at : now, asked->sent.turn};
+    if (round.withholds_votes || !DDB_KEEPS("L5.release"))
+      note(supported_[from], DDB_KEEPS("L5.equal") ? agreed : ~uint64_t{0}, contact);
+  }
   if (round.number == 0) return;
   // F12: accept the closed timestamp only for parts whose checksums match.
   const Sums own = of_store(followed_, from);
-  take(from, round.closed_parts & (DDB_KEEPS("F12") ? equal_parts(own, round.sums) : ~uint64_t{0}), round.closed);
+  const uint64_t equal = equal_parts(own, round.sums);
+  take(from, round.closed_parts & (DDB_KEEPS("F12") ? equal : ~uint64_t{0}), round.closed);
+  note(promised_[from], equal, {now, ++turn_});
   proto::RestRound& reply = outbox_.rest_round(from);
   reply.answered = round.number;
   reply.own = listed(own);
+  reply.withholds_votes = true;
 }
 
 }  // namespace ddb::replica

@@ -11,17 +11,18 @@ constexpr Duration look_interval = std::chrono::seconds{10};
 constexpr Duration request_interval_max = std::chrono::milliseconds{100};  // as for quiesced ranges (F11)
 }  // namespace
 
-bool Closer::any_leader() const {
-  return std::ranges::any_of(quiescence_.awake(), [&](RangeId range) { return replicas_.find(range)->leads(); });
+void Closer::catch_up(Replica& leader) {
+  is_wanted_ = true;
+  leader.close(closed_, timestamps_.latest());
 }
 
 /// E1, E5: promises for the future must be renewed before they run out.
 bool Closer::needs_fresh_timestamps() const {
-  return std::ranges::any_of(quiescence_.awake(), [&](RangeId range) { return replicas_.find(range)->looks_ahead(); });
+  return std::ranges::any_of(quiescence_.steady_leaders(), [&](RangeId range) { return replicas_.find(range)->looks_ahead(); });
 }
 
 void Closer::tick(Instant now) {
-  if (asking_ || now < next_ || !any_leader()) return;
+  if (asking_ || now < next_ || (quiescence_.steady_leaders().empty() && !is_wanted_)) return;
   next_ = now + interval;
   if (now >= next_look_) read_lag(now);
   if (!needs_fresh_timestamps()) {
@@ -45,12 +46,12 @@ void Closer::read_lag(Instant now) {
 
 /// Behind the present, so that few commits on their way have to take another timestamp (P8).
 void Closer::close(Timestamp fresh) {
-  asking_ = false;
+  asking_ = is_wanted_ = false;
   used_ = fresh;
   const uint64_t lag = Timestamp::of(static_cast<uint64_t>(lag_ / std::chrono::milliseconds{1}), 0).value;
   if (fresh.value <= lag) return;
-  const Timestamp closed = timestamps_.past_part(Timestamp{fresh.value - lag});
-  for (const RangeId range : quiescence_.awake()) replicas_.find(range)->close(closed, fresh);
+  closed_ = timestamps_.past_part(Timestamp{fresh.value - lag});
+  for (const RangeId range : quiescence_.steady_leaders()) replicas_.find(range)->close(closed_, fresh);
 }
 
 }  // namespace ddb::replica

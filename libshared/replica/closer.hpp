@@ -17,9 +17,10 @@ class Closer {
 
   /// Whoever leads sends heartbeats, so the store is ticked often enough.
   void tick(Instant now);
+  /// Closes for a quiesced leader, before it serves, what was last closed for the awake ones.
+  void catch_up(Replica& leader);
 
  private:
-  bool any_leader() const;
   bool needs_fresh_timestamps() const;
   void read_lag(Instant now);
   void close(Timestamp fresh);
@@ -31,7 +32,9 @@ class Closer {
   const Duration default_lag_;
   Duration lag_;
   bool asking_ = false;
+  bool is_wanted_ = false;  // a quiesced leader has served since the last timestamp
   Timestamp used_;
+  Timestamp closed_;
   Instant next_{};
   Instant next_request_{};
   Instant next_look_{};  // at the setting

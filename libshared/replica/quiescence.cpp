@@ -13,23 +13,34 @@ namespace {
 constexpr int idle_heartbeats = 3;
 constexpr Duration quiet_leader_tick = std::chrono::seconds{1};  // of its machine: leases, collection
 
+/// Up to `count` of `ranges`, in a circle from behind `last`, which is moved on.
+std::vector<RangeId> next_in_turn(const std::set<RangeId>& ranges, RangeId& last, size_t count) {
+  std::vector<RangeId> chosen;
+  for (auto next = ranges.upper_bound(last); chosen.size() < std::min(count, ranges.size()); ++next) {
+    if (next == ranges.end()) next = ranges.begin();
+    last = chosen.emplace_back(*next);
+  }
+  return chosen;
+}
+
 }  // namespace
 
 Quiescence::Quiescence(const StoreTurn& turn, Replicas& replicas, Outbox& outbox, ClosedTsSideTransport& rounds,
-                       const raft::Options& timing)
+                       const raft::Options& timing, size_t lingering_max)
     : turn_{turn},
       replicas_{replicas},
       outbox_{outbox},
       rounds_{rounds},
       idle_{idle_heartbeats * timing.heartbeat_interval},
       late_max_{timing.heartbeat_interval},
+      lingering_max_{lingering_max},
       peers_{timing.election_timeout} {}
 
 void Quiescence::started(Replica& replica, bool restarted) {
   members_changed({}, replica.descriptor().replicas);
   if (restarted && DDB_KEEPS("Q3")) {
     replica.sleep();
-    dormant_.insert(replica.range());
+    dormant_.add_follower(replica.range(), turn_.now);
   } else {
     awake_.insert(replica.range());
   }
@@ -39,7 +50,7 @@ void Quiescence::forget(const Replica& replica) {
   const RangeId range = replica.range();
   members_changed(replica.descriptor().replicas, {});
   rounds_.forget(range);
-  awake_.erase(range);
+  leave_awake(range);
   dormant_.erase(range);
   quiet_leaders_.erase(range);
   for (auto& [store, ranges] : without_) ranges.erase(range);
@@ -52,19 +63,39 @@ void Quiescence::members_changed(const std::vector<proto::ReplicaInfo>& before, 
   }
 }
 
-void Quiescence::wake(Replica& replica) {
-  if (replica.quiesced()) rounds_.wakes(replica);
+void Quiescence::wake(Replica& replica) { replica.quiesced() ? wake(replica, Phase::woken) : replica.wake(); }
+
+void Quiescence::served(Replica& leader) {
+  if (leader.is_idle()) return;
+  wake(leader, steady_leaders_.size() >= lingering_max_ && DDB_KEEPS("Q4") ? Phase::brief : Phase::woken);
+}
+
+void Quiescence::wake(Replica& replica, Phase phase) {
+  const RangeId range = replica.range();
+  rounds_.wakes(replica);
   replica.wake();
-  awake_.insert(replica.range());
-  dormant_.erase(replica.range());
-  quiet_leaders_.erase(replica.range());
-  for (auto& [store, ranges] : without_) ranges.erase(replica.range());
+  // By the next round the followers must be quiesced or awake as their leader is, or the checksums of its whole part differ.
+  if (phase == Phase::brief) replica.raft().postpone_heartbeats(rounds_.due());
+  if (const auto since = dormant_.leaderless_since(range)) replica.raft().backdate_timer(*since);
+  awake_.insert(range);
+  phases_[range] = phase;
+  dormant_.erase(range);
+  quiet_leaders_.erase(range);
+  for (auto& [store, ranges] : without_) ranges.erase(range);
   note_deadline(replica);
+}
+
+void Quiescence::leave_awake(RangeId range) {
+  awake_.erase(range);
+  phases_.erase(range);
+  deadlines_.erase(range);
+  steady_leaders_.erase(range);
+  dormant_.settled(range);
 }
 
 void Quiescence::sleep(Replica& replica, const std::vector<ReplicaId>& without) {
   replica.sleep();
-  awake_.erase(replica.range());
+  leave_awake(replica.range());
   if (replica.leads()) quiet_leaders_.insert(replica.range());
   for (const ReplicaId member : without) without_[replica.store_of(member)].insert(replica.range());
   rounds_.rests(replica, without);
@@ -101,7 +132,16 @@ std::vector<ReplicaId> Quiescence::silent_members(const Replica& replica) const 
 }
 
 void Quiescence::note_deadline(const Replica& replica) {
-  if (!replica.quiesced()) raft_due_ = std::min(raft_due_, replica.raft().next_deadline());
+  if (replica.quiesced()) return;
+  const RangeId range = replica.range();
+  deadlines_.advance(range, replica.raft().next_deadline());
+  if (replica.leads() && phases_[range] != Phase::brief) steady_leaders_.insert(range);
+  else steady_leaders_.erase(range);
+}
+
+bool Quiescence::misses_leader(const Replica& replica) const {
+  if (!replica.leader() || replica.leader() == replica.id()) return false;
+  return peers_.is_silent(replica.store_of(replica.leader())) || dormant_.contains(replica.range());
 }
 
 bool Quiescence::tick() {
@@ -109,34 +149,39 @@ bool Quiescence::tick() {
   const Duration late = due() == Instant{} ? Duration{} : turn_.now - due();
   // Q2: their leader may be gone. Those it followed may have to tell it who leads.
   for (const StoreId peer : peers_.fallen_silent(turn_.now)) wake_relying_on(peer);
-  raft_due_ = Instant::max();
-  wake_dormant();
-  for (const RangeId range : std::set{awake_}) {
-    Replica& replica = *replicas_.find(range);
-    if (late > late_max_) replica.raft().forgive(late, turn_.now);
-    if (retire(replica)) continue;
-    replica.tick();
-    note_deadline(replica);
+  if (late > late_max_) {
+    for (const RangeId range : awake_) replicas_.find(range)->raft().forgive(late, turn_.now);
   }
+  for (const RangeId range : dormant_.next(turn_.now)) wake(*replicas_.find(range));
+  // Q5. The timers of state machines have no deadlines here. They run with each heartbeat, and more often while few groups are awake.
+  for (const RangeId range : next_in_turn(awake_, early_up_to_, DDB_KEEPS("Q5") ? early_ticks_max : SIZE_MAX))
+    deadlines_.advance(range, turn_.now);
+  for (const RangeId range : deadlines_.take_due(turn_.now)) tick(*replicas_.find(range));
   tick_quiet_leaders();
   if (!peers_.beat_due(turn_.now)) return false;
   send_heartbeats();
   return true;
 }
 
-void Quiescence::wake_dormant() {
-  const size_t count = std::min(dormant_.size(), wakes_per_tick);
-  const std::vector<RangeId> next(dormant_.begin(), std::next(dormant_.begin(), static_cast<ptrdiff_t>(count)));
-  for (const RangeId range : next) wake(*replicas_.find(range));
+void Quiescence::tick(Replica& replica) {
+  if (turn_.now >= replica.raft().next_deadline()) {
+    if (retire(replica)) return;
+    phases_[replica.range()] = Phase::steady;
+  }
+  replica.tick();
+  note_deadline(replica);
 }
 
 /// Q1, at a leader, at the moment when it would have to send heartbeats: the last ones have been answered by now.
 bool Quiescence::retire(Replica& replica) {
-  if (turn_.now < replica.raft().next_deadline()) return false;
+  const Phase phase = phases_[replica.range()];
+  if (phase == Phase::woken || !replica.is_idle()) return false;
+  const bool is_crowded = phase == Phase::brief || (steady_leaders_.size() > lingering_max_ && DDB_KEEPS("Q4"));
+  const bool lingers = !is_crowded || replica.is_collecting();
   const auto laggards = lagging_members(replica);
   auto without = silent_members(replica);
   without.insert(without.end(), laggards.begin(), laggards.end());
-  auto rest = replica.restful(turn_.now - idle_, without);
+  auto rest = replica.restful(lingers ? turn_.now - idle_ : turn_.now, without);
   if (!rest) return false;
   for (const auto& member : replica.descriptor().replicas) {
     rest->is_left_behind = std::ranges::find(laggards, member.id) != laggards.end();
@@ -149,11 +194,11 @@ bool Quiescence::retire(Replica& replica) {
 void Quiescence::tick_quiet_leaders() {
   if (turn_.now < quiet_leaders_due_) return;
   quiet_leaders_due_ = turn_.now + quiet_leader_tick;
-  auto next = quiet_leaders_.upper_bound(ticked_up_to_);
-  for (size_t i = std::min(quiet_leaders_.size(), quiet_leaders_per_tick); i > 0; --i, ++next) {
-    if (next == quiet_leaders_.end()) next = quiet_leaders_.begin();
-    ticked_up_to_ = *next;
-    replicas_.find(ticked_up_to_)->tick();
+  for (const RangeId range : next_in_turn(quiet_leaders_, ticked_up_to_, quiet_leaders_per_tick)) {
+    Replica& leader = *replicas_.find(range);
+    leader.tick();
+    // A sweep needs more ticks than these. Without a lease, it wakes the group by asking for one.
+    if (leader.is_collecting() && leader.lease_valid()) wake(leader);
   }
 }
 
@@ -192,14 +237,15 @@ void Quiescence::wake_relying_on(StoreId peer) {
     const bool relies = std::any_of(members.begin(), members.end(), [&](const auto& member) {
       return member.store == peer && (leads || member.id == replica->leader());
     });
-    if (relies) dormant_.insert(range);
+    if (relies) leads ? dormant_.add_leader(range) : dormant_.add_follower(range, turn_.now);
   }
 }
 
 /// Q1: it may lack what came meanwhile, and nobody else would tell it.
 void Quiescence::wake_those_without(StoreId peer) {
   const auto ranges = without_.extract(peer);
-  if (ranges) dormant_.insert(ranges.mapped().begin(), ranges.mapped().end());
+  if (!ranges) return;
+  for (const RangeId range : ranges.mapped()) dormant_.add_leader(range);
 }
 
 /// Q1. One that is behind says so, lest its timer runs out.
@@ -227,6 +273,7 @@ bool Quiescence::lets_in(Replica& replica, StoreId from, const proto::PeerMessag
     return false;
   const StoreId leader = replica.store_of(replica.leader());
   const bool was_to_wake = is_to_wake(replica.range());
+  dormant_.erase(replica.range());  // its timer runs in full, so as not to disturb the sender
   wake(replica);
   const auto* vote = raft != nullptr ? std::get_if<proto::RequestVote>(&raft->body) : nullptr;
   if (leads || was_to_wake || (vote != nullptr && vote->transfer) || from == leader || !peers_.is_well(leader)) return true;

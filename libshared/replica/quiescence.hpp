@@ -1,11 +1,11 @@
-// Tracks which of a store's Raft groups are awake (Q1, Q2, Q3, L4). Only these receive ticks.
+// Tracks which of a store's Raft groups are awake (Q1 to Q6, L4), and ticks those whose timers are due.
 //
 //            a leader at rest for a while; a follower told so, and agreeing (Q1)
 //   awake ---------------------------------------------------------------------> quiesced
-//     ^     request, message, something to say, peer silent or restarted           |
+//     ^     write, message, request that waits, peer silent or restarted           |
 //     +----------------------------------------------------------------------------+
 //
-// A quiesced group costs nothing. Its leader has no lease until it has asked again (L4); its followers rely on the heartbeats of
+// A quiesced group costs nothing. Its leader reads under a lease that the stores renew (L5); its followers rely on the heartbeats of
 // the leader's store, and meanwhile answer nobody who asks for votes. Whoever loses a leadership is awake, and its timer will run
 // out: so a group without a leader never sleeps as a whole. Members on silent stores are done without, as long as the others are a
 // quorum; they hear of what they lack once their store speaks again.
@@ -15,20 +15,23 @@
 #include <set>
 
 #include "replica/closed_ts_side_transport.hpp"
+#include "replica/deadlines.hpp"
 #include "replica/outbox.hpp"
 #include "replica/peer_watch.hpp"
 #include "replica/replicas.hpp"
 #include "replica/store_turn.hpp"
+#include "replica/wake_queue.hpp"
 
 namespace ddb::replica {
 
 class Quiescence {
  public:
-  static constexpr size_t wakes_per_tick = 32;
+  static constexpr size_t early_ticks_max = 16;           // of awake replicas whose timers are not due, in one tick
   static constexpr size_t quiet_leaders_per_tick = 1000;  // and second: with more of them each has its turn less often
 
+  /// `lingering_max`: so many leaders may stay awake for further requests (Q4).
   Quiescence(const StoreTurn& turn, Replicas& replicas, Outbox& outbox, ClosedTsSideTransport& rounds,
-             const raft::Options& timing);
+             const raft::Options& timing, size_t lingering_max);
 
   // Replicas.
   /// It begins to live; `restarted`: it did so before the process ended.
@@ -38,7 +41,9 @@ class Quiescence {
   void members_changed(const std::vector<proto::ReplicaInfo>& before, const std::vector<proto::ReplicaInfo>& now);
   /// Something is asked of it, or it has something to say.
   void wake(Replica& replica);
-  /// It is awake, and may have set itself another time.
+  /// To be called when a quiesced leader has taken a request under its lease (L5). Wakes it if the request writes or waits.
+  void served(Replica& leader);
+  /// To be called after anything has happened to the replica: its role or its next deadline may have changed.
   void note_deadline(const Replica& replica);
   /// Whether a quiesced replica is to take the message in. Most of them wake it.
   bool lets_in(Replica& replica, StoreId from, const proto::PeerMessage& message);
@@ -58,17 +63,30 @@ class Quiescence {
   bool tick();
   const PeerWatch& peers() const { return peers_; }
   /// When tick() has something to do, unless some are still to wake after a restart: they do so with the next one.
-  Instant due() const { return std::min(raft_due_, peers_.next_beat()); }
+  Instant due() const { return std::min(deadlines_.next(), peers_.next_beat()); }
   bool any_to_wake() const { return !dormant_.empty(); }
   /// It sleeps, and should not: who asks for it has it wake now.
   bool is_to_wake(RangeId range) const { return dormant_.contains(range); }
   const std::set<RangeId>& awake() const { return awake_; }
+  const std::set<RangeId>& quiet_leaders() const { return quiet_leaders_; }
+  /// The awake leaders that send heartbeats: all but those that woke briefly (Q4).
+  const std::set<RangeId>& steady_leaders() const { return steady_leaders_; }
+  /// Whether the replica follows a leader whose store is silent, or has restarted or stalled since they quiesced.
+  bool misses_leader(const Replica& replica) const;
 
  private:
+  enum class Phase : uint8_t {
+    woken,  // its first heartbeats are due: followers may need them to agree again
+    brief,  // Q4: a leader that hopes to quiesce before its first heartbeats
+    steady,
+  };
+
+  void wake(Replica& replica, Phase phase);
+  void leave_awake(RangeId range);
+  void tick(Replica& replica);
   std::vector<ReplicaId> silent_members(const Replica& replica) const;
   void sleep(Replica& replica, const std::vector<ReplicaId>& without = {});
   void wake_those_without(StoreId peer);
-  void wake_dormant();
   void wake_relying_on(StoreId peer);
   bool retire(Replica& replica);
   void tick_quiet_leaders();
@@ -79,14 +97,18 @@ class Quiescence {
   ClosedTsSideTransport& rounds_;
   const Duration idle_;      // without a request, before a leader rests
   const Duration late_max_;  // of a tick: more, and this process stood still
+  const size_t lingering_max_;
   PeerWatch peers_;
   std::set<RangeId> awake_;
-  std::set<RangeId> dormant_;  // to wake, a few at a time: since the restart, or for a store that they rely on is gone
+  RangeTable<Phase> phases_;  // of these
+  Deadlines deadlines_;       // of these: at or before their Raft timers
+  RangeId early_up_to_;       // the last of these that was ticked early
+  std::set<RangeId> steady_leaders_;
+  WakeQueue dormant_;
   std::set<RangeId> quiet_leaders_;
   RangeId ticked_up_to_;                          // of these
   std::map<StoreId, std::set<RangeId>> without_;  // led here, and at rest without a member there
   std::map<StoreId, size_t> neighbours_;          // with how many members of ranges that are here
-  Instant raft_due_{};                            // no group that is awake needs a tick earlier
   Instant quiet_leaders_due_{};
 };
 

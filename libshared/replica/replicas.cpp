@@ -8,13 +8,14 @@ namespace ddb::replica {
 void Replicas::add(std::unique_ptr<Replica> replica) {
   touch(replica->range());
   place(*replica);
+  slots_[replica->range()].replica = replica.get();
   by_range_[replica->range()] = std::move(replica);
 }
 
 void Replicas::remove(const Replica& replica) {
   const RangeId range = replica.range();
   touched_.erase(range);
-  changed_.erase(range);
+  slots_.erase(range);
   starts_.erase({replica.descriptor().span.start, range});
   by_range_.erase(range);
 }
@@ -24,13 +25,13 @@ void Replicas::place(const Replica& replica) {
 }
 
 Replica* Replicas::find(RangeId range) {
-  const auto found = by_range_.find(range);
-  return found == by_range_.end() ? nullptr : found->second.get();
+  const Slot* slot = slots_.find(range);
+  return slot == nullptr ? nullptr : slot->replica;
 }
 
 const Replica* Replicas::find(RangeId range) const {
-  const auto found = by_range_.find(range);
-  return found == by_range_.end() ? nullptr : found->second.get();
+  const Slot* slot = slots_.find(range);
+  return slot == nullptr ? nullptr : slot->replica;
 }
 
 /// The one with the highest first key up to this one; null: there is none.
@@ -42,6 +43,14 @@ const Replica* Replicas::next_to(const Bytes& key) const {
 const Replica* Replicas::holder_of(BytesView key) const {
   const Replica* replica = next_to(Bytes{key});
   return replica != nullptr && codec::contains(replica->descriptor().span, key) ? replica : nullptr;
+}
+
+std::vector<const Replica*> Replicas::overlapping(const env::KeySpan& span) const {
+  std::vector<const Replica*> found;
+  if (const Replica* first = holder_of(span.start)) found.push_back(first);
+  auto next = starts_.upper_bound({span.start, RangeId{UINT64_MAX}});
+  for (; next != starts_.end() && (span.end.empty() || next->first < span.end); ++next) found.push_back(find(next->second));
+  return found;
 }
 
 const Replica* Replicas::right_of(const Replica& replica) const {
@@ -70,16 +79,24 @@ Replica* Replicas::next_touched() {
     Replica* replica = find(*touched_.begin());
     touched_.erase(touched_.begin());
     if (replica == nullptr) continue;
-    changed_.insert(replica->range());
+    note_change(replica->range());
     return replica;
   }
   return nullptr;
 }
 
+void Replicas::note_change(RangeId range) {
+  if (find(range) != nullptr && !std::exchange(slots_[range].is_changed, true)) changed_.push_back(range);
+}
+
 /// Those that are yet to be looked at change once more by that, and are told of again.
 std::set<RangeId> Replicas::take_changed() {
-  std::set<RangeId> changed = std::exchange(changed_, {});
-  changed.insert(touched_.begin(), touched_.end());
+  std::set<RangeId> changed = touched_;
+  for (const RangeId range : std::exchange(changed_, {})) {
+    if (find(range) == nullptr) continue;
+    slots_[range].is_changed = false;
+    changed.insert(range);
+  }
   return changed;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "proto/meta_keys.hpp"
+#include "replica/range_table.hpp"
 #include "replica/replica.hpp"
 
 namespace ddb::replica {
@@ -31,6 +32,8 @@ class Replicas {
 
   /// The one that has the key; null: it is elsewhere.
   const Replica* holder_of(BytesView key) const;
+  /// Those that have keys of the span, in the order of their keys.
+  std::vector<const Replica*> overlapping(const env::KeySpan& span) const;
   /// The one that begins where it ends; null: it is elsewhere, or there is none.
   const Replica* right_of(const Replica& replica) const;
   /// D4: what borders on that range here and came from the same split. Who leads there is for others to say.
@@ -40,17 +43,23 @@ class Replicas {
   void touch(RangeId range) { touched_.insert(range); }
   Replica* next_touched();  // by range; null: that was all
   /// What the next flush is to say of it may have changed. That goes without saying for what was touched.
-  void note_change(RangeId range) { changed_.insert(range); }
+  void note_change(RangeId range);
   /// Those of which that is so since the last call.
   std::set<RangeId> take_changed();
 
  private:
+  struct Slot {
+    Replica* replica = nullptr;
+    bool is_changed = false;  // listed in changed_
+  };
+
   const Replica* next_to(const Bytes& key) const;
 
   ByRange by_range_;
+  RangeTable<Slot> slots_;
   std::set<std::pair<Bytes, RangeId>> starts_;
   std::set<RangeId> touched_;
-  std::set<RangeId> changed_;
+  std::vector<RangeId> changed_;  // some may have been removed since
 };
 
 }  // namespace ddb::replica

@@ -47,7 +47,7 @@ class Reporter {
 
   OracleCalls& calls_;
   SplitReporter splits_{calls_};
-  std::map<RangeId, std::pair<Term, proto::Epoch>> reported_;  // of leaders here
+  RangeTable<std::pair<Term, proto::Epoch>> reported_;  // of leaders here
   std::map<RangeId, Pending> pending_;
   Instant now_{};
   bool reading_map_ = false;

@@ -81,6 +81,9 @@ void Observer::check_leader(ddb::StoreId store, const ddb::replica::Replica& rep
   const auto [known, fresh] = leaders_.emplace(std::pair{replica.range(), replica.term()}, store);
   if (fresh) world_.note(replica.term().value);
   require(fresh || known->second == store, name_ + ": two leaders in term " + std::to_string(replica.term().value));
+  const bool has_successor = std::next(known) != leaders_.end() && std::next(known)->first.first == replica.range();
+  if (has_successor && replica.lease_valid())
+    require(false, name_ + ": a deposed leader of range " + std::to_string(replica.range().value) + " has a lease (L1, L5)");
 }
 
 void Observer::check_descriptor(const ddb::proto::RangeDescriptor& range) {

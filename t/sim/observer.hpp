@@ -8,7 +8,7 @@
 
 namespace sim {
 
-/// Watches all replicas of one cluster (or of the oracle): one leader per term, logs agree where they are
+/// Watches all replicas of one cluster (or of the oracle): one leader per term, no lease beside a later leader, logs agree where they are
 /// applied, states agree at equal applied index, replicas of a store share no key, no id of a range and no version of its replicas is given
 /// twice.
 class Observer {

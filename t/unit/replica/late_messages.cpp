@@ -51,7 +51,7 @@ TEST_CASE("F12: a replica that quiesces after its store has answered a round is 
   proto::RestRound round;
   const auto close_as_answered = [&](Timestamp closed) {
     round = {round.number + 1, parts.outbox.rest_round(leader).own, closed, ~uint64_t{0}, 0, {}};
-    parts.rounds.hear(leader, round);
+    parts.rounds.hear(leader, round, parts.turn.now);
   };
   const Replica& early = quiesce(Parts::range(1, "a", "c", {leader}));
   close_as_answered({});

@@ -126,7 +126,7 @@ class Parts : public ReplicaContext {
   OracleCalls questions;
   TimestampQueue timestamps{questions};
   ClosedTsSideTransport rounds{outbox, timestamps};
-  Quiescence quiescence{turn, replicas, outbox, rounds, {}};
+  Quiescence quiescence{turn, replicas, outbox, rounds, {}, 1};
   Clearings clearings{rows};
   std::vector<RangeId> forgotten;
   Lifecycle lifecycle{turn,

@@ -42,7 +42,7 @@ TEST_CASE("an idle group costs no message and next to no tick (Q1, Q2)") {
   for (const auto& member : group.members) CHECK(member.ticks <= 40);
 }
 
-TEST_CASE("a request wakes a quiesced group, which has no lease until it has asked its quorum (L4)") {
+TEST_CASE("a request wakes a quiesced group of the oracle, which has no lease until it has asked its quorum (L4)") {
   StoreGroup group;
   const size_t leader = put_to_sleep(group);
   CHECK_FALSE(group.replica(leader).lease_valid());
@@ -191,7 +191,7 @@ TEST_CASE("Q3: after a restart few replicas wake at a time") {
   };
   CHECK(awake(0) == 0);
   group.run(StoreGroup::step);
-  CHECK(awake(0) <= Quiescence::wakes_per_tick);
+  CHECK(awake(0) <= WakeQueue::wakes_per_tick);
   group.run(30s);
   for (uint64_t range = 1; range <= 100; ++range) {
     REQUIRE(group.leader(RangeId{range}));
@@ -208,7 +208,7 @@ TEST_CASE("Q2: those who followed a store that is gone wake a few at a time, and
   for (uint64_t range = 1; range <= 200; ++range) {
     if (group.leader(RangeId{range}) == dead) followed.push_back(RangeId{range});
   }
-  REQUIRE(followed.size() > Quiescence::wakes_per_tick + 1);
+  REQUIRE(followed.size() > WakeQueue::wakes_per_tick + 1);
   const auto awake = [&] {
     return static_cast<size_t>(
         std::ranges::count_if(followed, [&](RangeId range) { return !group.replica(heir, range).quiesced(); }));
@@ -216,7 +216,7 @@ TEST_CASE("Q2: those who followed a store that is gone wake a few at a time, and
   group.kill(dead);
   for (int i = 0; i < 1000 && awake() == 0; ++i) group.run(StoreGroup::step);
   CHECK(awake() > 0);
-  CHECK(awake() <= Quiescence::wakes_per_tick);
+  CHECK(awake() <= WakeQueue::wakes_per_tick);
   REQUIRE(group.replica(heir, followed.back()).quiesced());
   group.request(heir, 1, followed.back());
   CHECK_FALSE(group.replica(heir, followed.back()).quiesced());
@@ -246,6 +246,8 @@ TEST_CASE("heartbeats go to the stores that have members of ranges here, and to 
 TEST_CASE("after a restart of all, who led before does so again, without waiting for a timer (Q3)") {
   StoreGroup group{100};
   put_to_sleep(group);
+  // Other leaders, because a restarted store draws the timeouts of the first elections again.
+  while (group.members[0].store->drain(group.now) > 0) group.run(50ms);
   group.run(20s);
   std::map<uint64_t, std::optional<size_t>> before;
   for (uint64_t range = 1; range <= 100; ++range) before[range] = group.leader(RangeId{range});
@@ -289,4 +291,50 @@ TEST_CASE("a quorum's word is not passed on while the store's lease has run out 
   group.oracle_answers = true;
   group.run(1s);
   CHECK(answers(group, *leader, "yes") == 2);
+}
+
+TEST_CASE("Q5: a tick visits no more replicas when ten times as many are awake") {
+  for (const uint64_t count : {20, 200}) {
+    replica::test::Parts parts;
+    for (uint64_t id = 1; id <= count; ++id)
+      parts.quiescence.note_deadline(
+          parts.live(replica::test::Parts::range(id, Bytes(id, 'a'), Bytes(id + 1, 'a'), {StoreId{12}})));
+    const auto visits = [&] {
+      size_t touched = 0;
+      while (parts.replicas.next_touched() != nullptr) ++touched;
+      return touched;
+    };
+    REQUIRE(visits() == count);
+    parts.quiescence.tick();
+    CHECK(visits() == Quiescence::early_ticks_max);
+  }
+}
+
+TEST_CASE("Q7: stores whose ticks are all late elect leaders") {
+  StoreGroup group{100};
+  const size_t dead = put_to_sleep(group);
+  group.kill(dead);
+  for (auto& member : group.members) member.pause = 800ms;
+  group.run(30s);
+  for (uint64_t range = 1; range <= 100; ++range) CHECK(group.leader(RangeId{range}));
+}
+
+TEST_CASE("Q7: an election is postponed only a few times") {
+  replica::test::Parts parts;
+  raft::Raft& member = parts.live(replica::test::Parts::range(1, "a", "b", {StoreId{12}})).raft();
+  for (int ticks = 1; ticks <= 10; ++ticks) {
+    CHECK(member.role() == raft::Role::follower);
+    member.forgive(1s, parts.turn.now += 1s);
+    member.tick(parts.turn.now);
+  }
+  CHECK(member.role() == raft::Role::pre_candidate);
+}
+
+TEST_CASE("Q2: quiesced followers of a silent store report no leader") {
+  StoreGroup group{30};
+  const size_t dead = put_to_sleep(group);
+  Store& survivor = *group.members[(dead + 1) % 3].store;
+  survivor.unreachable(StoreId{100 + dead}, group.now);
+  const auto status = survivor.status();
+  for (const auto& one : status.replicas) CHECK(!one.leader == (group.leader(one.descriptor.id) == dead));
 }
