@@ -166,6 +166,7 @@ Result<sql::FragmentSummary> FragmentServer::run_query(Job& job, const sql::Quer
 
 Result<std::shared_ptr<OpenDatabase>> FragmentServer::open_database(uint64_t number) {
   if (number == 0) return nullptr;
+  if (auto open = gateway_.others().find_open(number)) return open;
   const auto all = gateway_.others().list();
   if (!all) return std::unexpected(all.error());
   const auto found = std::ranges::find(*all, number, [](const sql::NamedDatabase& one) { return one.record.number; });
@@ -180,7 +181,8 @@ Result<std::unique_ptr<FragmentServer::OpenSession>> FragmentServer::open_sessio
   auto context = query.context.empty() ? nullptr : make_context_();
   sql::SessionOptions options{.read_only = true};
   if (context != nullptr) context->extend(options);
-  auto session = gateway_.session_without_turns(*database ? **database : gateway_.main(), gateway_.kv(), std::move(options));
+  OpenDatabase& home = *database ? **database : gateway_.main();
+  auto session = gateway_.session_without_turns(home, home.kv(), std::move(options));
   if (!session) return std::unexpected(session.error());
   return std::make_unique<OpenSession>(OpenSession{*std::move(database), std::move(context), *std::move(session)});
 }

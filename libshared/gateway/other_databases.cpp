@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "client/kv_client.hpp"
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
@@ -18,6 +19,16 @@ constexpr Duration keep_open = std::chrono::seconds{2};
 constexpr Duration hand_over_interval = std::chrono::minutes{1};
 constexpr Duration drop_patience = std::chrono::seconds{6};  // other gateways close theirs in that time
 constexpr Duration drop_retry = std::chrono::milliseconds{100};
+/// Between looks for a schema change that a watch has missed. The main database looks more often, and so probes the connection.
+constexpr Duration other_refresh_interval = std::chrono::seconds{5};
+constexpr size_t unused_part_of_limit = 16;
+
+/// An estimate, from tables of ten columns and two indexes.
+size_t memory_of(OpenDatabase& database) {
+  constexpr size_t empty_bytes = 32 << 10, table_bytes = 8 << 10, other_bytes = 2 << 10;
+  const auto schema = database.catalog().schema();
+  return empty_bytes + schema->tables.size() * table_bytes + (schema->views.size() + schema->triggers.size()) * other_bytes;
+}
 
 /// For the log and `ddb-status events`. An event that cannot be stored must not keep the client out.
 void report_alias(const OtherDatabases::Room& room, const std::string& name) {
@@ -38,19 +49,57 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& na
   if (is_new) report_alias(room_, name);
   if (found->record.kind == sql::DatabaseKind::main) return nullptr;
   const uint64_t number = found->record.number;
-  if (const auto held = open_.find(number); held != open_.end()) {
-    held->second.used = held->second.named = net::Loop::now();
-    return held->second.database;
-  }
+  if (!opening_) opening_.emplace(room_.options().park);
+  std::shared_ptr<OpenDatabase> database;
+  const auto open_once = [&]() -> Result<void> {
+    auto opened = open_.contains(number) ? find_open(number) : open(name, number);
+    if (!opened) return std::unexpected(opened.error());
+    database = *std::move(opened);  // so that it stays open
+    return {};
+  };
+  while (!open_.contains(number))
+    if (const auto opened = opening_->run(open_once, number); !opened) return std::unexpected(opened.error());
+  open_.at(number).named = net::Loop::now();
+  return find_open(number);
+}
+
+std::shared_ptr<OpenDatabase> OtherDatabases::find_open(uint64_t number) {
+  const auto held = open_.find(number);
+  if (held == open_.end()) return nullptr;
+  held->second.used = net::Loop::now();
+  return held->second.database;
+}
+
+Result<std::shared_ptr<OpenDatabase>> OtherDatabases::open(const std::string& name, uint64_t number) {
+  make_room();
   auto meta = std::make_unique<sql::DatabaseMeta>(room_.meta, number);
   sql::DatabaseMeta* const own = meta.get();
   const Bytes version_key = own->outside(sql::SchemaStore::version_key);
   auto database = std::make_shared<OpenDatabase>(room_.cluster, room_.fibers, std::move(meta), version_key, room_.trouble, name);
-  if (auto opened = database->open(room_.kv, room_.options()); !opened) return std::unexpected(opened.error());
-  const auto [held, is_first] =
-      open_.try_emplace(number, Held{database, own, net::Loop::now(), net::Loop::now(), name, net::Loop::now()});
-  if (!is_first) database->close();  // another client was faster
-  return held->second.database;
+  sql::CatalogOptions options = room_.options();
+  options.refresh_interval = other_refresh_interval;
+  if (auto opened = database->open(room_.kv, std::move(options)); !opened) return std::unexpected(opened.error());
+  const Instant now = net::Loop::now();
+  const auto [held, is_first] = open_.try_emplace(number, Held{database, own, now, now, name, now});
+  DDB_ASSERT(is_first);
+  held->second.memory.resize(memory_of(*database));
+  return database;
+}
+
+/// Whoever opens a database closes others first, so that closing keeps up with any number of clients.
+void OtherDatabases::make_room() {
+  const MemoryBudget& budget = MemoryBudget::of_process();
+  for (;;) {
+    size_t unused_bytes = 0;
+    auto oldest = open_.end();
+    for (auto at = open_.begin(); at != open_.end(); ++at) {
+      if (at->second.is_used()) continue;
+      unused_bytes += at->second.memory.bytes();
+      if (oldest == open_.end() || at->second.used < oldest->second.used) oldest = at;
+    }
+    if (unused_bytes <= std::min(budget.limit() / unused_part_of_limit, budget.available())) return;
+    close(oldest->first);
+  }
 }
 
 Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find_listed(const std::string& name) {
@@ -68,43 +117,42 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find_listed(const std::str
 }
 
 void OtherDatabases::close_unused(Duration for_so_long) {
-  std::vector<Held> unused;
   const Instant now = net::Loop::now();
   for (auto at = open_.begin(); at != open_.end();) {
-    if (at->second.database.use_count() > 1) at->second.used = now;
-    if (at->second.database.use_count() > 1 || now - at->second.used < for_so_long) {
-      ++at;
-      continue;
-    }
-    unused.push_back(std::move(at->second));
-    at = open_.erase(at);
-  }
-  for (const Held& held : unused) {
-    // Most databases have dropped nothing, and this question leaves with the requests that close them.
-    const Bytes prefix = held.meta->outside(env::dropped_prefix);
-    const auto dropped = client::begin_wait<env::MetaRange>(room_.fibers, [&](client::Done<env::MetaRange> done) {
-      room_.cluster.oracle().range(prefix, prefix_end(prefix), std::move(done));
-    });
-    held.database->close();
-    if (const auto listed = dropped(); !listed || !listed->entries.empty()) hand_over(held);
+    const uint64_t number = at->first;
+    if (at->second.is_used()) at->second.used = net::Loop::now();
+    else if (now - at->second.used >= for_so_long) close(number);
+    at = open_.upper_bound(number);  // others may have run
   }
 }
 
-void OtherDatabases::hand_over(const Held& held) {
-  if (const auto done = held.meta->hand_over_dropped(); !done && room_.trouble) room_.trouble(done.error());
+void OtherDatabases::close(uint64_t number) {
+  const Held held = std::move(open_.extract(number).mapped());
+  // Most databases have dropped nothing, and this question leaves with the requests that close them.
+  const Bytes prefix = held.meta->outside(env::dropped_prefix);
+  const auto dropped = client::begin_wait<env::MetaRange>(room_.fibers, [&](client::Done<env::MetaRange> done) {
+    room_.cluster.oracle().range(prefix, prefix_end(prefix), std::move(done));
+  });
+  held.database->close();
+  if (const auto listed = dropped(); !listed || !listed->entries.empty()) hand_over(number);
+}
+
+void OtherDatabases::hand_over(uint64_t number) {
+  if (const auto done = sql::DatabaseMeta{room_.meta, number}.hand_over_dropped(); !done && room_.trouble)
+    room_.trouble(done.error());
 }
 
 void OtherDatabases::look_after() {
-  if (open_.empty()) return;
   close_unused(keep_open);
   const Instant now = net::Loop::now();
-  std::vector<Held> due;
+  std::vector<uint64_t> due;
   for (auto& [number, held] : open_) {
+    held.memory.resize(memory_of(*held.database));
     if (now - held.handed_over < hand_over_interval) continue;
     held.handed_over = now;
-    due.push_back(held);
+    due.push_back(number);
   }
-  for (const Held& held : due) hand_over(held);
+  for (const uint64_t number : due) hand_over(number);
 }
 
 void OtherDatabases::close() { close_unused({}); }
@@ -113,7 +161,9 @@ Result<void> OtherDatabases::drop(const std::string& name) {
   const auto sleep = room_.options().sleep;
   const Instant until = net::Loop::now() + drop_patience;
   for (;;) {
-    close_unused({});
+    const auto unused =
+        std::ranges::find_if(open_, [&](const auto& one) { return one.second.name == name && !one.second.is_used(); });
+    if (unused != open_.end()) close(unused->first);
     auto dropped = databases_.drop(name);
     if (dropped || dropped.error().code != Code::try_again || net::Loop::now() >= until) return dropped;
     sleep(drop_retry);

@@ -30,15 +30,18 @@ constexpr const char* nameless = "ddb";  // for the main database, and for the u
 Result<std::vector<gateway::SessionDefaults>> defaults_in(gateway::Gateway& gateway, const std::string& database) {
   auto defaults = gateway::read_defaults(gateway.meta());
   if (!defaults || defaults->empty()) return defaults;
+  if (!database.empty()) {
+    std::erase_if(*defaults, [&](const auto& one) { return !one.database.empty() && one.database != database; });
+    return defaults;
+  }
   const auto all = gateway.others().list();
   if (!all) return std::unexpected(all.error());
   std::erase_if(*defaults, [&](const gateway::SessionDefaults& one) {
     const auto named = std::ranges::find(*all, one.database, &sql::NamedDatabase::name);
-    const bool is_own = named != all->end() && named->record.kind == sql::DatabaseKind::own;
-    return !one.database.empty() && (is_own ? one.database : "") != database;
+    return named != all->end() && named->record.kind == sql::DatabaseKind::own;
   });
   for (gateway::SessionDefaults& one : *defaults)
-    if (database.empty() && !one.database.empty()) one.database = nameless;
+    if (!one.database.empty()) one.database = nameless;
   return defaults;
 }
 

@@ -8,6 +8,8 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <set>
+#include <vector>
 
 #include "env/clock.hpp"
 #include "oracle/metadata.hpp"
@@ -15,6 +17,7 @@
 
 namespace ddb::oracle {
 
+/// A gateway watches each database that it has open, so a change costs only the watches of its database and of the cluster.
 class Watches {
  public:
   using Tell = std::function<void(replica::RequestToken, const proto::WatchReply&)>;
@@ -44,7 +47,15 @@ class Watches {
     Revision next;  // the first it has not been told of
     std::vector<env::MetaEvent> untold;
   };
+  const std::vector<Revision>& revisions_of(BytesView database, env::State& state);
+
   std::map<Key, Watch> watches_;
+  std::set<std::pair<Bytes, Key>> by_database_;  // by the prefix of its keys; empty: not within one such prefix
+  std::set<Key> to_tell_;
+  Revision compacted_;  // at the last publish()
+  // An index of the history, which is made on demand: after an election all watches resume at once.
+  std::map<Bytes, std::vector<Revision>> revisions_;  // by database, ascending
+  Revision indexed_through_;
 };
 
 /// When revisions came to be, roughly, and how large they are, for compaction. The leader's memory: a new one starts afresh,

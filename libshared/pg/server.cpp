@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
+#include <map>
 #include <utility>
 
 #include "gateway/clients.hpp"
@@ -36,7 +36,7 @@ struct Server::Impl : std::enable_shared_from_this<Impl> {
   gateway::Clients<uint32_t, Client> clients{loop};  // by process
   size_t surplus = 0;  // of the clients: those who are told that there are too many
   size_t read_ahead = 0;  // the sum of the clients'
-  std::set<const env::Meta*> heard;  // databases
+  std::map<const env::Meta*, std::weak_ptr<const void>> heard;  // by database: expires with its watch, when the database is closed
 };
 
 /// One connection. Lives until both its conversation and its fiber are done.
@@ -247,16 +247,18 @@ void Server::Impl::cancel(const CancelRequest& request) {
 
 /// By one watch for all clients of a database.
 Result<void> Server::Impl::listen(const LockContext& database) {
+  std::erase_if(heard, [](const auto& one) { return one.second.expired(); });
   if (heard.contains(database.meta)) return {};
   if (!database.watch) return fail(Code::refused, "LISTEN is not supported here");
   const auto now = database.meta->range(notification_key, {});
   if (!now) return std::unexpected(now.error());
-  if (!heard.insert(database.meta).second) return {};
-  database.watch(notification_key, Revision{now->revision.value + 1}, [self = weak_from_this(), of = database.meta](BytesView value) {
+  const auto of = std::make_shared<const env::Meta*>(database.meta);
+  if (!heard.emplace(database.meta, of).second) return {};
+  database.watch(notification_key, Revision{now->revision.value + 1}, [self = weak_from_this(), of](BytesView value) {
     const auto server = self.lock();
     for (const Notification& one : server ? read_notifications(value) : std::vector<Notification>{})
       server->clients.each([&](Client& client) {
-        if (client.backend().database() == of) client.hear(one);
+        if (client.backend().database() == *of) client.hear(one);
       });
   });
   return {};

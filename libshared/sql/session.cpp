@@ -19,6 +19,7 @@ struct Session::Impl {
   CurrentTransaction& txn() { return executor.transaction(); }
   TransactionBlock& block() { return dispatcher.block(); }
   Temporary& temporary() { return executor.workspace().temporary(); }
+  void charge_memory() { executor.workspace().charge_memory(!txn() && !executor.stack().is_running()); }
 
   env::Kv& kv;
   Catalog& catalog;
@@ -49,7 +50,9 @@ Result<std::unique_ptr<Session>> Session::open(env::Kv& kv, Catalog& catalog, co
 SqlResult<StatementResult> Session::execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink,
                                             StatementOptions options) {
   Delivery delivery{sink};
-  return impl_->dispatcher.execute({sql, parameters, nullptr, options}, delivery);
+  auto result = impl_->dispatcher.execute({sql, parameters, nullptr, options}, delivery);
+  impl_->charge_memory();
+  return result;
 }
 
 SqlResult<StatementResult> Session::execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink) {
@@ -63,10 +66,12 @@ SqlResult<StatementResult> Session::execute(std::string_view sql) {
 
 SqlResult<void> Session::start_query(std::string_view sql, std::span<const Parameter> parameters,
                                      const std::shared_ptr<PausingRows>& rows, StatementOptions options) {
+  impl_->charge_memory();
   return impl_->dispatcher.start_query({sql, parameters, nullptr, options}, rows);
 }
 
 Result<FragmentSummary> Session::run_fragment(const QueryFragment& fragment, Timestamp read_ts, FragmentSink& sink) {
+  impl_->charge_memory();
   return run_query_fragment(impl_->executor, fragment, read_ts, sink);
 }
 
@@ -75,6 +80,7 @@ void Session::go_on() { (void)impl_->dispatcher.resume_query(false); }
 SqlResult<Session::Description> Session::describe(std::string_view sql) {
   const ParsedStatement s = parse_statement(sql);
   auto columns = impl_->dispatcher.describe(s);
+  impl_->charge_memory();
   if (!columns) return std::unexpected(columns.error());
   return Description{s.head.kind, *std::move(columns), parameter_names(s)};
 }
@@ -129,6 +135,7 @@ std::shared_ptr<const Schema> Session::past_schema(std::string_view statement) {
 
 Result<void> Session::look_for(std::string_view statement) { return impl_ ? impl_->catalog.look_for(statement) : Result<void>{}; }
 std::shared_ptr<const Schema> Session::present_schema() const { return impl_->txn().present_schema(); }
+bool Session::has_present_schema() const { return impl_->executor.workspace().schema() == present_schema(); }
 
 Result<void> Session::migration(const std::string& name) {
   if (auto settled = impl_->dispatcher.settle(); !settled) return std::unexpected(settled.error().error);
@@ -142,6 +149,7 @@ SqlResult<void> Session::lock_definition(std::string_view ddl) {
 
 SqlResult<void> Session::restate(std::span<const Restatement> restatements) {
   if (auto settled = impl_->dispatcher.settle(); !settled) return settled;
+  const auto slices = impl_->executor.progress().time_slices();
   return impl_->dispatcher.definitions().restate(restatements);
 }
 

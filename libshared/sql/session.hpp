@@ -84,6 +84,8 @@ class Session {
   std::shared_ptr<const Schema> past_schema(std::string_view statement);
   /// That the statement under way sees; between statements that of the open transaction's last one.
   virtual std::shared_ptr<const Schema> present_schema() const;
+  /// True if the session's SQLite connection has the views of present_schema(), and not those of an earlier version.
+  bool has_present_schema() const;
 
   /// Before a statement is translated with schema(): makes sure that it has all committed definitions that may concern the statement.
   /// Errors: of env::Meta and env::KvTxn.

@@ -393,7 +393,8 @@ class Daemon {
             .space = [this](const std::string& name) { return gateway_.space(name); },
             .copy = [this](const std::string& from, const std::string& to, const std::function<Result<void>()>& check_cancel) {
               return backup::copy_database(loop_, cluster_, gateway_.fibers(), {from, to, check_cancel});
-            }};
+            },
+            .has = [&others](const std::string& name) { return others.has(name); }};
   }
 
   /// Unlike a client of PostgreSQL, one of HTTP cannot make a new name mean the main database (DB1).
@@ -401,7 +402,8 @@ class Daemon {
     const auto database = name.empty() ? nullptr : gateway_.others().find_listed(name);
     if (!database) return std::unexpected(database.error());
     return hrana::Database{.open_session = [this, other = *database](sql::SessionOptions with) {
-                             return gateway_.session_without_turns(other ? *other : gateway_.main(), gateway_.kv(), std::move(with));
+                             gateway::OpenDatabase& opened = other ? *other : gateway_.main();
+                             return gateway_.session_without_turns(opened, opened.kv(), std::move(with));
                            },
                            .lock = [this, key = *database ? name : ""](const gateway::DatabaseLock::Wait& wait) {
                              return gateway_.lock_database(key, wait);

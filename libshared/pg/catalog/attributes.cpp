@@ -4,7 +4,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "pg/catalog/catalog.hpp"
+#include "env/yield.hpp"
+#include "pg/catalog/values.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/system_relations.hpp"
@@ -21,21 +22,31 @@ DeclaredType shown_type(std::string_view declared) {
   return type.oid == oid::unknown ? DeclaredType{oid::text, -1} : type;
 }
 
+void note_failed_description(catalog::Rows& rows) {
+  rows.lacks_description = true;
+  const int code = sqlite3_errcode(rows.db);
+  if (code == SQLITE_INTERRUPT || code == SQLITE_NOMEM) rows.abort_code = code;
+  else if (!env::offer_yield()) rows.abort_code = SQLITE_INTERRUPT;
+}
+
 /// SQLite knows what columns a view has, and queries what type they are of.
-std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& schema, sqlite3* db) {
+std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& schema, catalog::Rows& rows) {
+  rows.has_description = true;
   std::vector<Attribute> out;
-  const auto query = sql::Query::prepare(db, "PRAGMA table_info(" + sql::quote_name(view.name) + ")");
-  if (!query) return out;
-  while (query->step() == 100)  // SQLITE_ROW
+  const auto query = sql::Query::prepare(rows.db, "PRAGMA table_info(" + sql::quote_name(view.name) + ")");
+  int stepped = query ? query->step() : SQLITE_ERROR;
+  for (; stepped == SQLITE_ROW; stepped = query->step())
     out.push_back({.relation = oid_of(view.id),
                    .relation_name = view.name,
                    .name = query->text(1),
                    .type = shown_type(query->text(2)),
                    .position = query->integer(0) + 1,
                    .of_view = true});
-  if (has_no_columns(out)) return {};
-  const auto describe = [db](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
-    const auto planned = sql::Query::prepare(db, sql);
+  if (stepped != SQLITE_DONE || out.empty()) note_failed_description(rows);
+  if (out.empty() || has_no_columns(out)) return {};
+  const auto describe = [&rows](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
+    const auto planned = sql::Query::prepare(rows.db, sql);
+    if (!planned) note_failed_description(rows);
     if (!planned) return refuse("42000", planned.error().message);
     std::vector<sql::ColumnInfo> columns;
     for (int i = 0; i < planned->columns(); ++i) {
@@ -73,18 +84,25 @@ bool is_not_null(const sql::Table& table, const sql::Column& column) {
   return column.not_null || (key && (table.rowid_alias == column.id || !table.has_rowid()));
 }
 
-std::vector<Attribute> attributes_in(const sql::Schema& schema, sqlite3* db) {
-  std::vector<Attribute> out;
-  for (const auto& [id, table] : schema.tables)
-    if (!sql::Sequence::of(table)) std::ranges::move(attributes_of(table, schema), std::back_inserter(out));
+std::vector<Attribute> catalog::attributes_in(const Schema& schema, Rows& rows) {
+  std::vector<Attribute> of_views, out;
+  // Views first, because SQLite may yield: many sessions must not wait there with the columns of all tables.
   for (const auto& [id, view] : schema.views)
-    if (is_relation(view)) std::ranges::move(attributes_of(view, schema, db), std::back_inserter(out));
+    if (rows.wants(schema, id, view.name) && is_relation(view))
+      std::ranges::move(attributes_of(view, schema, rows), std::back_inserter(of_views));
+  for (const auto& [id, table] : schema.tables) {
+    if (!rows.wants(schema, id, table.name) || sql::Sequence::of(table)) continue;
+    std::ranges::move(attributes_of(table, schema), std::back_inserter(out));
+    rows.take_turns();
+  }
+  std::ranges::move(of_views, std::back_inserter(out));
   return out;
 }
 
-std::vector<Attribute> system_attributes() {
+std::vector<Attribute> catalog::system_attributes(const Rows& rows) {
   std::vector<Attribute> out;
-  for (const SystemRelation& one : system_relations())
+  for (const SystemRelation& one : system_relations()) {
+    if (!rows.wants(one.oid, one.name)) continue;
     for (int64_t position = 1; const auto& [name, type] : one.columns)
       out.push_back({.relation = one.oid,
                      .relation_name = one.name,
@@ -92,13 +110,14 @@ std::vector<Attribute> system_attributes() {
                      .type = {type, -1},
                      .position = position++,
                      .of_view = one.view});
+  }
   return out;
 }
 
-std::vector<Attribute> type_attributes(const sql::Schema& schema) {
+std::vector<Attribute> catalog::type_attributes(const Schema& schema, const Rows& rows) {
   std::vector<Attribute> out;
   for (const auto& [id, view] : schema.views) {
-    const auto type = Composite::of(view);
+    const auto type = rows.wants(schema, id, view.name) ? Composite::of(view) : std::nullopt;
     for (size_t i = 0; type && i < type->attributes.size(); ++i)
       out.push_back({.relation = oid_of(id),
                      .relation_name = view.name,

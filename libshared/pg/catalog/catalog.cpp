@@ -143,7 +143,42 @@ void take_type_of_column(SequenceView& one) {
   one.sequence.max = std::min<int64_t>(one.sequence.max, type == oid::int4 ? INT32_MAX : INT16_MAX);
 }
 
+/// Functions such as pg_table_is_visible() look an oid up for each row of a catalog.
+struct TablesByOid {
+  explicit TablesByOid(const sql::Schema& schema) {
+    for (const auto& [id, table] : schema.tables) {
+      sorted.emplace_back(oid_of(id), &table);
+      if (!table.primary_key.empty()) sorted.emplace_back(oid_of(id) + key_oids, &table);
+      if (table.rowid_alias != 0) sorted.emplace_back(oid_of(id) + sequence_oids, &table);
+      for (const sql::Index& index : table.indexes) sorted.emplace_back(oid_of(index.id), &table);
+    }
+    std::ranges::stable_sort(sorted, {}, &Entry::first);
+  }
+  using Entry = std::pair<int64_t, const sql::Table*>;
+  std::vector<Entry> sorted;
+};
+
+struct SequencesByTable {
+  explicit SequencesByTable(const sql::Schema& schema) {
+    for (const SequenceView& one : sequences_in(schema))
+      if (one.table != nullptr) of[oid_of(one.table->id)].push_back(one);
+  }
+  std::map<int64_t, std::vector<SequenceView>> of;
+};
+
 }  // namespace
+
+const sql::Table* table_of_oid(const sql::Schema& schema, int64_t oid) {
+  const auto tables = schema.derived<TablesByOid>();
+  const auto found = std::ranges::lower_bound(tables->sorted, oid, {}, &TablesByOid::Entry::first);
+  return found == tables->sorted.end() || found->first != oid ? nullptr : found->second;
+}
+
+std::vector<SequenceView> sequences_of(const sql::Schema& schema, int64_t table) {
+  const auto sequences = schema.derived<SequencesByTable>();
+  const auto found = sequences->of.find(table);
+  return found == sequences->of.end() ? std::vector<SequenceView>{} : found->second;
+}
 
 std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
   std::vector<SequenceView> out;
@@ -168,7 +203,7 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
     for (size_t i = 0; i < table.columns.size(); ++i) {
       const std::string name = sql::drawn_by(table.columns[i]);
       const auto found = name.empty() ? std::nullopt : sql::find_sequence(schema, name);
-      const auto at = std::ranges::find(out, found ? oid_of(found->table->id) : 0, &SequenceView::oid);
+      const auto at = found ? std::ranges::find(out, oid_of(found->table->id), &SequenceView::oid) : out.end();
       if (at != out.end() && at->table == nullptr) at->table = &table, at->position = i + 1;
     }
   }
@@ -273,13 +308,10 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
 }
 
 std::optional<IndexView> find_index(const sql::Schema& schema, int64_t oid) {
-  for (const auto& [id, table] : schema.tables) {
-    const auto has = [oid](const sql::Index& index) { return oid_of(index.id) == oid; };
-    if (oid != oid_of(id) + key_oids && std::ranges::none_of(table.indexes, has)) continue;  // most: their names take long
-    for (IndexView& index : indexes_of(table)) {
-      if (index.oid == oid) return std::move(index);
-    }
-  }
+  const sql::Table* const table = table_of_oid(schema, oid);
+  if (table == nullptr || oid_of(table->id) == oid) return std::nullopt;
+  for (IndexView& index : indexes_of(*table))
+    if (index.oid == oid) return std::move(index);
   return std::nullopt;
 }
 
@@ -326,17 +358,14 @@ std::string constraint_text(const IndexView& index) {
 bool is_relation(const sql::View& view) { return kind_of_object(view) == ObjectKind::view; }
 
 std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid) {
-  for (const auto& [id, table] : schema.tables) {
-    if (oid_of(id) == oid) return table.name;
-  }
+  const sql::Table* const table = table_of_oid(schema, oid);
+  if (table != nullptr && oid_of(table->id) == oid) return table->name;
   for (const auto& [id, view] : schema.views) {
     if (oid_of(id) == oid) return view.name;
   }
   if (const auto index = find_index(schema, oid)) return index->name;
-  if (oid > sequence_oids) {  // others are tables
-    for (const SequenceView& sequence : sequences_in(schema))
-      if (sequence.oid == oid) return sequence.name;
-  }
+  if (table != nullptr && oid == oid_of(table->id) + sequence_oids && table->id < temporary_ids && !sql::Sequence::of(*table))
+    return sql::key_sequence_name(schema, *table);
   const SystemRelation* const system = find_system_relation(oid);
   return system == nullptr ? std::nullopt : std::optional{std::string{system->sql_name}};
 }

@@ -46,11 +46,8 @@ struct Attribute {
 /// It says so, or is in a key that takes no NULL.
 bool is_not_null(const sql::Table& table, const sql::Column& column);
 
-/// Of tables and views; sequences have none. `db`: a connection that knows the schema.
-std::vector<Attribute> attributes_in(const sql::Schema& schema, sqlite3* db);
-std::vector<Attribute> system_attributes();
-/// Of composite types.
-std::vector<Attribute> type_attributes(const sql::Schema& schema);
+/// The table that has this oid, or whose index has it, or the sequence of its INTEGER PRIMARY KEY; nullptr: none.
+const sql::Table* table_of_oid(const sql::Schema& schema, int64_t oid);
 
 /// An index, or a primary key that needs none.
 struct IndexView {
@@ -96,6 +93,8 @@ struct SequenceView {
   sql::Identity identity = sql::Identity::none;  // of that column
 };
 std::vector<SequenceView> sequences_in(const sql::Schema& schema);
+/// Those of them whose `table` has this oid.
+std::vector<SequenceView> sequences_of(const sql::Schema& schema, int64_t table);
 /// A column's DEFAULT as PostgreSQL words it; empty: none.
 std::string default_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
 /// What a generated column is computed from, in parentheses; empty: it is none.

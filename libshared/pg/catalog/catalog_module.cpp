@@ -1,60 +1,18 @@
 // Catalogs as tables of a session's connection.
 #include <sqlite3.h>
 
-#include <algorithm>
+#include <utility>
 
-#include "pg/catalog/values.hpp"
+#include "pg/catalog/catalog.hpp"
+#include "pg/catalog/system_table.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/type/identifier.hpp"
+#include "sql/read/list_table.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg {
 
 namespace {
-
-/// What a join asks for again and again. It stays for as long as what it is made from.
-struct KeptRows {
-  std::shared_ptr<const sql::Schema> of;
-  std::shared_ptr<const sql::Access> roles;
-  std::string user;
-  uint64_t role = sql::everybody;
-  std::string zone;  // in which views show their moments
-  std::shared_ptr<const sql::ListRows> rows;
-
-  bool made_from(const KeptRows& now) const {
-    return of == now.of && roles == now.roles && user == now.user && role == now.role && zone == now.zone;
-  }
-};
-
-/// nullptr: it never has a row here.
-const Catalog* find_catalog(std::string_view name) {
-  for (const Catalogs* const group : {&object_catalogs, &constraint_catalogs, &partition_catalogs, &type_catalogs,
-                                      &routine_catalogs, &order_catalogs, &role_catalogs, &access_catalogs, &system_views,
-                                      &activity_views, &lock_views, &statistics_views, &zone_views, &information_objects})
-    if (const auto found = std::ranges::find(*group, name, &Catalog::name); found != group->end()) return &*found;
-  return nullptr;
-}
-
-int add(sqlite3* db, Environment* environment, const SystemRelation& relation) {
-  const Catalog* const table = find_catalog(relation.name);
-  const auto rows = [environment, &relation, table, db, kept = std::make_shared<KeptRows>()] {
-    if (table == nullptr) return sql::list_of({});
-    KeptRows now{.of = environment->schema(),
-                 .roles = environment->access ? environment->access() : nullptr,
-                 .user = environment->user,
-                 .role = environment->role,
-                 .zone = environment->settings->get("TimeZone").value_or(""),
-                 .rows = nullptr};
-    if (!table->is_volatile && kept->made_from(now)) return kept->rows;
-    catalog::Rows all{relation, *environment, db};
-    table->write(all, *now.of);
-    now.rows = sql::list_of(all.take());
-    *kept = std::move(now);
-    return kept->rows;
-  };
-  return sql::register_list_table(db, std::string{relation.sql_name}, relation.declaration + ", tableoid HIDDEN oid", rows, -1,
-                                  table != nullptr && !table->is_volatile);
-}
 
 Result<std::shared_ptr<const sql::ListRows>> keyword_rows() {
   sql::ListRows rows;
@@ -110,11 +68,9 @@ int add_own(sqlite3* db, Environment* environment) {
 
 }  // namespace
 
-Result<void> add_catalogs(sqlite3* db, Environment* environment) {
+Result<void> add_catalogs(sqlite3* db, Environment* environment, std::function<bool()> has_present_schema) {
   if (auto done = add_access_functions(db, environment); !done) return done;
-  int rc = add_own(db, environment);
-  for (const SystemRelation& relation : system_relations())
-    if (rc == SQLITE_OK) rc = add(db, environment, relation);
+  const int rc = add_own(db, environment) | add_system_tables(db, *environment, std::move(has_present_schema));
   return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sql::sqlite_error(db));
 }
 

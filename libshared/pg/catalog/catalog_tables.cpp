@@ -62,22 +62,24 @@ void pg_class(Rows& out, const Schema& schema) {
     if (own != nullptr && sql::Sequence::of(*own)) set_rights(own->id);
     else if (sequence.table != nullptr) out.set("relowner", {owner_oid(schema, sequence.table->id)});
   }
-  const auto constraints = constraints_of(schema);
+  std::multiset<const sql::Table*> checked;
+  // PostgreSQL keeps foreign keys by triggers, and clients look for them only where there are any.
+  std::set<const sql::Table*> keyed;
+  for (const ConstraintView& one : constraints_of(schema)) {
+    if (one.is_check()) checked.insert(one.table);
+    else keyed.insert({one.table, one.parent});
+  }
   for (const auto& [id, table] : schema.tables) {
     if (sql::Sequence::of(table)) continue;
     const auto indexes = indexes_of(table);
-    const auto checks =
-        std::ranges::count_if(constraints, [&](const auto& one) { return one.table == &table && one.is_check(); });
-    // PostgreSQL keeps foreign keys by triggers, and clients look for them only where there are any.
-    const bool has_keys = std::ranges::any_of(
-        constraints, [&](const auto& one) { return !one.is_check() && (one.table == &table || one.parent == &table); });
     add(oid_of(id), table.name, table.name, find_query(schema, table.name) == nullptr ? "r" : "m",
         has_no_columns(table.columns) ? 0 : table.columns.size());
     set_rights(id);
     const auto [enabled, forced] = sql::RowSecurity::of(schema, table.name);
-    out.set("reltype, relam, relhasindex, relchecks", {type_of_composite(table.name), heap, !indexes.empty(), checks});
+    out.set("reltype, relam, relhasindex, relchecks",
+            {type_of_composite(table.name), heap, !indexes.empty(), checked.count(&table)});
     out.set("relhastriggers, relrowsecurity, relforcerowsecurity",
-            {has_keys || !schema.triggers_of(table.name).empty(), enabled, forced});
+            {keyed.contains(&table) || !schema.triggers_of(table.name).empty(), enabled, forced});
     if (const auto partition = Partition::find(schema, table.name))
       out.set("relispartition, relpartbound", {true, shown_bound(*partition)});
     if (PartitionKey::of(table)) out.set("relam, relkind, relhassubclass", {0, "p", !partitions_of(schema, table.name).empty()});
@@ -155,12 +157,13 @@ void pg_attribute(Rows& out, const Schema& schema) {
   const auto add = [&](const Attribute& a) {
     const Type& type = type_of(a.type.oid);
     out.add({a.relation, a.name, a.type.oid, -1, type.size, a.position, type.category == 'A', -1, a.type.modifier});
+    out.identify(a);
     out.set("attbyval, attalign, attstorage, attcompression", {is_by_value(type.size), "i", storage_of(a.type.oid), ""});
     out.set("attnotnull, atthasdef, attislocal", {a.not_null, !a.default_sql.empty() || !a.generated.empty(), true});
     out.set("attidentity", {a.identity == sql::Identity::none ? "" : a.identity == sql::Identity::always ? "a" : "d"});
     out.set("attgenerated, attcollation", {a.generated.empty() ? "" : "s", collation_number_of(a.type)});
   };
-  for (const Attribute& a : attributes_in(schema, out.db)) {
+  for (const Attribute& a : attributes_in(schema, out)) {
     add(a);
     const sql::Table* const table = a.of_view ? nullptr : schema.find_table(a.relation_name);
     if (table == nullptr) continue;
@@ -169,9 +172,12 @@ void pg_attribute(Rows& out, const Schema& schema) {
     out.set("attacl, attoptions",
             {shown_access(out.environment, schema, table->id, column.id), only_if(!options.empty(), options)});
   }
-  for (const Attribute& a : system_attributes()) add(a);
-  for (const Attribute& a : type_attributes(schema)) add(a);
+  for (const Attribute& a : system_attributes(out)) add(a);
+  for (const Attribute& a : type_attributes(schema, out)) add(a);
+  const auto* const wanted = std::get_if<int64_t>(&out.subject);
+  const sql::Table* const indexed = wanted == nullptr ? nullptr : table_of_oid(schema, *wanted);
   for (const auto& [id, table] : schema.tables) {
+    if (wanted != nullptr && &table != indexed) continue;
     for (const IndexView& index : indexes_of(table)) {
       const auto names = names_of_columns(index);
       for (size_t i = 0; i < names.size(); ++i) {
@@ -187,9 +193,12 @@ void pg_attribute(Rows& out, const Schema& schema) {
 int64_t default_oid(int64_t relation, int64_t position) { return relation * 1000 + position; }
 
 void pg_attrdef(Rows& out, const Schema& schema) {
-  for (const Attribute& a : attributes_in(schema, out.db))
-    if (const std::string& value = a.generated.empty() ? a.default_sql : a.generated; !value.empty())
-      out.add({default_oid(a.relation, a.position), a.relation, a.position, value});
+  for (const Attribute& a : attributes_in(schema, out)) {
+    const std::string& value = a.generated.empty() ? a.default_sql : a.generated;
+    if (value.empty()) continue;
+    out.add({default_oid(a.relation, a.position), a.relation, a.position, value});
+    out.identify(a);
+  }
 }
 
 void pg_index(Rows& out, const Schema& schema) {
@@ -328,6 +337,7 @@ void pg_depend(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables) {  // others that draw from it
     for (size_t i = 0; i < table.columns.size(); ++i) {
       const std::string name = sql::drawn_by(table.columns[i]);
+      if (name.empty()) continue;
       const auto stored = sql::find_sequence(schema, name);
       auto shown = std::ranges::find(sequences, stored ? oid_of(stored->table->id) : 0, &SequenceView::oid);
       if (shown == sequences.end()) shown = std::ranges::find(sequences, name, &SequenceView::name);  // of an INTEGER PRIMARY KEY
@@ -404,13 +414,20 @@ std::map<std::string, int64_t> databases_of(const Environment& environment) {
 }
 
 const Catalogs object_catalogs{
-    {"pg_class", pg_class},           {"pg_namespace", pg_namespace},
-    {"pg_attribute", pg_attribute},   {"pg_attrdef", pg_attrdef},
-    {"pg_index", pg_index},           {"pg_am", pg_am},
-    {"pg_database", pg_database},     {"pg_tablespace", pg_tablespace},
-    {"pg_init_privs", pg_init_privs}, {"pg_description", pg_description},
-    {"pg_extension", pg_extension},   {"pg_depend", pg_depend},
-    {"pg_rewrite", pg_rewrite},       {"pg_sequence", pg_sequence},
+    {"pg_class", pg_class},
+    {"pg_namespace", pg_namespace},
+    {"pg_attribute", pg_attribute, Catalog::cached, "attrelid"},
+    {"pg_attrdef", pg_attrdef, Catalog::cached, "adrelid"},
+    {"pg_index", pg_index},
+    {"pg_am", pg_am},
+    {"pg_database", pg_database, Catalog::per_statement},
+    {"pg_tablespace", pg_tablespace},
+    {"pg_init_privs", pg_init_privs},
+    {"pg_description", pg_description},
+    {"pg_extension", pg_extension},
+    {"pg_depend", pg_depend},
+    {"pg_rewrite", pg_rewrite},
+    {"pg_sequence", pg_sequence},
 };
 
 }  // namespace ddb::pg

@@ -81,7 +81,14 @@ ConstraintView view_of(const sql::TableDescriptor::Check& check, const sql::Tabl
           .parent_columns = {}};
 }
 
-std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parentheses parentheses, const auto& is_wanted) {
+int64_t first_constraint_oid(const sql::Table& table) {
+  return constraint_oids + static_cast<int64_t>(table.id) * constraints_max;
+}
+
+}  // namespace
+
+std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parentheses parentheses,
+                                              const std::function<bool(const sql::Table&)>& is_wanted) {
   std::vector<ConstraintView> out;
   for (const auto& [id, table] : schema.tables) {
     if (!is_wanted(table)) continue;
@@ -103,14 +110,17 @@ std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parenth
       add(view_of(keys[i], key.says_full, schema), declared.checks.size() + i, key.valid);
     }
     if (own.size() > constraints_max) own.resize(constraints_max);
-    for (size_t i = 0; i < own.size(); ++i)
-      own[i].oid = constraint_oids + static_cast<int64_t>(id) * constraints_max + static_cast<int64_t>(i);
+    for (size_t i = 0; i < own.size(); ++i) own[i].oid = first_constraint_oid(table) + static_cast<int64_t>(i);
     std::ranges::move(own, std::back_inserter(out));
   }
   return out;
 }
 
-}  // namespace
+std::vector<ConstraintView> constraints_beside(const sql::Schema& schema, Parentheses parentheses, int64_t oid) {
+  return constraints_where(schema, parentheses, [oid](const sql::Table& table) {
+    return first_constraint_oid(table) <= oid && oid < first_constraint_oid(table) + constraints_max;
+  });
+}
 
 std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parentheses parentheses) {
   return constraints_where(schema, parentheses, [](const sql::Table&) { return true; });

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,11 @@ struct ConstraintView {
 
 /// Of all tables, in order of their ids.
 std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parentheses parentheses = Parentheses::all);
+/// Of some tables.
+std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parentheses parentheses,
+                                              const std::function<bool(const sql::Table&)>& is_wanted);
+/// Of the table that may have a constraint with this oid.
+std::vector<ConstraintView> constraints_beside(const sql::Schema& schema, Parentheses parentheses, int64_t oid);
 /// At least those of these tables, and those that refer to them.
 std::vector<ConstraintView> constraints_around(const sql::Schema& schema, const std::vector<std::string>& tables);
 

@@ -84,7 +84,8 @@ struct Environment {
 Result<void> add_functions(sqlite3* db, Environment* environment);
 /// Whether one of them only converts its argument, the same way throughout a statement.
 bool is_steady_cast(std::string_view function);
-/// Adds pg_class and the other catalogs that clients read.
-Result<void> add_catalogs(sqlite3* db, Environment* environment);
+/// Adds pg_class and the other catalogs that clients read. `has_present_schema` is as sql::Session's, and is given only for the connection that
+/// runs the client's statements.
+Result<void> add_catalogs(sqlite3* db, Environment* environment, std::function<bool()> has_present_schema = {});
 
 }  // namespace ddb::pg

@@ -52,9 +52,9 @@ void information_views(Rows& out, const Schema& schema) {
 }
 
 /// Of the catalogs' own columns, too.
-std::vector<Attribute> all_attributes(const Schema& schema, sqlite3* db) {
-  std::vector<Attribute> out = attributes_in(schema, db);
-  std::ranges::move(system_attributes(), std::back_inserter(out));
+std::vector<Attribute> all_attributes(const Schema& schema, Rows& rows) {
+  std::vector<Attribute> out = attributes_in(schema, rows);
+  std::ranges::move(system_attributes(rows), std::back_inserter(out));
   return out;
 }
 
@@ -64,7 +64,7 @@ Place place_of_relation(const Schema& schema, const Attribute& a) {
 }
 
 /// By the table's oid and the column's position. A column of an earlier release is known by the constraint that it has from its domain.
-std::map<std::pair<int64_t, int64_t>, std::string> domains_of_columns(const Schema& schema) {
+std::map<std::pair<int64_t, int64_t>, std::string> domains_of_columns(const Schema& schema, const Rows& rows) {
   std::map<std::pair<int64_t, int64_t>, std::string> out;
   std::vector<Domain> domains;
   for (const auto& [id, view] : schema.views)
@@ -73,44 +73,45 @@ std::map<std::pair<int64_t, int64_t>, std::string> domains_of_columns(const Sche
   for (const auto& [id, table] : schema.tables)
     for (int64_t position = 0; const sql::TableDescriptor::Column& column : descriptor_of(table).columns)
       if (++position; !column.domain.empty()) out.emplace(std::pair{oid_of(id), position}, column.domain);
-  for (const ConstraintView& one : constraints_of(schema))
+  const auto is_wanted = [&](const sql::Table& table) { return rows.wants(schema, table.id, table.name); };
+  for (const ConstraintView& one : constraints_where(schema, Parentheses::all, is_wanted))
     for (const Domain& domain : domains)
       if (one.is_check() && one.columns.size() == 1 && one.name == domain.constraint())
         out.emplace(std::pair{oid_of(one.table->id), one.columns.front()}, domain.name);
   return out;
 }
 
-void describe_identity(Rows& out, const Attribute& a, const std::vector<SequenceView>& sequences) {
+void describe_identity(Rows& out, const Schema& schema, const Attribute& a) {
   out.set("is_identity, identity_generation", {true, a.identity == sql::Identity::always ? "ALWAYS" : "BY DEFAULT"});
-  for (const auto& [oid, name, one, table, position, type, identity] : sequences)
-    if (table != nullptr && oid_of(table->id) == a.relation && static_cast<int64_t>(position) == a.position)
+  for (const auto& [oid, name, one, table, position, type, identity] : sequences_of(schema, a.relation))
+    if (static_cast<int64_t>(position) == a.position)
       out.set("identity_start, identity_increment, identity_maximum, identity_minimum, identity_cycle",
               {std::to_string(one.start), std::to_string(one.increment), std::to_string(one.max), std::to_string(one.min),
                one.cycle});
 }
 
 void information_columns(Rows& out, const Schema& schema) {
-  const auto domains = domains_of_columns(schema);
-  const auto sequences = sequences_in(schema);
-  for (const Attribute& a : all_attributes(schema, out.db)) {
+  const auto domains = domains_of_columns(schema, out);
+  for (const Attribute& a : all_attributes(schema, out)) {
     out.add({place_of_relation(schema, a), a.name, a.position, or_null(a.default_sql), !a.not_null});
+    out.identify(a);
     out.set("dtd_identifier, is_updatable", {std::to_string(a.position), !a.of_view});
     out.set("is_self_referencing, is_identity, identity_cycle", {false, false, false});
     out.set("is_generated, generation_expression", {a.generated.empty() ? "NEVER" : "ALWAYS", or_null(a.generated)});
     describe_type(out, schema, a.type);
-    if (a.identity != sql::Identity::none) describe_identity(out, a, sequences);
+    if (a.identity != sql::Identity::none) describe_identity(out, schema, a);
     if (const auto [domain, end] = domains.equal_range({a.relation, a.position}); domain != end)
       out.set("domain_*", {place_of(schema, domain->second)});
   }
 }
 
 void column_udt_usage(Rows& out, const Schema& schema) {
-  for (const Attribute& a : all_attributes(schema, out.db))
+  for (const Attribute& a : all_attributes(schema, out))
     out.add({user_type_of(schema, a.type.oid).place(), place_of_relation(schema, a), a.name});
 }
 
 void column_domain_usage(Rows& out, const Schema& schema) {
-  for (const auto& [column, domain] : domains_of_columns(schema))
+  for (const auto& [column, domain] : domains_of_columns(schema, out))
     for (const auto& [id, table] : schema.tables)
       if (oid_of(id) == column.first)
         out.add(
@@ -119,7 +120,7 @@ void column_domain_usage(Rows& out, const Schema& schema) {
 
 /// Of arrays: a column's type is known here by its number, and what the array holds by "a" before that.
 void element_types(Rows& out, const Schema& schema) {
-  for (const Attribute& a : all_attributes(schema, out.db)) {
+  for (const Attribute& a : all_attributes(schema, out)) {
     const uint32_t element = type_of(a.type.oid).element;
     if (element == oid::unknown) continue;
     out.add({place_of_relation(schema, a), "TABLE", std::to_string(a.position), data_type_of(element)});
@@ -159,7 +160,7 @@ const Catalogs information_objects{
     {"tables", information_tables},
     {"views", information_views},
     {"view_table_usage", view_table_usage},
-    {"columns", information_columns},
+    {"columns", information_columns, Catalog::cached, "table_name"},
     {"column_udt_usage", column_udt_usage},
     {"column_domain_usage", column_domain_usage},
     {"element_types", element_types},

@@ -132,7 +132,7 @@ const Catalogs role_catalogs{
     {"pg_shadow", pg_user},
     {"pg_group", pg_group},
     {"pg_auth_members", pg_auth_members},
-    {"pg_db_role_setting", pg_db_role_setting},
+    {"pg_db_role_setting", pg_db_role_setting, Catalog::per_statement},
     {"enabled_roles", enabled_roles},
     {"applicable_roles", applicable_roles},
 };

@@ -94,7 +94,6 @@ std::vector<std::string> zone_names() {
   return out;
 }
 
-/// As their clocks are when they are first asked for.
 void pg_timezone_names(Rows& out, const Schema&) {
   static const std::vector<std::string> names = zone_names();
   const absl::Time now = absl::FromUnixMicros(out.environment.unix_microseconds());
@@ -109,7 +108,7 @@ void pg_timezone_names(Rows& out, const Schema&) {
 }  // namespace
 
 const Catalogs zone_views{
-    {"pg_timezone_names", pg_timezone_names},
+    {"pg_timezone_names", pg_timezone_names, Catalog::per_statement},
     {"pg_timezone_abbrevs", pg_timezone_abbrevs},
 };
 

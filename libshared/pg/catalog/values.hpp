@@ -5,13 +5,14 @@
 #include <initializer_list>
 #include <map>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/catalog/packed_rows.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
-#include "sql/read/list_table.hpp"
 
 namespace ddb::pg {
 
@@ -53,11 +54,20 @@ inline Datum or_null(std::string_view text) { return only_if(!text.empty(), text
 /// Of an int2vector or an oidvector.
 std::string vector_text(const std::vector<int64_t>& numbers);
 
+/// The relation that a scan asks about, by its oid or by its name without a schema; monostate: all.
+using Subject = std::variant<std::monostate, int64_t, std::string>;
+
 /// The rows of one system relation, while they are written. Columns that get no value are NULL, but in tables those of numbers are zero.
 class Rows {
  public:
   using Values = std::initializer_list<Datum>;
-  Rows(const SystemRelation& of, const Environment& asking, sqlite3* connection);
+  Rows(const SystemRelation& of, const Environment& asking, sqlite3* connection, Subject about);
+
+  /// False: the rows about this relation may be left out. `name` is without its schema.
+  bool wants(int64_t oid, std::string_view name) const;
+  bool wants(const Schema& schema, uint64_t id, std::string_view stored) const;
+  /// Says which column the last row is about. SQLite merges the scans of an OR by rowid, so that must not depend on the subject.
+  void identify(const Attribute& column);
 
   /// A row with values for its first columns.
   void add(Values values);
@@ -66,34 +76,54 @@ class Rows {
   void add(std::string_view columns, Values values) { add({}), set(columns, values); }
   /// The same of the last row.
   void set(std::string_view columns, Values values);
+  /// Lets other sessions run now and then. add() calls it, and so should a long loop that adds nothing.
+  void take_turns();
   /// Counters are zero in the rows that are added from now on.
   void count_nothing();
   /// Each has its relation's oid behind its columns.
-  sql::ListRows take() { return std::move(rows_); }
+  PackedRows take();
 
   const SystemRelation& relation;
   const Environment& environment;
   sqlite3* const db;  // knows the schema
+  const Subject subject;
+  bool has_description = false;    // `db` was asked for the columns of a view
+  bool lacks_description = false;  // and has failed
+  int abort_code = 0;              // SQLite's, if that was not the view's fault
 
  private:
   /// `positions`: nullptr for the first columns.
   void fill(const std::vector<size_t>* positions, Values values);
 
   std::vector<codec::Value> blank_;
-  sql::ListRows rows_;
+  std::vector<codec::Value> last_;  // not yet in `rows_`; empty: none was added
+  int64_t last_id_ = 0;
+  size_t steps_ = 0;  // calls of take_turns()
+  PackedRows rows_;
   std::map<std::string_view, std::vector<size_t>> positions_;  // of lists of columns
 };
+
+/// The columns of the tables and views that `rows` wants; sequences have none.
+std::vector<Attribute> attributes_in(const Schema& schema, Rows& rows);
+/// The same of system relations, and of composite types.
+std::vector<Attribute> system_attributes(const Rows& rows);
+std::vector<Attribute> type_attributes(const Schema& schema, const Rows& rows);
 
 }  // namespace catalog
 
 /// One of system_relations() that has rows.
 struct Catalog {
-  /// With more than the schema, the roles, TimeZone and who asks: its rows are not kept.
-  static constexpr bool changes = true;
+  /// How long written rows are used.
+  enum Lifetime : uint8_t {
+    cached,         // by all sessions: they must depend on nothing but a Viewpoint (row_cache.hpp)
+    per_statement,  // while a statement of this session reads them
+    changes,        // by one cursor
+  };
 
   std::string_view name;  // without its schema
   void (*write)(catalog::Rows& out, const sql::Schema& schema);
-  bool is_volatile = false;
+  Lifetime lifetime = cached;
+  std::string_view subject_column = {};  // names the relation that a row is about, if `write` heeds Rows::wants()
 };
 using Catalogs = std::vector<Catalog>;
 /// By subject, each in a file of its own.

@@ -138,7 +138,9 @@ std::optional<Violation> foreign(const Error& error, const sql::Schema& schema, 
   const auto names = [&](const sql::Table& table, std::string_view before, std::string_view behind) {
     return sql::same_name(table.name, between(error.hint, before, behind));
   };
-  for (const ConstraintView& one : constraints_of(schema)) {
+  const std::string hint = sql::to_lower(error.hint);
+  const auto is_hinted = [&](const sql::Table& table) { return hint.contains(sql::to_lower(table.name)); };
+  for (const ConstraintView& one : constraints_where(schema, Parentheses::all, is_hinted)) {
     if (one.is_check()) continue;
     const std::string columns = list_of(names_at(*one.table, one.columns));
     const auto says = [&](const char* what) { return error.detail == "Key (" + columns + ") " + what; };

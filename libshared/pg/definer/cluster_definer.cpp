@@ -71,8 +71,8 @@ void ClusterDefiner::drop_database(const DatabaseCommand& command) {
 }
 
 bool ClusterDefiner::exists(const std::string& database) const {
-  const auto& names = state().surroundings.databases.names;
-  return !names || database == state().environment.database || std::ranges::count(of_database(names()), database) > 0;
+  const auto& has = state().surroundings.databases.has;
+  return !has || database == state().environment.database || of_database(has(database));
 }
 
 void ClusterDefiner::check_exists(const std::string& database) const {
@@ -162,6 +162,7 @@ std::string ClusterDefiner::define_defaults(DefaultsCommand command) {
                         [&](const ShowCommand& current) { name = current.name, value = state().settings.get(name); },
                         [&](const ResetCommand& reset) { name = reset.name; }},
              command.setting);
+  if (sql::same_name(name, "ddb.size_limit")) return limit_size(command, value);
   const bool all = sql::equal_nocase(name, "all") && std::holds_alternative<ResetCommand>(command.setting);
   if (value && sql::same_name(name, "session_replication_role") && !is_superuser())
     stop("42501", "permission denied to set parameter \"session_replication_role\"");
@@ -176,6 +177,16 @@ std::string ClusterDefiner::define_defaults(DefaultsCommand command) {
     else mine.set(name, value);
   });
   return command.tag;
+}
+
+/// The limit is kept with the database's rights, not with the defaults of sessions.
+std::string ClusterDefiner::limit_size(const DefaultsCommand& command, const std::optional<std::string>& size) {
+  if (!command.role.empty() || command.database.empty()) stop("0A000", "only a database has a size limit", "use ALTER DATABASE");
+  const bool is_here = command.database == state().environment.database;
+  return change_access({.sql = fmt::format("ALTER DATABASE {} SET ddb.size_limit = {}",
+                                           is_here ? "CURRENT_CATALOG" : sql::quote_name(command.database),
+                                           size ? sql::quote_text(*size) : "DEFAULT"),
+                        .tag = command.tag});
 }
 
 void ClusterDefiner::edit_defaults(const std::vector<std::string>& roles,

@@ -278,7 +278,7 @@ void index_property(const Call& call) {
 void constraint_definition(const Call& call) {
   const auto schema = call.schema();
   if (const auto index = find_index(*schema, call.integer(0))) return call.give(constraint_text(*index));
-  for (const auto& one : constraints_of(*schema, parentheses_for(call.integer(1) != 0)))
+  for (const auto& one : constraints_beside(*schema, parentheses_for(call.integer(1) != 0), call.integer(0)))
     if (one.oid == call.integer(0)) return give_definition(call, one.text);
   for (const DomainView& domain : domains_in(*schema))
     for (const DomainView::Check& check : domain.checks)
@@ -425,9 +425,8 @@ void serial_sequence(const Call& call, const std::string& name) {
   const auto schema = call.schema();
   const auto table = find_relation(call, name);
   if (!table) return call.fail("relation \"" + name + "\" does not exist");
-  for (const SequenceView& one : sequences_in(*schema))
-    if (one.table != nullptr && oid_of(one.table->id) == *table &&
-        sql::same_name(one.table->columns[one.position - 1].name, call.text(1)))
+  for (const SequenceView& one : sequences_of(*schema, *table))
+    if (sql::same_name(one.table->columns[one.position - 1].name, call.text(1)))
       return call.give(shown_place(place_of(*schema, one.name), true));
 }
 /// obj_description(oid, catalog), and col_description(oid, position).
@@ -440,9 +439,10 @@ void comment(const Call& call) {
     if (call.count() > 1 && catalog != "pg_class") return;
   }
   const int64_t position = column ? call.integer(1) : 0;
-  for (const auto& [id, table] : schema->tables) {
-    if (oid_of(id) != call.integer(0) || position < (column ? 1 : 0) || position > std::ssize(table.columns)) continue;
-    if (const std::string said = description(table, static_cast<size_t>(position)); !said.empty()) call.give(said);
+  const sql::Table* const table = table_of_oid(*schema, call.integer(0));
+  if (table != nullptr && oid_of(table->id) == call.integer(0) && position >= (column ? 1 : 0) &&
+      position <= std::ssize(table->columns)) {
+    if (const std::string said = description(*table, static_cast<size_t>(position)); !said.empty()) call.give(said);
   }
   if (const auto index = column ? std::nullopt : find_index(*schema, call.integer(0)); index && !index->comment.empty())
     call.give(index->comment);

@@ -41,6 +41,7 @@ struct DatabaseRoom {
   /// Creates a database as a copy. An error of `check_cancel`, which is called often, ends that.
   std::function<Result<void>(const std::string& from, const std::string& to, const std::function<Result<void>()>& check_cancel)>
       copy = {};
+  std::function<Result<bool>(const std::string& name)> has = {};  // whether `names` would list it
 };
 
 /// An error of those calls, with PostgreSQL's SQLSTATE.

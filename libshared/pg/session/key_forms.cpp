@@ -1,6 +1,8 @@
 #include "pg/session/key_forms.hpp"
 
 #include <algorithm>
+#include <atomic>
+#include <cstdlib>
 #include <functional>
 
 #include "codec/archive.hpp"
@@ -49,6 +51,12 @@ Columns keyed_columns(const sql::Schema& schema) {
         out[key.child->id].insert(key.child->columns[position].id);
   return out;
 }
+
+struct KeyedColumns {
+  explicit KeyedColumns(const sql::Schema& schema) : all{keyed_columns(schema)} {}
+  const Columns all;
+  mutable std::atomic<bool> are_formed = false;  // the metadata say so of all
+};
 
 /// A gateway of the first release may go on to store what its clients write.
 bool is_first_release_there(env::Meta& meta) {
@@ -107,8 +115,7 @@ void leave_out_formed(env::Meta& meta, Columns& wanted) {
   const auto known = must(meta.range(formed_prefix, "pg/formed0"));
   for (const env::MetaEntry& entry : known.entries) {
     const auto done = codec::decode<std::vector<uint32_t>>(entry.value);
-    const auto table =
-        std::ranges::find_if(wanted, [&](const auto& one) { return formed_prefix + std::to_string(one.first) == entry.key; });
+    const auto table = wanted.find(std::strtoull(entry.key.c_str() + formed_prefix.size(), nullptr, 10));
     if (!done || table == wanted.end()) continue;
     for (const uint32_t column : *done) table->second.erase(column);
     if (table->second.empty()) wanted.erase(table);
@@ -145,10 +152,12 @@ void KeyForms::form_columns(const sql::Schema& schema, const sql::Table* one) {
 void KeyForms::form_keys() {
   auto schema = state_.surroundings.schema();
   if (schema == formed_) return;
-  Columns wanted = keyed_columns(*schema);
+  const auto keyed = schema->derived<KeyedColumns>();
+  Columns wanted = keyed->are_formed ? Columns{} : keyed->all;
   env::Meta* const meta = state_.surroundings.locks.meta;
   if (meta == nullptr) form(*schema, wanted);
   else if (!wanted.empty()) leave_out_formed(*meta, wanted);
+  if (wanted.empty()) keyed->are_formed = true;
   if (meta != nullptr && !wanted.empty()) {
     state_.locks.begin_statement();
     must(state_.locks.wait_for(forming, false));
@@ -177,9 +186,8 @@ void KeyForms::form(const sql::Schema& schema, const std::map<uint64_t, std::set
     const sql::Table& table = schema.tables.at(id);
     for (const uint32_t column : columns) form_column(*session, table, *table.column(column), Equal::stays, went_on);
     if (older) continue;
-    std::vector<uint32_t> done;
-    for (const auto& [other, all] : keyed_columns(schema))
-      if (other == id) done.assign(all.begin(), all.end());
+    const auto keyed = schema.derived<KeyedColumns>();
+    const std::vector<uint32_t> done(keyed->all.at(id).begin(), keyed->all.at(id).end());
     must(meta->txn({}, {{.key = formed_prefix + std::to_string(id), .value = codec::encode(done), .end = {}, .lease = {}}}));
   }
 }

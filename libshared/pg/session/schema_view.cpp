@@ -6,10 +6,34 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/schema_memo.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/shadow_reader.hpp"
 
 namespace ddb::pg {
+
+namespace {
+
+struct PartitionsAsTables {
+  explicit PartitionsAsTables(const sql::Schema& stored) {
+    if (!has_partitioned_tables(stored)) return;
+    sql::Schema with = stored;
+    add_partition_tables(with);
+    schema = sql::sealed(std::move(with));
+  }
+  std::shared_ptr<const sql::Schema> schema;  // nullptr: there are none
+};
+
+/// SE9. What clients see as types, schemas and functions everybody may use.
+std::shared_ptr<const sql::Schema> without_hidden(sql::Schema seen, const std::set<std::string>& hidden) {
+  const auto hides = [&](const std::string& name) { return hidden.contains(sql::to_lower(name)); };
+  seen.tables.erase_if([&](const auto& entry) { return entry.first < temporary_ids && hides(entry.second.name); });
+  std::erase_if(seen.views, [&](const auto& entry) { return is_relation(entry.second) && hides(entry.second.name); });
+  std::erase_if(seen.triggers, [&](const auto& entry) { return hides(entry.second.table); });
+  return sql::sealed(std::move(seen));
+}
+
+}  // namespace
 
 std::shared_ptr<const sql::Schema> SchemaView::schema() {
   if (!connection_.is_open()) return state_.surroundings.schema();
@@ -120,12 +144,12 @@ std::shared_ptr<const sql::Schema> SchemaView::shown(std::shared_ptr<const sql::
 std::shared_ptr<const sql::Schema> SchemaView::joined(std::shared_ptr<const sql::Schema> all) {
   if (searched_ != all) {
     searched_ = all;
-    partitioned_ = has_partitioned_tables(*all);
+    partitioned_ = all->derived<PartitionsAsTables>()->schema;
   }
-  if (!partitioned_ && temporaries_.empty() && temporary_routines_.empty() && temporary_triggers_.empty()) return all;
+  if (partitioned_) all = partitioned_;
+  if (temporaries_.empty() && temporary_routines_.empty() && temporary_triggers_.empty()) return all;
   if (with_ && without_ == all) return with_;
   sql::Schema with = *all;
-  if (partitioned_) add_partition_tables(with);
   uint64_t id = UINT64_MAX;  // of no table that is stored
   for (sql::Table one : temporaries_) {
     if (one.id > 0) continue;
@@ -147,19 +171,14 @@ std::shared_ptr<const sql::Schema> SchemaView::joined(std::shared_ptr<const sql:
   return with_;
 }
 
-/// SE9. What clients see as types, schemas and functions everybody may use.
 std::shared_ptr<const sql::Schema> SchemaView::known(std::shared_ptr<const sql::Schema> all) {
   const auto hidden = connection_->hidden();
-  if (!hidden) return all;
+  if (!hidden || hidden->empty()) return all;
   if (all == all_ && hidden == hidden_) return known_;
-  sql::Schema seen = *all;
-  const auto hides = [&](const std::string& name) { return hidden->contains(sql::to_lower(name)); };
-  seen.tables.erase_if([&](const auto& entry) { return entry.first < temporary_ids && hides(entry.second.name); });
-  std::erase_if(seen.views, [&](const auto& entry) { return is_relation(entry.second) && hides(entry.second.name); });
-  std::erase_if(seen.triggers, [&](const auto& entry) { return hides(entry.second.table); });
+  known_ =
+      all->derived<sql::SchemaMemo<decltype(hidden_), sql::Schema>>()->of(hidden, [&] { return without_hidden(*all, *hidden); });
   all_ = std::move(all);
   hidden_ = hidden;
-  known_ = sql::sealed(std::move(seen));
   return known_;
 }
 

@@ -29,7 +29,7 @@ class SchemaView {
   /// The part of that which the client may know of (SE9).
   std::shared_ptr<const sql::Schema> present_and_known();
   /// As of the last of those calls.
-  bool has_partitions() const { return partitioned_; }
+  bool has_partitions() const { return partitioned_ != nullptr; }
   /// With the temporary schema. nullopt: public is searched, and there is no other schema.
   std::optional<std::vector<std::string>> search_path(const sql::Schema& schema) const;
 
@@ -68,8 +68,8 @@ class SchemaView {
   std::shared_ptr<const sql::Schema> without_, with_;
   std::shared_ptr<const sql::Schema> all_, known_;
   std::shared_ptr<const std::set<std::string>> hidden_;
-  std::shared_ptr<const sql::Schema> searched_;  // for partitioned tables
-  bool partitioned_ = false;                     // it has some
+  std::shared_ptr<const sql::Schema> searched_;     // for partitioned tables
+  std::shared_ptr<const sql::Schema> partitioned_;  // the same with partitions as tables; nullptr: it has none
 };
 
 }  // namespace ddb::pg

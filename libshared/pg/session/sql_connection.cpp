@@ -55,12 +55,16 @@ SqlResult<void> SqlConnection::open() {
   options.statement_snapshots = true;
   options.awaits_writers = false;
   options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
-    if (!std::exchange(*begun, true)) table_functions_.emplace(db);  // the session's own connection is the first
+    std::function<bool()> has_present_schema;
+    if (!std::exchange(*begun, true)) {  // the session's own connection is the first
+      table_functions_.emplace(db);
+      has_present_schema = [this] { return session_->has_present_schema(); };
+    }
     auto added = add_functions(db, &state_.environment);
     if (added) added = wanted_rows_.add_to(db);
     for (const Extension& extension : extensions_)
       if (added) added = extension.add_to(db);
-    return added ? add_catalogs(db, &state_.environment) : added;
+    return added ? add_catalogs(db, &state_.environment, std::move(has_present_schema)) : added;
   };
   options.triggers_run = [this](sql::TriggerPass pass) {
     state_.environment.is_dry_pass = pass == sql::TriggerPass::dry;

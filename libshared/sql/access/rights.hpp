@@ -30,8 +30,9 @@ class Rights {
   static Rights of_session(const Access* roles, std::shared_ptr<const Access> grants, uint64_t role);
   /// Of somebody who may do everything.
   Rights() = default;
+  bool operator==(const Rights&) const = default;
   /// It has made these itself, and nobody else knows of them yet.
-  void add_own(std::set<uint64_t> objects) { own_ = std::move(objects); }
+  void add_own(std::set<uint64_t> objects) { own_.merge(objects); }
 
   bool has_made(uint64_t object) const { return own_.contains(object); }
 

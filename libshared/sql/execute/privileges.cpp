@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "sql/access/policies.hpp"
 #include "sql/access/statement.hpp"
+#include "sql/parse/schema_memo.hpp"
 #include "sql/read/generate_series.hpp"
 #include "sql/schema_text/row_security.hpp"
 
@@ -125,16 +126,19 @@ std::shared_ptr<const std::set<std::string>> Privileges::hidden() {
   if (known && hidden_) return hidden_;
   const auto schema = txn_.present_schema();
   const auto hides = [&](uint64_t object) { return !known || !rights_.sees(object); };  // a role that is gone sees nothing
-  std::set<std::string> names;
-  for (const auto& [id, table] : schema->tables) {
-    if (!hides(id)) continue;
-    names.insert(to_lower(table.name));
-    names.insert(to_lower(table.primary_key_index_name));
-    for (const Index& index : table.indexes) names.insert(to_lower(index.name));
-  }
-  for (const auto& [id, view] : schema->views)
-    if (hides(id)) names.insert(to_lower(view.name));
-  return hidden_ = std::make_shared<const std::set<std::string>>(std::move(names));
+  const auto list = [&] {
+    std::set<std::string> names;
+    for (const auto& [id, table] : schema->tables) {
+      if (!hides(id)) continue;
+      names.insert(to_lower(table.name));
+      names.insert(to_lower(table.primary_key_index_name));
+      for (const Index& index : table.indexes) names.insert(to_lower(index.name));
+    }
+    for (const auto& [id, view] : schema->views)
+      if (hides(id)) names.insert(to_lower(view.name));
+    return std::make_shared<const std::set<std::string>>(std::move(names));
+  };
+  return hidden_ = known ? schema->derived<SchemaMemo<Rights, std::set<std::string>>>()->of(rights_, list) : list();
 }
 
 Result<std::shared_ptr<const Schema>> Privileges::with_dropped_tables(const std::shared_ptr<const Schema>& schema,

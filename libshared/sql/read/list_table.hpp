@@ -1,4 +1,4 @@
-// Read-only tables whose few rows a function gives: sqlite_schema and its like, PostgreSQL's catalogs, the totals of ranges.
+// Read-only tables whose few rows a function gives: sqlite_schema and its like, the totals of ranges.
 #pragma once
 
 #include <functional>
@@ -24,9 +24,6 @@ inline std::shared_ptr<const ListRows> list_of(ListRows rows) { return std::make
 /// rows that are as wide as that; what it returns as an error becomes the statement's, by its message. The columns that hold
 /// numbers are found by them: a scan for an integer leaves rows with another one out.
 /// `name_column`: a hidden one, from 0, whose names a scan asks for in any case, as table functions do with their argument.
-/// `kept`: `rows` gives the same ones until they change, and may be asked while a statement is planned; they are sorted by what
-/// joins look for.
-int register_list_table(sqlite3* db, const std::string& name, std::string columns, ListSource rows, int name_column = -1,
-                        bool kept = false);
+int register_list_table(sqlite3* db, const std::string& name, std::string columns, ListSource rows, int name_column = -1);
 
 }  // namespace ddb::sql

@@ -272,3 +272,21 @@ TEST_CASE("watch history equals the log, under compaction, reconnects, elections
     CHECK(some.events.size() + lost == static_cast<size_t>(expected));
   }
 }
+
+TEST_CASE("watches within a database and across databases hear their changes, also from history") {
+  FakeGroup group;
+  const Bytes one = "database/00000000000000000001/", two = "database/00000000000000000002/";
+  std::vector<Watcher> watchers{{group, one + "a", ""}, {group, two + "a", two + "b"}, {group, one + "b", two + "b"}};
+  for (Watcher& watch : watchers) watch.open({});
+  for (size_t rounds = 10; rounds <= 20; rounds += 10) {
+    for (int i = 0; i < 10; ++i)
+      for (const Bytes& key : {one + "a", one + "b", two + "a", two + "b", Bytes{"a"}}) group.put(key, "v");
+    for (Watcher& watch : watchers) {
+      watch.hear();
+      REQUIRE(watch.events.size() == (&watch == &watchers.back() ? 2 : 1) * rounds);
+      Watcher resumed{group, watch.start, watch.end};
+      resumed.open(watch.events[1].entry.mod_revision);
+      CHECK(resumed.events == std::vector(watch.events.begin() + 1, watch.events.end()));
+    }
+  }
+}
