@@ -353,6 +353,7 @@ std::string ChangeWriter::on_conflict(const Node& insert, const sql::Table& tabl
   scope.sources.push_back(source_of(table, "excluded"));
   // PostgreSQL finds a name without a table ambiguous; to SQLite it is the stored row's.
   scope.sources.back().name = "excluded", scope.sources.back().joined = true;
+  for (Column& column : scope.sources.back().columns) column.kind.is_copy = true;
   const Assignments changes = assignments(clause["targetList"], table, scope);
   std::string where = clause["whereClause"] ? expressions_.condition(clause["whereClause"], scope).sql : "";
   if (names_xmax(insert["returningList"]))  // see Returning::was_updated()

@@ -242,6 +242,10 @@ Value OperatorWriter::among(Value left, std::vector<Value> items, bool negate) {
   if (left.type() == oid::citext && std::ranges::any_of(items, is_listed_text))
     for (Value& item : items)
       if (item.form != Form::column) item = conversions_.convert(std::move(item), oid::text);
+  for (Value& item : items) {  // SQLite ignores the affinities of a list
+    item.kind.is_copy = true;
+    for (Value& part : item.parts) part.kind.is_copy = true;
+  }
   constexpr size_t lookups_max = 100;  // SQLite's expressions are not much deeper
   const bool each = Comparisons{conversions_}.has_index_without_case(left) && items.size() <= lookups_max;
   if (const auto shared = each ? std::nullopt : compare_each(left, items, true))
@@ -262,6 +266,7 @@ Value OperatorWriter::null_if(const Node& node, Scope& scope) {
   else if (!keeps_type) first = conversions_.convert(first, is_real(type) && first.type() != oid::unknown ? oid::float8 : type);
   first = conversions_.resolved(std::move(first));
   Value left = first, right = second;
+  left.kind.is_copy = right.kind.is_copy = true;  // arguments of a function have no affinity
   Comparisons{conversions_}.compare(left, right, true);
   const bool same_value = left.sql == first.sql || left.sql == ordered(first).sql;
   Value out{.sql = same_value ? fmt::format("nullif({}, {})", left.sql, right.sql)

@@ -30,6 +30,7 @@ std::map<std::string, std::string> shield_columns(Source& rows, const sql::Table
     std::string call = fmt::format("ifnull({}, NULL)", column.sql);
     bare.emplace(call, column.sql);
     column.sql = std::move(call);
+    column.kind.is_copy = true;
   }
   return bare;
 }

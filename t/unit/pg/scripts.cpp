@@ -83,6 +83,7 @@ TEST_CASE("script: values at the edges of aggregates, LIMIT, numerics, times, ar
 TEST_CASE("script: infinite numerics") { run_script("infinity"); }
 TEST_CASE("script: records without named columns") { run_script("records"); }
 TEST_CASE("script: passwords, keyed hashes and random bytes") { run_script("crypto"); }
+TEST_CASE("script: parameters beside columns without affinity") { run_script("affinities"); }
 TEST_CASE("script: ctid") { run_script("ctid"); }
 TEST_CASE("script: ltree") { run_script("ltree"); }
 TEST_CASE("script: money") { run_script("money"); }
