@@ -124,6 +124,7 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
                      : kind == "MATVIEW" && has_relation(text.schema(), name) && find_query(text.schema(), name) == nullptr)
     stop("42809", fmt::format("\"{}\" is not a {}view", name, kind == "VIEW" ? "" : "materialized "));
   if (moves && has_temporary(text.schema(), name)) stop("0A000", "cannot move objects into or out of temporary schemas");
+  if (!moves && place_of(text.schema(), name).schema == "public") check_public_name(text.schema(), root["newname"].text());
   const std::string wanted =
       unused_spelling(text.schema(), moves ? text.new_name(root["newschema"].text(), root["relation"]["relname"].text(), false)
                                            : beside(text.schema(), name, root["newname"].text()));

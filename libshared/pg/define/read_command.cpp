@@ -63,6 +63,7 @@ std::string existing_name(const Node& names, const Reading& reading) {
 
 std::string created_name(std::string_view space, std::string_view name, const Reading& reading) {
   if (space.empty() && reading.path) return stored_name(creation_schema(*reading.path), name);
+  if (space == "public") define::check_public_name(reading.schema, name);
   if (space.empty() || space == "public" || space == "pg_catalog") return std::string{name};
   if (space != "pg_temp" && find_namespace(reading.schema, space) == nullptr)
     stop("3F000", "schema \"" + std::string{space} + "\" does not exist");
@@ -73,6 +74,7 @@ std::string changed_name(const Node& node, const std::string& stored, const Read
   const Place place = place_of(reading.schema, stored);
   if (place.schema == temporary_schema || node["newschema"].text().starts_with("pg_"))
     stop("0A000", "cannot move objects into or out of temporary and system schemas");
+  if (place.schema == "public") define::check_public_name(reading.schema, node["newname"].text());
   return node["newschema"] ? created_name(node["newschema"].text(), place.name, reading)
                            : stored_name(place.schema, node["newname"].text());
 }

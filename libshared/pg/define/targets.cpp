@@ -12,6 +12,7 @@
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/letters.hpp"
+#include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -152,6 +153,11 @@ std::optional<Command> check_targets(const Node& root, const Reading& reading) {
   root.skip();
   const Tokens words = scan(reading.text);
   return NoCommand{upper_letters(fmt::format("{} {}{}", words.text(0), words.text(1), words.is(2, "VIEW") ? " VIEW" : ""))};
+}
+
+void check_public_name(const sql::Schema& schema, std::string_view name) {
+  if (const std::string_view space = place_of(schema, name).schema; space != "public")
+    stop("42939", fmt::format("the name \"{}\" is reserved for an object of schema {}", name, space), "take one without a point");
 }
 
 }  // namespace ddb::pg::define

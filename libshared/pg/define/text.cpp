@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "pg/define/targets.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -58,6 +59,7 @@ size_t Text::item_end(size_t offset) const {
 
 std::string Text::new_name(std::string_view space, std::string_view name, bool temporary) const {
   if (temporary) return stored_name(temporary_schema, name);
+  if (space == "public") check_public_name(schema(), name);
   if (space == "public" || (space == "main" && find_namespace(schema(), space) == nullptr)) return std::string{name};
   if (space.empty())
     return !reading_.path || place_of(schema(), name).name != name ? std::string{name}

@@ -13,6 +13,7 @@
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::pg {
 
@@ -31,6 +32,24 @@ std::vector<std::string> giving_statements(const sql::Schema& schema, const std:
   return out;
 }
 
+/// A schema is a prefix of stored names, so a new one takes the objects of public whose names begin with it. Returns one of them, or
+/// nothing. SQLite's clients may mean that, and PostgreSQL's do not: 42939 for one of their tables.
+std::string adopted_object(const sql::Schema& schema, const std::string& space) {
+  const std::string prefix = space + ".";
+  const auto is_adopted = [&](std::string_view name) { return sql::same_name(name.substr(0, prefix.size()), prefix); };
+  std::string found;
+  for (const auto& [id, view] : schema.views)
+    if (is_adopted(view.name)) found = view.name;
+  for (const auto& [id, table] : schema.tables) {
+    if (!is_adopted(table.name)) continue;
+    found = table.name;
+    if (sql::is_typed(table))
+      stop("42939", fmt::format("schema name \"{}\" conflicts with table public.{}", space, sql::quote_name(found)),
+           "rename the table first");
+  }
+  return found;
+}
+
 }  // namespace
 
 std::string SchemaDefiner::create_schema(const SchemaCommand& command, bool alone) {
@@ -45,6 +64,10 @@ std::string SchemaDefiner::create_schema(const SchemaCommand& command, bool alon
   if (name.contains('.') || name.starts_with("pg_"))
     stop("42939", fmt::format("schema name \"{}\" is not supported", name),
          "take one without a point that does not begin with pg_");
+  if (const std::string object = adopted_object(*schema, name); !object.empty())
+    notice(Severity::warning, "01000",
+           fmt::format("objects with names like {} now belong to schema {}, and are dropped with it", sql::quote_name(object),
+                       name));
   const bool own = is_own(alone);
   const auto roles = state().roles();
   const bool gives = roles && roles->find(command.owner) != nullptr;  // scripts name owners that there are elsewhere

@@ -104,3 +104,16 @@ TEST_CASE("a label's new name is in arrays, too, and a rule finds its table") {
   CHECK(does(talk, "CREATE RULE keep AS ON DELETE TO e DO INSTEAD NOTHING; DELETE FROM e"));
   CHECK(rows(talk, "SELECT count(*) FROM e") == "2");
 }
+
+TEST_CASE("a schema does not silently take an object of public whose name has a point") {
+  Talk talk;
+  REQUIRE(does(talk, R"(CREATE TABLE "audit.2024" (n int); CREATE SCHEMA shop; CREATE TYPE mood AS ENUM ('ok'))"));
+  for (const char* const statement : {"CREATE SCHEMA audit", "ALTER SCHEMA shop RENAME TO audit",
+                                      R"(CREATE TABLE public."shop.a" (n int))", R"(CREATE TYPE public."shop.a" AS ENUM ('a'))",
+                                      R"(ALTER TABLE "audit.2024" RENAME TO "shop.a")", R"(ALTER TYPE mood RENAME TO "shop.a")"})
+    CHECK_MESSAGE(talk.sql(statement).contains("E 42939"), std::string{statement});
+  CHECK(does(talk, R"(DROP SCHEMA shop CASCADE; ALTER TABLE "audit.2024" RENAME TO old; CREATE SCHEMA audit)"));
+  REQUIRE(sql::Session::open(talk.memory.kv, *talk.memory.catalog).value()->execute(R"(CREATE TABLE "shop.item" (n))"));
+  CHECK(talk.sql("CREATE SCHEMA shop").contains("now belong to schema shop"));
+  CHECK(rows(talk, "SELECT count(*) FROM shop.item") == "0");
+}
