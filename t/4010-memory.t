@@ -61,9 +61,6 @@ test_expect_success 'AFTER triggers get each row of COPY, INSERT and UPDATE, in 
 
 test_expect_success 'what cannot spill fails with 53200, and the gateway goes on' '
 	fails_with 53200 "SELECT length(string_agg(pad || pad || pad, chr(44))) FROM item" &&
-	sql -c "CREATE FUNCTION nothing() RETURNS trigger LANGUAGE plpgsql AS \$\$ BEGIN RETURN NULL; END \$\$" \
-		-c "CREATE TRIGGER late AFTER UPDATE ON item REFERENCING NEW TABLE AS changed EXECUTE FUNCTION nothing()" &&
-	fails_with 53200 "UPDATE item SET n = 2, pad = pad || pad" && sql -c "DROP TRIGGER late ON item" &&
 	test "$(answer "SELECT max(n) FROM item")" = 1
 '
 

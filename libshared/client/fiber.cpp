@@ -7,6 +7,7 @@
 #include "base/assert.hpp"
 #include "client/stacks.hpp"
 #include "client/blocking_scope.hpp"
+#include "env/yield.hpp"
 
 #ifdef __SANITIZE_ADDRESS__
 #include <sanitizer/common_interface_defs.h>
@@ -62,6 +63,7 @@ struct Fibers::Fiber {
   std::shared_ptr<Parking> parking;  // what it waits for
   StackBounds stack;
   StackBounds caller_stack;
+  env::YieldState yield_state;  // while it runs: that of its caller
 };
 
 struct Fibers::Impl : std::enable_shared_from_this<Impl> {
@@ -78,10 +80,13 @@ struct Fibers::Impl : std::enable_shared_from_this<Impl> {
     DDB_ASSERT(running == 0);
     running = id;
     Fiber& fiber = found->second;
+    if (env::Yielder* const yielder = fiber.yield_state.yielder) yielder->restart();
+    std::swap(env::yield_state, fiber.yield_state);
     void* frames = nullptr;
     begin_switch(&frames, fiber.stack);
     fiber.self = std::move(fiber.self).resume();
     end_switch(frames);
+    std::swap(env::yield_state, fiber.yield_state);
     running = 0;
     if (fiber.self) return;
     fibers.erase(found);

@@ -27,6 +27,9 @@ void ServedSession::set_timeout(Duration timeout) {
 
 sql::SqlResult<sql::Session*> ServedSession::open() {
   if (session_) return session_.get();
+  auto memory = context_.log_ins != nullptr ? context_.log_ins->admit_session(who_, account_->role, id_)
+                                            : MemoryReservation{MemoryUse::session};
+  if (!memory) return std::unexpected(sql::SqlError{memory.error(), "53300", {}});
   sql::SessionOptions with;
   with.role = account_->role;
   if (context_.log_ins != nullptr) with.audit = context_.log_ins->audit_of(who_);
@@ -37,14 +40,13 @@ sql::SqlResult<sql::Session*> ServedSession::open() {
   if (auto may = sql::check_connect(**rights, account_->database); !may) return std::unexpected(may.error());
   if (auto limited = apply_limits(**session); !limited) return std::unexpected(limited.error());
   session_ = *std::move(session);
+  memory_ = *std::move(memory);
   session_->identify(id_);
   return session_.get();
 }
 
 sql::SqlResult<void> ServedSession::apply_limits(sql::Session& session) {
   if (context_.log_ins == nullptr || context_.log_ins->limits() == nullptr) return {};
-  if (auto fits = context_.log_ins->check_limit(account_->role, id_); !fits)
-    return std::unexpected(sql::SqlError{fits.error(), "53300", {}});
   const bool is_main = session.present_schema()->next_id >> codec::database_id_bits == 0;  // whatever the account calls it
   const auto limits = context_.log_ins->limits()->of(is_main ? "" : account_->database, who_.role, net::Loop::now());
   if (!limits) return std::unexpected(sql::to_sql_error(limits.error()));
@@ -114,14 +116,19 @@ void ServedSession::abandon() {
 
 void ServedSession::close() {
   session_.reset();
+  memory_.resize(0);
   opener_ = nullptr;
 }
 
 /// The timer is not reset for each statement: deadlines only rise while the timeout is the same.
 void ServedSession::watch_deadline() {
   if (alarm_.pending() || !executing_ || timeout_ == Duration{}) return;
-  alarm_.after(std::max(arrived_ + timeout_ - net::Loop::now(), Duration{}),
-               [this] { is_late() ? interrupt() : watch_deadline(); });
+  constexpr Duration again = std::chrono::milliseconds{10};  // an attempt forgets an interrupt that came before it began
+  const Duration left = arrived_ + timeout_ - net::Loop::now();
+  alarm_.after(left > Duration{} ? left : std::min(again, timeout_), [this] {
+    if (is_late()) interrupt();
+    watch_deadline();
+  });
 }
 
 bool ServedSession::is_late() const { return executing_ && timeout_ > Duration{} && net::Loop::now() >= arrived_ + timeout_; }

@@ -10,6 +10,7 @@
 #include "proto/cluster_time.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_copy.hpp"
+#include "sql/row/time_slice.hpp"
 
 namespace ddb::jobs {
 
@@ -130,6 +131,8 @@ void Scheduler::bind(const sql::JobList::Database& database) {
 void Scheduler::spawn(Lane& lane, std::function<void()> work) {
   lane = {std::make_unique<gateway::Gateway>(loop_, cluster_)};
   lane.gateway->fibers().spawn([this, &lane, body = std::move(work)] {
+    sql::TimeSlice slice{[&lane] { return lane.gateway->yield(), true; }};
+    const env::YieldScope slices{&slice};
     if (const auto opened = lane.gateway->open()) body();
     else log_.warning(cli::as_event("trouble", "no job runs: " + to_string(opened.error())));
     lane.gateway->close();

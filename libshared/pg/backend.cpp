@@ -77,6 +77,8 @@ void Backend::interrupt() { parts_->runner.interrupt(); }
 bool Backend::late() {
   if (!parts_->runner.is_running()) return parts_->conversation.take_idle_alarm();
   parts_->runner.time_out();
+  constexpr int64_t again_ms = 50;  // a retry, or the next statement of a DO block, forgets an interrupt
+  parts_->state.surroundings.alarm(again_ms);
   return false;
 }
 

@@ -10,6 +10,7 @@
 #include <sstream>
 #include <utility>
 
+#include "sql/parse/long_call.hpp"
 #include "sql/parse/statement.hpp"
 
 namespace ddb::sql {
@@ -207,7 +208,15 @@ SltReport run_slt(const SltEngine& engine, std::string_view text) { return Runne
 
 std::string md5(std::string_view bytes) {
   char text[MD5_DIGEST_STRING_LENGTH];
-  return ::MD5Data(reinterpret_cast<const uint8_t*>(bytes.data()), bytes.size(), text);
+  constexpr size_t part_bytes = 64 << 10;
+  MD5_CTX state;
+  ::MD5Init(&state);
+  for (size_t at = 0; at < bytes.size(); at += part_bytes) {
+    const std::string_view part = bytes.substr(at, part_bytes);
+    ::MD5Update(&state, reinterpret_cast<const uint8_t*>(part.data()), part.size());
+    spend(part.size());
+  }
+  return ::MD5End(&state, text);
 }
 
 }  // namespace ddb::sql

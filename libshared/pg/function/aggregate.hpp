@@ -46,7 +46,12 @@ class AggregateOf {
     State** const held = place(call.context());
     if (held == nullptr) return sqlite3_result_error_nomem(call.context());
     if (*held == nullptr) *held = new State{};
-    part(**held, call);
+    try {
+      part(**held, call);
+    } catch (const sql::Interrupted&) {
+      delete std::exchange(*held, nullptr);  // it may be half sorted, and SQLite still calls `final`
+      throw;
+    }
   }
 };
 

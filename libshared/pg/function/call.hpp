@@ -2,6 +2,7 @@
 //
 // The body of a function is an ordinary one: SqlResult<std::string> repeat(std::string_view text, int64_t times). Each parameter takes the
 // next argument by read_argument(), and Call::give() takes the result. A body that needs more has a first parameter `const Call&`.
+// One that may take long calls sql::spend().
 #pragma once
 
 #include <sqlite3.h>
@@ -19,6 +20,7 @@
 #include "pg/type/hstore.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/json.hpp"
+#include "sql/parse/long_call.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/tsearch/missing_library.hpp"
 #include "sql/write/dry_pass.hpp"
@@ -174,7 +176,10 @@ template <auto body>
 void entry(sqlite3_context* context, int count, sqlite3_value** values) {
   const Call call{context, count, values};
   try {
+    const sql::LongCall interruptible;
     call_body(body, call);
+  } catch (const sql::Interrupted&) {
+    sqlite3_result_error_code(context, SQLITE_INTERRUPT);
   } catch (const sql::MissingLibrary& error) {
     call.fail(error.what());
   } catch (const std::exception& error) {

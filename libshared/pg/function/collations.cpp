@@ -12,6 +12,7 @@ namespace {
 
 template <class Order>
 int collate(void* order, int size_a, const void* a, int size_b, const void* b) {
+  env::offer_yield();  // SQLite sorts megabytes within one step
   const auto result = static_cast<Order*>(order)->compare({static_cast<const char*>(a), static_cast<size_t>(size_a)},
                                                           {static_cast<const char*>(b), static_cast<size_t>(size_b)});
   return result < 0 ? -1 : result == 0 ? 0 : 1;

@@ -77,6 +77,7 @@ class WorkerContext final : public gateway::RestoredContext {
 }  // namespace
 
 std::optional<bool> FragmentContext::is_portable(std::string_view function) const {
+  if (function.starts_with(lent_prefix.substr(1))) return false;
   if (function.starts_with(unnest_prefix.substr(1)) || function.starts_with(lateral_prefix.substr(1))) return true;
   const auto all = scalar_functions();
   const auto found = std::ranges::find(all, function, &Function::name);

@@ -72,7 +72,10 @@ class Comparing {
   int count() const { return count_; }
   Element element(int i) const { return call_.text_or_null(i); }
   /// NULL is the same as NULL.
-  bool same(const Element& a, const Element& b) const { return a == b || (a && b && equal_ && equal_(*a, *b)); }
+  bool same(const Element& a, const Element& b) const {
+    sql::spend();
+    return a == b || (a && b && equal_ && equal_(*a, *b));
+  }
   bool has(const Array& array, const Element& wanted) const {
     return wanted && std::ranges::any_of(array, [&](const Element& one) { return same(one, wanted); });
   }

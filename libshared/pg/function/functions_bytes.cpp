@@ -33,6 +33,7 @@ std::string base64_lines(std::string_view bytes) {
   constexpr size_t line_bytes = 57;
   std::string out;
   for (size_t at = 0; at < bytes.size(); at += line_bytes) {
+    sql::spend(line_bytes);
     if (at > 0) out += '\n';
     out += sql::to_base64(bytes.substr(at, line_bytes));
   }
@@ -48,6 +49,7 @@ std::optional<std::string> of_base64(std::string_view text) {
 std::string escaped_bytes(std::string_view bytes) {
   std::string out;
   for (const char c : bytes) {
+    sql::spend();
     const auto byte = static_cast<uint8_t>(c);
     if (c == '\\') out += "\\\\";
     else if (byte == 0 || byte > 0x7f) out += fmt::format("\\{:03o}", byte);

@@ -6,7 +6,10 @@
 
 #include <algorithm>
 #include <array>
+#include <future>
 #include <memory>
+#include <semaphore>
+#include <thread>
 
 #include "pg/function/call.hpp"
 #include "pg/type/scan.hpp"
@@ -47,29 +50,50 @@ SqlResult<std::string> new_salt(std::string_view name, std::optional<int64_t> co
   return salt.data();
 }
 
-/// A hash cannot be interrupted, and holds up the other sessions of its thread. These limits are about a second.
-bool takes_too_long(std::string_view salt) {
+/// About how long a hash with this salt takes.
+uint64_t hash_microseconds(std::string_view salt) {
   const auto number_at = [&](size_t at) {
     return number_in<uint64_t>(salt.substr(at, salt.find('$', at) - at)).value_or(UINT64_MAX);
   };
-  if (salt.size() < 5) return false;
-  if (salt.starts_with("$2")) return number_at(4) > 14;
-  if (salt.starts_with('_')) return salt[4] > 'D';  // the highest six bits of the count
-  return salt.substr(2).starts_with("$rounds=") && number_at(10) > 1'000'000;
+  if (salt.size() < 5) return 0;
+  if (salt.starts_with("$2")) return uint64_t{60} << std::min<uint64_t>(number_at(4), 32);
+  if (salt.starts_with('_')) return 43'000 * std::max(salt[4] - '.' + 1, 0);  // by the highest six bits of the count
+  return salt.substr(2).starts_with("$rounds=") ? number_at(10) : 0;
+}
+
+SqlResult<std::string> hash_by_library(const std::string& password, const std::string& salt) {
+  const auto memory = std::make_unique<crypt_data>();
+  const char* const hash = DDB_CRYPT(crypt_rn)(password.c_str(), salt.c_str(), memory.get(), sizeof *memory);
+  if (hash == nullptr) return refuse("22023", "invalid salt");
+  return hash;
+}
+
+/// The library cannot yield. A cancelled statement leaves its thread behind, so their number is limited.
+SqlResult<std::string> hash_on_thread(const std::string& password, const std::string& salt) {
+  constexpr auto patience = std::chrono::milliseconds{1};
+  static std::counting_semaphore<> threads{4};
+  while (!threads.try_acquire_for(patience)) sql::yield_or_throw();
+  const auto release = [](std::counting_semaphore<>* held) { held->release(); };
+  std::unique_ptr<std::counting_semaphore<>, decltype(release)> permit{&threads, release};
+  std::packaged_task<SqlResult<std::string>()> task{[password, salt] { return hash_by_library(password, salt); }};
+  auto hash = task.get_future();
+  std::thread{[run = std::move(task), held = std::move(permit)]() mutable { run(); }}.detach();
+  while (hash.wait_for(patience) != std::future_status::ready) sql::yield_or_throw();
+  return hash.get();
 }
 
 SqlResult<std::string> hashed_password(std::string password, const std::string& salt) {
   static constexpr std::array prefixes{"$1$", "$2a$", "$2b$", "$2x$", "$2y$", "$5$", "$6$"};
   if (salt.starts_with('$') && std::ranges::none_of(prefixes, [&](const char* prefix) { return salt.starts_with(prefix); }))
     return refuse("22023", "invalid salt");
-  if (takes_too_long(salt))
+  constexpr uint64_t inline_microseconds_max = 10'000, microseconds_max = 1'000'000;
+  const uint64_t microseconds = hash_microseconds(salt);
+  if (microseconds > microseconds_max)
     return refuse("54000", "crypt: the salt asks for too many rounds: hash such passwords in the application");
   if (salt.starts_with("$2")) password.resize(std::min<size_t>(password.size(), 72));  // bcrypt ignores the rest
   if (password.size() >= CRYPT_MAX_PASSPHRASE_SIZE) return refuse("54000", "crypt: the password has more than 511 bytes");
-  const auto memory = std::make_unique<crypt_data>();
-  const char* const hash = DDB_CRYPT(crypt_rn)(password.c_str(), salt.c_str(), memory.get(), sizeof *memory);
-  if (hash == nullptr) return refuse("22023", "invalid salt");
-  return hash;
+  sql::yield_or_throw();
+  return microseconds > inline_microseconds_max ? hash_on_thread(password, salt) : hash_by_library(password, salt);
 }
 
 SqlResult<codec::Blob> keyed_hash(std::string_view data, std::string_view key, const std::string& algorithm) {

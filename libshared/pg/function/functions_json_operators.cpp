@@ -109,6 +109,7 @@ void of_two_jsons(const Call& call) {
 
 /// PostgreSQL 15, JsonbDeepContains()
 bool contains(const Json& a, const Json& b) {
+  sql::spend();
   if (b.is_scalar()) return a == b;
   if (a.kind != b.kind) return false;
   if (b.kind == JsonKind::array)
@@ -161,6 +162,7 @@ SqlResult<Json> json_without(const Call& call, Json json) {
   const size_t step = object ? 2 : 1;
   Json left{.kind = json.kind};
   for (size_t i = 0; i < json.items.size(); i += step) {
+    sql::spend(keys.size());
     const bool named = json.items[i].kind == JsonKind::text && std::ranges::count(keys, json.items[i].text) > 0;
     if (named || std::cmp_equal(i, place)) continue;
     for (size_t part = 0; part < step; ++part) left.items.push_back(std::move(json.items[i + part]));

@@ -45,6 +45,7 @@ enum class Likeness : uint8_t { yes, no, never };  // never: nor if what stands 
 
 Likeness matches(std::string_view text, std::string_view pattern, std::string_view escape) {
   while (!pattern.empty()) {
+    sql::spend();
     if (pattern.front() == '%' && escape != "%") {
       while (!pattern.empty() && (pattern.front() == '%' || pattern.front() == '_')) {
         if (pattern.front() == '_') {

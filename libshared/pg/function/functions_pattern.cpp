@@ -76,6 +76,7 @@ void replace(const Call& call, const std::string& text, std::string_view, const 
   size_t behind = 0;
   const auto put = [&](const Match& match) {
     out.append(text, behind, match[0].begin - behind);
+    sql::spend(replacement.size());
     behind = match[0].end;
     for (size_t i = 0; i < replacement.size() && out.size() <= result_bytes_max; ++i) {
       const char next = replacement[i] == '\\' ? replacement[i + 1] : '\0';

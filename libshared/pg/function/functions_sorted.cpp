@@ -74,6 +74,7 @@ struct Sorted {
 
   /// Only SQLite knows the collations.
   int compare(sqlite3* db, const Element& a, const Element& b) {
+    sql::spend();
     for (size_t i = 0; i < a.keys.size(); ++i) {
       if (const int order = a.keys[i].bytes.compare(b.keys[i].bytes); order != 0) return order;
       if (a.keys[i].collated == b.keys[i].collated) continue;
@@ -85,8 +86,10 @@ struct Sorted {
       }
       const sql::Query& query = comparers.at(i);
       query.bind(1, std::string_view{*a.keys[i].collated}), query.bind(2, std::string_view{*b.keys[i].collated});
-      const int64_t order = query.step() == SQLITE_ROW ? query.integer(0) : 0;
+      const int rc = query.step();
+      const int64_t order = rc == SQLITE_ROW ? query.integer(0) : 0;
       query.reset();
+      if (rc == SQLITE_INTERRUPT) throw sql::Interrupted{};
       if (order != 0) return static_cast<int>(descends(i) ? -order : order);
     }
     return 0;
@@ -204,7 +207,9 @@ struct Ordered {
   std::vector<std::pair<Bytes, codec::Value>> values;  // by their place in the order
   std::string fractions;
 
-  void sort() { std::ranges::stable_sort(values, {}, &std::pair<Bytes, codec::Value>::first); }
+  void sort() {
+    std::ranges::stable_sort(values, [](const auto& a, const auto& b) { return sql::spend(), a.first < b.first; });
+  }
 };
 
 /// fraction, value[, 1: the greatest first]; mode has no fraction.

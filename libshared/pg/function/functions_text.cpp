@@ -48,6 +48,7 @@ void extreme_by(const Call& call) {
   if (!query) return call.fail(query.error().message);
   for (int i = 1; i < call.count(); ++i) query->bind(i, call.view(i));
   if (query->step() == SQLITE_ROW) call.give_value(query->column(0));
+  else call.fail(sql::sqlite_error(call.db()));
 }
 
 std::string concat(const Call& call) { return joined_texts(call.texts(0), ""); }
@@ -64,8 +65,11 @@ std::string_view right(std::string_view text, int64_t wanted) {
 
 SqlResult<std::string> repeat(std::string_view text, int64_t times) {
   if (!text.empty() && std::cmp_greater(times, result_bytes_max / text.size())) return refuse("requested length too large");
-  std::string out;
-  for (int64_t i = 0; i < times && !text.empty(); ++i) out += text;
+  const size_t size = text.size() * static_cast<size_t>(std::max<int64_t>(times, 0));
+  std::string out{text.substr(0, size)};
+  out.reserve(size);
+  while (out.size() < size) out.append(out, 0, size - out.size());
+  sql::spend(size);
   return out;
 }
 
@@ -77,7 +81,7 @@ SqlResult<std::string> pad(const std::string& text, int64_t wanted, std::optiona
   if (missing <= 0 || each == 0) return std::string{first_characters(text, wanted)};
   if (wanted > static_cast<int64_t>(result_bytes_max) / 4) return refuse("requested length too large");
   std::string fill;
-  for (int64_t have = 0; have < missing; have += each) fill += first_characters(filling, missing - have);
+  for (int64_t have = 0; have < missing; have += each) sql::spend(), fill += first_characters(filling, missing - have);
   return before ? fill + text : text + fill;
 }
 
@@ -85,6 +89,7 @@ std::string reverse(std::string_view text) {
   std::string out(text.size(), '\0');
   while (!text.empty()) {
     const std::string_view character = take_characters(text, 1);
+    sql::spend();
     character.copy(out.data() + text.size(), character.size());
   }
   return out;
@@ -102,7 +107,7 @@ SqlResult<std::string_view> split_part(std::string_view text, std::string_view s
 template <int text_at>
 int64_t place(const Call& call) {
   const std::string_view text = call.bytes(text_at);
-  const size_t at = text.find(call.bytes(1 - text_at));
+  const size_t at = find_part(text, call.bytes(1 - text_at));
   return at == text.npos ? 0
                          : (call.type(text_at) == SQLITE_BLOB ? static_cast<int64_t>(at) : characters_in(text.substr(0, at))) + 1;
 }
@@ -111,9 +116,11 @@ int64_t place(const Call& call) {
 template <bool start, bool end>
 void trim_sides(const Call& call, std::string_view gone, std::string_view text) {
   if (call.type(1) == SQLITE_BLOB) return call.give_value(codec::BlobView{trimmed_of(text, gone, start, end)});
-  while (start && !text.empty() && gone.contains(first_characters(text, 1))) (void)take_characters(text, 1);
+  while (start && !text.empty() && gone.contains(first_characters(text, 1)))
+    sql::spend(gone.size()), (void)take_characters(text, 1);
   for (size_t at = text.size(); end && at-- > 0;) {
     if (!begins_character(text[at])) continue;
+    sql::spend(gone.size());
     if (!gone.contains(text.substr(at))) break;
     text = text.substr(0, at);
   }
@@ -149,6 +156,7 @@ std::string translate(std::string_view text, std::string_view from, std::string_
   while (!text.empty()) {
     const std::string_view letter = take_characters(text, 1);
     const size_t at = from.find(letter);
+    sql::spend(1 + from.size());
     std::string_view others = to;
     if (at != from.npos) (void)take_characters(others, characters_in(from.substr(0, at)));
     out += at == from.npos ? letter : first_characters(others, 1);

@@ -88,7 +88,7 @@ class Variables {
   virtual ~Variables() = default;
   /// `names`: a.b.c, without a final star; {"$1"} of a parameter. nullopt: it is none. It may throw a Refusal.
   virtual std::optional<Value> find(std::span<const std::string> names, size_t offset) = 0;
-  /// A trigger's transition table, as SQL for its packed_rows() with the kind of one row. nullopt: there is none of this name.
+  /// A trigger's transition table, as SQL for the handle of its LentRows, with the kind of one row. nullopt: there is none of this name.
   virtual std::optional<Value> table(std::string_view /*name*/) { return std::nullopt; }
 
   Conflicts conflicts = Conflicts::error;

@@ -57,7 +57,7 @@ std::string read_transition_table(const Value& rows, const std::string& alias, S
     source.columns.push_back(column_in(alias, name, kind));
   }
   source.type = rows.kind.type;
-  return fmt::format("(SELECT * FROM {}({}) LIMIT -1 OFFSET 0)", lateral_function(names), rows.sql);
+  return fmt::format("(SELECT * FROM {}({}) LIMIT -1 OFFSET 0)", lent_function(names), rows.sql);
 }
 
 /// Whether `t` or `t.*` is used as one value. Nothing is marked as read.

@@ -5,6 +5,7 @@
 #include <cinttypes>
 #include <cstdio>
 #include <cstring>
+#include <map>
 #include <memory>
 
 #include "codec/row.hpp"
@@ -22,7 +23,7 @@ struct NamedTable : sqlite3_vtab {
   static std::unique_ptr<NamedTable> connect(void*, const char* name, std::string& declaration) {
     auto table = std::make_unique<NamedTable>();
     if (std::sscanf(name, "pg_unnest_%d_%d_%" SCNu64, &table->arguments, &table->columns, &table->texts) < 2 &&
-        std::sscanf(name, "pg_lateral_%d", &table->columns) != 1)
+        std::sscanf(name, "pg_lateral_lent_%d", &table->columns) != 1 && std::sscanf(name, "pg_lateral_%d", &table->columns) != 1)
       return nullptr;
     declaration = "CREATE TABLE " + std::string{name};
     return table;
@@ -83,16 +84,12 @@ constexpr size_t rows_bytes_max = size_t{256} << 20;  // of one query
 
 // pg_rows(): rows one behind the other, each after its length.
 
-void append_row(Bytes& rows, const std::vector<codec::ValueView>& cells) {
-  const Bytes row = codec::encode_row(0, cells);
-  const auto size = static_cast<uint32_t>(row.size());
-  rows.append(reinterpret_cast<const char*>(&size), sizeof size).append(row);
-}
-
 void append_row(Bytes& rows, int count, sqlite3_value** values) {
   std::vector<codec::ValueView> cells;
   for (int i = 0; i < count; ++i) cells.push_back(sql::view_of(values[i]));
-  append_row(rows, cells);
+  const Bytes row = codec::encode_row(0, cells);
+  const auto size = static_cast<uint32_t>(row.size());
+  rows.append(reinterpret_cast<const char*>(&size), sizeof size).append(row);
 }
 
 void add_row(sqlite3_context* context, int count, sqlite3_value** values) {
@@ -149,6 +146,43 @@ class LateralCursor : public sqlite3_vtab_cursor {
   bool at_end_ = true;
 };
 
+thread_local std::map<int64_t, const sql::SpillList*> lent_lists;  // by their handles
+
+class LentCursor : public sqlite3_vtab_cursor {
+ public:
+  int filter(int, std::span<sqlite3_value*> values) {
+    const auto list = lent_lists.find(sqlite3_value_int64(values[0]));
+    if (list == lent_lists.end()) return failed("a transition table can only be read by its trigger");
+    reader_.emplace(*list->second);
+    size_ = list->second->size();
+    return move_to(0);
+  }
+  int next() { return move_to(at_ + 1); }
+  bool at_end() const { return at_ >= size_; }
+  void column(sqlite3_context* context, int column) const {
+    if (const auto cell = row_.cell(static_cast<uint32_t>(column))) sql::set_result(context, *cell);
+  }
+  int64_t rowid() const { return static_cast<int64_t>(at_); }
+
+ private:
+  int move_to(size_t index) {
+    at_ = index;
+    if (at_end()) return SQLITE_OK;
+    const auto packed = reader_->at(at_);
+    const auto opened = packed ? row_.open(*packed) : std::unexpected(packed.error());
+    return opened ? SQLITE_OK : failed(opened.error().message);
+  }
+  int failed(const std::string& message) {
+    pVtab->zErrMsg = sqlite3_mprintf("%s", message.c_str());
+    return SQLITE_ERROR;
+  }
+
+  std::optional<sql::SpillList::Reader> reader_;
+  mutable codec::RowReader row_;
+  size_t at_ = 0;
+  size_t size_ = 0;
+};
+
 }  // namespace
 
 std::string unnest_function(size_t arrays, const std::vector<std::string>& columns, uint64_t texts) {
@@ -170,21 +204,22 @@ int add_rows_aggregate(sqlite3* db) {
          sqlite3_create_function_v2(db, "pg_one_row", -1, SQLITE_UTF8, nullptr, give_one_row, nullptr, nullptr, nullptr);
 }
 
-Bytes packed_rows(std::span<const std::span<const codec::Value>> rows) {
-  Bytes out;
-  std::vector<codec::ValueView> cells;
-  for (const std::span<const codec::Value> row : rows) {
-    cells.clear();
-    for (const codec::Value& value : row) cells.push_back(codec::to_view(value));
-    append_row(out, cells);
-  }
-  return out;
+std::string lent_function(const std::vector<std::string>& columns) {
+  return lateral_function(columns).replace(0, lateral_prefix.size(), lent_prefix);
 }
+
+LentRows::LentRows(const sql::SpillList& rows) {
+  do sqlite3_randomness(sizeof handle_, &handle_);
+  while (!lent_lists.emplace(handle_, &rows).second);
+}
+
+LentRows::~LentRows() { lent_lists.erase(handle_); }
 
 bool TableFunctions::any_in(std::string_view sql) { return sql.contains(unnest_prefix) || sql.contains(lateral_prefix); }
 
 bool TableFunctions::add_for(std::string_view sql) {
   const std::array kinds{std::pair{unnest_prefix, &sql::table_module<NamedTable, UnnestCursor>},
+                         std::pair{lent_prefix, &sql::table_module<NamedTable, LentCursor>},
                          std::pair{lateral_prefix, &sql::table_module<NamedTable, LateralCursor>}};
   for (const auto& [prefix, module] : kinds) {
     for (size_t at = sql.find(prefix); at != sql.npos; at = sql.find(prefix, at + 1)) {

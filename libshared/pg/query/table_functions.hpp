@@ -11,6 +11,7 @@
 
 #include "base/bytes.hpp"
 #include "codec/value.hpp"
+#include "sql/row/spill_list.hpp"
 
 struct sqlite3;
 
@@ -27,8 +28,25 @@ std::string unnest_function(size_t arrays, const std::vector<std::string>& colum
 std::string lateral_function(const std::vector<std::string>& columns);
 /// pg_rows(), an aggregate: all rows of a query in one value. pg_one_row() makes such a value of its arguments. SQLite's code.
 int add_rows_aggregate(sqlite3* db);
-/// The value that pg_rows() makes of these rows.
-Bytes packed_rows(std::span<const std::span<const codec::Value>> rows);
+
+/// The function that reads a trigger's transition table. Its argument is the handle of LentRows, so no other gateway can run it.
+std::string lent_function(const std::vector<std::string>& columns);
+constexpr std::string_view lent_prefix = "\"pg_lateral_lent_";
+
+/// While it exists, statements of this thread can read a list of packed rows.
+class LentRows {
+ public:
+  explicit LentRows(const sql::SpillList& rows);
+  ~LentRows();
+  LentRows(const LentRows&) = delete;
+  LentRows& operator=(const LentRows&) = delete;
+
+  /// It is random, so that other sessions cannot guess it.
+  int64_t handle() const { return handle_; }
+
+ private:
+  int64_t handle_ = 0;
+};
 
 /// Gives a connection those that a text calls.
 class TableFunctions {

@@ -88,10 +88,11 @@ bool Activation::applies(const std::shared_ptr<const Cache::Trigger>& trigger, c
 bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) {
   static constexpr std::array operations{"INSERT", "UPDATE", "DELETE", "TRUNCATE"};
   declare_rows(trigger, firing);
+  std::optional<LentRows> old_rows, new_rows;
   if (const std::string& name = trigger.command.old_table; !name.empty())
-    scope_.add_table({name, trigger.row}, codec::Blob{packed_rows(firing.transitions->old_rows)});
+    scope_.add_table({name, trigger.row}, old_rows.emplace(firing.transitions->old_rows).handle());
   if (const std::string& name = trigger.command.new_table; !name.empty())
-    scope_.add_table({name, trigger.row}, codec::Blob{packed_rows(firing.transitions->new_rows)});
+    scope_.add_table({name, trigger.row}, new_rows.emplace(firing.transitions->new_rows).handle());
   const size_t relation =
       trigger.asks_for_partition ? trigger.partition_of(host_, firing.old_row.empty() ? firing.new_row : firing.old_row) : 0;
   for (const Variable& variable : trigger.variables.at(relation)) scope_.add(variable);

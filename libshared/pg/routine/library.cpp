@@ -19,6 +19,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/time_slice.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/write/typed_values.hpp"
 
@@ -169,6 +170,7 @@ class PrivateHost final : public PlainHost {
             sql::NamespaceDescriptor{space}.encode());
     }
     schema_ = sql::sealed(std::move(all));
+    sqlite3_progress_handler(db_.get(), sql::steps_per_offer, [](void*) { return env::offer_yield() ? 0 : 1; }, nullptr);
     for (const std::string_view name : {sql::call_function, sql::stable_call_function})
       sqlite3_create_function_v2(
           db_.get(), std::string{name}.c_str(), -1, SQLITE_UTF8, this,
@@ -178,19 +180,20 @@ class PrivateHost final : public PlainHost {
           nullptr, nullptr, nullptr);
   }
 
-  /// pg_immutable(). No fiber yields meanwhile.
+  /// pg_immutable(). A host is out of the cache while it runs, because its fiber may yield.
   static void compute(sqlite3_context* context, int count, sqlite3_value** values) {
     constexpr size_t hosts_max = 64;
-    thread_local std::map<std::string, std::shared_ptr<PrivateHost>, std::less<>> hosts;
+    thread_local std::map<std::string, std::unique_ptr<PrivateHost>, std::less<>> hosts;
     const codec::ValueView given = count > 2 ? sql::view_of(values[1]) : codec::ValueView{};
     const auto* const definitions = std::get_if<std::string_view>(&given);
     if (definitions == nullptr) return sqlite3_result_error(context, "pg_immutable() needs the definition of a function", -1);
     if (hosts.size() > hosts_max) hosts.clear();
     auto found = hosts.find(*definitions);
-    const auto host =
-        (found != hosts.end() ? found : hosts.emplace(*definitions, std::make_shared<PrivateHost>(*definitions)).first)->second;
-    host->turns_ = 0;
-    host->call(context, {values, static_cast<size_t>(count)}, 1);
+    if (found == hosts.end()) found = hosts.emplace(*definitions, std::make_unique<PrivateHost>(*definitions)).first;
+    auto host = hosts.extract(found);
+    host.mapped()->turns_ = 0;
+    host.mapped()->call(context, {values, static_cast<size_t>(count)}, 1);
+    hosts.insert(std::move(host));
   }
 
   std::shared_ptr<const sql::Schema> schema() override { return schema_; }
@@ -212,12 +215,14 @@ class PrivateHost final : public PlainHost {
     query->reset();
     queries_.emplace(statement.sql(), *std::move(query));
     if (taken) return count;
+    if (!raised_ && taken.error().message == "interrupted") return refuse("57014", "interrupted");
     return std::unexpected(raised_ ? *std::exchange(raised_, std::nullopt)
                                    : SqlError{taken.error(), std::string{sqlstate_of(taken.error().message)}, std::nullopt});
   }
   SqlResult<void> savepoint(Savepoint, const std::string&) override { return {}; }
   SqlResult<void> yield() override {
     constexpr uint64_t turns_max = 4000;  // about a million steps
+    if (!env::offer_yield()) return refuse("57014", "interrupted");
     return ++turns_ < turns_max ? SqlResult<void>{}
                                 : refuse("57014", "a function of an index or a generated column takes too many steps");
   }

@@ -96,7 +96,7 @@ size_t query_of_new_table(std::string_view text) {
 /// No name of a client's has a zero byte.
 void Scope::add_table(const NamedKind& table, Value rows) {
   tables_.push_back(table);
-  add({.name = '\0' + table.name, .datum = {{.type = oid::bytea}, std::move(rows)}});
+  add({.name = '\0' + table.name, .datum = {{.type = oid::int8}, std::move(rows)}});
 }
 
 void Scope::add_tables(const Scope& other) {

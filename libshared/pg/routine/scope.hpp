@@ -37,7 +37,7 @@ class Scope {
   Variable& operator[](size_t slot) { return all_[slot]; }
   const Variable& operator[](size_t slot) const { return all_[slot]; }
 
-  /// Adds a trigger's transition table. `rows`: their packed_rows().
+  /// Adds a trigger's transition table. `rows`: the handle of their LentRows.
   void add_table(const NamedKind& table, Value rows);
   /// Adds those of another scope.
   void add_tables(const Scope& other);

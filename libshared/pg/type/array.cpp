@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
+#include "sql/parse/long_call.hpp"
 
 namespace ddb::pg {
 
@@ -145,6 +146,7 @@ Array array_of(std::string_view text) {
   };
   size_t depth = 0;  // of arrays within, which stay as they are
   for (size_t i = 0; i < text.size(); ++i) {
+    sql::spend();
     const char c = text[i];
     if (!inside && c == '{') ++depth;
     if (depth > 0) {
@@ -185,6 +187,7 @@ std::string array_text(const Array& elements) {
   std::string out = "{";
   for (const auto& element : elements) {
     if (out.size() > 1) out += ',';
+    sql::spend(element ? 1 + element->size() : 1);
     if (!element) out += "NULL";
     else if (sql::equal_nocase(*element, "null")) put_quoted(out, *element, false);
     else put_item(out, *element, "{},", false);
@@ -208,6 +211,7 @@ std::string joined_texts(const Array& elements, std::string_view separator) {
 SqlResult<Array> with_each(Array elements, const ElementChange& change) {
   for (auto& element : elements) {
     if (!element) continue;
+    sql::spend(element->size());
     auto changed = change(*element);
     if (!changed) return std::unexpected(changed.error());
     element = *std::move(changed);

@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "pg/type/scan.hpp"
+#include "sql/parse/long_call.hpp"
 
 namespace ddb::pg {
 
@@ -25,6 +26,7 @@ std::strong_ordering compare(std::string_view a, std::string_view b) {
 
 /// With the `sign` -1 the difference, of a number and one that is not greater.
 std::string sum(std::string_view a, std::string_view b, int sign = 1) {
+  sql::spend(a.size());
   std::string out(std::max(a.size(), b.size()) + 1, '0');
   int carry = 0;
   for (size_t i = 1; i <= out.size(); ++i) {
@@ -39,6 +41,7 @@ std::string sum(std::string_view a, std::string_view b, int sign = 1) {
 std::string product(std::string_view a, std::string_view b) {
   std::string out(a.size() + b.size(), '\0');
   for (size_t i = a.size(); i-- > 0;) {
+    sql::spend(b.size());
     int carry = 0;
     for (size_t j = b.size(); j-- > 0;) {
       const int digit = out[i + j + 1] + (a[i] - '0') * (b[j] - '0') + carry;

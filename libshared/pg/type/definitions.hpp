@@ -8,6 +8,8 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "sql/parse/long_call.hpp"
+
 namespace ddb::pg {
 
 /// What texts of one kind mean. Not thread-safe: see decoded().
@@ -22,6 +24,7 @@ class Definitions {
     if (const auto found = known_.find(text); found != known_.end()) return found->second;
     if (bytes_ + text.size() > text_bytes_max) known_.clear(), bytes_ = 0;
     bytes_ += text.size();
+    const sql::UndividedCall shared_by_fibers;
     return known_.emplace(text, decode()).first->second;
   }
 

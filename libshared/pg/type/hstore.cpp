@@ -7,6 +7,7 @@
 #include "pg/type/cut.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
+#include "sql/parse/long_call.hpp"
 
 namespace ddb::pg {
 
@@ -29,6 +30,7 @@ std::optional<HstoreWord> take_hstore_word(std::string_view& rest, char end) {
   HstoreWord out{.text = {}, .quoted = take_hstore_sign(rest, "\"")};
   size_t at = 0;
   for (; at < rest.size(); ++at) {
+    sql::spend();
     const char c = rest[at];
     if (out.quoted ? c == '"' : (c == end && (at > 0 || end == '=')) || is_blank(c)) break;
     if (c == '\\' && ++at == rest.size()) return std::nullopt;

@@ -11,12 +11,14 @@
 
 #include "codec/decimal_order.hpp"
 #include "pg/type/decimal.hpp"
+#include "sql/parse/long_call.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
 Json read_json(codec::JsonReader& in) {
+  sql::spend();
   const char first = in.peek();
   if (first == '"') return text_item(in.string());
   Json json;
@@ -41,6 +43,7 @@ Json read_json(codec::JsonReader& in) {
 void append_string(std::string& out, std::string_view text) {
   out += '"';
   for (const char c : text) {
+    sql::spend();
     constexpr std::string_view named = "\b\f\n\r\t\"\\";
     const size_t at = named.find(c);
     if (at != named.npos) (out += '\\') += "bfnrt\"\\"[at];
@@ -58,7 +61,7 @@ void sort_members(Json& object) {
   for (size_t i = 2; sorted && i < object.items.size(); i += 2) sorted = key(i - 2) < key(i);
   if (sorted) return;
   std::map<std::pair<size_t, std::string_view>, size_t> places;
-  for (size_t i = 0; i < object.items.size(); i += 2) places[key(i)] = i;
+  for (size_t i = 0; i < object.items.size(); i += 2) sql::spend(), places[key(i)] = i;
   std::vector<Json> items;
   for (const auto& [name, i] : places) items.push_back(std::move(object.items[i])), items.push_back(std::move(object.items[i + 1]));
   object.items = std::move(items);
@@ -72,6 +75,7 @@ std::string_view take_json_value(codec::JsonReader& in) {
 }
 
 std::strong_ordering compare_trees(const Json& a, const Json& b) {
+  sql::spend();
   if (const auto kinds = a.kind <=> b.kind; kinds != 0) return kinds;
   if (a.number != b.number) return a.number < b.number ? std::strong_ordering::less : std::strong_ordering::greater;
   if (a.digits != b.digits && !a.digits.empty() && !b.digits.empty()) return codec::compare_decimals(a.digits, b.digits) <=> 0;
@@ -90,6 +94,7 @@ std::optional<Json> parse_json(std::string_view text) {
 }
 
 static void append_json(std::string& out, const Json& json) {
+  sql::spend();
   switch (json.kind) {
     case JsonKind::null: out += "null"; break;
     case JsonKind::text: append_string(out, json.text); break;

@@ -11,6 +11,7 @@
 
 #include "pg/type/decimal.hpp"
 #include "pg/type/numeric.hpp"
+#include "sql/parse/long_call.hpp"
 
 namespace ddb::pg {
 
@@ -62,6 +63,7 @@ class Walk {
 
  private:
   void item(const Step& step, const Json& at, Items& found, bool unwrap) {
+    sql::spend();
     const bool array = at.kind == JsonKind::array;
     switch (step.kind) {
       case JsonStep::literal: return go_on(step, step.value, found);
@@ -167,6 +169,7 @@ class Walk {
 
   void descendants(const Step& step, const Json& container, uint32_t level, Items& found) {
     if (level > step.last_level) return;
+    sql::spend(container.items.size());
     const bool object = container.kind == JsonKind::object;
     const bool leaves = step.first_level == any_json_level && step.last_level == any_json_level;
     for (size_t i = object ? 1 : 0; i < container.items.size() && !error_ && !found.enough(); i += object ? 2 : 1) {
@@ -324,6 +327,7 @@ class Walk {
     bool found = false;
     for (const Json* a : left->list) {
       for (const Json* b : right->list) {
+        sql::spend();
         const Truth one = holds(step, *a, b);
         if (one != Truth::no && (one == Truth::unknown) == strict_) return one;
         unsure = unsure || one == Truth::unknown;

@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "pg/type/lower_case.hpp"
 #include "pg/type/utf8.hpp"
+#include "sql/parse/long_call.hpp"
 #include "sql/tsearch/on_demand.hpp"
 
 namespace ddb::pg {
@@ -49,7 +50,7 @@ template <typename Change>
 std::string with_letters_changed(std::string_view text, const Change& change) {
   std::string out;
   out.reserve(text.size());
-  while (!text.empty()) append_utf8(out, change(take_utf8(text)));
+  while (!text.empty()) sql::spend(), append_utf8(out, change(take_utf8(text)));
   return out;
 }
 

@@ -6,6 +6,7 @@
 
 #include "pg/type/scan.hpp"
 #include "pg/type/utf8.hpp"
+#include "sql/parse/long_call.hpp"
 #include "sql/tsearch/letters.hpp"
 
 namespace ddb::pg {
@@ -108,6 +109,7 @@ bool LabelPattern::matches(std::string_view path) const {
   for (const Item& item : items_) {
     std::vector<size_t> next{0};
     for (size_t end = 0, run = 0; end <= labels.size(); ++end) {  // run: how many labels before `end` fit the item
+      sql::spend(1 + item.choices.size());
       const bool reached = run >= item.least && ends[end - item.least + 1] > ends[end - std::min(run, item.most)];
       next.push_back(next.back() + (reached ? 1 : 0));
       const auto fits = [&](const Choice& one) { return end < labels.size() && one.matches(labels[end]); };

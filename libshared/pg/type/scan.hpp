@@ -3,14 +3,23 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstring>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/long_call.hpp"
 
 namespace ddb::pg {
+
+/// As text.find(part), which may take quadratic time.
+inline size_t find_part(std::string_view text, std::string_view part) {
+  if (part.size() < 2 || text.empty()) return text.find(part);
+  const void* const found = ::memmem(text.data(), text.size(), part.data(), part.size());
+  return found == nullptr ? text.npos : static_cast<size_t>(static_cast<const char*>(found) - text.data());
+}
 
 constexpr bool is_blank(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 constexpr bool is_ascii_letter(char c) { return sql::lower(c) >= 'a' && sql::lower(c) <= 'z'; }
@@ -43,8 +52,9 @@ constexpr std::string_view trimmed_of(std::string_view text, std::string_view go
 /// At least one part. An empty separator parts nothing.
 inline std::vector<std::string_view> split_at(std::string_view text, std::string_view separator) {
   std::vector<std::string_view> out;
-  for (size_t at = 0; !separator.empty() && (at = text.find(separator)) != text.npos; text.remove_prefix(at + separator.size()))
-    out.push_back(text.substr(0, at));
+  for (size_t at = 0; !separator.empty() && (at = find_part(text, separator)) != text.npos;
+       text.remove_prefix(at + separator.size()))
+    sql::spend(), out.push_back(text.substr(0, at));
   out.push_back(text);
   return out;
 }

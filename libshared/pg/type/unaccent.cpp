@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "pg/type/letters.hpp"
 #include "pg/type/utf8.hpp"
+#include "sql/parse/long_call.hpp"
 #include "sql/tsearch/on_demand.hpp"
 
 namespace ddb::pg {
@@ -72,6 +73,7 @@ std::string without_accents(std::string_view text) {
   thread_local std::map<char32_t, std::string> remembered;  // ICU takes microseconds for each
   std::string out;
   while (!text.empty()) {
+    sql::spend();
     const std::string_view rest = text;
     const char32_t c = take_utf8(text);
     const std::string_view itself = rest.substr(0, rest.size() - text.size());

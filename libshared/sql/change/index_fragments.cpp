@@ -4,6 +4,7 @@
 
 #include "sql/fragment/column_cuts.hpp"
 #include "sql/row/entry_maker.hpp"
+#include "sql/row/time_slice.hpp"
 
 namespace ddb::sql {
 
@@ -13,6 +14,8 @@ Result<FragmentSummary> run_index_fragment(env::Kv& kv, const IndexFragment& fra
   const auto maker = EntryMaker::open(fragment.table, *index);
   const auto snapshot = maker ? kv.begin({.read_ts = read_ts}) : std::unexpected(maker.error());
   if (!snapshot) return std::unexpected(snapshot.error());
+  TimeSlice slice{[&] { return sink.yield().has_value(); }};
+  const env::YieldScope slices{&slice};
   Sorter sorted;
   FragmentSummary summary;
   for (std::optional rest = fragment.rows; rest;) {

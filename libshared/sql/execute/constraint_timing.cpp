@@ -96,18 +96,18 @@ SqlResult<void> ConstraintTiming::begin_triggers(const Plan& plan) {
   return begun && upserts ? begin(Event::update) : begun;
 }
 
-bool ConstraintTiming::defers(const Routines::Traits& traits) const {
-  return !all_immediate_ && (traits.deferred || work_.foreign_keys().defers());
+bool ConstraintTiming::defers(bool initially_deferred) const {
+  return !all_immediate_ && (initially_deferred || work_.foreign_keys().defers());
 }
 
 SqlResult<void> ConstraintTiming::end_triggers() {
   ProgramTriggers& triggers = work_.triggers();
   if (triggers.statement().begun.empty() && triggers.statement().parts == nullptr) return {};
-  return triggers.end_statement([this](const Routines::Traits& traits) { return defers(traits); });
+  return triggers.end_statement([this](bool initially_deferred) { return defers(initially_deferred); });
 }
 
 SqlResult<void> ConstraintTiming::fire_deferred_triggers(bool all) {
-  return work_.triggers().run_deferred([&](const Routines::Traits& traits) { return !all && defers(traits); });
+  return work_.triggers().run_deferred([&](bool initially_deferred) { return !all && defers(initially_deferred); });
 }
 
 }  // namespace ddb::sql

@@ -49,7 +49,7 @@ class ConstraintTiming : private ExecutionContext {
   SqlResult<void> fire_deferred_triggers(bool all);
 
  private:
-  bool defers(const Routines::Traits& traits) const;
+  bool defers(bool initially_deferred) const;
   std::vector<Bytes> unknown_keys(std::vector<Bytes> unchecked);
 
   bool all_immediate_ = false;

@@ -17,7 +17,7 @@ Executor::Executor(env::Kv& kv, Catalog& catalog, const SessionOptions& options)
 SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, Attempt attempt) {
   DDB_ASSERT(static_cast<bool>(txn_));
   const uint64_t lasting = stack_.lasting_changes();
-  const size_t deferred = work_.triggers().deferred();
+  const auto deferred = work_.triggers().deferred().mark();
   const bool is_outermost = !stack_.is_running();
   apply_options(request);
   auto outcome = is_outermost ? run_outermost(request, sink, attempt) : run_nested(request, sink, attempt);
@@ -29,7 +29,7 @@ SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, Attempt 
     txn_.set_lost();
   }
   has_left_changes_ = lasting != stack_.lasting_changes();
-  if (!outcome) work_.triggers().forget_deferred(deferred);
+  if (!outcome) work_.triggers().deferred().undo_to(deferred);
   if (is_outermost && txn_.is_lost()) control_.rollback();
   return outcome;
 }

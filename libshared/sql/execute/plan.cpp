@@ -106,6 +106,16 @@ bool calls_depend_on_rows(std::string_view query, const Schema& schema) {
                              [&](const char* word) { return in_bodies.contains(word); });
 }
 
+struct SchemaTraits {
+  explicit SchemaTraits(const Schema& schema) {
+    const auto joins_outer = [](const auto& item) { return has_outer_join(parse_statement(item.second.sql)); };
+    outer_joins = std::ranges::any_of(schema.views, joins_outer) || std::ranges::any_of(schema.triggers, joins_outer);
+    views_call = std::ranges::any_of(schema.views, [](const auto& item) { return calls_routine(item.second.sql); });
+    decimals = std::ranges::any_of(schema.tables, [](const auto& item) { return std::ranges::any_of(item.second.columns, is_decimal_column); });
+  }
+  bool outer_joins, views_call, decimals;
+};
+
 }  // namespace
 
 void Planner::use_schema(const Schema& stored) {
@@ -113,10 +123,10 @@ void Planner::use_schema(const Schema& stored) {
   by_text_.clear();
   kept_.clear();
   schema_ = &schema;
-  const auto joins_outer = [](const auto& item) { return has_outer_join(parse_statement(item.second.sql)); };
-  stored_outer_joins_ = std::ranges::any_of(schema.views, joins_outer) || std::ranges::any_of(schema.triggers, joins_outer);
-  views_call_ = std::ranges::any_of(schema.views, [](const auto& item) { return calls_routine(item.second.sql); });
-  has_decimals_ = std::ranges::any_of(schema.tables, [](const auto& item) { return std::ranges::any_of(item.second.columns, is_decimal_column); });
+  const auto traits = schema.derived<SchemaTraits>();
+  stored_outer_joins_ = traits->outer_joins;
+  views_call_ = traits->views_call;
+  has_decimals_ = traits->decimals;
 }
 
 bool Planner::may_join_outer(const ParsedStatement& s) {
@@ -476,7 +486,11 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   take_rows_apart(s, head, table, plan);
   plan.plain_insert = PlainInsert::of(s, table, *schema_);
   if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
-  if (!plan.by_key && !plan.in_pieces && may_go_row_by_row(s, head, table, *schema_)) plan.large_text = s.text;
+  const auto form =
+      plan.by_key || plan.in_pieces ? RowByRowForm::none : row_by_row_form(s, head, table, *schema_, plan.has_snapshot);
+  // A write would end the scan of a temporary table.
+  plan.has_late_values = form == RowByRowForm::values_late && !plan.reads_temporary;
+  if (form == RowByRowForm::values_first || plan.has_late_values) plan.large_text = s.text;
   return keep(said, std::move(plan));
 }
 

@@ -50,6 +50,7 @@ struct Plan {
   Query source;                         // INSERT from a query: gives its rows, which `row_text` takes one by one
   std::string row_text;
   std::string large_text{};             // its text, if it may become a RowChange when it outgrows the stage
+  bool has_late_values = false;         // of that RowChange
   bool has_snapshot = false;            // it follows SN1 and SN2
   bool reads_own_table = false;         // and has queries that would see its rows otherwise
   bool claims = false;                  // conflicting rows are looked up first
@@ -103,6 +104,8 @@ class Planner {
   void use_schema(const Schema& stored);
   /// With the session's temporary triggers.
   const Schema& schema() const { return *schema_; }
+  /// The number of texts whose plans are kept.
+  size_t size() const { return kept_.size(); }
 
   /// The statement has an outer join, or may read a view or fire a trigger that has.
   bool may_join_outer(const ParsedStatement& s);

@@ -2,44 +2,44 @@
 
 #include <sqlite3.h>
 
+#include "base/rule.hpp"
+
 namespace ddb::sql {
 
 namespace {
 
-// Both take about a millisecond.
-constexpr int steps_per_yield = 10'000;  // of SQLite's machine
+// Cheap steps and rows take about a millisecond for these counts, which is less than a time slice.
+constexpr size_t steps_per_yield = 10'000;  // of SQLite's machine
 constexpr size_t unseen_rows_per_yield = 1024;
 
 }  // namespace
 
 void ProgressHandler::install() {
-  work_.spill().yield = [this]() -> Result<void> {
-    yield();
-    return stack_.is_running() && settings_.lock_limits.interrupted ? fail(Code::failed, "interrupted") : Result<void>{};
-  };
+  work_.spill().yield = [this] { return slice_.yield() ? Result<void>{} : fail(Code::failed, "interrupted"); };
   work_.foreign_keys().spill_by(work_.spill());
   work_.tables().yield_by([this]() -> Result<void> {
-    yield();
+    slice_.yield();
     return settings_.lock_limits.interrupted ? fail(Code::failed, "interrupted") : Result<void>{};
   });
-  yield_every(steps_per_yield);
-}
-
-void ProgressHandler::yield_every(int steps) {
-  steps_ = static_cast<size_t>(steps);
   const auto handler = [](void* self) { return static_cast<ProgressHandler*>(self)->must_stop() ? 1 : 0; };
-  sqlite3_progress_handler(work_.db(), steps, handler, this);
+  sqlite3_progress_handler(work_.db(), steps_per_offer, handler, this);
 }
 
-void ProgressHandler::yield() const {
+/// False: the running statement was interrupted.
+bool ProgressHandler::yield() const {
   if (settings_.options.yield) settings_.options.yield();
+  return !stack_.is_running() || !settings_.lock_limits.interrupted;
 }
 
 bool ProgressHandler::must_stop() {
-  constexpr size_t bytes_per_step = 32;  // a guess, which only decides how often memory is measured
-  yield();
+  steps_since_yield_ += steps_per_offer;
+  const bool is_timed = env::yield_state.yielder == &slice_ && DDB_KEEPS("TS1");
+  if (steps_since_yield_ < steps_per_yield && !(is_timed && slice_.is_over())) return false;
+  constexpr size_t bytes_per_yield = 320'000;  // a guess, which only decides how often memory is measured
+  steps_since_yield_ = 0;
+  slice_.yield();
   if (!stack_.is_running()) return false;
-  const auto fits = work_.memory().check(steps_ * bytes_per_step);
+  const auto fits = work_.memory().check(bytes_per_yield);
   if (!fits) error_ = fits.error();
   return !fits || (may_nest_ && settings_.lock_limits.interrupted);
 }
@@ -59,7 +59,7 @@ SqlResult<void> ProgressHandler::count_rows(size_t rows) {
   rows_since_yield_ += rows;
   if (rows_since_yield_ < unseen_rows_per_yield) return {};
   rows_since_yield_ = 0;
-  yield();
+  slice_.yield();
   return check_interrupt();
 }
 

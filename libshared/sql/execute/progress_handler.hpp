@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sql/execute/call_stack.hpp"
+#include "sql/row/time_slice.hpp"
 
 namespace ddb::sql {
 
@@ -16,8 +17,8 @@ class ProgressHandler {
       : settings_{settings}, work_{work}, stack_{stack} {}
   /// Installs it in SQLite, in the read tables and in all that spills.
   void install();
-  /// From now on SQLite calls it after so many steps of its machine.
-  void yield_every(int steps);
+  /// Within this scope SQLite and the functions that it calls yield by elapsed time. A session that cannot yield reads no clock.
+  [[nodiscard]] env::YieldScope time_slices() { return env::YieldScope{settings_.options.yield ? &slice_ : nullptr}; }
 
   /// Makes the running statement fail with "interrupted", soon.
   void interrupt();
@@ -37,14 +38,15 @@ class ProgressHandler {
 
  private:
   static SqlResult<void> interruption();
-  void yield() const;
+  bool yield() const;
   bool must_stop();
 
   SessionSettings& settings_;
   Workspace& work_;
   const CallStack& stack_;
   std::optional<Error> error_;
-  size_t steps_ = 0;
+  TimeSlice slice_{[this] { return yield(); }};
+  size_t steps_since_yield_ = 0;
   size_t rows_since_yield_ = 0;
   std::atomic<bool> may_nest_ = false;
   std::atomic<bool> ignores_ = false;

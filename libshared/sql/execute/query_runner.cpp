@@ -223,6 +223,7 @@ SqlResult<void> QueryRunner::resume(bool all) {
   const auto rows = cursor_->rows.lock();
   if (!rows) return close_cursor(), SqlResult<void>{};
   if (all) rows->take_all();
+  const auto slices = progress_.time_slices();
   progress_.ignore_interrupts(false);
   privileges_.watched() = cursor_->watched;
   privileges_.watched().sql = cursor_->watched_sql;

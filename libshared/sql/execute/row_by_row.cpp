@@ -36,7 +36,9 @@ class RowByRow : private TriggerContext {
 
  private:
   /// Rows are written while the source runs. A scan of a temporary table would come to them, because it has no snapshot.
-  bool interleaves() const { return plan_.source_calls && !plan_.reads_temporary && change_.target != Target::temporary; }
+  bool interleaves() const {
+    return (plan_.source_calls || change_.has_late_values) && !plan_.reads_temporary && change_.target != Target::temporary;
+  }
   bool is_stored() const { return change_.target == Target::table; }
 
   /// Steps the source, which sees none of the statement's writes (RT1). `begin`: before the first row, and again if it starts anew.
@@ -48,7 +50,8 @@ class RowByRow : private TriggerContext {
   }
 
   SqlResult<void> step_source(const BoundPlan& bound, const std::function<SqlResult<void>(Values)>& take) {
-    work_.optimizer().choose(*bound.plan, {bound.values, false, &settings_.lock_limits.interrupted});
+    if (!change_.has_late_values)  // a rewrite might compute a subquery for all rows at once
+      work_.optimizer().choose(*bound.plan, {bound.values, false, &settings_.lock_limits.interrupted});
     const Query& query = bound.plan->main;
     const ResetGuard guard{query};
     stepper_.bind(query, bound);

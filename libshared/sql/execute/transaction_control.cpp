@@ -123,7 +123,7 @@ void TransactionControl::end(bool committed) {
   timing_.set_modes({});
   savepoints_.clear();
   ProgramTriggers& triggers = work_.triggers();
-  triggers.forget_deferred();
+  triggers.deferred() = {};
   triggers.parts(false).reset();
   if (triggers.statement().parts != nullptr || triggers.parts(true) != nullptr)
     triggers.statement() = {};  // they refer to the buffer
@@ -151,7 +151,7 @@ Result<bool> TransactionControl::change_savepoints(StatementKind kind, const std
       // K7. A later statement may make the checks that earlier definitions and FK6 still need, and nothing would repeat them.
       const bool undoes_reads = definition_mark() == 0 && !work_.foreign_keys().has_postponed();
       txn_->add_savepoint(name, definition_mark(), undoes_reads);
-      savepoints_.set(name, {timing_.modes(), work_.triggers().deferred(), work_.temporary().uses(),
+      savepoints_.set(name, {timing_.modes(), work_.triggers().deferred().mark(), work_.temporary().uses(),
                              undoes_reads && !txn_.depends_on_reads()});
     }
     if (stack_.is_writing()) return true;  // RT2: no temporary table changes before the savepoint ends
@@ -165,7 +165,7 @@ Result<void> TransactionControl::roll_back_to(const std::string& name) {
   const AtSavepoint* const then = savepoints_.roll_back_to(name);
   work_.triggers().parts(true).reset();
   if (!stack_.is_running()) work_.triggers().parts(false).reset();
-  if (then != nullptr) timing_.set_modes(then->modes), work_.triggers().forget_deferred(then->deferred_triggers);
+  if (then != nullptr) timing_.set_modes(then->modes), work_.triggers().deferred().undo_to(then->deferred_triggers);
   if (then != nullptr && then->ends_validation) txn_.end_validation_of_all();
   if (stack_.is_writing()) return {};
   stack_.leave_stage();
@@ -199,7 +199,8 @@ Result<void> TransactionControl::undo_definitions(Draft::Mark mark) {
 }
 
 SqlResult<void> TransactionControl::fire_deferred_triggers(bool all) {
-  if (work_.triggers().deferred() == 0) return {};
+  if (work_.triggers().deferred().empty()) return {};
+  const auto slices = progress_.time_slices();
   if (stack_.is_running()) return timing_.fire_deferred_triggers(all);
   stack_.statement().sql = "COMMIT";
   settings_.lock_limits.interrupted = false;

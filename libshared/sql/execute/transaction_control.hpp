@@ -49,7 +49,7 @@ class TransactionControl : private ExecutionContext {
   /// What a savepoint restores besides rows and definitions.
   struct AtSavepoint {
     ConstraintTiming::Modes modes;
-    size_t deferred_triggers = 0;
+    DeferredTriggers::Mark deferred_triggers = {};
     uint64_t temporary_uses = 0;
     bool ends_validation = false;  // nothing before the savepoint needs CurrentTransaction::validate_all_reads()
   };

@@ -90,7 +90,7 @@ std::string_view sqlstate(const Error& error, int sqlite_code) {
     case SQLITE_INTERRUPT: return "57014";
     case SQLITE_RANGE: return "07001";
     case SQLITE_AUTH: return "42501";
-    default: return state_of_message(error.message);
+    default: return error.message == "interrupted" ? "57014" : state_of_message(error.message);
   }
 }
 

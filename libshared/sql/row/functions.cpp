@@ -10,6 +10,7 @@
 
 #include "base/text.hpp"
 #include "codec/decimal_order.hpp"
+#include "sql/parse/long_call.hpp"
 #include "sql/row/hashes.hpp"
 #include "sql/row/ranges.hpp"
 #include "sql/row/regexp.hpp"
@@ -30,7 +31,8 @@ void result(sqlite3_context* context, const std::string& text) {
 }
 
 /// text REGEXP pattern is regexp(pattern, text).
-void regexp(sqlite3_context* context, int, sqlite3_value** arguments) {
+void regexp(sqlite3_context* context, int, sqlite3_value** arguments) try {
+  const LongCall interruptible;
   if (sqlite3_value_type(arguments[0]) == SQLITE_NULL || sqlite3_value_type(arguments[1]) == SQLITE_NULL) return;
   const auto* compiled = static_cast<const RegExp*>(sqlite3_get_auxdata(context, 0));
   if (compiled == nullptr) {
@@ -41,6 +43,8 @@ void regexp(sqlite3_context* context, int, sqlite3_value** arguments) {
     return sqlite3_result_int(context, matches ? 1 : 0);
   }
   sqlite3_result_int(context, compiled->matches(text_of(arguments[1])) ? 1 : 0);
+} catch (const Interrupted&) {
+  sqlite3_result_error_code(context, SQLITE_INTERRUPT);
 }
 
 /// \XXXX, \+XXXXXX, \uXXXX, \UXXXXXXXX and \\.

@@ -2,8 +2,10 @@
 
 #include <sqlite3.h>
 
+#include "sql/parse/long_call.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/function_library.hpp"
+#include "sql/row/prepare_hook.hpp"
 #include "sql/row/unrefused_memory.hpp"
 
 namespace ddb::sql {
@@ -14,6 +16,8 @@ Result<Query> Query::prepare(sqlite3* db, std::string_view sql, bool keep) {
   constexpr size_t short_bytes = 1000;
   std::string plain;
   if (sql.size() > short_bytes) sql = plain = unnumbered(std::string{sql});
+  const UndividedCall within_sqlite;
+  if (auto declared = PrepareHook::run(db, sql); !declared) return std::unexpected(declared.error());
   sqlite3_stmt* stmt = nullptr;
   const int rc = prepare_with_library(db, sql, keep ? SQLITE_PREPARE_PERSISTENT : 0, &stmt);
   if (rc != SQLITE_OK) return std::unexpected(sqlite_error(db));
@@ -37,7 +41,11 @@ void Query::bind(int position, const ValueView& value) const {
   }
 }
 
-int Query::step() const { return sqlite3_step(get()); }
+int Query::step() const {
+  const UndividedCall within_sqlite;
+  return sqlite3_step(get());
+}
+
 Result<bool> Query::next() const {
   const int rc = step();
   if (rc == SQLITE_ROW) return true;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "env/yield.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql {
@@ -34,6 +35,7 @@ Result<std::unique_ptr<RealTable>> RealTable::open(const Table& table, Checks ch
 }
 
 Result<std::vector<Value>> RealTable::settle(std::span<const ValueView> given) {
+  env::offer_yield();
   int parameter = 0;
   for (size_t i = 0; i < table_.columns.size(); ++i)
     if (table_.columns[i].generated == Generated::no) insert_.bind(++parameter, given[i]);

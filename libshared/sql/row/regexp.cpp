@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "sql/parse/long_call.hpp"
 #include "sql/row/regexp_program.hpp"
 
 namespace ddb::sql {
@@ -53,6 +54,7 @@ class Text {
 
  private:
   static bool has(const Set& set, char32_t c) {
+    spend(set.ranges.size() + set.classes.size());
     const auto is_of = [c](const Set::Class& one) {
       return (iswctype_l(c, one.type, letters()) != 0 || (one.underscore && c == '_')) != one.others;
     };
@@ -78,7 +80,9 @@ class Text {
 class Ways {
  public:
   Ways(const Program& program, const Text& text, Steps steps)
-      : program_{program}, text_{text}, steps_{steps}, seen_(steps.end - steps.first + 1, nowhere) {}
+      : program_{program}, text_{text}, steps_{steps}, seen_(steps.end - steps.first + 1, nowhere) {
+    spend(seen_.size());
+  }
 
   bool empty() const { return ways_.empty(); }
   void begin(size_t at, bool before_others = false) {
@@ -90,11 +94,11 @@ class Ways {
 
   /// Takes them to the steps that wait for a character. Returns where the first began that has come to the end; nowhere: none has.
   size_t settle(size_t at) {
-    size_t matched = nowhere;
+    size_t matched = nowhere, visited = 0;
     std::swap(ways_, before_);
     ways_.clear();
     for (const auto [first, began] : before_) {
-      for (open_.push_back(first); !open_.empty();) {
+      for (open_.push_back(first); !open_.empty(); ++visited) {
         const size_t i = open_.back();
         open_.pop_back();
         if (std::exchange(seen_[i - steps_.first], at) == at) continue;
@@ -103,6 +107,7 @@ class Ways {
         else go_on(i, step, at);
       }
     }
+    spend(visited);
     return matched;
   }
 

@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "env/yield.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_features.hpp"
@@ -81,6 +82,7 @@ Result<std::unique_ptr<RowExpressions>> RowExpressions::open(const Table& table,
 }
 
 Result<std::vector<Value>> RowExpressions::evaluate(const RowView& row) {
+  env::offer_yield();
   impl_->source.row = &row;
   const auto stepped = impl_->select->next();
   auto values = stepped && *stepped ? current_row(*impl_->select) : std::vector<Value>{};

@@ -33,8 +33,7 @@ Result<void> begin_fragment(Executor& executor, const QueryFragment& fragment, T
 
 Result<FragmentSummary> run_query_fragment(Executor& executor, const QueryFragment& fragment, Timestamp read_ts,
                                            FragmentSink& sink) {
-  constexpr int steps_per_offer = 200;  // FR6: one costly function must not stall all gateways, and so end their leases
-  executor.progress().yield_every(steps_per_offer);
+  const auto slices = executor.progress().time_slices();  // FR6: one costly function must not stall all gateways
   auto values = unpack_values(fragment.parameters);
   if (!values) return std::unexpected(values.error());
   std::vector<Parameter> parameters;

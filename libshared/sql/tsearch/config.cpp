@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 
+#include "sql/parse/long_call.hpp"
 #include "sql/tsearch/letters.hpp"
 #include "sql/tsearch/on_demand.hpp"
 #include "sql/tsearch/stop_words.hpp"
@@ -54,6 +55,7 @@ Result<Config> config_named(std::string_view name) {
 Result<void> read_words(const Config& config, std::string_view text, const std::function<Result<void>(Word&)>& take) {
   uint16_t position = 0;
   return cut(text, [&](const Piece& piece) -> Result<void> {
+    spend(piece.text.size());
     if (piece.text.size() > lexeme_bytes_max) return {};
     const bool searched = is_searched(piece.kind);
     if (searched && position < position_max) ++position;

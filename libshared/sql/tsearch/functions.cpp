@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "sql/parse/long_call.hpp"
 #include "sql/tsearch/match.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
@@ -38,8 +39,11 @@ void as_sql_function(sqlite3_context* context, int count, sqlite3_value** values
   if (std::ranges::any_of(arguments.values, [](sqlite3_value* value) { return sqlite3_value_type(value) == SQLITE_NULL; }))
     return;
   try {
+    const LongCall interruptible;
     const auto result = body(arguments);
     result ? give(context, *result) : sqlite3_result_error(context, to_string(result.error()).c_str(), -1);
+  } catch (const Interrupted&) {
+    sqlite3_result_error_code(context, SQLITE_INTERRUPT);
   } catch (const std::bad_alloc&) {
     sqlite3_result_error_nomem(context);
   } catch (const MissingLibrary& error) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <tuple>
 
+#include "sql/parse/long_call.hpp"
 #include "sql/tsearch/match.hpp"
 
 namespace ddb::sql::tsearch {
@@ -37,6 +38,7 @@ Result<std::vector<Slot>> slots_of(const Config& config, std::string_view docume
   }
   std::vector<Slot> out;
   const auto read = read_words(config, document, [&](const Word& word) -> Result<void> {
+    spend(query.nodes.size());
     std::vector<uint16_t> nodes;
     for (auto [one, end] = exact.equal_range(word.lexeme); one != end; ++one) nodes.push_back(one->second);
     for (const uint16_t node : prefixes)

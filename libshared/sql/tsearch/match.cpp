@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "sql/parse/long_call.hpp"
+
 namespace ddb::sql::tsearch {
 
 namespace {
@@ -75,6 +77,7 @@ bool matches(const Query& query, const std::function<Hits(size_t node)>& hits_of
     const Node& node = query.nodes[i];
     if (node.op == Op::lexeme) {
       Hits hits = hits_of(i);
+      spend(1 + hits.positions.size());
       if (in_phrase[i]) stack.push_back({.ends = std::move(hits.positions), .unknown = hits.unplaced});
       else stack.push_back(everywhere_if(hits.unplaced || !hits.positions.empty()));
     } else if (node.op == Op::negation) {
@@ -96,6 +99,7 @@ bool matches(const Query& query, const Vector& vector) {
     const Node& node = query.nodes[i];
     Hits hits;
     for (const Entry& entry : vector.find(node.lexeme, node.prefix)) {
+      spend(1 + entry.positions.size());
       hits.unplaced = hits.unplaced || entry.positions.empty();
       for (const auto& [at, weight] : entry.positions)
         if (node.takes(weight)) hits.positions.push_back(at);

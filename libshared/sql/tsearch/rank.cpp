@@ -8,6 +8,7 @@
 #include <optional>
 #include <tuple>
 
+#include "sql/parse/long_call.hpp"
 #include "sql/tsearch/match.hpp"
 
 namespace ddb::sql::tsearch {
@@ -80,6 +81,7 @@ float nearness(int distance) {
 /// Each pair of occurrences is an independent chance that the document is relevant.
 void add_pairs(std::optional<float>& chance, const Entry& a, const Entry& b, const Ranking& ranking) {
   for (const Position& one : positions_of(a)) {
+    spend(1 + b.positions.size());
     for (const Position& other : positions_of(b)) {
       const int distance = std::abs(one.at - other.at);
       if (distance == 0 && !a.positions.empty() && !b.positions.empty()) continue;
@@ -122,6 +124,7 @@ Result<std::vector<Occurrence>> occurrences_in(const Vector& vector, const Query
     const Node& node = query.nodes[i];
     if (node.op != Op::lexeme) continue;
     for (const Entry& entry : vector.find(node.lexeme, node.prefix)) {
+      spend(1 + entry.positions.size());
       for (const auto& [at, weight] : entry.positions)
         if (node.takes(weight)) found[{at, weight, &entry}].push_back(i);
       hits += entry.positions.size();

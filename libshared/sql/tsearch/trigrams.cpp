@@ -7,6 +7,7 @@
 #include <iterator>
 #include <set>
 
+#include "sql/parse/long_call.hpp"
 #include "sql/tsearch/letters.hpp"
 
 namespace ddb::sql::tsearch {
@@ -38,6 +39,7 @@ std::vector<std::string> trigrams_of(std::string_view text) {
     const std::string word = "  " + lower_case(text.substr(at, end - at)) + " ";
     for (size_t first = 0, second = 1, third = 2; third < word.size();) {
       const size_t behind = third + character_at(word, third).size;
+      spend();
       out.insert(word.substr(first, behind - first));
       first = second, second = third, third = behind;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "sql/parse/long_call.hpp"
 #include "sql/tsearch/letters.hpp"
 
 namespace ddb::sql::tsearch {
@@ -117,6 +118,7 @@ Result<Vector> Vector::of(std::vector<Entry> entries) {
 Result<Vector> Vector::parse(std::string_view text) {
   Entries all{positions_max};
   for (size_t at = skip(text, 0, is_white); at < text.size(); at = skip(text, at, is_white)) {
+    spend();
     auto lexeme = take_lexeme(text, at, ":");
     if (!lexeme) return not_a_vector("syntax error", text);
     const auto positions = text.substr(at).starts_with(':') ? take_positions(text, at) : std::vector<Position>{};

@@ -77,17 +77,23 @@ bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& tab
   return head.kind == StatementKind::erase || (head.kind == StatementKind::update && !sets_key(s, d.set, table));
 }
 
-bool may_go_row_by_row(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema) {
+RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,
+                             bool has_snapshot) {
+  using enum RowByRowForm;
   const DmlHead& d = head.dml;
-  if (table.text || d.on_conflict == OnConflict::fail || d.on_conflict == OnConflict::rollback) return false;
+  if (table.text || d.on_conflict == OnConflict::fail || d.on_conflict == OnConflict::rollback) return none;
   // SQLite computes these parts between the rows, so their queries may see what was changed so far, or only run once.
   const auto sees_changes = [&](TokenSpan part) {
     return has_query(s, part) && (!schema.triggers_of(table.name).empty() || reads_own_table(s, part, table, schema) ||
                                   reads_own_table(s, d.with, table, schema));
   };
-  if (sees_changes(d.returning) || sees_changes(d.upsert)) return false;
-  if (head.kind == StatementKind::insert) return !d.source.empty() && d.rows.empty() && needs_claims(d, table);
-  return head.kind == StatementKind::erase || (!needs_claims(d, table) && (!d.from.empty() || !sees_changes(d.set)));
+  if (sees_changes(d.returning) || sees_changes(d.upsert)) return none;
+  if (head.kind == StatementKind::insert)
+    return !d.source.empty() && d.rows.empty() && needs_claims(d, table) ? values_first : none;
+  if (head.kind == StatementKind::erase) return values_first;
+  if (needs_claims(d, table)) return none;
+  if (has_snapshot || !d.from.empty() || !sees_changes(d.set)) return values_first;
+  return d.order_limit.empty() && !tells_time(s) ? values_late : none;
 }
 
 bool may_see_own_rows(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema) {

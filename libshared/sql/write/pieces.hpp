@@ -18,8 +18,15 @@ constexpr size_t piece_bytes = 2 << 20;  // a piece ends with the row that excee
 /// Of an UPDATE or DELETE. Its rows are chosen before the first one changes.
 bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema);
 
-/// Of a change that does not go in pieces: whether it has the same effect as a RowChange, which computes all new values first.
-bool may_go_row_by_row(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema);
+/// How a RowChange has the same effect as a change on the stage.
+enum class RowByRowForm : uint8_t {
+  none,
+  values_first,  // it computes all new values before it writes a row
+  values_late,   // it computes those of a row when it has written the rows before
+};
+/// Of a change that does not go in pieces. `has_snapshot`: its queries do not see its own rows (SN1).
+RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,
+                             bool has_snapshot);
 
 /// Whether the change has a query that runs between its rows, and may read its table or what its triggers write.
 bool may_see_own_rows(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema);

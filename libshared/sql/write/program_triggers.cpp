@@ -8,6 +8,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/spill_queue.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -59,7 +60,7 @@ SqlResult<void> for_each_row(ProgramTriggers::Statement& statement, const Trigge
   return done ? statement.rows.for_each(visit) : done;
 }
 
-/// The transition tables of one statement. Each is loaded into memory when a trigger first needs it.
+/// The transition tables of one statement. Each is filled when a trigger first needs it.
 class TransitionTables {
  public:
   explicit TransitionTables(ProgramTriggers::Statement& statement) : statement_{statement} {}
@@ -70,11 +71,9 @@ class TransitionTables {
     if (!is_new) return &tables;
     const auto loaded = for_each_row(statement_, [&](const Change& row) -> SqlResult<void> {
       if (row.event != change.event || row.triggers->relation != change.triggers->relation) return {};
-      if (!row.old_row.empty()) tables.old_rows.emplace_back(rows_.emplace_back(row.old_row));
-      if (!row.new_row.empty()) tables.new_rows.emplace_back(rows_.emplace_back(row.new_row));
-      // The interpreter packs the rows once more, and SQLite copies that.
-      if (memory_.try_resize(memory_.bytes() + 2 * row.bytes())) return {};
-      return std::unexpected(to_sql_error(out_of_memory("a transition table").error()));
+      auto pushed = row.old_row.empty() ? Result<void>{} : tables.old_rows.push(pack_values(row.old_row));
+      if (pushed && !row.new_row.empty()) pushed = tables.new_rows.push(pack_values(row.new_row));
+      return pushed ? SqlResult<void>{} : std::unexpected(to_sql_error(pushed.error()));
     });
     if (!loaded) return std::unexpected(loaded.error());
     return &tables;
@@ -82,9 +81,7 @@ class TransitionTables {
 
  private:
   ProgramTriggers::Statement& statement_;
-  std::vector<std::vector<Value>> rows_;
-  std::map<std::pair<std::string, Event>, Transitions> tables_;  // they refer to the values of rows_
-  MemoryReservation memory_{MemoryUse::transaction};
+  std::map<std::pair<std::string, Event>, Transitions> tables_;
 };
 
 TriggerSet& set_of(std::map<std::string, std::shared_ptr<TriggerSet>>& sets, const std::string& relation) {
@@ -128,33 +125,33 @@ bool TriggerSet::has_for_rows(Timing timing, Event event) const {
 }
 
 void ProgramTriggers::use_schema(const Schema& schema, bool has_temporary, bool enabled) {
-  stored_.clear();
-  temporary_.clear();
-  with_bodies_.clear();
-  if (routines_ == nullptr || !enabled) return;
+  const bool has_any = routines_ != nullptr && enabled;
+  known_ = has_any ? schema.derived<Known>(*routines_) : std::make_shared<const Known>();
+  if (!has_any || !has_temporary) return;
+  const auto rows = Query::prepare(db_, "SELECT name, tbl_name, sql FROM temp.sqlite_schema WHERE type = 'trigger'");
+  std::vector<Trigger> own;
+  while (rows && rows->next().value_or(false))
+    own.push_back({first_temporary_trigger + own.size(), rows->text(0), rows->text(1), rows->text(2)});
+  if (!own.empty() || !known_->with_bodies.empty()) known_ = std::make_shared<const Known>(schema, *routines_, db_, own);
+}
+
+ProgramTriggers::Known::Known(const Schema& schema, Routines& routines, sqlite3* db, std::span<const Trigger> own) {
   std::vector<const Trigger*> bodies;
   for (const auto& [id, trigger] : schema.triggers)
-    if (!add_program(trigger, stored_)) bodies.push_back(&trigger);
-  for (const auto& [relation, set] : stored_) {
+    if (!add_program(trigger, routines, stored)) bodies.push_back(&trigger);
+  for (const auto& [relation, set] : stored) {
     const Table* const table = schema.find_table(relation);
     if (table == nullptr) continue;
     follow_generated_columns(*set, *table);
     set->is_partitioned = descriptor_of(*table).partition_key.has_value();
   }
-  const auto own =
-      has_temporary ? Query::prepare(db_, "SELECT name, tbl_name, sql FROM temp.sqlite_schema WHERE type = 'trigger'") : Query{};
-  std::deque<Trigger> temporary;
-  while (own && *own && own->next().value_or(false)) {
-    temporary.push_back(
-        {.id = first_temporary_trigger + temporary.size(), .name = own->text(0), .table = own->text(1), .sql = own->text(2)});
-    if (!add_program(temporary.back(), temporary_) && temporary.back().sql.contains(temporary_trigger_guard))
-      bodies.push_back(&temporary.back());
-  }
-  add_bodies(schema, bodies, has_temporary);
+  for (const Trigger& trigger : own)
+    if (!add_program(trigger, routines, temporary) && trigger.sql.contains(temporary_trigger_guard)) bodies.push_back(&trigger);
+  add_bodies(schema, bodies, db);
 }
 
-bool ProgramTriggers::add_program(const Trigger& trigger, Sets& sets) const {
-  const auto traits = routines_->traits_of(trigger);
+bool ProgramTriggers::Known::add_program(const Trigger& trigger, Routines& routines, Sets& sets) {
+  const auto traits = routines.traits_of(trigger);
   if (!traits) return false;
   std::vector<TriggerSet::One>& all = set_of(sets, trigger.table).all;
   const auto name_of = [](const TriggerSet::One& other) -> const std::string& { return other.trigger.name; };
@@ -163,25 +160,24 @@ bool ProgramTriggers::add_program(const Trigger& trigger, Sets& sets) const {
 }
 
 /// `bodies`: the oldest first.
-void ProgramTriggers::add_bodies(const Schema& schema, const std::vector<const Trigger*>& bodies, bool has_temporary) {
+void ProgramTriggers::Known::add_bodies(const Schema& schema, const std::vector<const Trigger*>& bodies, sqlite3* db) {
   std::set<std::string> with_programs, hidden;
-  for (const Sets* const sets : {&stored_, &temporary_})
+  for (const Sets* const sets : {&stored, &temporary})
     for (const auto& [relation, set] : *sets) with_programs.insert(relation);
-  with_bodies_ = relations_with_bodies(schema, with_programs, bodies);
+  with_bodies = relations_with_bodies(schema, with_programs, bodies);
   const auto is_stored = [&](const std::string& name) {
     return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr;
   };
-  const auto names =
-      has_temporary && !with_bodies_.empty() ? Query::prepare(db_, "SELECT name FROM temp.sqlite_schema") : Query{};
+  const auto names = db != nullptr && !with_bodies.empty() ? Query::prepare(db, "SELECT name FROM temp.sqlite_schema") : Query{};
   while (names && *names && names->next().value_or(false))
     if (is_stored(names->text(0))) hidden.insert(to_lower(names->text(0)));
   for (const Trigger* const trigger : bodies) {
-    if (!has_bodies(trigger->table)) continue;
+    if (!with_bodies.contains(to_lower(trigger->table))) continue;
     const bool is_temporary = trigger->id >= first_temporary_trigger || !is_stored(trigger->table);
     TriggerSet::One one = head_of(*trigger, {});
     one.body.emplace(*trigger, schema, [&](const std::string& name) { return !is_temporary && hidden.contains(to_lower(name)); });
     one.body->is_temporary = is_temporary;
-    std::vector<TriggerSet::One>& all = set_of(is_temporary ? temporary_ : stored_, trigger->table).bodies;
+    std::vector<TriggerSet::One>& all = set_of(is_temporary ? temporary : stored, trigger->table).bodies;
     const auto follows = [&](const TriggerSet::One& other) {
       return !other.body->is_rule || (one.body->is_rule && other.trigger.name > trigger->name);
     };
@@ -197,7 +193,7 @@ std::string ProgramTriggers::function_of(std::string_view create) const {
 }
 
 std::shared_ptr<const TriggerSet> ProgramTriggers::of(std::string_view relation, bool temporary) const {
-  const Sets& sets = temporary ? temporary_ : stored_;
+  const Sets& sets = temporary ? known_->temporary : known_->stored;
   const auto found = sets.empty() ? sets.end() : sets.find(to_lower(relation));
   return found == sets.end() ? nullptr : found->second;
 }
@@ -374,8 +370,11 @@ SqlResult<void> ProgramTriggers::fire_after(Statement& ended, const Defers& defe
       if (!is_fired_by(one, Timing::after, change) || std::ranges::count(change.skipped, place) > 0) continue;
       const auto transitions = one.traits.has_transitions ? tables.of(change) : nullptr;
       if (!transitions) return std::unexpected(transitions.error());
-      if (one.traits.deferrable && defers(one.traits)) deferred_.push_back({.change = change, .place = place});
-      else if (const auto fired = fire(one, change, *transitions); !fired) return std::unexpected(fired.error());
+      if (one.traits.deferrable && defers(one.traits.deferred)) {
+        if (auto added = deferred_.add(change, place); !added) return added;
+      } else if (const auto fired = fire(one, change, *transitions); !fired) {
+        return std::unexpected(fired.error());
+      }
     }
     return {};
   };
@@ -384,23 +383,11 @@ SqlResult<void> ProgramTriggers::fire_after(Statement& ended, const Defers& defe
   return done;
 }
 
-/// What ran after the savepoint has to run again, because its effects are undone.
-void ProgramTriggers::forget_deferred(size_t keep) {
-  for (; !ran_.empty() && ran_.back().second > keep; ran_.pop_back()) deferred_[ran_.back().first].done = false;
-  deferred_.resize(std::min(keep, deferred_.size()));
-}
-
 SqlResult<void> ProgramTriggers::run_deferred(const Defers& defers) {
-  for (size_t i = 0; i < deferred_.size(); ++i) {
-    if (deferred_[i].done || defers(deferred_[i].change.triggers->all[deferred_[i].place].traits)) continue;
-    Deferred next = deferred_[i];
-    deferred_[i].done = true;
-    deferred_.push_back({.change = {}, .done = true});  // so that a savepoint before this run has a lower number
-    ran_.emplace_back(i, deferred_.size());
-    if (const auto fired = fire(next.change.triggers->all[next.place], next.change); !fired)
-      return std::unexpected(fired.error());
-  }
-  return {};
+  return deferred_.run(defers, [this](Change& change) {
+    const auto fired = fire(change.triggers->all[change.deferred_place], change);
+    return fired ? SqlResult<void>{} : std::unexpected(fired.error());
+  });
 }
 
 }  // namespace ddb::sql

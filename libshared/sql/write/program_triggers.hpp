@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sql/row/rows.hpp"
+#include "sql/write/deferred_triggers.hpp"
 #include "sql/write/routines.hpp"
 #include "sql/write/trigger_body.hpp"
 #include "sql/write/trigger_queue.hpp"
@@ -74,8 +75,7 @@ class ProgramTriggers {
     std::string table;
     TruncatePhase phase = TruncatePhase::all;
   };
-  /// Whether a deferrable trigger waits for the commit.
-  using Defers = std::function<bool(const Routines::Traits&)>;
+  using Defers = DeferredTriggers::Defers;
 
   explicit ProgramTriggers(sqlite3* db) : db_{db} {}
 
@@ -83,11 +83,11 @@ class ProgramTriggers {
   void run_by(Routines* routines) { routines_ = routines; }
   /// Again after temporary objects have changed. `enabled`: false hides all triggers.
   void use_schema(const Schema& schema, bool has_temporary, bool enabled);
-  bool any() const { return !stored_.empty() || !temporary_.empty(); }
+  bool any() const { return !known_->stored.empty() || !known_->temporary.empty(); }
   /// Makes a DELETE fire only the table's TRUNCATE triggers, until it is called with nullopt.
   void truncate(std::optional<Truncation> truncation) { truncation_ = std::move(truncation); }
   bool runs(const Trigger& trigger) const { return routines_ != nullptr && routines_->traits_of(trigger); }
-  bool has_bodies(std::string_view relation) const { return with_bodies_.contains(to_lower(relation)); }
+  bool has_bodies(std::string_view relation) const { return known_->with_bodies.contains(to_lower(relation)); }
   /// The stored name of the function that this CREATE TRIGGER has the interpreter call; empty: none.
   std::string function_of(std::string_view create) const;
   /// nullptr: it has none.
@@ -118,23 +118,26 @@ class ProgramTriggers {
   /// RT3. For a part that is not the last, they wait.
   SqlResult<void> end_statement(const Defers& defers);
 
-  /// Those that wait for the commit. A savepoint remembers their number.
-  size_t deferred() const { return deferred_.size(); }
-  void forget_deferred(size_t keep = 0);
-  /// Runs the ones that `defers` does not hold back any longer, also those that these cause.
+  DeferredTriggers& deferred() { return deferred_; }
+  /// Runs the deferred triggers that `defers` does not hold back any longer, also those that these cause.
   SqlResult<void> run_deferred(const Defers& defers);
 
  private:
-  struct Deferred {
-    Change change;
-    size_t place = 0;  // among its triggers
-    bool done = false;
-  };
   using Sets = std::map<std::string, std::shared_ptr<TriggerSet>>;  // by the relation, in lower case
 
-  /// False: it is no program.
-  bool add_program(const Trigger& trigger, Sets& sets) const;
-  void add_bodies(const Schema& schema, const std::vector<const Trigger*>& bodies, bool has_temporary);
+  /// Sessions share it, unless their temporary objects matter.
+  struct Known {
+    Known() = default;
+    /// `db`: the connection with the temporary objects; `own`: its triggers.
+    Known(const Schema& schema, Routines& routines, sqlite3* db = nullptr, std::span<const Trigger> own = {});
+    /// False: it is no program.
+    static bool add_program(const Trigger& trigger, Routines& routines, Sets& sets);
+    void add_bodies(const Schema& schema, const std::vector<const Trigger*>& bodies, sqlite3* db);
+
+    Sets stored, temporary;
+    std::set<std::string> with_bodies;
+  };
+
   SqlResult<bool> applies(const TriggerSet::One& one, Change& change);
   SqlResult<bool> fire(const TriggerSet::One& one, Change& change, const Transitions* transitions = nullptr);
   SqlResult<bool> fire_before(Change& change);
@@ -147,12 +150,10 @@ class ProgramTriggers {
   sqlite3* db_;
   Routines* routines_ = nullptr;
   std::optional<Truncation> truncation_;
-  Sets stored_, temporary_;
-  std::set<std::string> with_bodies_;
+  std::shared_ptr<const Known> known_ = std::make_shared<const Known>();
   Statement statement_;
   std::shared_ptr<Parts> parts_;
-  std::vector<Deferred> deferred_;
-  std::vector<std::pair<size_t, size_t>> ran_;  // of deferred_: the place, and its size when that one ran
+  DeferredTriggers deferred_;
 };
 
 }  // namespace ddb::sql

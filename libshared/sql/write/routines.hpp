@@ -25,6 +25,7 @@
 #include "sql/parse/answer.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/statement_options.hpp"
+#include "sql/row/spill_list.hpp"
 
 struct sqlite3;
 
@@ -45,7 +46,7 @@ inline bool calls_routine(std::string_view sql) { return sql.contains(call_funct
 enum class Event : uint8_t { insert, update, erase, truncate };
 /// The rows that one statement has changed in one table by one event, for REFERENCING.
 struct Transitions {
-  std::vector<std::span<const Value>> old_rows = {}, new_rows = {};
+  SpillList old_rows = {}, new_rows = {};  // each row by pack_values()
 };
 
 /// One run of a trigger. A row has a value for each column; it is empty if the event has none, or the trigger is for the statement.

@@ -258,6 +258,23 @@ SqlResult<RowChange> RowChange::of(const ParsedStatement& s, Target target, cons
   return out;
 }
 
+void RowChange::compute_values_late(const ParsedStatement& s) {
+  const DmlHead& d = s.head.dml;
+  NumberedText cut{s};
+  const std::string stored = quote_name(hidden_name(internal::key_column)) + ", " + quote_name(hidden_name(internal::row_column));
+  std::vector<std::string> found = column_names(*this), values = found_values(*this, alias);
+  for (const char* const other : {"oid", "_rowid_", "rowid"})
+    if (!rowid.empty() && place_in(*this, other, nullptr) == columns.size())
+      found.push_back(fmt::format("{} AS {}", quote_name(rowid), other));
+  for (Assignment& one : cut.assignments(d.set)) values.push_back(std::move(one.value));
+  const std::string rows =
+      fmt::format("SELECT {}, {} FROM main.{} AS {} WHERE {} ORDER BY {} LIMIT -1", fmt::join(found, ", "), stored,
+                  quote_name(d.table), alias, d.where.empty() ? "1" : cut(d.where), fmt::join(identity, ", "));
+  source = fmt::format("{0} SELECT {1}, {2} FROM (WITH {3} AS MATERIALIZED ({4}) SELECT * FROM {3}) AS {5}", cut(d.with),
+                       fmt::join(values, ", "), stored, internal::source_table, rows, alias);
+  has_late_values = true;
+}
+
 std::string RowChange::insert_text(std::span<const size_t> places) const {
   std::vector<std::string> names, values;
   for (const size_t place : places) {

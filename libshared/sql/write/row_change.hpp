@@ -21,6 +21,9 @@ struct RowChange {
 
   /// `s` has been prepared without an error. `table`: of Target::table, whose stage exists.
   static SqlResult<RowChange> of(const ParsedStatement& s, Target target, const Table* table, sqlite3* db);
+  /// Makes `source` find and sort all rows of an UPDATE first, and compute the new values of each only when it is stepped to it.
+  /// As on the stage, a subquery then sees the rows that are written so far, and runs once if it does not depend on the row.
+  void compute_values_late(const ParsedStatement& s);
 
   /// Statements for one row. Their parameters are those of the original up to `parameters`, then one for each place, then those of
   /// `identity`.
@@ -49,6 +52,7 @@ struct RowChange {
   /// The same of one stored row, without the values if there is a join. Its parameters are those of the original, then those of `identity`.
   std::string source_again = {};
   bool repeats_rows = false;  // a join may find a row twice
+  bool has_late_values = false;
   /// A query of one row: the DEFAULTs of `defaulted`.
   std::string defaults = {};
   std::vector<size_t> defaulted = {};

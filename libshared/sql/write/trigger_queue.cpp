@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "env/yield.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/spill_queue.hpp"
 
@@ -21,10 +22,23 @@ size_t TriggerEvent::bytes() const {
   return sum;
 }
 
+Result<void> TriggerQueue::try_push(TriggerEvent event) {
+  if (oldest_bytes_ <= memory_bytes) {
+    oldest_bytes_ += event.bytes();
+    oldest_.push_back(std::move(event));
+    return {};
+  }
+  if (spilled_ == nullptr) spilled_ = std::make_unique<Spilled>();
+  Bytes packed;
+  append_plain(packed, kind_of(event));
+  append_plain(packed, std::array{event.old_rowid, event.new_rowid});
+  append_pair(packed, {pack_values(event.old_row), pack_values(event.new_row)});
+  return spilled_->events.push(packed);
+}
+
 void TriggerQueue::push(TriggerEvent event) {
-  if (newest_bytes_ > memory_bytes) spill();
-  newest_bytes_ += event.bytes();
-  newest_.push_back(std::move(event));
+  if (spilled_ != nullptr && spilled_->error) return;
+  if (auto pushed = try_push(std::move(event)); !pushed) spilled_->error = std::move(pushed.error());
 }
 
 SqlResult<void> TriggerQueue::append(TriggerQueue other) {
@@ -35,51 +49,48 @@ SqlResult<void> TriggerQueue::append(TriggerQueue other) {
 
 SqlResult<void> TriggerQueue::for_each(const Visitor& visit) {
   if (spilled_ != nullptr && spilled_->error) return std::unexpected(to_sql_error(*spilled_->error));
-  Bytes block;
-  for (size_t i = 0; spilled_ != nullptr && i < spilled_->blocks.size(); ++i) {
-    if (auto read = spilled_->file.read(spilled_->blocks[i], block); !read) return std::unexpected(to_sql_error(read.error()));
-    for (BytesView rest = block; !rest.empty();) {
-      auto event = take_event(rest);
-      if (!event) return std::unexpected(to_sql_error(event.error()));
-      if (auto done = visit(*event); !done) return done;
-    }
-  }
-  for (TriggerEvent& event : newest_)
+  for (TriggerEvent& event : oldest_)
     if (auto done = visit(event); !done) return done;
+  for (size_t i = oldest_.size(); i < size(); ++i) {
+    auto event = env::offer_yield() ? at(i) : fail(Code::failed, "interrupted");
+    if (!event) return std::unexpected(to_sql_error(event.error()));
+    if (auto done = visit(*event); !done) return done;
+  }
   return {};
 }
 
-void TriggerQueue::spill() {
-  if (spilled_ == nullptr) spilled_ = std::make_unique<Spilled>();
-  Bytes block;
-  for (const TriggerEvent& event : newest_) {
-    append_plain(block, kind_of(event));
-    append_plain(block, std::array{event.old_rowid, event.new_rowid});
-    append_pair(block, {pack_values(event.old_row), pack_values(event.new_row)});
-  }
-  newest_.clear();
-  newest_bytes_ = 0;
-  if (const auto extent = spilled_->file.append(block)) spilled_->blocks.push_back(*extent);
-  else spilled_->error = extent.error();
+void TriggerQueue::truncate(size_t count) {
+  if (count >= size()) return;
+  if (count > oldest_.size()) return spilled_->events.truncate(count - oldest_.size());
+  spilled_.reset();
+  for (; oldest_.size() > count; oldest_.pop_back()) oldest_bytes_ -= oldest_.back().bytes();
 }
 
 size_t TriggerQueue::kind_of(const TriggerEvent& event) {
   std::vector<TriggerEvent>& kinds = spilled_->kinds;
   const auto is_same = [&](const TriggerEvent& kind) {
     return kind.triggers == event.triggers && kind.event == event.event && kind.skipped == event.skipped &&
+           kind.deferred_place == event.deferred_place &&
            (kind.assigned == event.assigned || (kind.assigned && event.assigned && *kind.assigned == *event.assigned));
   };
   const auto place = static_cast<size_t>(std::ranges::find_if(kinds, is_same) - kinds.begin());
   if (place == kinds.size())
-    kinds.push_back({.triggers = event.triggers, .event = event.event, .assigned = event.assigned, .skipped = event.skipped});
+    kinds.push_back({.triggers = event.triggers,
+                     .event = event.event,
+                     .assigned = event.assigned,
+                     .skipped = event.skipped,
+                     .deferred_place = event.deferred_place});
   return place;
 }
 
-Result<TriggerEvent> TriggerQueue::take_event(BytesView& block) const {
-  TriggerEvent event = spilled_->kinds.at(take_plain<size_t>(block));
-  event.old_rowid = take_plain<int64_t>(block);
-  event.new_rowid = take_plain<int64_t>(block);
-  const SpillPair rows = take_pair(block);
+Result<TriggerEvent> TriggerQueue::at(size_t index) {
+  if (index < oldest_.size()) return oldest_[index];
+  auto packed = spilled_->reader.at(index - oldest_.size());
+  if (!packed) return std::unexpected(packed.error());
+  TriggerEvent event = spilled_->kinds.at(take_plain<size_t>(*packed));
+  event.old_rowid = take_plain<int64_t>(*packed);
+  event.new_rowid = take_plain<int64_t>(*packed);
+  const SpillPair rows = take_pair(*packed);
   auto old_row = unpack_values(rows.key), new_row = unpack_values(rows.value);
   if (!old_row || !new_row) return std::unexpected((old_row ? new_row : old_row).error());
   event.old_row = *std::move(old_row);

@@ -1,4 +1,4 @@
-// The changed rows that wait for a statement's AFTER triggers (RT3), in bounded memory.
+// The changed rows that wait for AFTER triggers (RT3), in bounded memory.
 #pragma once
 
 #include <functional>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/row/spill_file.hpp"
+#include "sql/row/spill_list.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::sql {
@@ -26,43 +26,49 @@ struct TriggerEvent {
   std::vector<Value> new_row = {};
   int64_t old_rowid = -1, new_rowid = -1;
   std::vector<size_t> skipped = {};  // the places of the AFTER triggers whose WHEN is false
+  size_t deferred_place = 0;         // the place of the one trigger that a deferred event waits for
 
   bool is_statement() const { return old_row.empty() && new_row.empty(); }
   /// About what it takes in memory.
   size_t bytes() const;
 };
 
-/// Keeps events in order: the newest in memory, the others in a spill file. It can be read more than once, because a statement's last
+/// Keeps events in order: the first megabyte in memory, the others in a spill file. It can be read more than once, because a statement's last
 /// part is retried by itself. An empty queue allocates nothing. Not thread-safe.
 class TriggerQueue {
  public:
   using Visitor = std::function<SqlResult<void>(TriggerEvent&)>;
   static constexpr size_t memory_bytes = 1 << 20;
 
-  bool empty() const { return newest_.empty() && spilled_ == nullptr; }
+  bool empty() const { return oldest_.empty(); }
+  size_t size() const { return oldest_.size() + (spilled_ != nullptr ? spilled_->events.size() : 0); }
+  /// Errors: store_full, io; the queue is unchanged then.
+  Result<void> try_push(TriggerEvent event);
   /// SQLite's hook calls this and cannot fail, so for_each() reports an error of the file.
   void push(TriggerEvent event);
   /// Moves all events of `other` to the end. Errors: as of for_each().
   SqlResult<void> append(TriggerQueue other);
   /// Visits the oldest event first, and stops at an error. The visitor must not push to this queue. Errors: the visitor's,
-  /// store_full, io.
+  /// store_full, io, an interrupt.
   SqlResult<void> for_each(const Visitor& visit);
+  /// Returns a copy of an event below size(). Errors: io.
+  Result<TriggerEvent> at(size_t index);
+  /// Keeps the first `count` events.
+  void truncate(size_t count);
 
  private:
   struct Spilled {
-    SpillFile file{MemoryUse::transaction};
-    std::vector<SpillFile::Extent> blocks = {};
+    SpillList events = {};
+    SpillList::Reader reader{events};
     std::vector<TriggerEvent> kinds = {};  // events without their rows; a spilled one names its place here
     std::optional<Error> error = {};
   };
 
-  void spill();
   size_t kind_of(const TriggerEvent& event);
-  Result<TriggerEvent> take_event(BytesView& block) const;
 
+  std::vector<TriggerEvent> oldest_;
+  size_t oldest_bytes_ = 0;
   std::unique_ptr<Spilled> spilled_;
-  std::vector<TriggerEvent> newest_;
-  size_t newest_bytes_ = 0;
 };
 
 }  // namespace ddb::sql

@@ -40,6 +40,14 @@ TEST_CASE("changes that spill, or go row by row for want of memory, have the sam
   both("ROLLBACK TO s; UPDATE p SET v = v || c.n FROM c WHERE c.p = p.id");
   both("UPDATE p SET id = id + 1000 WHERE id > 30");
   both("UPDATE c SET n = (SELECT sum(n) FROM c AS d WHERE d.id = c.id - 1) + 1 WHERE id > 1");
+  both("UPDATE c SET n = n + (SELECT max(n) FROM c)");
+  both("UPDATE c AS x SET n = (SELECT max(n) FROM c) - (SELECT count(*) FROM c WHERE n > x.n) WHERE p > 3 RETURNING id, n");
+  both("UPDATE c SET n = (SELECT total(d.n) FROM c AS d WHERE d.p = c.p) % 17");
+  both("UPDATE c SET n = (SELECT count(*) FROM c AS d WHERE d.n = c.n)");
+  both("UPDATE c SET n = CASE WHEN id > 40 THEN (SELECT sum(n) FROM c) ELSE _rowid_ END");
+  both("WITH w AS (SELECT * FROM c) UPDATE c SET (n, p) = (SELECT total(n) % 7, c.p FROM w WHERE w.id < c.id)");
+  both("UPDATE c SET id = 500 + (SELECT max(d.id) FROM c AS d WHERE d.id >= c.id) WHERE id > 70");
+  both("UPDATE p SET u = (SELECT max(u) FROM p) + 1", "UNIQUE");
   both("INSERT INTO late SELECT value FROM generate_series(0, 30)");
   both("COMMIT", "FOREIGN KEY");
   both("DELETE FROM late; COMMIT");
@@ -49,6 +57,7 @@ TEST_CASE("changes that spill, or go row by row for want of memory, have the sam
   both("INSERT OR IGNORE INTO p (u) SELECT value FROM generate_series(200, 230)");
   both("INSERT OR REPLACE INTO c SELECT id + 50, p, 7 FROM c");
   both("CREATE TRIGGER logs AFTER UPDATE ON p BEGIN INSERT INTO log VALUES (old.v || new.v); END; UPDATE p SET v = id");
+  both("UPDATE p SET v = (SELECT count(*) FROM log WHERE what <> p.v)");
   both("CREATE TEMP TABLE staged AS SELECT value FROM generate_series(1, 50); INSERT INTO log SELECT * FROM staged");
   both(
       "BEGIN; UPDATE c SET n = 0; CREATE TABLE fresh AS SELECT * FROM c; CREATE INDEX by_n ON fresh (n, id); DELETE FROM log;"

@@ -1,0 +1,64 @@
+#include "sql/row/time_slice.hpp"
+
+#include <doctest/doctest.h>
+#include <sqlite3.h>
+
+#include <thread>
+
+#include "sql/row/query.hpp"
+#include "sql/row/sqlite_values.hpp"
+#include "unit/sql/database.hpp"
+
+using namespace ddb;
+
+namespace {
+
+struct CountingYielder final : env::Yielder {
+  bool offer() override { return ++offers < offers_max; }
+  void restart() override {}
+
+  int offers = 0;
+  int offers_max = INT32_MAX;
+};
+
+void wait_for_tick(sqlite3_context*, int, sqlite3_value**) {
+  for (sql::TimeSlice slice{{}}; !slice.is_over();) std::this_thread::sleep_for(std::chrono::milliseconds{1});
+}
+
+}  // namespace
+
+TEST_CASE("TS1: a statement of few but slow steps yields every few rows") {
+  test::Database database;
+  int yields = 0;
+  const auto extend = [](sqlite3* db) {
+    sqlite3_create_function(db, "slow", 0, SQLITE_UTF8, nullptr, wait_for_tick, nullptr, nullptr);
+    return Result<void>{};
+  };
+  const auto session = database.session({.yield = [&] { ++yields; }, .extend = extend});
+  CHECK(test::run(*session, "SELECT count(slow()) FROM generate_series(1, 100)") == "0\n");
+  CHECK(yields >= 7);
+}
+
+TEST_CASE("one call offers to yield in proportion to its work, a cheap one never, and a long one can be stopped") {
+  const sql::PrivateDb db;
+  for (const char* const call : {"?1 REGEXP '(a|b| )*c'", "to_tsvector('simple', ?1)"}) {
+    CAPTURE(call);
+    const auto query = sql::Query::prepare(db.get(), std::string{"SELECT "} + call).value();
+    const auto offers_for = [&](int words, int offers_max = INT32_MAX) {
+      std::string text;
+      while (words-- > 0) text += "abababababababa ";
+      CountingYielder yielder;
+      yielder.offers_max = offers_max;
+      const env::YieldScope scope{&yielder};
+      query.bind(1, std::string_view{text});
+      CHECK(query.step() == (offers_max == INT32_MAX ? SQLITE_ROW : SQLITE_INTERRUPT));
+      query.reset();
+      return yielder.offers;
+    };
+    CHECK(offers_for(10) == 0);
+    CHECK(offers_for(11'000, 2) == 2);
+    const int few = offers_for(1100);
+    CHECK(few > 0);
+    CHECK(offers_for(11'000) >= 9 * few);
+  }
+}
