@@ -17,6 +17,7 @@ namespace ddb::keeper {
 namespace {
 
 constexpr Duration patience_to_copy = std::chrono::minutes{10};
+constexpr Duration target_silence_max = std::chrono::minutes{1};  // a copy that waits keeps others from its sender
 constexpr Duration patience_to_lead = std::chrono::seconds{10};
 
 std::unexpected<Error> changed(RangeId range) {
@@ -32,7 +33,8 @@ struct Piece {
 
 class Act {
  public:
-  Act(Cluster& cluster, const policy::Decision& decision) : cluster_{cluster}, range_{decision.range}, epoch_{decision.epoch} {}
+  Act(Cluster& cluster, Survey& survey, const policy::Decision& decision)
+      : cluster_{cluster}, survey_{survey}, range_{decision.range}, epoch_{decision.epoch} {}
 
   /// The middle first, then the middles of both halves: so every split halves what there is, and estimates of sizes stay good.
   Result<void> split(const policy::SplitAction& action, const std::vector<Bytes>& keys) {
@@ -56,54 +58,50 @@ class Act {
   }
 
   Result<void> lead(RangeId range, ReplicaId replica, const proto::Epoch& epoch) {
-    Survey survey{cluster_};
-    const auto led = Driver{cluster_, survey, patience_to_lead}.lead(range, replica, epoch);
+    const auto led = Driver{cluster_, survey_, patience_to_lead}.lead(range, replica, epoch);
     return led ? Result<void>{} : std::unexpected(led.error());
   }
 
   Result<void> move(const policy::MoveAction& action) {
-    Survey survey{cluster_};
-    const auto moved = Driver{cluster_, survey, patience_to_copy}.drive(
-        range_, [&](const policy::RangeState& state, const Survey&) -> Result<policy::ReplicaGoal> {
-          if (state.range.epoch != epoch_) return changed(range_);
-          policy::ReplicaGoal goal{{action.to}, {action.from.store}, {}};
-          for (const auto& replica : state.range.replicas) {
-            const bool stays = std::ranges::find(action.readers, replica.store) != action.readers.end();
-            if (stays && replica.store != action.to.store) goal.readers.push_back({replica.store, replica.node});
-          }
-          return goal;
-        });
+    const auto moved = drive(range_, [&](const policy::RangeState& state, const Survey& seen) -> Result<policy::ReplicaGoal> {
+      if (state.range.epoch != epoch_) return changed(range_);
+      for (const auto& store : seen.stores()) {  // a drain that began since the plan would miss this replica
+        if (store.place == action.to && store.draining) return std::unexpected(policy::refusal(store));
+      }
+      policy::ReplicaGoal goal{{action.to}, {action.from.store}, {}};
+      for (const auto& replica : state.range.replicas) {
+        const bool stays = std::ranges::find(action.readers, replica.store) != action.readers.end();
+        if (stays && replica.store != action.to.store) goal.readers.push_back({replica.store, replica.node});
+      }
+      return goal;
+    });
     return moved ? Result<void>{} : std::unexpected(moved.error());
   }
 
   Result<void> set_readers(const policy::ReadersAction& action) {
-    Survey survey{cluster_};
-    const auto set = Driver{cluster_, survey, patience_to_copy}.drive(
-        range_, [&](const policy::RangeState& state, const Survey&) -> Result<policy::ReplicaGoal> {
-          if (state.range.epoch != epoch_) return changed(range_);
-          return policy::ReplicaGoal{{}, {}, action.places};
-        });
+    const auto set = drive(range_, [&](const policy::RangeState& state, const Survey&) -> Result<policy::ReplicaGoal> {
+      if (state.range.epoch != epoch_) return changed(range_);
+      return policy::ReplicaGoal{{}, {}, action.places};
+    });
     return set ? Result<void>{} : std::unexpected(set.error());
   }
 
   Result<void> place(const policy::PlaceAction& action) {
-    Survey survey{cluster_};
     if (action.ahead_ms) {
-      if (auto looked = survey.look({range_}); !looked) return looked;
-      const auto state = survey.range(range_);
+      if (auto looked = survey_.look({range_}); !looked) return looked;
+      const auto state = survey_.range(range_);
       if (!state) return std::unexpected(state.error());
       return state->range.epoch == epoch_ ? set_ahead(cluster_, state->range, *action.ahead_ms) : changed(range_);
     }
-    const auto placed = Driver{cluster_, survey, patience_to_copy}.drive(
-        range_, [&](const policy::RangeState& state, const Survey&) -> Result<policy::ReplicaGoal> {
-          if (state.range.epoch != epoch_) return changed(range_);
-          if (action.by_rule) return action.goal;
-          // U15: choosing the number that a range already has does not change its epoch.
-          const auto counts = read_replica_counts(cluster_);
-          if (!counts) return std::unexpected(counts.error());
-          if (counts->highest(state.range.span, action.voters) != action.voters) return changed(range_);
-          return action.goal;
-        });
+    const auto placed = drive(range_, [&](const policy::RangeState& state, const Survey&) -> Result<policy::ReplicaGoal> {
+      if (state.range.epoch != epoch_) return changed(range_);
+      if (action.by_rule) return action.goal;
+      // U15: choosing the number that a range already has does not change its epoch.
+      const auto counts = read_replica_counts(cluster_);
+      if (!counts) return std::unexpected(counts.error());
+      if (counts->highest(state.range.span, action.voters) != action.voters) return changed(range_);
+      return action.goal;
+    });
     return placed ? Result<void>{} : std::unexpected(placed.error());
   }
 
@@ -116,6 +114,12 @@ class Act {
   Result<void> check() { return check(range_, epoch_); }
 
  private:
+  Result<policy::RangeState> drive(RangeId range, const Driver::Choose& choose) {
+    Driver driver{cluster_, survey_, patience_to_copy};
+    driver.limit_silence(target_silence_max);
+    return driver.drive(range, choose);
+  }
+
   /// GR3. Leaders move first, because they do most of the work.
   Result<void> scatter(const policy::SplitAction& action, std::map<Bytes, Piece>& pieces) {
     for (const bool leaders : {true, false}) {
@@ -134,15 +138,13 @@ class Act {
   }
 
   Result<void> move_piece(Piece& piece, const policy::Change& change) {
-    Survey survey{cluster_};
-    const auto moved = Driver{cluster_, survey, patience_to_copy}.drive(
-        piece.id, [&](const policy::RangeState& state, const Survey& seen) -> Result<policy::ReplicaGoal> {
-          if (state.range.epoch != piece.epoch) return changed(piece.id);
-          for (const auto& store : seen.stores()) {  // the plan may be minutes old
-            if (store.place == change.to && !policy::takes_replicas(store)) return std::unexpected(policy::refusal(store));
-          }
-          return policy::ReplicaGoal{{change.to}, {change.from.store}, {}};
-        });
+    const auto moved = drive(piece.id, [&](const policy::RangeState& state, const Survey& seen) -> Result<policy::ReplicaGoal> {
+      if (state.range.epoch != piece.epoch) return changed(piece.id);
+      for (const auto& store : seen.stores()) {  // the plan may be minutes old
+        if (store.place == change.to && !policy::takes_replicas(store)) return std::unexpected(policy::refusal(store));
+      }
+      return policy::ReplicaGoal{{change.to}, {change.from.store}, {}};
+    });
     if (!moved) return std::unexpected(moved.error());
     piece = {piece.id, moved->range.epoch, moved->range.replicas};
     return {};
@@ -155,24 +157,25 @@ class Act {
   }
 
   Result<void> check(RangeId range, const proto::Epoch& epoch) {
-    Survey survey{cluster_};
-    if (auto looked = survey.look({range}); !looked) return looked;
-    const auto state = survey.range(range);
+    if (auto looked = survey_.look({range}); !looked) return looked;
+    const auto state = survey_.range(range);
     if (!state) return std::unexpected(state.error());
     if (state->range.epoch != epoch) return changed(range);
     return {};
   }
 
   Cluster& cluster_;
+  Survey& survey_;
   const RangeId range_;
   const proto::Epoch epoch_;
 };
 
 }  // namespace
 
-Result<void> act(Cluster& cluster, const policy::Decision& decision, const std::vector<Bytes>& cuts) {
-  Act it{cluster, decision};
-  if (auto same = it.check(); !same) return same;
+Result<void> act(Cluster& cluster, Survey& survey, const policy::Decision& decision, const std::vector<Bytes>& cuts) {
+  Act it{cluster, survey, decision};
+  // The driver of a copy compares the epoch at its own first look.
+  if (auto same = decision.copy.nodes.empty() ? it.check() : Result<void>{}; !same) return same;
   return std::visit(
       Overloaded{[](const std::monostate&) { return Result<void>{}; },
                  [&](const policy::SplitAction& split) { return it.split(split, cuts); },

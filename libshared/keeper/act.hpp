@@ -2,10 +2,11 @@
 #pragma once
 
 #include "keeper/gather.hpp"
+#include "keeper/survey.hpp"
 
 namespace ddb::keeper {
 
 /// U15: conflict, if the range is not of the epoch any more that the decision was thought out for.
-Result<void> act(Cluster& cluster, const policy::Decision& decision, const std::vector<Bytes>& cuts);
+Result<void> act(Cluster& cluster, Survey& survey, const policy::Decision& decision, const std::vector<Bytes>& cuts);
 
 }  // namespace ddb::keeper

@@ -15,7 +15,6 @@ constexpr uint64_t claim_ms = 6000;
 constexpr Duration claim_renewal = std::chrono::milliseconds{claim_ms / 4};
 constexpr Duration claim_patience = std::chrono::milliseconds{claim_ms + 2000};
 constexpr Duration claim_pause = std::chrono::milliseconds{200};
-constexpr Duration pause_between_looks = std::chrono::milliseconds{50};
 /// Of a range that was quiet a moment ago, the leader has yet to hear that the others are there.
 constexpr Duration refusal_time = std::chrono::seconds{3};
 constexpr Duration election_time = std::chrono::seconds{10};  // more than one takes
@@ -28,14 +27,28 @@ bool is_passing(Code code) {
 
 }  // namespace
 
+Result<Claim> Claim::grant(Cluster& cluster) {
+  const Instant asked = cluster.now();
+  const auto lease = cluster.meta().grant(claim_ms);
+  if (!lease) return std::unexpected(lease.error());
+  return Claim{cluster, *lease, asked + claim_renewal};
+}
+
+Result<Claim> Claim::take_drain(Cluster& cluster, NodeId node) {
+  auto claim = grant(cluster);
+  if (!claim) return claim;
+  const auto put = cluster.meta().txn({}, {{drain_claim_prefix + proto::meta_id(node.value), cluster.name(), {}, claim->lease_}});
+  if (!put) return std::unexpected(put.error());
+  return claim;
+}
+
 Result<Claim> Claim::take(Cluster& cluster, RangeId range) {
   env::Meta& meta = cluster.meta();
-  const auto lease = meta.grant(claim_ms);
-  if (!lease) return std::unexpected(lease.error());
-  Claim claim{cluster, *lease};
+  auto claim = grant(cluster);
+  if (!claim) return claim;
   const Bytes key = claim_prefix + proto::meta_id(range.value);
   for (const Instant deadline = cluster.now() + claim_patience;;) {
-    const auto taken = meta.txn({{key, Revision{}}}, {{key, cluster.name(), {}, *lease}});
+    const auto taken = meta.txn({{key, Revision{}}}, {{key, cluster.name(), {}, claim->lease_}});
     if (!taken) return std::unexpected(taken.error());
     if (taken->succeeded) return claim;
     const auto holder = meta.range(key, {});
@@ -45,7 +58,7 @@ Result<Claim> Claim::take(Cluster& cluster, RangeId range) {
                   "try again when it is done");
     }
     if (auto waited = cluster.pause(claim_pause); !waited) return std::unexpected(waited.error());
-    if (auto kept = claim.keep(); !kept) return std::unexpected(kept.error());
+    if (auto kept = claim->keep(); !kept) return std::unexpected(kept.error());
   }
 }
 
@@ -65,9 +78,9 @@ Result<policy::RangeState> Driver::look(RangeId range) {
 }
 
 /// What is waited for then may never come.
-std::optional<policy::StoreState> Driver::full_target(const policy::ReplicaGoal& goal) const {
+std::optional<policy::StoreState> Driver::stuck_target(const policy::ReplicaGoal& goal) const {
   for (const auto& store : survey_.stores()) {
-    if (store.full && std::ranges::find(goal.present, store.place) != goal.present.end()) return store;
+    if ((store.full || !store.answers) && std::ranges::find(goal.present, store.place) != goal.present.end()) return store;
   }
   return std::nullopt;
 }
@@ -77,23 +90,26 @@ Result<policy::RangeState> Driver::drive(RangeId range, const Choose& choose) {
   if (!claim) return std::unexpected(claim.error());
   auto state = look(range);
   for (const Instant elected = cluster_.now() + election_time; !state; state = look(range)) {
-    if (!is_passing(state.error().code) || cluster_.now() >= elected) return state;
+    if (!is_passing(state.error().code) || cluster_.now() >= elected || cluster_.ending()) return state;
     if (auto kept = claim->keep(); !kept) return std::unexpected(kept.error());
-    if (auto waited = cluster_.pause(pause_between_looks); !waited) return std::unexpected(waited.error());
   }
   if (auto kept = claim->keep(); !kept) return std::unexpected(kept.error());  // `choose` may store its choice
   const auto goal = choose(*state, survey_);
   if (!goal) return std::unexpected(goal.error());
   std::string waits_for = "for a leader";
   std::optional<Instant> refused_since;
-  for (const Instant deadline = cluster_.now() + patience_; cluster_.now() < deadline; state = look(range)) {
+  Instant targets_seen = cluster_.now();
+  for (const Instant deadline = cluster_.now() + patience_; cluster_.now() < deadline && !cluster_.ending();
+       state = look(range)) {
     if (auto kept = claim->keep(); !kept) return std::unexpected(kept.error());
     if (state) {
       const auto step = policy::next_step(*state, *goal);
       if (std::holds_alternative<policy::Reached>(step)) return state;
       if (const auto* wait = std::get_if<policy::Wait>(&step)) {
         waits_for = wait->what_for;
-        if (const auto full = full_target(*goal)) return std::unexpected(policy::refusal(*full));
+        const auto stuck = stuck_target(*goal);
+        if (!stuck) targets_seen = cluster_.now();
+        else if (stuck->full || cluster_.now() - targets_seen >= silence_max_) return std::unexpected(policy::refusal(*stuck));
       }
       const auto taken = take(step);
       if (taken || is_passing(taken.error().code)) {
@@ -105,21 +121,20 @@ Result<policy::RangeState> Driver::drive(RangeId range, const Choose& choose) {
       return state;
     }
     if (waits_) waits_(range, state ? waits_for : "for a leader");
-    if (auto waited = cluster_.pause(pause_between_looks); !waited) return std::unexpected(waited.error());
   }
   return fail(Code::try_again, fmt::format("range {} still waits {}", range.value, waits_for), "run the command again to continue");
 }
 
 Result<policy::RangeState> Driver::lead(RangeId range, ReplicaId replica, std::optional<proto::Epoch> epoch) {
   auto state = look(range);
-  for (const Instant deadline = cluster_.now() + patience_; cluster_.now() < deadline; state = look(range)) {
+  for (const Instant deadline = cluster_.now() + patience_; cluster_.now() < deadline && !cluster_.ending();
+       state = look(range)) {
     if (state && state->leader == replica) return state;
     if (state) {
       const auto sent = take(proto::LeadRequest{range, state->range.span.start, replica, epoch});
       const bool outdated = !sent && epoch && sent.error().code == Code::conflict;
       if (!sent && (outdated || !is_passing(sent.error().code))) return std::unexpected(sent.error());
     }
-    if (auto waited = cluster_.pause(pause_between_looks); !waited) return std::unexpected(waited.error());
   }
   return fail(Code::try_again, fmt::format("leadership of range {} stays where it is", range.value), "see that the node answers, and try again");
 }

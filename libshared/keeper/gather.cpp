@@ -110,13 +110,16 @@ Result<Gathered> gather(Cluster& cluster, Extent extent) {
   policy::Inquiry inquiry{*nodes, policy::drained_nodes(*marks), out.limits, extent == Extent::all};
   while (const auto question = inquiry.next()) {
     auto answers = cluster.ask(*nodes, *question, answer_patience);
+    std::vector<proto::NodeInfo> answering;  // the others would delay each further question by its timeout
     for (size_t i = 0; i < answers.size(); ++i) {
       if (auto* said = answers[i] ? std::get_if<proto::FiguresReply>(&*answers[i]) : nullptr) {
         inquiry.heard(std::move(*said));
+        answering.push_back((*nodes)[i]);
       } else if (!answers[i] && is_too_old(answers[i].error())) {
         if (const auto status = ask_status(cluster, {(*nodes)[i]}).front()) inquiry.heard(figures_of(*status));
       }
     }
+    *nodes = std::move(answering);
   }
   out.figures = inquiry.take();
   return out;

@@ -8,8 +8,10 @@
 #include <string>
 #include <tuple>
 
+#include "keeper/action_queue.hpp"
 #include "keeper/gather.hpp"
 #include "keeper/leader_election.hpp"
+#include "keeper/survey.hpp"
 
 namespace ddb::keeper {
 
@@ -37,12 +39,18 @@ class Keeper {
   Result<void> run() { return options_.dry_run ? watch() : serve(); }
   void stop() { stopping_ = true; }
   bool stopping() const { return stopping_; }
-  /// Whether ranges have been filling fast or are being repaired, so that the next round should come early (U5).
+  /// Whether ranges have been filling fast (U5) or few copies are queued (U22), so that the next round should come early.
   bool follows_load() const { return cluster_.now() < follows_until_; }
 
  private:
   /// What of a decision is worth a new line if it changes.
   using Told = std::tuple<policy::Job, RangeId, bool>;
+  struct Outcome {
+    policy::Decision decision;
+    Timestamp decided;
+    Result<void> done;
+  };
+  static constexpr size_t changes_max = 16;  // at a time
 
   Result<void> watch();
   Result<void> serve();
@@ -50,9 +58,14 @@ class Keeper {
   void finish();
   Result<void> round();
   Result<void> look();
-  void begin(const policy::Decision& decision, const std::shared_ptr<const Gathered>& gathered);
+  void report(const std::vector<policy::Decision>& decisions, const Gathered& gathered);
+  void enqueue(std::vector<policy::Decision> decisions, const std::shared_ptr<const Gathered>& gathered,
+               const env::MetaRange& drains);
+  void drop_queued();
+  void record_copies();
   void carry_out(const policy::Decision& decision, const Gathered& gathered);
   Result<void> prepare(const std::vector<Bytes>& cuts, Timestamp now);
+  Result<void> prepare_move(RangeId range, Timestamp now);
   Result<void> remember();
   Result<void> take_over();
   Result<void> wait_for_turn();
@@ -62,6 +75,10 @@ class Keeper {
   const KeeperOptions options_;
   const Shell shell_;
   LeaderElection election_;
+  Survey survey_{cluster_};
+  ActionQueue copies_{cluster_, shell_.spawn, ActionQueue::copies_max};
+  ActionQueue changes_{cluster_, shell_.spawn, changes_max};  // that copy nothing
+  std::vector<Outcome> copied_;                               // since the last round began
   policy::Upkeep upkeep_;
   policy::Memory saved_;  // as the metadata has it
   bool saving_ = false;
@@ -69,8 +86,7 @@ class Keeper {
   std::set<std::string> complaints_;
   std::string noted_;
   Instant follows_until_{};
-  size_t busy_ = 0;
-  size_t hurried_ = 0;  // of them
+  size_t hurried_ = 0;  // running actions that a stop waits for
   bool stopping_ = false;
 };
 

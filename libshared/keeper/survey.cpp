@@ -4,11 +4,17 @@
 
 #include <algorithm>
 
+#include "base/rule.hpp"
+
 namespace ddb::keeper {
 
 namespace {
 
 constexpr Duration silence = std::chrono::seconds{10};
+constexpr Duration look_interval = std::chrono::milliseconds{50};
+constexpr Duration look_poll = std::chrono::milliseconds{10};  // while another fiber asks
+
+RangeId range_of_status(const proto::ReplicaStatus& replica) { return replica.descriptor.id; }
 
 Result<std::set<NodeId>> read_drained(Cluster& cluster) {
   const auto marks = cluster.meta().range(policy::drained_prefix, prefix_end(policy::drained_prefix));
@@ -18,35 +24,59 @@ Result<std::set<NodeId>> read_drained(Cluster& cluster) {
 
 }  // namespace
 
-Result<void> Survey::look(std::vector<RangeId> ranges) {
+Survey::Survey(Cluster& cluster) : cluster_{cluster}, seen_{std::make_shared<Look>()} {}
+
+Result<void> Survey::look(const std::vector<RangeId>& ranges) {
+  if (!next_ || !DDB_KEEPS("U25")) next_ = std::make_shared<Look>();
+  const std::shared_ptr<Look> ours = next_;
+  ours->ranges.insert(ours->ranges.end(), ranges.begin(), ranges.end());
+  ours->of_all |= ranges.empty();
+  while (!ours->outcome && (asking_ || cluster_.now() < next_at_)) {
+    if (auto waited = cluster_.pause(std::max<Duration>(next_at_ - cluster_.now(), look_poll)); !waited) return waited;
+  }
+  if (!ours->outcome) {
+    next_.reset();
+    asking_ = true;
+    ours->outcome = ask(*ours);
+    asking_ = false;
+    next_at_ = cluster_.now() + look_interval;
+  }
+  if (*ours->outcome) seen_ = ours;
+  return *ours->outcome;
+}
+
+Result<void> Survey::ask(Look& into) {
   auto nodes = read_nodes(cluster_);
   if (!nodes) return std::unexpected(nodes.error());
   auto drained = read_drained(cluster_);
   if (!drained) return std::unexpected(drained.error());
-  nodes_ = *std::move(nodes);
-  drained_ = *std::move(drained);
-  said_.clear();
+  into.nodes = *std::move(nodes);
+  into.drained = *std::move(drained);
+  if (into.of_all) into.ranges.clear();
   std::vector<proto::NodeInfo> asked;
-  std::ranges::copy_if(nodes_, std::back_inserter(asked), [&](const auto& node) { return cluster_.now() >= silent_until_[node.node]; });
-  auto answers = ask_status(cluster_, asked, {std::move(ranges), {}});
+  std::ranges::copy_if(into.nodes, std::back_inserter(asked),
+                       [&](const auto& node) { return cluster_.now() >= silent_until_[node.node]; });
+  auto replies = ask_status(cluster_, asked, {into.ranges, {}});
   for (size_t i = 0; i < asked.size(); ++i) {
     // At its address may be another store by now.
-    if (answers[i] && answers[i]->store == asked[i].store) {
-      said_[asked[i].node] = *std::move(answers[i]);
+    if (replies[i] && replies[i]->store == asked[i].store) {
+      std::ranges::sort(replies[i]->replicas, {}, range_of_status);
+      into.said[asked[i].node] = *std::move(replies[i]);
     } else {
-      silent_until_[asked[i].node] = cluster_.now() + silence;
+      expect(asked[i].node, false);
     }
   }
   return {};
 }
 
+void Survey::expect(NodeId node, bool answering) { silent_until_[node] = answering ? Instant{} : cluster_.now() + silence; }
+
 Result<policy::RangeState> Survey::range(RangeId id) const {
   policy::RangeState state;
   Term term;
   bool known = false;
-  for (const auto& [node, status] : said_) {
-    for (const auto& replica : status.replicas) {
-      if (replica.descriptor.id != id) continue;
+  for (const auto& [node, status] : seen_->said) {
+    for (const auto& replica : std::ranges::equal_range(status.replicas, id, {}, range_of_status)) {
       known = true;
       state.applied.push_back({replica.replica, replica.applied});
       if (status.full || status.vitals.ailment != proto::Ailment::none) state.unfit.push_back(replica.replica);
@@ -55,6 +85,7 @@ Result<policy::RangeState> Survey::range(RangeId id) const {
       state.range = replica.descriptor;
       state.leader = replica.replica;
       state.commit = replica.commit;
+      state.bytes = replica.bytes;
     }
   }
   if (!known) return fail(Code::not_found, fmt::format("no node that answers has a replica of range {}", id.value), "see ddb-split list");
@@ -64,12 +95,19 @@ Result<policy::RangeState> Survey::range(RangeId id) const {
 
 std::vector<policy::StoreState> Survey::stores() const {
   std::vector<policy::StoreState> stores;
-  for (const auto& node : nodes_) {
-    const auto said = said_.find(node.node);
-    const bool answers = said != said_.end();
+  for (const auto& node : seen_->nodes) {
+    const auto said = seen_->said.find(node.node);
+    const bool answers = said != seen_->said.end();
     const bool full = answers && said->second.full;
-    stores.push_back({{node.store, node.node}, answers, drained_.contains(node.node), answers ? said->second.replica_count : 0, full,
-                      node.locality, false, full, answers && said->second.vitals.is_slow()});
+    stores.push_back({{node.store, node.node},
+                      answers,
+                      seen_->drained.contains(node.node),
+                      answers ? said->second.replica_count : 0,
+                      full,
+                      node.locality,
+                      false,
+                      full,
+                      answers && said->second.vitals.is_slow()});
   }
   return stores;
 }
@@ -77,7 +115,7 @@ std::vector<policy::StoreState> Survey::stores() const {
 /// By the newest descriptor that anybody has: who led may have been the one that is lost.
 std::vector<RangeId> Survey::ranges_on(NodeId node) const {
   std::map<RangeId, const proto::RangeDescriptor*> newest;
-  for (const auto& [_, status] : said_) {
+  for (const auto& [_, status] : seen_->said) {
     for (const auto& replica : status.replicas) {
       const auto*& known = newest[replica.descriptor.id];
       if (known == nullptr || known->epoch.conf < replica.descriptor.epoch.conf) known = &replica.descriptor;
@@ -97,8 +135,8 @@ Result<policy::Place> Survey::node(uint64_t id) const {
 }
 
 Result<proto::NodeInfo> Survey::info(uint64_t id) const {
-  const auto found = std::ranges::find(nodes_, NodeId{id}, &proto::NodeInfo::node);
-  if (found != nodes_.end()) return *found;
+  const auto found = std::ranges::find(seen_->nodes, NodeId{id}, &proto::NodeInfo::node);
+  if (found != seen_->nodes.end()) return *found;
   return fail(Code::not_found, fmt::format("there is no node {}", id), "see ddb-oracle stores");
 }
 

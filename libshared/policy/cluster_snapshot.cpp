@@ -82,14 +82,14 @@ void drop_absorbed(std::vector<RangeView>& ranges) {
   for (const RangeView& view : ranges) {
     if (view.leader) led[view.range.span.start] = &view;
   }
-  std::vector<RangeId> gone;
+  std::set<RangeId> gone;
   for (const RangeView& view : ranges) {
     if (view.leader) continue;
     const auto next = led.upper_bound(view.range.span.start);
     if (next != led.begin() && codec::contains(std::prev(next)->second->range.span, view.range.span.start))
-      gone.push_back(view.range.id);
+      gone.insert(view.range.id);
   }
-  std::erase_if(ranges, [&](const RangeView& view) { return std::ranges::find(gone, view.range.id) != gone.end(); });
+  std::erase_if(ranges, [&](const RangeView& view) { return gone.contains(view.range.id); });
 }
 
 }  // namespace
@@ -164,7 +164,7 @@ ClusterSnapshot::ClusterSnapshot(const Figures& figures, const Thresholds& limit
     ranges.push_back(std::move(view));
   }
   drop_absorbed(ranges);
-  std::ranges::sort(ranges, {}, [](const RangeView& view) { return std::pair{view.range.span.start, view.range.id}; });
+  std::ranges::sort(ranges, {}, [](const RangeView& view) { return std::pair{BytesView{view.range.span.start}, view.range.id}; });
   for (const RangeView& view : ranges) {
     index_[view.range.id] = index_.size();
     for (const auto& replica : view.range.replicas) {
@@ -186,6 +186,13 @@ ClusterSnapshot::ClusterSnapshot(const Figures& figures, const Thresholds& limit
 RangeView* ClusterSnapshot::find(RangeId range) {
   const auto found = index_.find(range);
   return found == index_.end() ? nullptr : &ranges[found->second];
+}
+
+uint64_t ClusterSnapshot::count_living(const proto::RangeDescriptor& range) const {
+  return static_cast<uint64_t>(std::ranges::count_if(range.replicas, [&](const proto::ReplicaInfo& replica) {
+    const auto node = nodes.find(replica.node);
+    return replica.role != proto::ReplicaRole::learner && node != nodes.end() && node->second.store.answers;
+  }));
 }
 
 std::vector<StoreState> ClusterSnapshot::stores() const {

@@ -28,7 +28,8 @@ struct NodeView {
   Load load;                // U4: the sum of its ranges' loads
   Load unlisted;            // the part of it from ranges that are not reported individually (U2)
   double weight = 0;        // of all its replicas, in ranges of full size
-  uint32_t snapshots = 0;   // being sent or received
+  uint32_t copies = 0;      // that it sends or receives: under way, or planned in this round
+  uint64_t copy_bytes = 0;  // of these
 };
 
 struct RangeView {
@@ -42,7 +43,9 @@ struct RangeView {
   bool busy = false;                             // a change is in progress or planned
   bool scattering = false;                       // GR3: a part of a split whose moves are in progress
   bool together = false;                         // U16: its leader is, or will be, on the node that leads its tied ranges
+  bool postponed = false;                        // U22: a copy is due, and left to a later round
 
+  uint64_t bytes() const { return figures == nullptr ? 0 : figures->bytes; }
   NodeId led_by() const;
   bool has(NodeId node) const;
 };
@@ -60,6 +63,8 @@ struct ClusterSnapshot {
   ClusterSnapshot(const Figures& figures, const Thresholds& limits, std::map<RangeId, KnownLoad>& known);
 
   RangeView* find(RangeId range);
+  /// The voters of the range whose nodes answer.
+  uint64_t count_living(const proto::RangeDescriptor& range) const;
   /// For policy::evacuate().
   std::vector<StoreState> stores() const;
 

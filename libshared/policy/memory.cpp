@@ -22,6 +22,7 @@ constexpr std::string_view silent_prefix = "upkeep/silent/";
 constexpr std::string_view failed_prefix = "upkeep/failed/";
 constexpr std::string_view readers_prefix = "upkeep/readers/";
 constexpr std::string_view trial_prefix = "upkeep/trial/";
+constexpr std::string_view moving_prefix = "upkeep/moving/";
 constexpr Duration day = std::chrono::hours{24};
 
 /// Names in the metadata are shorter than some keys.
@@ -99,6 +100,7 @@ void compare(std::string_view prefix, const std::map<Key, What>& from, const std
 
 Memory read_memory(const env::MetaRange& entries) {
   Memory memory;
+  memory.backlog = read_backlog(entries);
   for (const auto& entry : entries.entries) {
     take(entry, cut_prefix, memory.cuts);
     take_long(entry, memory.cuts);
@@ -109,6 +111,7 @@ Memory read_memory(const env::MetaRange& entries) {
     take(entry, failed_prefix, memory.failed);
     take(entry, readers_prefix, memory.readers);
     take(entry, trial_prefix, memory.trials);
+    take(entry, moving_prefix, memory.moving);
   }
   return memory;
 }
@@ -123,6 +126,9 @@ std::vector<env::MetaOp> changes_of(const Memory& from, const Memory& to) {
   compare(failed_prefix, from.failed, to.failed, ops);
   compare(readers_prefix, from.readers, to.readers, ops);
   compare(trial_prefix, from.trials, to.trials, ops);
+  compare(moving_prefix, from.moving, to.moving, ops);
+  if (from.backlog != to.backlog)
+    ops.push_back({backlog_key, to.backlog.copies == 0 ? std::nullopt : std::optional{codec::encode(to.backlog)}, {}, {}});
   return ops;
 }
 
@@ -134,6 +140,7 @@ void forget_old(Memory& memory, Timestamp now) {
   }
   std::erase_if(memory.failed, [&](const auto& entry) { return time_since(entry.second.last, now) > day; });
   std::erase_if(memory.readers, [&](const auto& entry) { return time_since(entry.second.needed, now) > day; });
+  std::erase_if(memory.moving, [&](const auto& entry) { return time_since(entry.second, now) > day; });
   // A failed trial outlasts its ban, so that the next ban is no shorter.
   std::erase_if(memory.trials, [&](const auto& entry) { return time_since(entry.second.made, now) > 2 * day; });
 }

@@ -8,6 +8,8 @@
 //   upkeep/failed/<range, 20 digits>    Failure
 //   upkeep/readers/<range, 20 digits>   Readers
 //   upkeep/trial/<range, 20 digits>     Trial
+//   upkeep/moving/<range, 20 digits>    the Timestamp of a move that has not succeeded yet, and that no later round would resume
+//   upkeep/copies                       Backlog
 #pragma once
 
 #include <map>
@@ -19,6 +21,7 @@
 #include "env/clock.hpp"
 #include "env/kv.hpp"
 #include "env/meta.hpp"
+#include "policy/copies.hpp"
 
 namespace ddb::policy {
 
@@ -103,6 +106,8 @@ struct Memory {
   std::map<RangeId, Failure> failed;
   std::map<RangeId, Readers> readers;
   std::map<RangeId, Trial> trials;
+  std::map<RangeId, Timestamp> moving{};
+  Backlog backlog{};
 
   bool operator==(const Memory&) const = default;
 };

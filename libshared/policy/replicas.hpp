@@ -24,6 +24,7 @@ struct RangeState {
   };
   std::vector<Applied> applied{};  // of those that answer
   std::vector<ReplicaId> unfit{};  // on full or sick stores: they would not lead for long (A7, SK14)
+  uint64_t bytes = 0;              // an estimate
 };
 
 struct Place {

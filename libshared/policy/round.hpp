@@ -31,6 +31,7 @@ class Round {
   const Replacements replacements;
   std::vector<Decision> decisions;
   std::vector<const SplitAction*> splits_under_way;  // for load, from earlier rounds
+  Backlog later_balance;                             // U24: the moves that balancing will need after those of this round
 
   WantedReplicas wanted(const RangeView& range) const {
     return wanted_replicas(range.range.span, places, counts_, limits.replicas);
@@ -44,13 +45,18 @@ class Round {
     if (is_asked(range)) tell(job, range, reason);
   }
   void act(Job job, RangeView& range, std::string reason, Action action);
-  /// The snapshot as it is once the action is done: what comes next goes by that.
-  void foresee(RangeView& range, const Action& action);
+  /// The snapshot as it is once the decision is carried out: what comes next goes by that.
+  void foresee(RangeView& range, const Decision& decision);
 
   /// The range takes a change now; if not, that is said where somebody wants to know, or where `urgent`.
   bool is_free(Job job, const RangeView& range, bool urgent = false);
-  /// U13: two snapshots at a time in and out of a node.
+  /// U22: false if the range's leader or `to` has enough copies queued to keep it busy beyond the next round.
   bool can_copy(const RangeView& range, NodeId to);
+  /// Leaves a copy that can_copy() has refused to a later round.
+  void postpone(Job job, RangeView& range) {
+    range.postponed = true;
+    explain(job, range, "due when other copies are done: see ddb-status copies");
+  }
 
  private:
   const ReplicaCounts& counts_;
@@ -70,8 +76,6 @@ std::vector<StoreId> readers_of(const Round& round, const RangeView& range);
 void keep_readers(const Round& round, const RangeView& range, ReplicaGoal& goal);
 /// Whether Round::can_copy() allows each new replica of the goal.
 bool can_copy_all(Round& round, const RangeView& range, const ReplicaGoal& goal);
-
-constexpr uint32_t snapshots_max = 2;
 
 /// A node that is silent, and not for long enough that it counts as gone: it may be back at any moment with what it has.
 const NodeView* find_doubtful(const Round& round);

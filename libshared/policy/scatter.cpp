@@ -83,7 +83,7 @@ bool Scatter::may_copy(const RangeView& range) const {
 /// Y1, Y5. A replica stays in its region, which satisfies any rule (Y2) and leaves the latency of commits as it is.
 bool Scatter::may_move(const RangeState& state, const proto::ReplicaInfo& from, const StoreState& to) const {
   const NodeView& target = round_.snapshot.nodes.at(to.place.node);
-  return takes_replicas(to) && target.snapshots < snapshots_max && proto::find_replica(state.range, to.place.store) == nullptr &&
+  return takes_replicas(to) && target.copies < large_copies_max && proto::find_replica(state.range, to.place.store) == nullptr &&
          target.region == round_.snapshot.nodes.at(from.node).region && keeps_apart(state, from.store, to.place.store, stores_);
 }
 

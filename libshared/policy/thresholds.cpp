@@ -47,6 +47,7 @@ Thresholds read_thresholds(const env::MetaRange& settings, std::vector<std::stri
   out.split_network = from.read("config/split_network", out.split_network, 1000, uint64_t{1} << 50);
   out.repair_after = from.read("config/repair_after", out.repair_after, 1);
   out.balance_after = from.read("config/balance_after", out.balance_after, 1);
+  out.copy_rate = from.read("config/copy_rate", out.copy_rate, 1000, uint64_t{1} << 50);
   out.replicas = static_cast<uint32_t>(from.read("config/replicas", out.replicas, 1, 9));
   return out;
 }

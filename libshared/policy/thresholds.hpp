@@ -17,6 +17,7 @@ struct Thresholds {
   Duration repair_after = std::chrono::minutes{5};   // U13
   Duration balance_after = std::chrono::minutes{5};  // U9
   uint32_t replicas = 3;                             // U21
+  uint64_t copy_rate = 100'000'000;                  // bytes a second that a node sends and receives (U23)
 
   bool operator==(const Thresholds&) const = default;
 };

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/overloaded.hpp"
+#include "base/rule.hpp"
 #include "env/span.hpp"
 #include "policy/round.hpp"
 #include "policy/trials.hpp"
@@ -21,6 +22,9 @@ constexpr Duration first_pause = std::chrono::seconds{10};
 constexpr Duration longest_pause = std::chrono::hours{1};
 constexpr Duration untold_max = std::chrono::hours{1};
 constexpr Duration day_of_cuts = std::chrono::hours{24};
+// U22: how far a round plans ahead for one node.
+constexpr uint32_t planned_copies_max = 1000;
+constexpr uint64_t planned_seconds = 30;
 
 Duration pause_after(const Failure& failure) {
   Duration pause = first_pause;
@@ -69,6 +73,39 @@ void notice_scattering(Round& round, const SplitAction& split) {
   }
 }
 
+Copy copy_of(const ClusterSnapshot& snapshot, Job job, const RangeView& range, const Action& action) {
+  Copy copy{.bytes = range.bytes(),
+            .rank = job == Job::repair ? snapshot.count_living(range.range) : replicas_max + static_cast<uint64_t>(job)};
+  const auto add = [&](const Place& to) { copy.nodes.insert(copy.nodes.end(), {range.led_by(), to.node}); };
+  const auto add_new = [&](const Place& to) {
+    if (!range.has(to.node)) add(to);
+  };
+  if (const auto* move = std::get_if<MoveAction>(&action)) add(move->to);
+  if (const auto* readers = std::get_if<ReadersAction>(&action)) std::ranges::for_each(readers->places, add_new);
+  if (const auto* place = std::get_if<PlaceAction>(&action)) {
+    std::ranges::for_each(place->goal.present, add_new);
+    std::ranges::for_each(place->goal.readers, add_new);
+  }
+  return copy;
+}
+
+/// U24.
+Backlog count_backlog(const Round& round, const std::map<RangeId, Decision>& under_way) {
+  Backlog backlog = round.later_balance;
+  for (const auto& [id, decision] : under_way) {
+    if (decision.copy.nodes.empty()) continue;
+    backlog.add(decision.copy.bytes);
+    ++backlog.running;
+  }
+  for (const Decision& decision : round.decisions) {
+    if (!decision.copy.nodes.empty()) backlog.add(decision.copy.bytes);
+  }
+  for (const RangeView& range : round.snapshot.ranges) {
+    if (range.postponed && !range.busy && DDB_KEEPS("U24")) backlog.add(range.bytes());
+  }
+  return backlog;
+}
+
 /// U12: jobs that have nothing to do with the range say so, too.
 void answer_all(Round& round, const RangeView& range) {
   for (const Job job : jobs) {
@@ -109,7 +146,7 @@ std::vector<Decision> Upkeep::decide(const Figures& figures, const Thresholds& l
     RangeView* range = round.snapshot.find(id);
     if (range == nullptr) continue;
     if (id == asked) round.tell(decision.job, *range, "under way: " + decision.reason);
-    round.foresee(*range, decision.action);
+    round.foresee(*range, decision);
   }
   // U3: the order.
   repair_ranges(round);
@@ -126,6 +163,8 @@ std::vector<Decision> Upkeep::decide(const Figures& figures, const Thresholds& l
   part_replicas(round);
   balance_nodes(round);
   merge_ranges(round);
+  memory.backlog = count_backlog(round, under_way_);
+  memory.backlog.seconds = history_.forecast.update(memory.backlog, now);
   if (const RangeView* range = round.snapshot.find(asked)) answer_all(round, *range);
   return std::move(round.decisions);
 }
@@ -144,6 +183,7 @@ void Upkeep::end(const Decision& decision, Timestamp now, const Error* error) {
     return;
   }
   memory.failed.erase(decision.range);
+  memory.moving.erase(decision.range);
   if (const auto* readers = std::get_if<ReadersAction>(&decision.action)) {
     if (readers->places.empty()) memory.readers.erase(decision.range);
     else memory.readers[decision.range] = {now};
@@ -169,17 +209,23 @@ void Upkeep::cut(const std::vector<Bytes>& keys, Timestamp now) {
 }
 
 void Round::act(Job job, RangeView& range, std::string reason, Action action) {
-  foresee(range, action);
-  decisions.push_back({job, range.range.id, range.range.epoch, std::move(reason), std::move(action)});
+  Copy copy = copy_of(snapshot, job, range, action);
+  decisions.push_back({job, range.range.id, range.range.epoch, std::move(reason), std::move(action), std::move(copy)});
+  foresee(range, decisions.back());
 }
 
-void Round::foresee(RangeView& range, const Action& action) {
+void Round::foresee(RangeView& range, const Decision& decision) {
   range.busy = true;
+  for (const NodeId id : decision.copy.nodes) {
+    const auto node = snapshot.nodes.find(id);
+    if (node == snapshot.nodes.end()) continue;
+    ++node->second.copies;
+    node->second.copy_bytes += decision.copy.bytes;
+  }
   const auto receive = [&](const std::vector<Place>& heirs) {
     for (const Place& place : heirs) {
       const auto node = snapshot.nodes.find(place.node);
       if (node == snapshot.nodes.end() || range.has(place.node)) continue;
-      ++node->second.snapshots;
       ++node->second.store.replicas;
       node->second.weight += range.weight;
     }
@@ -200,20 +246,12 @@ void Round::foresee(RangeView& range, const Action& action) {
                         },
                         [&](const LeadAction& lead) { hand_over(range.led_by(), lead.node); },
                         [&](const MoveAction& move) {
-                          const auto source = snapshot.nodes.find(range.led_by()), target = snapshot.nodes.find(move.to.node),
-                                     old = snapshot.nodes.find(move.from.node);
-                          if (source != snapshot.nodes.end()) ++source->second.snapshots;
-                          if (target != snapshot.nodes.end()) {
-                            ++target->second.snapshots;
-                            if (!range.has(move.to.node)) ++target->second.store.replicas;
-                            target->second.weight += range.weight;
-                          }
-                          if (old != snapshot.nodes.end()) old->second.weight -= range.weight;
+                          receive({move.to});
+                          const auto old = snapshot.nodes.find(move.from.node);
+                          if (old != snapshot.nodes.end() && range.has(move.from.node)) old->second.weight -= range.weight;
                         },
                         [&](const ReadersAction& readers) { receive(readers.places); },
                         [&](const PlaceAction& place) {
-                          const auto source = snapshot.nodes.find(range.led_by());
-                          if (source != snapshot.nodes.end() && !place.goal.present.empty()) ++source->second.snapshots;
                           receive(place.goal.present);
                           receive(place.goal.readers);
                         },
@@ -221,7 +259,7 @@ void Round::foresee(RangeView& range, const Action& action) {
                         [&](const MergeAction& merge) {
                           if (RangeView* right = snapshot.find(merge.right)) right->busy = true;
                         }},
-             action);
+             decision.action);
 }
 
 bool Round::is_free(Job job, const RangeView& range, bool urgent) {
@@ -242,7 +280,10 @@ bool Round::is_free(Job job, const RangeView& range, bool urgent) {
 bool Round::can_copy(const RangeView& range, NodeId to) {
   const auto is_calm = [&](NodeId id) {
     const auto node = snapshot.nodes.find(id);
-    return node != snapshot.nodes.end() && node->second.snapshots < snapshots_max;
+    if (node == snapshot.nodes.end()) return false;
+    const NodeView& view = node->second;
+    return view.copies < large_copies_max ||
+           (view.copies < planned_copies_max && view.copy_bytes < planned_seconds * limits.copy_rate);
   };
   return is_calm(range.led_by()) && is_calm(to);
 }

@@ -106,6 +106,7 @@ struct Decision {
   proto::Epoch epoch;  // that it was thought out for
   std::string reason;
   Action action;
+  Copy copy{};
 
   bool acts() const { return !std::holds_alternative<std::monostate>(action); }
   bool operator==(const Decision&) const = default;
@@ -120,6 +121,7 @@ struct History {
   };
   std::map<RangeId, KnownLoad> loads;
   std::map<RangeId, Span> spans;  // that ranges have
+  Forecast forecast;
 };
 
 class Upkeep {

@@ -10,14 +10,12 @@ namespace ddb::policy {
 
 namespace {
 
-constexpr int parted_max = 2;  // begun in one round: nobody waits for them
-
 std::string locality_of(const Round& round, NodeId node) { return round.snapshot.nodes.at(node).store.locality; }
 
 }  // namespace
 
 void part_replicas(Round& round) {
-  const std::vector<StoreState> stores = round.snapshot.stores();
+  std::vector<StoreState> stores = round.snapshot.stores();
   const bool labelled = std::ranges::any_of(stores, [](const StoreState& store) { return !store.locality.empty(); });
   if (!labelled) {
     for (const RangeView& range : round.snapshot.ranges) round.explain(Job::apart, range, "no: nodes have no --locality");
@@ -25,7 +23,6 @@ void part_replicas(Round& round) {
   }
   // Very many ranges stand on the same few nodes, by the same rule.
   std::map<std::pair<std::vector<StoreId>, Bytes>, std::optional<Change>> known;
-  int moves = 0;
   for (RangeView& range : round.snapshot.ranges) {
     if (range.busy && !round.is_asked(range)) continue;
     std::vector<StoreId> on;
@@ -36,14 +33,15 @@ void part_replicas(Round& round) {
     const auto& change = place->second;
     if (!change) {
       round.explain(Job::apart, range, "no: its replicas stand as far apart as nodes do");
-    } else if (moves == parted_max || !round.can_copy(range, change->to.node)) {
-      round.explain(Job::apart, range, "due when other copies are done: two at a time go in and out of a node");
+    } else if (!round.can_copy(range, change->to.node)) {
+      round.postpone(Job::apart, range);
     } else if (round.is_free(Job::apart, range)) {
-      ++moves;
       round.act(Job::apart, range,
                 fmt::format("node {} stands in {}, near another replica, and node {} in {}", change->from.node.value,
                             locality_of(round, change->from.node), change->to.node.value, locality_of(round, change->to.node)),
                 MoveAction{change->from, change->to, readers_of(round, range)});
+      stores = round.snapshot.stores();  // another one may have the fewest replicas now
+      known.erase(place);
     }
   }
 }

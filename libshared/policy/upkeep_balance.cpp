@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "policy/round.hpp"
@@ -19,7 +20,11 @@ namespace {
 
 constexpr double load_min = 0.25;       // less on one node is no trouble
 constexpr double excess_min = 1.0 / 3;  // of its own that the busiest has more than the idlest
-constexpr int moves_max = 10;           // in a round
+// Moves for one kind of load in a round: so many, and one more for so many ranges that were reported.
+constexpr size_t load_moves_min = 10;
+constexpr size_t ranges_per_load_move = 10;
+constexpr size_t weight_steps_max = 100;  // in a round; each looks at all reported ranges
+constexpr double weight_step = 1.0 / 8;   // of the difference, before the fullest and the emptiest node are found again
 
 /// Whoever looks only once sees a moment: it has to have been so for a while.
 bool has_lasted(Round& round, const std::string& what, bool is_uneven) {
@@ -96,15 +101,11 @@ bool votes_on(const RangeView& range, NodeId node) {
   });
 }
 
-/// Y1: whose replica may go from one node to the other without standing closer to the rest.
-auto apart(const Round& round, const Place& from, const Place& to) {
-  return [stores = round.snapshot.stores(), from, to](const RangeView& range) {
-    return keeps_apart({range.range, range.leader, {}, {}}, from.store, to.store, stores);
-  };
-}
+/// At most half of the difference: so it never goes back for the same reason. What has less than a tenth of `mean`, of the ranges
+/// there, would only lose its leader.
+bool is_worth_moving(double size, double mean, double excess) { return size > mean / 10 && size <= excess / 2; }
 
-/// The largest that is at most half of the difference: so it never goes back for the same reason. What has less than a tenth of `mean`, of
-/// the ranges there, would only lose its leader. `suits` is asked of few.
+/// The largest that is worth moving. `suits` is asked of few.
 template <class Fits>
 RangeView* choose(
     Round& round, const Pool& pool, const std::map<RangeId, Moves>& known, const Gap& gap, RangeMeasure measure, double mean,
@@ -112,7 +113,7 @@ RangeView* choose(
   RangeView* best = nullptr;
   for (RangeView& range : round.snapshot.ranges) {
     const double size = measure(range);
-    if (size <= mean / 10 || size > gap.excess / 2 || !fits(range) || (best != nullptr && size <= measure(*best))) continue;
+    if (!is_worth_moving(size, mean, gap.excess) || !fits(range) || (best != nullptr && size <= measure(*best))) continue;
     if (hold_left(round, known, range) == Duration{} && pool.has(round, range) && suits(range) &&
         round.is_free(Job::balance, range))
       best = &range;
@@ -134,7 +135,6 @@ constexpr Kind kinds[] = {
      [](const RangeView& range) { return range.load ? range.load->network : 0; }},
 };
 double weight_of(const NodeView& node) { return node.weight; }
-double weight_in_ranges(const RangeView& range) { return range.weight; }
 
 std::string compare_text(const char* what, const Gap& gap, double from, double to) {
   return fmt::format("node {} has {:.0f} % of a full range's {}, node {} {:.0f} %", gap.from->store.place.node.value, 100 * from,
@@ -183,49 +183,103 @@ bool even_out_load(Round& round, const Pool& pool, const Kind& kind) {
   return true;
 }
 
-/// U19: those that share a range with the node.
-std::set<NodeId> partner_nodes(const ClusterSnapshot& snapshot, NodeId node) {
-  std::set<NodeId> partners;
-  for (const RangeView& range : snapshot.ranges) {
-    if (!range.has(node)) continue;
-    for (const auto& replica : range.range.replicas) partners.insert(replica.node);
-  }
-  return partners;
-}
+/// Plans the moves that even out the data of one pool.
+class WeightBalance {
+ public:
+  WeightBalance(Round& round, const Pool& pool) : round_{round}, pool_{pool} {}
 
-bool even_out_weight(Round& round, const Pool& pool) {
-  const Gap gap = find_gap(round, pool, weight_of, 0, [](const NodeView& node) { return takes_replicas(node.store); });
-  if (!has_lasted(round, pool.of("replicas"), gap.uneven)) return false;
-  const NodeId from = gap.from->store.place.node;
-  const Place to = gap.to->store.place;
-  // The fewest new partners first (U19), and then followers: nobody notices when they go.
-  const auto cost = [from, partners = partner_nodes(round.snapshot, to.node)](const RangeView& range) {
-    const auto is_new = [&](const auto& replica) { return replica.node != from && !partners.contains(replica.node); };
-    return std::pair{std::ranges::count_if(range.range.replicas, is_new), range.led_by() == from};
-  };
-  const auto fits = [&](const RangeView& range) {
-    return votes_on(range, from) && !range.has(to.node) && round.can_copy(range, to.node);
-  };
-  const auto suits = [&round, stays_apart = apart(round, gap.from->store.place, to)](const RangeView& range) {
-    return stays_apart(range) && !awaits_merge(round, range);
-  };
-  const double mean = gap.from->weight / static_cast<double>(std::max<uint64_t>(gap.from->store.replicas, 1));
-  std::set<std::pair<std::ptrdiff_t, bool>> costs;
-  for (const RangeView& one : round.snapshot.ranges) {
-    if (fits(one)) costs.insert(cost(one));
+  void run() {
+    // Asked before any move is planned: those that still wait in the queue are planned anew by the next round.
+    if (!has_lasted(round_, pool_.of("replicas"), gap().uneven)) return;
+    for (const RangeView& range : round_.snapshot.ranges) {
+      for (const auto& replica : range.range.replicas) add_partners(range, {}, replica.node);
+    }
+    for (size_t i = 0; i < weight_steps_max && step(gap()); ++i) {
+    }
+    if (planned_.copies > 0 && gap().uneven) count_rest();
   }
-  RangeView* range = nullptr;
-  for (auto least = costs.begin(); range == nullptr && least != costs.end(); ++least) {
-    const auto is_cheapest = [&](const RangeView& one) { return fits(one) && cost(one) == *least; };
-    range = choose(round, pool, round.memory.moves, gap, weight_in_ranges, mean, is_cheapest, suits);
+
+ private:
+  Gap gap() const {
+    return find_gap(round_, pool_, weight_of, 0, [](const NodeView& node) { return takes_replicas(node.store); });
   }
-  if (range == nullptr) return false;
-  round.act(Job::balance, *range,
-            fmt::format("node {} keeps as much as {:.1f} full ranges, node {} {:.1f}", from.value, gap.from->weight,
-                        to.node.value, gap.to->weight),
-            MoveAction{gap.from->store.place, to, readers_of(round, *range)});
-  return true;
-}
+
+  void add_partners(const RangeView& range, NodeId from, NodeId to) {
+    for (const auto& replica : range.range.replicas) {
+      if (replica.node != from) partners_.emplace(std::minmax(replica.node, to));
+    }
+  }
+
+  /// The fewest new partners first (U19), then followers, because nobody notices when they go, then the largest.
+  auto candidates(NodeId from, NodeId to) const {
+    const auto is_new = [&](const auto& replica) {
+      return replica.node != from && !partners_.contains(std::minmax(replica.node, to));
+    };
+    std::vector<std::tuple<std::ptrdiff_t, bool, double, RangeView*>> order;
+    for (RangeView& range : round_.snapshot.ranges) {
+      if (!range.busy && votes_on(range, from) && !range.has(to))
+        order.emplace_back(std::ranges::count_if(range.range.replicas, is_new), range.led_by() == from, -range.weight, &range);
+    }
+    std::ranges::sort(order);
+    return order;
+  }
+
+  bool may_move(const RangeView& range, const Place& from, const Place& to) const {
+    return round_.can_copy(range, to.node) && hold_left(round_, round_.memory.moves, range) == Duration{} &&
+           pool_.has(round_, range) && keeps_apart({range.range, range.leader, {}, {}}, from.store, to.store, stores_) &&
+           !awaits_merge(round_, range) && round_.is_free(Job::balance, range);
+  }
+
+  /// Returns false if nothing moves.
+  bool step(const Gap& widest) {
+    if (!widest.uneven) return false;
+    const NodeView &full = *widest.from, &empty = *widest.to;
+    const Place from = full.store.place, to = empty.store.place;
+    const double mean = full.weight / static_cast<double>(std::max<uint64_t>(full.store.replicas, 1));
+    const uint64_t before = planned_.copies;
+    for (const auto& [new_partners, leads, size, range] : candidates(from.node, to.node)) {
+      if (!is_worth_moving(range->weight, mean, full.weight - empty.weight) || !may_move(*range, from, to)) continue;
+      round_.act(Job::balance, *range,
+                 fmt::format("node {} keeps as much as {:.1f} full ranges, node {} {:.1f}", from.node.value, full.weight,
+                             to.node.value, empty.weight),
+                 MoveAction{from, to, readers_of(round_, *range)});
+      add_partners(*range, from.node, to.node);
+      planned_.add(range->bytes());
+      planned_weight_ += range->weight;
+      if (new_partners > 0 || full.weight - empty.weight <= (1 - weight_step) * widest.excess) break;
+    }
+    return planned_.copies > before;
+  }
+
+  /// U24. Balancing ends when the full nodes are down to some level, and the empty ones up to two thirds of it. Bisection finds
+  /// the level at which these take what those give. The ranges are assumed to be like the planned ones.
+  void count_rest() {
+    double low = 0, high = gap().from->weight, given = 0;
+    for (int i = 0; i < 30; ++i) {
+      const double level = (low + high) / 2;
+      double taken = given = 0;
+      for (const auto& [id, node] : round_.snapshot.nodes) {
+        if (!pool_.has(node) || !takes_replicas(node.store)) continue;
+        given += std::max(node.weight - level, 0.0);
+        taken += std::max((1 - excess_min) * level - node.weight, 0.0);
+      }
+      (given > taken ? low : high) = level;
+    }
+    const auto scaled = [&](uint64_t planned) {
+      return static_cast<uint64_t>(static_cast<double>(planned) * given / planned_weight_);
+    };
+    // Pools overlap, so their moves do not add up.
+    if (scaled(planned_.copies) > round_.later_balance.copies)
+      round_.later_balance = {.copies = scaled(planned_.copies), .bytes = scaled(planned_.bytes)};
+  }
+
+  Round& round_;
+  const Pool& pool_;
+  const std::vector<StoreState> stores_ = round_.snapshot.stores();
+  std::set<std::pair<NodeId, NodeId>> partners_;  // U19: nodes that share a range, the lower id first
+  Backlog planned_;
+  double planned_weight_ = 0;
+};
 
 void explain_balance(Round& round, const RangeView& range) {
   if (!round.is_asked(range) || range.busy || range.together) return;
@@ -275,13 +329,13 @@ Duration hold_left(const Round& round, const std::map<RangeId, Moves>& known, co
 void balance_nodes(Round& round) {
   const std::string wait = why_not_now(round);
   if (wait.empty()) gather_leaders(round);
+  const size_t moves_max = load_moves_min + round.snapshot.ranges.size() / ranges_per_load_move;
   for (const Pool& pool : pools_of(round)) {
     for (const Kind& kind : kinds) {
-      for (int i = 0; i < moves_max && wait.empty() && even_out_load(round, pool, kind); ++i) {
+      for (size_t i = 0; i < moves_max && wait.empty() && even_out_load(round, pool, kind); ++i) {
       }
     }
-    for (int i = 0; i < moves_max && find_doubtful(round) == nullptr && even_out_weight(round, pool); ++i) {
-    }
+    if (find_doubtful(round) == nullptr) WeightBalance{round, pool}.run();
   }
   for (const RangeView& range : round.snapshot.ranges) {
     if (!round.is_asked(range)) continue;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/rule.hpp"
 #include "policy/round.hpp"
 #include "proto/replicas.hpp"
 
@@ -11,13 +12,6 @@ namespace ddb::policy {
 namespace {
 
 constexpr Duration region_patience = std::chrono::hours{1};
-
-uint64_t count_living(const ClusterSnapshot& snapshot, const proto::RangeDescriptor& range) {
-  return static_cast<uint64_t>(std::ranges::count_if(range.replicas, [&](const proto::ReplicaInfo& replica) {
-    const auto node = snapshot.nodes.find(replica.node);
-    return replica.role != proto::ReplicaRole::learner && node != snapshot.nodes.end() && node->second.store.answers;
-  }));
-}
 
 uint64_t count_voters(const proto::RangeDescriptor& range) {
   return static_cast<uint64_t>(
@@ -35,6 +29,16 @@ bool is_region_silent(const ClusterSnapshot& snapshot, const NodeView& node) {
   return others;
 }
 
+/// SK14: a slow replica is better than a missing one. A disk that hangs would never finish its copy.
+std::vector<StoreState> admit_slow(const Round& round, std::vector<StoreState> stores) {
+  for (StoreState& store : stores) {
+    if (!store.slow || !DDB_KEEPS("SK14.spare")) continue;
+    const auto said = std::ranges::find(round.figures.said, store.place.store, &proto::FiguresReply::store);
+    store.slow = said->vitals.ailment == proto::Ailment::stalled_disk;
+  }
+  return stores;
+}
+
 enum class Distance : uint8_t { any, kept };  // of a new replica from the others, compared with the one that it replaces
 
 /// What the node has of the range goes to another one, as `ddb-split drain` would have it.
@@ -43,19 +47,21 @@ bool replace(Round& round, Job job, RangeView& range, const Place& from, const s
   const RangeState state{range.range, range.leader, {}, {}};
   const auto& rule = round.places.at(range.range.span.start).rule;
   const StoreId leaver = from.store;
-  const auto goal = evacuate(state, leaver, bar_others(round.snapshot.stores(), rule, leaver));
+  const auto stores = bar_others(round.snapshot.stores(), rule, leaver);
+  auto goal = evacuate(state, leaver, stores);
+  if (!goal && job == Job::repair && distance == Distance::any) goal = evacuate(state, leaver, admit_slow(round, stores));
   if (!goal) {
     round.tell(job, range, fmt::format("{}: {}: {}", why, goal.error().message, goal.error().hint));
     return false;
   }
   if (goal->present.empty()) return false;  // a learner, which goes with the next change
   const Place to = goal->present.front();
-  if (distance == Distance::kept && !keeps_apart(state, leaver, to.store, round.snapshot.stores())) {
+  if (distance == Distance::kept && !keeps_apart(state, leaver, to.store, stores)) {
     round.tell(job, range, why + ": a move would bring replicas closer together: start another node in its locality");
     return false;
   }
   if (!round.can_copy(range, to.node)) {
-    round.explain(job, range, "due when other copies are done: two at a time go in and out of a node");
+    round.postpone(job, range);
     return false;
   }
   round.act(job, range, why, MoveAction{from, to, readers_of(round, range)});
@@ -86,7 +92,7 @@ void replace_absent(Round& round, RangeView& range) {
     const auto absence = absence_of(round, replica.node);
     if (!absence || replica.role == proto::ReplicaRole::learner) continue;
     const std::string& silent = absence->reason;
-    const uint64_t living = count_living(round.snapshot, range.range), voters = count_voters(range.range);
+    const uint64_t living = round.snapshot.count_living(range.range), voters = count_voters(range.range);
     if (absence->left > Duration{}) {
       if (round.is_asked(range))
         round.tell(Job::repair, range, fmt::format("{}: copied elsewhere in {}", silent, text_of(absence->left)));
@@ -120,6 +126,14 @@ void forget_learner(Round& round, RangeView& range) {
   round.act(Job::repair, range, "a replica that never voted is on a node that is " + gone, ReadersAction{});
 }
 
+/// U26.
+void undo_interrupted_move(Round& round, RangeView& range) {
+  if (!round.memory.moving.contains(range.range.id) || !DDB_KEEPS("U26") || !round.is_free(Job::repair, range)) return;
+  if (count_voters(range.range) + readers_of(round, range).size() == range.range.replicas.size())
+    round.memory.moving.erase(range.range.id);
+  else round.act(Job::repair, range, "an interrupted move has left a replica that never voted", ReadersAction{});
+}
+
 /// U21. Returns false if the range has enough voters.
 bool add_missing(Round& round, RangeView& range) {
   const WantedReplicas wanted = round.wanted(range);
@@ -136,11 +150,12 @@ bool add_missing(Round& round, RangeView& range) {
   }
   const std::string why = fmt::format("it has {} of the {} replicas that {} asks for", voters, wanted.voters, wanted.source);
   ReplicaGoal goal{spare_places(state, wanted.voters - voters, stores, rule)};
+  if (goal.present.empty()) goal.present = spare_places(state, wanted.voters - voters, admit_slow(round, stores), rule);
   keep_readers(round, range, goal);
   if (goal.present.empty()) {
     round.tell(Job::repair, range, why + ", and no node can take another: start a node, undrain one, or make room on one");
   } else if (!can_copy_all(round, range, goal)) {
-    if (round.is_asked(range)) round.tell(Job::repair, range, why + ": due when other copies are done");
+    round.postpone(Job::repair, range);
   } else if (round.is_free(Job::repair, range, true)) {
     round.act(Job::repair, range, why,
               PlaceAction{.voters = wanted.voters, .goal = std::move(goal), .by_rule = rule.has_value()});
@@ -185,6 +200,7 @@ void repair_one(Round& round, RangeView& range, uint64_t living) {
   if (living < count_voters(range.range)) return replace_absent(round, range);
   const bool is_weak = replace_damaged(round, range) || add_missing(round, range) || replace_slow(round, range);
   if (!range.busy) forget_learner(round, range);
+  if (!range.busy) undo_interrupted_move(round, range);
   if (is_weak || range.busy || !round.is_asked(range)) return;
   const WantedReplicas wanted = round.wanted(range);
   round.tell(Job::repair, range,
@@ -205,7 +221,7 @@ std::vector<RangeView*> ranges_on(Round& round, NodeId node) {
 
 void repair_ranges(Round& round) {
   std::vector<std::pair<uint64_t, RangeView*>> order;
-  for (RangeView& range : round.snapshot.ranges) order.emplace_back(count_living(round.snapshot, range.range), &range);
+  for (RangeView& range : round.snapshot.ranges) order.emplace_back(round.snapshot.count_living(range.range), &range);
   std::ranges::stable_sort(order, {}, [](const auto& one) { return one.first; });
   for (const auto& [living, range] : order) repair_one(round, *range, living);
 }
@@ -215,7 +231,6 @@ void make_room(Round& round) {
     if (!node.store.answers || !node.store.full) continue;
     const std::string why = fmt::format("the disk of node {} is nearly full", id.value);
     for (RangeView* range : ranges_on(round, id)) {
-      if (node.snapshots >= snapshots_max) break;
       // Where one finds no place, no other would.
       if (round.is_free(Job::room, *range) && !replace(round, Job::room, *range, node.store.place, why)) break;
     }

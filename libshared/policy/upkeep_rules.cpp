@@ -11,8 +11,6 @@ namespace ddb::policy {
 
 namespace {
 
-constexpr int placed_max = 4;  // begun in one round
-
 std::string text_of_places(const PlaceRule& rule) {
   std::string text;
   for (const auto& [region, voters] : quotas_of(rule))
@@ -52,7 +50,7 @@ std::string text_of_ahead(const proto::RangeFigures& figures) {
   return share + ": a rule with --region, and --readers for the past, would serve it better than --global";
 }
 
-void follow(Round& round, RangeView& range, const PlaceRule& rule, const std::vector<StoreState>& stores, int& placed) {
+void follow(Round& round, RangeView& range, const PlaceRule& rule, const std::vector<StoreState>& stores) {
   const RangeState state{range.range, range.leader, {}, {}};
   auto goal = arrange(state, rule, stores);
   if (!goal) return round.tell(Job::place, range, fmt::format("it stays: {}: {}", goal.error().message, goal.error().hint));
@@ -70,10 +68,9 @@ void follow(Round& round, RangeView& range, const PlaceRule& rule, const std::ve
     return;
   }
   keep_readers(round, range, *goal);
-  if (placed == placed_max || !can_copy_all(round, range, *goal)) {
-    round.explain(Job::place, range, "due when other copies are done: two at a time go in and out of a node");
+  if (!can_copy_all(round, range, *goal)) {
+    round.postpone(Job::place, range);
   } else if (round.is_free(Job::place, range)) {
-    ++placed;
     round.act(Job::place, range, "its rule wants " + text_of_places(rule), PlaceAction{rule.replicas, *std::move(goal)});
   }
 }
@@ -94,8 +91,7 @@ bool can_copy_all(Round& round, const RangeView& range, const ReplicaGoal& goal)
 }
 
 void follow_rules(Round& round) {
-  const std::vector<StoreState> stores = round.snapshot.stores();
-  int placed = 0;
+  std::vector<StoreState> stores = round.snapshot.stores();
   for (RangeView& range : round.snapshot.ranges) {
     if (range.busy && !round.is_asked(range)) continue;
     if (auto borders = round.places.borders(range.range.span); !borders.empty()) {
@@ -104,7 +100,8 @@ void follow_rules(Round& round) {
     } else if (follow_cached(round, range)) {
       continue;
     } else if (const auto& area = round.places.at(range.range.span.start); area.rule) {
-      follow(round, range, *area.rule, stores, placed);
+      follow(round, range, *area.rule, stores);
+      if (range.busy) stores = round.snapshot.stores();  // another one may have the fewest replicas now
     } else {
       round.explain(Job::place, range, area.cached_by.empty() ? "no: there is no rule for it" : "no: gateways cache its rows");
     }

@@ -14,8 +14,9 @@ constexpr double noteworthy = 0.5;  // of a limit
 constexpr double cold = 0.25;       // two that come to less could be one
 constexpr size_t busiest_told = 100;
 constexpr uint64_t steps_in_minute = 6;
-constexpr size_t told_max = 1'000;  // of any other kind
-constexpr size_t pairs_told = 100;  // of neighbours that could be merged
+constexpr size_t away_told = 10'000;  // U24: upkeep counts only those that it hears of
+constexpr size_t told_max = 1'000;    // of any other kind
+constexpr size_t pairs_told = 100;    // of neighbours that could be merged
 constexpr size_t looked_at_in_turn = 1'000;
 constexpr uint64_t share_in_turn = 10;  // one in so many of those that would be all
 
@@ -105,7 +106,7 @@ std::set<RangeId> Figures::worth_telling(const proto::FiguresRequest& of, Instan
   std::set<RangeId> ranges;
   take_first(std::move(full), told_max, ranges);
   take_first(std::move(busiest), busiest_told, ranges);
-  take_first(std::move(away), told_max, ranges);
+  take_first(std::move(away), away_told, ranges);
   add_in_turn(ranges, of.all_up_to / share_in_turn);
   add_cold_pairs(ranges, now);
   return ranges;

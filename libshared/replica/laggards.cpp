@@ -30,7 +30,9 @@ std::vector<ReplicaId> Laggards::spared() const {
   std::vector<ReplicaId> members;
   for (const auto& peer : leader_.raft().progress()) {
     const bool is_full = spares_full && context_.space_of(leader_.store_of(peer.id)) == proto::Space::none;
-    const bool is_far_behind = peer.match < leader_.raft().base().index && is_left_behind(peer.id) && DDB_KEEPS("SK11");
+    const bool is_new = peer.learner && !peer.match && DDB_KEEPS("SK11.first");
+    const bool is_far_behind =
+        !is_new && peer.match < leader_.raft().base().index && is_left_behind(peer.id) && DDB_KEEPS("SK11");
     if (is_full || is_far_behind) members.push_back(peer.id);
   }
   return members;

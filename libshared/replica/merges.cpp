@@ -81,18 +81,20 @@ bool Merges::overlaps(const proto::RangeDescriptor& range) const {
   const auto holds = [&](const proto::RangeDescriptor& other) {
     return other.id && other.id != range.id && env::overlap(other.span, range.span);
   };
-  const auto lives = [&](const auto& entry) {
-    const Replica& other = *entry.second;
-    return (holds(other.descriptor()) || holds(other.switching_to())) && !was_merged(other, range);
+  const auto lives = [&](RangeId id) {
+    const Replica* other = replicas_.find(id);
+    return other != nullptr && (holds(other->descriptor()) || holds(other->switching_to())) && !was_merged(*other, range);
   };
-  return clearings_.touches(range.span) || std::ranges::any_of(replicas_, lives) ||
-         std::ranges::any_of(lifecycle_.births(), holds, &ReplicaRecord::descriptor);
+  return clearings_.touches(range.span) || std::ranges::any_of(replicas_.overlapping(range.span), lives, &Replica::range) ||
+         std::ranges::any_of(switching_, lives) || std::ranges::any_of(lifecycle_.births(), holds, &ReplicaRecord::descriptor);
 }
 
 void Merges::destroy_merged(const proto::RangeDescriptor& into) {
+  std::erase_if(switching_, [&](RangeId id) { return replicas_.find(id) == nullptr || !replicas_.find(id)->switching(); });
+  switching_.insert(into.id);
   std::vector<Replica*> merged;
-  for (const auto& [range, other] : replicas_) {
-    if (other->initialised() && range != into.id && was_merged(*other, into)) merged.push_back(other.get());
+  for (const Replica* other : replicas_.overlapping(into.span)) {
+    if (was_merged(*other, into)) merged.push_back(replicas_.find(other->range()));
   }
   for (Replica* other : merged) {
     env::WriteBatch out;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "replica/splits.hpp"
 
@@ -36,7 +37,7 @@ class Merges {
   bool was_merged(const Replica& other, const proto::RangeDescriptor& into) const;
   /// C2: keys of that range belong to another one here, or will soon; or rows of others are still to go there.
   bool overlaps(const proto::RangeDescriptor& range) const;
-  /// In the switch to a snapshot of `into`: whoever was merged into it is no more (I4). Their rows come with the snapshot.
+  /// Before each switch to a snapshot of `into`: whoever was merged into it is no more (I4). Their rows come with the snapshot.
   void destroy_merged(const proto::RangeDescriptor& into);
 
  private:
@@ -50,6 +51,7 @@ class Merges {
   const Splits& splits_;
   const Splits::LogCommit log_commit_;
   std::map<RangeId, RangeId> awaited_;  // right neighbours, by whom: M2
+  std::set<RangeId> switching_;         // all that switch to a snapshot, and some that have: `replicas_` lacks their new keys
   RangeId survivor_;
 };
 

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "env/random.hpp"
@@ -29,7 +30,7 @@ class SnapshotHost {
   virtual void copy_failed(const Replica& replica, ReplicaId to, const Error& error) = 0;
 };
 
-/// One transfer at a time for the whole store; who finds it busy is told to ask again.
+/// One transfer at a time for the whole store, or several small ones of different ranges; who finds it busy is told to ask again.
 ///
 ///   idle --want--> making --made--> sending --last byte acknowledged, append accepted--> idle
 ///     ^------------------- failed, refused, stalled, no longer leader -------------------|
@@ -54,7 +55,7 @@ class SnapshotSender {
   void made(uint64_t id, Result<env::SnapshotMade> made, Instant now);
   void acknowledged(const Replica& replica, ReplicaId from, const proto::SnapshotAck& ack, Instant now);
   void tick(Instant now);
-  bool idle() const { return !transfer_; }
+  bool idle() const { return transfers_.empty(); }
   /// The log of this range is to be kept from here on (I2).
   std::optional<LogIndex> pinned(RangeId range) const;
 
@@ -65,6 +66,7 @@ class SnapshotSender {
     ReplicaId to;
     Term term;  // of the leadership it belongs to
     env::KeySpan span;  // of the range when its rows were asked for
+    uint64_t bytes = 0;  // estimated, until it is made
     bool is_large = false;
     bool sending = false;
     proto::SnapshotChunk head;  // all but data
@@ -74,17 +76,21 @@ class SnapshotSender {
     Instant resend;
   };
 
-  Replica* leader() const;  // whose transfer it is, while it still leads
-  void send_more(const Replica& replica);
-  Duration patience() const;
-  bool arrived(const Replica& replica) const;
-  void end(bool delivered);
-  void let_rest(Instant now);
+  bool has_room(const Replica& replica) const;
+  Replica* leader(const Transfer& transfer) const;  // whose transfer it is, while it still leads
+  // These three may destroy the transfer.
+  void tick(Transfer& transfer, Instant now);
+  void send_more(Transfer& transfer, const Replica& replica);
+  void end(const Transfer& transfer, bool delivered);
+  static Duration patience(const Transfer& transfer);
+  static bool arrived(const Transfer& transfer, const Replica& replica);
+  void let_rest(const Transfer& transfer, Instant now);
 
   env::SnapshotFiles& files_;
   Random& random_;
   SnapshotHost& host_;
-  std::optional<Transfer> transfer_;
+  std::map<RangeId, Transfer> transfers_;
+  std::set<uint64_t> making_;  // files, also of transfers that were given up: each holds a reader of the state
   struct Rest {
     Duration length{};
     Instant until{};

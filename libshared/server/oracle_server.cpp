@@ -120,6 +120,10 @@ void OracleServer::check_ready(net::MetricsServer::Checked done) {
     }
     oracle_->call(proto::OracleStatusRequest{}, heard_status, std::max(until - net::Loop::now(), Duration{1}));
   };
+  const auto heard_backlog = [this](const Result<proto::OracleReply>& reply) {
+    if (const auto* const read = reply ? std::get_if<env::MetaRange>(&*reply) : nullptr) facts_.backlog = policy::read_backlog(*read);
+  };
+  oracle_->call(proto::MetaRangeRequest{policy::backlog_key, {}}, heard_backlog, net::readiness_timeout);
   oracle_->call(proto::MetaRangeRequest{"backup/last", prefix_end(proto::backup_report_prefix)}, heard_backup, net::readiness_timeout);
 }
 

@@ -88,8 +88,10 @@ Result<env::SnapshotMade> copy(const PacedSnapshot& snapshot, const Bytes& recor
     if (auto sound = replica::check_rows(rows, unseal); !sound) return std::unexpected(sound.error());
     const Bytes piece = replica::encode_snapshot_piece(rows);
     if (auto written = file.write_all(piece, made.size); !written) return std::unexpected(written.error());
-    finish_writing(file, made.size);
-    start_writing(file, made.size, piece.size());
+    if (!spans.empty()) {  // a small file is removed before it needs the disk
+      finish_writing(file, made.size);
+      start_writing(file, made.size, piece.size());
+    }
     made.size += piece.size();
   } while (!spans.empty());
   return made;
@@ -195,6 +197,9 @@ bool SnapshotFiles::is_cached(uint64_t id, uint64_t offset) {
 Result<Bytes> SnapshotFiles::read(uint64_t id, uint64_t offset, size_t size) {
   const File file{path(id), O_RDONLY};
   if (!file.is_open()) return file.error("cannot open");
+  const off_t length = ::lseek(file.fd(), 0, SEEK_END);
+  if (length < 0) return file.error("cannot read");
+  size = std::min<uint64_t>(size, std::max<uint64_t>(length, offset) - offset);
   Bytes data(size, '\0');
   size_t got = 0;
   while (got < size) {

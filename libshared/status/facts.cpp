@@ -30,6 +30,12 @@ std::string ranges_fact(const ClusterHealth& health) {
                      ranges.lost);
 }
 
+std::string copies_fact(const policy::Backlog& backlog) {
+  return fmt::format(
+      "{} to make, {}; {} under way; {}", backlog.copies, brief_size(backlog.bytes), backlog.running,
+      backlog.seconds ? "about " + brief_time(std::chrono::seconds{*backlog.seconds}) + " left" : "no estimate yet");
+}
+
 /// The highest figures of all nodes; empty if none tells them.
 std::string peaks_fact(const ClusterHealth& health) {
   if (std::ranges::none_of(health.nodes, [](const NodeHealth& node) { return node.resources.has_value(); })) return {};
@@ -167,6 +173,7 @@ std::vector<std::pair<std::string, std::string>> facts_of(const ClusterHealth& h
   if (!health.no_metadata) {
     const auto& gateways = health.gateways;
     facts.emplace_back("ranges", ranges_fact(health));
+    if (health.backlog.copies > 0) facts.emplace_back("copies", copies_fact(health.backlog));
     if (std::string peaks = peaks_fact(health); !peaks.empty()) facts.emplace_back("peaks", std::move(peaks));
     facts.emplace_back("gateways", gateways.empty() ? "none serves clients"
                                                     : fmt::format("{}: {}", gateways.size(), brief_list(gateways, ", ")));

@@ -20,11 +20,11 @@ Result<void> check_setting(const std::string& key, const std::string& value) {
                 key == proto::config_strict ? "see ddb-pg(7)" : "see ddb-regions(7)");
   }
   // t/2000-oracle.t puts each one that the manual lists.
-  const std::vector<std::string> settings{proto::config_replicas,   proto::config_oracle_place,   proto::config_collect_age,
-                                          proto::config_closed_lag, proto::config_check_interval, "config/split_bytes",
-                                          "config/split_requests",  "config/split_cpu",           "config/split_network",
-                                          "config/repair_after",    "config/balance_after",       "config/expire_interval",
-                                          "config/expire_rate"};
+  const std::vector<std::string> settings{
+      proto::config_replicas,       proto::config_oracle_place, proto::config_collect_age, proto::config_closed_lag,
+      proto::config_check_interval, "config/split_bytes",       "config/split_requests",   "config/split_cpu",
+      "config/split_network",       "config/repair_after",      "config/balance_after",    "config/expire_interval",
+      "config/expire_rate",         "config/copy_rate"};
   if (std::ranges::find(settings, key) == settings.end()) {
     const std::string meant = cli::nearest(key, settings);
     return fail(Code::refused, "there is no setting " + key,

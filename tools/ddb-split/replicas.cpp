@@ -8,6 +8,8 @@
 #include <functional>
 
 #include "cli/progress.hpp"
+#include "client/fiber.hpp"
+#include "keeper/action_queue.hpp"
 #include "keeper/driver.hpp"
 #include "keeper/rules.hpp"
 #include "nodes.hpp"
@@ -95,6 +97,99 @@ Result<policy::ReplicaGoal> choose_count(Session& session, const ReplicasOptions
   const auto stored = keeper::choose_replica_count(session.hands, state.range.span, static_cast<uint32_t>(options.count));
   return stored ? goal : std::unexpected(stored.error());
 }
+
+/// Moves the replicas off a node, from a queue as upkeep does (U22, U23).
+class Drain {
+ public:
+  Drain(Session& session, const ReplicasOptions& options, const policy::Places& places, policy::Place node)
+      : options_{options}, places_{places}, node_{node}, fibers_{session.cluster.loop()}, session_{session, fibers_} {}
+
+  /// `seen` has looked at these ranges.
+  Result<void> run(const Survey& seen, const std::vector<RangeId>& ranges) {
+    total_ = ranges.size();
+    Result<void> result;
+    fibers_.spawn([&] { result = work_off(plan(seen, ranges)); });
+    session_.cluster.loop().run_until([this] { return fibers_.count() == 0; });
+    if (!result) return result;
+    progress_.clear();
+    if (trouble_) {
+      trouble_->message = fmt::format("node {} keeps {} of its {} replicas: {}", options_.node, total_ - done_, total_, trouble_->message);
+      return std::unexpected(*trouble_);
+    }
+    if (::isatty(STDERR_FILENO) != 0)
+      session_.context.note(fmt::format("node {0} holds nothing now: once it is stopped, ddb-split forget {0} removes it from the cluster", options_.node));
+    return {};
+  }
+
+ private:
+  using Stores = std::vector<policy::StoreState>;
+  using Actions = std::list<keeper::ActionQueue::Action>;
+
+  Result<policy::ReplicaGoal> goal_of(const policy::RangeState& state, const Stores& stores) const {
+    return policy::evacuate(state, node_.store, policy::bar_others(stores, places_.at(state.range.span.start).rule, node_.store));
+  }
+
+  Actions plan(const Survey& seen, const std::vector<RangeId>& ranges) {
+    Stores stores = seen.stores();
+    for (const auto& store : stores) survey_.expect(store.place.node, store.answers);
+    Actions actions;
+    for (const RangeId range : ranges) {
+      policy::Copy copy{.nodes = {node_.node}, .rank = UINT64_MAX};  // without a leader or a place, it goes last
+      policy::Place to;
+      const auto state = seen.range(range);
+      if (const auto goal = state ? goal_of(*state, stores) : policy::ReplicaGoal{}; goal && !goal->present.empty()) {
+        to = goal->present.front();
+        ++std::ranges::find(stores, to, &policy::StoreState::place)->replicas;
+        const auto* leader = proto::find_replica(state->range, state->leader);
+        copy = {{leader != nullptr ? leader->node : node_.node, to.node}, state->bytes, state->applied.size()};
+      }
+      actions.push_back({std::move(copy), [this, range, to] { move_one(range, to); }});
+    }
+    return actions;
+  }
+
+  Result<void> work_off(Actions actions) {
+    const auto limits = read_limits(session_);
+    if (!limits) return std::unexpected(limits.error());
+    auto claim = keeper::Claim::take_drain(session_.hands, node_.node);
+    if (!claim) return std::unexpected(claim.error());
+    if (auto marked = mark(session_, options_.node, std::to_string(total_)); !marked) return marked;
+    begin_rows(session_);
+    queue_.replace(std::move(actions), limits->copy_rate);
+    for (; !queue_.idle(); session_.pause(std::chrono::milliseconds{20})) (void)claim->keep();  // without it, upkeep joins in
+    return {};
+  }
+
+  void move_one(RangeId range, const policy::Place& planned) {
+    Driver driver{session_.hands, survey_, options_.wait, WaitNotes{session_, progress_}};
+    const auto moved = driver.drive(range, [&](const policy::RangeState& state, const Survey& seen) -> Result<policy::ReplicaGoal> {
+      Stores stores = seen.stores();
+      for (auto& store : stores) {
+        if (store.place == node_ && !store.draining) return fail(Code::refused, "it was undrained meanwhile", "drain it again, if that was a mistake");
+        store.replicas = store.place == planned ? 0 : store.replicas + 1;  // it is chosen again, if it still suits
+      }
+      return goal_of(state, stores);
+    });
+    if (moved) {
+      progress_.update(++done_, total_);
+      print(session_, *moved);
+    } else if (!trouble_) {
+      trouble_ = moved.error();
+    }
+  }
+
+  const ReplicasOptions& options_;
+  const policy::Places& places_;
+  const policy::Place node_;
+  client::Fibers fibers_;
+  Session session_;
+  Survey survey_{session_.hands};
+  keeper::ActionQueue queue_{session_.hands, [this](std::function<void()> task) { fibers_.spawn(std::move(task)); }, keeper::ActionQueue::copies_max};
+  cli::Progress progress_{session_.context.tool_name(), "ranges"};
+  uint64_t total_ = 0;
+  uint64_t done_ = 0;
+  std::optional<Error> trouble_;  // the first
+};
 
 }  // namespace
 
@@ -190,35 +285,7 @@ Result<void> drain(Session& session, const ReplicasOptions& options) {
   if (!options.partly) {
     if (auto checked = check_places(survey, *node, ranges, *places); !checked) return checked;
   }
-  if (auto marked = mark(session, options.node, std::to_string(ranges.size())); !marked) return marked;
-
-  cli::Progress progress{session.context.tool_name(), "ranges"};
-  WaitNotes notes{session, progress};
-  Driver driver{session.hands, survey, options.wait, std::ref(notes)};
-  begin_rows(session);
-  std::optional<Error> trouble;
-  uint64_t done = 0, left = 0;
-  for (const RangeId range : ranges) {
-    const auto moved = driver.drive(range, [&](const policy::RangeState& state, const Survey& seen) -> Result<policy::ReplicaGoal> {
-      if (std::ranges::any_of(seen.stores(), [&](const auto& store) { return store.place == *node && !store.draining; }))
-        return fail(Code::refused, "it was undrained meanwhile", "drain it again, if that was a mistake");
-      return policy::evacuate(state, node->store, policy::bar_others(seen.stores(), places->at(state.range.span.start).rule, node->store));
-    });
-    if (moved) {
-      progress.update(++done, ranges.size());
-      print(session, *moved);
-      continue;
-    }
-    ++left;
-    if (!trouble) trouble = moved.error();
-  }
-  if (!trouble) {
-    if (::isatty(STDERR_FILENO) != 0)
-      session.context.note(fmt::format("node {} holds nothing now: once it is stopped, ddb-split forget {} removes it from the cluster", options.node, options.node));
-    return {};
-  }
-  trouble->message = fmt::format("node {} keeps {} of its {} replicas: {}", options.node, left, ranges.size(), trouble->message);
-  return std::unexpected(std::move(*trouble));
+  return Drain{session, options, *places, *node}.run(survey, ranges);
 }
 
 Result<void> undrain(Session& session, const ReplicasOptions& options) {

@@ -4,39 +4,14 @@
 
 #include "codec/archive.hpp"
 #include "keeper/keeper.hpp"
+#include "unit/keeper/desk.hpp"
 #include "unit/policy/upkeep_model.hpp"
-#include "unit/sql/memory_meta.hpp"
 
 using namespace ddb;
 using keeper::LeaderElection;
+using test::Desk;
 
 namespace {
-
-/// Metadata and a clock; no nodes.
-struct Desk : keeper::Cluster {
-  Desk(test::MemoryMeta& shared, std::string own) : store{shared}, who{std::move(own)} {}
-
-  std::string name() override { return who; }
-  Instant now() override { return store.now(); }
-  Result<void> pause(Duration length) override {
-    store.advance(length);
-    return {};
-  }
-  bool ending() override { return false; }
-  env::Meta& meta() override { return store; }
-  Result<Timestamp> time() override { return Timestamp{1}; }
-  std::vector<Result<proto::AdminReply>> ask(const std::vector<proto::NodeInfo>&, const proto::AdminRequest&, Duration) override {
-    return {};
-  }
-  Result<proto::RangeReply> send(const Bytes&, const proto::RangeRequestBody&, uint32_t, Instant) override {
-    return fail(Code::unavailable, "no nodes");
-  }
-  Duration patience() override { return {}; }
-  Result<bool> has_row(const env::KeySpan&) override { return false; }
-
-  test::MemoryMeta& store;
-  const std::string who;
-};
 
 /// Three nodes with one range that is too large. It refuses every split, and records what a successor would know at that moment.
 struct OversizedRange final : Desk {

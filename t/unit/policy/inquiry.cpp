@@ -141,7 +141,7 @@ TEST_CASE("U2: of 30 000 ranges a round hears of few, and does what is to be don
   CHECK(halved.front().range == RangeId{99});
 }
 
-TEST_CASE("U2, U13: a node with many ranges is lost: those that are told are copied, two at a time") {
+TEST_CASE("U2, U13: a node with many ranges is lost: a round plans the copies of half a minute") {
   LargeCluster cluster{6, 6'000};
   Upkeep upkeep;
   cluster.round(upkeep);
@@ -149,8 +149,8 @@ TEST_CASE("U2, U13: a node with many ranges is lost: those that are told are cop
   size_t repairs = 0;
   for (int i = 0; i < 40; ++i)
     repairs = acting(cluster.round(upkeep), [](const Decision& one) { return one.job == Job::repair; }).size();
-  CHECK(repairs > 0);
-  CHECK(repairs <= 10);
+  CHECK(repairs > 50);
+  CHECK(2 * repairs * range_bytes <= 5 * (30 * cluster.limits.copy_rate + range_bytes));
   CHECK(cluster.told < 8000);
 }
 

@@ -225,20 +225,6 @@ TEST_CASE("a whole region that is silent is not copied for an hour (U13)") {
   CHECK(cluster.run(upkeep, minutes{10}) == 1);
 }
 
-TEST_CASE("two copies at a time go in and out of a node (U13)") {
-  ModelCluster cluster{4};
-  cluster.add_keys(100, 1);
-  cut_by_hand(cluster, 10);
-  Upkeep upkeep;
-  cluster.run(upkeep, minutes{1});
-  cluster.down = {NodeId{2}};
-  cluster.run(upkeep, minutes{4});
-  size_t most = 0;
-  for (int i = 0; i < 20; ++i) most = std::max(most, cluster.round(upkeep));
-  CHECK(most == 2);
-  CHECK(cluster.replicas_on(NodeId{2}) == 0);
-}
-
 TEST_CASE("a full store gives away, gets nothing, and says so where there is no room elsewhere (U14)") {
   ModelCluster cluster{4};
   cluster.add_keys(100, 1);

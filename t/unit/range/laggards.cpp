@@ -90,6 +90,22 @@ TEST_CASE_FIXTURE(LaggardGroup, "SK11: a slow follower pins no log, and gets one
   CHECK(nodes[slow].reserved == 1);
 }
 
+TEST_CASE_FIXTURE(LaggardGroup, "SK11: a new learner on a slow store is not spared its first snapshot") {
+  hang();
+  const auto change = [&](proto::ChangeReplicasRequest request, size_t members) {
+    request.conf = at(lead).descriptor().epoch.conf;
+    run_until([&] {
+      send(nodes[lead], left, request);
+      return at(lead).descriptor().replicas.size() == members;
+    });
+  };
+  change({.range = left, .start = {}, .remove = {at(slow).id()}}, 2);
+  const ReplicaId learner = at(lead).descriptor().next_replica;
+  change({.range = left, .start = {}, .add = {{{}, nodes[slow].self.store, nodes[slow].self.node, {}}}}, 3);
+  run_until([&] { return at(lead).laggards().is_left_behind(learner); });
+  CHECK(at(lead).laggards().spared().empty());
+}
+
 TEST_CASE_FIXTURE(LaggardGroup, "SK12: a store whose disk hangs keeps a bounded log") {
   hang();
   write_kilobytes(50);
