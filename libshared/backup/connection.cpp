@@ -52,6 +52,11 @@ Result<void> Connection::reach_cluster() {
   return {};
 }
 
+Result<void> Connection::load_ranges() {
+  if (client_.ranges().loaded()) return {};
+  return client::await<void>(fibers_, [&](client::Done<void> done) { client_.ranges().load(std::move(done)); });
+}
+
 Result<std::unique_ptr<gateway::OpenDatabase>> Connection::open_database(uint64_t number) {
   auto own = std::make_unique<sql::DatabaseMeta>(meta_, number);
   Bytes version_key = number == 0 ? proto::schema_head_key : own->outside(proto::schema_head_key);
@@ -66,7 +71,7 @@ Result<std::unique_ptr<gateway::OpenDatabase>> Connection::open_database(uint64_
 Result<void> Connection::with_session(uint64_t number, const std::function<Result<void>(sql::Session&)>& work) {
   const auto database = open_database(number);
   if (!database) return std::unexpected(database.error());
-  auto session = sql::Session::open(kv_, (*database)->catalog(), {.yield = [this] { sleep({}); }});
+  auto session = sql::Session::open((*database)->kv(), (*database)->catalog(), {.yield = [this] { sleep({}); }});
   auto done = session ? work(**session) : std::unexpected(session.error());
   if (session) session->reset();
   (*database)->close();

@@ -38,6 +38,13 @@ class Connection {
   client::ClusterClient& client() { return client_; }
   client::Scheduler& scheduler() { return fibers_; }
   uint64_t cluster() { return client_.oracle().identity().cluster; }
+  /// Reads the map of ranges, unless client() has it. Errors: of env::Meta.
+  Result<void> load_ranges();
+
+  /// F16: from now on, pins and holds keep only the versions of this database.
+  void confine_to(uint64_t database) { kv_.confine_to(database); }
+  /// Nullopt: it is not confined.
+  std::optional<uint64_t> confinement() const { return kv_.confinement(); }
 
   /// For SQL sessions in that database; zero is the main one. The caller closes it. Errors: of env::Meta.
   Result<std::unique_ptr<gateway::OpenDatabase>> open_database(uint64_t number);

@@ -55,6 +55,7 @@ class DatabaseCopy {
       return taken.error().code == Code::busy ? fail(Code::exists, "database \"" + request_.to + "\" is being created") : taken;
     const auto number = database_number(connection_.meta(), request_.from);
     if (!number) return std::unexpected(number.error());
+    connection_.confine_to(*number);
     env::Meta& meta = connection_.meta();
     if (auto dropped = drop(meta, unfinished_); !dropped && dropped.error().code != Code::not_found) return dropped;
     // DB2: the new name means nothing from here on. An unknown name would lead clients to the main database.

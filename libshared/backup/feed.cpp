@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "backup/change_finder.hpp"
 #include "backup/consumer.hpp"
 #include "backup/cursor.hpp"
 #include "backup/feed_mark.hpp"
@@ -64,16 +65,15 @@ class Batch {
       : connection_{connection}, lines_{lines}, consumer_{consumer}, from_{from}, to_{to} {}
 
   /// `all`: the keys of all tables, where one request to a range is to do for all of them; nullopt: a request for each.
-  Result<void> read(const std::optional<env::KeySpan>& all) {
+  Result<void> read(ChangeFinder& finder, const std::optional<env::KeySpan>& all) {
     if (auto planned = plan(); !planned) return planned;
     if (from_.at >= to_.at || scanned_.empty()) return {};
     const auto sort = [this](const Change& change) { return add_change(change); };
-    if (all) return scan_changes(connection_, *all, from_.at, to_.at, sort);
+    const auto changed = finder.find(all ? *all : scanned_span(), from_.at, to_.at);
+    if (all) return scan_changes(connection_, *all, changed, from_.at, to_.at, sort);
     for (const auto& [id, position] : scanned_) {
       const Source& source = sources_[position];
-      if (auto done = scan_changes(connection_, sql::span_of_prefix(sql::row_prefix(source.table)), source.from, source.to, sort);
-          !done)
-        return done;
+      if (auto done = scan_changes(connection_, source.span(), changed, source.from, source.to, sort); !done) return done;
     }
     return {};
   }
@@ -102,6 +102,7 @@ class Batch {
   struct Source {
     Source(const sql::Table& the_table, Timestamp start, Timestamp end)
         : table{the_table}, decoder{table}, from{start}, to{end} {}
+    env::KeySpan span() const { return sql::span_of_prefix(sql::row_prefix(table)); }
 
     const sql::Table& table;
     sql::RowDecoder decoder;
@@ -109,6 +110,16 @@ class Batch {
     sql::Sorter* changes = nullptr;
     std::unique_ptr<sql::Sorter> own_changes;  // of a layout that the consumer has neither before the batch nor after it
   };
+
+  /// The smallest span of stored keys that has all scanned tables.
+  env::KeySpan scanned_span() const {
+    env::KeySpan hull;
+    for (const auto& [id, position] : scanned_) {
+      const env::KeySpan span = codec::stored_span(sources_[position].span());
+      hull = {hull.start.empty() ? span.start : std::min(hull.start, span.start), std::max(hull.end, span.end)};
+    }
+    return hull;
+  }
 
   Result<void> plan() {
     const bool same = from_.followed == to_.followed;
@@ -191,7 +202,7 @@ class Batch {
   Result<void> tell_rows(Source& source) {
     const sql::Table& table = source.table;
     if (auto written = consumer_.write(lines_.reset(table, to_.at)); !written) return written;
-    return scan_keys(connection_, sql::span_of_prefix(sql::row_prefix(table)), source.from, [&](const env::KeyValue& pair) {
+    return scan_keys(connection_, source.span(), source.from, [&](const env::KeyValue& pair) {
       const auto row = source.decoder.decode(pair.key, pair.value);
       return row ? consumer_.write(lines_.copy(table, to_.at, *row)) : std::unexpected(row.error());
     });
@@ -293,6 +304,7 @@ class Feed {
   Result<void> start() {
     const auto database = database_number(connection_.meta(), options_.database);
     if (!database) return std::unexpected(database.error());
+    connection_.confine_to(*database);
     next_ = {.cluster = connection_.cluster(), .database = *database, .sql = options_.sql, .portable = true};
     auto cursor = open_cursor();
     if (!cursor) return std::unexpected(cursor.error());
@@ -343,7 +355,7 @@ class Feed {
     const auto all = span_of_tables(std::max<uint64_t>(next_.database << proto::object_ids_log2, 1),
                                     (next_.database + 1) << proto::object_ids_log2);
     Batch batch{connection_, *lines_, consumer_, position_, next_};
-    if (auto read = batch.read(options_.tables.empty() ? std::optional{all} : std::nullopt); !read) return read;
+    if (auto read = batch.read(finder_, options_.tables.empty() ? std::optional{all} : std::nullopt); !read) return read;
     const bool told = !batch.empty();
     if (auto marked = mark(told); !marked) return marked;
     if (auto done = told ? batch.tell() : Result<void>{}; !done) return done;
@@ -385,7 +397,7 @@ class Feed {
   std::unexpected<Error> gone() {
     const auto range = connection_.meta().range(proto::collect_prefix, prefix_end(proto::collect_prefix));
     const auto state = range ? proto::read_collect_state(*range) : std::unexpected(range.error());
-    const std::string kept = state ? ", only those since " + shown(state->allowed) : "";
+    const std::string kept = state ? ", only those since " + shown(state->allowed_in(next_.database)) : "";
     return fail(Code::too_old, fmt::format("the changes since {} are no longer kept{}", shown(position_.at), kept), anew_hint);
   }
 
@@ -393,6 +405,7 @@ class Feed {
   const FeedOptions& options_;
   const std::unique_ptr<Lines> lines_;
   Consumer consumer_;
+  ChangeFinder finder_{connection_};
   Hold hold_;
   Instant hold_due_{};
   Timestamp marked_;

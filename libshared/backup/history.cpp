@@ -142,7 +142,7 @@ Result<void> History::add(const Head& head) {
   }
   if (auto compared = compare_ends(head, unexplained); !compared) return compared;
   for (const sql::JournalRecord* record : replay_.pending(head)) {
-    const auto is_unexplained = [&](const env::MetaOp& op) { return unexplained.contains(database_of_key(op.key)); };
+    const auto is_unexplained = [&](const env::MetaOp& op) { return unexplained.contains(proto::database_of_meta_key(op.key)); };
     if (auto followed = std::ranges::any_of(record->entry.ops, is_unexplained) ? Result<void>{} : follow(*record); !followed)
       return followed;
   }
@@ -182,7 +182,7 @@ Result<void> History::follow(const sql::JournalRecord& record) {
   if (!entry.emptied.empty()) return note_emptied(entry);
   std::map<uint64_t, sql::Schema> before;
   for (const env::MetaOp& op : entry.ops) {
-    const uint64_t number = database_of_key(op.key);
+    const uint64_t number = proto::database_of_meta_key(op.key);
     if (!op.value && proto::key_in_database(op.key) == proto::schema_head_key) closed_[number] = entry.at;
     if (!op.end.empty() && number != 0 && proto::key_in_database(op.key) == op.key) {
       const Timestamp at = closed_.try_emplace(number, entry.at).first->second;
@@ -195,7 +195,7 @@ Result<void> History::follow(const sql::JournalRecord& record) {
     before[number] = std::move(schemas_[number]);
   }
   replay_.apply(entry);
-  for (const env::MetaOp& op : entry.ops) schemas_.erase(database_of_key(op.key));
+  for (const env::MetaOp& op : entry.ops) schemas_.erase(proto::database_of_meta_key(op.key));
   for (const auto& [number, was] : before) {
     const auto is = schema(number);
     if (!is) return std::unexpected(is.error());

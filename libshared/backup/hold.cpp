@@ -62,10 +62,11 @@ Result<void> Hold::place(Timestamp ts, Duration time) {
     if (!now) return std::unexpected(now.error());
     const auto state = read_holds(connection_.meta());
     if (!state) return std::unexpected(state.error());
-    auto request = time == Duration{} ? proto::release_hold(name_) : proto::place_hold(*state, name_, ts, *now, time);
+    auto request = time == Duration{} ? proto::release_hold(name_)
+                                      : proto::place_hold(*state, name_, ts, *now, time, connection_.confinement());
     if (!request)
-      return fail(Code::too_old,
-                  fmt::format("the changes since {} are no longer kept, only those since {}", shown(ts), shown(state->allowed)));
+      return fail(Code::too_old, fmt::format("the changes since {} are no longer kept, only those since {}", shown(ts),
+                                             shown(state->allowed_in(connection_.confinement()))));
     const auto done = connection_.meta().txn(std::move(request->compares), std::move(request->ops));
     if (!done) return std::unexpected(done.error());
     return done->succeeded ? Result<void>{} : fail(Code::try_again, "old versions are being removed", "try again");

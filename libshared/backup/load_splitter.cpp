@@ -1,7 +1,5 @@
 #include "backup/load_splitter.hpp"
 
-#include <algorithm>
-
 #include "client/admin_client.hpp"
 #include "codec/tenant_prefix.hpp"
 #include "keeper/leader_election.hpp"
@@ -40,10 +38,9 @@ void LoadSplitter::add(BytesView key, size_t bytes) {
 }
 
 Result<void> LoadSplitter::split_before(BytesView key) {
-  const auto ranges = connection_.kv().places({});
-  if (!ranges) return std::unexpected(ranges.error());
-  const auto begins_between = [&](const env::RangePlace& range) { return first_ < range.span.start && range.span.start <= key; };
-  if (std::ranges::any_of(*ranges, begins_between)) return {};
+  if (auto loaded = connection_.load_ranges(); !loaded) return loaded;
+  const auto* range = connection_.client().ranges().map().find(key);
+  if (range != nullptr && first_ < range->descriptor.span.start) return {};
   if (const BytesView tenant = codec::tenant_prefix(key); tenant > first_) key = tenant;  // GR1
   client::AdminClient cluster{connection_.client(), connection_.scheduler()};
   keeper::Splitter splitter{cluster};

@@ -161,11 +161,11 @@ void MetaMirror::set(const Bytes& key, std::optional<env::MetaEntry> entry) {
   if (is_schema_head(key)) {
     // Whoever loads the schema reports a damaged head.
     const auto head = entry ? codec::decode<proto::SchemaHead>(entry->value) : proto::SchemaHead{};
-    if (head && !head->committing.empty()) committing_[database_of_key(key)] = head->committing;
-    else committing_.erase(database_of_key(key));
+    if (head && !head->committing.empty()) committing_[proto::database_of_meta_key(key)] = head->committing;
+    else committing_.erase(proto::database_of_meta_key(key));
   } else if (proto::key_in_database(key) == proto::schema_doubt_key) {
-    if (entry) doubted_.insert(database_of_key(key));
-    else doubted_.erase(database_of_key(key));
+    if (entry) doubted_.insert(proto::database_of_meta_key(key));
+    else doubted_.erase(proto::database_of_meta_key(key));
   }
   if (entry) entries_.insert_or_assign(key, *std::move(entry));
   else entries_.erase(key);

@@ -49,7 +49,7 @@ Result<env::MetaRange> MetadataView::range(BytesView key, BytesView end) {
   return range;
 }
 
-Result<std::vector<DatabaseSchema>> read_schemas(env::Meta& meta) {
+Result<std::vector<DatabaseSchema>> read_schemas(env::Meta& meta, const std::function<void(DatabaseSchema&)>& reduce) {
   const auto databases = list_databases(meta);
   if (!databases) return std::unexpected(databases.error());
   std::vector<DatabaseSchema> schemas;
@@ -59,6 +59,7 @@ Result<std::vector<DatabaseSchema>> read_schemas(env::Meta& meta) {
     if (!stored && stored.error().code == Code::not_found) continue;  // it is being dropped
     if (!stored) return std::unexpected(stored.error());
     schemas.push_back({database.name, database.record.number, std::move(stored->schema)});
+    if (reduce) reduce(schemas.back());
   }
   return schemas;
 }

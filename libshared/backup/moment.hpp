@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -64,7 +65,8 @@ struct DatabaseSchema {
   uint64_t number = 0;
   sql::Schema schema;
 };
-/// The main one first. Errors: as sql::SchemaStore::load().
-Result<std::vector<DatabaseSchema>> read_schemas(env::Meta& meta);
+/// The main one first. `reduce` may remove from each what the caller does not need, before the next is read.
+/// Errors: as sql::SchemaStore::load().
+Result<std::vector<DatabaseSchema>> read_schemas(env::Meta& meta, const std::function<void(DatabaseSchema&)>& reduce = {});
 
 }  // namespace ddb::backup

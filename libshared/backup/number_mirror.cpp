@@ -41,7 +41,7 @@ Result<void> NumberMirror::advance(Timestamp at, env::Meta& view, std::set<Bytes
   if (!read && read.error().code == Code::too_old) read = read_commits(at, changed);
   if (!read) return read;
   std::set<uint64_t> databases;
-  for (const Bytes& key : changed) databases.insert(database_of_key(key));
+  for (const Bytes& key : changed) databases.insert(proto::database_of_meta_key(key));
   for (const uint64_t database : databases) {
     for (const std::string_view name : sql::DatabaseNumbers::names)
       if (auto updated = update(database, name, view, changed); !updated) return updated;

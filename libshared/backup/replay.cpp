@@ -37,11 +37,6 @@ void patch(std::map<Bytes, Bytes>& keys, const KeyChanges& changes) {
 
 }  // namespace
 
-uint64_t database_of_key(BytesView key) {
-  if (!key.starts_with(own_keys_prefix)) return 0;
-  return std::strtoull(std::string{key.substr(own_keys_prefix.size())}.c_str(), nullptr, 10);
-}
-
 void Replay::pass(const Head& head) {
   revision_ = head.revision;
   for (auto& [key, value] : std::exchange(replaced_, {})) {
@@ -74,7 +69,7 @@ std::set<uint64_t> Replay::unexplained(const Head& next) const {
   for (const sql::JournalRecord* record : pending(next)) {
     const proto::JournalEntry& entry = record->entry;
     if (std::ranges::any_of(entry.follows, [&](Revision head) { return head > revision_ && !told.contains(head); })) {
-      for (const env::MetaOp& op : entry.ops) databases.insert(database_of_key(op.key));
+      for (const env::MetaOp& op : entry.ops) databases.insert(proto::database_of_meta_key(op.key));
     }
     told.insert(record->revision);
     replayed.apply(entry);
@@ -84,7 +79,7 @@ std::set<uint64_t> Replay::unexplained(const Head& next) const {
   std::vector<std::pair<Bytes, Bytes>> different;
   std::ranges::set_symmetric_difference(replayed.keys_, end.keys_, std::back_inserter(different));
   for (const auto& [key, value] : different) {
-    if (is_of_database(key) && DDB_KEEPS("J14")) databases.insert(database_of_key(key));
+    if (is_of_database(key) && DDB_KEEPS("J14")) databases.insert(proto::database_of_meta_key(key));
   }
   std::vector<std::pair<uint64_t, std::string>> renamed;
   std::ranges::set_symmetric_difference(replayed.database_names(), end.database_names(), std::back_inserter(renamed));

@@ -12,9 +12,6 @@
 
 namespace ddb::backup {
 
-/// The number of the database that a metadata key belongs to; zero for the main one, and for the cluster's own keys.
-uint64_t database_of_key(BytesView key);
-
 class Replay {
  public:
   /// Goes to the end of the segment, which is a full one or the next.

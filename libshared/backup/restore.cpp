@@ -293,6 +293,7 @@ class Restorer {
     const sql::Access before = schema.access ? *schema.access : sql::Access{};
     sql::Access access = scope_ == Scope::tables ? before : sql::Access{before.next_role, before.secret, before.roles};
     RoleMap roles{*saved, *present};
+    access.size_limit = before.size_limit;
     roles.copy_rights(rights, access);
     lacking_roles_ = roles.lacking();
     if (access != before) schema.access = std::make_shared<const sql::Access>(std::move(access));

@@ -35,6 +35,7 @@ void RoleMap::copy_rights(const sql::Access& from, sql::Access& to) {
     if (const auto role = present_id(one.role)) to.revocations.push_back({one.object, *role, one.rights});
   }
   to.invoker_views.insert(to.invoker_views.end(), from.invoker_views.begin(), from.invoker_views.end());
+  if (from.size_limit != 0) to.size_limit = from.size_limit;
   to.audited.insert(to.audited.end(), from.audited.begin(), from.audited.end());
 }
 

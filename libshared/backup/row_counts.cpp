@@ -10,6 +10,24 @@
 
 namespace ddb::backup {
 
+namespace {
+
+constexpr size_t counted_together_max = 64;  // tables
+
+Result<void> count_batch(Connection& connection, std::span<const sql::Table* const> tables, Timestamp at, RowCounts& out) {
+  std::vector<env::KeySpan> spans;
+  for (const sql::Table* table : tables) spans.push_back(sql::span_of_prefix(sql::row_prefix(*table)));
+  const auto rows = connection.persist([&] {
+    const auto txn = connection.pin(at);
+    return txn ? sql::count_keys_of_each(**txn, spans) : std::unexpected(txn.error());
+  });
+  if (!rows) return std::unexpected(rows.error());
+  for (size_t i = 0; i < tables.size(); ++i) out.push_back({tables[i]->id, tables[i]->rows, static_cast<int64_t>((*rows)[i])});
+  return {};
+}
+
+}  // namespace
+
 void Tally::add(BytesView key, int change) {
   Bytes logical;
   if (codec::is_stored_in_group(key)) key = logical = codec::logical_key(key);
@@ -27,23 +45,32 @@ int64_t Tally::rows(uint64_t table, uint64_t rows_id) const {
 }
 
 Result<RowCounts> count_rows(Connection& connection, const std::vector<DatabaseSchema>& databases, Timestamp at,
-                             const RowCounts& known) {
+                             const RowCounts& known, const std::vector<env::KeySpan>& changed) {
+  const auto has_changed = [&](const env::KeySpan& stored) {
+    const auto is_below = [&](const env::KeySpan& span) { return !span.end.empty() && span.end <= stored.start; };
+    const auto next = std::ranges::partition_point(changed, is_below);
+    return next != changed.end() && env::overlap(*next, stored);
+  };
   RowCounts counts;
+  std::vector<const sql::Table*> uncounted;
   for (const DatabaseSchema& database : databases) {
     for (const auto& [id, table] : database.schema.tables) {
-      const auto earlier = std::ranges::lower_bound(known, id, {}, &RowCount::table);
-      if (earlier != known.end() && earlier->table == id && earlier->rows_id == table.rows) {
-        counts.push_back(*earlier);
-        continue;
-      }
       const env::KeySpan span = sql::span_of_prefix(sql::row_prefix(table));
-      const auto rows = connection.persist([&] {
-        const auto txn = connection.pin(at);
-        return txn ? sql::count_keys(**txn, span) : std::unexpected(txn.error());
-      });
-      if (!rows) return std::unexpected(rows.error());
-      counts.push_back({id, table.rows, static_cast<int64_t>(*rows)});
+      const auto earlier = std::ranges::lower_bound(known, id, {}, &RowCount::table);
+      if (earlier != known.end() && earlier->table == id && earlier->rows_id == table.rows &&
+          !has_changed(codec::stored_span(span))) {
+        counts.push_back(*earlier);
+      } else {
+        uncounted.push_back(&table);
+      }
     }
+  }
+  for (std::span<const sql::Table* const> left = uncounted; !left.empty();) {
+    const auto most = left.first(std::min(left.size(), counted_together_max));
+    const auto grouped = std::ranges::find_if(most, [](const sql::Table* table) { return table->group.has_value(); });
+    const auto batch = most.first(std::max<size_t>(static_cast<size_t>(grouped - most.begin()), 1));
+    if (auto counted = count_batch(connection, batch, at, counts); !counted) return std::unexpected(counted.error());
+    left = left.subspan(batch.size());
   }
   std::ranges::sort(counts, {}, &RowCount::table);
   return counts;

@@ -26,10 +26,10 @@ class Tally {
   std::map<std::pair<uint64_t, uint64_t>, int64_t> keys_;  // by the ids of table and index
 };
 
-/// Has the nodes count the rows of each table at `at`, as for SELECT count(*). `known`: counts at that timestamp, which are not repeated.
-/// Errors: of env::KvTxn.
+/// Has the nodes count the rows of each table at `at`, as for SELECT count(*). `known`: counts that are not repeated, unless
+/// their table overlaps `changed`, a result of ChangeFinder. Errors: of env::KvTxn.
 Result<RowCounts> count_rows(Connection& connection, const std::vector<DatabaseSchema>& databases, Timestamp at,
-                             const RowCounts& known = {});
+                             const RowCounts& known = {}, const std::vector<env::KeySpan>& changed = {});
 
 /// bad_data names the first table of `counts` for which the tally has another number.
 Result<void> compare_rows(const std::vector<DatabaseSchema>& databases, const RowCounts& counts, const Tally& tally);

@@ -216,7 +216,8 @@ class Saver {
 
     part.bytes = expected_bytes();
     const auto file = destination_->create(part);
-    const auto copied = file ? copy_segment(connection_, mirror_.view(), std::move(job), **file) : std::unexpected(file.error());
+    const auto copied =
+        file ? copy_segment(connection_, finder_, mirror_.view(), std::move(job), **file) : std::unexpected(file.error());
     if (!copied) return std::unexpected(copied.error());
     part.bytes = copied->bytes;
     const bool is_left_out = is_remote() && part.kind == Kind::follow && copied->records == 0 && !*has_news &&
@@ -278,6 +279,7 @@ class Saver {
   bool is_open_ = false;
   Timeline timeline_ = Timeline::first;  // of the last backup
   SavedMirror mirror_;
+  ChangeFinder finder_{connection_};
   std::optional<Base> base_;
   std::unique_ptr<env::KvTxn> pin_;  // at the base
   uint64_t underestimate_ = 1;       // the factor by which the next file has proved larger than expected

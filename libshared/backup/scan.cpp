@@ -3,8 +3,10 @@
 #include <memory>
 #include <utility>
 
+#include "backup/change_finder.hpp"
 #include "backup/page_size.hpp"
 #include "codec/archive.hpp"
+#include "codec/group_key.hpp"
 #include "codec/key.hpp"
 #include "env/span.hpp"
 #include "proto/changes.hpp"
@@ -17,7 +19,9 @@ constexpr uint32_t short_row_bytes = 64;  // shorter ones cost a node as much
 constexpr uint32_t pages_ahead = 4;
 
 Result<void> scan_pages(Connection& connection, env::KeySpan span, Timestamp at, const Bytes& select,
-                        const std::function<Result<void>(env::KeyValue&)>& visit) {
+                        const std::function<Result<void>(env::KeyValue&)>& visit, std::span<const env::KeySpan> only = {}) {
+  // Each range costs a round trip, however little it has. So many ranges get as many small pages as fit the memory of the largest.
+  const bool is_wide = has_many_ranges(connection, codec::stored_span(span));
   std::unique_ptr<env::KvTxn> txn;
   PageSize size;
   const auto next_page = [&]() -> Result<env::ScanPage> {
@@ -30,8 +34,9 @@ Result<void> scan_pages(Connection& connection, env::KeySpan span, Timestamp at,
     auto page = txn->scan({.span = span,
                            .rows_max = size.bytes() / short_row_bytes,
                            .bytes_max = size.bytes(),
-                           .ahead = pages_ahead,
-                           .select = select});
+                           .ahead = pages_ahead * (is_wide ? PageSize::bytes_max / size.bytes() : 1),
+                           .select = select,
+                           .only = only});
     size.waited(net::Loop::now() - asked);
     if (!page) txn.reset();
     return page;
@@ -66,6 +71,13 @@ Result<void> scan_keys(Connection& connection, const env::KeySpan& span, Timesta
 
 Result<void> scan_changes(Connection& connection, const env::KeySpan& span, Timestamp from, Timestamp to,
                           const std::function<Result<void>(const Change& change)>& visit) {
+  const env::KeySpan all;
+  return scan_changes(connection, span, {&all, 1}, from, to, visit);
+}
+
+Result<void> scan_changes(Connection& connection, const env::KeySpan& span, std::span<const env::KeySpan> changed, Timestamp from,
+                          Timestamp to, const std::function<Result<void>(const Change& change)>& visit) {
+  if (changed.empty()) return {};
   const Bytes select = proto::select_changes(from);
   Timestamp rest;  // the last key has more changes, at this time and below
   const auto tell = [&](env::KeyValue& pair) -> Result<void> {
@@ -80,11 +92,12 @@ Result<void> scan_changes(Connection& connection, const env::KeySpan& span, Time
     if (changes->cut && !versions.empty()) rest = versions.back().ts.prev();
     return {};
   };
-  return scan_pages(connection, span, to, select, [&](env::KeyValue& pair) {
+  const auto tell_all = [&](env::KeyValue& pair) {
     auto done = tell(pair);
     while (done && rest) done = scan_pages(connection, env::point_span(pair.key), std::exchange(rest, {}), select, tell);
     return done;
-  });
+  };
+  return scan_pages(connection, span, to, select, tell_all, changed);
 }
 
 }  // namespace ddb::backup

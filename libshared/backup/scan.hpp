@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <optional>
+#include <span>
 
 #include "backup/connection.hpp"
 
@@ -26,5 +27,8 @@ struct Change {
 /// J1: the same of the changes in (from, to]; those of one key newest first. refused: a node is of an earlier release (UP4).
 Result<void> scan_changes(Connection& connection, const env::KeySpan& span, Timestamp from, Timestamp to,
                           const std::function<Result<void>(const Change& change)>& visit);
+/// The same, but reads only within `changed`, which a ChangeFinder has found for at least this span and time.
+Result<void> scan_changes(Connection& connection, const env::KeySpan& span, std::span<const env::KeySpan> changed, Timestamp from,
+                          Timestamp to, const std::function<Result<void>(const Change& change)>& visit);
 
 }  // namespace ddb::backup

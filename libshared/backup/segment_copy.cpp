@@ -90,12 +90,25 @@ Result<std::vector<env::KeySpan>> living_spans(env::Meta& meta) {
   return spans;
 }
 
-Result<Proof> begin_proof(Connection& connection, env::Meta& metadata, const SegmentJob& job) {
-  auto databases = read_schemas(metadata);
-  auto counts = databases ? count_rows(connection, *databases, job.head.to) : std::unexpected(databases.error());
-  if (!counts) return std::unexpected(counts.error());
+/// The whole schemas of 2000 databases would take hundreds of megabytes.
+void keep_what_counts(DatabaseSchema& database) {
+  sql::Schema outline;
+  for (const auto& [id, table] : database.schema.tables) {
+    sql::Table counted;
+    counted.id = id, counted.name = table.name, counted.rows = table.rows, counted.group = table.group;
+    outline.tables.emplace(id, std::move(counted));
+  }
+  database.schema = std::move(outline);
+}
+
+Result<Proof> begin_proof(Connection& connection, env::Meta& metadata, const SegmentJob& job,
+                          const std::vector<env::KeySpan>& changed) {
+  auto databases = read_schemas(metadata, keep_what_counts);
+  if (!databases) return std::unexpected(databases.error());
   const auto before = job.head.from ? count_rows(connection, *databases, job.quiet_until, job.counted) : RowCounts{};
   if (!before) return std::unexpected(before.error());
+  auto counts = count_rows(connection, *databases, job.head.to, *before, changed);
+  if (!counts) return std::unexpected(counts.error());
   Proof proof{*std::move(databases), *std::move(counts)};
   proof.tally.add(*before);
   return proof;
@@ -110,12 +123,14 @@ void tell_place(Connection& connection, sql::WorkNotice& notice, BytesView key) 
 
 }  // namespace
 
-Result<CopiedSegment> copy_segment(Connection& connection, env::Meta& metadata, SegmentJob job, NewFile& file) {
+Result<CopiedSegment> copy_segment(Connection& connection, ChangeFinder& finder, env::Meta& metadata, SegmentJob job,
+                                   NewFile& file) {
   const bool is_full = !job.head.from;
   const Timestamp to = job.head.to;
   const auto spans = is_full ? living_spans(metadata) : saved_spans();
   if (!spans) return std::unexpected(spans.error());
-  auto proof = job.counts ? begin_proof(connection, metadata, job) : Proof{};
+  const auto changed = is_full ? std::vector<env::KeySpan>{} : finder.find({}, job.quiet_until, to);
+  auto proof = job.counts ? begin_proof(connection, metadata, job, changed) : Proof{};
   if (!proof) return std::unexpected(proof.error());
   job.head.counts = proof->counts;
 
@@ -138,7 +153,8 @@ Result<CopiedSegment> copy_segment(Connection& connection, env::Meta& metadata, 
   const auto add_change = [&](const Change& change) { return add(change.key, change.ts, change.after, !change.before); };
   auto done = writer.begin(std::move(job.head));
   for (auto span = spans->begin(); done && span != spans->end(); ++span)
-    done = is_full ? scan_keys(connection, *span, to, add_key) : scan_changes(connection, *span, job.quiet_until, to, add_change);
+    done = is_full ? scan_keys(connection, *span, to, add_key)
+                   : scan_changes(connection, *span, changed, job.quiet_until, to, add_change);
   // A stream without its end cannot be taken for a backup.
   if (done) done = compare_rows(proof->databases, proof->counts, proof->tally);
   if (!done) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "backup/change_finder.hpp"
 #include "backup/connection.hpp"
 #include "backup/storage.hpp"
 
@@ -25,6 +26,7 @@ struct CopiedSegment {
 };
 
 /// `metadata`: as of `job.head.to`. Errors: of the file and of the cluster; too_old: the changes are gone; bad_data: the counts differ.
-Result<CopiedSegment> copy_segment(Connection& connection, env::Meta& metadata, SegmentJob job, NewFile& file);
+Result<CopiedSegment> copy_segment(Connection& connection, ChangeFinder& finder, env::Meta& metadata, SegmentJob job,
+                                   NewFile& file);
 
 }  // namespace ddb::backup

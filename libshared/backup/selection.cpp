@@ -24,7 +24,8 @@ Metadata keys_of_database(const Metadata& definitions, uint64_t number) {
   Metadata kept;
   for (const env::KeyValue& pair : definitions) {
     const proto::MetaKey* const listed = proto::find_meta_key(pair.key);
-    if ((listed != nullptr && listed->whose != proto::Whose::database) || database_of_key(pair.key) != number) continue;
+    if ((listed != nullptr && listed->whose != proto::Whose::database) || proto::database_of_meta_key(pair.key) != number)
+      continue;
     kept.push_back(pair);
     if (proto::key_in_database(pair.key) != proto::schema_head_key) continue;
     if (const auto head = codec::decode<proto::SchemaHead>(pair.value)) kept.back().value = std::to_string(head->version);
@@ -41,12 +42,14 @@ Result<uint64_t> saved_number(MetadataView& view, const std::string& name) {
 /// Fills in `selected.databases` and `selected.needed`.
 Result<void> choose(Selected& selected, const Wanted& wanted) {
   MetadataView view{selected.definitions};
-  auto all = read_schemas(view);
+  const auto number = saved_number(view, wanted.database);
+  if (!number && number.error().code != Code::not_found) return std::unexpected(number.error());
+  auto all = read_schemas(view, [&](DatabaseSchema& one) {
+    if (wanted.scope() != Scope::everything && (!number || one.number != *number)) one.schema = {};
+  });
   if (!all) return std::unexpected(all.error());
   selected.databases = *std::move(all);
   if (wanted.scope() == Scope::everything) return {};
-  const auto number = saved_number(view, wanted.database);
-  if (!number && number.error().code != Code::not_found) return std::unexpected(number.error());
   std::erase_if(selected.databases, [&](const DatabaseSchema& one) { return !number || one.number != *number; });
   if (selected.databases.empty())
     return fail(Code::not_found, fmt::format("the backup has no database {} at {}", wanted.database, shown(selected.at)),
@@ -129,7 +132,7 @@ Result<Selected> read_chain(Archive& archive, const Wanted& wanted) {
     for (const sql::JournalRecord* record : replay.pending(head)) {
       proto::JournalEntry entry = record->entry;
       std::erase_if(entry.ops, [&](const env::MetaOp& op) {
-        return !op.key.starts_with("databases/name/") && unexplained.contains(database_of_key(op.key));
+        return !op.key.starts_with("databases/name/") && unexplained.contains(proto::database_of_meta_key(op.key));
       });
       if (entry.at <= wanted.at) replay.apply(entry);
     }

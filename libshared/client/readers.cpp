@@ -21,7 +21,9 @@ struct Readers::Impl : std::enable_shared_from_this<Impl> {
   struct Entry {
     Instant since;
     std::function<Timestamp()> read_ts;
+    std::optional<uint64_t> database;
   };
+  using ByDatabase = std::map<std::optional<uint64_t>, Timestamp>;
 
   Impl(OracleClient& the_oracle, const ReadersOptions& with) : oracle{the_oracle}, options{with}, timer{oracle.loop()} {}
 
@@ -34,20 +36,25 @@ struct Readers::Impl : std::enable_shared_from_this<Impl> {
     look_later();
     if (busy) return;
     const auto lowest = lowest_of_the_old();
-    if (!lowest) return release();
+    if (lowest.empty()) return release();
     if (!lease) return take_lease();
     if (net::Loop::now() >= renew_at) return renew();
-    const bool may_advance = *lowest > Timestamp{guarded.value + Timestamp::of(advance_min / std::chrono::milliseconds{1}, 0).value};
-    if (!guarded || *lowest < guarded || may_advance) protect();
+    const auto will_do = [](const ByDatabase::value_type& has, const ByDatabase::value_type& wants) {
+      const uint64_t advance = Timestamp::of(advance_min / std::chrono::milliseconds{1}, 0).value;
+      return has.first == wants.first && has.second <= wants.second && wants.second.value <= has.second.value + advance;
+    };
+    if (!std::ranges::equal(guarded, lowest, will_do)) protect();
   }
 
   /// Of those that are old, and not lost already.
-  std::optional<Timestamp> lowest_of_the_old() const {
-    std::optional<Timestamp> lowest;
+  ByDatabase lowest_of_the_old() const {
+    ByDatabase lowest;
     for (const auto& [id, reader] : readers) {
       if (net::Loop::now() - reader.since < options.protect_after) break;  // by id, so by age
       const Timestamp ts = reader.read_ts();
-      if (ts && ts >= allowed && (!lowest || ts < *lowest)) lowest = ts;
+      if (!ts || ts < seen.allowed_in(reader.database)) continue;
+      Timestamp& of_database = lowest.try_emplace(reader.database, ts).first->second;
+      of_database = std::min(of_database, ts);
     }
     return lowest;
   }
@@ -75,23 +82,25 @@ struct Readers::Impl : std::enable_shared_from_this<Impl> {
 
   void ask(const Result<env::MetaRange>& range) {
     busy = false;
-    const auto state = range ? proto::read_collect_state(*range) : std::unexpected(range.error());
+    auto state = range ? proto::read_collect_state(*range) : std::unexpected(range.error());
     if (!state) return;
-    allowed = state->allowed;
+    seen = *std::move(state);
     const auto lowest = lowest_of_the_old();
-    auto request = lowest ? proto::protect_reader(*state, *lowest, lease) : std::nullopt;
+    std::vector<proto::Thresholds> protections;
+    for (const auto& [database, ts] : lowest) protections.push_back(proto::protection_of(database, ts));
+    auto request = lowest.empty() ? std::nullopt : proto::protect_reader(seen, proto::Thresholds::lower(protections), lease);
     if (!request) return;
     busy = true;
     oracle.txn(std::move(request->compares), std::move(request->ops),
-               [self = weak_from_this(), ts = *lowest](const Result<env::MetaTxnResult>& done) {
-                 if (const auto impl = self.lock()) impl->answered(ts, done);
+               [self = weak_from_this(), lowest](const Result<env::MetaTxnResult>& done) {
+                 if (const auto impl = self.lock()) impl->answered(lowest, done);
                });
   }
 
   /// Not granted: the next look asks again. Unknown: it may stand at the old place or the new one, and is asked for again.
-  void answered(Timestamp ts, const Result<env::MetaTxnResult>& done) {
+  void answered(const ByDatabase& asked, const Result<env::MetaTxnResult>& done) {
     busy = false;
-    if (done && done->succeeded) guarded = ts;
+    guarded = done && done->succeeded ? asked : ByDatabase{};
     if (!done && done.error().code == Code::not_found) lose();
   }
 
@@ -125,8 +134,8 @@ struct Readers::Impl : std::enable_shared_from_this<Impl> {
   std::map<uint64_t, Entry> readers;
   bool busy = false;   // a request is under way
   LeaseId lease;       // zero: none
-  Timestamp guarded;   // what is protected under it; zero: nothing
-  Timestamp allowed;   // thresholds may be here already
+  ByDatabase guarded;  // what is known to be protected under it
+  proto::CollectState seen;  // at the last request
   Instant renew_at{};
 };
 
@@ -134,9 +143,9 @@ Readers::Readers(OracleClient& oracle, const ReadersOptions& options) : impl_{st
 
 Readers::~Readers() { impl_->timer.cancel(); }
 
-Readers::Reader::Reader(const std::shared_ptr<Impl>& readers, std::function<Timestamp()> read_ts)
+Readers::Reader::Reader(const std::shared_ptr<Impl>& readers, std::function<Timestamp()> read_ts, std::optional<uint64_t> database)
     : readers_{readers}, id_{++readers->last_id} {
-  readers->readers.emplace(id_, Impl::Entry{net::Loop::now(), std::move(read_ts)});
+  readers->readers.emplace(id_, Impl::Entry{net::Loop::now(), std::move(read_ts), database});
   readers->look_later();
 }
 

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include "client/oracle_client.hpp"
 
@@ -16,7 +17,7 @@ struct ReadersOptions {
   Duration lease_ttl = std::chrono::seconds{10};  // how long the protection of a process that died goes on
 };
 
-/// One protection for all of them, at the lowest timestamp. Kept as long as needed; refused if ranges may have collected
+/// One protection for all of them, at the lowest timestamp of each database. Kept as long as needed; refused if ranges may have collected
 /// above it: then the transaction hears of it when it reads (too_old, R5).
 class Readers {
  public:
@@ -30,7 +31,7 @@ class Readers {
   /// A transaction, as long as it lives. May outlive its Readers.
   class Reader {
    public:
-    Reader(const std::shared_ptr<Impl>& readers, std::function<Timestamp()> read_ts);
+    Reader(const std::shared_ptr<Impl>& readers, std::function<Timestamp()> read_ts, std::optional<uint64_t> database);
     ~Reader();
     Reader(const Reader&) = delete;
     Reader& operator=(const Reader&) = delete;
@@ -40,8 +41,8 @@ class Readers {
     uint64_t id_;
   };
 
-  /// `read_ts` says what the transaction reads at; zero: nothing yet.
-  Reader add(std::function<Timestamp()> read_ts) { return Reader{impl_, std::move(read_ts)}; }
+  /// `read_ts` says what the transaction reads at; zero: nothing yet. `database`: the only one that it reads (F16); nullopt: any.
+  Reader add(std::function<Timestamp()> read_ts, std::optional<uint64_t> database = {}) { return Reader{impl_, std::move(read_ts), database}; }
 
  private:
   const std::shared_ptr<Impl> impl_;

@@ -38,7 +38,11 @@ void Scans::scan(env::ScanRequest request, Done<env::ScanPage> done) {
   auto scan = resume(request);
   if (!scan) {
     scan = std::make_shared<Scan>();
-    scan->pieces.push_back({.span = request.span, .read = 0, .rows = {}});
+    if (request.only.empty()) scan->pieces.push_back({.span = request.span, .read = 0, .rows = {}});
+    for (const env::KeySpan& part : request.only) {
+      if (overlap(request.span, part)) scan->pieces.push_back({.span = intersect(request.span, part), .read = 0, .rows = {}});
+    }
+    if (scan->pieces.empty()) return done(env::ScanPage{});
   }
   scan->request = std::move(request);
   scan->done = std::move(done);

@@ -465,9 +465,9 @@ void Txn::Impl::lock_one(Bytes key, env::Lock mode, bool waits, Done<std::option
 }
 
 Txn::Txn(ClusterClient& cluster, const txn::Options& options, const env::Lease* lease, const std::atomic<bool>* interrupted,
-         std::atomic<bool>* waiting)
+         std::atomic<bool>* waiting, std::optional<uint64_t> database)
     : impl_{std::make_shared<Impl>(cluster, options, lease, interrupted)},
-      reader_{cluster.readers().add([impl = impl_.get()] { return impl->coordinator.oldest_ts(); })} {
+      reader_{cluster.readers().add([impl = impl_.get()] { return impl->coordinator.oldest_ts(); }, database)} {
   impl_->waiting = waiting;
 }
 

@@ -18,9 +18,9 @@ namespace ddb::client {
 /// Each call ends within the cluster's timeout. What is under way goes on, and calls back, without its Txn.
 class Txn {
  public:
-  /// `lease`, `interrupted`, `waiting`: as in env::TxnOptions.
+  /// `lease`, `interrupted`, `waiting`: as in env::TxnOptions. `database`: as in Readers::add().
   explicit Txn(ClusterClient& cluster, const txn::Options& options = {}, const env::Lease* lease = nullptr,
-               const std::atomic<bool>* interrupted = nullptr, std::atomic<bool>* waiting = nullptr);
+               const std::atomic<bool>* interrupted = nullptr, std::atomic<bool>* waiting = nullptr, std::optional<uint64_t> database = {});
   ~Txn();
 
   /// `select`: as env::KvTxn::get_columns; empty: all.

@@ -55,6 +55,8 @@ struct ScanRequest {
   uint32_t bytes_max = 1 << 20;  // a page ends at the first row that reaches this
   uint32_t ahead = 0;          // so many more pages may be read meanwhile, for whoever is likely to go on with the rest
   Bytes select = {};           // a codec::Selection: what is wanted of the rows; empty: all of all. rows_max: of what is wanted
+  /// A hint for an ascending scan: all that is wanted lies in these spans of stored keys, which are ascending and disjoint. Empty: no hint.
+  std::span<const KeySpan> only = {};
 };
 
 struct ScanPage {

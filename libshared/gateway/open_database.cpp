@@ -5,6 +5,7 @@
 
 #include "client/row_locks.hpp"
 #include "codec/archive.hpp"
+#include "proto/meta_list.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
 #include "sql/catalog/open_writers.hpp"
 #include "sql/catalog/schema_store.hpp"
@@ -34,7 +35,8 @@ OpenDatabase::OpenDatabase(client::ClusterClient& cluster, client::Fibers& fiber
 
 OpenDatabase::~OpenDatabase() = default;
 
-Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
+Result<void> OpenDatabase::open(const client::KvClient& kv, sql::CatalogOptions options) {
+  kv_.emplace(kv).confine_to(proto::database_of_meta_key(version_key_));
   sleep_ = options.sleep;
   options.refresh_interval = std::max(options.refresh_interval, rest_interval);
   // Before the catalog's requests, so that they leave together. The first tick finds what these miss until it is open.
@@ -45,7 +47,7 @@ Result<void> OpenDatabase::open(env::Kv& kv, sql::CatalogOptions options) {
   });
   watch_schema();
   const auto await_settings = follow_settings();
-  auto catalog = sql::Catalog::open(*meta_, kv, std::move(options));
+  auto catalog = sql::Catalog::open(*meta_, *kv_, std::move(options));
   if (const auto known = catalog ? await_settings() : std::unexpected(catalog.error()); !known) {
     unwatch_all();
     return known;

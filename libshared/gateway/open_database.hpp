@@ -9,6 +9,7 @@
 
 #include "client/cluster.hpp"
 #include "client/fiber.hpp"
+#include "client/kv_client.hpp"
 #include "gateway/database_size.hpp"
 #include "gateway/file_settings.hpp"
 #include "gateway/writers.hpp"
@@ -30,13 +31,15 @@ class OpenDatabase {
   // In a fiber:
 
   /// Errors: of env::Meta.
-  Result<void> open(env::Kv& kv, sql::CatalogOptions options);
+  Result<void> open(const client::KvClient& kv, sql::CatalogOptions options);
   /// Gives the lease back. Sessions must be gone.
   void close();
 
   bool is_open() const { return catalog_ != nullptr && !closes_; }
   /// Only between open() and close().
   sql::Catalog& catalog() { return *catalog_; }
+  /// Only after open(). Its transactions keep no old versions of other databases (F16).
+  env::Kv& kv() { return *kv_; }
   env::Meta& meta() { return *meta_; }
   const std::string& name() const { return name_; }
   /// The rule as it is now. The main database is never adopted.
@@ -81,6 +84,7 @@ class OpenDatabase {
   bool closes_ = false;
   client::OracleClient::WatchId schema_watch_ = 0;
   std::map<Bytes, client::OracleClient::WatchId> watches_;
+  std::optional<client::KvClient> kv_;
   std::unique_ptr<sql::Catalog> catalog_;
 };
 

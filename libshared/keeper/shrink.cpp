@@ -24,7 +24,10 @@ const proto::ShrinkReply* shrink_reply_of(const Result<proto::AdminReply>& answe
 bool has_much_garbage(Cluster& cluster, const std::vector<proto::NodeInfo>& nodes) {
   const auto entries = cluster.meta().range(proto::collect_prefix, prefix_end(proto::collect_prefix));
   const auto state = proto::read_collect_state(entries.value_or(env::MetaRange{})).value_or(proto::CollectState{});
-  const auto may_go = [&](const proto::DroppedEntry& entry) { return entry.what.at && entry.what.at <= state.allowed; };
+  const auto may_go = [&](const proto::DroppedEntry& entry) {
+    const auto is_allowed = [&](const env::KeySpan& span) { return entry.what.at <= state.by_key.lowest(span); };
+    return entry.what.at && std::ranges::any_of(entry.what.spans, is_allowed);
+  };
   if (std::ranges::any_of(state.dropped, may_go)) return true;
   uint64_t rows = 0, versions = 0;
   for (const auto& status : ask_status(cluster, nodes)) {

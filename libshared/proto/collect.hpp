@@ -2,10 +2,12 @@
 //
 //   metadata key              value
 //   config/collect_age        how long what was overwritten is kept, in seconds, as text
-//   collect/allowed           the highest threshold that a range may have, as text: it only rises
+//   collect/allowed           the highest threshold that all keys may have, as text: it only rises
+//   collect/by_key            Thresholds, while some keys may have a higher one (F16): written with `allowed`, and they only rise
 //   collect/guard             the last timestamp protected: it changes with every protection
 //   collect/reader/<lease>    the lowest timestamp that somebody reads at, as text; under his lease, and gone with it
 //   collect/reader/<name>     the same without a lease, of a backup or a feed that will go on from there: a hold (J5)
+//   collect/scope/<either>    Thresholds: the keys that this reader protects. All, unless both were written at the same revision
 //   collect/keep/<name>       when that hold was renewed, and when it ends: two timestamps, as text
 //   collect/dropped/<key>     env::Dropped: written by the schema change, cleared by the leaders of its ranges
 //
@@ -18,6 +20,7 @@
 #include "env/clock.hpp"
 #include "env/dropped.hpp"
 #include "proto/oracle.hpp"
+#include "proto/thresholds.hpp"
 
 namespace ddb::proto {
 
@@ -51,29 +54,38 @@ struct Hold {
 /// What stands under collect_prefix, at one revision.
 struct CollectState {
   Timestamp allowed;
-  Timestamp lowest_reader{UINT64_MAX};  // that is protected
+  Timestamp lowest_reader{UINT64_MAX};  // that is protected, of any key
   Revision allowed_seen;
   Revision guard_seen;
   std::vector<DroppedEntry> dropped;
   std::vector<Hold> holds{};
+  Thresholds by_key{};  // what is allowed for each key: at least `allowed`
+  std::vector<Thresholds> protections{};
+
+  /// The lowest timestamp that a reader of this database can still protect; nullopt: of all.
+  Timestamp allowed_in(std::optional<uint64_t> database) const;
 };
+
+/// F16: what a reader at `ts` protects: its database and the keys that all databases share; nullopt: all keys.
+Thresholds protection_of(std::optional<uint64_t> database, Timestamp ts);
 
 /// bad_data: something there cannot be read; nothing may be collected then, nor protected.
 Result<CollectState> read_collect_state(const env::MetaRange& range);
 
-/// Raises `allowed` to `to`, or to the lowest reader; nullopt: it is there already.
+/// Raises what is allowed for each key to `to`, or to its lowest reader; nullopt: it is there already.
 struct Raise {
-  Timestamp to;
+  Thresholds to;
   MetaTxnRequest request;
 };
 std::optional<Raise> raise_allowed(const CollectState& state, Timestamp to);
 
-/// Protects what is read at `ts` and above, under `lease`, in place of what it protected; nullopt: refused, ranges may have
-/// collected above `ts`.
-std::optional<MetaTxnRequest> protect_reader(const CollectState& state, Timestamp ts, LeaseId lease);
+/// Keeps all thresholds at or below `protection`, under `lease`, in place of what it protected; nullopt: refused, ranges may have
+/// collected above it.
+std::optional<MetaTxnRequest> protect_reader(const CollectState& state, const Thresholds& protection, LeaseId lease);
 
 /// J5: the same under a name, which is no number, from `now` for so long, whatever becomes of the process.
-std::optional<MetaTxnRequest> place_hold(const CollectState& state, BytesView name, Timestamp ts, Timestamp now, Duration time);
+std::optional<MetaTxnRequest> place_hold(const CollectState& state, BytesView name, Timestamp ts, Timestamp now, Duration time,
+                                         std::optional<uint64_t> database = {});
 MetaTxnRequest release_hold(BytesView name);
 /// Releases those whose time is up, unless they are renewed meanwhile. `short_of_room`: and the one that was not renewed for longest, if
 /// that is more than a minute (J6).

@@ -55,6 +55,19 @@ bool Collector::has_garbage(const replica::DataRecord& record, const env::KeySpa
   return record.versions > record.rows || record.records > 0 || !record.tentatives.all().empty() || has_dropped(range, allowance);
 }
 
+/// F17: keys beyond the range get the lowest threshold of all, so a merge can take the higher one for each key.
+ThresholdCommand Collector::allowed(const env::KeySpan& range, const replica::Allowance& allowance, uint32_t level) {
+  if (!allowance.by_key || (level < proto::level_of_key_thresholds && DDB_KEEPS("F17.level"))) return {allowance.threshold};
+  const Timestamp outside = DDB_KEEPS("F17.merge") ? allowance.threshold : allowance.by_key->lowest(range);
+  return {allowance.threshold, allowance.by_key->within(range, outside)};
+}
+
+bool Collector::raises(const ThresholdCommand& command, const replica::DataRecord& record, const env::KeySpan& range) {
+  if (!command.by_key) return command.threshold > record.lowest_threshold(range);
+  const auto rises = [&](const env::KeySpan& part) { return command.by_key->at(part.start) > record.lowest_threshold(part); };
+  return std::ranges::any_of(command.by_key->parts(range), rises);
+}
+
 bool Collector::is_worth_a_sweep(const replica::DataRecord& record, const env::KeySpan& range,
                                  const replica::Allowance& allowance) const {
   const bool is_overdue = record.threshold < allowance.overdue;
@@ -70,7 +83,10 @@ void Collector::observe(const replica::DataRecord& record, const env::KeySpan& r
   if (!sweeping() || left_.front().dropped || record.bytes <= options_.small_bytes) return;
   const env::KeySpan rest = env::intersect({left_.front().position, left_.front().span.end}, range);
   const auto awaits_next_sweep = [&](const replica::Allowance::Dropped& dropped) {
-    return record.threshold < dropped.at && dropped.at <= allowance.threshold && env::overlap(dropped.span, rest);
+    if (!env::overlap(dropped.span, rest)) return false;
+    const env::KeySpan span = env::intersect(dropped.span, rest);
+    const Timestamp next = allowance.by_key && record.by_key ? allowance.by_key->lowest(span) : allowance.threshold;
+    return record.lowest_threshold(span) < dropped.at && dropped.at <= next;
   };
   if (std::ranges::any_of(allowance.dropped, awaits_next_sweep)) left_.clear();
 }
@@ -82,8 +98,7 @@ bool Collector::is_much(uint64_t garbage, const replica::DataRecord& record) con
 
 void Collector::begin_sweep(const env::KeySpan& range, const replica::DataRecord& record, const replica::Allowance& allowance) {
   constexpr uint32_t skipping_sweeps_max = 23;
-  const Timestamp threshold = record.threshold;
-  sweep_ = {.span = range, .through = record.tentatives.collectable(threshold)};
+  sweep_ = {.span = range, .through = record.collectable(range), .thresholds = record.thresholds()};
   const bool was_swept = swept_.through && (env::contains(swept_.span, range) || !DDB_KEEPS("H7"));
   if (was_swept && swept_.skipping < skipping_sweeps_max && !allowance.is_urgent && !is_much(garbage_of(record), record)) {
     sweep_.since = swept_.through;
@@ -92,11 +107,14 @@ void Collector::begin_sweep(const env::KeySpan& range, const replica::DataRecord
   history_.take_ripe();
   left_.clear();
   for (const auto& dropped : allowance.dropped) {
-    if (dropped.at > threshold || !env::overlap(dropped.span, range)) continue;
+    if (!env::overlap(dropped.span, range)) continue;
     const env::KeySpan span = env::intersect(dropped.span, range);
-    left_.push_back({span, span.start, dropped.at});
+    if (dropped.at <= record.lowest_threshold(span)) left_.push_back({span, span.start, dropped.at});
   }
-  left_.push_back({range, range.start, {}});
+  for (const env::KeySpan& part : sweep_.thresholds.parts(range)) {
+    const bool is_held = record.by_key && was_swept && swept_.thresholds.lowest(part) == record.threshold_at(part.start);
+    if (!is_held) left_.push_back({part, part.start, {}});
+  }
 }
 
 std::optional<CommandBody> Collector::next(env::State& state, const env::KeySpan& range, const replica::DataRecord& record, Instant now) {
@@ -107,7 +125,7 @@ std::optional<CommandBody> Collector::next(env::State& state, const env::KeySpan
   if (part.dropped) {
     if (auto extent = next_extent(state, left, part, record)) return extent;
   } else if (sweep_.since) {
-    auto key = skip_swept(state, left, sweep_.since, record.threshold);
+    auto key = skip_swept(state, left, sweep_.since, record.lowest_threshold(left));
     if (!key) return end_part(), std::nullopt;
     part.position = *std::move(key);
   }
@@ -136,14 +154,13 @@ void Collector::end_part() {
 
 std::optional<CollectCommand> Collector::next_piece(env::State& state, const env::KeySpan& range, const replica::DataRecord& record,
                                                     Instant now) {
-  const Timestamp threshold = record.threshold;
   Part& part = left_.front();
   const env::KeySpan whole = env::intersect(part.span, range);  // the range may have split
   const env::KeySpan left{std::max(part.position, whole.start), whole.end, whole.member};
   const bool none = env::is_empty(left);
   mvcc::Garbage garbage;
   if (!none) {
-    garbage = mvcc::find_garbage(state, left, record.tentatives.collectable(threshold),
+    garbage = mvcc::find_garbage(state, left, record.collectable(left),
                                  {.keys_max = options_.piece_max,
                                   .versions_max = options_.piece_max,
                                   .whole = part.dropped.has_value(),
@@ -152,7 +169,7 @@ std::optional<CollectCommand> Collector::next_piece(env::State& state, const env
   if (options_.pace != nullptr && garbage.next && state.misses() == 0)
     options_.pace->charge(garbage.kept_bytes, now);
   const env::KeySpan piece{left.start, garbage.next ? *garbage.next + '\0' : whole.end, whole.member};
-  const bool found = !garbage.versions.empty() || (!none && !find_old_records(state, piece, threshold, 1).empty());
+  const bool found = !garbage.versions.empty() || (!none && !find_old_records(state, piece, record.lowest_threshold(piece), 1).empty());
   const auto dropped = part.dropped;
   if (whole.member != 0) {  // GR7: other members stay, so each piece is found clear before the next one
     if (found) return CollectCommand{piece, options_.piece_max, dropped};

@@ -13,6 +13,7 @@
 #include "base/ids.hpp"
 #include "env/kv.hpp"
 #include "proto/range.hpp"
+#include "proto/thresholds.hpp"
 
 namespace ddb::range {
 
@@ -38,8 +39,10 @@ struct CommitCommand {
 /// No read below `threshold` any more, and no repetition of commits whose C0 is at or below it (F3, P9).
 struct ThresholdCommand {
   Timestamp threshold;
+  std::optional<proto::Thresholds> by_key{};  // F16: in place of `threshold`, which is their lowest
 
-  static constexpr auto fields() { return FieldList<&ThresholdCommand::threshold>{}; }
+  static constexpr bool omits_defaults = true;
+  static constexpr auto fields() { return FieldList<&ThresholdCommand::threshold, &ThresholdCommand::by_key>{}; }
 };
 
 /// Locks of one attempt, and at the anchor its record (P6).

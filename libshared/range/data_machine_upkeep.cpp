@@ -56,7 +56,9 @@ bool DataMachine::wants_upkeep() const {
   if (upkeep_ != 0 || !floor_known_) return false;
   if (collector_.sweeping()) return !collector_disk_.is_pending() && collector_.has_its_turn(host_.now()) && may_propose_upkeep();
   const replica::Allowance& allowance = host_.allowance();
-  return allowance.threshold > record().threshold && collector_.is_worth_a_sweep(record(), host_.descriptor().span, allowance);
+  const env::KeySpan& span = host_.descriptor().span;
+  if (!allowance.by_key && allowance.threshold <= record().lowest_threshold(span)) return false;
+  return collector_.is_worth_a_sweep(record(), span, allowance) && Collector::raises(Collector::allowed(span, allowance, host_.level()), record(), span);
 }
 
 bool DataMachine::is_collecting() const { return upkeep_ != 0 || collector_.sweeping() || wants_upkeep(); }
@@ -98,13 +100,12 @@ void DataMachine::follow_collector() {
 /// L3: a threshold changes under a latch on everything. F3: never beyond what the oracle's log allows.
 void DataMachine::begin_threshold() {
   upkeep_ = ++last_id_;
-  threshold_ = host_.allowance().threshold;
   if (latches_.acquire(upkeep_, {.keys = {}, .records = {}, .shared = {}, .all = DDB_KEEPS("L3.threshold")}))
     ready_.push_back(upkeep_);
 }
 
 void DataMachine::propose_threshold() {
-  if (host_.propose(encode_command(ThresholdCommand{threshold_}), upkeep_)) return;
+  if (host_.propose(encode_command(Collector::allowed(host_.descriptor().span, host_.allowance(), host_.level())), upkeep_)) return;
   latches_.release(std::exchange(upkeep_, 0), ready_);
 }
 

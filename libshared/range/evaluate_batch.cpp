@@ -125,6 +125,7 @@ class BatchEvaluation {
       key.assign(request_.follow->row_prefix).append(parts);
       if (codec::is_logical(key)) key = codec::stored_key(key);
       if (is_full() || parts.empty() || key.size() > env::user_key_bytes_max || !codec::contains(context_.range, key)) continue;
+      if (request_.read_ts < context_.record.threshold_at(key)) continue;
       if (context_.latches != nullptr && context_.latches->is_held(key) && DDB_KEEPS("R8")) continue;
       if (auto read = read_key(key, row_selector_, row); !read) return std::unexpected(read.error());
     }

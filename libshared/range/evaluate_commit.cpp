@@ -246,8 +246,12 @@ Checked<> validate_spans(const CommitContext& context, mvcc::Reader& reader, con
 }
 
 /// P3, P4: what is below the threshold can be checked no more.
-Checked<> check_age(const CommitContext& context, Timestamp read_ts, const Bytes& key) {
+Checked<> check_age(const CommitContext& context, Timestamp read_ts, const Bytes& key, const std::vector<env::KeySpan>& reads,
+                    const std::vector<env::Write>& writes = {}) {
   if (read_ts >= context.record.threshold) return {};
+  const auto is_read_kept = [&](const env::KeySpan& span) { return read_ts >= context.record.highest_threshold(span); };
+  const auto is_write_kept = [&](const env::Write& write) { return read_ts >= context.record.threshold_at(write.key); };
+  if (std::ranges::all_of(reads, is_read_kept) && std::ranges::all_of(writes, is_write_kept)) return {};
   return std::unexpected(conflict("the versions that the transaction read are no longer kept", key));
 }
 
@@ -276,7 +280,7 @@ Checked<std::optional<Timestamp>> prepared_before(const CommitContext& context, 
 /// V2, P9: whether the anchor's range takes a record of this attempt; else the answer.
 Checked<> check_record(const CommitContext& context, const proto::PrepareRequest& request) {
   const proto::Attempt& attempt = request.attempt;
-  if (DDB_KEEPS("P9") && attempt.c0 <= context.record.threshold) return std::unexpected(unknown_outcome());
+  if (DDB_KEEPS("P9") && attempt.c0 <= context.record.threshold_at(request.anchor)) return std::unexpected(unknown_outcome());
   const Bytes key = transaction_key(request.anchor, attempt.id);
   // A record of another attempt: of this transaction, so one of the two is long settled (P11).
   const bool taken = context.record.records > 0 && context.state.get(env::Table::txn, key);
@@ -287,7 +291,8 @@ Checked<> check_record(const CommitContext& context, const proto::PrepareRequest
 /// T1, T2. Other transactions lock too few keys for it, and their entries would only be in the way.
 bool may_be_tentative(const CommitContext& context, const proto::PrepareRequest& request, const TentativeOptions& options) {
   const auto& writes = request.writes;
-  if (!request.large || request.attempt.c0 <= context.record.threshold || !std::ranges::is_sorted(writes, {}, &env::Write::key)) return false;
+  if (!request.large || !std::ranges::is_sorted(writes, {}, &env::Write::key)) return false;
+  if (request.attempt.c0 <= context.record.highest_threshold({writes.front().key, writes.back().key + '\0'})) return false;
   if (std::max({request.anchor.size(), writes.front().key.size(), writes.back().key.size()}) > env::bound_bytes_max) return false;
   if (context.record.tentatives.of({request.attempt.id, request.attempt.c0}) != nullptr) return true;
   size_t bytes = 0;
@@ -310,9 +315,9 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
   const auto recorded = committed_at(reader, anchor, *newest, attempt);
   if (!recorded) return recorded.error();
   if (DDB_KEEPS("P8.record") && *recorded) return proto::CommitReply{**recorded};
-  if (DDB_KEEPS("P9") && attempt.c0 <= context.record.threshold) return unknown_outcome();
+  if (DDB_KEEPS("P9") && attempt.c0 <= context.record.threshold_at(anchor)) return unknown_outcome();
   if (DDB_KEEPS("V2") && attempt.c0 <= context.record_floor.at(transaction_key(anchor, attempt.id))) return settled_before(anchor);
-  if (auto ok = check_age(context, read_ts, anchor); !ok) return ok.error();
+  if (auto ok = check_age(context, read_ts, anchor, request.read_spans, request.writes); !ok) return ok.error();
 
   CommitCommand command{.attempt = attempt, .commit_ts = std::max(attempt.c0, context.fresh), .writes = {}, .rows = 0};
   const auto min_commit_ts =
@@ -344,7 +349,7 @@ Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareReque
   const auto before = prepared_before(context, request);
   if (!before) return before.error();
   if (DDB_KEEPS("P6") && *before) return proto::PrepareReply{**before};
-  if (auto ok = check_age(context, request.read_ts, request.anchor); !ok) return ok.error();
+  if (auto ok = check_age(context, request.read_ts, request.anchor, request.read_spans, request.writes); !ok) return ok.error();
 
   mvcc::Reader reader = context.reader(std::min(request.read_ts, attempt.c0));
   PrepareCommand command{.attempt = attempt, .anchor = request.anchor, .min_commit_ts = {}, .writes = {},
@@ -366,7 +371,7 @@ Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareReque
 }
 
 proto::RangeReply evaluate_validate(const CommitContext& context, const proto::ValidateRequest& request) {
-  if (auto ok = check_age(context, request.read_ts, request.read_spans.front().start); !ok) return ok.error();
+  if (auto ok = check_age(context, request.read_ts, request.read_spans.front().start, request.read_spans); !ok) return ok.error();
   mvcc::Reader reader = context.reader(std::min(request.read_ts, request.at));
   auto valid = validate_spans(context, reader, request.read_spans, request.there, request.attempt, request.read_ts, request.at);
   if (!valid) return valid.error();

@@ -196,8 +196,12 @@ std::optional<Error> too_old(const proto::ReadRequest& request, const replica::D
   const auto changes = proto::changes_wanted(request.select);
   const Timestamp oldest = changes && DDB_KEEPS("J5") ? std::min(changes->since, request.read_ts) : request.read_ts;
   if (oldest >= record.threshold || !DDB_KEEPS("R5")) return std::nullopt;
+  Timestamp threshold = request.scan ? record.highest_threshold(*request.scan) : Timestamp{};
+  for (const Bytes& key : request.keys) threshold = std::max(threshold, record.threshold_at(key));
+  for (const env::KeySpan& span : request.spans) threshold = std::max(threshold, record.highest_threshold(span));
+  if (oldest >= threshold) return std::nullopt;
   return Error{Code::too_old, "the versions of that time are no longer kept",
-               fmt::format("read at {} or later", record.threshold.value), {}};
+               fmt::format("read at {} or later", threshold.value), {}};
 }
 
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,

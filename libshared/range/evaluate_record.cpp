@@ -65,7 +65,7 @@ Verdict evaluate_settle(const CommitContext& context, const proto::SettleRequest
   if (!record) return record.error();
   if (*record && (*record)->state == State::committed) return proto::SettleReply{(*record)->commit_ts};
   if (*record) return abort(context, request.anchor, request.attempt);
-  if (DDB_KEEPS("P9") && request.attempt.c0 <= context.record.threshold) return unknown_outcome();
+  if (DDB_KEEPS("P9") && request.attempt.c0 <= context.record.threshold_at(request.anchor)) return unknown_outcome();
   close_record(context, request.anchor, request.attempt);
   return proto::SettleReply{};
 }
@@ -76,7 +76,7 @@ Verdict evaluate_decide(const CommitContext& context, const proto::DecideRequest
   if (*record && (*record)->state == State::committed) return proto::SettleReply{(*record)->commit_ts};
   const bool inlines = level >= level_of_inline_records;
   if (*record) return CommandBody{DecideCommand{request.attempt, request.anchor, request.commit_ts, request.keys, request.spans, inlines}};
-  if (DDB_KEEPS("P9") && request.attempt.c0 <= context.record.threshold) return unknown_outcome();
+  if (DDB_KEEPS("P9") && request.attempt.c0 <= context.record.threshold_at(request.anchor)) return unknown_outcome();
   close_record(context, request.anchor, request.attempt);
   return proto::SettleReply{};
 }

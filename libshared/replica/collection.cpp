@@ -66,10 +66,17 @@ void Collection::read_state(const Result<proto::OracleReply>& reply) {
               [this, state = *state](const Result<proto::OracleReply>& got) { read_gateways(state, got); });
 }
 
+void Collection::allow(const proto::Thresholds& thresholds) {
+  allowance_.by_key = proto::Thresholds::higher(thresholds, allowance_.by_key.value_or(proto::Thresholds{allowance_.threshold}));
+  allowance_.threshold = allowance_.by_key->lowest();
+  if (allowance_.by_key->is_uniform()) allowance_.by_key.reset();
+}
+
 void Collection::learn(const proto::CollectState& state) {
-  allowance_.threshold = std::max(allowance_.threshold, state.allowed);
+  allow(state.by_key);
+  const Timestamp highest = std::max(allowance_.threshold, state.by_key.highest());
   const uint64_t wait = short_of_room_ ? 0 : to_timestamp_units(ages_until_overdue * age_);
-  allowance_.overdue = Timestamp{allowance_.threshold.value - std::min(wait, allowance_.threshold.value)};
+  allowance_.overdue = Timestamp{highest.value - std::min(wait, highest.value)};
   allowance_.is_urgent = std::exchange(hurries_, false) || short_of_room_;
   allowance_.lag = age_ + 2 * age_ / steps_per_age;
   allowance_.dropped.clear();
@@ -108,7 +115,7 @@ void Collection::write(const proto::CollectState& state, uint64_t lowest_gateway
   calls_.call(std::move(raise->request), [this, to = raise->to](const Result<proto::OracleReply>& reply) {
     asking_ = false;
     const auto* done = reply ? std::get_if<env::MetaTxnResult>(&*reply) : nullptr;
-    if (done != nullptr && done->succeeded) allowance_.threshold = std::max(allowance_.threshold, to);
+    if (done != nullptr && done->succeeded) allow(to);
   });
 }
 

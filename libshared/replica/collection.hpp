@@ -37,6 +37,7 @@ class Collection {
   void read_age(const Result<proto::OracleReply>& reply);
   void read_state(const Result<proto::OracleReply>& reply);
   void learn(const proto::CollectState& state);
+  void allow(const proto::Thresholds& thresholds);
   void read_gateways(const proto::CollectState& state, const Result<proto::OracleReply>& reply);
   void act(const proto::CollectState& state, uint64_t lowest_gateway);
   void write(const proto::CollectState& state, uint64_t lowest_gateway, Timestamp now);

@@ -98,12 +98,13 @@ Result<Seat> ClusterClient::open(const std::string& database, sql::SessionOption
     std::erase_if(databases_, [](const auto& one) { return one.second.use_count() == 1 && one.second->open.expired(); });
   std::shared_ptr<SharedDatabase>& shared = databases_[database];
   if (!shared) shared = std::make_shared<SharedDatabase>(SharedDatabase{.name = database});
-  Seat seat{.database = nullptr, .shared = shared, .kv = std::make_unique<SessionKv>(gateway_.kv()), .session = nullptr};
+  Seat seat{.database = nullptr, .shared = shared, .kv = nullptr, .session = nullptr};
   auto opened = open_database(*seat.shared);
   if (!opened && opened.error().code == Code::unavailable)
     opened.error().message = "no answer from the cluster of " + oracles_ + ": " + opened.error().message;
   if (!opened) return std::unexpected(opened.error());
   seat.database = *std::move(opened);
+  seat.kv = std::make_unique<SessionKv>(seat.database->kv());
   seat.database->catalog().statistics().sample_on_demand();
   auto session = gateway_.session_without_turns(*seat.database, *seat.kv, std::move(options));
   if (!session) return std::unexpected(session.error());

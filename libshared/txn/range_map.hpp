@@ -51,6 +51,7 @@ class RangeMap : public Ranges {
   static std::vector<proto::ReplicaInfo> targets(const Route& route);
   /// host:port; null: not known. Valid until the map changes.
   const std::string* address(NodeId node) const;
+  const std::map<NodeId, std::string>& addresses() const { return addresses_; }
   /// As it says itself, "region=eu,zone=a"; empty: unknown.
   std::string locality(NodeId node) const;
 

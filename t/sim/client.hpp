@@ -21,6 +21,7 @@ class Client {
   ~Client() { *alive_ = false; }
 
   OracleStub& oracle() { return oracle_; }
+  Router& router() { return router_; }
   World& world() { return world_; }
 
   using Values = std::vector<std::optional<ddb::Bytes>>;

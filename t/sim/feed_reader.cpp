@@ -1,7 +1,10 @@
 // Feeds: the changes of one time after the other add up to the rows, though large commits are passed on the way (J1, J3).
+// No change lies in a span that the stores have reported as unchanged (J38).
+#include <algorithm>
 #include <map>
 
 #include "codec/archive.hpp"
+#include "env/span.hpp"
 #include "proto/changes.hpp"
 #include "workloads.hpp"
 
@@ -25,7 +28,7 @@ class FeedReader final : public Loop {
       const ddb::Timestamp to = now->first;
       // After a while followers answer.
       world().after(world().chance(0.2) ? world().between(1ms, 600ms) : Duration{},
-                    [this, to] { !at_ || world().chance(0.2) ? read_rows(to) : read_changes(to); });
+                    [this, to] { !at_ || world().chance(0.2) ? read_rows(to) : begin_survey(to); });
     });
   }
 
@@ -43,6 +46,20 @@ class FeedReader final : public Loop {
     });
   }
 
+  /// Few ranges rest for a whole round here, so the survey is often about the end of it.
+  void begin_survey(ddb::Timestamp to) {
+    surveyed_since_ =
+        world().chance(0.5) || to <= at_ ? at_ : ddb::Timestamp{at_.value + world().random().below(to.value - at_.value)};
+    survey_->begin(span_, surveyed_since_, to);
+    survey(to);
+  }
+
+  void survey(ddb::Timestamp to) {
+    client().router().ask_nodes(survey_);
+    if (survey_->undecided().empty() || world().chance(0.3)) return read_changes(to);
+    world().after(world().between(1ms, 300ms), [this, to] { survey(to); });
+  }
+
   void read_changes(ddb::Timestamp to) {
     const auto apply = [this, to](const Rows& rows) {
       if (!rows) return failed(rows.error());
@@ -56,6 +73,9 @@ class FeedReader final : public Loop {
 
   void take(const ddb::Bytes& key, const ddb::proto::KeyChanges& changes) {
     if (changes.versions.empty()) return;
+    const auto has_key = [&](const ddb::env::KeySpan& span) { return ddb::env::bounds(span).contains(key); };
+    require(changes.versions.front().ts <= surveyed_since_ || std::ranges::any_of(survey_->to_read(), has_key),
+            "a store has denied a change of " + key);
     const auto had = copy_.extract(key);
     require(changes.cut || changes.before == (had ? std::optional{had.mapped()} : std::nullopt),
             "a feed has missed a change of " + key);
@@ -70,6 +90,8 @@ class FeedReader final : public Loop {
   const ddb::env::KeySpan span_;
   ddb::Timestamp at_;  // of the copy; zero: there is none
   Copy copy_;
+  const std::shared_ptr<ddb::txn::ChangeSurvey> survey_ = std::make_shared<ddb::txn::ChangeSurvey>();
+  ddb::Timestamp surveyed_since_;
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "codec/archive.hpp"
 #include "codec/group_key.hpp"
 #include "env/span.hpp"
+#include "proto/admin.hpp"
 #include "proto/meta_keys.hpp"
 #include "proto/within.hpp"
 
@@ -69,7 +70,20 @@ void Router::send_now(const ddb::txn::Send& wanted, Done done) {
   channels.await(id, sent.timeout, [this, id] { timed_out(id); });
 }
 
+void Router::ask_nodes(const std::shared_ptr<ddb::txn::ChangeSurvey>& survey) {
+  for (size_t i = 0; i < directory_.nodes.size(); ++i) {
+    const ddb::NodeId node{i + 1};
+    const uint64_t id = world_.fresh_id();
+    questions_[id] = [survey, node](const ddb::Bytes& body) {
+      const auto reply = ddb::codec::decode<ddb::proto::AdminReply>(body).value();
+      if (const auto* ranges = std::get_if<ddb::proto::ChangedRangesReply>(&reply)) survey->take(node, *ranges);
+    };
+    network_.send(self_, directory_.nodes[i], ddb::proto::ClientRequest{id, {}, ddb::codec::encode(ddb::proto::AdminRequest{survey->request(node)})});
+  }
+}
+
 bool Router::received(const ddb::proto::ClientReply& reply) {
+  if (const auto question = questions_.extract(reply.id)) return question.mapped()(reply.body), true;
   const auto found = requests_.extract(reply.id);
   if (!found) return false;
   const Request request = std::move(found.mapped());

@@ -9,6 +9,7 @@
 #include "directory.hpp"
 #include "oracle_stub.hpp"
 #include "txn/calls.hpp"
+#include "txn/change_survey.hpp"
 
 namespace sim {
 
@@ -30,6 +31,8 @@ class Router {
   void refresh();
   /// To one replica; a repetition a little later. Errors as client::Router has them.
   void send(const ddb::txn::Send& wanted, Done done);
+  /// Asks each node once, with what the survey knows of it. Answers may come at any later time, or never.
+  void ask_nodes(const std::shared_ptr<ddb::txn::ChangeSurvey>& survey);
   /// False: of a request that is none of its own.
   bool received(const ddb::proto::ClientReply& reply);
 
@@ -54,6 +57,7 @@ class Router {
   ddb::txn::RangeMap map_;
   bool refreshing_ = false;
   std::map<uint64_t, Request> requests_;
+  std::map<uint64_t, std::function<void(const ddb::Bytes& body)>> questions_;  // to nodes
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

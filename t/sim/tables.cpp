@@ -91,7 +91,9 @@ class OldReader final : public Loop {
     if (range == nullptr) return wait();
     const auto state = ddb::proto::read_collect_state(*range);
     require(state.has_value(), "what may be collected cannot be read");
-    auto request = ddb::proto::protect_reader(*state, client().read_ts(), lease_);
+    ddb::proto::Thresholds protection{client().read_ts()};
+    if (lease_.value % 4 != 0) protection = protection.within(span_, ddb::proto::Thresholds::unlimited);  // F16
+    auto request = ddb::proto::protect_reader(*state, protection, lease_);
     if (!request) return wait();
     client().oracle().call(std::move(*request), 2s, [this](const ddb::Result<OracleReply>& reply) {
       const auto* result = get<MetaTxnResult>(reply);

@@ -16,5 +16,8 @@ env::KeySpan span_of_prefix(Bytes prefix);
 
 /// How many keys of the span there are; the ranges count them.
 Result<uint64_t> count_keys(env::KvTxn& txn, const env::KeySpan& span);
+/// The same for each of 1 to env::batch_spans_max spans. Those with few keys share one round trip.
+/// The span of a grouped table must come alone.
+Result<std::vector<uint64_t>> count_keys_of_each(env::KvTxn& txn, const std::vector<env::KeySpan>& spans);
 
 }  // namespace ddb::sql

@@ -135,3 +135,15 @@ TEST_CASE_FIXTURE(ReadersFixture, "a transaction may outlive its readers") {
   readers.reset();
   run_for(loop, milliseconds{10});
 }
+
+TEST_CASE_FIXTURE(ReadersFixture, "F16: each database is protected at its own oldest reader, while it has one") {
+  const auto protection = [&] { return proto::Thresholds::lower(proto::read_collect_state(range())->protections); };
+  const proto::Thresholds of_first = proto::protection_of(1, Timestamp{400});
+  const auto first = readers->add(at(Timestamp{400}), 1);
+  run_until(loop, [&] { return protection() == of_first; });
+  {
+    const auto other = readers->add(at(Timestamp{500}), 2);
+    run_until(loop, [&] { return protection() == proto::Thresholds::lower(of_first, proto::protection_of(2, Timestamp{500})); });
+  }
+  run_until(loop, [&] { return protection() == of_first; });
+}

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "codec/archive.hpp"
+#include "codec/database_keys.hpp"
 #include "replica/collection.hpp"
 #include "unit/range/data_group.hpp"
 
@@ -50,7 +51,7 @@ class Oracle {
     return *state;
   }
   bool protect(const proto::CollectState& seen, Timestamp ts, uint64_t lease) {
-    const auto request = proto::protect_reader(seen, ts, LeaseId{lease});
+    const auto request = proto::protect_reader(seen, proto::Thresholds{ts}, LeaseId{lease});
     return request && run(*request).succeeded;
   }
   bool protect(Timestamp ts, uint64_t lease) { return protect(state(), ts, lease); }
@@ -283,4 +284,38 @@ TEST_CASE("J6: a store that is short of room ends the holds that nobody renews, 
     CHECK(oracle.state().holds.front().name == "alive");
     CHECK_FALSE(oracle.rows.contains("collect/reader/oldest"));
   }
+}
+
+TEST_CASE("F16: a hold keeps its own database and the shared keys, and no threshold falls") {
+  Oracle oracle;
+  AskingStore store{oracle};
+  const Timestamp held{oracle.now};
+  const auto hold = [&](BytesView name, std::optional<uint64_t> database) {
+    const auto request = proto::place_hold(oracle.state(), name, held, held, std::chrono::hours{9}, database);
+    return request && oracle.run(*request).succeeded;
+  };
+  const auto& by_key = store.collection.allowance().by_key;
+  const auto threshold_of = [&](uint64_t database) { return by_key.value().at(codec::database_start(database)); };
+  REQUIRE(hold("feed", 2));
+  for (int looks = 0; looks < 30; ++looks) store.look();
+  CHECK(oracle.state().allowed == held);  // all that earlier releases know
+  CHECK(threshold_of(2) == held);
+  CHECK(by_key->at(codec::database_lock_key("any")) == held);
+  const Timestamp others = threshold_of(1);
+  CHECK(others > Timestamp{oracle.now - 661 * second});
+  CHECK(threshold_of(3) == others);
+  CHECK_FALSE(hold("late", 1));
+  CHECK_FALSE(hold("late", std::nullopt));
+  CHECK(hold("feed", 2));
+
+  // An earlier release renews it, and means all keys.
+  oracle.run({{}, {{"collect/reader/feed", std::to_string(held.value), {}, {}}}, 0});
+  store.look();
+  CHECK(oracle.state().allowed_in(1) == others);
+
+  oracle.run(proto::release_hold("feed"));
+  store.look();
+  CHECK(store.threshold() > others);
+  CHECK_FALSE(by_key);
+  CHECK(oracle.rows.size() == 2);  // allowed and guard
 }
