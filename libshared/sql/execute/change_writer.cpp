@@ -62,12 +62,12 @@ SqlResult<int64_t> ChangeWriter::on_stage_if_fits(const BoundPlan& bound, OwnedR
   const ParsedStatement s = parse_statement(bound.plan->large_text);
   auto change = RowChange::of(s, RowChange::Target::table, &table, work_.db());
   if (!change) return on_stage(bound, returned);
-  // Unique keys and triggers show the order of the rows, which on the stage is that of their identity.
+  // Unique keys and triggers show the order of the rows.
   if (bound.plan->has_late_values) {
     change->compute_values_late(s);
     if (!work_.internal_plans().of(change->source)) return on_stage(bound, returned);  // SET names a column as main.t.a
   } else if (change->event != Event::insert && s.head.dml.order_limit.empty()) {
-    for (size_t i = 1; i <= change->identity.size(); ++i) change->source += (i == 1 ? " ORDER BY " : ", ") + std::to_string(i);
+    change->source += " ORDER BY " + change->order;
   }
   settings_.announce(TriggerPass::changes);
   return change_row_by_row(*this, bound, *change, returned);

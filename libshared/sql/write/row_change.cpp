@@ -122,6 +122,15 @@ std::string row_condition(const RowChange& change, size_t number) {
   return out;
 }
 
+std::string stage_order(const RowChange& change, const Table& table) {
+  if (!change.rowid.empty()) return change.alias + "." + quote_name(change.rowid);
+  std::vector<std::string> terms;
+  for (const KeyColumn& key : table.primary_key)
+    terms.push_back(fmt::format("{}.{} COLLATE {}{}", change.alias, quote_name(table.column(key.column)->name),
+                                collation_name(key), key.descending ? " DESC" : ""));
+  return fmt::format("{}", fmt::join(terms, ", "));
+}
+
 void plan_found_rows(RowChange& change, const ParsedStatement& s, const Table* table, NumberedText& cut) {
   const DmlHead& d = s.head.dml;
   const std::string& alias = change.alias;
@@ -139,6 +148,7 @@ void plan_found_rows(RowChange& change, const ParsedStatement& s, const Table* t
                   table != nullptr ? "main." : "", table != nullptr ? quote_name(d.table) : cut(d.target), alias,
                   d.from.empty() ? "" : ", ", cut(d.from), d.where.empty() ? "" : " WHERE ", cut(d.where), cut(d.order_limit));
   if (table == nullptr) return;
+  change.order = stage_order(change, *table);
   if (change.repeats_rows) values.erase(values.begin() + static_cast<ptrdiff_t>(change.found_width()), values.end() - 2);
   change.source_again = fmt::format("{} SELECT {} FROM main.{} AS {}{}", cut(d.with), fmt::join(values, ", "),
                                     quote_name(d.table), alias, row_condition(change, parameter_names(s).size()));
@@ -267,9 +277,8 @@ void RowChange::compute_values_late(const ParsedStatement& s) {
     if (!rowid.empty() && place_in(*this, other, nullptr) == columns.size())
       found.push_back(fmt::format("{} AS {}", quote_name(rowid), other));
   for (Assignment& one : cut.assignments(d.set)) values.push_back(std::move(one.value));
-  const std::string rows =
-      fmt::format("SELECT {}, {} FROM main.{} AS {} WHERE {} ORDER BY {} LIMIT -1", fmt::join(found, ", "), stored,
-                  quote_name(d.table), alias, d.where.empty() ? "1" : cut(d.where), fmt::join(identity, ", "));
+  const std::string rows = fmt::format("SELECT {}, {} FROM main.{} AS {} WHERE {} ORDER BY {} LIMIT -1", fmt::join(found, ", "),
+                                       stored, quote_name(d.table), alias, d.where.empty() ? "1" : cut(d.where), order);
   source = fmt::format("{0} SELECT {1}, {2} FROM (WITH {3} AS MATERIALIZED ({4}) SELECT * FROM {3}) AS {5}", cut(d.with),
                        fmt::join(values, ", "), stored, internal::source_table, rows, alias);
   has_late_values = true;

@@ -45,6 +45,7 @@ struct RowChange {
   std::vector<Column> columns = {};
   std::string rowid = {};                  // its name; empty: it has none
   std::vector<std::string> identity = {};  // the columns that find one row
+  std::string order = {};                  // of the rows on the stage, for ORDER BY
 
   /// INSERT: the values of `given`. Otherwise identity, all columns, those values, and of a stored table the row's key and value.
   std::string source = {};

@@ -52,6 +52,9 @@ TEST_CASE("changes that spill, or go row by row for want of memory, have the sam
   both("COMMIT", "FOREIGN KEY");
   both("DELETE FROM late; COMMIT");
   both(
+      "CREATE TABLE w (a, b, n, PRIMARY KEY (b DESC, a)) WITHOUT ROWID; INSERT INTO w SELECT id, u % 5, 1 FROM p;"
+      "UPDATE w SET n = (SELECT sum(n) FROM w AS v WHERE v.a <= w.a) % 1000; SELECT * FROM w");
+  both(
       "INSERT INTO p (id, u) SELECT 2000 + value, value % 70 FROM generate_series(40, 140) WHERE true ON CONFLICT (u) DO UPDATE "
       "SET v = v || excluded.id");
   both("INSERT OR IGNORE INTO p (u) SELECT value FROM generate_series(200, 230)");
