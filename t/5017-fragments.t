@@ -92,6 +92,15 @@ test_expect_success 'fragments have the time zone, clock, role, policies and set
 	! answer "SET ROLE clerk3; SELECT sum(price) FROM sale, shop" 2>err && grep "permission denied" err
 '
 
+test_expect_success 'a statement that changes a setting is not split (FR3)' '
+	deputy="SELECT set_config('\''app.deputy'\'', '\''clerk4'\'', true)" && last="SELECT (SELECT max(clerk || id * 0) FROM sale)" &&
+	sql -c "CREATE VIEW deputy AS $deputy; GRANT SELECT ON deputy TO clerk3" && before="SET app.deputy = clerk5; SET ROLE clerk3;" &&
+	alike "$last" "$before" && grep -x clerk50 got &&
+	for query in "$deputy" "TABLE deputy"; do
+		test "$(answer "$before WITH s AS MATERIALIZED ($query) $last FROM s")" = clerk40 || return 1
+	done
+'
+
 test_expect_success 'the shell, cursors and reads of the past use them, and errors are the usual ones' '
 	ddb-route -c "EXPLAIN ROUTE ANALYZE SELECT sum(id * 2) FROM sale" | grep "fragment 2 of" &&
 	test "$(ddb-route --no-header -c "SELECT sum(id * 2) FROM sale")" = 6399920000 &&
