@@ -16,12 +16,18 @@ std::set<std::string> roles_named(const ParsedStatement& s, const Access& roles)
   return names;
 }
 
-std::vector<View> views_named(const ParsedStatement& s, const Schema& schema) {
-  std::vector<View> views;
-  for (size_t i = 2; i < s.tokens.size(); ++i)
-    for (const std::string& name : {s.name(i), s.name(i) + ".", s.name(i - 2) + "." + s.name(i)})
-      if (const View* const view = schema.find_view(name)) views.push_back(*view);
-  return views;
+/// For AccessChange::objects. A whole schema for each of many statements would take quadratic memory.
+std::shared_ptr<const Schema> objects_named(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema) {
+  Schema named;
+  for (size_t i = 2; i < s.tokens.size(); ++i) {
+    if (s.is(i - 1, "ON") && s.is(i, "ALL")) return schema;
+    for (const std::string& name : {s.name(i), s.name(i) + ".", s.name(i - 2) + "." + s.name(i)}) {
+      if (const Table* const table = schema->find_table(name)) named.tables.share(schema->tables, table->id);
+      for (const std::string& stored : {name, name + std::string{materialized_query_suffix}})
+        if (const View* const view = schema->find_view(stored)) named.views[view->id] = *view;
+    }
+  }
+  return std::make_shared<const Schema>(std::move(named));
 }
 
 bool has_objects(const Access& access, uint64_t role) {
@@ -71,7 +77,7 @@ void AccessCommands::add_pending(AccessChange change) {
   block_.log().give_up();
 }
 
-/// Checks a GRANT or REVOKE on all databases that it names before any is changed. True: the session's own is not among them.
+/// Checks a statement on all databases that it names before any is changed. True: the session's own is not among them.
 SqlResult<bool> AccessCommands::grant_on_other_databases(const ParsedStatement& s) {
   const auto& open_database = settings_.options.open_database;
   const std::vector<std::string> names = open_database ? databases_named(s) : std::vector<std::string>{};
@@ -82,6 +88,10 @@ SqlResult<bool> AccessCommands::grant_on_other_databases(const ParsedStatement& 
       return std::unexpected(SqlError{database.error(), "3D000", std::nullopt});
     if (!database) return std::unexpected(to_sql_error(database.error()));
     if (*database == nullptr) continue;
+    // In the main database every unknown name means that one (DB1), and a typo must not limit it.
+    if (s.is(0, "ALTER") && database->get() == &catalog_ && role_catalog() == nullptr)
+      return std::unexpected(SqlError{
+          {Code::not_found, "database \"" + name + "\" was not created", "the main one is CURRENT_CATALOG", {}}, "3D000", {}});
     AccessChange one{whole_text(s), AccessKind::grants, privileges_.role(), *database};
     if (auto may = change_other_database(one, true); !may) return std::unexpected(may.error());
     if (one.database.get() != &catalog_) others.push_back(std::move(one));
@@ -134,7 +144,8 @@ SqlResult<bool> AccessCommands::postpone(const ParsedStatement& s, AccessKind ki
   const Access& known = role_catalog() != nullptr ? **roles : access;
   if (may) may = apply(s, {.schema = *schema, .roles = known, .rights = **rights, .salt = new_password_salt()}, access, state);
   if (!may) return std::unexpected(SqlError{may.error(), state, std::nullopt});
-  add_pending({whole_text(s), kind, privileges_.role(), nullptr, views_named(s, *schema)});
+  add_pending(
+      {whole_text(s), kind, privileges_.role(), nullptr, of_roles || s.is(1, "OWNED") ? nullptr : objects_named(s, schema)});
   return true;
 }
 

@@ -3,6 +3,7 @@
 #include <openssl/rand.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "sql/access/grants.hpp"
@@ -12,9 +13,19 @@ namespace ddb::sql {
 
 namespace {
 
-Schema with_views(Schema schema, const std::vector<View>& views) {
-  for (const View& view : views) schema.views[view.id] = view;
-  return schema;
+/// The table with its names, and the ids that it has after its rebuilds, some of which may have been rolled back. Nullopt: it is gone.
+std::optional<Table> after_rebuilds(const Table& table, const std::vector<Successor>& rebuilt, const Schema& after) {
+  constexpr uint32_t dropped_column = INT32_MAX;
+  if (after.tables.contains(table.id)) return table;
+  for (const Successor& next : rebuilt) {
+    if (next.of != table.id) continue;
+    Table copy = table;
+    copy.id = next.id;
+    for (Column& column : copy.columns)
+      column.id = next.columns.contains(column.id) ? next.columns.at(column.id) : dropped_column;
+    if (auto last = after_rebuilds(copy, rebuilt, after)) return last;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -75,6 +86,33 @@ bool PendingAccess::has_work() const {
   return std::ranges::any_of(creators_, gets_grants) || (access && !rebuilt_.empty());
 }
 
+/// Objects that are gone keep their ids, and are added to `dropped`.
+Result<Schema> PendingAccess::with_present_ids(const Schema& named, const Schema& after, std::set<uint64_t>& dropped) const {
+  Schema objects;
+  for (const auto& [id, table] : named.tables) {
+    if (after.tables.contains(id)) {
+      objects.tables.share(named.tables, id);
+      continue;
+    }
+    const Table present = after_rebuilds(table, rebuilt_, after).value_or(table);
+    objects.tables.emplace(present.id, present);
+    if (after.tables.contains(present.id)) continue;
+    dropped.insert(id);
+    const auto committed = catalog_.schema();
+    const Table *const namesake = after.find_table(table.name), *const of_others = committed->find_table(table.name);
+    if (namesake != nullptr &&
+        (txn_.present_schema()->tables.contains(id) || (of_others != nullptr && of_others->id == namesake->id)))
+      return fail(Code::conflict, "another transaction has replaced table " + table.name, "restart the transaction");
+  }
+  for (auto [id, view] : named.views) {
+    // CREATE OR REPLACE and rebuilds drop a view, and create it again.
+    if (const View* const renewed = after.views.contains(id) ? nullptr : after.find_view(view.name)) view.id = renewed->id;
+    if (!after.views.contains(view.id)) dropped.insert(id);
+    objects.views.emplace(view.id, view);
+  }
+  return objects;
+}
+
 Result<void> PendingAccess::apply_to(const Schema& after, Access& access, std::string& sqlstate) const {
   inherit_access(rebuilt_, after, access);
   std::multimap<size_t, std::pair<uint64_t, uint64_t>> created;  // objects and their creators, by the changes before them
@@ -93,7 +131,7 @@ Result<void> PendingAccess::apply_to(const Schema& after, Access& access, std::s
   Result<Rights> rights;
   const auto elsewhere = settings_.options.roles != nullptr ? settings_.options.roles->access() : nullptr;
   if (!elsewhere) return std::unexpected(elsewhere.error());
-  for (size_t i = 0; const auto& [text, kind, role, database, views] : changes_) {
+  for (size_t i = 0; const auto& [text, kind, role, database, objects] : changes_) {
     own_before(i++);
     if (database || (kind == AccessKind::roles && *elsewhere)) continue;
     if (rights->role() != role) rights = privileges_.rights_of(role);
@@ -101,16 +139,13 @@ Result<void> PendingAccess::apply_to(const Schema& after, Access& access, std::s
     const ParsedStatement s = parse_statement(text);
     const Bytes salt = kind == AccessKind::roles ? new_password_salt() : Bytes{};
     if (kind == AccessKind::roles && salt.empty()) return fail(Code::failed, "the system has no random numbers");
-    const auto apply_in = [&](const Schema& schema) {
-      return apply(s, {.schema = schema, .roles = *elsewhere ? **elsewhere : access, .rights = *rights, .salt = salt}, access,
-                   sqlstate);
-    };
-    auto applied = apply_in(after);
-    // The transaction may have dropped or renamed an object since.
-    const auto is_missing = [&] { return !applied && (sqlstate == "42P01" || sqlstate == "3F000"); };
-    if (is_missing()) sqlstate.clear(), applied = apply_in(with_views(after, views));
-    if (is_missing()) sqlstate.clear(), applied = apply_in(*catalog_.schema());
-    if (!applied) return applied;
+    std::set<uint64_t> dropped;
+    const auto named = objects ? with_present_ids(*objects, after, dropped) : Schema{};
+    if (!named) return std::unexpected(named.error());
+    rights->add_own(std::move(dropped));  // the statement was checked when it ran
+    const AccessRoom room{
+        .schema = objects ? *named : after, .roles = *elsewhere ? **elsewhere : access, .rights = *rights, .salt = salt};
+    if (auto applied = apply(s, room, access, sqlstate); !applied) return applied;
   }
   own_before(SIZE_MAX);
   return {};

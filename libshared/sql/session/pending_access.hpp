@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,7 +21,8 @@ struct AccessChange {
   AccessKind kind = AccessKind::grants;
   uint64_t role = everybody;               // that has run it
   std::shared_ptr<Catalog> database = {};  // that it names; nullptr: the session's own
-  std::vector<View> views = {};            // and schemas that it names, as they were called then
+  /// The tables, views and schemas that it may mean, as they were when it ran; nullptr: it names none.
+  std::shared_ptr<const Schema> objects = {};
 };
 
 /// Returns the salt for a new password; empty: the system has no random numbers.
@@ -46,7 +48,7 @@ class PendingAccess : private SessionContext {
 
   /// True if the commit has to call apply_to().
   bool has_work() const;
-  /// Applies all that concerns this database, by the schema and roles of the commit. An error sets `sqlstate`.
+  /// Applies all that concerns this database, by the roles of the commit. An error sets `sqlstate`, or is a conflict.
   Result<void> apply_to(const Schema& after, Access& access, std::string& sqlstate) const;
 
  private:
@@ -54,6 +56,8 @@ class PendingAccess : private SessionContext {
     uint64_t role = everybody;
     size_t earlier_changes = 0;  // whose default privileges apply
   };
+
+  Result<Schema> with_present_ids(const Schema& named, const Schema& after, std::set<uint64_t>& dropped) const;
 
   std::vector<AccessChange> changes_;
   Savepoints<size_t> savepoints_;            // the number of changes at each

@@ -728,3 +728,33 @@ TEST_CASE_FIXTURE(Town, "a zero that was given does not mean none") {
   CHECK(test::script(*mayor, "REVOKE ALL ON house FROM CURRENT_USER; DROP OWNED BY CURRENT_USER").empty());
   CHECK(run(*ada, "SELECT count(*) FROM house") == "2\n");
 }
+
+TEST_CASE_FIXTURE(Town, "GRANT and REVOKE in a transaction mean what their names meant when they ran") {
+  const auto commit = [&](const std::string& statements) { return test::script(*mayor, "BEGIN;" + statements + "; COMMIT"); };
+  const auto reads = [&](const std::string& what) {
+    return !run(*ada, "SELECT " + what).starts_with("Error: permission denied");
+  };
+  CHECK(commit("GRANT SELECT ON ALL TABLES IN SCHEMA public TO ada; CREATE TABLE later(a INT, b INT, c INT)") == "");
+  CHECK(reads("* FROM secret"));
+  CHECK_FALSE(reads("* FROM later"));
+
+  CHECK(commit("REVOKE ALL ON secret FROM ada; ALTER TABLE secret RENAME TO hidden;"
+               "CREATE VIEW secret AS SELECT id FROM hidden; GRANT SELECT ON secret TO ada") == "");
+  CHECK(reads("* FROM secret"));
+  CHECK_FALSE(reads("* FROM hidden"));
+
+  CHECK(commit("GRANT SELECT (b) ON later TO ada; ALTER TABLE later DROP a; ALTER TABLE later RENAME b TO a;"
+               "ALTER TABLE later RENAME c TO b; ALTER TABLE later ALTER a TYPE TEXT USING a") == "");
+  CHECK(reads("a FROM later"));
+  CHECK_FALSE(reads("b FROM later"));
+
+  CHECK(run(*mayor, "GRANT CREATE ON SCHEMA public TO bob") == "");
+  CHECK(test::script(*bob, "BEGIN; CREATE TABLE t(a); GRANT SELECT ON t TO ada; DROP TABLE t; CREATE TABLE t(a); COMMIT") == "");
+  CHECK_FALSE(reads("* FROM t"));
+}
+
+TEST_CASE_FIXTURE(Town, "a REVOKE is not lost when another transaction rebuilds its table") {
+  CHECK(test::script(*mayor, "GRANT SELECT ON secret TO ada; BEGIN; REVOKE ALL ON secret FROM ada") == "");
+  CHECK(run(*database.session(), "ALTER TABLE secret ALTER what TYPE INT USING length(what)") == "");
+  CHECK(run(*mayor, "COMMIT").contains("has replaced table secret"));
+}
