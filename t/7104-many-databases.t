@@ -50,6 +50,15 @@ test_expect_success 'an unknown name is refused, and stays free' '
 	sql -c "CREATE DATABASE typo"
 '
 
+test_expect_success 'plan, list and a dry run take a pattern, and change nothing' '
+	test "$(ddb-migrate plan --databases "shop_*" | cut -f 1 | uniq | xargs)" = "database shop_2 shop_3" &&
+	ddb-migrate baseline --dry-run --force --through 1 --databases "shop_*" | grep "^shop_3	1	done" &&
+	test "$(ddb-migrate list --no-header --databases "shop_*" | cut -f 1,3 | xargs)" = "shop_1 1" &&
+	echo "ALTER TABLE item ADD COLUMN price INT;" >9.sql && cp migrations/1.sql . && ask other "CREATE TABLE item (a)" &&
+	ask typo "CREATE TABLE item (a)" && test_expect_code 65 ddb-migrate plan --databases "*" 1.sql 9.sql >out 2>err &&
+	grep "failed: other typo$" err && grep "^shop_1.*item.price" out && ask other "DROP TABLE item"
+'
+
 test_expect_success 'all that match are migrated, each once' '
 	ddb-migrate start --finish --databases "shop_*" && test "$(phases)" = "1 done,1 done,1 done" &&
 	test "$(ask shop_3 "SELECT count(*) FROM item")" = 1 && test_expect_code 1 ask other "SELECT * FROM item"
@@ -68,6 +77,14 @@ test_expect_success 'a migration in one transaction runs in each database, also 
 	printf "CREATE TABLE big (a); INSERT INTO big VALUES (length(\047%0300000d\047));" 0 >migrations/3.sql &&
 	ddb-migrate start --finish --databases "shop_*" &&
 	for shop in 1 2 3; do test "$(ask shop_$shop "SELECT a FROM big")" = 300000 || return 1; done
+'
+
+# The command of --while runs before each database, so that the kill comes at the second.
+test_expect_long 'a killed run is resumed' '
+	echo "CREATE INDEX by_both ON item (code, name);" >migrations/4.sql &&
+	test_start killed ddb-migrate start --finish --databases "shop_*" --jobs 1 --while "! grep -q shop_1 killed.out || kill -9 \$(cat killed.pid)" &&
+	test_within 120 test_gone "$(cat killed.pid)" && test "$(phases)" = "4 done,3 done,3 done" &&
+	ddb-migrate start --finish --databases "shop_*" && test "$(phases)" = "4 done,4 done,4 done"
 '
 
 test_expect_success 'tables and indexes of a database are split by their names' '

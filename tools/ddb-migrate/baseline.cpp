@@ -172,7 +172,7 @@ Result<void> record_all(env::Meta& meta, const std::vector<Migration>& migration
 
 }  // namespace
 
-Result<void> baseline(cli::Output* out, Database& database, const std::vector<Migration>& migrations, Dialect dialect,
+Result<void> baseline(Report* out, Database& database, const std::vector<Migration>& migrations, Dialect dialect,
                       const Baseline& order, const std::string& who) {
   const auto schema = database.catalog().newest_schema();
   if (!schema) return std::unexpected(schema.error());
@@ -204,7 +204,7 @@ Result<void> baseline(cli::Output* out, Database& database, const std::vector<Mi
   out->columns({"migration", "state", "source"});
   for (const Migration& one : migrations) {
     const bool is_done = is_recorded(one) || applied->names.contains(one.name);
-    out->row(one.name, is_done ? "done" : "pending", is_recorded(one) ? "ddb-migrate" : applied->source);
+    out->row(database.name(), one.name, is_done ? "done" : "pending", is_recorded(one) ? "ddb-migrate" : applied->source);
   }
   return {};
 }

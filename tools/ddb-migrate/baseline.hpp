@@ -7,6 +7,7 @@
 #include "cli/tool.hpp"
 #include "database.hpp"
 #include "dialect.hpp"
+#include "report.hpp"
 
 namespace ddb::migration {
 
@@ -19,7 +20,7 @@ struct Baseline {
 /// In a fiber of the open gateway. All are recorded, or none. Prints a row for each of `migrations`, unless `out` is null.
 /// not_found: nothing says which are done; bad_data: the application's record has one that failed; refused: the schema lacks
 /// something; try_again: a migration is open.
-Result<void> baseline(cli::Output* out, Database& database, const std::vector<migrate::Migration>& migrations, Dialect dialect,
+Result<void> baseline(Report* out, Database& database, const std::vector<migrate::Migration>& migrations, Dialect dialect,
                       const Baseline& order, const std::string& who);
 
 }  // namespace ddb::migration

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "gateway/gateway.hpp"
@@ -16,7 +17,9 @@ class Database {
       : gateway_{gateway}, other_{std::move(other)} {}
 
   gateway::Gateway& gateway() { return gateway_; }
+  const std::string& name() { return opened().name(); }
   sql::Catalog& catalog() { return opened().catalog(); }
+  env::Kv& kv() { return opened().kv(); }
   env::Meta& meta() { return opened().meta(); }
   Result<std::unique_ptr<sql::Session>> session() { return other_ ? gateway_.session_in(*other_, {}) : gateway_.session(); }
 

@@ -25,6 +25,7 @@ class Fleet {
   struct Task {
     std::function<bool(const Records&)> is_due;  // false: the database is not even opened
     std::function<Result<void>(Database&)> work;
+    bool only_looks = false;  // `work` prints the rows; a failure is a note, and stops nothing
   };
 
   /// The gateway must be open. It, the context and the options must outlive the fleet.
@@ -36,6 +37,7 @@ class Fleet {
 
  private:
   void visit(const sql::NamedDatabase& database);
+  Result<void> print_state(const std::string& name, env::Meta& meta, Result<void> done);
   Result<void> work_in(const std::string& name);
 
   cli::Context& context_;
@@ -43,8 +45,11 @@ class Fleet {
   const FleetOptions& options_;
   const Task task_;
   std::optional<Error> first_error_;
-  size_t failed_ = 0;
+  std::vector<std::string> failed_;
 };
+
+/// The databases from CREATE DATABASE whose names match, by name. Errors: not_found if there is none; of env::Meta.
+Result<std::vector<sql::NamedDatabase>> matching_databases(env::Meta& meta, const std::string& pattern);
 
 /// The phase of an open migration, as commands print it.
 const char* phase_of(const sql::OpenMigration& open);

@@ -9,10 +9,20 @@
 
 namespace {
 
+/// The options that say where a command works; each may be empty.
+struct Target {
+  std::string directory{};
+  std::string database{};
+  std::string pattern{};
+};
+
 /// The cluster for as long as `body` works for it. `makes`: a directory that is not there.
 template <class Body>
-ddb::Result<void> with_cluster(ddb::cli::Context& context, const std::string& directory, ddb::Duration timeout, Body body,
+ddb::Result<void> with_cluster(ddb::cli::Context& context, const Target& target, ddb::Duration timeout, Body body,
                                bool makes = false) {
+  const std::string& directory = target.directory;
+  if (!target.database.empty() && !target.pattern.empty())
+    return ddb::fail(ddb::Code::usage, "--database and --databases exclude each other");
   if (!makes && !directory.empty() && !std::filesystem::is_directory(directory + "/oracle-1")) {
     return ddb::fail(ddb::Code::not_found, "there is no database in " + directory);
   }
@@ -33,9 +43,10 @@ int main(int argc, char** argv) {
 
   constexpr const char* files_help = "files or directories; -: the standard input; default: migrations";
   constexpr const char* database_help = "database created by CREATE DATABASE; default: the main one";
-  std::string database;
+  constexpr const char* pattern_help = "all databases whose names match, such as 'shop_*'; repeat the command to resume";
+  Target target;
+  std::string &database = target.database, &pattern = target.pattern, &directory = target.directory;
   std::vector<std::string> files;
-  std::string directory;
   bool rows = false;
   std::string dialect;
   const auto with_dialect = [&](cli::Command& command) -> cli::Command& {
@@ -46,13 +57,14 @@ int main(int argc, char** argv) {
   with_dialect(tool.command("plan", "print what the pending migrations change, their cost, and what old clients will see"))
       .with_oracle_or_data(directory)
       .option("--database", database, database_help)
+      .option("--databases", pattern, pattern_help)
       .with_output()
       .option("--timeout", timeout, "timeout of a request to the cluster")
       .flag("--rows", rows, "read all rows, and print those that would not fit")
       .option("file", files, files_help)
       .action([&](cli::Context& context) {
-        return with_cluster(context, directory, timeout, [&](server::Cluster& cluster) {
-          return migration::plan(context, cluster, database, files, migration::dialect_of(dialect, files), rows);
+        return with_cluster(context, target, timeout, [&](server::Cluster& cluster) {
+          return migration::plan(context, cluster, database, pattern, files, migration::dialect_of(dialect, files), rows);
         });
       });
 
@@ -60,12 +72,14 @@ int main(int argc, char** argv) {
   tool.command("list", "print a line for each recorded migration")
       .with_oracle_or_data(directory)
       .option("--database", database, database_help)
+      .option("--databases", pattern, pattern_help)
       .with_output()
       .option("--timeout", timeout, "timeout of a request to the cluster")
       .option("name", names, "only these migrations")
       .action([&](cli::Context& context) {
-        return with_cluster(context, directory, timeout,
-                            [&](server::Cluster& cluster) { return migration::list(context, cluster, database, names); });
+        return with_cluster(context, target, timeout, [&](server::Cluster& cluster) {
+          return migration::list(context, cluster, database, pattern, names);
+        });
       });
 
   migration::LintOptions lint;
@@ -85,20 +99,20 @@ int main(int argc, char** argv) {
     return tool.command(name, summary)
         .with_oracle_or_data(directory)
         .option("--database", database, database_help)
+        .option("--databases", pattern, pattern_help)
         .with_output()
         .option("--timeout", timeout, "timeout of a request to the cluster")
-        .option("--databases", order.fleet.pattern,
-                "work in all databases whose names match, such as 'shop_*'; repeat the command to resume")
         .option("--jobs", order.fleet.jobs, "with --databases: how many at a time")
         .between(1, 256)
         .flag("--keep-going", order.fleet.keep_going, "with --databases: begin further ones after one has failed")
         .action([&, wanted](cli::Context& context) {
           order.verb = wanted;
           order.database = database;
+          order.fleet.pattern = pattern;
           order.files = files;
           order.dialect = migration::dialect_of(dialect, files);
           return with_cluster(
-              context, directory, timeout, [&](server::Cluster& cluster) { return migration::roll_out(context, cluster, order); },
+              context, target, timeout, [&](server::Cluster& cluster) { return migration::roll_out(context, cluster, order); },
               wanted == migration::RollOut::Verb::start);
         });
   };

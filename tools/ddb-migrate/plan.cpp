@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include "fleet.hpp"
 #include "gateway/gateway.hpp"
 #include "lint.hpp"
 #include "migrate/difference.hpp"
@@ -15,6 +16,7 @@
 #include "migrate/phases.hpp"
 #include "net/loop.hpp"
 #include "read_files.hpp"
+#include "report.hpp"
 #include "sizes.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/spans.hpp"
@@ -32,63 +34,59 @@ using migrate::TableChange;
 constexpr Duration probe_max = std::chrono::milliseconds{200};
 constexpr uint32_t probed_at_once = 4096;
 
-/// One plan, from the cluster's schema to its lines.
+/// What the plans of all databases share.
+struct Planning {
+  Report report;
+  client::ClusterClient cluster;
+  const std::vector<migrate::Migration> migrations;
+  const Dialect dialect;
+  const bool reads_rows;
+  std::optional<Sizes> sizes{};  // from the first table that needs them
+};
+
+/// One plan, from a database's schema to its lines.
 class Planner {
  public:
-  Planner(cli::Context& context, server::Cluster& cluster, std::vector<migrate::Migration> migrations, Dialect dialect, bool rows)
-      : context_{context},
-        cluster_{cluster.loop(), cluster.options()},
-        gateway_{cluster.loop(), cluster.options()},
-        migrations_{std::move(migrations)},
-        dialect_{dialect},
-        rows_{rows} {}
+  Planner(Planning& shared, Database& database) : shared_{shared}, database_{database}, gateway_{database.gateway()} {}
 
-  Result<void> run(const std::string& database) {
-    return gateway_.run([&]() -> Result<void> {
-      if (auto opened = gateway_.open({}, database); !opened) return opened;
-      auto done = plan();
-      gateway_.close();
-      return done;
-    });
-  }
-
- private:
   Result<void> plan() {
     auto left = pending();
     if (!left) return std::unexpected(left.error());
-    for (const std::string& name : left->late)
-      context_.note(name + " comes before a migration that is done, and is run after it");
+    for (const std::string& name : left->late) note(name + " comes before a migration that is done, and is run after it");
     // One that is open goes first: what is pending comes after it.
-    const sql::Schema schema = sql::migrated(*gateway_.schema());
-    for (const auto& open : gateway_.schema()->open)
+    const auto present = database_.catalog().schema();
+    const sql::Schema schema = sql::migrated(*present);
+    for (const auto& open : present->open)
       std::erase_if(left->migrations,
                     [&](const auto& migration) { return std::ranges::find(open.files, migration.name) != open.files.end(); });
-    if (left->migrations.empty()) context_.note("there is nothing to do");
-    const auto translated = in_sqlite(dialect_, schema, std::move(left->migrations));
+    if (left->migrations.empty()) note("there is nothing to do");
+    const auto translated = in_sqlite(shared_.dialect, schema, std::move(left->migrations));
     if (!translated) return std::unexpected(translated.error());
     auto difference = migrate::difference(schema, *translated, time_of_start());
     if (!difference) return std::unexpected(difference.error());
-    for (const auto& remark : difference->remarks) context_.note(to_string(remark.place) + ": " + remark.text);
+    for (const auto& remark : difference->remarks) note(to_string(remark.place) + ": " + remark.text);
     if (auto measured = measure(schema, *difference); !measured) return measured;
     if (auto possible = look_for_obstacles(schema, *difference); !possible) return possible;
     print(schema, *difference);
     if (const auto why = migrate::needs_one_go(schema, *difference))
-      context_.note("this cannot be rolled out in phases, and takes --finish: " + *why);
-    return rows_ ? migrate::look_at_rows(gateway_.kv(), schema, *difference) : Result<void>{};
+      note("this cannot be rolled out in phases, and takes --finish: " + *why);
+    return shared_.reads_rows ? migrate::look_at_rows(database_.kv(), schema, *difference) : Result<void>{};
   }
 
+ private:
+  void note(const std::string& text) { shared_.report.note(database_.name(), text); }
+
   Result<migrate::Pending> pending() {
-    const auto records = migrate::read_records(gateway_.main().meta());
+    const auto records = migrate::read_records(database_.meta());
     if (!records) return std::unexpected(records.error());
-    return migrate::pending(std::move(migrations_), *records);
+    return migrate::pending(shared_.migrations, *records);
   }
 
   /// Tables of which rows matter.
   Result<void> measure(const sql::Schema& before, const migrate::Difference& difference) {
-    std::optional<Sizes> sizes;
-    auto session = gateway_.session();
+    std::optional<Sizes>& sizes = shared_.sizes;
+    auto session = database_.session();
     if (!session) return std::unexpected(session.error());
-    client::MetaClient meta{cluster_.oracle(), gateway_.fibers()};
     for (const TableChange& change : difference.tables) {
       if (change.work == migrate::Work::share && change.lacking.empty()) continue;
       const sql::Table& table = before.tables.at(change.table);
@@ -96,7 +94,7 @@ class Planner {
       if (!sizes) {
         if (const auto read = (*session)->execute("SELECT 1 FROM main." + sql::quote_name(table.name) + " LIMIT 1"); !read)
           return std::unexpected(read.error().error);
-        sizes.emplace(cluster_, gateway_.fibers(), meta);
+        sizes.emplace(shared_.cluster, gateway_.fibers(), gateway_.meta());
       }
       const auto size = sizes->of(table, **session);
       if (!size) return std::unexpected(size.error());
@@ -179,34 +177,46 @@ class Planner {
   }
 
   void print(const sql::Schema& before, const migrate::Difference& difference) {
-    auto& out = context_.out();
+    Report& out = shared_.report;
     out.columns({"object", "name", "change", "detail", "rows_are", "rows", "bytes", "old_clients", "minutes"});
     for (const Change& change : difference.changes) {
       const auto size = sizes_.find(change.table);
       const bool touched = change.work != migrate::Work::share && size != sizes_.end();
-      out.row(name_of(change.object), change.name, name_of(change.action), change.detail, name_of(change.work),
+      out.row(database_.name(), name_of(change.object), change.name, name_of(change.action), change.detail, name_of(change.work),
               touched ? std::optional{size->second.rows} : std::nullopt, touched ? size->second.bytes : std::nullopt,
               old_view(before, difference, change), touched ? std::optional{minutes(change, size->second.rows)} : std::nullopt);
     }
   }
 
-  cli::Context& context_;
-  client::ClusterClient cluster_;
-  gateway::Gateway gateway_;
-  std::vector<migrate::Migration> migrations_;
-  const Dialect dialect_;
-  const bool rows_;                 // they are to be looked at
+  Planning& shared_;
+  Database& database_;
+  gateway::Gateway& gateway_;
   std::map<uint64_t, Size> sizes_;  // by table id
   std::map<uint64_t, migrate::ReadPace> paces_;
 };
 
 }  // namespace
 
-Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::string& database,
+Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::string& database, const std::string& pattern,
                   const std::vector<std::string>& files, Dialect dialect, bool rows) {
   auto migrations = read_migrations(files);
   if (!migrations) return std::unexpected(migrations.error());
-  return Planner{context, cluster, *std::move(migrations), dialect, rows}.run(database);
+  Planning shared{{context, !pattern.empty()}, {cluster.loop(), cluster.options()}, *std::move(migrations), dialect, rows};
+  gateway::Gateway gateway{cluster.loop(), cluster.options()};
+  const auto has_pending = [&](const Fleet::Records& records) {
+    const auto pending = migrate::pending(shared.migrations, records);
+    return !pending || !pending->migrations.empty();
+  };
+  const FleetOptions options{.pattern = pattern, .jobs = 1};  // so that rows come in the order of the names
+  const Fleet::Task task{
+      .is_due = has_pending, .work = [&](Database& one) { return Planner{shared, one}.plan(); }, .only_looks = true};
+  return gateway.run([&] {
+    if (auto opened = gateway.open({}, database); !opened) return opened;
+    Database one{gateway};
+    auto done = pattern.empty() ? task.work(one) : Fleet{context, gateway, options, task}.run();
+    gateway.close();
+    return done;
+  });
 }
 
 }  // namespace ddb::migration

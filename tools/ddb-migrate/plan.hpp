@@ -10,8 +10,8 @@
 
 namespace ddb::migration {
 
-/// `rows`: looks at all rows, and says which would not fit.
-Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::string& database,
+/// `pattern`: as in FleetOptions. `rows`: looks at all rows, and says which would not fit.
+Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::string& database, const std::string& pattern,
                   const std::vector<std::string>& files, Dialect dialect, bool rows);
 
 }  // namespace ddb::migration

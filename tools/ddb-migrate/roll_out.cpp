@@ -93,9 +93,6 @@ class Run {
 
   Result<void> work(client::ClusterClient& tools) {
     using Verb = RollOut::Verb;
-    if (order_.verb == Verb::baseline)
-      return baseline(prints_ ? &context_.out() : nullptr, database_, inputs_.migrations, order_.dialect, order_.baseline,
-                      user_and_host());
     migrate::Phases phases{world()};
     Worker worker{tools.loop(), database_, tools, user_and_host(), inputs_.bounds};
     if (auto may = worker.may_work(); !may) return may;
@@ -246,7 +243,7 @@ class Run {
     now_in_sql.pop_back();  // Z
     now_in_sql[now_in_sql.find('T')] = ' ';
     return {.catalog = database_.catalog(),
-            .kv = gateway_.kv(),
+            .kv = database_.kv(),
             .meta = database_.meta(),
             .session = [this] { return database_.session(); },
             .who = user_and_host(),
@@ -266,14 +263,19 @@ class Run {
 
 Result<void> roll_out(cli::Context& context, server::Cluster& cluster, const RollOut& order) {
   const bool many = !order.fleet.pattern.empty();
-  if (many && !order.database.empty()) return fail(Code::usage, "--database and --databases exclude each other");
-  if (many && order.baseline.dry_run) return fail(Code::usage, "--dry-run is for one database", "name it with --database");
   const auto inputs = read_inputs(order);
   if (!inputs) return std::unexpected(inputs.error());
   gateway::Gateway gateway{cluster.loop(), cluster.options()};
   client::ClusterClient tools{cluster.loop(), cluster.options()};
+  Report report{context, many};
+  const auto work = [&](Database& database) {
+    if (order.verb != RollOut::Verb::baseline) return Run{context, order, *inputs, database}.work(tools);
+    Report* const out = !many || order.baseline.dry_run ? &report : nullptr;
+    return baseline(out, database, inputs->migrations, order.dialect, order.baseline, user_and_host());
+  };
   const Fleet::Task task{.is_due = [&](const Fleet::Records& records) { return is_due(order, *inputs, records); },
-                         .work = [&](Database& database) { return Run{context, order, *inputs, database}.work(tools); }};
+                         .work = work,
+                         .only_looks = order.baseline.dry_run};
   int caught = 0;
   cluster.loop().on_signal({SIGINT, SIGTERM}, [&](int signal) {
     caught = signal;
