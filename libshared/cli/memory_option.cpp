@@ -4,9 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cctype>
-#include <charconv>
-#include <cmath>
 #include <filesystem>
 #include <fstream>
 
@@ -14,21 +11,6 @@
 #include "cli/settings.hpp"
 
 namespace ddb::cli {
-
-Result<size_t> parse_size(std::string_view text) {
-  double number = 0;
-  const auto [rest, error] = std::from_chars(text.begin(), text.end(), number, std::chars_format::fixed);
-  std::string unit{rest, text.end()};
-  for (char& letter : unit) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
-  int shift = 0;
-  for (const std::string prefix : {"", "K", "M", "G", "T"}) {
-    const bool matches = unit == prefix + "B" || (shift > 0 && (unit == prefix || unit == prefix + "IB"));
-    const double bytes = std::ldexp(number, shift);
-    if (matches && error == std::errc{} && bytes >= 0 && bytes <= MemoryBudget::unlimited) return static_cast<size_t>(bytes);
-    shift += 10;
-  }
-  return fail(Code::usage, fmt::format("\"{}\" is not a size", text), "write 600MB or 4GB");
-}
 
 std::optional<size_t> cgroup_memory_limit(const std::string& root) {
   namespace fs = std::filesystem;

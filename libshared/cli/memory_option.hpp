@@ -6,12 +6,12 @@
 #include <string>
 #include <string_view>
 
+#include "base/size_text.hpp"
 #include "cli/tool.hpp"
 
 namespace ddb::cli {
 
-/// Bytes of "600MB", "1.5G" or "64MiB". Units are B, K, M, G and T, in powers of 1024 and in either case. Errors: usage.
-Result<size_t> parse_size(std::string_view text);
+using ddb::parse_size;
 
 /// The lowest memory limit, in bytes, of this process's cgroup (v1 or v2) and its ancestors; nullopt if none states a number.
 /// `root` is the directory that contains proc and sys.

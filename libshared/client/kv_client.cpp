@@ -17,8 +17,8 @@ namespace {
 /// the value, and is then told of the first.
 class FiberTxn : public env::KvTxn {
  public:
-  FiberTxn(ClusterClient& cluster, Scheduler& scheduler, const env::TxnOptions& options)
-      : cluster_{cluster}, scheduler_{scheduler}, options_{options} {
+  FiberTxn(ClusterClient& cluster, Scheduler& scheduler, WriteGate* gate, const env::TxnOptions& options, std::optional<uint64_t> database)
+      : cluster_{cluster}, scheduler_{scheduler}, gate_{gate}, options_{options}, database_{database} {
     if (options.read_ts || options.locks.id) txn();
   }
 
@@ -103,17 +103,27 @@ class FiberTxn : public env::KvTxn {
   }
 
   bool attach(std::shared_ptr<const env::SpilledWrites> more) override {
+    spilled_ = more;
     txn().attach(std::move(more));
     return true;
   }
 
   Result<Timestamp> commit(std::vector<env::Write> writes) override {
     if (!txn_ && first_ && writes.empty()) return committed_ = first_->since;  // P1
+    const auto ticket = admit(writes);
+    if (!ticket) return std::unexpected(ticket.error());
     return await<Timestamp>(scheduler_, [&](Done<Timestamp> done) { txn().commit(std::move(writes), std::move(done)); });
   }
 
   std::function<Result<Timestamp>()> start_commit(std::vector<env::Write> writes) override {
-    return begin_wait<Timestamp>(scheduler_, [&](Done<Timestamp> done) { txn().commit(std::move(writes), std::move(done)); });
+    auto ticket = admit(writes);
+    if (!ticket) return [error = ticket.error()]() -> Result<Timestamp> { return std::unexpected(error); };
+    return begin_wait<Timestamp>(scheduler_, [&](Done<Timestamp> done) {
+      txn().commit(std::move(writes), [held = *std::move(ticket), done = std::move(done)](Result<Timestamp> ended) mutable {
+        held.reset();
+        done(std::move(ended));
+      });
+    });
   }
 
  private:
@@ -121,6 +131,10 @@ class FiberTxn : public env::KvTxn {
     Bytes key;
     Timestamp since;  // as its reply said
   };
+
+  Result<WriteGate::Ticket> admit(std::span<const env::Write> writes) {
+    return gate_ == nullptr || writes.empty() ? nullptr : gate_->admit(writes, spilled_.get());
+  }
 
   Instant deadline_from_now() const { return net::Loop::now() + cluster_.options().timeout; }
 
@@ -134,7 +148,7 @@ class FiberTxn : public env::KvTxn {
   Txn& txn() {
     if (txn_) return *txn_;
     txn_.emplace(cluster_, txn::Options{.read_ts = options_.read_ts, .newest = options_.newest, .isolation = options_.isolation, .session = options_.session},
-                 options_.lease, options_.interrupted, options_.waiting);
+                 options_.lease, options_.interrupted, options_.waiting, database_);
     txn_->lock_timeout(lock_timeout_);
     txn_->run_for(scheduler_.statement);
     if (options_.locks.id) txn_->take_locks(options_.locks);
@@ -150,7 +164,10 @@ class FiberTxn : public env::KvTxn {
 
   ClusterClient& cluster_;
   Scheduler& scheduler_;
+  WriteGate* const gate_;
   const env::TxnOptions options_;
+  const std::optional<uint64_t> database_;
+  std::shared_ptr<const env::SpilledWrites> spilled_;
   std::optional<Duration> lock_timeout_;
   std::optional<FirstRead> first_;  // made without txn_
   Timestamp committed_;             // the same
@@ -180,10 +197,10 @@ void follow_revision(OracleClient& oracle, Scheduler& scheduler, Revision revisi
 }  // namespace
 
 Result<std::unique_ptr<env::KvTxn>> KvClient::begin(const env::TxnOptions& options) {
-  return std::make_unique<codec::GroupedTxn<FiberTxn>>(cluster_, scheduler_, options);
+  return std::make_unique<codec::GroupedTxn<FiberTxn>>(cluster_, scheduler_, gate_, options, database_);
 }
 
-std::unique_ptr<env::KvLoad> KvClient::load() { return std::make_unique<Load>(cluster_, scheduler_); }
+std::unique_ptr<env::KvLoad> KvClient::load() { return std::make_unique<Load>(cluster_, scheduler_, gate_); }
 
 Result<Timestamp> KvClient::now() { return oracle_time(cluster_.oracle(), scheduler_); }
 

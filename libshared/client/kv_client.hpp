@@ -7,6 +7,7 @@
 
 #include "client/scheduler.hpp"
 #include "client/cluster.hpp"
+#include "client/write_gate.hpp"
 #include "env/kv.hpp"
 #include "env/meta.hpp"
 
@@ -14,8 +15,8 @@ namespace ddb::client {
 
 class KvClient : public env::Kv {
  public:
-  /// Both must outlive it and its transactions.
-  KvClient(ClusterClient& cluster, Scheduler& scheduler) : cluster_{cluster}, scheduler_{scheduler} {}
+  /// All must outlive it and its transactions. Without a gate, all writes pass.
+  KvClient(ClusterClient& cluster, Scheduler& scheduler, WriteGate* gate = nullptr) : cluster_{cluster}, scheduler_{scheduler}, gate_{gate} {}
   /// Costs nothing: read_ts() is zero until the first read takes a timestamp; what reads nothing never does.
   Result<std::unique_ptr<env::KvTxn>> begin(const env::TxnOptions& options) override;
   std::unique_ptr<env::KvLoad> load() override;
@@ -23,9 +24,16 @@ class KvClient : public env::Kv {
   Lately lately() const override { return cluster_.oracle().lately(); }
   Result<std::vector<env::RangePlace>> places(const env::KeySpan& span) override;
 
+  /// F16: transactions that begin from now on keep only the old versions of this database. Their reads of others may be too_old.
+  void confine_to(uint64_t database) { database_ = database; }
+  /// Nullopt: it is not confined.
+  std::optional<uint64_t> confinement() const { return database_; }
+
  private:
   ClusterClient& cluster_;
   Scheduler& scheduler_;
+  std::optional<uint64_t> database_;
+  WriteGate* gate_;
 };
 
 class MetaClient : public env::Meta {

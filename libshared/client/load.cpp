@@ -27,6 +27,7 @@ struct Load::Piece {
   bool inserts = true;  // all of it
   int attempts = 0;
   bool doubtful = false;
+  WriteGate::Ticket ticket{};
 
   /// Where one of two does more than insert, their keys decide whether the order matters.
   bool may_overtake(const Piece& other) const {
@@ -86,12 +87,14 @@ void Load::State::compare(const std::shared_ptr<Piece>& piece, Error refusal) {
 }
 
 void Load::State::end(const std::shared_ptr<Piece>& piece, Result<void> done) {
+  piece->ticket.reset();
   under_way.remove(piece);
   if (!done && !error) error = std::move(done.error());
   if (const auto woken = std::exchange(waiting, nullptr)) woken->wake();
 }
 
-Load::Load(ClusterClient& cluster, Scheduler& scheduler) : scheduler_{scheduler}, state_{std::make_shared<State>(cluster)} {}
+Load::Load(ClusterClient& cluster, Scheduler& scheduler, WriteGate* gate)
+    : scheduler_{scheduler}, gate_{gate}, state_{std::make_shared<State>(cluster)} {}
 Load::~Load() = default;
 
 void Load::commit_under(std::shared_ptr<const env::Lease> lease) { state_->lease = std::move(lease); }
@@ -105,6 +108,9 @@ Result<void> Load::wait() {
 
 Result<void> Load::send(std::vector<env::Write> writes) {
   const auto piece = std::make_shared<Piece>(Piece{.writes = std::move(writes)});
+  auto ticket = gate_ == nullptr ? nullptr : gate_->admit(piece->writes, nullptr);
+  if (!ticket) return std::unexpected(*(state_->error = ticket.error()));  // the piece is lost, and so finish() must fail too
+  piece->ticket = *std::move(ticket);
   piece->inserts =
       std::ranges::all_of(piece->writes, [](const env::Write& write) { return write.kind == env::WriteKind::insert; });
   if (!piece->inserts && state_->may_linger)

@@ -5,14 +5,15 @@
 
 #include "client/scheduler.hpp"
 #include "client/txn_runner.hpp"
+#include "client/write_gate.hpp"
 #include "env/kv.hpp"
 
 namespace ddb::client {
 
-/// Pieces of some hundred kilobytes, each a transaction of its own, several under way at once. Both must outlive it.
+/// Pieces of some hundred kilobytes, each a transaction of its own, several under way at once. The arguments must outlive it.
 class Load : public env::KvLoad {
  public:
-  Load(ClusterClient& cluster, Scheduler& scheduler);
+  Load(ClusterClient& cluster, Scheduler& scheduler, WriteGate* gate = nullptr);
   ~Load() override;  // what is under way goes on
 
   /// Pieces commit only while this lease goes on (SC5). Call it before write().
@@ -29,6 +30,7 @@ class Load : public env::KvLoad {
   Result<void> send(std::vector<env::Write> piece);
 
   Scheduler& scheduler_;
+  WriteGate* gate_;
   std::shared_ptr<State> state_;
 };
 

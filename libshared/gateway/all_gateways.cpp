@@ -106,6 +106,7 @@ Result<void> AllGateways::open_port(const net::Address& listen, bool insecure, A
 
 Bytes AllGateways::answer_to(Topic topic) const {
   if (topic == Topic::traffic) return codec::encode(traffic_->steps());
+  if (topic == Topic::loads) return codec::encode(here_->statements.loads().rates());
   return topic == Topic::sessions ? encode_sessions(here_->sessions.list()) : encode_totals(here_->statements.totals());
 }
 
@@ -190,7 +191,7 @@ Answers<Bytes> AllGateways::gather(Topic topic) {
     answers.rows.push_back(*std::move(told[i]));
     std::erase(*names, ports[i].gateway);
   }
-  if (topic == Topic::traffic || !room_.sleep) answers.silent = addresses_of(*names);
+  if (topic == Topic::traffic || topic == Topic::loads || !room_.sleep) answers.silent = addresses_of(*names);
   else if (topic == Topic::sessions) ask_through_oracle({.kind = Question::Kind::sessions}, sessions_prefix, *names, answers);
   else ask_through_oracle({.kind = Question::Kind::statements}, totals_prefix, *names, answers);
   return answers;
@@ -228,6 +229,8 @@ Answers<StatementTotals> AllGateways::statements() {
 }
 
 Answers<TrafficStep> AllGateways::traffic() { return decoded<TrafficStep>(gather(Topic::traffic)); }
+
+Answers<DatabaseLoad> AllGateways::loads() { return decoded<DatabaseLoad>(gather(Topic::loads)); }
 
 Answers<StatementTotals> AllGateways::reset_statements() {
   if (here_) here_->statements.reset();

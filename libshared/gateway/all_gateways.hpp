@@ -77,6 +77,8 @@ class AllGateways {
   Answers<StatementTotals> statements();
   /// The steps of the last hour, of one gateway after the other, without this one. Only ports tell them.
   Answers<TrafficStep> traffic();
+  /// Likewise, the recent load of each database.
+  Answers<DatabaseLoad> loads();
   /// Every gateway forgets its totals. The answer has no rows.
   Answers<StatementTotals> reset_statements();
   /// Interrupts the session's statement, or ends its connection, soon. Errors: of env::Meta.

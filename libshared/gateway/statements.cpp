@@ -54,7 +54,7 @@ Account::Account(uint32_t the_session, Protocol the_protocol, uint64_t the_role,
       key{std::hash<std::string>{}(fmt::format("{} {} {}{}", role, user.size(), user, database))} {}
 
 Statements::Statements(net::Loop& loop, std::optional<SlowLog> slow)
-    : slow_{std::move(slow)}, known_(known_texts), sampler_{loop} {}
+    : slow_{std::move(slow)}, known_(known_texts), sampler_{loop}, loads_{loop} {}
 
 Statements::Run::Run(Statements& statements, const Account& account) : statements_{statements}, account_{account} {
   if (!statements_.slow_) return;
@@ -98,6 +98,10 @@ void Statements::count(const Account& account, const Ending& ending, Duration ti
   Entry& entry = found != entries_.end() ? found->second : add_entry(account, shape_of(ending.text, account.protocol));
   if (ending.sqlstate.empty()) add_call(entry.totals, ending.rows, time.count());
   else ++entry.totals.errors;
+  entry.load->add({.statements = 1,
+                   .rows = static_cast<double>(ending.rows),
+                   .errors = ending.sqlstate.empty() ? 0.0 : 1.0,
+                   .seconds = std::chrono::duration<double>{time}.count()});
   if (slow_ && time >= slow_->threshold) log_slow(account, ending, time, run, entry);
 }
 
@@ -115,6 +119,7 @@ Statements::Entry& Statements::add_entry(const Account& account, const Statement
                   .user = std::string{shown_part(account.user)},
                   .database = std::string{shown_part(account.database)},
                   .text = cli::valid_utf8(shape.text)};
+  entry.load = loads_.sum_of(entry.totals.database);
   return entry;
 }
 

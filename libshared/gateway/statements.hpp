@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "gateway/activity.hpp"
+#include "gateway/database_loads.hpp"
 #include "gateway/statement_shape.hpp"
 #include "gateway/timed_fibers.hpp"
 #include "net/loop.hpp"
@@ -84,6 +85,7 @@ class Statements {
 
   /// Most total time first.
   std::vector<StatementTotals> totals() const;
+  const DatabaseLoads& loads() const { return loads_; }
   /// Forgets the totals. Metrics keep rising.
   void reset() { entries_.clear(); }
   /// Of all verbs, and of all classes, since the start.
@@ -99,6 +101,7 @@ class Statements {
   };
   struct Entry {
     StatementTotals totals;
+    std::shared_ptr<StatementLoad> load{};  // of its database
     Instant next_line{};
     uint64_t unlogged = 0;  // slow ones since its last line
   };
@@ -116,6 +119,7 @@ class Statements {
   uint64_t slow_count_ = 0;
   std::set<Run*> running_;  // only with a log
   net::Timer sampler_;
+  DatabaseLoads loads_;
 };
 
 /// Adds up totals of several gateways. Most total time first.

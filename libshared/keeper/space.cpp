@@ -2,9 +2,13 @@
 
 #include <algorithm>
 
+#include "codec/archive.hpp"
+#include "codec/database_keys.hpp"
+#include "env/dropped.hpp"
 #include "env/span.hpp"
 #include "keeper/nodes.hpp"
 #include "policy/retired.hpp"
+#include "proto/meta_list.hpp"
 
 namespace ddb::keeper {
 
@@ -80,21 +84,45 @@ Result<MeasuredSpace> measure_space(Cluster& cluster, std::vector<env::KeySpan> 
   if (!nodes) return std::unexpected(nodes.error());
   MeasuredSpace measured;
   measured.unmeasured = std::move(spans);
+  measure_space_at(cluster, *nodes, false, measured);
+  return measured;
+}
+
+void measure_space_at(Cluster& cluster, const std::vector<proto::NodeInfo>& nodes, bool quick, MeasuredSpace& measured) {
   std::vector<proto::NodeInfo> answered;
-  auto answers = cluster.ask(*nodes, proto::SpaceRequest{measured.unmeasured}, space_patience);
-  for (size_t i = 0; i < nodes->size(); ++i) {
-    const proto::NodeInfo& node = (*nodes)[i];
+  auto answers = cluster.ask(nodes, proto::SpaceRequest{measured.unmeasured, false, quick}, space_patience);
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    const proto::NodeInfo& node = nodes[i];
     const auto reply = space_reply_of(std::move(answers[i]), node);
     measured.nodes.push_back({node, reply ? Result<proto::StoreSpace>{reply->files} : std::unexpected(reply.error())});
     if (!reply) continue;
     add_measured_ranges(*reply, measured);
     answered.push_back(node);
   }
-  if (measured.unmeasured.empty()) return measured;
-  answers = cluster.ask(answered, proto::SpaceRequest{measured.unmeasured, true}, space_patience);
+  if (measured.unmeasured.empty()) return;
+  answers = cluster.ask(answered, proto::SpaceRequest{measured.unmeasured, true, quick}, space_patience);
   for (size_t i = 0; i < answered.size(); ++i)
     if (const auto reply = space_reply_of(std::move(answers[i]), answered[i])) add_measured_ranges(*reply, measured);
-  return measured;
+}
+
+void DroppedSpans::add(const env::MetaRange& entries) {
+  for (const env::MetaEntry& entry : entries.entries) {
+    if (!proto::key_in_database(entry.key).starts_with(env::dropped_prefix)) continue;
+    const env::Dropped dropped = codec::decode<env::Dropped>(entry.value).value_or(env::Dropped{});
+    for (const env::KeySpan& span : dropped.spans) spans_.emplace(codec::database_of_key(span.start), span);
+  }
+}
+
+bool DroppedSpans::has(uint64_t table, uint64_t index) const {
+  const auto [first, last] = spans_.equal_range(table >> codec::database_id_bits);
+  if (first == last || table == codec::system_table) return false;
+  env::KeySpan part;
+  codec::append_key_prefix(part.start, table, index);
+  part.end = prefix_end(part.start);
+  return std::any_of(first, last, [&](const auto& entry) {
+    const env::KeySpan& span = entry.second;
+    return span.member != 0 ? span.member == index : env::overlap(span, part);
+  });
 }
 
 }  // namespace ddb::keeper

@@ -43,4 +43,18 @@ struct MeasuredSpace {
 /// `spans` are sorted and disjoint. Each of their keys is counted once: by its leader, or else by another replica. Errors: of env::Meta.
 Result<MeasuredSpace> measure_space(Cluster& cluster, std::vector<env::KeySpan> spans);
 
+/// Adds what these nodes have of `measured.unmeasured`, and appends them to `measured.nodes`. `quick`: as in proto::SpaceRequest.
+void measure_space_at(Cluster& cluster, const std::vector<proto::NodeInfo>& nodes, bool quick, MeasuredSpace& measured);
+
+/// The spans that schema changes have dropped, and that stores may still have.
+class DroppedSpans {
+ public:
+  /// Takes the entries whose keys have env::dropped_prefix, also behind that of a database.
+  void add(const env::MetaRange& entries);
+  bool has(uint64_t table, uint64_t index) const;
+
+ private:
+  std::multimap<uint64_t, env::KeySpan> spans_;  // by database
+};
+
 }  // namespace ddb::keeper

@@ -60,9 +60,10 @@ struct StoreSpace {
 struct SpaceRequest {
   std::vector<env::KeySpan> spans;
   bool follows = false;  // also for ranges that it does not lead
+  bool quick = false;    // smaller samples, and no figures of the store
 
   bool operator==(const SpaceRequest&) const = default;
-  static constexpr auto fields() { return FieldList<&SpaceRequest::spans, &SpaceRequest::follows>{}; }
+  static constexpr auto fields() { return FieldList<&SpaceRequest::spans, &SpaceRequest::follows, &SpaceRequest::quick>{}; }
 };
 
 struct SpaceReply {

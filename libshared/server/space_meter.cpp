@@ -24,6 +24,10 @@ constexpr Duration meter_step_time = std::chrono::milliseconds{1};
 constexpr Duration meter_pause = std::chrono::microseconds{200};
 constexpr Duration refining_time = std::chrono::milliseconds{300};  // then each sample stays as large as it is
 constexpr size_t range_pieces_max = 4096;                           // keys that SQL has not made may have any number of prefixes
+constexpr size_t range_parts_max = 1 << 18;                         // the same for pieces that are counted
+constexpr size_t counted_versions_max = 32, counted_bytes_max = 16 << 10;
+constexpr Duration quick_refining_time = std::chrono::milliseconds{50};
+constexpr size_t quick_leaves_min = 8;
 constexpr size_t first_pass_leaves = 16'384;
 constexpr size_t pass_leaves_min = 32;
 constexpr size_t pass_leaves_max = 256;
@@ -54,6 +58,21 @@ Bytes user_key_of(BytesView stored_key) {
   return version ? mvcc::decode_key(version->encoded).value_or(Bytes{}) : Bytes{};
 }
 
+/// Counts the versions from the cursor up to `end`, which is cheaper than a sample if they are few. Nullopt: they are not.
+std::optional<proto::PartSpace> count_small_part(env::Cursor& cursor, BytesView end, PartKey part) {
+  proto::PartSpace sum{.table = part.first, .index = part.second};
+  Bytes previous;
+  do {
+    if (sum.rows + sum.old_versions == counted_versions_max || sum.live_bytes + sum.old_bytes > counted_bytes_max) return {};
+    const BytesView row = cursor.key().substr(0, cursor.key().size() - mvcc::timestamp_bytes);
+    const bool is_live = row != previous && !mvcc::is_tombstone(cursor.value());
+    ++(is_live ? sum.rows : sum.old_versions);
+    (is_live ? sum.live_bytes : sum.old_bytes) += cursor.key().size() + cursor.value().size();
+    previous = row;
+  } while (cursor.next() && (end.empty() || cursor.key() < end));
+  return sum;
+}
+
 /// Of a file, or of all in a directory.
 uint64_t disk_bytes(const std::filesystem::path& path) {
   constexpr uint64_t block_bytes = 512;
@@ -75,7 +94,9 @@ uint64_t disk_bytes(const std::filesystem::path& path) {
 /// passes until it has enough live rows; the estimate is the mean of these.
 class SpaceMeter::Measurement {
  public:
-  Measurement(lmdb::Engine& store, std::vector<proto::RangeSpace> ranges) : store_{store}, ranges_{std::move(ranges)} {
+  Measurement(lmdb::Engine& store, std::vector<proto::RangeSpace> ranges, bool quick)
+      : store_{store}, ranges_{std::move(ranges)}, is_quick_{quick} {
+    if (quick) return;
     for (int table = 0; table < env::table_count; ++table) add(whole_store_, {.span = {static_cast<env::Table>(table), {}, {}}});
   }
 
@@ -84,11 +105,12 @@ class SpaceMeter::Measurement {
     if (disk_.is_pending()) return false;
     if (began_ == Instant{}) began_ = now;
     if (ranges_cut_ < ranges_.size()) {
-      if (cut_range(ranges_cut_)) ++ranges_cut_;
+      cut_next();
       return false;
     }
+    if (due_.empty()) return true;
     Series& series = *due_.front();
-    if (series.passes == 0 || series.next > 0 || now < began_ + refining_time) {
+    if (series.passes == 0 || series.next > 0 || now < began_ + (is_quick_ ? quick_refining_time : refining_time)) {
       if (auto sampled = sample_next(series); !sampled) return std::unexpected(sampled.error());
       if (series.next < series.pieces.size()) return false;
       series.next = 0;
@@ -99,6 +121,7 @@ class SpaceMeter::Measurement {
     return due_.empty();
   }
 
+  bool is_quick() const { return is_quick_; }
   bool waits_for_disk() const { return disk_.is_pending(); }
   uint64_t packed_bytes() const { return static_cast<uint64_t>(packed_bytes_ / whole_store_.passes); }
 
@@ -129,6 +152,13 @@ class SpaceMeter::Measurement {
     std::optional<PartKey> only{};  // all its keys are of this part
     std::map<PartKey, Sum> sums{};  // of all passes
   };
+  /// The first piece of a span: counted, or to be sampled, or neither if the span has no keys.
+  struct Cut {
+    Bytes end{};  // a user key
+    Bytes prefix{};
+    std::optional<proto::PartSpace> counted{};
+    std::optional<Piece> piece{};
+  };
   struct Series {
     std::vector<Piece> pieces;
     size_t next = 0;  // piece, in the pass under way
@@ -141,39 +171,43 @@ class SpaceMeter::Measurement {
     series.pieces.push_back(std::move(piece));
   }
 
-  /// Returns false after a miss.
-  bool cut_range(size_t range) {
-    auto pieces = disk_.compute(store_.state(), env::Priority::background, [&] { return pieces_of(range); });
-    if (disk_.has_missed()) return false;
-    for (auto& [prefix, piece] : pieces) add(by_prefix_[prefix], std::move(piece));
-    return true;
+  /// Cuts one piece from the next range, or nothing after a miss.
+  void cut_next() {
+    proto::RangeSpace& range = ranges_[ranges_cut_];
+    const env::KeySpan left{std::max(cut_until_, range.span.start), range.span.end};
+    const bool may_cut = pieces_cut_ < range_pieces_max && range.parts.size() < range_parts_max;
+    Cut cut = disk_.compute(store_.state(), env::Priority::background, [&] { return first_piece(left, may_cut); });
+    if (disk_.has_missed()) return;
+    if (cut.counted) range.parts.push_back(*cut.counted);
+    if (cut.piece) add(by_prefix_[cut.prefix], *std::move(cut.piece)), ++pieces_cut_;
+    cut_until_ = std::move(cut.end);
+    if (cut_until_ != left.end) return;
+    cut_until_.clear();
+    pieces_cut_ = 0;
+    ++ranges_cut_;
   }
 
-  /// Each piece with its prefix, by one seek.
-  std::vector<std::pair<Bytes, Piece>> pieces_of(size_t range) {
-    std::vector<std::pair<Bytes, Piece>> pieces;
-    env::KeySpan left = ranges_[range].span;
-    for (size_t count = 1;; ++count) {
-      const env::KeySpan stored = mvcc::stored_span(left);
-      const auto cursor = store_.state().cursor(env::Table::data, stored.end);
-      if (!cursor->seek(stored.start)) return pieces;
-      const Bytes first = user_key_of(cursor->key());
-      const Bytes prefix = count < range_pieces_max ? prefix_of_key(first) : Bytes{};
-      const env::KeySpan piece = env::intersect(left, {prefix, prefix_end(prefix)});
-      const env::KeySpan keys = mvcc::stored_span(piece);
-      const bool is_mixed = prefix.empty() || codec::is_stored_in_group(first);
-      pieces.emplace_back(prefix, Piece{.span = {env::Table::data, keys.start, keys.end},
-                                        .range = range,
-                                        .only = is_mixed ? std::nullopt : std::optional{part_of_key(first)}});
-      if (piece.end == left.end) return pieces;
-      left.start = piece.end;
-    }
+  Cut first_piece(const env::KeySpan& left, bool may_cut) {
+    const env::KeySpan stored = mvcc::stored_span(left);
+    const auto cursor = store_.state().cursor(env::Table::data, stored.end);
+    if (!cursor->seek(stored.start)) return {.end = left.end};
+    const Bytes first = user_key_of(cursor->key());
+    const Bytes prefix = may_cut ? prefix_of_key(first) : Bytes{};
+    const env::KeySpan piece = env::intersect(left, {prefix, prefix_end(prefix)});
+    const env::KeySpan keys = mvcc::stored_span(piece);
+    const auto only = prefix.empty() || codec::is_stored_in_group(first) ? std::nullopt : std::optional{part_of_key(first)};
+    if (const auto counted = only ? count_small_part(*cursor, keys.end, *only) : std::nullopt)
+      return {.end = piece.end, .counted = counted};
+    return {.end = piece.end,
+            .prefix = prefix,
+            .piece = Piece{.span = {env::Table::data, keys.start, keys.end}, .range = ranges_cut_, .only = only}};
   }
 
   Result<void> sample_next(Series& series) {
     Piece& piece = series.pieces[series.next];
     const bool is_whole_store = &series == &whole_store_;
-    const size_t leaves = std::clamp(first_pass_leaves / (1 + by_prefix_.size()), pass_leaves_min, pass_leaves_max);
+    const size_t leaves =
+        std::clamp(first_pass_leaves / (1 + by_prefix_.size()), is_quick_ ? quick_leaves_min : pass_leaves_min, pass_leaves_max);
     const lmdb::SampleRequest request{
         .span = piece.span,
         .leaves = is_whole_store ? pass_leaves_max : std::max<size_t>(leaves / series.pieces.size(), 4),
@@ -211,7 +245,10 @@ class SpaceMeter::Measurement {
 
   lmdb::Engine& store_;
   std::vector<proto::RangeSpace> ranges_;
+  const bool is_quick_;
   size_t ranges_cut_ = 0;
+  Bytes cut_until_;  // these two of the range that is being cut
+  size_t pieces_cut_ = 0;
   std::map<Bytes, Series> by_prefix_;
   Series whole_store_;       // with the replicas that were not asked for; only packed_bytes_ comes of it
   double packed_bytes_ = 0;  // of all its passes
@@ -225,10 +262,10 @@ SpaceMeter::SpaceMeter(net::Loop& loop, lmdb::Engine& store, std::string directo
 
 SpaceMeter::~SpaceMeter() = default;
 
-void SpaceMeter::measure(std::vector<proto::RangeSpace> ranges, Done done) {
+void SpaceMeter::measure(std::vector<proto::RangeSpace> ranges, bool quick, Done done) {
   if (requests_.size() >= space_requests_max)
     return done(fail(Code::try_again, "too many ask this node for sizes", "try again in a moment"));
-  requests_.push_back({std::make_unique<Measurement>(store_, std::move(ranges)), std::move(done)});
+  requests_.push_back({std::make_unique<Measurement>(store_, std::move(ranges), quick), std::move(done)});
   if (!timer_.pending()) timer_.after(Duration{}, [this] { step(); });
 }
 
@@ -238,11 +275,15 @@ void SpaceMeter::step() {
   Result<bool> is_over = measurement.step(net::Loop::now());
   while (is_over == false && !measurement.waits_for_disk() && net::Loop::now() < until)
     is_over = measurement.step(net::Loop::now());
-  if (is_over != false) {
-    const Request request = std::move(requests_.front());
-    requests_.pop_front();
-    if (!is_over) request.done(fail(Code::io, is_over.error().message, is_over.error().hint));  // UP4: not bad_data
-    else request.done(proto::SpaceReply{store_.identity().store, files(measurement.packed_bytes()), measurement.take_ranges()});
+  Request request = std::move(requests_.front());
+  requests_.pop_front();
+  if (!is_over) {
+    request.done(fail(Code::io, is_over.error().message, is_over.error().hint));  // UP4: not bad_data
+  } else if (*is_over) {
+    const proto::StoreSpace store = measurement.is_quick() ? proto::StoreSpace{} : files(measurement.packed_bytes());
+    request.done(proto::SpaceReply{store_.identity().store, store, measurement.take_ranges()});
+  } else {
+    requests_.push_back(std::move(request));
   }
   if (!requests_.empty()) timer_.after(meter_pause, [this] { step(); });
 }

@@ -13,7 +13,7 @@
 
 namespace ddb::server {
 
-/// Loop's thread only. It works on one request at a time, in steps of a millisecond or two, between which the node serves others.
+/// Loop's thread only. Requests take turns, in steps of a millisecond or two, between which the node serves others.
 class SpaceMeter {
  public:
   using Done = std::function<void(Result<proto::SpaceReply>)>;
@@ -25,7 +25,8 @@ class SpaceMeter {
   SpaceMeter& operator=(const SpaceMeter&) = delete;
 
   /// Fills in the parts of `ranges`, which name spans that this store has. Errors: try_again, if too many requests wait; io: a page is damaged.
-  void measure(std::vector<proto::RangeSpace> ranges, Done done);
+  /// `quick`: as in proto::SpaceRequest.
+  void measure(std::vector<proto::RangeSpace> ranges, bool quick, Done done);
 
  private:
   class Measurement;

@@ -26,6 +26,7 @@
 #include "sql/catalog/schema_store.hpp"
 #include "sql/row/spans.hpp"
 #include "status/certificate_expiry.hpp"
+#include "status/databases.hpp"
 #include "status/hot_ranges.hpp"
 #include "status/probes.hpp"
 
@@ -142,6 +143,8 @@ class Looker {
     read_tables();
     read_jobs();
     read_databases();
+    if (auto full = full_databases(cluster_, scheduler_, static_cast<uint64_t>(health_.now) * 1000))
+      health_.full_databases = *std::move(full);
     return {};
   }
 
@@ -193,6 +196,7 @@ class Looker {
     }
     health_.now = seconds_of(now->millis());
     const policy::Memory memory = policy::read_memory(read_under(policy::upkeep_prefix));
+    if (!health_.keeper.empty()) health_.backlog = memory.backlog;
     for (keeper::NodeHealth& node : health_.nodes)
       if (const auto silent = memory.silent.find(node.info.node); node.silence && silent != memory.silent.end())
         node.silent_for = policy::time_since(silent->second.since, *now);

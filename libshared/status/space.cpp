@@ -48,7 +48,7 @@ class SpaceGatherer {
       if (one.record.kind == sql::DatabaseKind::own) database_names_[one.record.number] = one.name;
 
     const env::MetaRange collection = read_under(cluster_.meta(), proto::collect_prefix);
-    add_dropped(collection);
+    dropped_.add(collection);
     add_holds(collection);
     for (const auto& [key, part] : measured->parts) add_part(key.first, key.second, part);
     name_dropped_tables();
@@ -73,21 +73,6 @@ class SpaceGatherer {
   }
   env::MetaRange read_under(env::Meta& meta, BytesView prefix) { return read(meta, prefix, prefix_end(prefix)); }
 
-  void add_dropped(const env::MetaRange& entries) {
-    for (const env::MetaEntry& entry : entries.entries) {
-      if (!entry.key.starts_with(env::dropped_prefix)) continue;
-      for (env::KeySpan& span : codec::decode<env::Dropped>(entry.value).value_or(env::Dropped{}).spans)
-        dropped_.push_back(std::move(span));
-    }
-  }
-
-  bool is_dropped(uint64_t table, uint64_t index) const {
-    Bytes key;
-    codec::append_key_prefix(key, table, index);
-    return std::ranges::any_of(
-        dropped_, [&](const env::KeySpan& span) { return span.member != 0 ? span.member == index : codec::contains(span, key); });
-  }
-
   /// Parts come in the order of their databases. One that was dropped has no tables.
   void enter_database(uint64_t number) {
     if (std::exchange(database_, number) == number) return;
@@ -98,7 +83,7 @@ class SpaceGatherer {
     if (!stored && stored.error().code != Code::not_found) so_far_ = std::unexpected(stored.error());
     if (!stored) return;
     schema_ = std::move(stored->schema);
-    if (number != 0) add_dropped(read_under(own, env::dropped_prefix));
+    if (number != 0) dropped_.add(read_under(own, env::dropped_prefix));
   }
 
   const sql::Table* find_table(uint64_t id) const {
@@ -115,7 +100,7 @@ class SpaceGatherer {
     enter_database(number);
     const sql::Table* const table = find_table(id);
     const auto database = database_names_.find(number);
-    const bool is_gone = is_dropped(id, index) || database == database_names_.end();
+    const bool is_gone = dropped_.has(id, index) || database == database_names_.end();
     Line& line = lines_[id];
     line.ranges.insert(part.ranges.begin(), part.ranges.end());
     TableSpace& space = line.space;
@@ -198,7 +183,7 @@ class SpaceGatherer {
   std::map<uint64_t, std::string> database_names_{{0, ""}};
   std::optional<uint64_t> database_;  // that schema_ is of
   sql::Schema schema_;
-  std::vector<env::KeySpan> dropped_;
+  keeper::DroppedSpans dropped_;
   std::map<uint64_t, Line> lines_;  // by table
 };
 

@@ -3,9 +3,11 @@
 
 #include <algorithm>
 
+#include "backlog.hpp"
 #include "can_stop.hpp"
 #include "clocks.hpp"
 #include "codec/time_text.hpp"
+#include "database_rows.hpp"
 #include "event_rows.hpp"
 #include "job_rows.hpp"
 #include "report.hpp"
@@ -107,6 +109,13 @@ int main(int argc, char** argv) {
       .action([&](cli::Context& context) {
         return status::print_jobs(context, data, [&] { return oracles_of(context, directory); });
       });
+  tool.command("databases", "print the size, size limit and load of each database")
+      .with_oracle_or_data(data)
+      .option("dir", directory, "directory given to ddb-up; default: the cluster in $DDB_ORACLE")
+      .with_output()
+      .action([&](cli::Context& context) {
+        return status::print_databases(context, data, [&] { return oracles_of(context, directory); });
+      });
   status::SpaceOptions space;
   tool.command("space", "print what fills the disks, by table, database and node")
       .with_oracle_or_data(space.data)
@@ -122,6 +131,12 @@ int main(int argc, char** argv) {
       .action([&](cli::Context& context) -> Result<void> {
         const auto oracles = oracles_of(context, directory);
         return oracles ? status::print_clocks(context, status::look(*oracles)) : std::unexpected(oracles.error());
+      });
+  with_cluster(tool.command("copies", "print how many copies of ranges remain to be made, and the time for them"))
+      .with_output()
+      .action([&](cli::Context& context) -> Result<void> {
+        const auto oracles = oracles_of(context, directory);
+        return oracles ? status::print_backlog(context, *oracles) : std::unexpected(oracles.error());
       });
   with_limits(tool);
   return tool.run(argc, argv, isatty(STDOUT_FILENO) == 1 ? summary : tables);

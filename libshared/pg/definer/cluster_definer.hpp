@@ -33,6 +33,7 @@ class ClusterDefiner : public Definer {
   void check_may_give(const sql::Role* owner) const;
   bool acts_as(uint64_t role) const;
   void own_database(const std::string& name, uint64_t role);
+  std::string limit_size(const DefaultsCommand& command, const std::optional<std::string>& size);
   void edit_defaults(const std::vector<std::string>& roles, const std::function<void(std::vector<SessionDefaults>&)>& change);
   void forget_defaults(const std::vector<std::string>& roles, const std::function<bool(const SessionDefaults&)>& gone);
   void may_define_defaults(const DefaultsCommand& command) const;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/size_text.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/statement.hpp"
@@ -156,6 +157,8 @@ std::vector<std::string> restoring_statements(const Schema& schema, const Access
 std::vector<std::string> database_statements(const Schema& schema, const Access& roles) {
   std::vector<std::string> out;
   if (!schema.access) return out;
+  if (const uint64_t limit = schema.access->size_limit; limit != 0)
+    out.push_back("ALTER DATABASE CURRENT_CATALOG SET ddb.size_limit = " + quote_text(size_text(limit)));
   append_restrictions(schema, roles, the_database, out);
   append_grants(schema, roles, the_database, out);
   for (const DefaultGrant& grant : schema.access->defaults) append_default(schema, roles, grant, out);

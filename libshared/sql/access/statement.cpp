@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "base/size_text.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/password_expiry.hpp"
@@ -78,6 +79,7 @@ class Statement : TokenCursor {
     if (accept("CREATE")) return at_ += 1, create_role(s_.is(1, "USER"));
     if (word("ALTER") && word(1, "DEFAULT")) return at_ += 3, default_privileges();
     if (word("ALTER") && (word(1, "ROLE") || word(1, "USER") || word(1, "GROUP"))) return at_ += 2, alter_role();
+    if (word("ALTER") && word(1, "DATABASE")) return at_ += 3, limit_size();
     if (accept("ALTER")) return at_ += 1, alter_owner();
     if (word("DROP") && word(1, "OWNED")) return at_ += 2, drop_owned();
     if (accept("DROP")) return at_ += 1, drop_roles();
@@ -763,6 +765,24 @@ class Statement : TokenCursor {
     return ended();
   }
 
+  /// SET ddb.size_limit { = | TO } { 'size' | DEFAULT }, or RESET ddb.size_limit.
+  Result<void> limit_size() {
+    const bool sets = accept("SET");
+    if ((!sets && !accept("RESET")) || !accept("DDB") || !accept_symbol(".") || !accept("SIZE_LIMIT")) return syntax();
+    if (!room_.rights.everything()) return refuse("42501", "permission denied to set parameter \"ddb.size_limit\"");
+    access_.size_limit = 0;
+    if (sets && !accept("TO") && !accept_symbol("=")) return syntax();
+    if (!sets || accept("DEFAULT")) return ended();
+    if (!more()) return syntax();
+    std::string text{s_.cut({at_, s_.tokens.size()})};
+    std::erase_if(text, [](char c) { return c == ' ' || c == '\''; });
+    access_.size_limit = parse_size(text).value_or(0);
+    if (access_.size_limit != 0) return {};
+    sqlstate_ = "22023";
+    return fail(Code::usage, fmt::format("invalid value for parameter \"ddb.size_limit\": \"{}\"", text),
+                "write a size such as '10GB', or DEFAULT for no limit");
+  }
+
   const AccessRoom& room_;
   Access& access_;
   std::string& sqlstate_;
@@ -776,6 +796,8 @@ std::optional<AccessStatement> access_statement(const ParsedStatement& s) {
   if (s.is(0, "CREATE") && about_roles(1)) return AccessStatement{AccessKind::roles, "CREATE ROLE"};
   if (s.is(0, "ALTER") && about_roles(1)) return AccessStatement{AccessKind::roles, "ALTER ROLE"};
   if (s.is(0, "DROP") && about_roles(1)) return AccessStatement{AccessKind::roles, "DROP ROLE"};
+  if (s.is(0, "ALTER") && s.is(1, "DATABASE") && s.is_name(2) && s.is(6, "SIZE_LIMIT"))
+    return AccessStatement{AccessKind::grants, "ALTER DATABASE"};
   if (s.is(0, "DROP") && s.is(1, "OWNED")) return AccessStatement{AccessKind::grants, "DROP OWNED"};
   if (s.is(0, "REASSIGN") && s.is(1, "OWNED")) return AccessStatement{AccessKind::grants, "REASSIGN OWNED"};
   if (s.is(0, "ALTER") && s.is(1, "DEFAULT") && s.is(2, "PRIVILEGES"))
@@ -803,8 +825,8 @@ std::optional<AccessStatement> access_statement(const ParsedStatement& s) {
 
 std::vector<std::string> databases_named(const ParsedStatement& s) {
   std::vector<std::string> names;
-  const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
-  if (s.is(0, "ALTER") || !s.is(on + 1, "DATABASE")) return names;
+  const size_t on = s.is(0, "ALTER") ? 0 : find_word(s, {0, s.tokens.size()}, "ON");
+  if (!s.is(on + 1, "DATABASE")) return names;
   for (size_t i = on + 2; s.is_name(i) && (names.empty() || s.symbol(i - 1, ",")); i += 2)
     names.push_back(s.is(i, "CURRENT_CATALOG") ? "" : folded_name(s, i));
   return names;

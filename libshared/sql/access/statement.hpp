@@ -21,7 +21,8 @@ struct AccessStatement {
 /// nullopt: it is none of these.
 std::optional<AccessStatement> access_statement(const ParsedStatement& s);
 
-/// The names in GRANT or REVOKE ... ON DATABASE; an empty one for CURRENT_CATALOG. apply() acts on the database that it is given.
+/// The names in ALTER DATABASE, or in GRANT or REVOKE ... ON DATABASE; an empty one for CURRENT_CATALOG.
+/// apply() acts on the database that it is given.
 std::vector<std::string> databases_named(const ParsedStatement& s);
 
 struct AccessRoom {

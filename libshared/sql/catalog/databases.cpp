@@ -193,12 +193,13 @@ Result<void> Databases::drop(std::string_view name) {
   }
   const Bytes all = own.outside({});
   const env::KeySpan numbers = GivenNumbers::span(record->number << ids_log2, (record->number + 1) << ids_log2);
-  const auto dropped = meta_.txn({{name_key(name), entry->mod_revision}},
-                                 {meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
-                                  meta_erase(all, prefix_end(all)), erase_place_rules(rows_of(record->number)),
-                                  SchemaStore::drop_span(rows_of(record->number), 0), SchemaStore::drop_span(numbers, 0),
-                                  SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0),
-                                  SchemaStore::drop_span(SchemaCopy::span(record->number), 0)});
+  const auto dropped = meta_.txn(
+      {{name_key(name), entry->mod_revision}},
+      {meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
+       meta_erase(all, prefix_end(all)), erase_place_rules(rows_of(record->number)),
+       meta_erase(size_refused_prefix + proto::meta_id(record->number)), SchemaStore::drop_span(rows_of(record->number), 0),
+       SchemaStore::drop_span(numbers, 0), SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0),
+       SchemaStore::drop_span(SchemaCopy::span(record->number), 0)});
   if (!dropped) return std::unexpected(dropped.error());
   return dropped->succeeded ? Result<void>{} : changed_meanwhile();
 }

@@ -5,6 +5,7 @@
 //   databases/next           the number of the next one: numbers never return
 //   databases/name/<name>    DatabaseRecord
 //   database/<number>/...    what the main one has without that (catalog.hpp)
+//   size_refused/<number>    when its size limit last refused a write, in Unix milliseconds (DB3)
 //
 // DB1. A name under which somebody has worked in the main database means that one for ever: it is neither created nor dropped. Else a
 //      script that creates "its" database would hide all rows from the next program that asks for it.
@@ -22,6 +23,8 @@
 #include "env/meta.hpp"
 
 namespace ddb::sql {
+
+constexpr const char* size_refused_prefix = "size_refused/";
 
 /// Numbers are stored: never reuse.
 enum class DatabaseKind : uint8_t { main = 1, own = 2, dropped = 3 };

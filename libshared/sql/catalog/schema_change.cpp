@@ -10,6 +10,7 @@
 #include "sql/change/work_notice.hpp"
 #include "sql/numbering/given_numbers.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/size_limit_error.hpp"
 #include "sql/row/attempts.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
@@ -60,7 +61,8 @@ Result<void> none_is_moving(const Schema& before, const Schema& after) {
 }
 
 bool is_lasting_failure(const Error& error) {
-  return error.code == Code::too_long || error.code == Code::exists || error.code == Code::bad_data || error.code == Code::failed;
+  return error.code == Code::too_long || error.code == Code::exists || error.code == Code::bad_data ||
+         error.code == Code::failed || is_size_limit_error(error);
 }
 
 const Index* SchemaChanger::find(const Schema& schema, IndexRef ref) {

@@ -109,6 +109,7 @@ bool takes_level_13(const Table& table) {
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
+  if (schema.access && schema.access->size_limit != 0) return {14, "0.5.0"};
   if (schema.access && schema.access->needs_scopes()) return {13, "0.4.0"};
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });

@@ -27,7 +27,7 @@ constexpr size_t converted_access_parts_max = 12'000;  // must fit one transacti
 
 using AccessParts = std::map<Bytes, Access>;  // by metadata key
 
-static_assert(Access::fields().size == 9, "split_access() and joined_access() must handle a new field");
+static_assert(Access::fields().size == 10, "split_access() and joined_access() must handle a new field");
 
 AccessParts split_access(const Access& all) {
   std::map<std::pair<uint64_t, uint64_t>, Access> pages;
@@ -38,8 +38,11 @@ AccessParts split_access(const Access& all) {
   for (const Revocation& one : all.revocations) page(one.role, one.object).revocations.push_back(one);
 
   AccessParts parts;
-  parts[common_access_key] = {
-      .next_role = all.next_role, .secret = all.secret, .audited = all.audited, .invoker_views = all.invoker_views};
+  parts[common_access_key] = {.next_role = all.next_role,
+                              .secret = all.secret,
+                              .audited = all.audited,
+                              .invoker_views = all.invoker_views,
+                              .size_limit = all.size_limit};
   for (const Role& role : all.roles) parts[role_key_prefix + proto::meta_id(role.id)].roles.push_back(role);
   for (auto& [id, rights] : pages)
     parts[rights_key_prefix + proto::meta_id(id.first) + "/" + proto::meta_id(id.second)] = std::move(rights);
@@ -51,6 +54,7 @@ std::shared_ptr<const Access> joined_access(AccessParts parts) {
   for (Access& part : parts | std::views::values) {
     const auto append = [&](auto... lists) { (std::ranges::move(part.*lists, std::back_inserter(all.*lists)), ...); };
     all.next_role = std::max(all.next_role, part.next_role);
+    all.size_limit = std::max(all.size_limit, part.size_limit);
     append(&Access::secret, &Access::roles, &Access::grants, &Access::owners, &Access::defaults, &Access::audited,
            &Access::revocations, &Access::invoker_views);
   }

@@ -163,6 +163,7 @@ struct Access {
   std::vector<uint64_t> audited{};  // tables and views of which it is noted who uses them (SE12)
   std::vector<Revocation> revocations{};
   std::vector<uint64_t> invoker_views{};  // with security_invoker: their queries run with the caller's rights
+  uint64_t size_limit = 0;                // of the database, in bytes (DB3); zero: none
 
   /// Finds predefined roles too. nullptr: none.
   const Role* find(std::string_view name) const;
@@ -175,7 +176,7 @@ struct Access {
   bool operator==(const Access&) const = default;
   static constexpr auto fields() {
     return FieldList<&Access::next_role, &Access::secret, &Access::roles, &Access::grants, &Access::owners, &Access::defaults,
-                     &Access::audited, &Access::revocations, &Access::invoker_views>{};
+                     &Access::audited, &Access::revocations, &Access::invoker_views, &Access::size_limit>{};
   }
 };
 

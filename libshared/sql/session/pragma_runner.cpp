@@ -30,6 +30,13 @@ SqlResult<Outcome> changed_setting(const ParsedStatement& s, const SqlResult<voi
   return done ? SqlResult<Outcome>{Outcome{result_of(s)}} : std::unexpected(done.error());
 }
 
+SqlResult<Outcome> shown_size_limit(const ParsedStatement& s, Catalog& catalog) {
+  if (s.head.pragma.assigns) return refuse("size_limit takes no value: use ALTER DATABASE ... SET ddb.size_limit", Code::usage);
+  const auto access = catalog.access();
+  if (!access) return std::unexpected(to_sql_error(access.error()));
+  return shown_setting(s, static_cast<int64_t>((*access)->size_limit));
+}
+
 }  // namespace
 
 Executed PragmaRunner::run(const ParsedStatement& s, Delivery& delivery, StatementOptions options) {
@@ -56,6 +63,7 @@ SqlResult<Outcome> PragmaRunner::outcome_for(const ParsedStatement& s) {
   if (pragma.name == "transaction_id") return name_.run_pragma(s);
   if (pragma.name == "rights") return rights_.list(s);
   if (pragma.name == "stray_roles") return rights_.stray_roles(s);
+  if (pragma.name == "size_limit") return shown_size_limit(s, catalog_);
   if (pragma.name == "statistics") return pragma_statistics(s, executor_, catalog_.statistics());
   if (is_group_request(pragma)) return move_tables(s);
   if (pragma.name == "table_groups") return table_groups(s);

@@ -49,7 +49,7 @@ Executed RightsPragmas::restore(const ParsedStatement& s) {
       const std::string warning = "some owners and rights are not restored: " + done.error().error.message;
       if (warned_.insert(warning).second) result.warnings.push_back(warning);
       const bool lacks_role = step.is(0, "REVOKE") && done.error().sqlstate == "42704";
-      if (!step.is(0, "GRANT") && !step.is(1, "DEFAULT") && !lacks_role) break;
+      if (!step.is(0, "GRANT") && !step.is(1, "DEFAULT") && !step.is(1, "DATABASE") && !lacks_role) break;
     }
     return result;
   });
