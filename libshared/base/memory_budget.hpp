@@ -12,10 +12,11 @@
 
 namespace ddb {
 
-enum class MemoryUse : uint8_t { overlay, cache, sort, transaction, result, sqlite };
+enum class MemoryUse : uint8_t { overlay, cache, sort, transaction, result, sqlite, session, plan };
 
 /// Labels for metrics, indexed by MemoryUse.
-inline constexpr std::array<std::string_view, 6> memory_use_names{"overlay", "cache", "sort", "transaction", "result", "sqlite"};
+inline constexpr std::array<std::string_view, 8> memory_use_names{"overlay", "cache",  "sort",    "transaction",
+                                                                  "result",  "sqlite", "session", "plan"};
 
 /// Counts bytes; it neither allocates nor waits. A consumer that is refused spills, evicts, slows down or fails. Thread-safe.
 class MemoryBudget {

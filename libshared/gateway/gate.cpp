@@ -36,7 +36,8 @@ void Gate::Pass::leave(const Account& account, std::string_view text, bool succe
 }
 
 void Gate::Pass::interrupt() {
-  interrupted_ = true;
+  interrupted_ = state_->is_interrupted = true;
+  if (state_->wake) state_->wake();
   if (parking_) std::exchange(parking_, nullptr)->wake();
 }
 

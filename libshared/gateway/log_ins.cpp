@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "gateway/session_memory.hpp"
+
 namespace ddb::gateway {
 
 LoginAttempt login_attempt_of(const net::Connection& connection) {
@@ -31,13 +33,18 @@ Result<uint64_t> LogIns::finish(const LoginAttempt& who, const Result<std::strin
   return admitted;
 }
 
-Result<void> LogIns::check_limit(uint64_t id, uint32_t session) const {
+Result<MemoryReservation> LogIns::admit_session(const LoginAttempt& who, uint64_t id, uint32_t session) {
   const auto access = room_.sessions != nullptr ? room_.door.access() : nullptr;
   const sql::Role* const role = access ? access->find(id) : nullptr;
-  if (role == nullptr || role->superuser || role->connections_max < 0) return {};
+  const bool is_superuser = role == nullptr || role->superuser;
   const auto counts = [&](const Activity& other) { return other.role == id && other.process != session; };
-  if (std::ranges::count_if(room_.sessions->list(), counts) < role->connections_max) return {};
-  return fail(Code::refused, "too many connections for role \"" + role->name + "\"", "close one, or raise its CONNECTION LIMIT");
+  if (!is_superuser && role->connections_max >= 0 &&
+      std::ranges::count_if(room_.sessions->list(), counts) >= role->connections_max)
+    return fail(Code::refused, "too many connections for role \"" + role->name + "\"",
+                "close one, or raise its CONNECTION LIMIT");
+  auto reserved = reserve_session(is_superuser);
+  if (!reserved) tell(false, who, to_string(reserved.error()));
+  return reserved;
 }
 
 Result<uint64_t> LogIns::log_in(const LoginAttempt& who, const std::optional<std::string>& password) {

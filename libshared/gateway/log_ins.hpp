@@ -1,6 +1,7 @@
 // Handles a gateway's logins for all protocols: authenticates, delays after failures, counts and logs them (SE11).
 #pragma once
 
+#include "base/memory_budget.hpp"
 #include "gateway/authenticator.hpp"
 #include "gateway/sessions.hpp"
 #include "net/connection.hpp"
@@ -41,8 +42,9 @@ class LogIns {
   /// May suspend the caller. Errors: refused.
   Result<uint64_t> log_in(const LoginAttempt& who, const std::optional<std::string>& password);
 
-  /// refused: the role has reached its CONNECTION LIMIT on this thread, without the session of that number.
-  Result<void> check_limit(uint64_t id, uint32_t session) const;
+  /// Returns the memory that the session of this number holds while it is open. `id`: of its role. Errors, both 53300 for the client:
+  /// refused, the role has reached its CONNECTION LIMIT on this thread; of reserve_session().
+  Result<MemoryReservation> admit_session(const LoginAttempt& who, uint64_t id, uint32_t session);
   DefaultLimits* limits() const { return room_.limits; }
 
   uint64_t failed() const { return failed_; }

@@ -73,6 +73,7 @@ class ServedSession {
   std::optional<Account> account_;
   SessionOpener opener_;  // keeps the database open for session_
   std::unique_ptr<sql::Session> session_;
+  MemoryReservation memory_{MemoryUse::session};
   Gate::Pass pass_{context_.gate};
   net::Timer alarm_{context_.loop};
   Duration timeout_{};

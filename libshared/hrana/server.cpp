@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "gateway/clients.hpp"
+#include "gateway/session_memory.hpp"
 #include "hrana/call.hpp"
 #include "hrana/stream.hpp"
 #include "net/shared_port.hpp"
@@ -125,6 +126,14 @@ class ServedStream : public std::enable_shared_from_this<ServedStream> {
     server_.batons.erase(baton_);
     connection_.abandon();
     work();
+  }
+
+  /// Does not wait for the idle timeout. A stream that has state of its own keeps its session.
+  void release_idle_session() {
+    if (idle_since() == Instant::max() || net::Loop::now() - answered_at_ >= server_.options.idle_timeout) return;
+    if (connection_.is_suspended()) return;
+    expiry_.cancel();
+    expire();
   }
 
  private:
@@ -271,6 +280,7 @@ void Server::Impl::receive(const net::HttpRequest& request, const net::Connectio
   auto call = read_call(request, trusts && !options.insecure && !options.listen.is_local() && !connection.encrypted());
   if (!call) return reply.send(std::move(call.error()));
 
+  if (!gateway::reserve_session(false)) streams.each([](ServedStream& stream) { stream.release_idle_session(); });
   gateway::LoginAttempt who = gateway::login_attempt_of(connection);
   who.role = !call->role.empty() ? call->role : who.party ? who.party->name : who.local_user;
   const std::optional<std::string> baton = call->body.baton;

@@ -90,6 +90,12 @@ class Gateway {
     options.backfill_rows = 5;
     options.now = [this] { return world_.now() + 1h; };
     options.sleep = [this](Duration length) { pause(length); };
+    options.park = [this](std::function<void()>& wake, ddb::sql::Interruptible) {
+      wake = [] {};
+      const auto woken = fibers_->await<bool>(
+          [&](const std::function<void(bool)>& done) { wake = [this, done] { world_.after({}, [done] { done(true); }); }; });
+      return woken ? ddb::Result<void>{} : ddb::fail(ddb::Code::unknown_outcome, "the program is stopping");
+    };
     while (!fibers_->stopping()) {
       auto opened = ddb::sql::Catalog::open(*kv_, *kv_, options);
       if (opened) {

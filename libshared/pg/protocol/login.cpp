@@ -135,9 +135,11 @@ void Login::let_in(const Result<std::string>& proof) {
 }
 
 void Login::welcome(uint64_t role) {
-  if (const gateway::LogIns* const log_ins = state_.surroundings.log_ins)
-    if (const auto fits = log_ins->check_limit(role, state_.surroundings.process); !fits)
-      return output_.say_goodbye("53300", fits.error().message);
+  if (gateway::LogIns* const log_ins = state_.surroundings.log_ins) {
+    auto memory = log_ins->admit_session(state_.login, role, state_.surroundings.process);
+    if (!memory) return output_.say_goodbye("53300", memory.error().message, memory.error().hint);
+    memory_ = *std::move(memory);
+  }
   state_.login_role = state_.environment.role = role;
   welcomed_ = true;
   if (state_.environment.database.empty()) state_.environment.database = state_.environment.user;

@@ -37,6 +37,7 @@ class Login {
   Output& output_;
   std::set<std::string> asked_;            // settings that the client has named, in lower case
   std::optional<sql::ScramServer> scram_;  // while the client proves itself
+  MemoryReservation memory_{MemoryUse::session};
   bool scram_begun_ = false;
   std::optional<std::string> hash_answer_;  // that it has to give, if its role has an MD5 verifier
   bool welcomed_ = false;

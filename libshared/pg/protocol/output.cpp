@@ -40,8 +40,8 @@ void Output::tell_columns(std::span<const Field> fields) {
   put_row_description(out_, shown);
 }
 
-void Output::say_goodbye(std::string sqlstate, std::string reason) {
-  tell({.severity = Severity::fatal, .sqlstate = std::move(sqlstate), .message = std::move(reason), .hint = {}});
+void Output::say_goodbye(std::string sqlstate, std::string reason, std::string hint) {
+  tell({.severity = Severity::fatal, .sqlstate = std::move(sqlstate), .message = std::move(reason), .hint = std::move(hint)});
   over_ = true;
   flush();
 }

@@ -33,7 +33,7 @@ class Output final : public Notices {
   void tell_columns(std::span<const Field> fields);
 
   /// Sends a fatal error, and ends the conversation.
-  void say_goodbye(std::string sqlstate, std::string reason);
+  void say_goodbye(std::string sqlstate, std::string reason, std::string hint = {});
   void close() { over_ = true; }
   bool is_open() const { return !over_ && !gone_; }
   /// The connection will end: nothing is sent before the goodbye.

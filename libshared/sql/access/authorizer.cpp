@@ -13,12 +13,15 @@
 #include "sql/access/replacements.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/statement.hpp"
+#include "sql/constraint/foreign_key_index.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/row/prepare_hook.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
@@ -30,6 +33,7 @@ namespace {
 
 constexpr int nesting_max = 32;                 // of views and triggers that use each other
 constexpr int helpings_max = 64;                // placeholders for missing functions and the like, per statement
+constexpr size_t declared_max = 256;            // tables and views; beyond it, the next check begins with none
 constexpr std::string_view every_column = "*";  // requires the right to the whole table
 
 constexpr std::string_view restricted_words =
@@ -87,6 +91,13 @@ std::optional<Right> caused_in_child(const ForeignKey& key, Right change) {
   return change == Right::erase && action == KeyAction::cascade ? Right::erase : Right::update;
 }
 
+/// SQLite makes sqlite_sequence with the first such table.
+const Table* table_with_autoincrement(const Schema& schema) {
+  for (const auto& [id, table] : schema.tables)
+    if (table.autoincrement) return &table;
+  return nullptr;
+}
+
 }  // namespace
 
 struct Authorizer::Impl final : Examiner {
@@ -98,9 +109,11 @@ struct Authorizer::Impl final : Examiner {
   std::function<void(sqlite3*, std::string_view)> extend_for;
   std::function<std::vector<std::string>()> temporary;
   std::unique_ptr<PrivateDb> db;
-  std::unique_ptr<ReadColumns> reads;  // made for the first statement that needs it
+  std::optional<PrepareHook> hook;
+  std::map<uint64_t, std::string> declared;  // names of the tables and views in `db`, by id
+  bool is_incomplete = false;                // some of them are not there after an error
+  std::unique_ptr<ReadColumns> reads;        // made for the first statement that needs it
   std::shared_ptr<const Schema> schema;
-  std::vector<ForeignKey> keys;          // of the schema, if it has triggers or checks were waived
   std::vector<std::string> own_objects;  // definitions of the session's temporary objects
   std::vector<Head> own_steps;           // the statements of its temporary triggers
   std::set<Touch> touched;
@@ -197,8 +210,7 @@ struct Authorizer::Impl final : Examiner {
       const auto query = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(name));
       for (int i = 0; query && i < query->columns(); ++i) all[name].push_back(sqlite3_column_name(query->get(), i));
     };
-    for (const auto& [id, table] : schema->tables) add(table.name);
-    for (const auto& [id, view] : schema->views) add(view.name);
+    for (const auto& [id, name] : declared) add(name);
     auto made = std::make_unique<ReadColumns>(std::move(all));
     if (extend && !extend(made->connection())) return nullptr;
     for (const std::string& create : own_objects)
@@ -210,26 +222,53 @@ struct Authorizer::Impl final : Examiner {
 
   Result<void> use(const std::shared_ptr<const Schema>& next) {
     const std::vector<std::string> own = temporary ? temporary() : std::vector<std::string>{};
-    if (schema == next && own == own_objects) return {};
-    schema.reset();
+    if (schema == next && own == own_objects && !is_incomplete && declared.size() <= declared_max) return {};
+    schema = next;
+    is_incomplete = true;
+    declared.clear();
     reads.reset();
+    hook.reset();
     db = std::make_unique<PrivateDb>();
     sqlite3_db_config(db->get(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 1, nullptr);
     if (auto extended = extend ? extend(db->get()) : Result<void>{}; !extended) return extended;
-    for (const SchemaRow& row : declarable_rows(*next)) {
-      if (!row.sql || row.type == "trigger") continue;
-      if (auto made = row.type == "view" ? make_table_of(row) : db->run(*row.sql); !made) return made;
-    }
+    if (auto set = db->run("PRAGMA page_size = 512"); !set) return set;  // each empty table and index takes a page
+    hook.emplace(db->get(), [this](std::string_view sql) { return declare_named(sql); });
     for (const std::string& create : own)
       if (auto made = db->run(create); !made) return made;
     sqlite3_set_authorizer(db->get(), authorize, this);
-    keys = next->triggers.empty() ? std::vector<ForeignKey>{} : foreign_keys(*next);
-    schema = next;
+    is_incomplete = false;
     own_objects = own;
     own_steps.clear();
     for (const std::string& create : own)
       if (const ParsedStatement s = parse_statement(create); s.is(2, "TRIGGER"))
         std::ranges::move(trigger_steps(s), std::back_inserter(own_steps));
+    return {};
+  }
+
+  /// The tables and views that the text names, also through views, and that `db` lacks.
+  Schema take_undeclared(std::string_view sql) {
+    Schema part;
+    std::vector<std::string_view> texts{sql};
+    const auto add = [&](std::string_view name) {
+      const Table* const table =
+          same_name(name, "sqlite_sequence") ? table_with_autoincrement(*schema) : schema->find_table(name);
+      if (table != nullptr && declared.try_emplace(table->id, table->name).second) part.tables.share(schema->tables, table->id);
+      const View* const view = schema->find_view(name);
+      if (view == nullptr || !declared.try_emplace(view->id, view->name).second) return;
+      part.views.emplace(view->id, *view);
+      texts.emplace_back(view->sql);
+    };
+    for (size_t next = 0; next < texts.size();) for_each_name(texts[next++], add);
+    return part;
+  }
+
+  Result<void> declare_named(std::string_view sql) {
+    for (const SchemaRow& row : declarable_rows(take_undeclared(sql))) {
+      if (!row.sql) continue;
+      reads.reset();
+      if (auto made = row.type == "view" ? make_table_of(row) : db->run(*row.sql); !made) return is_incomplete = true, made;
+    }
+    touched.clear();
     return {};
   }
 
@@ -280,11 +319,14 @@ struct Authorizer::Impl final : Examiner {
       if (table != nullptr && std::ranges::count(out, std::pair{right, table}) == 0) out.emplace_back(right, table);
     };
     if (touch.right != Right::select) add(touch.right, schema->find_table(touch.object));
-    for (size_t i = 0; i < out.size() && !keys.empty(); ++i) {
+    if (out.empty() || schema->triggers.empty()) return out;
+    const auto index = schema->derived<ForeignKeyIndex>();
+    for (size_t i = 0; i < out.size() && !index->keys.empty(); ++i) {
       const auto [right, table] = out[i];
       if (replaces || says_replace(table->sql)) add(Right::erase, table);
-      for (const ForeignKey& key : keys) {
-        if (const auto next = key.parent == table ? caused_in_child(key, right) : std::nullopt) add(*next, key.child);
+      for (const auto& [id, key] : index->keys) {
+        if (const auto next = key.parent == table && !key.beyond ? caused_in_child(key, right) : std::nullopt)
+          add(*next, key.child);
       }
     }
     return out;
@@ -347,7 +389,9 @@ struct Authorizer::Impl final : Examiner {
   /// A foreign key belongs to its child table. Appends the changes that REPLACE and the keys' actions cause.
   SqlResult<void> waive_keys(Right right, const Table& table, const Rights* by, std::vector<Touch>& caused) const {
     if (replaces || says_replace(table.sql)) caused.push_back({Right::erase, table.name, {}});
-    for (const ForeignKey& key : keys) {
+    const auto index = schema->derived<ForeignKeyIndex>();
+    for (const auto& [id, key] : index->keys) {
+      if (key.beyond) continue;
       const bool as_child = key.child == &table && right != Right::erase,
                  as_parent = key.parent == &table && right != Right::insert;
       if (by != nullptr && (as_child || as_parent) && !by->owns(key.child->id))
@@ -467,7 +511,7 @@ struct Authorizer::Impl final : Examiner {
   template <class Verdict>
   Verdict without_stand_ins(Verdict verdict) {
     for (const std::string& name : std::exchange(stand_ins, {}))
-      if (!db->run("DROP TABLE main." + quote_name(name))) schema.reset();
+      if (!db->run("DROP TABLE main." + quote_name(name))) is_incomplete = true;
     return verdict;
   }
 
@@ -568,7 +612,7 @@ SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_
 
 SqlResult<Secured> Authorizer::secured(const ParsedStatement& s, PolicyReader& reader) {
   const auto schema = impl_->schema;
-  if (schema == nullptr)
+  if (schema == nullptr || impl_->is_incomplete)
     return std::unexpected(to_sql_error({Code::try_again, "cannot determine what the statement reads", {}, {}}));
   return impl_->without_stand_ins(with_policies(s, *schema, *impl_->all_roles, *impl_->self, *impl_, reader));
 }
@@ -579,7 +623,6 @@ SqlResult<void> Authorizer::permits_waivers(const ParsedStatement& s, const std:
   impl_->replaces = false;
   const auto touched = used ? impl_->touched_by(std::string{s.cut({0, s.tokens.size()})}) : std::unexpected(used.error());
   if (!touched) return std::unexpected(to_sql_error(touched.error()));
-  if (impl_->keys.empty()) impl_->keys = foreign_keys(*schema);
   std::set<std::tuple<Right, uint64_t, bool>> seen;  // the last: under REPLACE, which a trigger may bring in
   for (std::vector<Touch> left{touched->begin(), touched->end()}; !left.empty();) {
     const Touch change = std::move(left.back());

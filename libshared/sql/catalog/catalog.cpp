@@ -35,7 +35,7 @@ struct Catalog::Impl {
         drafts{meta, kv, gateway, options.sleep},
         clients{meta},
         use{meta},
-        row_ids{meta, kv, static_cast<uint64_t>(options.now().time_since_epoch().count())},
+        row_ids{meta, kv, static_cast<uint64_t>(options.now().time_since_epoch().count()), options.park},
         changer{kv, gateway, drafts, row_ids, statistics, options} {}
 
   static Result<SchemaPin> hold(Catalog& catalog, Result<GatewaySchema::Pinned> pinned) {

@@ -35,6 +35,8 @@
 //      take its rows in any order: what a transaction leaves behind counts, and nothing is deleted or changed for it.
 // SC11. A gateway whose program does not know all that descriptors say takes no lease, and lets go of the one it has; and no schema is
 //      written that a living gateway does not know (schema_level.hpp, oracle/gateways.hpp).
+// SC22. One caller at a time renews a lease that may have run out, and the others wait for it. Otherwise each session would load the schema
+//      and take a lease, which ends the transactions that have begun under the one before.
 #pragma once
 
 #include <cstdint>
@@ -49,6 +51,7 @@
 #include "env/meta.hpp"
 #include "sql/numbering/row_ids.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/row/single_flight.hpp"
 
 struct sqlite3;
 
@@ -89,6 +92,9 @@ struct CatalogOptions {
   FragmentWorkers* workers = nullptr;
   /// Returns the cluster's level (UP1), and may wait. Empty: optional new formats are not used.
   std::function<uint32_t()> cluster_level = {};
+  /// Lets sessions wait for the one that takes a lease, loads the schema or leases rowids. They must share a thread then. Empty: each does
+  /// that itself.
+  Park park = {};
 };
 
 class Catalog;

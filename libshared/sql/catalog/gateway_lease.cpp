@@ -53,6 +53,11 @@ Result<bool> GatewayLease::enter(uint64_t version, Revision revision) {
   return true;
 }
 
+void GatewayLease::note_lost(LeaseId lease) {
+  const std::lock_guard lock{mutex_};
+  if (lease_ == lease) until_ = {};
+}
+
 Result<bool> GatewayLease::keep() {
   const Instant asked = now_();
   LeaseId lease;
@@ -62,7 +67,7 @@ Result<bool> GatewayLease::keep() {
   }
   if (!lease) return false;
   const auto kept = meta_.keep_alive(lease);
-  if (!kept && kept.error().code == Code::not_found) return false;
+  if (!kept && kept.error().code == Code::not_found) return note_lost(lease), false;
   if (!kept) return std::unexpected(kept.error());
   const std::lock_guard lock{mutex_};
   if (lease_ == lease) until_ = std::max(until_, asked + ttl_);
@@ -79,7 +84,7 @@ Result<bool> GatewayLease::announce(uint64_t version) {
     name = name_;
   }
   const auto put = meta_.txn({}, {announcement(name, version, lease)});
-  if (!put && put.error().code == Code::not_found) return false;
+  if (!put && put.error().code == Code::not_found) return note_lost(lease), false;
   if (!put) return std::unexpected(put.error());
   const std::lock_guard lock{mutex_};
   if (lease_ == lease) announced_ = std::max(announced_, version);

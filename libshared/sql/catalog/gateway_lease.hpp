@@ -46,6 +46,7 @@ class GatewayLease {
   std::string name() const;
 
  private:
+  void note_lost(LeaseId lease);
 
   env::Meta& meta_;
   const std::string address_;

@@ -140,11 +140,18 @@ uint64_t GatewaySchema::oldest_committing() const {
 Result<void> GatewaySchema::ensure_lease() {
   if (surpassed_)
     if (auto done = refresh(); !done) return done;
-  if (lease_.valid()) return {};
-  const auto kept = lease_.keep();
-  if (kept && *kept && lease_.valid()) return {};
-  if (!kept && kept.error().code != Code::unknown_outcome) return std::unexpected(kept.error());
-  return enter();
+  return lease_.valid() ? Result<void>{} : renew();
+}
+
+Result<void> GatewaySchema::renew() {
+  const auto job = [this]() -> Result<void> {
+    if (lease_.valid()) return {};
+    const auto kept = lease_.keep();
+    if (kept && *kept && lease_.valid()) return {};
+    if (!kept && kept.error().code != Code::unknown_outcome) return std::unexpected(kept.error());
+    return enter();
+  };
+  return DDB_KEEPS("SC22") ? renewal_.run(job) : job();
 }
 
 Result<void> GatewaySchema::refresh() {
@@ -154,6 +161,10 @@ Result<void> GatewaySchema::refresh() {
     const std::lock_guard lock{mutex_};
     if (*stored == revision_) return {};
   }
+  return loading_.run([this] { return reload(); });
+}
+
+Result<void> GatewaySchema::reload() {
   auto loaded = load();
   surpassed_ = !loaded && loaded.error().code == Code::refused;
   if (!loaded) return std::unexpected(loaded.error());
@@ -193,7 +204,7 @@ uint64_t GatewaySchema::version_in_use() {
 Result<void> GatewaySchema::announce() {
   const auto announced = lease_.announce(version_in_use());
   if (!announced) return std::unexpected(announced.error());
-  return *announced ? Result<void>{} : enter();
+  return *announced ? Result<void>{} : renew();
 }
 
 Result<void> GatewaySchema::tick() {
@@ -202,7 +213,7 @@ Result<void> GatewaySchema::tick() {
     const auto kept = lease_.keep();
     if (!kept) return std::unexpected(kept.error());
     if (!*kept)
-      if (auto done = enter(); !done) return done;
+      if (auto done = renew(); !done) return done;
   }
   const bool told = told_of_change_.exchange(false);
   if (told || options_.now() - refreshed_ >= options_.refresh_interval) {

@@ -109,7 +109,9 @@ class GatewaySchema {
   Result<StoredSchema> load();
   bool may_split_access(const StoredSchema& before, const Schema& after);
   void copy_to_nodes();
+  Result<void> renew();
   Result<void> enter();
+  Result<void> reload();
   Result<void> refresh();
   Pinned hold(Side side);  // under mutex_
   StoredSchema current() const;
@@ -127,6 +129,8 @@ class GatewaySchema {
   SchemaStore store_;
   GatewayLease lease_;
   JobClaims job_claims_{meta_, lease_};
+  SingleFlight renewal_{options_.park, Interruptible::yes};  // SC22
+  SingleFlight loading_{options_.park};
   Instant refreshed_{};  // tick() alone
   std::atomic<bool> told_of_change_ = false;
   std::atomic<bool> ahead_ = false;

@@ -12,21 +12,20 @@
 
 namespace ddb::sql {
 
-void DeferredUnique::use_schema(const Schema& schema) {
-  by_index_.clear();
-  by_table_.clear();
+void DeferredUnique::use_schema(const Schema& schema) { constraints_ = schema.derived<Constraints>(); }
+
+DeferredUnique::Constraints::Constraints(const Schema& schema) {
   for (const auto& [id, table] : schema.tables) {
     for (const Index& index : table.indexes) {
       const IndexDescriptor& declared = descriptor_of(index);
       auto exclusion = declared.exclusion;
       if (!exclusion && !declared.is_deferrable()) continue;
-      Known& known =
-          by_index_[index.id] = {.table = &table, .index = &index, .columns = {}, .immediate = !declared.is_deferred()};
+      Known& known = by_index[index.id] = {.table = &table, .index = &index, .columns = {}, .immediate = !declared.is_deferred()};
       if (exclusion) known.immediate = !exclusion->deferred, known.reads = columns_read_by(*exclusion, table);
       else
         for (const KeyColumn& part : index.columns) known.columns.push_back(table.position(part.column));
       known.exclusion = std::move(exclusion);
-      by_table_.emplace(id, index.id);
+      by_table.emplace(id, index.id);
     }
   }
 }
@@ -34,9 +33,9 @@ void DeferredUnique::use_schema(const Schema& schema) {
 /// DU1.
 void DeferredUnique::on_change(uint64_t table, const RowView* before, const RowView* after) {
   if (after == nullptr) return;
-  const auto [first, last] = by_table_.equal_range(table);
+  const auto [first, last] = constraints_->by_table.equal_range(table);
   for (auto at = first; at != last; ++at) {
-    const Known& known = by_index_.at(at->second);
+    const Known& known = constraints_->by_index.at(at->second);
     std::vector<ValueView> values;
     bool same = before != nullptr;
     for (const uint32_t column : known.reads)
@@ -62,17 +61,17 @@ Result<void> DeferredUnique::check() {
 
 bool DeferredUnique::defer(std::string_view index, bool deferred) {
   const auto found =
-      std::ranges::find_if(by_index_, [&](const auto& entry) { return same_name(entry.second.index->name, index); });
-  if (found != by_index_.end()) said_.of_one[found->first] = deferred;
-  return found != by_index_.end();
+      std::ranges::find_if(constraints_->by_index, [&](const auto& entry) { return same_name(entry.second.index->name, index); });
+  if (found != constraints_->by_index.end()) said_.of_one[found->first] = deferred;
+  return found != constraints_->by_index.end();
 }
 
 bool DeferredUnique::is_immediate(uint64_t index) const {
-  const auto known = by_index_.find(index);
-  if (known != by_index_.end() && known->second.exclusion && !known->second.exclusion->deferrable) return true;
+  const auto known = constraints_->by_index.find(index);
+  if (known != constraints_->by_index.end() && known->second.exclusion && !known->second.exclusion->deferrable) return true;
   if (const auto said = said_.of_one.find(index); said != said_.of_one.end()) return !said->second;
   if (said_.of_all) return !*said_.of_all;
-  return known != by_index_.end() && known->second.immediate;
+  return known != constraints_->by_index.end() && known->second.immediate;
 }
 
 bool DeferredUnique::has_immediate() const {
@@ -90,8 +89,8 @@ Result<void> DeferredUnique::check_immediate() {
 }
 
 Result<void> DeferredUnique::check_key(const Keys::value_type& key) {
-  const auto known = by_index_.find(key.first.first);
-  if (known == by_index_.end()) return {};  // it has been dropped
+  const auto known = constraints_->by_index.find(key.first.first);
+  if (known == constraints_->by_index.end()) return {};  // it has been dropped
   return known->second.exclusion ? check_excluded(known->second, key.second) : check_one(known->second, key.second);
 }
 

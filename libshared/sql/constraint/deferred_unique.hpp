@@ -61,6 +61,11 @@ class DeferredUnique {
     std::optional<Exclusion> exclusion = {};
     std::vector<uint32_t> reads = {};  // columns_read_by()
   };
+  struct Constraints {
+    explicit Constraints(const Schema& schema);
+    std::map<uint64_t, Known> by_index;
+    std::multimap<uint64_t, uint64_t> by_table;
+  };
   using Keys = std::map<std::pair<uint64_t, Bytes>, std::vector<Value>>;  // by the index's id and the values as a row
 
   bool is_immediate(uint64_t index) const;
@@ -70,8 +75,7 @@ class DeferredUnique {
 
   sqlite3* db_;
   MayTell may_tell_;
-  std::map<uint64_t, Known> by_index_;
-  std::multimap<uint64_t, uint64_t> by_table_;
+  std::shared_ptr<const Constraints> constraints_ = Schema{}.derived<Constraints>();
   Keys keys_;
   std::vector<const Keys::value_type*> unseen_;  // of keys_, by check_immediate()
   Said said_;

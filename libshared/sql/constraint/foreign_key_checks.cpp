@@ -179,44 +179,18 @@ std::unexpected<Error> ForeignKeyChecks::lacks_parent(const ForeignKey& key, con
 void ForeignKeyChecks::read_keys() {
   if (unread_ == nullptr) return;
   const Schema& schema = *std::exchange(unread_, nullptr);
-  keys_.clear();
-  for (auto& roles : by_table_) roles.clear();
-  if (deferred_.empty() && demands_.empty() && gone_.empty() && suspended_ == 0) numbers_.clear();
-  std::vector<ForeignKey> keys = foreign_keys(schema);
-  at_once_ = parents_that_show(schema, keys);
-  add(std::move(keys));
-  if (schema.beyond != nullptr) add(keys_beyond(schema, *schema.beyond));
-  std::erase_if(gone_.latest, [&](const Gone& gone) { return !keys_.contains(gone.key); });
-}
-
-/// By the columns that refer: the parent may be renamed, or come later.
-size_t ForeignKeyChecks::number_of(const ForeignKey& key) {
-  std::string columns = std::to_string(key.beyond) + " " + std::to_string(key.child->id);
-  for (const size_t column : key.child_columns) columns += " " + std::to_string(key.child->columns[column].id);
-  size_t number = numbers_.try_emplace(columns, numbers_.size()).first->second;
-  while (keys_.contains({key.beyond, key.child->id, number}))
-    number = numbers_.try_emplace(columns += " again", numbers_.size()).first->second;
-  return number;
-}
-
-void ForeignKeyChecks::add(std::vector<ForeignKey> keys) {
-  for (ForeignKey& key : keys) {
-    auto& by_table = by_table_[key.beyond];
-    const KeyId id{key.beyond, key.child->id, number_of(key)};
-    by_table[key.child->id].as_child.push_back(id);
-    if (key.parent != nullptr)
-      (key.mismatch ? by_table[key.parent->id].as_mismatch : by_table[key.parent->id].as_parent).push_back(id);
-    keys_.emplace(id, std::move(key));
-  }
+  const bool has_ids = !deferred_.empty() || !demands_.empty() || !gone_.empty() || suspended_ > 0;
+  index_ = has_ids ? std::make_shared<const ForeignKeyIndex>(schema, index_.get()) : schema.derived<ForeignKeyIndex>();
+  std::erase_if(gone_.latest, [&](const Gone& gone) { return !index_->keys.contains(gone.key); });
 }
 
 void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const RowView* after, bool beyond) {
   read_keys();
-  const auto roles = by_table_[beyond].find(table);
-  if (roles == by_table_[beyond].end()) return;
+  const auto roles = index_->by_table[beyond].find(table);
+  if (roles == index_->by_table[beyond].end()) return;
   if (held_ != nullptr) return note(held_->add({table, before, after, beyond}, spill_));
   for (const KeyId& id : roles->second.as_child) {
-    const ForeignKey& key = keys_.at(id);
+    const ForeignKey& key = index_->keys.at(id);
     if (before != nullptr && !restricted_.empty() && key.condition.empty()) {
       const auto left = pick(*before, key.child_columns);
       if (!any_null(left) && (after == nullptr || !same(left, pick(*after, key.child_columns))))
@@ -242,14 +216,14 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
   }
   // Who refers to the row cannot be told.
   for (const KeyId& id : roles->second.as_mismatch) {
-    const ForeignKey& key = keys_.at(id);
+    const ForeignKey& key = index_->keys.at(id);
     if (before == nullptr || (after != nullptr && same(pick(*before, key.parent_columns), pick(*after, key.parent_columns))))
       continue;
     broken_ = key_mismatch(key);
   }
   // SQLite's order: the constraint that came last acts first.
   for (const KeyId& id : std::views::reverse(roles->second.as_parent)) {
-    const ForeignKey& key = keys_.at(id);
+    const ForeignKey& key = index_->keys.at(id);
     if (before == nullptr) continue;
     auto old = pick(*before, key.parent_columns);
     auto now = after == nullptr ? std::vector<ValueView>{} : pick(*after, key.parent_columns);
@@ -268,7 +242,7 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
 Result<void> ForeignKeyChecks::catch_up(const HeldChanges& held) {
   read_keys();
   std::map<std::pair<uint64_t, bool>, const Table*> tables;
-  for (const auto& [id, key] : keys_)
+  for (const auto& [id, key] : index_->keys)
     for (const Table* const table : {key.child, key.parent})
       if (table != nullptr) tables.emplace(std::pair{table->id, key.beyond}, table);
   return held.for_each([&](const HeldChanges::Change& change) -> Result<void> {
@@ -312,7 +286,7 @@ Result<std::vector<ForeignKeyChecks::Gone>> ForeignKeyChecks::take_gone(SpillQue
     auto before = unpack_values(pair->key);
     auto after = unpack_values(pair->value);
     if (!before || !after) return std::unexpected((before ? after : before).error());
-    if (keys_.contains(id)) batch.push_back({id, *std::move(before), *std::move(after)});
+    if (index_->keys.contains(id)) batch.push_back({id, *std::move(before), *std::move(after)});
   }
   return batch;
 }
@@ -337,7 +311,7 @@ Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_al
   if (auto acted = act_on_gone(run); !acted) return acted;
   if (!broken_) return std::exchange(broken_, {});
   // A load may bring the table yet, or the index that makes its columns a key.
-  if (const auto lacking = std::exchange(lacking_, {}); lacking && !defer_all) return not_there(keys_.at(*lacking));
+  if (const auto lacking = std::exchange(lacking_, {}); lacking && !defer_all) return not_there(index_->keys.at(*lacking));
   if (demands_.empty()) return {};
   read_keys();
   return std::exchange(demands_, {}).for_each_batch(spill_, [&](const auto& batch) { return check_or_defer(batch, find); });
@@ -346,8 +320,8 @@ Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_al
 Result<void> ForeignKeyChecks::check_or_defer(const std::set<Demand>& demands, const FindParents& find) {
   std::set<Demand> now;
   for (const Demand& demand : demands) {
-    const auto known = keys_.find(demand.first);
-    if (known == keys_.end()) continue;  // a trigger has dropped it
+    const auto known = index_->keys.find(demand.first);
+    if (known == index_->keys.end()) continue;  // a trigger has dropped it
     const ForeignKey& key = known->second;
     const bool waits = defers_all_ || key.deferred || (defers_ && key.deferrable);
     if (!waits) now.insert(now.end(), demand);
@@ -375,8 +349,8 @@ Result<void> ForeignKeyChecks::act_on_gone(const RunAction& run) {
 std::vector<size_t> ForeignKeyChecks::child_columns(uint64_t table) {
   std::vector<size_t> columns;
   if (!involves(table)) return columns;
-  for (const KeyId& id : by_table_[0].at(table).as_child)
-    std::ranges::copy(keys_.at(id).child_columns, std::back_inserter(columns));
+  for (const KeyId& id : index_->by_table[0].at(table).as_child)
+    std::ranges::copy(index_->keys.at(id).child_columns, std::back_inserter(columns));
   return columns;
 }
 
@@ -384,8 +358,8 @@ void ForeignKeyChecks::add_parent_rows(uint64_t table, const RowView& row, std::
                                        std::vector<Bytes>& keys) {
   if (!involves(table)) return;
   const auto is_known = [&](size_t column) { return std::ranges::find(columns, column) != columns.end(); };
-  for (const KeyId& id : by_table_[0].at(table).as_child) {
-    const ForeignKey& key = keys_.at(id);
+  for (const KeyId& id : index_->by_table[0].at(table).as_child) {
+    const ForeignKey& key = index_->keys.at(id);
     if (!key.condition.empty()) continue;
     if (key.deferred || (key.deferrable && defers_) || !std::ranges::all_of(key.child_columns, is_known)) continue;
     const auto values = pick(row, key.child_columns);
@@ -396,12 +370,12 @@ void ForeignKeyChecks::add_parent_rows(uint64_t table, const RowView& row, std::
 
 bool ForeignKeyChecks::involves(uint64_t table) {
   read_keys();
-  return by_table_[0].contains(table);
+  return index_->by_table[0].contains(table);
 }
 
 bool ForeignKeyChecks::acts_at_once(uint64_t parent) {
   read_keys();
-  return at_once_.contains(parent);
+  return index_->at_once.contains(parent);
 }
 
 std::vector<const ForeignKey*> ForeignKeyChecks::acting_below(uint64_t parent) {
@@ -411,8 +385,9 @@ std::vector<const ForeignKey*> ForeignKeyChecks::acting_below(uint64_t parent) {
   for (std::vector<uint64_t> next{parent}; !next.empty();) {
     const uint64_t table = next.back();
     next.pop_back();
-    for (const KeyId& id : by_table_[0][table].as_parent) {
-      const ForeignKey& key = keys_.at(id);
+    if (!involves(table)) continue;
+    for (const KeyId& id : index_->by_table[0].at(table).as_parent) {
+      const ForeignKey& key = index_->keys.at(id);
       if (!acts(key)) continue;
       found.push_back(&key);
       if (seen.insert(key.child->id).second) next.push_back(key.child->id);
@@ -425,18 +400,18 @@ std::vector<const ForeignKey*> ForeignKeyChecks::acting_below(uint64_t parent) {
 Result<void> ForeignKeyChecks::act_now(const RunAction& run, bool defer_all) {
   if (!gone_.empty()) read_keys();
   if (gone_.latest.empty() || depth_ == depth_max) return {};
-  const auto shows = at_once_.find(keys_.at(gone_.latest.front().key).parent->id);
-  if (depth_ > 0 && (shows == at_once_.end() || !shows->second)) return {};
+  const auto shows = index_->at_once.find(index_->keys.at(gone_.latest.front().key).parent->id);
+  if (depth_ > 0 && (shows == index_->at_once.end() || !shows->second)) return {};
   defers_all_ = defer_all;
   return act_on_gone(run);
 }
 
 void ForeignKeyChecks::expect_deleted(uint64_t table, const RowView& row) {
   read_keys();
-  const auto roles = by_table_[0].find(table);
-  if (roles == by_table_[0].end()) return;
+  const auto roles = index_->by_table[0].find(table);
+  if (roles == index_->by_table[0].end()) return;
   for (const KeyId& id : roles->second.as_parent) {
-    const ForeignKey& key = keys_.at(id);
+    const ForeignKey& key = index_->keys.at(id);
     const auto values = pick(row, key.parent_columns);
     const bool changes = key.on_delete != KeyAction::no_action && key.on_delete != KeyAction::restrict_;
     if (changes && !any_null(values) && ParentSet::suits(key)) expected_[id].push_back(owned(values));
@@ -446,7 +421,7 @@ void ForeignKeyChecks::expect_deleted(uint64_t table, const RowView& row) {
 Result<void> ForeignKeyChecks::fetch_children(const LoadChildren& load) {
   for (int round = 1; !expected_.empty(); ++round) {
     for (auto& [id, parents] : std::exchange(expected_, {})) {
-      const ForeignKey& key = keys_.at(id);
+      const ForeignKey& key = index_->keys.at(id);
       const bool go = key.on_delete == KeyAction::cascade;
       const bool indexed = ParentSet::has_index(key);
       std::erase_if(parents, [&](const auto& values) { return !fetched_.emplace(id, folded(key, views(values))).second; });
@@ -481,7 +456,7 @@ Result<void> ForeignKeyChecks::end_run() {
 }
 
 KeyAction ForeignKeyChecks::action_of(const Gone& gone) const {
-  const ForeignKey& key = keys_.at(gone.key);
+  const ForeignKey& key = index_->keys.at(gone.key);
   const KeyAction action = gone.after.empty() ? key.on_delete : key.on_update;
   return defers_all_ && action == KeyAction::restrict_ ? KeyAction::no_action : action;  // as SQLite
 }
@@ -516,8 +491,9 @@ Result<void> ForeignKeyChecks::act_on_all(const std::vector<Gone>& all, const Ne
 
 /// All of one constraint, deleted or updated.
 Result<void> ForeignKeyChecks::act(std::span<const Gone> all, const NewerRows& newer, const RunAction& run) {
-  if (read_keys(); !keys_.contains(all.front().key)) return {};  // a trigger of an earlier action may have changed the schema
-  const ForeignKey& key = keys_.at(all.front().key);
+  if (read_keys(); !index_->keys.contains(all.front().key))
+    return {};  // a trigger of an earlier action may have changed the schema
+  const ForeignKey& key = index_->keys.at(all.front().key);
   const KeyAction action = action_of(all.front());
   if (action == KeyAction::no_action || action == KeyAction::set_default) {  // it may be the default
     for (const Gone& gone : all)
@@ -568,8 +544,8 @@ std::string ForeignKeyChecks::cascade_list(const ForeignKey& key,
 }
 
 Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newer, const RunAction& run) {
-  if (read_keys(); !keys_.contains(gone.key)) return {};
-  const ForeignKey& key = keys_.at(gone.key);
+  if (read_keys(); !index_->keys.contains(gone.key)) return {};
+  const ForeignKey& key = index_->keys.at(gone.key);
   const KeyAction action = action_of(gone);
   const bool deleted = gone.after.empty();
   std::vector<ValueView> parameters = views(gone.before);
@@ -601,8 +577,8 @@ Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newe
 Result<void> ForeignKeyChecks::act_together(std::span<const Gone> all, const NewerRows& newer, const RunAction& run) {
   const KeyAction action = action_of(all.front());
   const bool cascades = action == KeyAction::cascade;
-  for (auto at = all.begin(); at != all.end() && (read_keys(), keys_.contains(at->key));) {
-    const ForeignKey& key = keys_.at(at->key);
+  for (auto at = all.begin(); at != all.end() && (read_keys(), index_->keys.contains(at->key));) {
+    const ForeignKey& key = index_->keys.at(at->key);
     const size_t most = ParentSet::has_index(key) ? looked_up_max : SIZE_MAX;
     parents_.begin(key);
     // A key that has gone twice may have left children twice.
@@ -658,9 +634,9 @@ Result<void> ForeignKeyChecks::check_together(const std::set<Demand>& demands, c
   std::vector<Bytes> entries;
   std::set<Demand> others;
   for (const Demand& demand : demands) {
-    const auto known = keys_.find(demand.first);
+    const auto known = index_->keys.find(demand.first);
     const auto values = unpack(demand.second);
-    auto key = known != keys_.end() && values ? parent_key(known->second, *values) : std::nullopt;
+    auto key = known != index_->keys.end() && values ? parent_key(known->second, *values) : std::nullopt;
     if (key) (refers_to_rows(known->second) ? rows : entries).push_back(*std::move(key));
     else others.insert(demand);
   }
@@ -675,9 +651,9 @@ Result<void> ForeignKeyChecks::check(const std::set<Demand>& demands, bool may_p
   for (auto at = demands.begin(); at != demands.end();) {
     const KeyId id = at->first;
     const auto behind = std::find_if(at, demands.end(), [&](const Demand& demand) { return demand.first != id; });
-    const auto known = keys_.find(id);
+    const auto known = index_->keys.find(id);
     const auto first = std::exchange(at, behind);
-    if (known == keys_.end()) continue;  // dropped since, and its table's rows with it
+    if (known == index_->keys.end()) continue;  // dropped since, and its table's rows with it
     const ForeignKey& key = known->second;
     if (key.parent == nullptr || key.mismatch) return not_there(key);
     refer_(key.beyond ? Lookup::none : refers_to_rows(key) ? Lookup::by_row_key : Lookup::by_index);

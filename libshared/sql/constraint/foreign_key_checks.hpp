@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "sql/constraint/constraint_keys.hpp"
+#include "sql/constraint/foreign_key_index.hpp"
 #include "sql/constraint/held_changes.hpp"
 #include "sql/constraint/key_order.hpp"
 #include "sql/constraint/parent_set.hpp"
@@ -137,8 +138,6 @@ class ForeignKeyChecks {
   };
 
   void read_keys();
-  void add(std::vector<ForeignKey> keys);
-  size_t number_of(const ForeignKey& key);
   void demand(KeyId key, std::vector<ValueView> values);
   void leave_parent(KeyId id, const ForeignKey& key, const RowView& child, const std::vector<ValueView>& values);
   void note(const Result<void>& result);
@@ -172,19 +171,11 @@ class ForeignKeyChecks {
   std::string place_;
   ParentSet parents_;
   const Schema* unread_ = nullptr;
-  std::map<std::string, size_t> numbers_;  // of constraints, by what they consist of
-  std::map<KeyId, ForeignKey> keys_;
-  std::map<uint64_t, bool> at_once_;                           // parents_that_show()
+  std::shared_ptr<const ForeignKeyIndex> index_ = std::make_shared<const ForeignKeyIndex>();
   int depth_ = 0;                                              // of actions that run
   std::map<KeyId, std::vector<std::vector<Value>>> expected_;  // parents' keys that are about to go
   std::set<std::pair<KeyId, Bytes>> fetched_;                  // those whose children are loaded
   std::set<KeyId> all_fetched_;
-  struct Roles {
-    std::vector<KeyId> as_child;
-    std::vector<KeyId> as_parent;
-    std::vector<KeyId> as_mismatch;  // parent as well, of constraints that make no sense
-  };
-  std::map<uint64_t, Roles> by_table_[2];  // the others: beyond
   SpillPolicy spill_;
   GoneParents gone_;
   ConstraintKeys demands_;    // of the statement (FK2, FK3)

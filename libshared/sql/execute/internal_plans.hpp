@@ -20,6 +20,7 @@ class InternalPlans {
   /// Returns the plan of a foreign key's action on the child's stage. `within`: another change is running, so the stage also has rows
   /// that must stay as they are.
   Result<std::shared_ptr<Plan>> of_action(const ForeignKeyChecks::Change& change, bool within);
+  size_t size() const { return statements_.size() + actions_.size(); }
   void clear() { statements_.clear(), actions_.clear(); }
 
  private:

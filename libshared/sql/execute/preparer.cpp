@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sql/access/policies.hpp"
+#include "sql/parse/sources.hpp"
 
 namespace ddb::sql {
 
@@ -37,6 +38,14 @@ SqlResult<std::vector<ValueView>> values_by_position(const Plan& plan, std::span
                           (names[missing].empty() ? fmt::format("?{}", missing + 1) : names[missing]));
 }
 
+/// It defines something temporary, or is a change whose triggers or sources, such as a catalog, may run SQL of their own.
+bool may_need_any_view(const ParsedStatement& s, const Schema& schema) {
+  if (s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) return true;
+  if (s.head.kind == StatementKind::select || schema.views.empty()) return false;
+  const auto is_table = [&](const SourceName& source) { return schema.find_table(s.name(source.name)) != nullptr; };
+  return !schema.triggers.empty() || !std::ranges::all_of(sources_of(s), is_table);
+}
+
 }  // namespace
 
 SqlResult<std::shared_ptr<Plan>> Preparer::plan(std::string_view sql) {
@@ -62,6 +71,8 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_checked(const ParsedStatement& s
 }
 
 SqlResult<std::shared_ptr<Plan>> Preparer::make_unchecked(const ParsedStatement& s) {
+  if (may_need_any_view(s, *work_.schema()))
+    if (auto created = work_.tables().create_all_views(); !created) return std::unexpected(to_sql_error(created.error()));
   const bool outer_joins = work_.planner().may_join_outer(s);
   work_.tables().expect_outer_joins(outer_joins);
   auto made = work_.planner().make(s);

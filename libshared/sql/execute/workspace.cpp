@@ -84,7 +84,7 @@ Result<void> Workspace::replace_schema(std::shared_ptr<const Schema> schema) {
   if (!fitted) return fitted;
   sequences_.use_schema(schema_.get());
   if (auto used = stages_.use_schema(planner_.schema()); !used) return used;
-  if (auto used = tables_.use_schema(schema_); !used) return used;
+  if (auto used = tables_.use_schema(schema_, temporary_.used()); !used) return used;
   foreign_keys_.use_schema(planner_.schema());
   deferred_unique_.use_schema(*schema_);
   is_installed_ = true;
@@ -99,6 +99,19 @@ void Workspace::forget_plans() {
 
 void Workspace::forget_checked_plans() {
   if (schema_) planner_.use_schema(*schema_);
+}
+
+void Workspace::charge_memory(bool is_idle) {
+  constexpr size_t few_stages = 16;
+  const auto [tables, views] = tables_.counts();
+  const size_t stages = stages_.count();
+  if (plan_memory_.charge({tables, views, stages, planner_.size() + internal_plans_.size()}) || !is_idle) return;
+  forget_plans();
+  tables_.forget_tables();
+  if (!reinstall()) return;  // the next statement tries again
+  // DROP TABLE does not free the pages.
+  if (stages > few_stages) (void)run("VACUUM main");
+  charge_memory(false);
 }
 
 /// It asks SQLite for them, because a rollback may have brought back some that no part knows.

@@ -13,6 +13,7 @@
 #include "sql/constraint/foreign_key_checks.hpp"
 #include "sql/execute/internal_plans.hpp"
 #include "sql/execute/optimizer.hpp"
+#include "sql/execute/plan_memory.hpp"
 #include "sql/numbering/random_numbers.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/read/list_table.hpp"
@@ -40,7 +41,7 @@ class Workspace {
 
   /// The installed schema; nullptr before the first install().
   const std::shared_ptr<const Schema>& schema() const { return schema_; }
-  /// Creates the read tables and views of a schema, unless it is installed. schema() is the new one even after an error.
+  /// Moves all parts to a schema, unless it is installed. schema() is the new one even after an error.
   Result<void> install(const std::shared_ptr<const Schema>& schema) {
     return schema == schema_ && is_installed_ ? Result<void>{} : replace_schema(schema);
   }
@@ -51,6 +52,9 @@ class Workspace {
   void forget_plans();
   /// Discards the plans of the client's statements, so that their privileges are checked again.
   void forget_checked_plans();
+  /// After a statement: charges plans, stages and tables to the budget. `is_idle`: outside of a transaction, where it discards
+  /// them if they are too many.
+  void charge_memory(bool is_idle);
 
   /// Sets the interpreter before the first statement. It must outlive the last one; nullptr: there is none.
   void use_routines(Routines* routines);
@@ -86,6 +90,7 @@ class Workspace {
   const SessionOptions& options_;
   SpillPolicy spill_;
   MemoryGuard memory_;
+  PlanMemory plan_memory_;
   PrivateDb db_;
   ForeignKeyChecks foreign_keys_;
   DeferredUnique deferred_unique_;

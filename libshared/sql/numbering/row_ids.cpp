@@ -106,6 +106,13 @@ Result<void> RowIds::catch_up(uint64_t table) {
 }
 
 Result<void> RowIds::note(uint64_t table, uint64_t end) {
+  if (const std::lock_guard lock{mutex_}; end <= sequences_[table].noted) return {};
+  bool is_own = false;
+  auto noted = noting_.run([&] { return is_own = true, request_note(table, end); }, table);
+  return is_own ? noted : request_note(table, end);  // the other caller may have needed less, or had an earlier deadline
+}
+
+Result<void> RowIds::request_note(uint64_t table, uint64_t end) {
   uint64_t ahead = end;
   {
     const std::lock_guard lock{mutex_};
@@ -168,6 +175,17 @@ Result<uint64_t> RowIds::sole_observations(uint64_t table) {
 }
 
 Result<bool> RowIds::lease(uint64_t table, uint64_t block, uint64_t at_least, const Course& course) {
+  const uint64_t held = end_of(table);
+  Result<bool> leased = true;
+  const auto job = [&] {
+    if (end_of(table) == held) leased = request_lease(table, block, at_least, course);
+    return leased ? Result<void>{} : std::unexpected(leased.error());
+  };
+  const auto done = leasing_.run(job, table);
+  return done ? leased : std::unexpected(done.error());
+}
+
+Result<bool> RowIds::request_lease(uint64_t table, uint64_t block, uint64_t at_least, const Course& course) {
   const Bytes key = mark_key(table);
   const uint64_t held = end_of(table);
   return with_attempts(lease_attempts_max, [&](int) -> Attempted<bool> {

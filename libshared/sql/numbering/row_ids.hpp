@@ -15,6 +15,7 @@
 #include "env/random.hpp"
 #include "sql/numbering/given_numbers.hpp"
 #include "sql/row/counterpart.hpp"
+#include "sql/row/single_flight.hpp"
 
 namespace ddb::sql {
 
@@ -34,7 +35,9 @@ class RowIds {
   static constexpr uint64_t block_min = 32;
   static constexpr uint64_t block_max = 1 << 16;
 
-  RowIds(env::Meta& meta, env::Kv& kv, uint64_t seed) : meta_{meta}, given_{kv}, random_{seed} {}
+  /// `park`: as in CatalogOptions.
+  RowIds(env::Meta& meta, env::Kv& kv, uint64_t seed, const Park& park = {})
+      : meta_{meta}, given_{kv}, leasing_{park}, noting_{park}, random_{seed} {}
 
   /// An id that no next() anywhere has given for this table. It may still meet a row that brought its own id on another
   /// gateway: then the write says exists, and the caller asks again. When 2^63-1 is reached: a random one in
@@ -102,10 +105,14 @@ class RowIds {
   /// Leases a block from the higher of the shared mark and `at_least`; or another thread has leased one: look again.
   /// False: the numbers are used up.
   Result<bool> lease(uint64_t table, uint64_t block, uint64_t at_least, const Course& course);
+  /// The requests of note() and lease(), which one caller at a time makes for each table.
+  Result<void> request_note(uint64_t table, uint64_t end);
+  Result<bool> request_lease(uint64_t table, uint64_t block, uint64_t at_least, const Course& course);
   uint64_t end_of(uint64_t table);  // of the leased block
 
   env::Meta& meta_;
   GivenNumbers given_;
+  SingleFlight leasing_, noting_;
   std::mutex mutex_;  // of what follows; never held across a request
   std::map<uint64_t, Sequence> sequences_;
   Random random_;

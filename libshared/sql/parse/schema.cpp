@@ -1,6 +1,8 @@
 #include "sql/parse/schema.hpp"
 
 #include <algorithm>
+#include <mutex>
+#include <typeindex>
 #include <utility>
 
 #include "sql/parse/lexer.hpp"
@@ -95,17 +97,32 @@ bool SchemaNames::Same::operator()(std::string_view a, std::string_view b) const
 
 void SchemaNames::read(const Schema& schema) {
   for (const auto& [id, view] : schema.views) views.emplace(view.name, &view);
-  for (const auto& [id, table] : schema.tables) {
-    tables.emplace(table.name, &table);
-    of_indexes.emplace(table.primary_key_index_name, &table);
-    for (const Index& index : table.indexes) of_indexes.emplace(index.name, &table);
-  }
+  for (const auto& [id, table] : schema.tables) tables.emplace(table.name, &table);
   known = true;
+}
+
+struct DerivedValues::Kept {
+  std::mutex mutex;
+  std::map<std::type_index, std::shared_ptr<const void>> values;
+};
+
+void DerivedValues::start_keeping() { kept_ = std::make_shared<Kept>(); }
+
+std::shared_ptr<const void> DerivedValues::of(const std::type_info& type,
+                                              const std::function<std::shared_ptr<const void>()>& make) const {
+  if (kept_ == nullptr) return make();
+  std::unique_lock lock{kept_->mutex};
+  if (const auto known = kept_->values.find(type); known != kept_->values.end()) return known->second;
+  lock.unlock();  // one value may need another
+  auto made = make();
+  lock.lock();
+  return kept_->values.try_emplace(type, std::move(made)).first->second;
 }
 
 std::shared_ptr<const Schema> sealed(Schema schema) {
   auto out = std::make_shared<Schema>(std::move(schema));
   out->names.read(*out);
+  out->derived_values.start_keeping();
   return out;
 }
 
@@ -131,7 +148,16 @@ OpenMigration* Schema::find_open(std::string_view migration) {
 }
 
 const Table* Schema::find_table_of_index(std::string_view index_name) const {
-  if (names.known) return looked_up(names.of_indexes, index_name);
+  struct TablesByIndex {  // on demand, because each session with a temporary table has a schema of its own
+    explicit TablesByIndex(const Schema& schema) {
+      for (const auto& [id, table] : schema.tables) {
+        all.emplace(table.primary_key_index_name, &table);
+        for (const Index& index : table.indexes) all.emplace(index.name, &table);
+      }
+    }
+    SchemaNames::Map<Table> all;
+  };
+  if (names.known) return looked_up(derived<TablesByIndex>()->all, index_name);
   for (const auto& [id, table] : tables) {
     if (same_name(table.primary_key_index_name, index_name)) return &table;
     for (const auto& index : table.indexes)

@@ -5,11 +5,13 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <typeinfo>
 #include <unordered_map>
 #include <vector>
 
@@ -384,7 +386,7 @@ class SchemaNames {
  public:
   SchemaNames() = default;
   SchemaNames(const SchemaNames&) {}
-  SchemaNames& operator=(const SchemaNames&) { return tables = {}, views = {}, of_indexes = {}, known = false, *this; }
+  SchemaNames& operator=(const SchemaNames&) { return tables = {}, views = {}, known = false, *this; }
   ~SchemaNames() = default;
 
   void read(const Schema& schema);
@@ -399,8 +401,23 @@ class SchemaNames {
   using Map = std::unordered_map<std::string_view, const Object*, Hash, Same>;
   Map<Table> tables;
   Map<View> views;
-  Map<Table> of_indexes;  // the table by its index
   bool known = false;
+};
+
+/// What was computed from a sealed schema, one value for each type. A copy is empty, and keeps nothing. Thread-safe.
+class DerivedValues {
+ public:
+  DerivedValues() = default;
+  DerivedValues(const DerivedValues&) {}
+  DerivedValues& operator=(const DerivedValues&) { return kept_.reset(), *this; }
+  ~DerivedValues() = default;
+
+  void start_keeping();
+  std::shared_ptr<const void> of(const std::type_info& type, const std::function<std::shared_ptr<const void>()>& make) const;
+
+ private:
+  struct Kept;
+  std::shared_ptr<Kept> kept_;
 };
 
 /// One version of the schema; immutable once published, shared by pointer.
@@ -417,6 +434,15 @@ struct Schema {
   /// whoever writes it keeps (SC10). nullptr: there are none.
   std::shared_ptr<const Schema> beyond{};
   SchemaNames names{};
+  DerivedValues derived_values{};
+
+  /// Returns T(*this, arguments...). A sealed schema makes it once, for all sessions, so it must depend on the schema alone. It may point
+  /// into the schema, but must not own it.
+  template <class T>
+  std::shared_ptr<const T> derived(auto&... arguments) const {
+    return std::static_pointer_cast<const T>(
+        derived_values.of(typeid(T), [&] { return std::make_shared<const T>(*this, arguments...); }));
+  }
 
   /// By name, ASCII case-insensitive; nullptr: none.
   const Table* find_table(std::string_view name) const;

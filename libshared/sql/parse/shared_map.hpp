@@ -70,6 +70,8 @@ class SharedMap {
   bool contains(uint64_t id) const { return find(id) != end(); }
   /// Throws std::out_of_range.
   const T& at(uint64_t id) const { return slots_[existing(id)].entry->second; }
+  /// The same as a pointer, which keeps the value alive and unchanged.
+  std::shared_ptr<const T> shared(uint64_t id) const { return {slots_[existing(id)].entry, &at(id)}; }
 
   /// Returns the value for a change, which must be complete before the map is copied. Throws std::out_of_range.
   T& edit(uint64_t id) {

@@ -34,8 +34,8 @@ class ReadCursor;
 
 /// One table as its module knows it. Plans are interned: idxNum is a place in `plans`.
 struct ReadTable {
-  const Table* table = nullptr;  // `copy`: it outlives the schema that it is from
-  Table copy;
+  const Table* table = nullptr;
+  std::shared_ptr<const Table> owner;  // of `table`, which outlives the schema that it is from
   std::vector<KeyPath> paths;
   std::vector<Value> missing;            // by position: what rows older than the column have there
   std::vector<std::unique_ptr<const ReadPlan>> plans;
@@ -44,7 +44,7 @@ struct ReadTable {
   StoredColumns stored;
   std::unique_ptr<Tokenizer> trigrams;  // once a pattern had to be cut
 
-  ReadTable(const Table& read, bool with_indexes);
+  ReadTable(std::shared_ptr<const Table> read, bool with_indexes);
   ReadTable(const ReadTable&) = delete;
   size_t intern(ReadPlan plan);
 };
@@ -91,6 +91,7 @@ struct ReadContext {
   Lookups lookups;
   bool older_nodes = false;          // some take no selection of columns for keys
   uint64_t next_loop = 1;
+  size_t connected = 0;  // tables that SQLite has connected, since they were all forgotten
 
   /// There is a transaction, and the table was as it is at the time that it reads.
   Result<void> check_readable(const Table& table) const;
@@ -127,5 +128,8 @@ struct ReadContext {
     forget_joins();
   }
 };
+
+/// Registers the table's module under `name`. Its ReadTable is made when a statement first reads it.
+void register_read_table(ReadContext& context, const std::string& name, std::shared_ptr<const Table> table, bool with_indexes);
 
 }  // namespace ddb::sql

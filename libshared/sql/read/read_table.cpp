@@ -7,17 +7,13 @@
 
 #include "base/assert.hpp"
 #include "sql/condition/index_expressions.hpp"
-#include "sql/condition/volatile_calls.hpp"
-#include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
-#include "sql/parse/row_lists.hpp"
+#include "sql/read/declared_relations.hpp"
 #include "sql/read/ordered_read.hpp"
 #include "sql/read/read_context.hpp"
 #include "sql/read/read_cursor.hpp"
 #include "sql/read/schema_table.hpp"
-#include "sql/read/text_table.hpp"
-#include "sql/read/virtual_table.hpp"
 #include "sql/read/volatile_constraints.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -27,15 +23,17 @@ namespace ddb::sql {
 
 namespace {
 
-/// What a module carries; shared with its table, which outlives it while statements do.
+/// What a module carries.
 struct Registration {
   ReadContext* context;
-  std::shared_ptr<ReadTable> table;
+  std::shared_ptr<const Table> table;
+  bool with_indexes;
+  bool is_alias;  // the module has another name than the table
 };
 
 struct VirtualTable : sqlite3_vtab {
   ReadContext* context;
-  std::shared_ptr<ReadTable> table;
+  std::unique_ptr<ReadTable> table;
   SortKeys sort_keys;
 };
 
@@ -90,10 +88,14 @@ std::string declaration(const Table& table, const SortKeys& sort_keys) {
 }
 
 int read_connect(sqlite3* db, void* aux, int, const char* const*, sqlite3_vtab** vtab, char**) {
-  const auto* registration = static_cast<Registration*>(aux);
-  SortKeys sort_keys{*registration->table->table};
-  const int rc = declare_virtual_table(db, declaration(*registration->table->table, sort_keys));
-  if (rc == SQLITE_OK) *vtab = new VirtualTable{{}, registration->context, registration->table, std::move(sort_keys)};
+  const auto& [context, shared, with_indexes, is_alias] = *static_cast<Registration*>(aux);
+  // Caches and cursors tell read tables apart by the address of their Table.
+  auto read = std::make_unique<ReadTable>(is_alias ? std::make_shared<const Table>(*shared) : shared, with_indexes);
+  SortKeys sort_keys{*read->table};
+  const int rc = declare_virtual_table(db, declaration(*read->table, sort_keys));
+  if (rc != SQLITE_OK) return rc;
+  *vtab = new VirtualTable{{}, context, std::move(read), std::move(sort_keys)};
+  ++context->connected;
   return rc;
 }
 int read_disconnect(sqlite3_vtab* vtab) {
@@ -201,10 +203,17 @@ const sqlite3_module read_module = [] {
 
 }  // namespace
 
-ReadTable::ReadTable(const Table& read, bool with_indexes) : table{&copy}, copy{read}, decoder{copy}, stored{copy} {
-  paths = key_paths(copy);
+void register_read_table(ReadContext& context, const std::string& name, std::shared_ptr<const Table> table, bool with_indexes) {
+  const bool is_alias = name != table->name;
+  auto* const registration = new Registration{&context, std::move(table), with_indexes, is_alias};
+  const auto destroy = [](void* aux) { delete static_cast<Registration*>(aux); };
+  DDB_ASSERT(sqlite3_create_module_v2(context.db, name.c_str(), &read_module, registration, destroy) == SQLITE_OK);
+}
+
+ReadTable::ReadTable(std::shared_ptr<const Table> read, bool with_indexes)
+    : table{read.get()}, owner{std::move(read)}, paths{key_paths(*table)}, decoder{*table}, stored{*table} {
   if (!with_indexes) paths.resize(1);
-  for (const auto& column : copy.columns) missing.push_back(missing_value(column));
+  for (const auto& column : table->columns) missing.push_back(missing_value(column));
 }
 
 size_t ReadTable::intern(ReadPlan plan) {
@@ -216,137 +225,41 @@ size_t ReadTable::intern(ReadPlan plan) {
 
 struct ReadTables::Impl {
   ReadContext context;
-  SharedMap<Table> tables;                   // registered
-  std::map<std::string, std::string> views;  // created: name, SQL as text_of() has it
-  std::vector<std::string> beyond;           // names of tables as the other side of a migration has them (SC10)
-  std::function<void(sqlite3*, const std::string&)> provide;
-  std::map<std::string, std::string> provided;  // name, SQL of the stand-in
-
-  static std::string unindexed(const std::string& name) { return name + std::string{internal::unindexed_suffix}; }
-
-  Result<void> run(const std::string& sql) {
-    if (sqlite3_exec(context.db, sql.c_str(), nullptr, nullptr, nullptr) != SQLITE_OK)
-      return std::unexpected(sqlite_error(context.db));
-    return {};
-  }
-  /// What a view reads without indexes hangs on whether there are any.
-  std::string text_of(const View& view, const Schema& schema) const {
-    const std::string sql = runnable_sql(view);
-    const ParsedStatement s = parse_statement(sql);
-    Edits edits{sql};
-    replace_names(s, schema, edits);
-    replace_not_indexed(s, schema, edits);
-    keep_row_lists_whole(s, schema, edits);
-    keep_explicit_collations(s, edits);
-    VolatileCalls{context.db, schema, s}.mark_comparisons(edits);
-    return edits.apply();
-  }
-  Result<void> remove_views(const Schema& schema) {
-    std::erase_if(provided, [&](const auto& entry) {
-      const View* const view = schema.find_view(entry.first);
-      if (view != nullptr && view->sql == entry.second) return false;
-      sqlite3_create_module_v2(context.db, entry.first.c_str(), nullptr, nullptr, nullptr);
-      return true;
-    });
-    for (auto at = views.begin(); at != views.end();) {
-      const View* view = schema.find_view(at->first);
-      if (view != nullptr && text_of(*view, schema) == at->second) {
-        ++at;
-        continue;
-      }
-      if (auto done = run("DROP VIEW IF EXISTS main." + quote_name(at->first)); !done) return done;
-      at = views.erase(at);
-    }
-    return {};
-  }
-  void remove_tables(const Schema& schema) {
-    tables.erase_if([&](const auto& entry) {
-      const auto& [id, table] = entry;
-      if (const auto now = schema.tables.find(id); now != schema.tables.end() && shared_or_equal(now->second, table)) return false;
-      sqlite3_create_module_v2(context.db, table.name.c_str(), nullptr, nullptr, nullptr);
-      sqlite3_create_module_v2(context.db, unindexed(table.name).c_str(), nullptr, nullptr, nullptr);
-      return true;
-    });
-  }
-  Result<void> add(const std::string& name, std::shared_ptr<ReadTable> read) {
-    auto registration = std::make_unique<Registration>(&context, std::move(read));
-    const int rc = sqlite3_create_module_v2(context.db, name.c_str(), &read_module, registration.release(),
-                                            [](void* aux) { delete static_cast<Registration*>(aux); });
-    return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sqlite_error(context.db));
-  }
-  Result<void> add_tables(const Schema& schema) {
-    for (const auto& [id, table] : schema.tables) {
-      const auto known = tables.find(id);
-      const bool is_new = known == tables.end();
-      if (is_new || &known->second != &table) tables.share(schema.tables, id);
-      if (!is_new) continue;
-      const auto read = std::make_shared<ReadTable>(table, true);
-      if (auto added = table.text ? register_text_table(context, table) : add(table.name, read); !added) return added;
-      if (table.indexes.empty()) continue;
-      if (auto added = add(unindexed(table.name), std::make_shared<ReadTable>(table, false)); !added) return added;
-    }
-    return {};
-  }
-  void remove_beyond() {
-    for (const std::string& name : std::exchange(beyond, {}))
-      sqlite3_create_module_v2(context.db, name.c_str(), nullptr, nullptr, nullptr);
-  }
-  Result<void> add_beyond(const Schema& schema) {
-    if (schema.beyond == nullptr) return {};
-    for (const auto& [id, table] : schema.beyond->tables) {
-      beyond.push_back(std::string{internal::beyond_table} + std::to_string(id));
-      if (auto added = add(beyond.back(), std::make_shared<ReadTable>(table, true)); !added) return added;
-    }
-    return {};
-  }
-  Result<void> add_views(const Schema& schema) {
-    for (const auto& [id, view] : schema.views) {
-      if (views.contains(view.name) || provided.contains(view.name)) continue;
-      if (provide && module_table(view)) {
-        provide(context.db, view.name);
-        provided[view.name] = view.sql;
-        continue;
-      }
-      std::string text = text_of(view, schema);
-      auto done = run(text);
-      if (!done && sqlite3_errcode(context.db) == SQLITE_ERROR) done = run(placeholder_for(view, done.error()));
-      if (!done) return done;
-      views[view.name] = std::move(text);
-    }
-    return {};
-  }
+  std::optional<DeclaredRelations> declared;
 };
 
 ReadTables::ReadTables(sqlite3* db, HiddenNames hidden) : impl_{std::make_unique<Impl>()} {
   impl_->context.db = db;
   impl_->context.hidden = std::move(hidden);
+  impl_->declared.emplace(impl_->context);
   constexpr int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
   for (const std::string_view mark : {internal::narrow_function, internal::volatile_function})
     sqlite3_create_function_v2(db, std::string{mark}.c_str(), 2, flags, nullptr, is_always_true, nullptr, nullptr, nullptr);
   DDB_ASSERT(register_schema_table(&impl_->context) == SQLITE_OK);
 }
 
-ReadTables::~ReadTables() {
-  sqlite3_create_module_v2(impl_->context.db, "$schema", nullptr, nullptr, nullptr);
-  impl_->remove_beyond();
-  impl_->remove_tables(Schema{.tables = {}, .views = {}, .triggers = {}});
-}
+ReadTables::~ReadTables() { sqlite3_create_module_v2(impl_->context.db, "$schema", nullptr, nullptr, nullptr); }
 
-Result<void> ReadTables::use_schema(std::shared_ptr<const Schema> schema) {
+Result<void> ReadTables::use_schema(std::shared_ptr<const Schema> schema, bool has_temporary) {
   DDB_ASSERT(impl_->context.cursors.empty());
   impl_->context.forget();
-  if (auto done = impl_->remove_views(*schema); !done) return done;
-  impl_->remove_tables(*schema);
-  impl_->remove_beyond();
-  impl_->context.schema = schema;
-  if (auto done = impl_->add_tables(*schema); !done) return done;
-  if (auto done = impl_->add_beyond(*schema); !done) return done;
-  return impl_->add_views(*schema);
+  impl_->context.schema = std::move(schema);
+  return impl_->declared->follow_schema(has_temporary);
 }
 
-void ReadTables::provide_by(std::function<void(sqlite3*, const std::string&)> provide) { impl_->provide = std::move(provide); }
+Result<void> ReadTables::create_all_views() { return impl_->declared->create_all_views(); }
 
-void ReadTables::forget_views() { impl_->views.clear(); }
+void ReadTables::provide_by(std::function<void(sqlite3*, const std::string&)> provide) { impl_->declared->provide_by(std::move(provide)); }
+
+void ReadTables::forget_views() { impl_->declared->forget_views(); }
+
+void ReadTables::forget_tables() {
+  impl_->context.forget();
+  impl_->declared->forget_tables();
+  impl_->context.connected = 0;
+}
+
+ReadTables::Counts ReadTables::counts() const { return {impl_->context.connected, impl_->declared->views()}; }
 
 const std::shared_ptr<const Schema>& ReadTables::schema() const { return impl_->context.schema; }
 

@@ -41,13 +41,23 @@ class ReadTables {
   ReadTables(const ReadTables&) = delete;
   ReadTables& operator=(const ReadTables&) = delete;
 
-  /// Registers the schema's tables and creates its views, and takes away those that are gone. Between statements
+  /// SQL can name the schema's tables and views from now on (declared_relations.hpp). Between statements
   /// only; statements prepared for another version must not be stepped again (SQLite would not notice).
-  Result<void> use_schema(std::shared_ptr<const Schema> schema);
+  /// `has_temporary`: the connection may have temporary objects.
+  Result<void> use_schema(std::shared_ptr<const Schema> schema, bool has_temporary = false);
+  /// Call it before a statement that may prepare others within a transaction of SQLite's, where no view can be created.
+  Result<void> create_all_views();
   /// As SessionOptions::provide_table. Before the first schema.
   void provide_by(std::function<void(sqlite3*, const std::string&)> provide);
   /// Somebody else drops the views of the schema in use.
   void forget_views();
+  /// Frees all tables. No statement that is prepared may run again, and use_schema() must follow.
+  void forget_tables();
+  struct Counts {
+    size_t tables = 0;  // that were read since forget_tables()
+    size_t views = 0;
+  };
+  Counts counts() const;
   const std::shared_ptr<const Schema>& schema() const;
 
   /// What reads see from now on; nullptr: reading fails. Borrowed. Between statements only, when no cursor is open.

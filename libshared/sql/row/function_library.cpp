@@ -8,6 +8,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/row/limited_change.hpp"
+#include "sql/row/prepare_hook.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -69,6 +70,7 @@ int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqli
 }
 
 Result<void> run_with_library(sqlite3* db, std::string_view sql) {
+  if (auto declared = PrepareHook::run(db, sql); !declared) return declared;
   const std::string text{sql};  // SQLite copies a text that does not end with a zero
   for (const char* rest = text.c_str(); *rest != '\0';) {
     sqlite3_stmt* statement = nullptr;

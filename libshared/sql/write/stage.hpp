@@ -80,6 +80,7 @@ class Stages {
   Result<void> use_schema(const Schema& schema);
   /// Somebody else drops them.
   void forget();
+  size_t count() const { return stages_.all().size(); }
   /// What the transaction sees and writes; `bytes_max`: of WriteBuffer::bytes().
   void use_transaction(Reader* reader, WriteBuffer* buffer, size_t bytes_max);
 
