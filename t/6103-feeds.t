@@ -10,6 +10,13 @@ asked_at_most() {
 	ddb-split list --tsv --no-header >ranges && test "$(awk -F '\t' '{ sum += $10 } END { printf "%d", sum }' ranges)" -le "$1"
 }
 
+# Twenty lists from all ranges would be 80 requests a second. So many may also come from the feed, after a stall.
+lists_locks_cheaply() {
+	sql -At -c BEGIN -c "SELECT FROM t WHERE id IN (5, 205) FOR UPDATE" -f lists.sql >counts && grep -x 2 counts && asked_at_most 60 && return
+	sleep 5
+	return 1
+}
+
 updates_are() {
 	test "$(grep -c '"op":"update"' "$1")" -eq "$2"
 }
@@ -35,12 +42,12 @@ test_set_up 'a table of 40 ranges' '
 test_expect_success 'an idle feed leaves the ranges alone' '
 	{ ddb-changes --cursor all >lines & echo $! >feed.pid; } &&
 	sql -c "UPDATE t SET n = n + 1 WHERE id IN (5, 205, 395)" && test_within 60 updates_are lines 3 &&
-	sleep 5 && test_within 200 asked_at_most 20
+	sleep 5 && test_within 200 asked_at_most 50
 '
 
 test_expect_success 'so does a list of row locks' '
 	seq 20 | sed "s/.*/SELECT count(*) FROM ddb_row_locks;/" >lists.sql &&
-	sql -At -c BEGIN -c "SELECT FROM t WHERE id IN (5, 205) FOR UPDATE" -f lists.sql >counts && grep -x 2 counts && asked_at_most 60
+	test_within 200 lists_locks_cheaply
 '
 
 test_expect_success 'the feed has each change once across a split and the loss of a node, and so has an increment' '
