@@ -99,10 +99,10 @@ test_expect_success 'DELETE, TRUNCATE and DROP make room, also for other gateway
 '
 
 test_expect_success 'a directory has a limit too' '
-	ddb-route --data one -c "CREATE TABLE t (v); INSERT INTO t VALUES (zeroblob(9000))" &&
+	ddb-route --data one -c "CREATE TABLE t (v); INSERT INTO t VALUES (zeroblob(9000)); PRAGMA spread_tables = t" &&
 	ddb-route --data one -c "ALTER DATABASE CURRENT_CATALOG SET ddb.size_limit = '\''9kB'\''" &&
 	fails "$too_large" ddb-route --data one -c "INSERT INTO t VALUES (zeroblob(1000))" &&
-	ddb-status databases --data one | grep "	9216	yes"
+	ddb-route --data one -c "UPDATE t SET v = randomblob(9000)" && ddb-status databases --data one | grep "	9216	yes"
 '
 
 test_done

@@ -30,8 +30,10 @@ Result<client::WriteGate::Ticket> SizeGuard::admit(uint64_t written, const Growt
     if (measurements > 0) {
       was_full_ = true;
       if (failure_) return std::unexpected(*failure_);
+      if (!fits(bytes)) return sql::size_limit_error(limit_);
       // Commits that were under way may count twice, until the next measurement.
-      if (!fits(bytes) || measurements == commit_measurements_max) return sql::size_limit_error(limit_);
+      if (measurements == commit_measurements_max)
+        return fail(Code::conflict, "other commits may fill the database to its size limit", "restart the transaction");
     }
     if (auto waited = await_measurement(); !waited) return std::unexpected(waited.error());
   }

@@ -19,6 +19,8 @@ namespace {
 
 constexpr size_t limited_databases_max = 20'000;
 constexpr size_t replaced_keys_per_read = 256;
+constexpr Duration measurement_patience = std::chrono::seconds{6};  // a node turns requests away while many wait
+constexpr Duration measurement_retry = std::chrono::milliseconds{200};
 constexpr Duration refusal_note_interval = std::chrono::minutes{1};
 
 bool is_key_of_table(BytesView key) {
@@ -121,9 +123,12 @@ std::shared_ptr<SizeLimits::Limited> SizeLimits::find(uint64_t database) {
 }
 
 Result<uint64_t> SizeLimits::measure(uint64_t database) {
-  const auto sizes = SizeMeter{cluster_, scheduler_}.measure({&database, 1});
-  if (!sizes) return std::unexpected(sizes.error());
-  if (sizes->front()) return *sizes->front();
+  const Instant until = net::Loop::now() + measurement_patience;
+  do {
+    const auto sizes = SizeMeter{cluster_, scheduler_}.measure({&database, 1});
+    if (!sizes) return std::unexpected(sizes.error());
+    if (sizes->front()) return *sizes->front();
+  } while (net::Loop::now() < until && client::AdminClient{cluster_, scheduler_}.pause(measurement_retry));
   return fail(Code::unavailable, "the database may have reached its size limit, and its nodes do not tell its size",
               "see ddb-status");
 }
