@@ -14,7 +14,8 @@ test_expect_success 'bad arguments are refused in one line' '
 	for arguments in "--rounds 0" "--seconds" "--release HEAD --alone" "--fast" "--cut --bulk" "--replicated --instructions" \
 		"--backup --alone" "--sliced --alone" "--sliced --bulk" "--scale 0.5" "--tpch --scale 0.0" "--queries --scale 1e" \
 		"--sqlite" "--tpch --release HEAD" "--nodes 2" "--nodes 3,,6" "--nodes 3 --tpcc" "--nodes 3 --only (" \
-		"--nodes 3 --cpu-limit 100" "--rate 5" "--cold --size 0" "--cold --only (" "--cold --tpcc" "--cold --rows some"; do
+		"--nodes 3 --cpu-limit 100" "--rate 5" "--cold --size 0" "--cold --only (" "--cold --tpcc" "--cold --rows some" \
+		"--many --scale 0" "--many --only nothing" "--many --tpcc"; do
 		# shellcheck disable=SC2086  # words on purpose
 		test_expect_code 64 "$speed" $arguments 2>err && test "$(wc -l <err)" = 1 || return 1
 	done
@@ -53,6 +54,17 @@ test_expect_success 'the comparison of queries notices other answers, and ends a
 	assert (endless["answer"], endless["ddb_ms"]) == ("none", "timeout")
 	END
 '
+
+if /usr/bin/python3 -c 'import psycopg2' 2>/dev/null; then
+	test_expect_success 'costs are printed at two sizes, and nothing is left' '
+		"$speed" --many --only written --scale 0.01 >table && grep "^written	2, 20 ranges	.*	256	ok$" table && test -z "$(ls "$TMPDIR")"
+	'
+	test_expect_long 'table, feed and backup have each write after the loss of a node' '
+		"$speed" --many --only loss --scale 0.02 >table && test "$(grep -c "after the restore	0	0	" table)" = 2 && ! pgrep -f "$TMPDIR"
+	'
+else
+	test_skip 'costs are printed at two sizes' 'install python3-psycopg2'
+fi
 
 command -v initdb >/dev/null || ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || {
 	test_skip 'a short run' 'no pgbench: install postgresql'
