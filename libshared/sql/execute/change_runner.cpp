@@ -27,7 +27,6 @@ SqlResult<Outcome> ChangeRunner::run_with_temporary_triggers(const BoundPlan& bo
   const auto end = [&] {
     return work_.run(keeps ? "RELEASE \"$triggers\"" : "ROLLBACK TO \"$triggers\"; RELEASE \"$triggers\"");
   };
-  const env::YieldScope untimed{nullptr};
   const bool ended = end() || end();  // the first may meet an interrupt
   DDB_ASSERT(ended);
   if (!keeps && !work_.reinstall()) txn_.set_lost();  // the stages that the statement has made are gone

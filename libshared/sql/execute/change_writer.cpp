@@ -83,7 +83,8 @@ SqlResult<int64_t> ChangeWriter::insert_while_reading(const Query& source, Bound
     piece.runs = 0;
     piece.values.clear();
     std::pmr::monotonic_buffer_resource arena;
-    for (size_t bytes = 0; piece.runs < piece_rows && bytes < piece_bytes && (rc = source.step()) == SQLITE_ROW; ++piece.runs)
+    for (size_t bytes = 0; piece.runs < piece_rows && bytes < piece_bytes && (rc = progress_.step(source)) == SQLITE_ROW;
+         ++piece.runs)
       for (int i = 0; i < columns; ++i) bytes += owned_bytes(piece.values.emplace_back(kept_in(arena, source.column(i))));
     if (rc != SQLITE_ROW && rc != SQLITE_DONE) {
       statement.rows_before_failure = changed;
@@ -106,8 +107,8 @@ SqlResult<int64_t> ChangeWriter::insert_while_reading(const Query& source, Bound
 
 SqlResult<int64_t> ChangeWriter::insert_after_reading(const Query& source, BoundPlan piece, OwnedRows& returned) {
   SpillQueue waiting{MemoryUse::transaction};
-  int rc = source.step();
-  for (; rc == SQLITE_ROW; rc = source.step())
+  int rc = progress_.step(source);
+  for (; rc == SQLITE_ROW; rc = progress_.step(source))
     if (auto pushed = waiting.push_row(owned_row(source)); !pushed) return std::unexpected(to_sql_error(pushed.error()));
   if (rc != SQLITE_DONE) return errors_.of_step();
   int64_t changed = 0;

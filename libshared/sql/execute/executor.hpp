@@ -74,7 +74,7 @@ class Executor {
   Privileges privileges_;
   StatementErrors errors_{work_, txn_, stack_, progress_, privileges_};
   Preparer preparer_{settings_, work_, txn_, stack_, counters_, privileges_};
-  Stepper stepper_{work_, stack_, errors_};
+  Stepper stepper_{work_, stack_, progress_, errors_};
   const ExecutionContext context_;
   RoutineCalls calls_{context_};
   ConstraintTiming timing_{context_};

@@ -18,7 +18,15 @@ class ProgressHandler {
   /// Installs it in SQLite, in the read tables and in all that spills.
   void install();
   /// Within this scope SQLite and the functions that it calls yield by elapsed time. A session that cannot yield reads no clock.
-  [[nodiscard]] env::YieldScope time_slices() { return env::YieldScope{settings_.options.yield ? &slice_ : nullptr}; }
+  [[nodiscard]] env::YieldScope time_slices();
+  /// Steps a query of a plan. An interrupt that comes during a yield stops only these at once: the session's own short queries take a
+  /// failure for "no rows", or must not fail.
+  int step(const Query& query) {
+    const Restore stepping{is_stepping_, true};
+    return query.step();
+  }
+  /// The scope of a statement that may be nested in such a step.
+  [[nodiscard]] Restore<bool> outside_step() { return {is_stepping_, false}; }
 
   /// Makes the running statement fail with "interrupted", soon.
   void interrupt();
@@ -38,7 +46,7 @@ class ProgressHandler {
 
  private:
   static SqlResult<void> interruption();
-  bool yield() const;
+  bool yield();
   bool must_stop();
 
   SessionSettings& settings_;
@@ -48,6 +56,10 @@ class ProgressHandler {
   TimeSlice slice_{[this] { return yield(); }};
   size_t steps_since_yield_ = 0;
   size_t rows_since_yield_ = 0;
+  size_t late_yields_ = 0;  // outside of step(), since the interrupt
+  bool is_stepping_ = false;
+  std::atomic<bool> postpones_ = false;     // interrupt() does not tell SQLite now
+  std::atomic<bool> is_postponed_ = false;  // and has been called meanwhile
   std::atomic<bool> may_nest_ = false;
   std::atomic<bool> ignores_ = false;
 };

@@ -161,7 +161,7 @@ SqlResult<uint64_t> QueryRunner::read_by_key(ByKey& plan, const Bytes& key, RowS
 SqlResult<bool> QueryRunner::stream(const Query& query, RowSink& sink, uint64_t& count, PausingRows* pausing) {
   std::vector<ValueView> row(static_cast<size_t>(query.columns()));
   for (;;) {
-    const int rc = query.step();
+    const int rc = progress_.step(query);
     if (rc == SQLITE_DONE) return true;
     if (rc != SQLITE_ROW) return errors_.of_step();
     size_t bytes = 0;

@@ -72,6 +72,7 @@ SqlResult<Value> RoutineCalls::checked_call(std::vector<ValueView>& arguments, b
 }
 
 SqlResult<Value> RoutineCalls::call(std::span<const ValueView> arguments, bool is_stable) {
+  const auto outside = progress_.outside_step();
   const Restore stable{stack_.frame().is_stable, is_stable};
   const WriteBuffer::Past* const past = txn_->buffer().seen();
   auto result = work_.routines()->call(arguments);
@@ -111,7 +112,7 @@ SqlResult<BoundPlan> RoutineCalls::call_ahead(BoundPlan bound) {
       const Restore is_running{held->is_running, true};
       const ResetGuard guard{held->ahead};
       stepper_.bind(held->ahead, bound);
-      if (held->ahead.step() != SQLITE_ROW) return errors_.of_step();
+      if (progress_.step(held->ahead) != SQLITE_ROW) return errors_.of_step();
       bound.owned.push_back(codec::to_owned(held->ahead.column(0)));
     }
     auto rest = work_.internal_plans().of(held->behind);  // the privileges were checked for the whole query

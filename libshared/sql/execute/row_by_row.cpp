@@ -57,7 +57,7 @@ class RowByRow : private TriggerContext {
     stepper_.bind(query, bound);
     for (;;) {
       if (change_.event != Event::insert) work_.tables().reads_for_update(change_.table, plan_.lock_mode());
-      const int rc = query.step();
+      const int rc = progress_.step(query);
       work_.tables().reads_for_update(0);
       if (rc != SQLITE_ROW) return rc == SQLITE_DONE ? SqlResult<void>{} : errors_.of_step();
       if (auto taken = take(owned_row(query)); !taken) return taken;

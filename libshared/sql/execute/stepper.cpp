@@ -17,8 +17,8 @@ void Stepper::bind(const Query& query, const BoundPlan& bound, size_t run) const
 
 SqlResult<void> Stepper::finish(const Query& query, OwnedRows* rows) const {
   const ResetGuard guard{query};
-  int rc = query.step();
-  for (; rc == SQLITE_ROW; rc = query.step()) {
+  int rc = progress_.step(query);
+  for (; rc == SQLITE_ROW; rc = progress_.step(query)) {
     const auto kept = rows != nullptr ? keep_row(query, *rows) : Result<void>{};
     if (!kept) return errors_.of_store(work_.stages().take_error().value_or(kept.error()));
   }

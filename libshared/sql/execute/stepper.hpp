@@ -17,7 +17,8 @@ inline size_t owned_bytes(const ValueView& value) {
 
 class Stepper {
  public:
-  Stepper(Workspace& work, CallStack& stack, const StatementErrors& errors) : work_{work}, stack_{stack}, errors_{errors} {}
+  Stepper(Workspace& work, CallStack& stack, ProgressHandler& progress, const StatementErrors& errors)
+      : work_{work}, stack_{stack}, progress_{progress}, errors_{errors} {}
 
   /// Binds the values of one run to one of the plan's queries.
   void bind(const Query& query, const BoundPlan& bound, size_t run = 0) const;
@@ -35,6 +36,7 @@ class Stepper {
 
   Workspace& work_;
   CallStack& stack_;
+  ProgressHandler& progress_;
   const StatementErrors& errors_;
 };
 

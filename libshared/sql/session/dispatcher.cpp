@@ -54,6 +54,7 @@ Executed Dispatcher::execute(Request request, Delivery& delivery) {
     yielded_at_ = began;
   }
   const auto slices = progress_.time_slices();
+  const auto outside = progress_.outside_step();
   const bool is_alone = !block_.is_open() && !stack_.is_running();
   if (is_alone) request.options.locks = env::LockMode::none;
   auto answer = is_alone ? execute_with_newest_schema(request, delivery) : execute_in_turn(request, delivery);

@@ -6,7 +6,6 @@
 #include <array>
 
 #include "base/assert.hpp"
-#include "env/yield.hpp"
 #include "sql/parse/chosen_change.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/counterpart.hpp"
@@ -429,7 +428,6 @@ bool Stages::end_run() {
       if (keeps_temporary_ && nested_) return empty_stages();
       return nested_ ? run_once("ROLLBACK TO \"$run\"; RELEASE \"$run\"") : rollback_.run();
     };
-    const env::YieldScope untimed{nullptr};  // or both attempts might yield
     auto emptied = empty();
     if (!emptied)
       emptied = empty();  // SQLite counts the steps of all its runs towards the next yield, which may bring an interrupt

@@ -62,3 +62,21 @@ TEST_CASE("one call offers to yield in proportion to its work, a cheap one never
     CHECK(offers_for(11'000) >= 9 * few);
   }
 }
+
+TEST_CASE("TS1: an interrupt does not hide a temporary table from the planner") {
+  test::Database database;
+  std::unique_ptr<sql::Session> session;
+  bool interrupts = false;
+  session = database.session({.yield = [&] { interrupts ? session->interrupt() : void(); }});
+  std::string tables = "CREATE TABLE t (n);";
+  for (int i = 0; i < 100; ++i) tables += "CREATE TEMP TABLE other" + std::to_string(i) + " (n);";
+  REQUIRE(test::script(*session, tables + "CREATE TEMP TABLE t (n)").empty());
+  for (int i = 0; i < 200; ++i) {
+    const std::string insert = "INSERT INTO t VALUES (" + std::to_string(i) + ")";
+    interrupts = true;
+    const bool is_done = session->execute(insert).has_value();
+    interrupts = false;
+    REQUIRE((is_done || session->execute(insert).has_value()));
+  }
+  CHECK(test::run(*session, "SELECT count(*) FROM main.t") == "0\n");
+}
