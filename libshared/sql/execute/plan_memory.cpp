@@ -12,8 +12,8 @@ constexpr size_t kept_view_bytes = 3 << 10;
 constexpr size_t kept_stage_bytes = 12 << 10;
 constexpr size_t kept_plan_bytes = 12 << 10;
 
-constexpr size_t kept_tables_bytes_max = 4 << 20;  // with their stages; the caches of plans have bounds of their own
-constexpr size_t kept_bytes_min = 128 << 10;       // a few statements stay prepared, however short memory is
+constexpr size_t kept_tables_bytes_max = 8 << 20;  // with their stages; the caches of plans have bounds of their own
+constexpr size_t kept_bytes_min = 256 << 10;       // a few statements stay prepared, however short memory is
 
 std::atomic<size_t> charged_sessions = 0;
 

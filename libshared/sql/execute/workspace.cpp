@@ -124,10 +124,11 @@ Result<void> Workspace::drop_all_objects() {
                                       "AND name NOT LIKE 'sqlite!_%' ESCAPE '!' AND name <> '$triggers'");
   if (!objects) return std::unexpected(objects.error());
   std::string drops;
-  while (objects->step() == SQLITE_ROW)
+  auto more = objects->next();
+  for (; more.value_or(false); more = objects->next())
     drops += fmt::format("DROP {} IF EXISTS main.{};", objects->text(0), quote_name(objects->text(1)));
   objects->reset();
-  return run(drops);
+  return more ? run(drops) : std::unexpected(more.error());
 }
 
 void Workspace::use_routines(Routines* routines) {
