@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/field_list.hpp"
+#include "proto/changed_ranges.hpp"
 #include "proto/figures.hpp"
 #include "proto/probe.hpp"
 #include "proto/range.hpp"
@@ -134,8 +135,25 @@ struct EventsReply {
   static constexpr auto fields() { return FieldList<&EventsReply::events, &EventsReply::wall_millis, &EventsReply::lacks_earlier>{}; }
 };
 
+/// Which of a store's replicas have row locks (K5). Wakes none. LockedRangesReply.
+struct LockedRangesRequest {
+  bool awaited = false;  // as in ListLocksRequest
+
+  bool operator==(const LockedRangesRequest&) const = default;
+  static constexpr auto fields() { return FieldList<&LockedRangesRequest::awaited>{}; }
+};
+
+struct LockedRangesReply {
+  std::vector<env::KeySpan> spans;
+
+  bool operator==(const LockedRangesReply&) const = default;
+  static constexpr auto fields() { return FieldList<&LockedRangesReply::spans>{}; }
+};
+
 /// A process that does not know a request, being older, answers bad_data.
-using AdminRequest = std::variant<NodeStatusRequest, CheckRequest, FiguresRequest, CutsRequest, EventsRequest, SpaceRequest, ShrinkRequest, ProbeRequest>;
-using AdminReply = std::variant<Error, NodeStatusReply, CheckReply, FiguresReply, CutsReply, EventsReply, SpaceReply, ShrinkReply, ProbeReply>;
+using AdminRequest = std::variant<NodeStatusRequest, CheckRequest, FiguresRequest, CutsRequest, EventsRequest, SpaceRequest, ShrinkRequest, ProbeRequest,
+                                  ChangedRangesRequest, LockedRangesRequest>;
+using AdminReply = std::variant<Error, NodeStatusReply, CheckReply, FiguresReply, CutsReply, EventsReply, SpaceReply, ShrinkReply, ProbeReply,
+                                ChangedRangesReply, LockedRangesReply>;
 
 }  // namespace ddb::proto

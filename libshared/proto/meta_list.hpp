@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <cstdint>
 #include <string_view>
 
@@ -81,10 +82,12 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"cluster/time", nothing, cluster, left_out, little, ignores},  // computed, never stored
       MetaKey{"cluster/told/", nothing, cluster, left_out, little, ignores},
       MetaKey{"collect/allowed", nothing, cluster, left_out, little, knows},
+      MetaKey{"collect/by_key", nothing, cluster, left_out, little, ignores},
       MetaKey{"collect/dropped/", nothing, database, left_out, little, knows},
       MetaKey{"collect/guard", nothing, cluster, left_out, little, knows},
       MetaKey{"collect/keep/", nothing, cluster, left_out, little, ignores},
       MetaKey{"collect/reader/", nothing, cluster, left_out, little, knows},
+      MetaKey{"collect/scope/", nothing, cluster, left_out, little, ignores},
       MetaKey{"config/", nothing, cluster, saved, little, knows},
       MetaKey{"database/", nothing, cluster, saved, vital, ignores},
       MetaKey{"databases/name/", nothing, cluster, saved, vital, ignores},
@@ -120,6 +123,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"schema/view/", nothing, database, saved, vital, knows},
       MetaKey{"setting/", nothing, database, saved, little, knows},
       MetaKey{"setting_copy/", nothing, database, left_out, little, ignores},
+      MetaKey{"size_refused/", nothing, cluster, left_out, little, ignores},
       MetaKey{"statistics/", nothing, database, left_out, little, ignores},
       MetaKey{"stub_event/", nothing, database, left_out, little, ignores},
       MetaKey{"table_job/", nothing, cluster, left_out, little, ignores},
@@ -137,6 +141,14 @@ inline BytesView key_in_database(BytesView key) {
   constexpr BytesView databases = "database/";
   constexpr size_t size = databases.size() + 21;  // with meta_id() and a slash
   return key.starts_with(databases) && key.size() > size && key[size - 1] == '/' ? key.substr(size) : key;
+}
+
+/// The number of the database that a key belongs to; zero: the main one, or none.
+inline uint64_t database_of_meta_key(BytesView key) {
+  uint64_t number = 0;
+  if (constexpr BytesView databases = "database/"; key.starts_with(databases))
+    std::from_chars(key.data() + databases.size(), key.data() + key.size(), number);
+  return number;
 }
 
 /// What the list says of a key, of whichever database; null: the key is not ddb's own.

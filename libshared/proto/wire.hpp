@@ -132,7 +132,7 @@ struct Mismatch {
   static constexpr auto fields() { return FieldList<&Mismatch::descriptor>{}; }
 };
 
-/// From a leader: the group is quiet from here on (Q1). `last` is applied by all, for all the leader knows.
+/// From a leader: the group is quiet from here on (Q1). `last` is committed, and all hold it.
 struct Rest {
   Term term;
   Base last;
@@ -241,11 +241,12 @@ struct RestRound {
   uint64_t closed_parts = 0;      // a bit each
   uint64_t answered = 0;          // the receiver's round that the sender answers; zero: none
   std::vector<uint64_t> own;      // over what rests at the sender under the receiver, as it is now
+  bool withholds_votes = false;   // L5: followers in equal parts count this answer as one to a heartbeat
 
   bool operator==(const RestRound&) const = default;
   static constexpr auto fields() {
     return FieldList<&RestRound::number, &RestRound::sums, &RestRound::closed, &RestRound::closed_parts, &RestRound::answered,
-                     &RestRound::own>{};
+                     &RestRound::own, &RestRound::withholds_votes>{};
   }
 };
 
@@ -260,7 +261,7 @@ struct RestRound {
 /// 7: regional clocks
 /// 8: stores keep their rows in runs (LS10), and transaction records inline (P15)
 /// 9: the oracle's log has staged transactions (O4); roles have a metadata key each; the nodes' copy of a large schema does not list
-///    its keys (N7); increments store only changed metadata (J33)
+///    its keys (N7); increments store only changed metadata (J33); thresholds by key (F16)
 constexpr uint32_t program_level = 9;
 
 /// How much room a store's disk has (A7). Numbers are on the wire.

@@ -160,6 +160,7 @@ DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
 void DataMachine::loaded() {
   clock_ = &host_.regional_clock();
   state_.load(host_.state(), host_.descriptor().id);
+  changes_.loaded(host_);
   growth_ = {};
 }
 
@@ -185,6 +186,7 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   if (!taken) return host_.postpone_entry();
   const bool done = *taken;
   if (done) note_growth(*command);
+  if (done) changes_.applied(command->body, host_);
   if (done) reshape(command->body);
   if (done) follow_rows(command->body, cookie.has_value());
   if (done && is_urgent(command->body)) host_.hurry_followers();
@@ -263,6 +265,21 @@ void DataMachine::note_decided() {
     if (entry.state == mvcc::Tentative::State::committed && DDB_KEEPS("T3.recent")) recent_.miss(entry.ts);
   }
   all_unlocked_ = true;
+}
+
+size_t DataMachine::cache_bytes() const {
+  return recent_.bytes() + floor_.bytes() + record_floor_.bytes() + row_locks_.floor_bytes() + verdicts_.bytes() + committed_.bytes();
+}
+
+void DataMachine::age_caches() {
+  recent_.age();
+  floor_.age();
+  record_floor_.age();
+  row_locks_.age_floors();
+  verdicts_.clear();
+  committed_.clear();
+  ready_.shrink_to_fit();
+  resolved_.shrink_to_fit();
 }
 
 void DataMachine::became_leader() {

@@ -37,6 +37,7 @@
 #include "mvcc/timestamp_cache.hpp"
 #include "proto/postponed.hpp"
 #include "range/read_leases.hpp"
+#include "range/change_tracker.hpp"
 #include "range/collector.hpp"
 #include "range/data_state.hpp"
 #include "range/evaluate_commit.hpp"
@@ -130,7 +131,13 @@ class DataMachine : public replica::Machine {
   std::vector<env::TableSpan> spans(const proto::RangeDescriptor& descriptor) const override;
   uint64_t hash() const override { return state_.record().hash; }
   Size size() const override { return {record().rows, record().versions, record().bytes}; }
-  Timestamp threshold() const override { return record().threshold; }
+  size_t cache_bytes() const override;
+  void age_caches() override;
+  Timestamp threshold() const override { return record().lowest_threshold(host_.descriptor().span); }
+  proto::RangeChange change_since(Timestamp since) const override {
+    return unsound() ? proto::RangeChange::unknown : changes_.change_since(since, record());
+  }
+  bool has_row_locks(bool awaited) const override { return !row_locks_.list({}, 1, host_.now(), awaited).empty(); }
   bool wants_threshold() const override {
     return Collector::has_garbage(record(), host_.descriptor().span, host_.allowance());
   }
@@ -308,6 +315,7 @@ class DataMachine : public replica::Machine {
   const DataOptions options_;
   const regional::Clock* clock_ = nullptr;  // the host's, from loaded() on
   DataState state_;
+  ChangeTracker changes_;
   Growth growth_;
   HeldReadLease held_;
   LockSuccession succession_;
@@ -368,7 +376,6 @@ class DataMachine : public replica::Machine {
   env::DiskWait collector_disk_;
   bool has_refused_writes_ = false;
   TaskId upkeep_ = 0;    // what the collector, or discard_aborted(), is waiting for
-  Timestamp threshold_;  // that it is about to propose
 };
 
 }  // namespace ddb::range

@@ -247,15 +247,15 @@ void DataState::erase(env::Table table, uint64_t& count, const Bytes& key, Bytes
 }
 
 void DataState::write(const ThresholdCommand& command) {
-  record_.threshold = std::max(record_.threshold, command.threshold);
-  record_.tentatives.forget(record_.threshold);
+  record_.raise_thresholds(command.by_key.value_or(proto::Thresholds{command.threshold}));
+  record_.forget_tentatives();
 }
 
 void DataState::write(const CollectCommand& command, env::State& state, env::WriteBatch& out) {
-  const Timestamp threshold = DDB_KEEPS("F3") ? record_.threshold : Timestamp{UINT64_MAX};
+  const Timestamp threshold = DDB_KEEPS("F3") ? record_.lowest_threshold(command.span) : Timestamp{UINT64_MAX};
+  const Timestamp collectable = DDB_KEEPS("F3") ? record_.collectable(command.span) : threshold;
   const bool whole = command.dropped && (*command.dropped <= threshold || !DDB_KEEPS("H3"));
-  const auto garbage =
-      mvcc::find_garbage(state, command.span, record_.tentatives.collectable(threshold), {.versions_max = command.versions_max, .whole = whole});
+  const auto garbage = mvcc::find_garbage(state, command.span, collectable, {.versions_max = command.versions_max, .whole = whole});
   lower(record_.rows, garbage.rows);
   for (const env::KeyValue& row : garbage.versions) erase(row, out);
   for (const env::KeyValue& record : find_old_records(state, command.span, threshold, command.versions_max)) {
@@ -265,8 +265,8 @@ void DataState::write(const CollectCommand& command, env::State& state, env::Wri
 
 /// H6. A check that has no verdict is void: the sum does not know these rows.
 void DataState::write(const EraseSpanCommand& command, const env::KeySpan& range, env::State& state, env::WriteBatch& out) {
-  if (command.dropped > record_.threshold) return;
-  if (mvcc::has_newer(state, command.span, record_.tentatives.collectable(record_.threshold)) && DDB_KEEPS("H6")) return;
+  if (command.dropped > record_.lowest_threshold(command.span)) return;
+  if (mvcc::has_newer(state, command.span, record_.collectable(command.span)) && DDB_KEEPS("H6")) return;
   mvcc::erase_versions(state, command.span, out);
   const bool is_emptied =
       std::ranges::none_of(env::subtract(range, command.span), [&](const env::KeySpan& rest) { return mvcc::has_newer(state, rest, {}); });
@@ -307,7 +307,7 @@ void DataState::write(const AbsorbCommand& command, env::State& state, env::Writ
   other.load(state, command.right.right);
   const replica::DataRecord& right = other.record();
   DDB_ASSERT(right.frozen && right.frozen->index == command.right.frozen_at);
-  if (DDB_KEEPS("M2.threshold")) record_.threshold = std::max(record_.threshold, right.threshold);
+  if (DDB_KEEPS("M2.threshold")) record_.raise_thresholds(right.thresholds());
   record_.rows += right.rows;
   record_.versions += right.versions;
   record_.bytes += right.bytes;

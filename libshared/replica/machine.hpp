@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -16,6 +17,7 @@
 #include "proto/admin.hpp"
 #include "proto/range.hpp"
 #include "proto/raft.hpp"
+#include "proto/thresholds.hpp"
 #include "proto/wire.hpp"
 #include "regional/clock.hpp"
 #include "replica/load.hpp"
@@ -43,6 +45,7 @@ struct Allowance {
   Timestamp overdue = {};        // a range whose threshold is below collects however little garbage it has (H5)
   bool is_urgent = false;        // the store is short of space (A11)
   Duration lag{};                // of `threshold` behind the present, at most, unless a reader holds it back
+  std::optional<proto::Thresholds> by_key{};  // F16, while some keys may go beyond `threshold`
 };
 
 /// What a replica does for its machine. To be called only from within a Machine callback.
@@ -143,6 +146,9 @@ class MachineHost {
   /// Retried until it comes or leadership is lost (then nothing comes). Of no use to the oracle itself.
   virtual void want_timestamp(uint64_t cookie) = 0;
 
+  /// J39: as VersionBounds::want(). Null: there is no oracle to ask.
+  virtual std::shared_ptr<const Timestamp> version_bound() { return nullptr; }
+
   /// The store's regional clock; it outlives the machine.
   virtual const regional::Clock& regional_clock() const {
     static const regional::Clock off;
@@ -204,6 +210,10 @@ class Machine {
   virtual void request(RequestToken from, BytesView body) = 0;
   /// Answers what can be told without the others of the group: so nobody has to wake for it (F13). False: it is nothing of that kind.
   virtual bool answer_at_rest(RequestToken /*from*/, BytesView /*body*/) { return false; }
+  /// J38: whether it has a version above `since`, or a lock, as far as the log is applied. Never `behind`.
+  virtual proto::RangeChange change_since(Timestamp /*since*/) const { return proto::RangeChange::unknown; }
+  /// K5. `awaited`: only those count that somebody waits for.
+  virtual bool has_row_locks(bool /*awaited*/) const { return false; }
   /// F5: has nothing commit at or below `ts` from here on. False: it promises nothing now (F8).
   virtual bool close(Timestamp /*ts*/) { return false; }
   /// Of a leader, every now and then: the oracle has given `fresh`. `leased`: after that came, the lease was still valid. Where other
@@ -254,6 +264,9 @@ class Machine {
     uint64_t bytes = 0;
   };
   virtual Size size() const { return {}; }
+  /// OV13: memory that age_caches() can free; zero after two such calls in a row.
+  virtual size_t cache_bytes() const { return 0; }
+  virtual void age_caches() {}
   virtual Timestamp threshold() const { return {}; }  // F3
   virtual const proto::Frozen* frozen() const { return nullptr; }  // M1; null: it is not
   /// There is something that a higher threshold would let it collect.

@@ -291,7 +291,7 @@ void Replica::wake() {
 std::optional<proto::Rest> Replica::restful(Instant since, const std::vector<ReplicaId>& without) const {
   const auto* health = machine_->health();
   if (damaged_ || (health != nullptr && !health->concluded && health->check)) return std::nullopt;
-  if (machine_->busy() || active_ > since || !announced_ || installing() || raft_.has_effects()) return std::nullopt;
+  if (!is_idle() || active_ > since || installing()) return std::nullopt;
   if (!config_settled() || !raft_.at_rest(without)) return std::nullopt;
   return proto::Rest{raft_.term(), raft_.last()};
 }

@@ -70,6 +70,8 @@ class ReplicaContext {
   virtual bool may_postpone_entries() const { return false; }
   /// False: that store is silent, stalled or about to stop, and is to be handed no leadership.
   virtual bool may_take_over(StoreId) const { return true; }
+  /// As MachineHost::version_bound().
+  virtual std::shared_ptr<const Timestamp> version_bound() { return nullptr; }
   /// F12: what was closed for it since it went to rest.
   virtual Timestamp closed_at_rest(const Replica&) const { return {}; }
 };
@@ -105,10 +107,14 @@ class Replica final : public MachineHost {
   proto::ReplicaStatus status() const;
   proto::RangeFigures figures(Instant now) const;
   Machine::Size size() const { return machine_->size(); }
+  size_t cache_bytes() const { return machine_->cache_bytes(); }
+  void age_caches() { machine_->age_caches(); }
   const Load& measured() const { return load_; }
   uint64_t requests_per_1000s(Instant now) const { return requests_.per_1000s(now); }
   bool wants_threshold() const { return announced_ && machine_->wants_threshold(); }
   bool is_collecting() const { return announced_ && machine_->is_collecting(); }
+  proto::RangeChange change_since(Timestamp since) const { return machine_->change_since(since); }
+  bool has_row_locks(bool awaited) const { return machine_->has_row_locks(awaited); }
   bool has_refused_writes() const { return machine_->has_refused_writes(); }
 
   /// Where a member is: as the descriptor says, or the one that a change under way brings; or where it was heard from, if it
@@ -156,6 +162,8 @@ class Replica final : public MachineHost {
   bool quiesced() const { return quiesced_; }
   void sleep() { quiesced_ = true; }
   void wake();
+  /// True for a leader that has no request, entry or message under way.
+  bool is_idle() const { return announced_ && raft_.is_idle() && !machine_->busy(); }
   /// What a leader tells the others, if nothing was asked of it since `since` and nothing is under way.
   /// `without`: members that cannot be reached.
   std::optional<proto::Rest> restful(Instant since, const std::vector<ReplicaId>& without) const;
@@ -287,6 +295,7 @@ class Replica final : public MachineHost {
   Result<void> hand_over(ReplicaId to) override;
   void confirm(uint64_t cookie) override;
   void want_timestamp(uint64_t cookie) override;
+  std::shared_ptr<const Timestamp> version_bound() override { return context_.version_bound(); }
   const regional::Clock& regional_clock() const override { return context_.regional_clock(); }
   void want_timestamp_above(uint64_t cookie, Timestamp above) override {
     context_.want_timestamp_above(*this, leadership_, cookie, above);

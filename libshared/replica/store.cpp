@@ -12,6 +12,7 @@
 #include "env/span.hpp"
 #include "proto/replicas.hpp"
 #include "raft/log.hpp"
+#include "replica/changed_ranges.hpp"
 #include "replica/check_request.hpp"
 #include "replica/flow_control.hpp"
 #include "replica/sealed.hpp"
@@ -97,7 +98,7 @@ Store::Store(const StoreOptions& options, const StoreIdentity& identity, env::St
       shedding_{now},
       outbox_{identity, next},
       write_pace_{defer_max},
-      quiescence_{turn_, replicas_, outbox_, rest_rounds_, options.raft},
+      quiescence_{turn_, replicas_, outbox_, rest_rounds_, options.raft, options.lingering_max},
       clearings_{state},
       bulk_rows_{turn_, replicas_, outbox_, files, clearings_, options.bulk_bytes},
       lifecycle_{turn_,
@@ -217,6 +218,7 @@ void Store::tick(Instant now, uint64_t wall_millis) {
   collection_.tick(now, space_ != Space::ample);
   closer_.tick(now);
   rest_rounds_.tick(now);
+  version_bounds_.tick(now);
   checker_.tick();
   cutter_.tick();
   timestamps_.pump(now);
@@ -293,7 +295,10 @@ void Store::tell_space(bool full) {
 void Store::make_way() {
   make_way_due_ = turn_.now + make_way_interval;
   size_t left = make_way_max;
-  for (const auto& [range, replica] : replicas_) {
+  std::vector<RangeId> ranges;
+  std::ranges::set_union(quiescence_.quiet_leaders(), quiescence_.awake(), std::back_inserter(ranges));
+  for (const RangeId range : ranges) {
+    Replica* replica = replicas_.find(range);
     if (replica->raft().role() != raft::Role::leader || !replica->should_make_way()) continue;
     if (left-- == 0) return;
     quiescence_.wake(*replica);
@@ -357,7 +362,7 @@ void Store::peer(const proto::PeerBatch& batch, Instant now) {
   if (loss_.is_written_off(batch.from) && DDB_KEEPS("N4.deaf")) return;
   if (!quiescence_.hears(batch)) return;
   for (const auto& message : batch.messages) deliver(batch.from, message);
-  if (batch.rest && options_.has_oracle) rest_rounds_.hear(batch.from, *batch.rest);
+  if (batch.rest && options_.has_oracle) rest_rounds_.hear(batch.from, *batch.rest, now);
 }
 
 void Store::deliver(StoreId from, const proto::PeerMessage& message) {
@@ -401,10 +406,18 @@ void Store::step(Replica& replica, const proto::PeerMessage& message) {
   } else if (const auto* answer = std::get_if<proto::CheckAnswer>(&message.body)) {
     checker_.answered(replica, message.from, *answer);
   } else if (const auto* rest = std::get_if<proto::Rest>(&message.body)) {
+    commit_before_rest(replica, message.from, *rest);
     quiescence_.told_to_rest(replica, message.from, *rest);
   } else {
     replica.told(message.from, message.body);
   }
+}
+
+/// Q4: no heartbeat may have told the follower that the last entry is committed.
+void Store::commit_before_rest(Replica& replica, ReplicaId leader, const proto::Rest& rest) {
+  if (replica.term() != rest.term || replica.raft().last() != rest.last || replica.reached() == rest.last.index) return;
+  replica.step({leader, replica.id(), rest.term, proto::Heartbeat{.commit = rest.last.index}});
+  look_at(replica);
 }
 
 void Store::unreachable(StoreId peer, Instant now) {
@@ -424,7 +437,13 @@ void Store::request(RequestToken from, RangeId range, BytesView body, Instant no
   turn_.now = now;
   Replica* replica = replicas_.find(range);
   if (replica == nullptr) return reply(from, nowhere(body));
-  if (replica->quiesced() && replica->answer_at_rest(from, body)) return;
+  if (options_.has_oracle && replica->quiesced() && replica->leads() && rest_rounds_.renew(*replica)) {  // L5
+    closer_.catch_up(*replica);
+    replica->request(from, body);
+    quiescence_.served(*replica);
+    return replicas_.touch(range);
+  }
+  if (replica->quiesced() && replica->answer_at_rest(from, body)) return caches_.look_at(*replica);
   // A quiesced follower that knows its leader tells who that is; the leader is then asked, and wakes.
   const bool to_wake = !replica->leader() || replica->raft().role() == raft::Role::leader || quiescence_.is_to_wake(range);
   if (to_wake) quiescence_.wake(*replica);
@@ -591,6 +610,7 @@ void Store::settle(Instant now) {
   while (Replica* replica = replicas_.next_touched()) look_at(*replica);
   if (timestamps_.wants_regional() || !commit_wait_.empty()) follow_clock();
   release_deferred();
+  caches_.trim(now);
   // A5. Whoever is still being put in place by a snapshot has yet to apply the log that follows it, splits included.
   if (const auto missing = splits_.any_expected(); missing && !bulk_rows_.any_installing())
     turn_.failed = never_split_off(*missing);
@@ -621,6 +641,7 @@ void Store::look_at(Replica& replica) {
   const LogIndex before = replica.raft().applied_index();
   replica.settle();
   count_log(replica);
+  caches_.look_at(replica);
   removals_.look_at(replica);
   splits_.look_at(replica);
   merges_.look_at(replica);
@@ -737,18 +758,23 @@ proto::NodeStatusReply Store::status(const proto::NodeStatusRequest& of) const {
   proto::NodeStatusReply status{identity_.cluster, identity_.node,        identity_.store, identity_.incarnation, {},
                                 replicas_.size(),  space_ != Space::ample};
   status.vitals = vitals();
-  const std::set<RangeId> named{of.ranges.begin(), of.ranges.end()};
-  const auto is_wanted = [&](RangeId range, const env::KeySpan* span) {
-    if ((of.ranges.empty() && of.keys.empty()) || named.contains(range)) return true;
-    return span != nullptr && std::ranges::any_of(of.keys, [&](const Bytes& key) { return codec::contains(*span, key); });
-  };
-  for (const auto& [range, replica] : replicas_) {
-    if (is_wanted(range, replica->initialised() ? &replica->descriptor().span : nullptr))
-      status.replicas.push_back(replica->status());
+  const bool of_all = of.ranges.empty() && of.keys.empty();
+  std::set<RangeId> wanted{of.ranges.begin(), of.ranges.end()};
+  for (const Bytes& key : of.keys) {
+    if (const Replica* holder = replicas_.holder_of(key)) wanted.insert(holder->range());
+  }
+  for (auto at = replicas_.begin(); of_all && at != replicas_.end(); ++at) wanted.insert(wanted.end(), at->first);
+  for (const RangeId range : wanted) {
+    const Replica* replica = replicas_.find(range);
+    if (replica == nullptr) continue;
+    status.replicas.push_back(replica->status());
+    if (quiescence_.misses_leader(*replica)) status.replicas.back().leader = {};
   }
   // N4: who goes on alone lives from the next flush on, and who he was is no more. Nobody is to take him for lost.
   for (const ReplicaRecord& born : lifecycle_.births()) {
-    if (is_wanted(born.descriptor.id, &born.descriptor.span)) status.replicas.push_back(newborn_status(born));
+    const auto holds = [&](const Bytes& key) { return codec::contains(born.descriptor.span, key); };
+    if (of_all || wanted.contains(born.descriptor.id) || std::ranges::any_of(of.keys, holds))
+      status.replicas.push_back(newborn_status(born));
   }
   return status;
 }
@@ -760,6 +786,20 @@ proto::FiguresReply Store::figures(const proto::FiguresRequest& of, Instant now)
   figures.full = space_ != Space::ample;
   figures.vitals = vitals();
   return figures;
+}
+
+proto::ChangedRangesReply Store::changed_ranges(const proto::ChangedRangesRequest& request, Instant now) {
+  turn_.now = now;
+  rest_rounds_.want_rounds(now);
+  return list_changed_ranges(replicas_, request);
+}
+
+proto::LockedRangesReply Store::locked_ranges(const proto::LockedRangesRequest& request) const {
+  proto::LockedRangesReply locked;
+  for (const auto& [range, replica] : replicas_) {
+    if (replica->has_row_locks(request.awaited)) locked.spans.push_back(replica->descriptor().span);
+  }
+  return locked;
 }
 
 void Store::find_cuts(RequestToken from, const proto::CutsRequest& request, Instant now) {

@@ -14,6 +14,7 @@
 
 #include "env/random.hpp"
 #include "replica/bulk_rows.hpp"
+#include "replica/cache_budget.hpp"
 #include "replica/checker.hpp"
 #include "replica/closer.hpp"
 #include "replica/collection.hpp"
@@ -27,6 +28,7 @@
 #include "replica/snapshot_receiver.hpp"
 #include "replica/store_health.hpp"
 #include "replica/store_lease.hpp"
+#include "replica/version_bounds.hpp"
 #include "replica/write_pace.hpp"
 
 namespace ddb::replica {
@@ -52,9 +54,11 @@ struct StoreOptions {
   Duration check_interval = std::chrono::hours{24};  // H1: of each range, unless the metadata say otherwise
   Duration load_step = Load::step_length;            // of what is measured (U1)
   Duration quiet_patience = std::chrono::hours{1};   // C4: a quiesced replica asks so often whether it is still one
+  size_t lingering_max = 16;                         // Q4: leaders that stay awake for further requests
   regional::Source wall_clock{};                     // RC5
   size_t bulk_bytes = BulkRows::bytes_per_flush;     // of rows that are installed or cleared between two flushes
   size_t log_bytes_max = SIZE_MAX;                   // OV10: in memory; beyond, followers that wait for the disk or a snapshot take no more
+  size_t cache_bytes_max = SIZE_MAX;                 // OV13
 };
 
 using proto::Space;
@@ -149,6 +153,9 @@ class Store final : private ReplicaContext, private SnapshotHost {
 
   std::set<uint64_t> snapshot_files() const;  // that replicas are being installed from
   proto::NodeStatusReply status(const proto::NodeStatusRequest& of = {}) const;
+  /// J38.
+  proto::ChangedRangesReply changed_ranges(const proto::ChangedRangesRequest& request, Instant now);
+  proto::LockedRangesReply locked_ranges(const proto::LockedRangesRequest& request) const;
   /// What its ranges are asked and hold. The shell adds how large the disk is.
   proto::FiguresReply figures(const proto::FiguresRequest& of, Instant now);
   /// The shell has computed for so long since it last said so: that is shared out among those replicas that had something to do.
@@ -175,6 +182,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
 
   /// OV9: the requests that wait for the disk, or may be queued behind one that does.
   DiskWaiters disk_waiters() const;
+  size_t cache_bytes() const { return caches_.bytes(); }  // OV13
   size_t log_bytes() const { return log_bytes_; }  // of all replicas, in memory
 
   bool has_unflushed() const { return turn_.unflushed; }
@@ -223,6 +231,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void await_fetch(const Replica& replica) override { fetching_.insert(replica.range()); }
   bool may_postpone_entries() const override { return !merges_.has_survivor(); }  // N4
   bool may_take_over(StoreId store) const override { return !is_leaving_ || quiescence_.peers().is_well(store); }
+  std::shared_ptr<const Timestamp> version_bound() override { return version_bounds_.want(turn_.now); }
   Timestamp closed_at_rest(const Replica& replica) const override { return rest_rounds_.closed(replica); }
 
   // SnapshotHost.
@@ -246,6 +255,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   void forget(const Replica& replica);
   void deliver(StoreId from, const proto::PeerMessage& message);
   void step(Replica& replica, const proto::PeerMessage& message);
+  void commit_before_rest(Replica& replica, ReplicaId leader, const proto::Rest& rest);
   Bytes nowhere(BytesView request) const;
   void look_at(Replica& replica);
   void release_deferred();
@@ -274,6 +284,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   // What all of them work on.
   StoreTurn turn_;
   Replicas replicas_;
+  CacheBudget caches_{replicas_, options_.cache_bytes_max};
   Shedding shedding_;
   Figures figures_{replicas_, shedding_};
   Outbox outbox_;
@@ -298,6 +309,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   // What the oracle is asked, and told.
   OracleCalls calls_;
   TimestampQueue timestamps_;
+  VersionBounds version_bounds_{timestamps_};
   CommitWait commit_wait_{timestamps_.clock()};
   StoreHealth health_{identity_.store, quiescence_.peers(), timestamps_};
   StoreLease lease_;

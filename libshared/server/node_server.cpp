@@ -252,6 +252,10 @@ void NodeServer::administer(replica::RequestToken from, BytesView body) {
                         [&](const proto::SpaceRequest& of) { tell_space(from, of); },
                         [&](const proto::ShrinkRequest& how) { answer(shrink(how)); },
                         [&](const proto::ProbeRequest& probe) { probes_->answer(probe, *incoming_, from); },
+                        [&](const proto::ChangedRangesRequest& of) {
+                          answer(host_->feed([&](replica::Store& core, Instant now) { return core.changed_ranges(of, now); }));
+                        },
+                        [&](const proto::LockedRangesRequest& of) { answer(host_->core().locked_ranges(of)); },
                         [&](const proto::CutsRequest& cuts) {
                           if (cut_sampler_->take(from, cuts)) return;
                           host_->feed([&](replica::Store& core, Instant now) { core.find_cuts(from, cuts, now); });
@@ -286,7 +290,7 @@ void NodeServer::tell_space(replica::RequestToken from, const proto::SpaceReques
       if (!env::is_empty(both)) ranges.push_back({replica.descriptor.id, both, {}});
     }
   }
-  space_meter_->measure(std::move(ranges), [this, from](const Result<proto::SpaceReply>& space) {
+  space_meter_->measure(std::move(ranges), request.quick, [this, from](const Result<proto::SpaceReply>& space) {
     incoming_->reply({from, codec::encode(space ? proto::AdminReply{*space} : proto::AdminReply{space.error()})});
   });
 }

@@ -97,6 +97,7 @@ replica::StoreOptions within(const MemoryPlan& plan, replica::StoreOptions core)
   // Writes that were admitted before the lag reached its bound still add to it.
   core.truncation.keep_bytes_active = plan.follower_lag_bytes() + plan.large_writes().stops_at;
   core.bulk_bytes = std::min(core.bulk_bytes, plan.flush_bytes);
+  core.cache_bytes_max = plan.range_cache_bytes;
   core.log_bytes_max = plan.overlay_bytes_max;
   return core;
 }
@@ -221,6 +222,7 @@ void StoreHost::tell_waiting(bool is_stalled) {
 /// OV10, OV11. On a full disk no flush may come before deletions have been replicated (A9).
 void StoreHost::count_memory() {
   reserved_.resize(unflushed_bytes() + core_->log_bytes());
+  reserved_for_ranges_.resize(core_->cache_bytes() + core_->replicas().size() * idle_replica_bytes);
   core_->limit_appends(ample_ ? memory().append_bytes_max(unflushed_bytes()) : SIZE_MAX);
   core_->set_congested(ample_ && unflushed_bytes() >= memory().large_writes().stops_at &&
                        flush_lag() < replica::FlowControl::patience);

@@ -127,6 +127,7 @@ class StoreHost {
   DiskFetcher fetcher_;
   SnapshotFiles files_;
   MemoryReservation reserved_{MemoryUse::overlay};
+  MemoryReservation reserved_for_ranges_{MemoryUse::cache};
   std::unique_ptr<replica::Store> core_;
   std::optional<EventLog> event_log_;  // if somebody reads it
   net::Timer tick_timer_;

@@ -87,7 +87,8 @@ void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::st
   out.gauge("ddb_node_id", "The number of this node.", status.node.value);
   out.gauge("ddb_replicas", "Replicas on this node.", all.size());
   out.gauge("ddb_replicas_leading", "Replicas that lead their range.", total(all, is_leader));
-  out.gauge("ddb_replicas_leaderless", "Replicas that know no leader of their range.", total(all, is_leaderless));
+  out.gauge("ddb_replicas_leaderless", "Replicas that know no leader of their range, or only a silent one.",
+            total(all, is_leaderless));
   out.gauge("ddb_replicas_installing", "Replicas that are being built from a snapshot.", total(all, &ReplicaStatus::installing));
   out.gauge("ddb_replicas_damaged", "Replicas that the last comparison found damaged.", total(all, is_damaged));
   out.gauge("ddb_replicas_stopped", "Replicas of ranges that serve nobody, because no majority agrees on their rows.",
@@ -118,6 +119,10 @@ void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::
   client::add_clock_error(out, facts.clocks.error_us);
   out.family(MetricType::gauge, "ddb_regional_clocks", "1 for the present state of regional clocks; only from the leader.");
   if (is_leader(own)) out.sample({{"state", regional::name_of(facts.clocks.state)}}, 1);
+  out.gauge("ddb_copies_remaining", "Copies of ranges that are due or under way.", facts.backlog.copies);
+  out.gauge("ddb_copies_remaining_bytes", "The size of these copies.", facts.backlog.bytes);
+  out.family(MetricType::gauge, "ddb_copies_remaining_seconds", "The time for these copies; absent without recent progress.");
+  if (facts.backlog.seconds) out.sample({}, *facts.backlog.seconds);
   out.family(MetricType::gauge, "ddb_backup_last_timestamp_seconds",
              "The moment that the last backup saved; 0 if there was none.");
   if (facts.backup_at) out.sample({}, *facts.backup_at);

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "net/metrics.hpp"
+#include "policy/copies.hpp"
 #include "proto/backup_report.hpp"
 #include "proto/oracle.hpp"
 
@@ -23,6 +24,7 @@ struct OracleFacts {
   std::vector<proto::BackupReport> backups{};
   size_t backup_problems = 0;    // when these were read (J34)
   proto::ClocksStatus clocks{};  // of this member
+  policy::Backlog backlog{};
 };
 void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory, const OracleFacts& facts);
 

@@ -104,7 +104,8 @@ void Cluster::watch_leaders() {
                group.term.value);
     for (const auto& member : group.descriptor.replicas) {
       const Host* host = host_of(member.store);
-      const auto ailment = host != nullptr && host->process->serving() ? host->process->core()->vitals().ailment : ddb::proto::Ailment::none;
+      const auto ailment =
+          host != nullptr && host->process->serving() ? host->process->core()->vitals().ailment : ddb::proto::Ailment::none;
       if (ailment != ddb::proto::Ailment::none) fmt::print(stderr, "{:15}{}: {}\n", "", host->name, ailment_name(ailment));
     }
   }

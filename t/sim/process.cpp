@@ -169,6 +169,8 @@ void Process::open() {
   if (options_.oracle) require(ddb::oracle::check(*state_).has_value(), options_.name + " has lost its record");
   ddb::replica::StoreOptions options = options_.core;
   options.seed = world_.random().next();
+  // Q4: with its few ranges, a store would never be crowded.
+  if (options.seed % 3 < 2) options.lingering_max = options.seed % 3;
   options.has_oracle = !options_.oracle;
   const uint64_t cluster = disk_.founding.record ? disk_.founding.record->cluster : disk_.cluster;
   if (options_.cold_share > 0) {
@@ -400,6 +402,7 @@ void Process::administer(ddb::replica::RequestToken from, ddb::BytesView body) {
                                say(ddb::proto::CheckReply{core_->check(check.ranges, local_now())});
                              },
                              [&](const ddb::proto::FiguresRequest& of) { say(tell_figures(of)); },
+                             [&](const ddb::proto::ChangedRangesRequest& of) { say(core_->changed_ranges(of, local_now())); },
                              [&](const ddb::proto::CutsRequest& cuts) { core_->find_cuts(from, cuts, local_now()); },
                              [&](const ddb::proto::EventsRequest&) { say(ddb::proto::EventsReply{}); },
                              [](const auto&) {}},
