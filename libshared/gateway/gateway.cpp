@@ -9,6 +9,7 @@
 #include "client/cluster_level.hpp"
 #include "client/row_locks.hpp"
 #include "codec/database_keys.hpp"
+#include "gateway/fiber_park.hpp"
 #include "gateway/fragment_client.hpp"
 #include "gateway/reference_time.hpp"
 #include "gateway/transaction_limit.hpp"
@@ -19,6 +20,7 @@
 #include "sql/catalog/find_database.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/region.hpp"
+#include "sql/row/time_slice.hpp"
 
 namespace ddb::gateway {
 
@@ -47,10 +49,12 @@ Gateway::Gateway(net::Loop& loop, const client::ClusterOptions& options, std::fu
       trouble_{std::move(trouble)},
       cluster_{loop, options},
       fibers_{loop, stack_bytes},
-      kv_{cluster_, fibers_},
+      size_limits_{cluster_, fibers_, [this](uint64_t database) { return size_limit_of(database); }},
+      kv_{cluster_, fibers_, &size_limits_},
       oracle_meta_{cluster_.oracle(), fibers_},
       meta_{oracle_meta_, kv_},
       others_{{cluster_, fibers_, kv_, meta_, [this] { return catalog_options(); }, trouble_}},
+      opening_roles_{park_in(fibers_)},
       looker_{loop} {}
 
 Gateway::~Gateway() = default;
@@ -72,24 +76,27 @@ sql::CatalogOptions Gateway::catalog_options() {
   options.now = net::Loop::now;
   options.sleep = [this](Duration time) { sleep(time); };
   options.warning = cluster_.options().warning;
+  options.park = park_in(fibers_);
   options.journal = &meta_;
   options.cluster_level = [this] { return client::ask_cluster_level(cluster_.oracle(), fibers_); };
   options.workers = workers_.get();
-  options.spawn = [this](std::function<void()> job) { fibers_.spawn(std::move(job)); };
+  options.spawn = [this](std::function<void()> job) {
+    fibers_.spawn([this, run = std::move(job)] {
+      sql::TimeSlice slice{[this] { return yield(), true; }};  // a sample computes the expressions of indexes
+      const env::YieldScope slices{&slice};
+      run();
+    });
+  };
   return options;
 }
 
 Result<std::unique_ptr<OpenDatabase>> Gateway::find(const std::string& database) {
-  if (!database.empty()) {
-    const auto all = others_.list();
-    if (!all) return std::unexpected(all.error());
-    const auto found = std::ranges::find(*all, database, &sql::NamedDatabase::name);
-    if (found == all->end()) return fail(Code::not_found, "there is no database " + database, "leave out --database for the main one");
-    if (found->record.kind == sql::DatabaseKind::own) {
-      auto meta = std::make_unique<sql::DatabaseMeta>(meta_, found->record.number);
-      const Bytes version_key = meta->outside(sql::SchemaStore::version_key);
-      return std::make_unique<OpenDatabase>(cluster_, fibers_, std::move(meta), version_key, trouble_, database);
-    }
+  const auto number = sql::find_database_number(meta_, database);
+  if (!number) return std::unexpected(number.error());
+  if (*number != 0) {
+    auto meta = std::make_unique<sql::DatabaseMeta>(meta_, *number);
+    const Bytes version_key = meta->outside(sql::SchemaStore::version_key);
+    return std::make_unique<OpenDatabase>(cluster_, fibers_, std::move(meta), version_key, trouble_, database);
   }
   return std::make_unique<OpenDatabase>(cluster_, fibers_, std::make_unique<sql::JournaledMeta>(oracle_meta_, kv_),
                                         sql::SchemaStore::version_key, trouble_);
@@ -123,12 +130,14 @@ Result<std::shared_ptr<OpenDatabase>> Gateway::open_other(const std::string& dat
 /// Most programs that work in another database never name a role, and so take no lease on the main one.
 Result<sql::Catalog*> Gateway::role_catalog() {
   if (main_ && main_->name().empty()) return &catalog();
-  if (!roles_) {
+  const auto open_roles = [this]() -> Result<void> {
+    if (roles_) return {};
     auto main = find({});
-    if (auto opened = main ? (*main)->open(kv_, catalog_options()) : std::unexpected(main.error()); !opened) return std::unexpected(opened.error());
-    if (roles_) (*main)->close();  // another session was faster
-    else roles_ = *std::move(main);
-  }
+    auto opened = main ? (*main)->open(kv_, catalog_options()) : std::unexpected(main.error());
+    if (opened) roles_ = *std::move(main);
+    return opened;
+  };
+  if (auto opened = roles_ ? Result<void>{} : opening_roles_.run(open_roles); !opened) return std::unexpected(opened.error());
   return &roles_->catalog();
 }
 
@@ -143,6 +152,13 @@ Result<std::shared_ptr<sql::Catalog>> Gateway::catalog_named(const std::string& 
   const auto main = role_catalog();
   if (!main) return std::unexpected(main.error());
   return std::shared_ptr<sql::Catalog>{stays_open, *main};
+}
+
+uint64_t Gateway::size_limit_of(uint64_t database) {
+  OpenDatabase* const other = others_.if_open(database);
+  OpenDatabase* const opened = other != nullptr ? other : main_.get();
+  const auto newest = opened != nullptr && opened->is_open() ? opened->catalog().schema() : nullptr;
+  return newest && newest->access && newest->next_id >> codec::database_id_bits == database ? newest->access->size_limit : 0;
 }
 
 void Gateway::look_after_others() {
@@ -170,14 +186,14 @@ void Gateway::close() {
   }
 }
 
-Result<std::unique_ptr<sql::Session>> Gateway::session(sql::SessionOptions options) { return session(kv_, std::move(options)); }
+Result<std::unique_ptr<sql::Session>> Gateway::session(sql::SessionOptions options) { return session(main_->kv(), std::move(options)); }
 
 Result<std::unique_ptr<sql::Session>> Gateway::session(env::Kv& kv, sql::SessionOptions options) {
   return with_turns(*main_, session_without_turns(*main_, kv, std::move(options)));
 }
 
 Result<std::unique_ptr<sql::Session>> Gateway::session_in(OpenDatabase& database, sql::SessionOptions options) {
-  return with_turns(database, session_without_turns(database, kv_, std::move(options)));
+  return with_turns(database, session_without_turns(database, database.kv(), std::move(options)));
 }
 
 Result<std::unique_ptr<sql::Session>> Gateway::with_turns(OpenDatabase& database, Result<std::unique_ptr<sql::Session>> session) {

@@ -11,6 +11,7 @@
 #include "gateway/database_lock.hpp"
 #include "gateway/open_database.hpp"
 #include "gateway/other_databases.hpp"
+#include "gateway/size_limits.hpp"
 #include "gateway/timed_fibers.hpp"
 #include "sql/catalog/catalog.hpp"
 #include "sql/catalog/journal.hpp"
@@ -88,6 +89,7 @@ class Gateway {
   Result<std::unique_ptr<sql::Session>> with_turns(OpenDatabase& database, Result<std::unique_ptr<sql::Session>> session);
   Result<std::unique_ptr<OpenDatabase>> find(const std::string& database);
   Result<sql::Catalog*> role_catalog();
+  uint64_t size_limit_of(uint64_t database);
   void look_after_others();
   Result<std::shared_ptr<sql::Catalog>> catalog_named(const std::string& name, OpenDatabase& from);
 
@@ -95,6 +97,7 @@ class Gateway {
   std::function<void(const Error&)> trouble_;
   client::ClusterClient cluster_;
   TimedFibers fibers_;
+  SizeLimits size_limits_;
   client::KvClient kv_;
   client::MetaClient oracle_meta_;
   sql::JournaledMeta meta_;
@@ -103,6 +106,7 @@ class Gateway {
   std::unique_ptr<OpenDatabase> main_;
   std::unique_ptr<OpenDatabase> roles_;  // the main database, if main_ is not, from when a session first needs a role
   OtherDatabases others_;
+  sql::SingleFlight opening_roles_;
   net::Timer looker_;
   bool is_embedded_ = false;  // in a program that has called open_other()
   bool looking_ = false;  // a fiber is, after the others

@@ -333,6 +333,10 @@ class Diagnosis {
       warn("gateway", fmt::format("{} of {} gateways serve clients", health_.gateways.size(), limits_.gateways),
            "on their machines: systemctl start ddb-route@1");
     }
+    if (!health_.full_databases.empty()) {
+      warn("limit", "databases refuse writes at their size limits: " + brief_list(health_.full_databases, ", "),
+           "see ddb-status databases; delete rows, or ALTER DATABASE ... SET ddb.size_limit");
+    }
     if (const auto& strays = health_.stray_roles; !strays.empty()) {
       const std::string more = strays.size() > 1 ? fmt::format(", and so have {} more", strays.size() - 1) : "";
       warn("roles", fmt::format("database {} has a second list of roles, whose grants reach other roles{}", strays.front(), more),

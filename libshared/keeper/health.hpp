@@ -11,6 +11,7 @@
 
 #include "env/clock.hpp"
 #include "keeper/faults.hpp"
+#include "policy/copies.hpp"
 #include "policy/replica_counts.hpp"
 #include "proto/admin.hpp"
 #include "proto/backup_report.hpp"
@@ -135,6 +136,7 @@ struct ClusterHealth {
   std::vector<std::string> gateways{};                    // addresses of those that serve clients
   std::map<std::string, std::string> gateway_versions{};  // of these, by address; empty: an earlier release
   std::vector<std::string> stray_roles{};                 // databases that have a second list of roles
+  std::vector<std::string> full_databases{};              // at their size limits (DB3)
   std::optional<proto::LevelReply> levels{};
   std::optional<LastBackup> backup{};
   std::vector<proto::BackupReport> backup_reports{};  // the one with the latest backup first
@@ -144,6 +146,7 @@ struct ClusterHealth {
   std::vector<IdleMigration> idle_migrations{};
   std::map<std::string, proto::ProbeReply> gateway_probes{};  // by address
   std::vector<Fault> faults{};                                // those of find_faults() that have lasted (DG4)
+  policy::Backlog backlog{};
 
   /// The first of `faults` that the running server at `address` has a part in; null: none.
   const Fault* fault_at(const std::string& address) const;
