@@ -72,7 +72,7 @@ def bulk(world: World, random: Random) -> None:
     with world.cluster.session() as session:
         session.run("PRAGMA disabled_mechanisms = 'write_in_memory'")
         session.run(f"INSERT INTO bulk SELECT i, 1, repeat(md5(i::text), 8) FROM generate_series(1, {rows}) i")
-        session.run("BEGIN; UPDATE bulk SET n = n + 1; DELETE FROM bulk WHERE id % 2 = 0; COMMIT")
+        session.run("BEGIN; UPDATE bulk SET n = n + (SELECT max(n) FROM bulk); DELETE FROM bulk WHERE id % 2 = 0; COMMIT")
     if (found := world.cluster.pg_sql("SELECT sum(n) FROM bulk")) != [(rows,)]:
         raise Fault(f"transactions that spilled have left the sum {found} instead of {rows}")
     world.cluster.pg_sql("DROP TABLE IF EXISTS bulk")
@@ -291,6 +291,38 @@ def copy_database(world: World, random: Random) -> None:
     world.cluster.pg_sql(f"DROP DATABASE IF EXISTS {name}")
 
 
+def limit_tenants(world: World, random: Random) -> None:
+    cluster, prefix = world.cluster, world.cluster.new_name("tenant")
+    full, other = f"{prefix}_a", f"{prefix}_b"
+
+    def change(database: str, statement: str) -> None:
+        cluster.run("ddb-route", "--database", database, "-c", statement)
+
+    def overfill() -> None:
+        try:
+            cluster.attempt("ddb-route", "--database", full, "-c", "REPLACE INTO t VALUES (2, zeroblob(200000))")
+        except TryAgain as error:
+            if "would exceed its size limit" in str(error):
+                return
+            raise
+        raise Fault(f"{full} has taken a row of twice its size limit")
+
+    with cluster.session() as session:
+        for name in full, other:
+            session.run(f"CREATE DATABASE {name}")
+    Path(f"{prefix}.sql").write_text("CREATE TABLE t (id INTEGER PRIMARY KEY, v BLOB);\n")
+    cluster.run("ddb-migrate", "start", "--finish", "--keep-going", "--databases", f"{prefix}_?", f"{prefix}.sql")
+    cluster.pg_sql(f"ALTER DATABASE {full} SET ddb.size_limit = '100kB'")
+    change(full, "REPLACE INTO t VALUES (1, zeroblob(100000))")
+    world.harness.retry(overfill)
+    change(other, "REPLACE INTO t VALUES (2, zeroblob(200000))")
+    if [row["limit"] for row in cluster.rows("ddb-status", "databases") if row["database"] == full] != [102400]:
+        raise Fault(f"ddb-status does not show the size limit of {full}")
+    change(full, "DELETE FROM t; INSERT INTO t VALUES (3, zeroblob(100000))")
+    for name in full, other:
+        cluster.pg_sql(f"DROP DATABASE IF EXISTS {name}")
+
+
 def rehearse(world: World, random: Random) -> None:
     run_offline(world.harness, "ddb-backup", "rehearse", "followed")
 
@@ -359,6 +391,7 @@ OPERATIONS = {
     "bucket": Operation(take_bucket_away, "let the bucket of auto fail or hang, and restore from it"),
     "beside": Operation(restore_beside, "restore the database into the cluster under another name, and drop it"),
     "copy": Operation(copy_database, "copy the database by TEMPLATE, and drop the copy"),
+    "tenants": Operation(limit_tenants, "migrate two new databases at once, and fill one to its size limit"),
     "rehearse": Operation(rehearse, "have ddb-backup rehearse a restore from the files of follow"),
     "dump": Operation(dump, "take a dump, and load it"),
     "feeds": Operation(resume_feeds, "kill the feeds and follow, and resume them later"),
