@@ -33,7 +33,8 @@ test_expect_success 'at a higher rate, they are made' '
 '
 
 test_expect_success 'a drain beside upkeep moves each range, with its rows' '
-	cluster_up -a && ddb-split drain 1 --no-header >out && test "$(cut -f 1 out | sort -u | wc -l)" = "$ranges" &&
+	cluster_up -a && drain() { ddb-split drain 1 --no-header >>moved; } && test_within 120 drain &&
+	test "$(cut -f 1 moved | sort -u | wc -l)" = "$ranges" &&
 	test_within 60 has_replicas 1 0 &&
 	test "$(ddb-route --no-header -c "SELECT sum(length(v)) FROM t")" = $((ranges * 20000))
 '

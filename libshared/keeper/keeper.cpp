@@ -262,8 +262,11 @@ Result<void> Keeper::remember() {
   saving_ = true;
   auto written = election_.write(changes);
   saving_ = false;
-  if (written) saved_ = now;
-  return written;
+  if (!written) return written;
+  saved_ = now;
+  saved_.moving = upkeep_.memory.moving;  // prepare_move() may have stored more meanwhile
+  saved_.moving.insert(now.moving.begin(), now.moving.end());
+  return {};
 }
 
 }  // namespace ddb::keeper

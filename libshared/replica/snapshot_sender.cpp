@@ -17,7 +17,8 @@ constexpr uint64_t small_transfers_bytes = 4 << 20;  // together
 }  // namespace
 
 bool SnapshotSender::has_room(const Replica& replica) const {
-  uint64_t bytes = replica.size().bytes;
+  if (transfers_.contains(replica.range())) return false;
+  uint64_t bytes = 0;  // without its own, or small ones would overtake a large one for ever
   for (const auto& [range, transfer] : transfers_) bytes += transfer.bytes;
   return transfers_.empty() || (std::max(transfers_.size(), making_.size()) < small_transfers_max && bytes <= small_transfers_bytes);
 }
@@ -34,7 +35,7 @@ void SnapshotSender::want(Replica& replica, ReplicaId to, Instant now) {
   const auto rest = rests_.find({replica.range(), to});
   const bool rests = rest != rests_.end() && now < rest->second.until;
   const auto own = transfers_.find(replica.range());
-  if (own != transfers_.end() || !has_room(replica) || rests || replica.installing() || newborn || !replica.flushed_as_member(to)) {
+  if (!has_room(replica) || rests || replica.installing() || newborn || !replica.flushed_as_member(to)) {
     const bool same = own != transfers_.end() && own->second.to == to && own->second.term == replica.term();
     if (!same) replica.raft().snapshot_failed(to);
     return;
