@@ -56,6 +56,10 @@ Result<void> RunStore::store(const runs::BuiltRun* built, const runs::ManifestCh
     context().shrinker.make_way();
     return fail(Code::store_full, "the disk of " + context().directory + " has no room for more rows", "make space");
   }
+  // A13: the entry that lists so many freed pages may be longer than a piece.
+  if (constexpr size_t few_pieces = 256; change.freed_pieces.size() > few_pieces) {
+    if (auto sound = context().env.pages().check_free(WriteSize::any); !sound) return std::unexpected(sound.error());
+  }
   auto done = commit([&](WriteTxn& txn) {
     auto written = built != nullptr ? write_pieces(txn, *built) : Result<void>{};
     return written ? write_change(txn, change) : written;
