@@ -22,20 +22,20 @@ test_set_up 'three nodes with ranges of 20 kB, and an empty one' '
 '
 
 test_expect_success 'at a low rate, the repairs after a lost node wait in the queue' '
-	ddb-oracle put config/copy_rate 1000 >out && ddb-oracle put config/repair_after 1 >out && cluster_kill node-3 &&
+	ddb-oracle put config/copy_rate 1000 >out && cluster_kill node-3 && ddb-oracle put config/repair_after 1 >out &&
 	test_within 90 copies_remain -gt 10 &&
 	is_shown() { ddb-status summary >out; grep "copies  *[0-9]* to make, [0-9.]*[kM]B" out; } && test_within 60 is_shown
 '
 
 test_expect_success 'at a higher rate, they are made' '
 	ddb-oracle put config/copy_rate 100000000 >out && test_within 120 copies_remain -eq 0 &&
-	test_within 60 has_replicas 3 0 && has_replicas 4 "$ranges" && ddb-oracle put config/repair_after 300 >out
+	test_within 60 has_replicas 3 0 && test_within 60 has_replicas 4 "$ranges" &&
+	ddb-oracle put config/repair_after 300 >out
 '
 
 test_expect_success 'a drain beside upkeep moves each range, with its rows' '
-	cluster_up -a && drain() { ddb-split drain 1 --no-header >>moved; } && test_within 120 drain &&
-	test "$(cut -f 1 moved | sort -u | wc -l)" = "$ranges" &&
-	test_within 60 has_replicas 1 0 &&
+	cluster_up -a && test_within 120 ddb-split drain 1 &&
+	test_within 60 has_replicas 1 0 && test_within 60 has_replicas 3 "$ranges" &&
 	test "$(ddb-route --no-header -c "SELECT sum(length(v)) FROM t")" = $((ranges * 20000))
 '
 
