@@ -63,6 +63,7 @@ SqlResult<Array> pieces(std::string_view json) {
     return refuse(object ? "cannot call this function on a non-object" : "cannot extract elements from what is no array");
   Array out;
   for (const auto& [name, value] : *items) {
+    sql::spend(value.size());
     if (piece == Piece::name) out.emplace_back(name);
     else if (piece == Piece::value) out.emplace_back(value);
     else if (value == "null") out.emplace_back();

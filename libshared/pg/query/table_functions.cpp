@@ -11,6 +11,7 @@
 #include "codec/row.hpp"
 #include "pg/type/array.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/long_call.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -51,7 +52,8 @@ struct NamedTable : sqlite3_vtab {
 
 class UnnestCursor : public sqlite3_vtab_cursor {
  public:
-  int filter(int, std::span<sqlite3_value*> values) {
+  int filter(int, std::span<sqlite3_value*> values) try {
+    const sql::LongCall long_call;
     arrays_.clear();
     at_ = rows_ = 0;
     for (sqlite3_value* value : values) {
@@ -60,6 +62,8 @@ class UnnestCursor : public sqlite3_vtab_cursor {
       rows_ = std::max(rows_, arrays_.back().size());
     }
     return SQLITE_OK;
+  } catch (const sql::Interrupted&) {
+    return SQLITE_INTERRUPT;
   }
   void next() { ++at_; }
   bool at_end() const { return at_ >= rows_; }

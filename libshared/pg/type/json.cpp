@@ -71,6 +71,7 @@ std::string_view take_json_value(codec::JsonReader& in) {
   in.peek();
   const std::string_view rest = in.rest();
   in.skip();
+  sql::spend(rest.size() - in.rest().size());
   return rest.substr(0, rest.size() - in.rest().size());
 }
 
