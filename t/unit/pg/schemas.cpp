@@ -113,7 +113,7 @@ TEST_CASE("a schema does not silently take an object of public whose name has a 
                                       R"(ALTER TABLE "audit.2024" RENAME TO "shop.a")", R"(ALTER TYPE mood RENAME TO "shop.a")"})
     CHECK_MESSAGE(talk.sql(statement).contains("E 42939"), std::string{statement});
   CHECK(does(talk, R"(DROP SCHEMA shop CASCADE; ALTER TABLE "audit.2024" RENAME TO old; CREATE SCHEMA audit)"));
-  REQUIRE(sql::Session::open(talk.memory.kv, *talk.memory.catalog).value()->execute(R"(CREATE TABLE "shop.item" (n))"));
+  REQUIRE(ddb::sql::Session::open(talk.memory.kv, *talk.memory.catalog).value()->execute(R"(CREATE TABLE "shop.item" (n))"));
   CHECK(talk.sql("CREATE SCHEMA shop").contains("now belong to schema shop"));
   CHECK(rows(talk, "SELECT count(*) FROM shop.item") == "0");
 }
