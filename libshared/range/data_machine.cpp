@@ -18,6 +18,9 @@ namespace ddb::range {
 
 namespace {
 
+/// OV13: a few floors of records stay, because forgetting one refuses all older attempts of the range (V2).
+size_t ageing_bytes_of(const mvcc::TimestampCache& record_floor) { return record_floor.bytes() > 2048 ? record_floor.bytes() : 0; }
+
 Error overloaded() {
   return {Code::try_again, "the range has too many requests under way", "repeat the request a little later", {}};
 }
@@ -268,13 +271,13 @@ void DataMachine::note_decided() {
 }
 
 size_t DataMachine::cache_bytes() const {
-  return recent_.bytes() + floor_.bytes() + record_floor_.bytes() + row_locks_.floor_bytes() + verdicts_.bytes() + committed_.bytes();
+  return recent_.bytes() + floor_.bytes() + ageing_bytes_of(record_floor_) + row_locks_.floor_bytes() + verdicts_.bytes() + committed_.bytes();
 }
 
 void DataMachine::age_caches() {
   recent_.age();
   floor_.age();
-  record_floor_.age();
+  if (ageing_bytes_of(record_floor_) > 0) record_floor_.age();
   row_locks_.age_floors();
   verdicts_.clear();
   committed_.clear();

@@ -15,8 +15,8 @@ constexpr double cold = 0.25;       // two that come to less could be one
 constexpr size_t busiest_told = 100;
 constexpr uint64_t steps_in_minute = 6;
 constexpr size_t away_told = 5'000;  // U24: upkeep counts only those that it hears of
-constexpr size_t told_max = 1'000;    // of any other kind
-constexpr size_t pairs_told = 100;    // of neighbours that could be merged
+constexpr size_t told_max = 1'000;   // of any other kind
+constexpr size_t pairs_told = 100;   // of neighbours that could be merged
 constexpr size_t looked_at_in_turn = 1'000;
 constexpr uint64_t share_in_turn = 10;  // one in so many of those that would be all
 
