@@ -8,7 +8,10 @@ namespace ddb::replica {
 
 void CacheBudget::look_at(const Replica& replica) {
   const size_t bytes = replica.cache_bytes();
-  if (bytes > 0) bytes_ = bytes_ + bytes - std::exchange(counted_[replica.range()], bytes);
+  if (bytes == 0) return;
+  const size_t before = std::exchange(sizes_[replica.range()], bytes);
+  if (before == 0) counted_.insert(replica.range());
+  bytes_ = bytes_ + bytes - before;
 }
 
 /// A quarter stays for good, because even old keys spare an incremental backup the scan of their range (J4).
@@ -24,8 +27,9 @@ void CacheBudget::age_down_to(size_t bytes, size_t rounds) {
   for (size_t left = rounds * counted_.size(); left > 0 && bytes_ > bytes; --left) {
     auto next = counted_.upper_bound(hand_);
     if (next == counted_.end()) next = counted_.begin();
-    hand_ = next->first;
-    bytes_ -= next->second;
+    hand_ = *next;
+    bytes_ -= sizes_[hand_];
+    sizes_.erase(hand_);
     counted_.erase(next);
     if (Replica* replica = replicas_.find(hand_)) {
       replica->age_caches();

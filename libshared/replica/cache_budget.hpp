@@ -1,7 +1,7 @@
 // One bound for the caches of all replicas of a store (OV13).
 #pragma once
 
-#include <map>
+#include <set>
 
 #include "replica/replicas.hpp"
 
@@ -26,9 +26,10 @@ class CacheBudget {
 
   Replicas& replicas_;
   const size_t bytes_max_;
-  std::map<RangeId, size_t> counted_;  // none is zero
-  size_t bytes_ = 0;                   // their sum
-  RangeId hand_;                       // was aged last
+  std::set<RangeId> counted_;
+  RangeTable<size_t> sizes_;  // of these; none is zero
+  size_t bytes_ = 0;          // their sum
+  RangeId hand_;              // was aged last
   Instant sweep_due_{};
 };
 
