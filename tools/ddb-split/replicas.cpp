@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <csignal>
 #include <functional>
 
 #include "cli/progress.hpp"
@@ -107,6 +108,8 @@ class Drain {
   /// `seen` has looked at these ranges.
   Result<void> run(const Survey& seen, const std::vector<RangeId>& ranges) {
     total_ = ranges.size();
+    open_.insert(ranges.begin(), ranges.end());
+    session_.cluster.loop().on_signal({SIGINT, SIGTERM}, [this](int signal) { interrupt(signal); });
     Result<void> result;
     fibers_.spawn([&] { result = work_off(plan(seen, ranges)); });
     session_.cluster.loop().run_until([this] { return fibers_.count() == 0; });
@@ -172,10 +175,27 @@ class Drain {
     });
     if (moved) {
       progress_.update(++done_, total_);
-      print(session_, *moved);
+      unprinted_.emplace(range, *moved);
     } else if (!trouble_) {
       trouble_ = moved.error();
     }
+    open_.erase(range);
+    print_finished();
+  }
+
+  /// Rows come by id, so each waits for the ranges before it.
+  void print_finished() {
+    while (!unprinted_.empty() && (open_.empty() || unprinted_.begin()->first < *open_.begin()))
+      print(session_, unprinted_.extract(unprinted_.begin()).mapped());
+  }
+
+  void interrupt(int signal) {
+    progress_.clear();
+    open_.clear();
+    print_finished();
+    session_.context.out().flush();
+    (void)std::signal(signal, SIG_DFL);
+    (void)std::raise(signal);
   }
 
   const ReplicasOptions& options_;
@@ -186,6 +206,8 @@ class Drain {
   Survey survey_{session_.hands};
   keeper::ActionQueue queue_{session_.hands, [this](std::function<void()> task) { fibers_.spawn(std::move(task)); }, keeper::ActionQueue::copies_max};
   cli::Progress progress_{session_.context.tool_name(), "ranges"};
+  std::set<RangeId> open_;  // neither moved nor given up
+  std::map<RangeId, policy::RangeState> unprinted_;
   uint64_t total_ = 0;
   uint64_t done_ = 0;
   std::optional<Error> trouble_;  // the first
