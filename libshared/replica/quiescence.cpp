@@ -11,6 +11,8 @@ namespace {
 
 /// A group is quiesced after so many heartbeats in which nothing was asked of it: fewer would not be worth the words.
 constexpr int idle_heartbeats = 3;
+/// Q4: among so many times more awake replicas than may linger, the next request is unlikely to be for one that does.
+constexpr size_t crowd_factor = 3;
 constexpr Duration quiet_leader_tick = std::chrono::seconds{1};  // of its machine: leases, collection
 
 /// Up to `count` of `ranges`, in a circle from behind `last`, which is moved on.
@@ -67,7 +69,9 @@ void Quiescence::wake(Replica& replica) { replica.quiesced() ? wake(replica, Pha
 
 void Quiescence::served(Replica& leader) {
   if (leader.is_idle()) return;
-  wake(leader, steady_leaders_.size() >= lingering_max_ && DDB_KEEPS("Q4") ? Phase::brief : Phase::woken);
+  if (awake_.size() > crowd_factor * lingering_max_) crowded_until_ = turn_.now + idle_;
+  const bool is_crowded = steady_leaders_.size() >= lingering_max_ || turn_.now < crowded_until_;
+  wake(leader, is_crowded && DDB_KEEPS("Q4") ? Phase::brief : Phase::woken);
 }
 
 void Quiescence::wake(Replica& replica, Phase phase) {
@@ -154,8 +158,8 @@ bool Quiescence::tick() {
   }
   for (const RangeId range : dormant_.next(turn_.now)) wake(*replicas_.find(range));
   // Q5. The timers of state machines have no deadlines here. They run with each heartbeat, and more often while few groups are awake.
-  for (const RangeId range : next_in_turn(awake_, early_up_to_, DDB_KEEPS("Q5") ? early_ticks_max : SIZE_MAX))
-    deadlines_.advance(range, turn_.now);
+  const auto& early = awake_.size() > early_ticks_max && DDB_KEEPS("Q5") ? steady_leaders_ : awake_;
+  for (const RangeId range : next_in_turn(early, early_up_to_, early_ticks_max)) deadlines_.advance(range, turn_.now);
   for (const RangeId range : deadlines_.take_due(turn_.now)) tick(*replicas_.find(range));
   tick_quiet_leaders();
   if (!peers_.beat_due(turn_.now)) return false;

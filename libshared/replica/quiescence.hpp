@@ -110,6 +110,7 @@ class Quiescence {
   std::map<StoreId, std::set<RangeId>> without_;  // led here, and at rest without a member there
   std::map<StoreId, size_t> neighbours_;          // with how many members of ranges that are here
   Instant quiet_leaders_due_{};
+  Instant crowded_until_{};  // Q4: no leader lingers before
 };
 
 }  // namespace ddb::replica

@@ -39,20 +39,19 @@ void Ledger::add(const proto::LogRecord& record) {
   }
   if (record.entries.empty()) return;
   const LogIndex kept = record.entries.front().index.prev();  // W5: what is above is void
-  for (auto& segment : segments_) {
-    const auto found = segment.last.find(record.key);
-    if (found != segment.last.end() && found->second > kept) need(segment, record.key, kept);
+  if (bounds_[record.key].last > kept) {
+    for (auto& segment : segments_) {
+      const auto found = segment.last.find(record.key);
+      if (found != segment.last.end() && found->second > kept) need(segment, record.key, kept);
+    }
   }
   need(segments_.back(), record.key, record.entries.back().index);
 }
 
-LogIndex Ledger::base(const proto::ReplicaKey& key) const {
-  const auto found = bases_.find(key);
-  return found == bases_.end() ? LogIndex{} : found->second;
-}
-
 void Ledger::need(Segment& segment, const proto::ReplicaKey& key, LogIndex last) {
-  if (last > base(key)) {
+  Bounds& bounds = bounds_[key];
+  bounds.last = std::max(bounds.last, last);
+  if (last > bounds.base) {
     segment.last[key] = last;
   } else {
     segment.last.erase(key);
@@ -66,9 +65,9 @@ void Ledger::flushed(BatchNumber synced, const std::vector<proto::FlushedReplica
     for (auto& segment : segments_)
       forget_upto(segment, replica.key, replica.dead ? LogIndex{UINT64_MAX} : replica.base);
     if (replica.dead) {
-      bases_.erase(replica.key);
+      bounds_.erase(replica.key);
     } else {
-      bases_[replica.key] = replica.base;
+      bounds_[replica.key].base = replica.base;
     }
   }
 }

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
+#include <unordered_map>
 #include <vector>
 
 #include "proto/log.hpp"
@@ -13,11 +13,17 @@ namespace ddb::wal {
 /// Bookkeeping alone: no files. One thread at a time.
 class Ledger {
  public:
+  struct KeyHash {
+    size_t operator()(const proto::ReplicaKey& key) const noexcept { return key.range.value; }
+  };
+  template <class Value>
+  using ByReplica = std::unordered_map<proto::ReplicaKey, Value, KeyHash>;
+
   struct Segment {
     uint64_t number = 0;
     uint64_t size = 0;                          // of the file, bytes
     BatchNumber hard_states;                    // last batch with any; zero: none, or all flushed
-    std::map<proto::ReplicaKey, LogIndex> last;  // highest entry (or BEGIN) needed of each replica
+    ByReplica<LogIndex> last;                   // highest entry (or BEGIN) needed of each replica
   };
 
   void open_segment(uint64_t number, uint64_t size);  // the newest; records go there from now on
@@ -31,12 +37,16 @@ class Ledger {
   const std::deque<Segment>& segments() const { return segments_; }
 
  private:
+  struct Bounds {
+    LogIndex base;  // flushed
+    LogIndex last;  // no segment needs more
+  };
+
   void add(const proto::LogRecord& record);
-  LogIndex base(const proto::ReplicaKey& key) const;
   void need(Segment& segment, const proto::ReplicaKey& key, LogIndex last);
 
   std::deque<Segment> segments_;
-  std::map<proto::ReplicaKey, LogIndex> bases_;  // flushed
+  ByReplica<Bounds> bounds_;
 };
 
 }  // namespace ddb::wal

@@ -293,7 +293,7 @@ TEST_CASE("a quorum's word is not passed on while the store's lease has run out 
   CHECK(answers(group, *leader, "yes") == 2);
 }
 
-TEST_CASE("Q5: a tick visits no more replicas when ten times as many are awake") {
+TEST_CASE("Q5: a tick visits only those of many awake followers whose timers are due") {
   for (const uint64_t count : {20, 200}) {
     replica::test::Parts parts;
     for (uint64_t id = 1; id <= count; ++id)
@@ -306,7 +306,9 @@ TEST_CASE("Q5: a tick visits no more replicas when ten times as many are awake")
     };
     REQUIRE(visits() == count);
     parts.quiescence.tick();
-    CHECK(visits() == Quiescence::early_ticks_max);
+    CHECK(visits() == 0);
+    for (const Instant end = parts.turn.now + 1500ms; parts.turn.now <= end; parts.turn.now += 50ms) parts.quiescence.tick();
+    CHECK(visits() == count);
   }
 }
 
