@@ -26,6 +26,8 @@ struct NamedTable : sqlite3_vtab {
     if (std::sscanf(name, "pg_unnest_%d_%d_%" SCNu64, &table->arguments, &table->columns, &table->texts) < 2 &&
         std::sscanf(name, "pg_lateral_lent_%d", &table->columns) != 1 && std::sscanf(name, "pg_lateral_%d", &table->columns) != 1)
       return nullptr;
+    // For ten rows SQLite builds no index, and a join of two transition tables would take quadratic time.
+    if (std::string_view{name}.starts_with(lent_prefix.substr(1))) table->rows = 100;
     declaration = "CREATE TABLE " + std::string{name};
     return table;
   }
@@ -40,14 +42,15 @@ struct NamedTable : sqlite3_vtab {
       info.aConstraintUsage[i].omit = 1;
       ++given;
     }
-    info.estimatedCost = 10;
-    info.estimatedRows = 10;
+    info.estimatedCost = rows;
+    info.estimatedRows = rows;
     return given == arguments ? SQLITE_OK : SQLITE_CONSTRAINT;
   }
 
   int arguments = 1;
   int columns = 0;  // without the hidden ones, which are the arguments
   uint64_t texts = 0;
+  int rows = 10;  // an estimate
 };
 
 class UnnestCursor : public sqlite3_vtab_cursor {
