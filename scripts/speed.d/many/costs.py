@@ -125,13 +125,13 @@ def written_ranges(cluster: LargeCluster, ranges: int) -> Iterator[Count]:
 def scattered_keys(cluster: LargeCluster, ranges: int) -> Iterator[Count]:
     def cost(statement: str, first_key: int) -> float:
         def send(session: Connection) -> None:
-            for _ in range(100):
+            for _ in range(500):
                 session.run(f"{statement} WHERE id = {first_key + random.randrange(ranges)}", 1)
 
         before = cluster.processor_ms()
         with ThreadPoolExecutor(len(sessions)) as pool:
             list(pool.map(send, sessions))
-        time.sleep(2)  # what it costs to quiesce the ranges counts too
+        time.sleep(0.5)  # what it costs to quiesce the ranges counts too
         return cluster.processor_ms() - before
 
     cluster.start_with(3)
@@ -139,8 +139,8 @@ def scattered_keys(cluster: LargeCluster, ranges: int) -> Iterator[Count]:
     cluster.split("counter", range(1, ranges + 1))
     sessions = [cluster.connect() for _ in range(16)]
     for kind, statement in {"reads": "SELECT n FROM counter", "writes": "UPDATE counter SET n = n + 1"}.items():
-        ratios = sorted(cost(statement, 0) / cost(statement, ranges) for _ in range(3))
-        yield Count(f"{kind}, times one range", ratios[1], 1.5)
+        ratios = sorted(cost(statement, 0) / cost(statement, ranges) for _ in range(5))
+        yield Count(f"{kind}, times one range", ratios[2], 1.5)
 
 
 def elections(cluster: LargeCluster, ranges: int) -> Iterator[Count]:
