@@ -14,6 +14,7 @@ namespace ddb::sql {
 namespace {
 
 using Values = std::vector<Value>;
+using SizedKeys = std::vector<std::pair<Bytes, size_t>>;  // with the bytes of their rows
 using Target = RowChange::Target;
 
 const Bytes& stored_key(const Values& found) { return std::get<codec::Blob>(found[found.size() - 2]).bytes; }
@@ -67,19 +68,34 @@ class RowByRow : private TriggerContext {
   /// Reads the whole source, locks its rows if asked to, and passes them to `take` in pieces. The stage is emptied after each.
   SqlResult<void> each_piece(bool locks, const std::function<SqlResult<void>(OwnedRows&)>& take) {
     std::optional<SpillQueue> rows;
-    std::vector<Bytes> keys;
+    SizedKeys keys;
     const auto begin = [&] { rows.emplace(MemoryUse::transaction), keys.clear(); };
     auto done = scan(begin, [&](const Values& row) {
-      if (locks && stack_.statement().locks_found_rows && keys.size() < Reader::locked_max) keys.push_back(stored_key(row));
+      if (locks && stack_.statement().locks_found_rows && keys.size() < Reader::locked_max)
+        keys.emplace_back(stored_key(row), stored_value(row).size());
       return errors_.checked(rows->push_row(row));
     });
-    if (done) done = lock(std::exchange(keys, {}));
+    if (done) done = lock_in_pieces(std::exchange(keys, {}));
     while (done && !rows->empty()) {
       auto piece = rows->pop_rows(piece_rows);
       done = piece ? take(*piece) : errors_.of_store(piece.error());
       stack_.leave_stage();
     }
     return done;
+  }
+
+  /// The answer to a request for locks has their rows.
+  SqlResult<void> lock_in_pieces(SizedKeys rows) {
+    std::ranges::sort(rows);
+    for (auto row = rows.begin(); row != rows.end();) {
+      std::vector<Bytes> keys;
+      for (size_t bytes = 0; row != rows.end() && bytes < piece_bytes; ++row) {
+        keys.push_back(std::move(row->first));
+        bytes += row->second;
+      }
+      if (auto locked = lock(keys); !locked) return locked;
+    }
+    return {};
   }
 
   SqlResult<void> lock(std::span<const Bytes> keys) {
