@@ -1,6 +1,7 @@
 // A hash table by range id, for lookups on the path of each request.
 #pragma once
 
+#include <cstddef>
 #include <utility>
 #include <vector>
 
