@@ -1,18 +1,58 @@
 #include "base/result.hpp"
 
+#include <tuple>
+
+#include "base/cause.hpp"
+
 namespace ddb {
 
 Error::Error(Code kind, std::string what, std::string remedy, std::string for_programs)
     : code{kind}, message{std::move(what)}, hint{std::move(remedy)}, detail{std::move(for_programs)} {}
+Error::Error(SqlState sqlstate, std::string what, std::string remedy)
+    : state{sqlstate}, message{std::move(what)}, hint{std::move(remedy)} {}
 Error::Error(const Error&) = default;
 Error::Error(Error&&) noexcept = default;
 Error& Error::operator=(const Error&) = default;
 Error& Error::operator=(Error&&) noexcept = default;
 Error::~Error() = default;
 
+Error Error::with(SqlState sqlstate) && {
+  state = sqlstate;
+  return std::move(*this);
+}
+
+Error Error::with(Cause why) && {
+  cause = why;
+  return std::move(*this);
+}
+
+Error Error::with(Cause why, ErrorFacts named) && {
+  facts = std::make_shared<const ErrorFacts>(std::move(named));
+  return std::move(*this).with(why);
+}
+
+const ErrorFacts& Error::about() const {
+  static const ErrorFacts none;
+  return facts ? *facts : none;
+}
+
+bool Error::operator==(const Error& other) const {
+  return std::tie(code, message, hint, detail) == std::tie(other.code, other.message, other.hint, other.detail);
+}
+
 std::unexpected<Error> fail(Code code, std::string message, std::string hint, std::string detail) {
   return std::unexpected(Error{code, std::move(message), std::move(hint), std::move(detail)});
 }
+
+std::unexpected<Error> fail(SqlState state, std::string message, std::string hint) {
+  return std::unexpected(Error{state, std::move(message), std::move(hint)});
+}
+
+std::unexpected<Error> interruption() {
+  return std::unexpected(Error{SqlState::query_canceled, "interrupted"}.with(Cause::interrupted));
+}
+
+bool is_interruption(const Error& error) { return error.cause == Cause::interrupted; }
 
 const char* name_of(Code code) {
   switch (code) {

@@ -3,10 +3,12 @@
 
 #include <cstdint>
 #include <expected>
+#include <memory>
 #include <string>
 #include <utility>
 
 #include "base/field_list.hpp"
+#include "base/sql_state.hpp"
 
 namespace ddb {
 
@@ -37,22 +39,37 @@ enum class Code : uint8_t {
 /// As clients of the gateway and figures see it: "unavailable", "unknown_outcome"; "other" for a number of a later version.
 const char* name_of(Code code);
 
+enum class Cause : uint8_t;  // base/cause.hpp
+struct ErrorFacts;
+
+/// Programs decide by `code`, `state` and `cause`, never by the message. Only the fields of fields() travel and are compared.
 struct Error {
   Code code = Code::failed;
+  SqlState state;       // for SQL clients; empty: it follows from the code
+  Cause cause{};        // where a caller has to know more than code and state
   std::string message;  // what happened: one line, no trailing stop
   std::string hint;     // what to do about it; may be empty
   std::string detail;   // for programs: a key, an address; may be empty
+  std::shared_ptr<const ErrorFacts> facts;  // what the message names; may be nullptr
 
   // Out of line: every use of a Result would otherwise contain the code of three strings.
   Error() = default;
   Error(Code kind, std::string what, std::string remedy = {}, std::string for_programs = {});
+  /// Code::failed.
+  Error(SqlState sqlstate, std::string what, std::string remedy = {});
   Error(const Error&);
   Error(Error&&) noexcept;
   Error& operator=(const Error&);
   Error& operator=(Error&&) noexcept;
   ~Error();
 
-  bool operator==(const Error&) const = default;
+  Error with(SqlState sqlstate) &&;
+  Error with(Cause why) &&;
+  Error with(Cause why, ErrorFacts named) &&;
+  /// The facts, which are all empty if there are none.
+  const ErrorFacts& about() const;
+
+  bool operator==(const Error& other) const;
   static constexpr auto fields() { return FieldList<&Error::code, &Error::message, &Error::hint, &Error::detail>{}; }
 };
 
@@ -63,5 +80,9 @@ template <class T = void>
 using Result = std::expected<T, Error>;
 
 [[gnu::cold]] std::unexpected<Error> fail(Code code, std::string message, std::string hint = {}, std::string detail = {});
+[[gnu::cold]] std::unexpected<Error> fail(SqlState state, std::string message, std::string hint = {});
+/// "interrupted", with Cause::interrupted: a cancellation, a timeout or a signal has stopped the work.
+[[gnu::cold]] std::unexpected<Error> interruption();
+bool is_interruption(const Error& error);
 
 }  // namespace ddb

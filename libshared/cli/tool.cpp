@@ -14,6 +14,7 @@
 #include <system_error>
 
 #include "base/assert.hpp"
+#include "base/cause.hpp"
 #include "cli/init_process.hpp"
 #include "cli/settings.hpp"
 #include "cli/spelling.hpp"
@@ -151,7 +152,7 @@ std::string with_escapes(std::string_view text) {
 Result<std::vector<net::Address>> oracle_addresses(std::string_view option) {
   if (!option.empty()) return net::parse_addresses(option);
   const auto known = setting("DDB_ORACLE");
-  if (!known) return fail(Code::usage, "no oracle given", "use --oracle HOST:PORT[,HOST:PORT...] or set DDB_ORACLE");
+  if (!known) return std::unexpected(Error{Code::usage, "no oracle given", "use --oracle HOST:PORT[,HOST:PORT...] or set DDB_ORACLE"}.with(Cause::no_oracle_given));
   auto addresses = net::parse_addresses(*known);
   if (!addresses) addresses.error().message = "DDB_ORACLE: " + addresses.error().message;
   return addresses;

@@ -212,7 +212,7 @@ void Txn::Impl::look(Instant now) {
   const auto self = shared_from_this();
   if (coordinator.is_waiting()) {
     if (waiting != nullptr) *waiting = true;
-    if (interrupted != nullptr && *interrupted) coordinator.stop_waiting({Code::failed, "interrupted", {}, {}});
+    if (interrupted != nullptr && *interrupted) coordinator.stop_waiting(interruption().error());
     else if (waits_until && now >= *waits_until) coordinator.stop_waiting({Code::busy, {}, {}, {}});
     else if (writes && !ended && lease != nullptr && lease->left() == Duration{}) coordinator.stop_waiting(lease_over());  // SC15
   }
@@ -284,7 +284,7 @@ void Txn::Impl::send(txn::Send wanted) {
   const Instant expires = statement ? statement->deadline : Instant::max();
   if (wanted.repeats > 0 && interrupted != nullptr && *interrupted && net::Loop::now() >= expires) {  // OV4
     const auto* read = std::get_if<proto::ReadRequest>(wanted.body.get());
-    if (read != nullptr && !read->update_id) return coordinator.reply(wanted.token, Error{Code::failed, "interrupted", {}, {}});
+    if (read != nullptr && !read->update_id) return coordinator.reply(wanted.token, interruption().error());
   }
   last_token = wanted.token;
   if (wanted.repeats > 0) repeated = wanted.key, repeated_token = wanted.token;

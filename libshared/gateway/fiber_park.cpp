@@ -14,7 +14,7 @@ sql::Park park_in(client::Scheduler& fibers) {
     statement.wake = wake;
     const bool is_woken = !statement.is_interrupted && fibers.park(parking);
     statement.wake = nullptr;
-    if (statement.is_interrupted) return fail(Code::failed, "interrupted");
+    if (statement.is_interrupted) return interruption();
     return is_woken ? Result<void>{} : fail(Code::unknown_outcome, "the program is stopping");
   };
 }

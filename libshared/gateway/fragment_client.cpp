@@ -107,6 +107,7 @@ class FragmentClient::Run {
   /// FR4. It fails if another worker would fare no better: after an error in SQL, or when two have waited for a range in vain.
   Result<void> run_elsewhere(const Assignment& assignment, Error why, bool has_answered) {
     Worker& worker = *workers_[assignment.worker];
+    if (why.code == Code::failed) why.state = SqlState::parse(std::exchange(why.detail, {}), {});
     worker.is_far |= why.code == Code::wrong_range;
     worker.is_of_other_release |= why.code == Code::bad_data;
     if (has_answered && (why.code == Code::failed || (why.code == Code::unavailable && ++range_timeouts_ > 1)))

@@ -7,6 +7,7 @@
 #include "codec/database_keys.hpp"
 #include "proto/version.hpp"
 #include "sql/change/index_fragments.hpp"
+#include "sql/parse/sql_error.hpp"
 
 namespace ddb::gateway {
 
@@ -61,8 +62,10 @@ class FragmentServer::Job final : public sql::FragmentSink {
       page_.summary = *std::move(summary);
       return void(send_when_asked(codec::encode(page_)));
     }
+    const SqlState state = sql::sqlstate(summary.error());
     Code& code = summary.error().code;
     if (code != Code::unavailable && code != Code::refused && code != Code::try_again) code = Code::failed;
+    if (code == Code::failed) summary.error().detail = state.text();
     (void)send_when_asked(std::unexpected(std::move(summary.error())));
   }
 

@@ -32,7 +32,8 @@ class FragmentServer {
   FragmentServer(net::Loop& loop, Gateway& gateway, std::string region, MakeContext make_context)
       : loop_{loop}, gateway_{gateway}, region_{std::move(region)}, make_context_{std::move(make_context)} {}
 
-  /// Answers an encoded FragmentRequest with a FragmentPage. Errors: failed: so it would at any worker; unavailable: a range has not answered;
+  /// Answers an encoded FragmentRequest with a FragmentPage. Errors: failed: so it would at any worker, and the detail is its SQLSTATE;
+  /// unavailable: a range has not answered;
   /// bad_data: the sender has another release; wrong_range, refused and try_again: this worker does not take it.
   void answer(BytesView request, ActivityPort::Reply reply);
   /// Ends all fragments soon, and takes no more.

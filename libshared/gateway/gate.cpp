@@ -70,7 +70,7 @@ sql::SqlResult<void> Gate::Pass::await_turn() {
     gate_->undecided_.erase(statement_.id);
     gate_->admission_.end(statement_, AdmissionOutcome::missed, net::Loop::now());
     gate_->carry_out();
-    return std::unexpected(sql::SqlError{{Code::failed, "interrupted", {}, {}}, "57014", {}});
+    return std::unexpected(sql::SqlError{interruption().error(), "57014", {}});
   }
   if (!decision_->retry_after) return {};
   ++gate_->refused_;

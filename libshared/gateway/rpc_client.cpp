@@ -12,6 +12,7 @@
 #include "net/keys.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/scram.hpp"
+#include "sql/parse/foreign_messages.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::gateway {
@@ -38,6 +39,7 @@ sql::SqlError error_of(const msgpack::object& map) {
   sql::SqlError error{{code_named(text_in(map, "code")), text_in(map, "message"), text_in(map, "hint"), {}},
                       text_in(map, "sqlstate"),
                       std::nullopt};
+  sql::read_gateway_message(error.error, error.sqlstate);
   const auto *const line = member_of(map, "line"), *const column = member_of(map, "column");
   if (line != nullptr && column != nullptr && line->type == msgpack::type::POSITIVE_INTEGER &&
       column->type == msgpack::type::POSITIVE_INTEGER)

@@ -17,7 +17,7 @@ namespace {
 
 sql::SqlError sql_error(Error error) { return {.error = std::move(error), .sqlstate = {}, .position = {}}; }
 
-const Error interrupted{Code::failed, "interrupted", {}, {}};
+const Error interrupted = interruption().error();
 const Error stopping{Code::unavailable, "the gateway is stopping, and has not run this", "run it at another gateway, or again in a moment", {}};
 
 constexpr const char* rpc_database = "ddb";  // the usual name of the main one

@@ -12,7 +12,7 @@
 
 namespace ddb::gateway {
 
-sql::SqlError interrupted_statement() { return {{Code::failed, "interrupted", {}, {}}, {}, {}}; }
+sql::SqlError interrupted_statement() { return {interruption().error(), {}, {}}; }
 
 void ServedSession::log_in(uint64_t role, const LoginAttempt& who, std::string database, SessionOpener opener) {
   who_ = who;
@@ -73,7 +73,7 @@ sql::SqlResult<sql::StatementResult> ServedSession::execute(std::string_view tex
   executing_ = true;
   watch_deadline();
   auto result = admit_and_execute(text, parameters, rows);
-  if (!result && is_late() && result.error().error.message == interrupted_statement().error.message)
+  if (!result && is_late() && is_interruption(result.error().error))
     result.error() = {{Code::failed, "the statement has timed out", "allow more time, or try again later", {}}, "57014", {}};
   executing_ = false;
   const uint64_t examined = rows_examined() - before;

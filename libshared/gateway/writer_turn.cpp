@@ -41,7 +41,7 @@ Result<void> WriterTurn::acquire(std::optional<Duration> wait) {
   auto lock = DatabaseLock::take(cluster_, scheduler_, database_.name(), {wait, limits_->interrupted, limits_->session});
   limits_->waiting = false;
   if (!lock) return std::unexpected(lock.error());
-  if (limits_->interrupted) return fail(Code::failed, "interrupted");  // the statement would forget it when it begins
+  if (limits_->interrupted) return interruption();  // the statement would forget it when it begins
   lock_ = *std::move(lock);
   return {};
 }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/cause.hpp"
 #include "codec/archive.hpp"
 #include "codec/frame.hpp"
 
@@ -11,7 +12,6 @@ namespace {
 
 constexpr Duration hello_timeout = std::chrono::seconds{10};
 constexpr uint32_t hello_bytes_max = 16 << 10;  // SE5: all that is taken from somebody before he has said who he is
-constexpr const char* another_cluster = "the other side belongs to another cluster";
 
 }  // namespace
 
@@ -28,11 +28,12 @@ Result<void> check_hello(const proto::Hello& theirs, const Identity& ours) {
                     std::to_string(proto::protocol_version),
                 "use programs of one release");
   if (theirs.cluster != 0 && ours.cluster != 0 && theirs.cluster != ours.cluster)
-    return fail(Code::refused, another_cluster, "check the addresses given", std::to_string(theirs.store.value));
+    return std::unexpected(Error{Code::refused, "the other side belongs to another cluster", "check the addresses given",
+                                 std::to_string(theirs.store.value)}.with(Cause::other_cluster));
   return {};
 }
 
-bool is_of_another_cluster(const Error& error) { return error.code == Code::refused && error.message == another_cluster; }
+bool is_of_another_cluster(const Error& error) { return error.cause == Cause::other_cluster; }
 
 struct Link::Impl : std::enable_shared_from_this<Impl> {
   Impl(Loop& loop, ConnectionPtr the_connection, const Identity& the_identity, Events the_events)

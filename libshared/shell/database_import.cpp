@@ -181,7 +181,7 @@ Result<void> DatabaseImport::look_for(sql::Session& session, Table& table) {
       return {};
     }
   }
-  if (there == nullptr && (*schema)->find_view(name) == nullptr) return {};
+  if (there == nullptr && (*schema)->find_object(name) == nullptr) return {};
   const auto rows = there != nullptr ? count_rows(session, *there) : Result<uint64_t>{0};
   if (!rows) return std::unexpected(rows.error());
   const bool same = there != nullptr && there->sql == table.from.sql;
@@ -209,7 +209,7 @@ Result<void> DatabaseImport::look_for(sql::Session& session, Table& table) {
 
 Result<bool> DatabaseImport::import_next(sql::Session& session) {
   while (next_ < tables_.size() && tables_[next_].done) ++next_;
-  if (stopped_ && !failed_) return fail(Code::failed, "interrupted");
+  if (stopped_ && !failed_) return interruption();
   if (failed_ || next_ == tables_.size()) return false;
   Table& table = tables_[next_++];
   auto filled = fill(session, table);
@@ -259,7 +259,7 @@ Result<void> DatabaseImport::copy_rows(sql::Session& session, Table& table) {
     done_.rows += rows;
     done_.bytes += bytes;
     if (options_.progress) options_.progress(done_, all_);
-    return stopped_ ? fail(Code::failed, "interrupted") : Result<void>{};
+    return stopped_ ? interruption() : Result<void>{};
   };
   if (made->text) return import_text(file_.connection(), sql::text_definition_of(*made), session, went_in);
   const bool copies_stored = !options_.is_remote && keeps_stored_values(*made);
@@ -271,7 +271,7 @@ Result<void> DatabaseImport::copy_rows(sql::Session& session, Table& table) {
   Amount batch;
   uint64_t skipped = 0;
   for (bool more = true; more;) {
-    if (stopped_) return fail(Code::failed, "interrupted");
+    if (stopped_) return interruption();
     const auto row = from->next();
     if (!row) return std::unexpected(file_.trouble());
     more = *row;
@@ -309,7 +309,7 @@ Result<void> DatabaseImport::make(sql::Session& session, const SqliteObject& obj
   const auto same = [&](const auto& item) {
     return sql::same_name(item.second.name, object.name) && item.second.sql == object.sql;
   };
-  if (std::ranges::any_of((*schema)->views, same) || std::ranges::any_of((*schema)->triggers, same)) return {};
+  if (std::ranges::any_of((*schema)->objects(), same) || std::ranges::any_of((*schema)->triggers, same)) return {};
   auto made = run(session, object.sql);
   if (!made) made.error().message = fmt::format("{} {}: {}", kind, object.name, made.error().message);
   return made;

@@ -94,11 +94,11 @@ Result<std::string_view> FileInput::read() {
   }
 }
 
-Result<std::string_view> FileInput::read_contents() { return yield() ? contents_->read() : fail(Code::failed, "interrupted"); }
+Result<std::string_view> FileInput::read_contents() { return yield() ? contents_->read() : interruption(); }
 
 Result<std::string_view> FileInput::read_bytes() {
   const bool from_copy = copy_ && start_;
-  if (!from_copy && !readable_.wait()) return fail(Code::failed, "interrupted");
+  if (!from_copy && !readable_.wait()) return interruption();
   for (;;) {
     const ssize_t size = ::read(from_copy ? copy_->descriptor() : fd_, piece_.data(), piece_.size());
     if (size >= 0) {

@@ -23,7 +23,7 @@ class EachExpiryRow final : public RowSink {
   Result<void> columns(std::span<const ColumnInfo>) override { return {}; }
   Result<void> row(std::span<const ValueView> values) override {
     has_enough = !take_(values);
-    return has_enough ? fail(Code::failed, "enough rows") : Result<void>{};
+    return has_enough ? fail(SqlState::general_error, "enough rows") : Result<void>{};
   }
 
   bool has_enough = false;
@@ -158,7 +158,7 @@ Result<void> TableExpiry::check_form() {
   if (sink.has_enough) return {};
   if (!done) return std::unexpected(done.error().error);
   if (!has_other_form) return {};
-  return fail(Code::failed,
+  return fail(SqlState::general_error,
               "no row expires, because column " + rule_.column + " has its times in another form than the rule says",
               "set the rule again, with the right unit after IN UNIX, or without that for dates");
 }

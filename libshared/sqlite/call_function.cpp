@@ -3,6 +3,8 @@
 // They run in the thread that called SQLite, and without the loop lock: another thread may hold what they wait for, such as an interpreter's lock, and wait
 // for the loop lock itself.
 #include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/write/dry_pass.hpp"
 #include "sqlite/call.hpp"
@@ -39,7 +41,7 @@ void call_program(sqlite3_context* context, Body body) {
   const auto& function = *static_cast<const Function*>(own.sqlite3_user_data(context));
   Connection& connection = function.connection;
   // The session does without that pass then, so the program's function is called once for a row.
-  if (connection.is_dry_pass) return sqlite3_result_error(context, sql::ends_dry_pass.data(), -1);
+  if (connection.is_dry_pass) return sql::set_error(context, sql::end_of_dry_pass());
   {
     const LoopUnlock others{connection.home().loop_lock()};
     const Running now{context, function, running};
@@ -50,7 +52,7 @@ void call_program(sqlite3_context* context, Body body) {
     running = now.before;
   }
   connection.pass_interrupt();
-  if (connection.failed_within) sqlite3_result_error(context, connection.failed_within->error.message.c_str(), -1);
+  if (connection.failed_within) sql::set_error(context, sql::from_sql_error(*connection.failed_within));
 }
 
 void call_function(sqlite3_context* context, int count, sqlite3_value** values) {

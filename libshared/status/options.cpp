@@ -2,12 +2,14 @@
 
 #include <fstream>
 
+#include "base/cause.hpp"
+
 namespace ddb::status {
 
 Result<std::vector<net::Address>> oracles_of(const cli::Context& context, const std::string& directory) {
   if (directory.empty()) {
     auto named = context.oracles();
-    if (!named && named.error().message == "no oracle given")
+    if (!named && named.error().cause == Cause::no_oracle_given)
       named.error().hint = "name the directory given to ddb-up, or set DDB_ORACLE";
     return named;
   }

@@ -77,9 +77,11 @@ Error to_error(const msgpack::object& map) {
     if (value.type != msgpack::type::STR) continue;
     if (name == "code") error.code = code_of(value.as<std::string>());
     if (name == "message") error.message = value.as<std::string>();
+    if (name == "sqlstate") error.state = SqlState::parse(value.as<std::string>(), {});
     if (name == "hint") error.hint = value.as<std::string>();
   }
-  if (error.message == "the statement has timed out") error.code = Code::unavailable;  // as if this side had noticed first
+  if (error.code == Code::failed && error.state == SqlState::query_canceled)
+    error.code = Code::unavailable;  // a timeout, as if this side had noticed first
   return error;
 }
 

@@ -52,8 +52,7 @@ void acl_default(sqlite3_context* context, int, sqlite3_value** arguments) {
     const std::string text = fmt::format("{{{}{}{}}}", all, all.empty() || owner.empty() ? "" : ",", owner);
     return sqlite3_result_text(context, text.c_str(), static_cast<int>(text.size()), SQLITE_TRANSIENT);
   }
-  const std::string error = "unrecognized object type abbreviation: " + std::string{kind};
-  sqlite3_result_error(context, error.c_str(), -1);
+  sql::set_error(context, {SqlState::internal_error, "unrecognized object type abbreviation: " + std::string{kind}});
 }
 
 constexpr int64_t role_oids = int64_t{1} << 28;
@@ -92,16 +91,16 @@ void has_function_privilege(sqlite3_context* context, int count, sqlite3_value**
   const auto& environment = *static_cast<const Environment*>(sqlite3_user_data(context));
   if (count < 2 || sqlite3_value_type(arguments[count - 2]) == SQLITE_NULL) return;
   const auto schema = environment.whole_schema();
-  const sql::View* view = nullptr;
+  const sql::SchemaObject* view = nullptr;
   if (sqlite3_value_type(arguments[count - 2]) == SQLITE_INTEGER) {
-    const auto found = schema->views.find(static_cast<uint64_t>(sqlite3_value_int64(arguments[count - 2]) - first_oid));
-    if (found != schema->views.end()) view = &found->second;
+    const auto found = schema->routines.find(static_cast<uint64_t>(sqlite3_value_int64(arguments[count - 2]) - first_oid));
+    if (found != schema->routines.end()) view = &found->second;
   } else {
     const std::string said = reinterpret_cast<const char*>(sqlite3_value_text(arguments[count - 2]));
     const auto named = Routine::read("CREATE FUNCTION " + said + " RETURNS void LANGUAGE sql AS 'none'");
     const auto found =
         named ? DropFunctionCommand::Name{named->name, named->signature()}.views_in(*schema) : std::vector<std::string>{};
-    if (!found.empty()) view = schema->find_view(found.front());
+    if (!found.empty()) view = schema->find_routine(found.front());
   }
   if (view == nullptr || !schema->access || !sql::is_restricted(*schema->access, view->id)) return sqlite3_result_int(context, 1);
   if (count > 2 && sql::view_of(arguments[0]) == sql::ValueView{std::string_view{"public"}})
@@ -129,7 +128,7 @@ void has_privilege(sqlite3_context* context, int count, sqlite3_value** argument
                          : text(at);
   if (name.starts_with("public.")) name.erase(0, 7);
   const sql::Table* const table = schema->find_table(sql::unquote(name));
-  const sql::View* const view = schema->find_view(sql::unquote(name));
+  const sql::SchemaObject* const view = schema->find_object(sql::unquote(name));
   if (role == sql::everybody || (table == nullptr && view == nullptr)) return sqlite3_result_int(context, 1);
   const auto rights =
       sql::Rights::of(roles_of(environment), schema->access ? schema->access : std::make_shared<const sql::Access>(), role);
@@ -164,8 +163,8 @@ std::optional<uint64_t> scope_asked_about(const Schema& schema, sqlite3_value* v
   if (sqlite3_value_type(value) != SQLITE_INTEGER) return sql::find_scope(schema, asked_text(value));
   const int64_t oid = sqlite3_value_int64(value);
   if (oid == public_namespace) return sql::public_schema;
-  const auto found = std::ranges::find_if(schema.views, [&](const auto& entry) { return oid_of(entry.first) == oid; });
-  return found == schema.views.end() ? std::nullopt : std::optional{found->first};
+  const auto found = std::ranges::find_if(schema.objects(), [&](const auto& entry) { return oid_of(entry.first) == oid; });
+  return found == schema.objects().end() ? std::nullopt : std::optional{found->first};
 }
 
 /// The schema of the database with this name or oid; nullptr: it cannot be opened.
@@ -326,8 +325,8 @@ sql::Rights rights_in(const Environment& environment, const sql::Schema& schema,
                              : environment.committed_schema({});
   if (committed == nullptr || committed.get() == &schema) return rights;
   std::set<uint64_t> own;
-  for (const auto& [id, view] : schema.views)
-    if (!namespace_of(view).empty() && !committed->views.contains(id)) own.insert(id);
+  for (const auto& [id, view] : schema.namespaces)
+    if (!namespace_of(view).empty() && !committed->namespaces.contains(id)) own.insert(id);
   rights.add_own(std::move(own));
   return rights;
 }

@@ -101,7 +101,7 @@ Result<void> AdvisoryLocks::wait_while(const std::function<Result<bool>()>& is_b
     const Duration left = patience ? std::min(nap, *patience - waited) : nap;
     room_.sleep(left);
     waited += left;
-    if (interrupted_) return fail(Code::failed, "interrupted");
+    if (interrupted_) return interruption();
   }
 }
 
@@ -123,12 +123,12 @@ Result<void> AdvisoryLocks::sleep(Duration time) {
     room_.sleep(nap);
     time -= nap;
   }
-  return interrupted_ ? fail(Code::failed, "interrupted") : Result<void>{};
+  return interrupted_ ? interruption() : Result<void>{};
 }
 
 Result<void> AdvisoryLocks::yield() {
   if (room_.sleep) room_.sleep(std::chrono::microseconds{1});
-  return interrupted_ ? fail(Code::failed, "interrupted") : Result<void>{};
+  return interrupted_ ? interruption() : Result<void>{};
 }
 
 /// Whoever has it by now, if the lease has run out, keeps it: then it is false.

@@ -54,7 +54,6 @@ struct Environment {
   std::function<int64_t()> unix_microseconds;
   AdvisoryLocks* locks = nullptr;
   std::function<sql::SqlResult<void>(std::string channel, std::string payload)> notify = {};
-  std::string raised = {};  // by raise_error(), of the statement that runs: the error's SQLSTATE
   std::function<Result<std::vector<std::string>>()> databases = {};  // names that clients can ask for; nullptr: all mean the same
   env::Meta* cluster = nullptr;                          // where session_defaults.hpp has what it keeps; nullptr: nowhere
   std::function<std::vector<Cursor>()> cursors = {};     // that are open

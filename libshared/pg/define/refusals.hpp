@@ -12,7 +12,7 @@ namespace ddb::pg::define {
 
 using queries::stop, queries::unsupported;
 
-[[noreturn]] inline void stop(const char* sqlstate, std::string message, std::string hint) {
+[[noreturn]] inline void stop(SqlState sqlstate, std::string message, std::string hint) {
   stop(refuse(sqlstate, std::move(message), std::move(hint)).error());
 }
 [[noreturn]] inline void unsupported(const std::string& what, std::string remedy = {}) {

@@ -35,7 +35,7 @@ bool is_searched(std::string_view stored, const Reading& reading) {
   return !reading.path || std::ranges::count(*reading.path, place_of(reading.schema, stored).schema) > 0;
 }
 
-bool near_miss(bool if_exists, const char* sqlstate, const std::string& kind, std::string_view name, const std::string& other) {
+bool near_miss(bool if_exists, SqlState sqlstate, const std::string& kind, std::string_view name, const std::string& other) {
   if (!if_exists) stop(sqlstate, is_missing(kind, std::string{name}), fmt::format("if you mean {}, write it so", other));
   return true;
 }
@@ -70,7 +70,7 @@ bool skips_routine(const Node& names, bool if_exists, const Reading& reading) {
 
 bool has_other_case(const sql::Schema& schema, const std::string& stored) {
   if (const sql::Table* const table = schema.find_table(stored)) return is_other_case(stored, table->name, table->sql);
-  if (const sql::View* const view = schema.find_view(stored)) return is_other_case(stored, view->name, view->sql);
+  if (const sql::SchemaObject* const view = schema.find_object(stored)) return is_other_case(stored, view->name, view->sql);
   const sql::Table* const table = schema.find_table_of_index(stored);
   return table != nullptr &&
          std::ranges::any_of(table->indexes, [&](const sql::Index& one) { return is_other_case(stored, one.name, one.sql); });

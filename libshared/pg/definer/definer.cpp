@@ -4,7 +4,6 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/access/rights.hpp"
@@ -14,9 +13,10 @@
 
 namespace ddb::pg {
 
-void Definer::skip(bool conditional, const char* sqlstate, const std::string& message) {
+void Definer::skip(bool conditional, SqlState sqlstate, const std::string& message) {
   if (!conditional) stop(sqlstate, message);
-  notice(Severity::notice, message.ends_with("already exists") ? sqlstate : "00000",
+  const bool is_duplicate = sqlstate == SqlState::duplicate_schema || sqlstate == SqlState::duplicate_table || sqlstate == SqlState::duplicate_column || sqlstate == SqlState::duplicate_object;
+  notice(Severity::notice, std::string{is_duplicate ? sqlstate.text() : SqlState::successful_completion},
          without_temporary_prefixes(message) + ", skipping");
 }
 
@@ -97,13 +97,13 @@ void Definer::after_commit(std::function<void()> action) {
       [this, run = std::move(action)] { connection_.policies().needing_all_rows([&] { return run(), true; }); });
 }
 
-void Definer::check_owner(const sql::View& view) {
+void Definer::check_owner(const sql::SchemaObject& view) {
   if (must(connection_->rights())->owns(view.id)) return;
-  const ObjectKind kind = kind_of_object(view);
-  if (kind == ObjectKind::schema) stop("42501", "must be owner of schema " + std::string{namespace_of(view)});
+  const sql::ObjectKind kind = view.kind();
+  if (kind == sql::ObjectKind::schema) stop("42501", "must be owner of schema " + std::string{namespace_of(view)});
   stop("42501", std::string{"must be owner of "} +
                     (is_type_kind(kind)            ? "type "
-                     : kind == ObjectKind::routine ? "function "
+                     : kind == sql::ObjectKind::routine ? "function "
                                                    : "view ") +
                     view.name);
 }
@@ -117,7 +117,7 @@ void Definer::restate(std::vector<sql::Restatement> restatements) {
   if (restatements.empty()) return;
   const auto stored = schema();
   for (sql::Restatement& one : restatements)
-    if (const auto view = stored->views.find(one.id); view != stored->views.end())
+    if (const auto view = stored->objects().find(one.id); view != stored->objects().end())
       one.sql = sql::with_object_comment(one.sql, descriptor_of(view->second).comment);
   restate_exactly(restatements);
 }

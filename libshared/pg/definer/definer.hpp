@@ -45,7 +45,7 @@ class Definer {
   }
   void notice(std::string message) { notice(Severity::notice, "00000", std::move(message)); }
   /// An object is missing, or is there already. That is only a notice if the statement is `conditional`, by IF EXISTS or IF NOT EXISTS.
-  void skip(bool conditional, const char* sqlstate, const std::string& message);
+  void skip(bool conditional, SqlState sqlstate, const std::string& message);
   /// nullptr: the client has logged in without one, or it is gone.
   const sql::Role* present_role(const std::shared_ptr<const sql::Access>& roles) const {
     return roles ? roles->find(state_.environment.role) : nullptr;
@@ -54,7 +54,7 @@ class Definer {
   /// 42501: the present role does not own the table. `kind`: what the message calls it.
   void check_owner(const sql::Table& table, const std::string& kind);
   /// 42501: the present role does not own what the view stands for.
-  void check_owner(const sql::View& view);
+  void check_owner(const sql::SchemaObject& view);
   /// Runs `body` with the rights and the name of a table's owner.
   void as_owner(const sql::Table& table, const std::function<void()>& body);
   /// Runs `body` with the rights of a table's owner, as the present role if that has them.

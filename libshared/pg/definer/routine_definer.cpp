@@ -42,8 +42,8 @@ bool has_numbered_parameter(std::string_view statement) {
 }
 
 /// nullptr: none has its name and the types of its arguments, however these are spelled.
-const sql::View* stored_as(const Routine& routine, const sql::Schema& schema) {
-  for (const auto& [id, view] : schema.views) {
+const sql::SchemaObject* stored_as(const Routine& routine, const sql::Schema& schema) {
+  for (const auto& [id, view] : schema.routines) {
     const auto other = sql::same_name(view.name.substr(0, view.name.find('(')), routine.name) ? Routine::of(view) : std::nullopt;
     if (other && other->signature() == routine.signature()) return &view;
   }
@@ -177,9 +177,9 @@ void RoutineDefiner::give_triggers(const std::vector<TriggerCommand>& triggers) 
 /// Of this session alone, and never stored.
 std::string RoutineDefiner::define_temporary(const Routine& routine, bool replaces) {
   const std::string name = routine.stored_name();
-  std::vector<sql::View>& routines = schemas().edit_temporary_routines();
-  const auto removed = std::erase_if(routines, [&](const sql::View& one) { return replaces && one.name == name; });
-  if (removed == 0 && std::ranges::count(routines, name, &sql::View::name) > 0)
+  std::vector<sql::SchemaObject>& routines = schemas().edit_temporary_routines();
+  const auto removed = std::erase_if(routines, [&](const sql::SchemaObject& one) { return replaces && one.name == name; });
+  if (removed == 0 && std::ranges::count(routines, name, &sql::SchemaObject::name) > 0)
     stop("42723", "function \"" + routine.name + "\" already exists with same argument types");
   routines.push_back({.name = name, .sql = routine.create_text()});
   return "CREATE " + routine.kind();
@@ -190,7 +190,7 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
   if (state().settings.is_on("check_function_bodies")) check_result(routine, *with_temporaries());
   if (routine.name.starts_with(temporary_prefix)) return define_temporary(routine, command.replaces);
   const auto schema = this->schema();
-  const sql::View* const stored = stored_as(routine, *schema);
+  const sql::SchemaObject* const stored = stored_as(routine, *schema);
   const bool exists = stored != nullptr;
   if (exists && !command.replaces) stop("42723", "function \"" + routine.name + "\" already exists with same argument types");
   const auto before = exists ? Routine::of(*stored) : std::nullopt;
@@ -248,7 +248,7 @@ std::string RoutineDefiner::define_routine(const DropFunctionCommand& command, b
   std::vector<depend::Change> changes;
   for (const DropFunctionCommand::Name& named : command.names) {
     const auto& [name, types] = named;
-    const auto is_it = [&](const sql::View& one) { return one.name.starts_with(name + "("); };
+    const auto is_it = [&](const sql::SchemaObject& one) { return one.name.starts_with(name + "("); };
     if (name.starts_with(temporary_prefix) && std::erase_if(schemas().edit_temporary_routines(), is_it) > 0) continue;
     const std::vector<std::string> found = named.views_in(*schema);
     if (found.size() > 1) stop("42725", "function name \"" + name + "\" is not unique", "say the types of its arguments");
@@ -256,7 +256,7 @@ std::string RoutineDefiner::define_routine(const DropFunctionCommand& command, b
       skip(command.if_exists, "42883", "function " + name + "(" + types.value_or("") + ") does not exist");
       continue;
     }
-    const sql::View& view = *schema->find_view(found[0]);
+    const sql::SchemaObject& view = *schema->find_routine(found[0]);
     if (command.tag != "DROP ROUTINE" && Routine::of(view)->aggregate.has_value() != (command.tag == "DROP AGGREGATE"))
       stop("42809", found[0] + (command.tag == "DROP AGGREGATE" ? " is not an aggregate" : " is an aggregate function"));
     changes.push_back(depend::Change::dropping(view.name, command.cascades));
@@ -344,7 +344,7 @@ std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alon
   if (command.replaces && !has_trigger_in_other_case(*schema, stored_rule(command.name, command.table)))
     statements.insert(statements.begin(), "DROP TRIGGER IF EXISTS " + name);
   const auto done = define::caught([&] { run_together(statements, alone); });
-  if (!done && done.error().error.message.contains("already exists"))
+  if (!done && done.error().sqlstate == SqlState::duplicate_table)
     stop("42710", exists_already("rule \"" + command.name + "\" for relation", command.table));
   return must(done), "CREATE RULE";
 }

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "base/cause.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/depend/unbound.hpp"
@@ -167,7 +167,7 @@ std::string present_definition(const TriggerCommand& command, const std::string&
 
 const std::vector<Dependent>& Dependencies::parts_of(uint64_t id) {
   if (const auto known = parts_.find(id); known != parts_.end()) return known->second;
-  if (stored_.views.contains(id)) return parts_[id] = read(stored_.views.at(id));
+  if (stored_.objects().contains(id)) return parts_[id] = read(stored_.objects().at(id));
   if (stored_.triggers.contains(id)) return parts_[id] = read(stored_.triggers.at(id));
   return parts_[id] = read((id < temporary_ids ? stored_ : schema()).tables.at(id));
 }
@@ -178,7 +178,7 @@ std::vector<const Dependent*> Dependencies::dependents(const std::string& object
   const auto may_name = [&](const std::string& text) { return has_word(sql::to_lower(text), word); };
   // A text that has no binding uses a type by any column or function that has it.
   const bool is_type =
-      stored_.find_view(object) != nullptr && stored_.find_table(object) == nullptr && made_type(stored_, object);
+      stored_.find_type(object) != nullptr && stored_.find_table(object) == nullptr && made_type(stored_, object);
   std::vector<const Dependent*> out;
   const auto look_at = [&](uint64_t id) {
     const auto is_it = [&](const sql::Reference& one) { return sql::same_name(one.object, object); };
@@ -189,7 +189,7 @@ std::vector<const Dependent*> Dependencies::dependents(const std::string& object
     if (in_tables && (may_name(table.sql) || std::ranges::any_of(table.indexes, may_name, &sql::Index::sql))) look_at(id);
   for (const auto& [id, table] : schema().tables)
     if (in_tables && is_type && id >= temporary_ids && !table.sql.empty()) look_at(id);
-  for (const auto& [id, view] : stored_.views)
+  for (const auto& [id, view] : stored_.objects())
     if (is_type || may_name(view.sql)) look_at(id);
   for (const auto& [id, trigger] : stored_.triggers)
     if (is_type || may_name(trigger.sql)) look_at(id);
@@ -214,7 +214,7 @@ Dependent Dependencies::bound(Dependent part, const std::string& text, const Wri
     reading.path->emplace_back(place_of(schema(), part.owner).schema);
     found = bound_text(reading, write, sql);
   }
-  const bool lacks_label = !found && found.error().sqlstate == "22P02" && found.error().error.message.contains(" enum ");
+  const bool lacks_label = !found && found.error().error.cause == Cause::no_such_label;
   if (lacks_label || (!found && part.kind == Part::policy)) part.damage = found.error().error.message;
   if (calls_the_same(found)) part.text = *std::move(found);
   else
@@ -242,28 +242,28 @@ Dependent Dependencies::read(const TableExpression& expression, const sql::Table
                over_row(table, of_column ? table.find_column(expression.name) : nullptr), expression.sql);
 }
 
-std::vector<Dependent> Dependencies::read(const sql::View& view) const {
+std::vector<Dependent> Dependencies::read(const sql::SchemaObject& view) const {
   std::vector<Dependent> out;
-  switch (kind_of_object(view)) {
-    case ObjectKind::view:
-    case ObjectKind::materialized_query: out.push_back(read_query(view)); break;
-    case ObjectKind::routine: out.push_back(read_routine(view)); break;
-    case ObjectKind::domain: {
+  switch (view.kind()) {
+    case sql::ObjectKind::view:
+    case sql::ObjectKind::materialized_query: out.push_back(read_query(view)); break;
+    case sql::ObjectKind::routine: out.push_back(read_routine(view)); break;
+    case sql::ObjectKind::domain: {
       const std::string text = fmt::format("{}{}", domain_head, Domain::of(view)->definition);
       out.push_back(bound({Part::domain, view.name, view.name}, text, typed_parts(text)));
       break;
     }
-    case ObjectKind::composite:
+    case sql::ObjectKind::composite:
       for (const Composite type = Composite::of(view).value(); const Composite::Attribute& attribute : type.attributes) {
         const std::string text = fmt::format("{}{}", type_head, attribute.type);
         out.push_back(bound({Part::attribute, view.name, view.name, attribute.name}, text, typed_parts(text)));
       }
       break;
-    case ObjectKind::enumeration:
-    case ObjectKind::range:
-    case ObjectKind::schema:
-    case ObjectKind::extension:
-    case ObjectKind::partition: break;
+    case sql::ObjectKind::enumeration:
+    case sql::ObjectKind::range:
+    case sql::ObjectKind::schema:
+    case sql::ObjectKind::extension:
+    case sql::ObjectKind::partition: break;
   }
   return out;
 }
@@ -289,7 +289,7 @@ Dependent Dependencies::read_query(const sql::View& view) const {
   return out;
 }
 
-Dependent Dependencies::read_routine(const sql::View& view) const {
+Dependent Dependencies::read_routine(const sql::SchemaObject& view) const {
   const Routine routine = Routine::of(view).value();
   Dependent out = bound({Part::routine, view.name, view.name}, routine.definition, typed_parts(routine.definition));
   const Tokens tokens = scan(out.text.source);

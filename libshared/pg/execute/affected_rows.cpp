@@ -24,7 +24,7 @@ struct AffectedRows::Function {
     if (self(context).is_dry_pass_ || std::ranges::count(key, SQLITE_NULL, sqlite3_value_type) > 0)
       return;  // NULL conflicts with nothing
     if (!self(context).now_.keys.insert(key_of(key)).second)
-      sqlite3_result_error(context, "ON CONFLICT DO UPDATE command cannot affect row a second time", -1);
+      sql::set_error(context, {SqlState::cardinality_violation, "ON CONFLICT DO UPDATE command cannot affect row a second time"});
   }
   static void inserts(sqlite3_context* context, int count, sqlite3_value** values) {
     if (!self(context).is_dry_pass_) self(context).now_.keys.insert(key_of({values, static_cast<size_t>(count)}));
@@ -45,7 +45,7 @@ struct AffectedRows::Function {
     if (found != all.end()) sql::set_result(context, codec::to_view(found->second));
     else if (count > 2) sqlite3_result_value(context, values[2]);
     else if (!self(context).is_dry_pass_)
-      sqlite3_result_error(context, "RETURNING of another table's column is not supported for this change", -1);
+      sql::set_error(context, {SqlState::feature_not_supported, "RETURNING of another table's column is not supported for this change"});
   }
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/cause.hpp"
 #include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -188,11 +189,10 @@ SqlError Executor::told(const Statement& statement, SqlError error) {
   errors_.blame(sql::parse_statement(statement.sql()).head.dml.table);
   error = statement.placed(std::move(error));
   reword(error, state_.timed_out);
-  if (statement.kind == StatementKind::create && error.error.message.starts_with("no such function: pg_"))
+  if (statement.kind == StatementKind::create && error.error.cause == Cause::no_such_function && error.error.about().name.starts_with("pg_"))
     return refuse("0A000", "a cast or an operator of this definition is not supported there: " + error.error.message,
                   "it cannot depend on the session, or on a type that CREATE TYPE has made")
         .error();
-  if (!state_.environment.raised.empty()) error.sqlstate = std::exchange(state_.environment.raised, {});
   return error;
 }
 

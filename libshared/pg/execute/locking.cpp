@@ -35,7 +35,7 @@ class LockCandidates final : public sql::RowSink {
     if (more && *more) return {};
     stopped = true;
     if (!more) trouble = std::move(more.error());
-    return ddb::fail(Code::failed, "enough");
+    return ddb::fail(SqlState::general_error, "enough");
   }
 
   bool stopped = false;
@@ -131,7 +131,7 @@ Tag Locking::lock_tables(const LockCommand& command, bool alone) {
                                            : "could not obtain lock on relation \"" + names[answer.at] + "\"");
     case TableLocks::Outcome::deadlock:
       return refuse("40P01", "deadlock detected", "Others wait for what this transaction has locked: run it again.");
-    case TableLocks::Outcome::interrupted: stop_waiting({Code::failed, "interrupted", {}, {}}, state_.timed_out);
+    case TableLocks::Outcome::interrupted: stop_waiting(interruption().error(), state_.timed_out);
   }
   connection_->lock_all_reads();
   return "LOCK TABLE";

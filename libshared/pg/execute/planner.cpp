@@ -147,7 +147,7 @@ SqlResult<void> Planner::describe(Statement& statement) {
   const std::string_view word = std::string_view{statement.text}.substr(0, statement.text.find_first_of(" \t\r\n;"));
   if (statement.kind == StatementKind::other && statement.is_sql() && !sql::equal_nocase(word, "ATTACH") &&
       !sql::equal_nocase(word, "DETACH")) {
-    SqlError error{{Code::failed, "syntax error at or near \"" + std::string{word} + "\"", {}, {}}, "42601", sql::Position{}};
+    SqlError error{{SqlState::syntax_error, "syntax error at or near \"" + std::string{word} + "\""}, SqlState::syntax_error, sql::Position{}};
     return std::unexpected(std::move(error));
   }
   if (!has_plan || !statement.is_sql()) return {};
@@ -256,7 +256,7 @@ SqlResult<void> Planner::add_functions_for(std::string_view sql) {
   bool added = sql.empty() || connection_.add_table_functions(sql);
   if (auto schema = schemas_.schema(); schema != known_views_) {
     materialized_ = false;
-    for (const auto& [id, view] : schema->views) {
+    for (const auto& [id, view] : schema->objects()) {
       added = connection_.add_table_functions(view.sql) && added;
       materialized_ = materialized_ || !materialized_by(view.name).empty();
     }

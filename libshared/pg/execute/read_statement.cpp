@@ -67,7 +67,7 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try
   if (!sql) return std::unexpected(sql.error());
   return Statement::of(reading.text, {.sql = *std::move(sql), .by_tree = false});
 } catch (const sql::MissingLibrary& error) {  // for a collation or a literal
-  return refuse(sql::MissingLibrary::sqlstate, error.what());
+  return refuse(error.error());
 }
 
 }  // namespace ddb::pg

@@ -101,7 +101,7 @@ std::optional<ParameterizedStatement> lifted(std::string_view statement) {
 /// nullptr: a number in it may mean something else than a parameter would.
 std::shared_ptr<Statement> SharedStatements::make(const ParameterizedStatement& one) {
   auto made = planner_.read(one.text, std::vector<uint32_t>(one.numbers.size(), oid::int4)).value_or(nullptr);
-  if (!made || !made->is_sql() || !planner_.describe(*made)) return state_.environment.raised.clear(), nullptr;
+  if (!made || !made->is_sql() || !planner_.describe(*made)) return nullptr;
   const auto is_whole = [](uint32_t type) { return type == oid::int4 || type == oid::int8; };
   const bool whole = made->parameter_types.size() == one.numbers.size() && std::ranges::all_of(made->parameter_types, is_whole);
   return whole ? std::move(made) : nullptr;

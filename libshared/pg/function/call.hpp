@@ -107,13 +107,9 @@ class Call {
     else give(*result);
   }
 
-  /// sqlstate_of() finds the SQLSTATE of these two.
-  void fail(const std::string& message) const { sqlite3_result_error(context_, message.c_str(), -1); }
-  void fail(const Error& error) const { fail(error.message); }
-  void fail(const SqlError& error) const {
-    if (error.sqlstate != "HY000" && sqlite3_user_data(context_) != nullptr) environment().raised = error.sqlstate;
-    fail(error.error);
-  }
+  void fail(SqlState state, std::string message) const { sql::set_error(context_, {state, std::move(message)}); }
+  void fail(const Error& error) const { sql::set_error(context_, error); }
+  void fail(const SqlError& error) const { fail(sql::from_sql_error(error)); }
   void fail(const std::unexpected<SqlError>& refusal) const { fail(refusal.error()); }
   /// For read_argument(). False: the call has failed.
   template <class Value>
@@ -181,9 +177,9 @@ void entry(sqlite3_context* context, int count, sqlite3_value** values) {
   } catch (const sql::Interrupted&) {
     sqlite3_result_error_code(context, SQLITE_INTERRUPT);
   } catch (const sql::MissingLibrary& error) {
-    call.fail(error.what());
+    call.fail(error.error());
   } catch (const std::exception& error) {
-    call.fail(std::string{"internal error: "} + error.what());
+    call.fail(SqlState::internal_error, std::string{"internal error: "} + error.what());
   }
 }
 
@@ -197,7 +193,7 @@ void strict(sqlite3_context* context, int count, sqlite3_value** values) {
 template <auto function>
 void with_effect(sqlite3_context* context, int count, sqlite3_value** values) {
   const Call call{context, count, values};
-  call.environment().is_dry_pass ? call.fail(std::string{sql::ends_dry_pass}) : function(context, count, values);
+  call.environment().is_dry_pass ? call.fail(sql::end_of_dry_pass()) : function(context, count, values);
 }
 
 inline void always_null() {}

@@ -83,12 +83,12 @@ void backend_pid(const Call& call) { call.give(int64_t{call.environment().proces
 void current_setting(const Call& call) {
   const std::string name = call.text(0);
   if (const auto value = call.environment().settings->get(name)) return call.give(*value);
-  if (call.integer(1) == 0) call.fail("unrecognized configuration parameter \"" + name + "\"");
+  if (call.integer(1) == 0) call.fail(SqlState::undefined_object, "unrecognized configuration parameter \"" + name + "\"");
 }
 void set_config(const Call& call) {
   call.environment().note_effect();
   const auto set = call.environment().settings->set(call.text(0), call.text(1), call.integer(2) != 0);
-  set ? call.give(call.text(1)) : call.fail(set.error().error);
+  set ? call.give(call.text(1)) : call.fail(set.error());
 }
 
 /// A cast that takes text as a parameter of that type does; other values stay.
@@ -120,7 +120,7 @@ SqlResult<std::string> record(const Call& call) {
   constexpr size_t longest = 64 << 20;
   size_t bytes = 0;
   for (int i = 0; i < call.count(); ++i) bytes += call.bytes(i).size();
-  if (bytes > longest) return refuse("requested length too large: the values of a record take more than 64 MB");
+  if (bytes > longest) return refuse(SqlState::program_limit_exceeded, "requested length too large: the values of a record take more than 64 MB");
   return record_text(call.texts(0));
 }
 /// In a dimension from 1; nullopt: there is none.
@@ -345,7 +345,7 @@ SqlResult<int64_t> function_number(const Call& call, const std::string& text) {
   for (const std::string& where : last > 0 ? std::vector{name(0)} : search_path(call)) {
     const auto views = DropFunctionCommand::Name{stored_name(where, name(last)), types}.views_in(*schema);
     if (views.size() > 1) return refuse("42725", "more than one function named \"" + text + "\"");
-    if (!views.empty()) return oid_of(schema->find_view(views.front())->id);
+    if (!views.empty()) return oid_of(schema->find_routine(views.front())->id);
   }
   return 0;
 }
@@ -353,12 +353,12 @@ SqlResult<int64_t> function_number(const Call& call, const std::string& text) {
 void regclass(const Call& call, const std::string& text) {
   if (call.type(0) == SQLITE_INTEGER) return call.give(shown_relation(call, call.integer(0)).value_or(text));
   const auto number = number_in<int64_t>(text), found = number ? number : find_relation(call, text);
-  found ? call.give(*found) : call.fail("relation \"" + text + "\" does not exist");
+  found ? call.give(*found) : call.fail(SqlState::undefined_table, "relation \"" + text + "\" does not exist");
 }
 /// The same of a schema.
 std::vector<std::pair<std::string_view, int64_t>> namespaces_of(const sql::Schema& schema) {
   std::vector<std::pair<std::string_view, int64_t>> out{{"pg_catalog", 11}, {"public", 2200}, {"information_schema", 13'000}};
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.namespaces)
     if (const auto name = namespace_of(view); !name.empty()) out.emplace_back(name, oid_of(id));
   return out;
 }
@@ -366,7 +366,7 @@ SqlResult<int64_t> namespace_number(const sql::Schema& schema, const std::string
   const std::string wanted = said.starts_with('"') ? sql::unquote(said) : said;
   for (const auto& [name, oid] : namespaces_of(schema))
     if (name == wanted) return oid;
-  return refuse("schema \"" + wanted + "\" does not exist");
+  return refuse(SqlState::invalid_schema_name, "schema \"" + wanted + "\" does not exist");
 }
 /// pg_regnamespace(name) is its number, and the other way round.
 void regnamespace(const Call& call) {
@@ -413,8 +413,7 @@ void trigger_definition(const Call& call) {
 }
 /// RAISE EXCEPTION: a text, and its SQLSTATE.
 void raise_error(const Call& call) {
-  call.environment().raised = call.count() > 1 ? call.text(1) : "P0001";
-  call.fail(call.text(0));
+  call.fail(SqlState::parse(call.bytes(1), SqlState::raise_exception), call.text(0));
 }
 /// What an array holds, with spaces between: 23 25.
 std::string vector(const std::string& text) { return text.starts_with('{') ? joined_texts(array_of(text), " ") : text; }
@@ -424,7 +423,7 @@ std::string relation_words(const Call& call, const std::string& text) {
 void serial_sequence(const Call& call, const std::string& name) {
   const auto schema = call.schema();
   const auto table = find_relation(call, name);
-  if (!table) return call.fail("relation \"" + name + "\" does not exist");
+  if (!table) return call.fail(SqlState::undefined_table, "relation \"" + name + "\" does not exist");
   for (const SequenceView& one : sequences_of(*schema, *table))
     if (sql::same_name(one.table->columns[one.position - 1].name, call.text(1)))
       return call.give(shown_place(place_of(*schema, one.name), true));
@@ -463,7 +462,7 @@ SqlResult<int64_t> object_number(const Call& call, const std::string& name, uint
   const bool is_role = type == queries::regrole;
   const auto found = is_role ? role_number(call.environment(), name.starts_with('"') ? sql::unquote(name) : sql::to_lower(name))
                              : find_relation(call, name);
-  if (!found) return refuse(fmt::format("{} \"{}\" does not exist", is_role ? "role" : "relation", name));
+  if (!found) return refuse(is_role ? SqlState::undefined_object : SqlState::undefined_table, fmt::format("{} \"{}\" does not exist", is_role ? "role" : "relation", name));
   return *found;
 }
 std::string object_name(const Call& call, int64_t number, uint32_t type) {
@@ -536,7 +535,7 @@ void interval_step(IntervalSum& total, const Call& call) {
   const auto interval = interval_of(call.text(0));
   const auto added = interval && away ? times(*interval, -1) : interval;
   const auto sum = added ? plus(total.sum, *added) : std::nullopt;
-  if (!sum) return call.fail("no interval, or too long a sum: \"" + call.text(0) + "\"");
+  if (!sum) return call.fail(SqlState::invalid_datetime_format, "no interval, or too long a sum: \"" + call.text(0) + "\"");
   total = {*sum, total.count + (away ? -1 : 1)};
 }
 template <bool average>

@@ -40,7 +40,7 @@ void array_join(const Call& call) {
   if (std::ranges::equal(parts(first), parts(second))) return give(0, inside(a) + "," + inside(b));
   if (std::ranges::equal(parts(first), second)) return give(0, inside(a) + "," + b);
   if (std::ranges::equal(first, parts(second))) return give(1, a + "," + inside(b));
-  call.fail("cannot concatenate incompatible arrays");
+  call.fail(SqlState::array_subscript_error, "cannot concatenate incompatible arrays");
 }
 
 Array array_of_one(const std::string& element) { return {element}; }
@@ -152,20 +152,20 @@ Array array_slice(const Array& all, std::optional<int64_t> from, std::optional<i
 }
 /// array_fill(x, '{2,3}'): two arrays of three each.
 SqlResult<std::string> array_fill(const Call& call) {
-  if (call.null(1) || (call.count() > 2 && call.null(2))) return refuse("dimension array or low bound array cannot be null");
+  if (call.null(1) || (call.count() > 2 && call.null(2))) return refuse(SqlState::null_value_not_allowed, "dimension array or low bound array cannot be null");
   const Array sizes = array_of(call.text(1));
   std::vector<int64_t> places;
   for (const auto& bound : array_of(call.text(2))) {
-    if (!bound) return refuse("dimension values cannot be null");
+    if (!bound) return refuse(SqlState::null_value_not_allowed, "dimension values cannot be null");
     places.push_back(std::strtoll(bound->c_str(), nullptr, 10));
   }
   if (call.count() > 2 && places.size() != sizes.size()) return refuse("2202E", "wrong number of array subscripts");
   std::string out;
   for (const auto& written : sizes | std::views::reverse) {
-    if (!written) return refuse("dimension values cannot be null");
+    if (!written) return refuse(SqlState::null_value_not_allowed, "dimension values cannot be null");
     const auto size = static_cast<size_t>(std::strtoll(written->c_str(), nullptr, 10));
     const size_t each = std::max<size_t>(out.empty() ? call.bytes(0).size() : out.size(), 1);
-    if (size > result_bytes_max / each) return refuse("array size exceeds the maximum allowed: not supported");
+    if (size > result_bytes_max / each) return refuse(SqlState::program_limit_exceeded, "array size exceeds the maximum allowed: not supported");
     if (size == 0) return "{}";
     out = out.empty() ? array_text(Array(size, call.text_or_null(0))) : nested_array_text(Array(size, out));
   }
@@ -174,8 +174,8 @@ SqlResult<std::string> array_fill(const Call& call) {
 /// Without so many at its end.
 SqlResult<Array> trim_array(std::string_view text, size_t count) {
   Array all = array_of(text);
-  if (holds_arrays(text)) return refuse("trim_array() of arrays of arrays is not supported");
-  if (count > all.size()) return refuse("number of elements to trim must be between 0 and " + std::to_string(all.size()));
+  if (holds_arrays(text)) return refuse(SqlState::feature_not_supported, "trim_array() of arrays of arrays is not supported");
+  if (count > all.size()) return refuse(SqlState::array_subscript_error, "number of elements to trim must be between 0 and " + std::to_string(all.size()));
   all.resize(all.size() - count);
   return all;
 }
@@ -185,7 +185,7 @@ SqlResult<int64_t> bucket_in(std::string_view text, const Array& bounds) {
   const auto moment = timestamp_number(text);
   int64_t count = 0;
   for (const auto& bound : bounds) {
-    if (!bound) return refuse("thresholds array must not contain NULLs");
+    if (!bound) return refuse(SqlState::null_value_not_allowed, "thresholds array must not contain NULLs");
     const auto other = number ? Decimal::of(*bound) : std::nullopt;
     const auto then = moment ? timestamp_number(*bound) : std::nullopt;
     if (other ? *other > *number : then ? *then > *moment : *bound > text) break;

@@ -23,7 +23,7 @@ static bool read_argument(const Call& call, int i, Bytea& out) {
 }
 static bool read_argument(const Call& call, int i, Encoding& out) {
   const auto named = Encoding::named(call.bytes(i));
-  return call.take(named ? SqlResult<Encoding>{*named} : refuse("invalid encoding name \"" + call.text(i) + "\""), out);
+  return call.take(named ? SqlResult<Encoding>{*named} : refuse(SqlState::invalid_parameter_value, "invalid encoding name \"" + call.text(i) + "\""), out);
 }
 
 namespace {
@@ -63,7 +63,7 @@ SqlResult<std::string> encode_bytes(const Bytea& bytes, std::string_view name) {
   if (format == "base64") return base64_lines(bytes);
   if (format == "escape") return escaped_bytes(bytes);
   if (format == "hex") return to_hex(bytes);
-  return refuse("unrecognized encoding: \"" + format + "\"");
+  return refuse(SqlState::invalid_parameter_value, "unrecognized encoding: \"" + format + "\"");
 }
 
 SqlResult<codec::Blob> decode_bytes(const std::string& text, std::string_view name) {
@@ -71,17 +71,17 @@ SqlResult<codec::Blob> decode_bytes(const std::string& text, std::string_view na
   if (format == "base64") {
     if (auto bytes = of_base64(text)) return codec::Blob{*std::move(bytes)};
   } else if (format != "hex" && format != "escape") {
-    return refuse("unrecognized encoding: \"" + format + "\"");
+    return refuse(SqlState::invalid_parameter_value, "unrecognized encoding: \"" + format + "\"");
   } else if (auto bytes = bytea_of(format == "hex" ? "\\x" + text : text)) {
     return codec::Blob{*std::move(bytes)};
   }
-  return refuse("invalid " + format + " data");
+  return refuse(SqlState::invalid_parameter_value, "invalid " + format + " data");
 }
 
 codec::Blob join_bytes(const Bytea& a, const Bytea& b) { return {a + b}; }
 
 std::unexpected<SqlError> beyond_bytes(size_t at, size_t size) {
-  return refuse(fmt::format("index {} out of valid range, 0..{}", static_cast<int64_t>(at), static_cast<int64_t>(size) - 1));
+  return refuse(SqlState::array_subscript_error, fmt::format("index {} out of valid range, 0..{}", static_cast<int64_t>(at), static_cast<int64_t>(size) - 1));
 }
 SqlResult<int> get_byte(const Bytea& bytes, size_t at) {
   if (at >= bytes.size()) return beyond_bytes(at, bytes.size());
@@ -98,7 +98,7 @@ SqlResult<int> get_bit(const Bytea& bytes, size_t at) {  // of each byte the low
 }
 SqlResult<codec::Blob> set_bit(Bytea bytes, size_t at, uint64_t bit) {
   if (at >= bytes.size() * 8) return beyond_bytes(at, bytes.size() * 8);
-  if (bit > 1) return refuse("new bit must be 0 or 1");
+  if (bit > 1) return refuse(SqlState::invalid_parameter_value, "new bit must be 0 or 1");
   bytes[at / 8] = static_cast<char>((bytes[at / 8] & ~(1 << at % 8)) | static_cast<int>(bit) << at % 8);
   return codec::Blob{std::move(bytes)};
 }
@@ -119,7 +119,7 @@ SqlResult<codec::Blob> digest(std::string_view data, std::string_view name) {
   size_t size = 0;
   if (std::ranges::count(known, wanted) == 0 ||
       EVP_Q_digest(nullptr, wanted.c_str(), nullptr, data.data(), data.size(), out.data(), &size) != 1)
-    return refuse("Cannot use \"" + wanted + "\": No such hash algorithm");
+    return refuse(SqlState::invalid_parameter_value, "Cannot use \"" + wanted + "\": No such hash algorithm");
   return codec::Blob{{out.begin(), out.begin() + size}};
 }
 template <int bits>
@@ -140,7 +140,7 @@ size_t bit_length(std::string_view bytes) { return bytes.size() * 8; }
 
 /// From a place that counts from 1, so many; SQLite's makes NULL of nothing.
 SqlResult<codec::Blob> part_of_bytes(std::string_view bytes, int64_t from, std::optional<int64_t> count) {
-  if (count && *count < 0) return refuse("negative substring length not allowed");
+  if (count && *count < 0) return refuse(SqlState::substring_error, "negative substring length not allowed");
   const int64_t start = std::clamp<int64_t>(from, INT32_MIN, INT32_MAX) - 1, size = std::ssize(bytes);
   const int64_t first = std::clamp<int64_t>(start, 0, size);
   const int64_t end = count ? std::clamp<int64_t>(start + std::min<int64_t>(*count, INT32_MAX), first, size) : size;
@@ -183,14 +183,14 @@ void bits_as_number(const Call& call, std::string_view bits) {
 
 /// `size`: how many bits the integer has.
 SqlResult<int64_t> number_of_bits(const std::string& bits, int64_t size) {
-  if (std::ssize(bits) > size) return refuse(size == 64 ? "bigint out of range" : "integer out of range");
+  if (std::ssize(bits) > size) return refuse(SqlState::numeric_value_out_of_range, size == 64 ? "bigint out of range" : "integer out of range");
   const uint64_t number = std::strtoull(bits.c_str(), nullptr, 2);
   return size == 64 ? static_cast<int64_t>(number) : int64_t{static_cast<int32_t>(number)};
 }
 
 /// So many of its last bits.
 SqlResult<std::string> bits_of_number(int64_t number, size_t count) {
-  if (count > result_bytes_max) return refuse("requested length too large");
+  if (count > result_bytes_max) return refuse(SqlState::program_limit_exceeded, "requested length too large");
   std::string out;
   while (count-- > 0) out += (number >> std::min<size_t>(count, 63) & 1) != 0 ? '1' : '0';
   return out;

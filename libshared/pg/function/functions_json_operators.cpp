@@ -19,7 +19,7 @@ using Slice = std::optional<std::string_view>;  // of JSON, as it is written
 void select(const Call& call, const char* sql) {
   const auto query = sql::Query::prepare(call.db(), sql);
   for (int i = 0; query && i < 2; ++i) sqlite3_bind_value(query->get(), i + 1, call.value(i));
-  if (!query || query->step() != SQLITE_ROW) return call.fail(sqlite3_errmsg(call.db()));
+  if (!query || query->step() != SQLITE_ROW) return call.fail(sql::sqlite_error(call.db()));
   sqlite3_result_value(call.context(), sqlite3_column_value(query->get(), 0));
 }
 
@@ -77,7 +77,7 @@ void give_words(const Call& call, Slice found) {
 void give_text(const Call& call, Slice found) { call.give(found ? text_of_json(*found) : std::nullopt); }
 
 void fail_as_no_json(const Call& call, int i) {
-  call.fail("invalid input syntax for type json, or nested too deeply: \"" + call.text(i).substr(0, 100) + "\"");
+  call.fail(SqlState::invalid_text_representation, "invalid input syntax for type json, or nested too deeply: \"" + call.text(i).substr(0, 100) + "\"");
 }
 
 using Give = void (*)(const Call&, Slice);
@@ -154,9 +154,9 @@ Json json_join(Json a, Json b) {
 
 /// Without an element, by its place, or without members of these names and elements that are these texts.
 SqlResult<Json> json_without(const Call& call, Json json) {
-  if (json.is_scalar()) return refuse("cannot delete from scalar");
+  if (json.is_scalar()) return refuse(SqlState::invalid_parameter_value, "cannot delete from scalar");
   const bool object = json.kind == JsonKind::object, by_place = call.type(1) == SQLITE_INTEGER;
-  if (by_place && object) return refuse("cannot delete from object using integer index");
+  if (by_place && object) return refuse(SqlState::invalid_parameter_value, "cannot delete from object using integer index");
   const Array keys = by_place ? Array{} : array_of(call.text(1));
   const int64_t place = by_place ? call.integer(1) + (call.integer(1) < 0 ? std::ssize(json.items) : 0) : -1;
   const size_t step = object ? 2 : 1;
@@ -173,7 +173,7 @@ SqlResult<Json> json_without(const Call& call, Json json) {
 /// SQLite's says 0 of what is no array.
 SqlResult<size_t> json_length(const Json& json) {
   if (json.kind == JsonKind::array) return json.items.size();
-  return refuse(json.is_scalar() ? "cannot get array length of a scalar" : "cannot get array length of a non-array");
+  return refuse(SqlState::invalid_parameter_value, json.is_scalar() ? "cannot get array length of a scalar" : "cannot get array length of a non-array");
 }
 
 /// json_array_length(json, path), which is SQLite's.

@@ -33,8 +33,8 @@ static std::optional<Decimal> decimal(const Call& call, int i) {
   const std::string text = call.text(i);
   if (sql::equal_nocase(trimmed(text), no_number)) call.give(no_number);
   else if (call.type(i) == SQLITE_FLOAT || text.ends_with("nfinity"))
-    call.fail("this function of an infinite numeric is not supported: cast to float8");
-  else call.fail("invalid input syntax for type numeric: \"" + text + "\"");
+    call.fail(SqlState::feature_not_supported, "this function of an infinite numeric is not supported: cast to float8");
+  else call.fail(SqlState::invalid_text_representation, "invalid input syntax for type numeric: \"" + text + "\"");
   return std::nullopt;
 }
 
@@ -104,26 +104,26 @@ Result<double> limit_of(double a, double b) {
   return Operator{}(a, b);
 }
 Result<double> limit_of_quotient(double a, double b) {
-  return b == 0 ? fail(Code::failed, "division by zero") : Result<double>{a / b};
+  return b == 0 ? fail(SqlState::division_by_zero, "division by zero") : Result<double>{a / b};
 }
 Result<double> limit_of_rounding(double a, double) { return a; }
 Result<double> limit_of_size(double a, double) { return std::abs(a); }
 Result<double> limit_of_sign(double a, double) { return std::copysign(1.0, a); }
 Result<double> limit_of_exp(double a, double) { return std::exp(a); }
 Result<double> limit_of_root(double a, double) {
-  return a < 0 ? fail(Code::failed, "cannot take square root of a negative number") : Result<double>{a};
+  return a < 0 ? fail(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number") : Result<double>{a};
 }
 Result<double> limit_of_remainder(double, double b) { return limit_of_quotient(NAN, b); }
 Result<double> limit_of_divisors(double, double) { return NAN; }
 Result<double> limit_of_power(double a, double b) {
-  if (a == 0 && b < 0) return fail(Code::failed, "zero raised to a negative power is undefined");
+  if (a == 0 && b < 0) return fail(SqlState::invalid_argument_for_power_function, "zero raised to a negative power is undefined");
   if (a < 0 && std::trunc(b) != b)
-    return fail(Code::failed, "a negative number raised to a non-integer power yields a complex result");
+    return fail(SqlState::invalid_argument_for_power_function, "a negative number raised to a non-integer power yields a complex result");
   return std::pow(a, b);
 }
 Result<double> limit_of_logarithm(double base, double a) {
-  if (base < 0 || a < 0) return fail(Code::failed, "cannot take logarithm of a negative number");
-  if (base == 0 || a == 0) return fail(Code::failed, "cannot take logarithm of zero");
+  if (base < 0 || a < 0) return fail(SqlState::invalid_argument_for_logarithm, "cannot take logarithm of a negative number");
+  if (base == 0 || a == 0) return fail(SqlState::invalid_argument_for_logarithm, "cannot take logarithm of zero");
   return a / base;
 }
 Result<double> limit_of_ln(double a, double) { return limit_of_logarithm(1, a); }
@@ -135,7 +135,7 @@ Decimal divide(const Decimal& a, const Decimal& b) { return a.divided_by(b); }
 Decimal remainder(const Decimal& a, const Decimal& b) { return a.remainder(b); }
 template <Decimal (*compute)(const Decimal&, const Decimal&)>
 SqlResult<Decimal> by_divisor(const Decimal& a, const Decimal& b) {
-  return b.is_zero() ? refuse("division by zero") : SqlResult<Decimal>{compute(a, b)};
+  return b.is_zero() ? refuse(SqlState::division_by_zero, "division by zero") : SqlResult<Decimal>{compute(a, b)};
 }
 template <Decimal (Decimal::*compute)(int) const>
 Decimal to_places(const Decimal& number, int64_t places) {
@@ -146,7 +146,7 @@ Decimal ceiling_of(const Decimal& number) { return number.negated().floor().nega
 Decimal absolute_of(const Decimal& number) { return number.absolute(); }
 Decimal sign_of(const Decimal& number) { return Decimal{number.is_zero() ? 0 : number.is_negative() ? -1 : 1}; }
 SqlResult<Decimal> square_root(const Decimal& number) {
-  return number.is_negative() ? refuse("cannot take square root of a negative number") : SqlResult<Decimal>{number.square_root()};
+  return number.is_negative() ? refuse(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number") : SqlResult<Decimal>{number.square_root()};
 }
 
 void numeric_modulo(const Call& call) {
@@ -174,7 +174,7 @@ void to_numeric(const Call& call) {
   if (small && call.count() == 2) small = small->rounded(call.integer(1));
   if (small) return give(call, *small);
   if (const auto infinite = infinite_numeric(call, 0)) {
-    if (call.count() > 2 && call.integer(2) > 0) return call.fail("numeric field overflow");
+    if (call.count() > 2 && call.integer(2) > 0) return call.fail(SqlState::numeric_value_out_of_range, "numeric field overflow");
     return call.give(infinity_text(*infinite));
   }
   const auto number = decimal(call, 0);
@@ -219,7 +219,7 @@ void to_number_beside(const Call& call) {
 /// As a column of this type keeps it: see stored_number().
 void to_stored(const Call& call) {
   if (const auto infinite = infinite_numeric(call, 0))
-    return call.integer(1) > 0 ? call.fail("numeric field overflow") : call.give_value(*infinite);
+    return call.integer(1) > 0 ? call.fail(SqlState::numeric_value_out_of_range, "numeric field overflow") : call.give_value(*infinite);
   if (const auto number = decimal(call, 0))
     call.give(stored_number(*number, static_cast<int>(call.integer(1)), static_cast<int>(call.integer(2))));
 }
@@ -227,13 +227,13 @@ void to_stored(const Call& call) {
 // Of integers and doubles, whose storage tells what they are.
 
 void plain_quotient(const Call& call) {
-  if (call.real(1) == 0) return call.fail("division by zero");
+  if (call.real(1) == 0) return call.fail(SqlState::division_by_zero, "division by zero");
   if (call.type(0) != SQLITE_INTEGER || call.type(1) != SQLITE_INTEGER) return call.give_value(call.real(0) / call.real(1));
-  if (call.integer(1) == -1) return call.integer(0) == INT64_MIN ? call.fail("bigint out of range") : call.give(-call.integer(0));
+  if (call.integer(1) == -1) return call.integer(0) == INT64_MIN ? call.fail(SqlState::numeric_value_out_of_range, "bigint out of range") : call.give(-call.integer(0));
   call.give(call.integer(0) / call.integer(1));
 }
 void modulo(const Call& call) {
-  if (call.real(1) == 0) return call.fail("division by zero");
+  if (call.real(1) == 0) return call.fail(SqlState::division_by_zero, "division by zero");
   if (call.type(0) != SQLITE_INTEGER || call.type(1) != SQLITE_INTEGER)
     return call.give_value(std::fmod(call.real(0), call.real(1)));
   call.give(call.integer(1) == -1 ? 0 : call.integer(0) % call.integer(1));
@@ -246,7 +246,7 @@ SqlResult<int64_t> integer_common(int64_t a, int64_t b) {
   const uint64_t divisor = std::gcd(size(a), size(b));
   int64_t out = 0;
   if (divisor != 0 && __builtin_mul_overflow(multiple ? size(a) / divisor : divisor, multiple ? size(b) : 1, &out))
-    return refuse("bigint out of range");
+    return refuse(SqlState::numeric_value_out_of_range, "bigint out of range");
   return out;
 }
 
@@ -268,8 +268,8 @@ void bits_value(std::optional<int64_t>& bits, const Call& call) { call.give(bits
 
 SqlResult<Decimal> factorial(int64_t number) {
   constexpr int64_t longest = 400;  // of which the text has fewer digits than Decimal takes
-  if (number < 0) return refuse("factorial of a negative number is undefined");
-  if (number > longest) return refuse("factorial() above " + std::to_string(longest) + " is not supported");
+  if (number < 0) return refuse(SqlState::numeric_value_out_of_range, "factorial of a negative number is undefined");
+  if (number > longest) return refuse(SqlState::feature_not_supported, "factorial() above " + std::to_string(longest) + " is not supported");
   Decimal out{1};
   for (int64_t i = 2; i <= number; ++i) out = out.times(Decimal{i});
   return out;
@@ -291,12 +291,12 @@ Decimal trim_scale(const Decimal& number) { return number.rounded(needed_scale(n
 /// width_bucket(x, low, high, count): in which of so many stretches from one bound to the other it is; 0 and count + 1 are outside.
 void width_bucket(const Call& call) {
   const int64_t count = call.integer(3);
-  if (count <= 0) return call.fail("count must be greater than zero");
+  if (count <= 0) return call.fail(SqlState::invalid_argument_for_width_bucket_function, "count must be greater than zero");
   if (is_no_number(call, 0) || is_no_number(call, 1) || is_no_number(call, 2) || infinite_numeric(call, 1) ||
       infinite_numeric(call, 2))
     return call.fail(refuse("2201G", "the operand cannot be NaN, and the bounds must be finite"));
   const auto place = [&](const auto& x, const auto& low, const auto& high, auto inside) {
-    if (low == high) return call.fail("lower bound cannot equal upper bound");
+    if (low == high) return call.fail(SqlState::invalid_argument_for_width_bucket_function, "lower bound cannot equal upper bound");
     const bool up = low < high;
     if (up ? x < low : x > low) return call.give(0);
     if (up ? x >= high : x <= high) return call.give(count + 1);
@@ -512,14 +512,14 @@ SqlResult<std::string> moved_address(const Address& address, int64_t offset) {
   const bool overflows = __builtin_add_overflow(host_number(address), __int128_t{sign} * offset, &number);
   Address moved = address;
   for (size_t i = moved.host.size(); i > 0; --i, number >>= 8) moved.host[i - 1] = static_cast<char>(number);
-  if (overflows || number != 0) return refuse("result is out of range");
+  if (overflows || number != 0) return refuse(SqlState::numeric_value_out_of_range, "result is out of range");
   return moved.text();
 }
 
 SqlResult<int64_t> address_distance(const Address& to, const Address& from) {
   if (to.host.size() != from.host.size()) return refuse("22023", "cannot subtract inet values of different sizes");
   int64_t distance = 0;
-  if (__builtin_sub_overflow(host_number(to), host_number(from), &distance)) return refuse("result is out of range");
+  if (__builtin_sub_overflow(host_number(to), host_number(from), &distance)) return refuse(SqlState::numeric_value_out_of_range, "result is out of range");
   return distance;
 }
 

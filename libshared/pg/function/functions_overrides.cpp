@@ -22,14 +22,14 @@ namespace {
 SqlResult<std::string_view> substring_of(std::string_view text, int64_t from, std::optional<int64_t> wanted) {
   const int64_t start = std::clamp<int64_t>(from, -INT32_MAX, INT32_MAX);
   const int64_t length = std::min<int64_t>(wanted.value_or(INT32_MAX), INT32_MAX);
-  if (length < 0) return refuse("negative substring length not allowed");
+  if (length < 0) return refuse(SqlState::substring_error, "negative substring length not allowed");
   (void)take_characters(text, start - 1);
   return take_characters(text, start + length - std::max<int64_t>(start, 1));
 }
 
 /// overlay(text PLACING other FROM start [FOR length])
 void overlay(const Call& call, std::string_view text, std::string_view other, int64_t start, std::optional<int64_t> length) {
-  if (start < 1) return call.fail("negative substring length not allowed");
+  if (start < 1) return call.fail(SqlState::substring_error, "negative substring length not allowed");
   if (call.type(0) == SQLITE_BLOB) {
     const auto gone = static_cast<size_t>(std::max<int64_t>(length.value_or(std::ssize(other)), 0));
     return call.give(codec::Blob{Bytes{text}.replace(std::min(static_cast<size_t>(start - 1), text.size()), gone, other)});
@@ -75,10 +75,10 @@ Likeness matches(std::string_view text, std::string_view pattern, std::string_vi
 
 SqlResult<bool> like_case(std::string_view text, std::string_view pattern, std::optional<std::string_view> given) {
   const std::string_view escape = given.value_or("\\");
-  if (characters_in(escape) > 1) return refuse("invalid escape string: it must be empty or one character");
+  if (characters_in(escape) > 1) return refuse(SqlState::invalid_escape_sequence, "invalid escape string: it must be empty or one character");
   size_t escapes = 0;
   for (std::string_view rest = pattern; !escape.empty() && rest.ends_with(escape); rest.remove_suffix(escape.size())) ++escapes;
-  if (escapes % 2 == 1) return refuse("LIKE pattern must not end with escape character");
+  if (escapes % 2 == 1) return refuse(SqlState::invalid_escape_sequence, "LIKE pattern must not end with escape character");
   return matches(text, pattern, escape) == Likeness::yes;
 }
 SqlResult<bool> like_nocase(std::string_view text, std::string_view pattern, std::optional<std::string_view> escape) {

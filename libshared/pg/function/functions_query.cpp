@@ -39,7 +39,7 @@ void amount(const Call& call) {
 /// pg_sole(x): the value of a query that stands for one, which may find no row, and not several.
 using SoleValue = std::unique_ptr<sqlite3_value, decltype([](sqlite3_value* value) { sqlite3_value_free(value); })>;
 void keep_sole(SoleValue& kept, const Call& call) {
-  if (kept) return call.fail("more than one row returned by a subquery used as an expression");
+  if (kept) return call.fail(SqlState::cardinality_violation, "more than one row returned by a subquery used as an expression");
   kept.reset(sqlite3_value_dup(call.value(0)));
   if (!kept) sqlite3_result_error_nomem(call.context());
 }
@@ -187,9 +187,9 @@ std::string address_text(const std::string& address) {
 
 SqlResult<Interval> interval_of_parts(int64_t years, int64_t months, int64_t weeks, int64_t days, int64_t hours, int64_t minutes,
                                       double seconds) {
-  if (!(std::abs(seconds) < 9e12)) return refuse("interval out of range");
+  if (!(std::abs(seconds) < 9e12)) return refuse(SqlState::datetime_field_overflow, "interval out of range");
   const Interval whole{years * 12 + months, weeks * 7 + days, (hours * 60 + minutes) * 60'000'000};
-  return or_refusal(plus(whole, {0, 0, std::llround(seconds * 1e6)}), "interval out of range");
+  return or_refusal(plus(whole, {0, 0, std::llround(seconds * 1e6)}), SqlState::datetime_field_overflow, "interval out of range");
 }
 
 }  // namespace

@@ -15,11 +15,11 @@ namespace {
 template <class Operator>
 void of_reals(const Call& call, double left, double right) {
   constexpr bool divides = std::is_same_v<Operator, std::divides<double>>;
-  if (divides && right == 0 && !std::isnan(left)) return call.fail("division by zero");
+  if (divides && right == 0 && !std::isnan(left)) return call.fail(SqlState::division_by_zero, "division by zero");
   const double value = Operator{}(left, right);
-  if (std::isinf(value) && !std::isinf(left) && !std::isinf(right)) return call.fail("value out of range: overflow");
+  if (std::isinf(value) && !std::isinf(left) && !std::isinf(right)) return call.fail(SqlState::numeric_value_out_of_range, "value out of range: overflow");
   constexpr bool scales = divides || std::is_same_v<Operator, std::multiplies<double>>;
-  if (scales && value == 0 && left != 0 && right != 0 && !std::isinf(right)) return call.fail("value out of range: underflow");
+  if (scales && value == 0 && left != 0 && right != 0 && !std::isinf(right)) return call.fail(SqlState::numeric_value_out_of_range, "value out of range: underflow");
   call.give(value);
 }
 
@@ -27,8 +27,8 @@ void of_reals(const Call& call, double left, double right) {
 template <double (*function)(double), bool endless = true>
 SqlResult<double> of_one(double value) {
   const double out = function(value);
-  if (std::isnan(out) && !std::isnan(value)) return refuse("input is out of range");
-  if (!endless && std::isinf(out) && !std::isinf(value)) return refuse("value out of range: overflow");
+  if (std::isnan(out) && !std::isnan(value)) return refuse(SqlState::numeric_value_out_of_range, "input is out of range");
+  if (!endless && std::isinf(out) && !std::isinf(value)) return refuse(SqlState::numeric_value_out_of_range, "value out of range: overflow");
   return out;
 }
 
@@ -41,25 +41,25 @@ double negate(double value) { return -value; }
 double arc_of_two(double y, double x) { return std::atan2(y, x); }
 
 SqlResult<double> real_root(double value) {
-  return value < 0 ? refuse("cannot take square root of a negative number") : of_one<std::sqrt>(value);
+  return value < 0 ? refuse(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number") : of_one<std::sqrt>(value);
 }
 
 /// log(b, x) is to that base.
 template <double (*function)(double)>
 SqlResult<double> logarithm(double value, std::optional<double> second) {
-  if (value == 0) return refuse("cannot take logarithm of zero");
-  if (value < 0) return refuse("cannot take logarithm of a negative number");
+  if (value == 0) return refuse(SqlState::invalid_argument_for_logarithm, "cannot take logarithm of zero");
+  if (value < 0) return refuse(SqlState::invalid_argument_for_logarithm, "cannot take logarithm of a negative number");
   return second ? std::log(*second) / std::log(value) : function(value);
 }
 
 SqlResult<double> power(double base, double exponent) {
-  if (base == 0 && exponent < 0) return refuse("zero raised to a negative power is undefined");
+  if (base == 0 && exponent < 0) return refuse(SqlState::invalid_argument_for_power_function, "zero raised to a negative power is undefined");
   if (base < 0 && exponent != std::trunc(exponent) && !std::isnan(exponent))
-    return refuse("a negative number raised to a non-integer power yields a complex result");
+    return refuse(SqlState::invalid_argument_for_power_function, "a negative number raised to a non-integer power yields a complex result");
   const double out = std::pow(base, exponent);
   const bool ends = std::isfinite(base) && std::isfinite(exponent);
-  if (std::isinf(out) && ends) return refuse("value out of range: overflow");
-  if (out == 0 && base != 0 && ends) return refuse("value out of range: underflow");
+  if (std::isinf(out) && ends) return refuse(SqlState::numeric_value_out_of_range, "value out of range: overflow");
+  if (out == 0 && base != 0 && ends) return refuse(SqlState::numeric_value_out_of_range, "value out of range: underflow");
   return out;
 }
 
@@ -91,7 +91,7 @@ void real_total_value(RealTotal& total, const Call& call) {
   if (total.not_numbers > 0 || (total.above > 0 && total.below > 0)) return call.give("NaN");
   constexpr double endless = std::numeric_limits<double>::infinity();
   if (total.above > 0 || total.below > 0) return call.give_value(total.above > 0 ? endless : -endless);
-  if (std::isinf(total.sum)) return call.fail("value out of range: overflow");
+  if (std::isinf(total.sum)) return call.fail(SqlState::numeric_value_out_of_range, "value out of range: overflow");
   call.give_value(average ? total.sum / static_cast<double>(total.count) : total.sum);
 }
 

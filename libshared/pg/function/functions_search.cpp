@@ -15,10 +15,10 @@ namespace {
 
 namespace ts = sql::tsearch;
 
-/// The message has the hint, which SQLite would not pass on.
+/// The message has the hint, as that of the same function for SQLite's clients.
 template <class Value>
 SqlResult<Value> with_hint(Result<Value> result) {
-  return result ? SqlResult<Value>{*std::move(result)} : refuse(to_string(result.error()));
+  return result ? SqlResult<Value>{*std::move(result)} : refuse(sql::sqlstate(result.error()), to_string(result.error()));
 }
 
 SqlResult<ts::Config> default_config(const Call& call) {
@@ -38,7 +38,7 @@ void with_default_config(const Call& call) {
 
 /// Makes the call fail at the first result that is an error.
 bool are_good(const Call& call, const auto&... results) {
-  return ((results || (call.fail(to_string(results.error())), false)) && ...);
+  return ((results || (call.fail(sql::sqlstate(results.error()), to_string(results.error())), false)) && ...);
 }
 
 /// The left side of @@ where its type is not known, as in a temporary table: a tsvector if it is written exactly as one, else a document.
@@ -52,14 +52,14 @@ void searched_value(const Call& call) {
 Result<ts::Ranking> ranking_with(std::string_view weights) {
   ts::Ranking out;
   const Array given = array_of(weights);
-  if (given.size() < out.weights.size()) return ddb::fail(Code::failed, "array of weight is too short");
+  if (given.size() < out.weights.size()) return ddb::fail(SqlState::array_subscript_error, "array of weight is too short");
   for (size_t i = 0; i < out.weights.size(); ++i) {
     const std::optional<std::string>& text = given[i];
-    if (!text) return ddb::fail(Code::failed, "array of weight must not contain nulls");
+    if (!text) return ddb::fail(SqlState::null_value_not_allowed, "array of weight must not contain nulls");
     const auto value = take_value(*text, oid::float4, Format::text);
     if (!value) return std::unexpected(value.error().error);
     const auto* const weight = std::get_if<double>(&*value);
-    if (weight != nullptr && *weight > 1) return ddb::fail(Code::failed, "weight out of range");
+    if (weight != nullptr && *weight > 1) return ddb::fail(SqlState::invalid_parameter_value, "weight out of range");
     if (weight != nullptr && *weight >= 0) out.weights.at(i) = static_cast<float>(*weight);
   }
   return out;
@@ -98,8 +98,8 @@ void vector_to_array(const Call& call) {
 void array_to_vector(const Call& call) {
   std::vector<ts::Entry> entries;
   for (const auto& lexeme : array_of(call.text(0))) {
-    if (!lexeme) return call.fail("lexeme array may not contain nulls");
-    if (lexeme->empty()) return call.fail("lexeme array may not contain empty strings");
+    if (!lexeme) return call.fail(SqlState::null_value_not_allowed, "lexeme array may not contain nulls");
+    if (lexeme->empty()) return call.fail(SqlState::zero_length_character_string, "lexeme array may not contain empty strings");
     entries.push_back({*lexeme});
   }
   call.give(with_hint(ts::Vector::of(std::move(entries))));

@@ -107,8 +107,8 @@ struct Sorted {
 template <SortedKind shape>
 void sorted_step(Sorted& sorted, const Call& call) {
   if (!sorted.begun) sorted.begin(call.text(0));
-  if (call.null(1) && shape == SortedKind::members) return call.fail("field name must not be null");
-  if (call.null(1) && shape == SortedKind::arrays) return call.fail("array cannot be null: it is accumulated");
+  if (call.null(1) && shape == SortedKind::members) return call.fail(SqlState::invalid_parameter_value, "field name must not be null");
+  if (call.null(1) && shape == SortedKind::arrays) return call.fail(SqlState::null_value_not_allowed, "array cannot be null: it is accumulated");
   if (call.null(1) && skips_nulls(shape)) return;
   Sorted::Element element{call.text_or_null(1), takes_second(shape) ? call.text(2) : "", {}};
   const int first_key = takes_second(shape) ? 3 : 2;
@@ -126,11 +126,11 @@ void sorted_inverse(Sorted& sorted, const Call& call) {
 
 /// Gives `at` a fraction, or an array of that for an array of fractions. An empty text is NULL.
 void give_at_fractions(const Call& call, const std::string& wanted, const std::function<SqlResult<codec::Value>(double)>& at) {
-  if (holds_arrays(wanted)) return call.fail("fractions in several dimensions are not supported");
+  if (holds_arrays(wanted)) return call.fail(SqlState::feature_not_supported, "fractions in several dimensions are not supported");
   const auto checked = [&](const std::string& text) {
     const double fraction = std::strtod(text.c_str(), nullptr);
     return fraction >= 0 && fraction <= 1 ? at(fraction)
-                                          : refuse("percentile value is out of range: it has to be between 0 and 1");
+                                          : refuse(SqlState::numeric_value_out_of_range, "percentile value is out of range: it has to be between 0 and 1");
   };
   if (!wanted.starts_with('{')) return wanted.empty() ? void() : call.give(checked(wanted));
   call.give(with_each(array_of(wanted), [&](const std::string& text) -> SqlResult<std::string> {
@@ -195,7 +195,7 @@ void sorted_value(Sorted& sorted, const Call& call) {
   const auto size_of = [](const Sorted::Element& element) { return array_of(*element.text).size(); };
   if (shape == SortedKind::arrays &&
       std::ranges::any_of(elements, [size = size_of(elements.front())](size_t one) { return one != size || one == 0; }, size_of))
-    return call.fail("mismatched array dimensions: only arrays of one size, and not empty ones, can be accumulated");
+    return call.fail(SqlState::array_subscript_error, "mismatched array dimensions: only arrays of one size, and not empty ones, can be accumulated");
   if (shape != SortedKind::array && shape != SortedKind::json) return call.give(joined_text(shape, sorted));
   Array texts;
   for (const auto& element : elements) texts.push_back(element.text);
@@ -231,7 +231,7 @@ void give_percentile(Ordered& all, const Call& call) {
     const double place = fraction * static_cast<double>(all.values.size() - 1);
     const auto number = [&](double at) { return real_in(codec::to_view(all.values[static_cast<size_t>(at)].second)); };
     const auto low = number(std::floor(place)), high = number(std::ceil(place));
-    if (!low || !high) return refuse("percentile_cont() of what is no number is not supported");
+    if (!low || !high) return refuse(SqlState::feature_not_supported, "percentile_cont() of what is no number is not supported");
     return *low + (place - std::floor(place)) * (*high - *low);
   });
 }
@@ -267,12 +267,12 @@ class Folding {
 
   bool begin(const Call& call) {
     const int64_t count = call.integer(first_argument - 1);
-    if (count < 0 || count > call.count() - first_argument) return call.fail("pg_call_agg() lacks arguments"), false;
+    if (count < 0 || count > call.count() - first_argument) return call.fail(SqlState::internal_error, "pg_call_agg() lacks arguments"), false;
     count_ = static_cast<int>(count), name_ = call.text(0), kinds_ = call.text(1), initial_ = codec::to_owned(call.view(2));
     std::string marks = "?, ?, ?";
     for (int i = 0; i < count_; ++i) marks += ", ?";
     auto query = sql::Query::prepare(call.db(), fmt::format("SELECT pg_call({})", marks));
-    if (!query) return call.fail(query.error().message), false;
+    if (!query) return call.fail(query.error()), false;
     query_ = *std::move(query);
     rows_.begin(call.text(3));
     return restart(), true;
@@ -301,7 +301,7 @@ class Folding {
       for (int i = 0; const ValueView& one : values) query_.bind(++i, one);
       const int rc = query_.step();
       failed_ = rc != SQLITE_ROW;
-      if (failed_) call.fail(sqlite3_errmsg(call.db())), sqlite3_result_error_code(call.context(), rc);
+      if (failed_) call.fail(sql::sqlite_error(call.db())), sqlite3_result_error_code(call.context(), rc);
       else state_ = codec::to_owned(query_.column(0));
     }
     return !failed_;

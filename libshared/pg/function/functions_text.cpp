@@ -45,7 +45,7 @@ void extreme_by(const Call& call) {
   const std::string sql = fmt::format("SELECT {}(column1 COLLATE {}) FROM (VALUES {})", greatest ? "max" : "min",
                                       sql::quote_name(call.text(0)), values);
   const auto query = sql::Query::prepare(call.db(), sql);
-  if (!query) return call.fail(query.error().message);
+  if (!query) return call.fail(query.error());
   for (int i = 1; i < call.count(); ++i) query->bind(i, call.view(i));
   if (query->step() == SQLITE_ROW) call.give_value(query->column(0));
   else call.fail(sql::sqlite_error(call.db()));
@@ -64,7 +64,7 @@ std::string_view right(std::string_view text, int64_t wanted) {
 }
 
 SqlResult<std::string> repeat(std::string_view text, int64_t times) {
-  if (!text.empty() && std::cmp_greater(times, result_bytes_max / text.size())) return refuse("requested length too large");
+  if (!text.empty() && std::cmp_greater(times, result_bytes_max / text.size())) return refuse(SqlState::program_limit_exceeded, "requested length too large");
   const size_t size = text.size() * static_cast<size_t>(std::max<int64_t>(times, 0));
   std::string out{text.substr(0, size)};
   out.reserve(size);
@@ -79,7 +79,7 @@ SqlResult<std::string> pad(const std::string& text, int64_t wanted, std::optiona
   const std::string_view filling = given.value_or(" ");
   const int64_t missing = std::max<int64_t>(wanted, 0) - characters_in(text), each = characters_in(filling);
   if (missing <= 0 || each == 0) return std::string{first_characters(text, wanted)};
-  if (wanted > static_cast<int64_t>(result_bytes_max) / 4) return refuse("requested length too large");
+  if (wanted > static_cast<int64_t>(result_bytes_max) / 4) return refuse(SqlState::program_limit_exceeded, "requested length too large");
   std::string fill;
   for (int64_t have = 0; have < missing; have += each) sql::spend(), fill += first_characters(filling, missing - have);
   return before ? fill + text : text + fill;
@@ -97,7 +97,7 @@ std::string reverse(std::string_view text) {
 
 /// From 1 on; from the end where it is negative.
 SqlResult<std::string_view> split_part(std::string_view text, std::string_view separator, int64_t wanted) {
-  if (wanted == 0) return refuse("field position must not be zero");
+  if (wanted == 0) return refuse(SqlState::invalid_parameter_value, "field position must not be zero");
   const auto parts = split_at(text, separator);
   const auto place = static_cast<size_t>(wanted < 0 ? wanted + std::ssize(parts) : wanted - 1);
   return place < parts.size() ? parts[place] : "";
@@ -139,10 +139,10 @@ int64_t mask_length(const std::string& address) {
 std::string quote_nullable(std::optional<std::string_view> text) { return text ? shown_literal(*text) : "NULL"; }
 
 SqlResult<std::string> chr(int64_t code) {
-  if (code == 0) return refuse("null character not permitted");
-  if (code < 0) return refuse("character number must be positive");
+  if (code == 0) return refuse(SqlState::program_limit_exceeded, "null character not permitted");
+  if (code < 0) return refuse(SqlState::invalid_parameter_value, "character number must be positive");
   if (code > 0x10ffff || (code >= 0xd800 && code < 0xe000))
-    return refuse("requested character not valid for encoding: " + std::to_string(code));
+    return refuse(SqlState::program_limit_exceeded, "requested character not valid for encoding: " + std::to_string(code));
   std::string out;
   append_utf8(out, static_cast<uint32_t>(code));
   return out;
@@ -167,7 +167,7 @@ std::string translate(std::string_view text, std::string_view from, std::string_
 /// parse_ident('"A".b'): the names that points part. A second argument that is false allows anything behind them.
 SqlResult<Array> parse_identifier(std::string_view text, std::optional<bool> alone) {
   const auto belongs = [](char c) { return (c & 0x80) != 0 || c == '_' || c == '$' || is_ascii_letter(c) || sql::is_digit(c); };
-  const auto refused = [&] { return refuse(fmt::format("string is not a valid identifier: \"{}\"", text)); };
+  const auto refused = [&] { return refuse(SqlState::invalid_parameter_value, fmt::format("string is not a valid identifier: \"{}\"", text)); };
   constexpr std::string_view spaces = " \t\n\r\f";
   std::string_view rest = text;
   Array out;

@@ -93,7 +93,7 @@ class Reader {
   bool is(std::string_view wanted) const { return tokens_.is(at_, wanted); }
   bool is_any(Tokens::Words wanted) const { return tokens_.is_any(at_, wanted); }
   bool accept(std::string_view wanted) { return is(wanted) && ++at_ > 0; }
-  [[noreturn]] static void fail(const char* sqlstate, std::string message) {
+  [[noreturn]] static void fail(SqlState sqlstate, std::string message) {
     throw SqlError{refuse(sqlstate, std::move(message)).error()};
   }
   void expect(bool found) {

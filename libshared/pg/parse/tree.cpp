@@ -16,6 +16,7 @@
 #include "pg/parse/newer_grammar.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/utf8.hpp"
+#include "sql/parse/foreign_messages.hpp"
 
 static_assert(PG_VERSION_NUM >= 150000 && PG_VERSION_NUM < 180000,
               "ddb reads the trees of libpg_query 15 to 17: install one of these");
@@ -285,8 +286,8 @@ SqlResult<Tree> Tree::of(std::string_view statement) {
   const PgQueryError* const error = tree.memory_->parsed.error;
   if (masked) unmask(error != nullptr ? error->message : tree.memory_->parsed.parse_tree);
   if (error != nullptr) {
-    if (std::string_view{error->message}.starts_with("memory exhausted")) return too_complex("it is nested too deeply");
-    auto refusal = refuse("42601", error->message);
+    auto refusal = refuse(sql::read_grammar_message(error->message));
+    if (refusal.error().error.cause == Cause::nested_too_deeply) return too_complex("it is nested too deeply");
     if (error->cursorpos > 0)  // PostgreSQL counts characters, from 1
       refusal.error().position =
           sql::Position{.offset = std::min(behind_characters(statement, 0, error->cursorpos - 1), statement.size())};

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/cause.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
 #include "sql/schema_text/typed_table.hpp"
@@ -112,6 +113,7 @@ SqlResult<void> CopyIn::read_copied(BytesView bytes, bool all) {
 SqlResult<void> CopyIn::copy_rows() {
   Progress& copy = *copy_;
   const auto at_line = [&](SqlError error) {
+    error.error.cause = Cause::none;  // so that the report keeps this message
     error.error.message = fmt::format("COPY {}, line {}: {}", copy.command.table, copy.reader.line(), error.error.message);
     return std::unexpected(std::move(error));
   };
@@ -122,7 +124,7 @@ SqlResult<void> CopyIn::copy_rows() {
     const CopyRow fields = **row;
     const size_t width = copy.columns.size();
     if (fields.size() < width) return at_line(refuse("22P04", "missing data for column \"" + copy.columns[fields.size()] + "\"").error());
-    if (fields.size() > width) return at_line({{Code::failed, "extra data after last expected column", {}, {}}, "22P04", {}});
+    if (fields.size() > width) return at_line(refuse(SqlState::bad_copy_file_format, "extra data after last expected column").error());
     for (size_t i = 0; i < width; ++i) {
       sql::Parameter& parameter = copy.values.emplace_back();
       if (!fields[i] && copy.filled[i])  // as SQLite says it, from which the client's words are made
@@ -152,7 +154,6 @@ SqlResult<void> CopyIn::insert_copied(bool is_last) {
   if (!inserted) {
     inserted.error().position.reset();
     errors_.blame(copy.command.table);
-    if (!state_.environment.raised.empty()) inserted.error().sqlstate = std::exchange(state_.environment.raised, {});
     return std::unexpected(inserted.error());
   }
   copy.rows += std::exchange(copy.waiting, 0);

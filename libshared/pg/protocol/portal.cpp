@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/cause.hpp"
 #include "pg/session/error_reports.hpp"
 
 namespace ddb::pg {
@@ -19,7 +20,7 @@ Result<void> PortalRows::columns(std::span<const sql::ColumnInfo> columns) {
     return a.name == b.name && a.declared_type == b.declared_type;
   };
   const bool was_told = told && !told->empty();
-  if (was_told && !std::ranges::equal(*told, columns, same)) return stop(refuse("0A000", std::string{stale_plan}).error());
+  if (was_told && !std::ranges::equal(*told, columns, same)) return stop(sql::to_sql_error(Error{SqlState::feature_not_supported, "cached plan must not change result type"}.with(Cause::stale_plan)));
   settles_ = true;
   if (was_told && portal_.statement->is_sql()) columns_.reset();
   else columns_.emplace(columns.begin(), columns.end());
@@ -79,7 +80,6 @@ void PortalRows::end(const SqlError* error) {
   error_ = refusal_ ? *std::exchange(refusal_, {}) : *error;
   error_->position.reset();
   reword(*error_, state_.timed_out);
-  if (!state_.environment.raised.empty()) error_->sqlstate = std::exchange(state_.environment.raised, {});
 }
 
 SqlResult<uint64_t> PortalRows::go_on(uint64_t more) {

@@ -51,9 +51,7 @@ class Host {
   virtual void tell(Report /*report*/, bool /*always*/) {}
   /// The error that stands for this report, and back.
   virtual SqlError error_of(Report report) {
-    return {{Code::failed, std::move(report.message), std::move(report.hint), std::move(report.detail)},
-            std::move(report.sqlstate),
-            std::nullopt};
+    return sql::to_sql_error(report.error());
   }
   virtual Report report_of(const SqlError& error) {
     return {.sqlstate = error.sqlstate,

@@ -18,6 +18,7 @@
 #include "pg/type/type_order.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/time_slice.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
@@ -77,7 +78,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
 
   void use_schema(sqlite3* db, const sql::Schema& schema) override {
     db_ = db;
-    for (const auto& [id, view] : schema.views)
+    for (const auto& [id, view] : schema.objects())
       if (sql::calls_routine(view.sql)) prepare_for(view.sql);
   }
   std::optional<Traits> traits_of(const sql::Trigger& trigger) override { return interpreter_.traits_of(trigger); }
@@ -102,9 +103,9 @@ class SessionHost final : public PlainHost, public sql::Routines {
       return std::unexpected(may.error());
     auto done = session_.execute(statement.sql(), parameters, rows, {.locks = statement.written.lock_mode});
     if (done) return done->kind == sql::StatementKind::select ? done->rows : static_cast<uint64_t>(done->changes);
-    if (done.error().sqlstate == "HY000") done.error().sqlstate = sqlstate_of(done.error().error.message);
-    const std::string& message = done.error().error.message;
-    if (message.starts_with("no such function") || message.starts_with("no such table: pg_")) return needs_client(message);
+    const Error& error = done.error().error;
+    const bool lacks_catalog = error.cause == Cause::no_such_table && error.about().name.starts_with("pg_");
+    if (error.cause == Cause::no_such_function || lacks_catalog) return needs_client(error.message);
     return std::unexpected(std::move(done.error()));
   }
   SqlResult<void> savepoint(Savepoint what, const std::string& name) override { return execute(verb_of(what) + name); }
@@ -186,7 +187,7 @@ class PrivateHost final : public PlainHost {
     thread_local std::map<std::string, std::unique_ptr<PrivateHost>, std::less<>> hosts;
     const codec::ValueView given = count > 2 ? sql::view_of(values[1]) : codec::ValueView{};
     const auto* const definitions = std::get_if<std::string_view>(&given);
-    if (definitions == nullptr) return sqlite3_result_error(context, "pg_immutable() needs the definition of a function", -1);
+    if (definitions == nullptr) return sql::set_error(context, {SqlState::internal_error, "pg_immutable() needs the definition of a function"});
     if (hosts.size() > hosts_max) hosts.clear();
     auto found = hosts.find(*definitions);
     if (found == hosts.end()) found = hosts.emplace(*definitions, std::make_unique<PrivateHost>(*definitions)).first;
@@ -215,14 +216,12 @@ class PrivateHost final : public PlainHost {
     query->reset();
     queries_.emplace(statement.sql(), *std::move(query));
     if (taken) return count;
-    if (!raised_ && taken.error().message == "interrupted") return refuse("57014", "interrupted");
-    return std::unexpected(raised_ ? *std::exchange(raised_, std::nullopt)
-                                   : SqlError{taken.error(), std::string{sqlstate_of(taken.error().message)}, std::nullopt});
+    return refuse(taken.error());
   }
   SqlResult<void> savepoint(Savepoint, const std::string&) override { return {}; }
   SqlResult<void> yield() override {
     constexpr uint64_t turns_max = 4000;  // about a million steps
-    if (!env::offer_yield()) return refuse("57014", "interrupted");
+    if (!env::offer_yield()) return refuse(interruption().error());
     return ++turns_ < turns_max ? SqlResult<void>{}
                                 : refuse("57014", "a function of an index or a generated column takes too many steps");
   }
@@ -235,8 +234,7 @@ class PrivateHost final : public PlainHost {
       if (i != skipped) arguments.push_back(sql::view_of(values[i]));
     const auto result = interpreter_.call(arguments);
     if (result) return sql::set_result(context, codec::to_view(*result));
-    if (skipped == SIZE_MAX) raised_ = result.error();
-    sqlite3_result_error(context, result.error().error.message.c_str(), -1);
+    sql::set_error(context, sql::from_sql_error(result.error()));
   }
 
   static constexpr size_t stack_bytes = 128 << 10;  // it may come on top of another interpreter's
@@ -246,7 +244,6 @@ class PrivateHost final : public PlainHost {
   TableFunctions table_functions_{db_.get()};
   std::map<std::string, sql::Query> queries_;  // that do not run
   Interpreter interpreter_{*this, stack_bytes};
-  std::optional<SqlError> raised_;
   uint64_t turns_ = 0;
 };
 

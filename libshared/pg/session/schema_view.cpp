@@ -84,7 +84,7 @@ void SchemaView::note_temporary(const std::string& table) {
   temporary_texts_.erase(name);
   auto found = connection_->describe("SELECT * FROM temp." + sql::quote_name(table));
   // A view that cannot be read, for lack of a right or of its table, is there without columns.
-  if (!found && !found.error().error.message.ends_with(table) &&
+  if (!found && found.error().error.about().name != "temp." + table &&
       !connection_->shadowed_relations("SELECT * FROM " + sql::quote_name(table)).empty())
     found = sql::Session::Description{};
   std::erase_if(temporaries_, [&](const sql::Table& one) { return sql::same_name(one.name, table); });
@@ -158,7 +158,7 @@ std::shared_ptr<const sql::Schema> SchemaView::joined(std::shared_ptr<const sql:
     one.id = --id;
     with.tables.emplace(id, std::move(one));
   }
-  for (sql::View one : temporary_routines_) {
+  for (sql::SchemaObject one : temporary_routines_) {
     one.id = --id;
     with.views.emplace(id, std::move(one));
   }

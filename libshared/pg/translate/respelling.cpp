@@ -9,6 +9,7 @@
 #include <map>
 #include <ranges>
 
+#include "base/cause.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/marks.hpp"
 #include "pg/translate/folding.hpp"
@@ -41,12 +42,12 @@ class Respeller {
 
   sql::Edits at_error(const SqlError& error) {
     const size_t i = tokens_.index_at(error.position ? error.position->offset : text_.size());
-    if (error.error.message.ends_with("must have an alias")) {
+    if (error.error.cause == Cause::missing_alias) {
       edits_.insert(tokens_[tokens_.next_outside(i) - 1].end(), fmt::format(" AS pg_from{} ", i));
       return std::move(edits_);
     }
-    if (error.error.message.starts_with("multiple ")) second_clause(i);
-    if (!error.error.message.starts_with("syntax error")) return std::move(edits_);
+    if (error.error.cause == Cause::repeated_clause) second_clause(i);
+    if (error.error.cause != Cause::syntax) return std::move(edits_);
     // The grammar may notice only some tokens later.
     for (const size_t word : {i, i - 1, i - 2, i - 3}) {
       if (tokens_[word].kind != TokenKind::word || !may_be_name(word)) continue;

@@ -23,24 +23,24 @@ Result<Decimal> narrowed(const WideNumber& value, int weight, const Decimal& a, 
   const int digits = value.is_zero() ? 0 : static_cast<int>(value.backend().order()) + 1 + scale;
   if (digits < 0) return Decimal{}.rounded(scale);
   if (digits > power_digits_max || std::max(a.scale(), b.scale()) > power_digits_max + guard_digits)
-    return fail(Code::failed,
+    return fail(SqlState::feature_not_supported,
                 "a power or logarithm of more than 50 digits is not supported: round its operands, or cast to float8");
   const auto out = Decimal::of(value.str(std::min(scale + guard_digits, Decimal::scale_max), std::ios_base::fixed));
-  return out ? Result<Decimal>{out->rounded(scale)} : fail(Code::failed, "numeric out of range");
+  return out ? Result<Decimal>{out->rounded(scale)} : fail(SqlState::numeric_value_out_of_range, "numeric out of range");
 }
 
 /// e to this power. `weight`: for narrowed(), if it is not that of the result.
 Result<Decimal> power_of_e(const WideNumber& exponent, std::optional<int> weight, const Decimal& a, const Decimal& b = {}) {
   const double digits = exponent.convert_to<double>() * std::numbers::log10e;
-  if (digits > Decimal::scale_max) return fail(Code::failed, "numeric out of range");
+  if (digits > Decimal::scale_max) return fail(SqlState::numeric_value_out_of_range, "numeric out of range");
   const double least = -2.0 * Decimal::scale_max;
   return narrowed(digits < least ? WideNumber{} : exp(exponent), weight.value_or(static_cast<int>(std::max(digits, least))), a,
                   b);
 }
 
 Result<WideNumber> natural_logarithm(const Decimal& number) {
-  if (number.is_zero()) return fail(Code::failed, "cannot take logarithm of zero");
-  if (number.is_negative()) return fail(Code::failed, "cannot take logarithm of a negative number");
+  if (number.is_zero()) return fail(SqlState::invalid_argument_for_logarithm, "cannot take logarithm of zero");
+  if (number.is_negative()) return fail(SqlState::invalid_argument_for_logarithm, "cannot take logarithm of a negative number");
   return log(widened(number));
 }
 
@@ -56,9 +56,9 @@ int weight_of_logarithm(const Decimal& number, const WideNumber& logarithm) {
 Result<Decimal> decimal_power(const Decimal& base, const Decimal& exponent) {
   constexpr int64_t multiplied_max = 1000;
   const bool whole = exponent.cut(0) == exponent;
-  if (base.is_zero() && exponent.is_negative()) return fail(Code::failed, "zero raised to a negative power is undefined");
+  if (base.is_zero() && exponent.is_negative()) return fail(SqlState::invalid_argument_for_power_function, "zero raised to a negative power is undefined");
   if (base.is_negative() && !whole)
-    return fail(Code::failed, "a negative number raised to a non-integer power yields a complex result");
+    return fail(SqlState::invalid_argument_for_power_function, "a negative number raised to a non-integer power yields a complex result");
   if (base.is_zero()) return Decimal{exponent.is_zero() ? 1 : 0}.rounded(significant_digits);
   if (whole && !exponent.is_negative() && exponent <= Decimal{multiplied_max}) {
     Decimal out{1};
@@ -81,7 +81,7 @@ Result<Decimal> decimal_ln(const Decimal& number) {
 Result<Decimal> decimal_log(const Decimal& base, const Decimal& number) {
   const auto below = natural_logarithm(base), above = natural_logarithm(number);
   if (!below || !above) return std::unexpected((below ? above : below).error());
-  if (below->is_zero()) return fail(Code::failed, "division by zero");
+  if (below->is_zero()) return fail(SqlState::division_by_zero, "division by zero");
   return narrowed(*above / *below, weight_of_logarithm(number, *above) - weight_of_logarithm(base, *below), base, number);
 }
 

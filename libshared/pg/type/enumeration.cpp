@@ -2,24 +2,25 @@
 
 #include <algorithm>
 
+#include "base/cause.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
-std::optional<Enumeration> Enumeration::of(const sql::View& view) {
+std::optional<Enumeration> Enumeration::of(const sql::SchemaObject& view) {
   const auto* const stored = sql::object_as<sql::EnumDescriptor>(view);
   return stored == nullptr ? std::nullopt : std::optional{Enumeration{view.name, stored->labels}};
 }
 
 std::optional<Enumeration> Enumeration::find(const sql::Schema& schema, std::string_view name) {
-  const sql::View* view = schema.find_view(name);
+  const sql::SchemaObject* view = schema.find_type(name);
   return view == nullptr ? std::nullopt : of(*view);
 }
 
 std::optional<Enumeration> Enumeration::find(const sql::Schema& schema, uint32_t type) {
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.types)
     if (type_of_enumeration(view.name) == type) return of(view);
   return std::nullopt;
 }
@@ -35,7 +36,7 @@ std::optional<size_t> Enumeration::place(std::string_view label) const {
 
 SqlResult<std::string> Enumeration::value(const std::string& label) const {
   if (place(label)) return label;
-  return refuse("22P02", "invalid input value for enum " + name + ": \"" + label + "\"");
+  return refuse(Error{SqlState::invalid_text_representation, "invalid input value for enum " + name + ": \"" + label + "\""}.with(Cause::no_such_label, {.name = label}));
 }
 
 /// SQLite makes numbers of such texts in a column with this word in its type.

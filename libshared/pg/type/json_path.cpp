@@ -362,11 +362,11 @@ class Walk {
   }
 
   const Json& keep(Json item) { return made_.emplace_back(std::move(item)); }
-  void fail(const char* state, std::string message) {
+  void fail(SqlState state, std::string message) {
     if (!error_) error_ = refuse(state, std::move(message)).error();
   }
   /// Of a structure that is not the path's: an error where it is strict, else nothing.
-  void lacks(const char* state, std::string message) {
+  void lacks(SqlState state, std::string message) {
     if (!forgiving_) fail(state, std::move(message));
   }
 

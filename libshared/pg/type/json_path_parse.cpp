@@ -185,7 +185,7 @@ class Parser {
     refuse_with("42601", rest.empty() ? std::string{"syntax error at end of jsonpath input"}
                                       : fmt::format("syntax error at or near \"{}\" of jsonpath input", rest));
   }
-  void refuse_with(const char* state, std::string message) {
+  void refuse_with(SqlState state, std::string message) {
     if (!error_) error_ = refuse(state, std::move(message)).error();
     token_ = {};
   }

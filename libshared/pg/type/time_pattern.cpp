@@ -285,7 +285,7 @@ class Reader {
     return static_cast<int>(at_ - first);
   }
   void skip_character() { at_ = behind_characters(text_, at_, 1); }
-  void fail(std::string message, const char* state = "22007") {
+  void fail(std::string message, SqlState state = "22007") {
     if (!error_) error_ = refuse(state, std::move(message)).error();
   }
 

@@ -220,7 +220,7 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
   if (auto checked = check_braces(text, type); !checked) return std::unexpected(checked.error());
   return type_of(type).element == oid::unknown ? std::string{text} : array_of_type(text, type_of(type).element, zone);
 } catch (const sql::MissingLibrary& error) {  // for the letters of an ltree
-  return refuse(sql::MissingLibrary::sqlstate, error.what());
+  return refuse(error.error());
 }
 
 SqlResult<Value> moment_of(std::optional<std::string> text) {

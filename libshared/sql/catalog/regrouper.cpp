@@ -10,6 +10,7 @@
 #include "sql/catalog/rowid_floors.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/schema/group_layout.hpp"
 
@@ -48,7 +49,7 @@ Result<uint64_t> find_group_for(const Table& joining, const Schema& schema) {
 /// The table in the requested layout, with new ids from `schema` for its rows and indexes.
 Result<Table> regrouped_copy(const GroupRequest& request, const GroupRequest::Member& member, Schema& schema) {
   const Table* const table = schema.find_table(member.table);
-  if (table == nullptr) return fail(Code::failed, "no such table: " + member.table);
+  if (table == nullptr) return std::unexpected(no_such_table(member.table));
   Table copy = *table;
   copy.second.clear();
   leave_group(copy);
@@ -60,7 +61,7 @@ Result<Table> regrouped_copy(const GroupRequest& request, const GroupRequest::Me
           "leave it out");
     const Column* const tenant = request.action == GroupAction::group ? table->find_column(member.tenant) : nullptr;
     if (request.action == GroupAction::group && tenant == nullptr)
-      return fail(Code::failed, "no such column: " + table->name + "." + member.tenant);
+      return std::unexpected(no_such_column(table->name + "." + member.tenant));
     if (tenant != nullptr && tenant->generated != Generated::no)
       return fail(Code::refused, "the generated column " + table->name + "." + tenant->name + " cannot be a tenant",
                   "name an ordinary column");
@@ -141,7 +142,7 @@ class Regrouping {
     waiting_.clear();
     for (const GroupRequest::Member& member : request_.members) {
       const Table* const table = after.find_table(member.table);
-      if (table == nullptr && outcome_) return fail(Code::failed, "no such table: " + member.table);
+      if (table == nullptr && outcome_) return std::unexpected(no_such_table(member.table));
       if (table == nullptr) continue;
       Table& edited = after.tables.edit(table->id);
       const auto stepped = step(edited, member, after, dropped);

@@ -25,7 +25,7 @@ namespace {
 
 constexpr int change_attempts_max = 20;  // of one change, against other gateways' changes
 
-std::unexpected<Error> dropped_meanwhile() { return fail(Code::failed, "the index was dropped while it was being built"); }
+std::unexpected<Error> dropped_meanwhile() { return fail(SqlState::object_in_use, "the index was dropped while it was being built"); }
 
 /// Generated columns of tables that stay, which a change drops while gateways still take a NULL in them for what they come to.
 std::vector<std::pair<uint64_t, uint32_t>> sure_columns_dropped(const Schema& before, const Schema& after) {
@@ -609,7 +609,7 @@ Result<void> SchemaChanger::mend(IndexRef ref) {
 
 namespace {
 
-std::unexpected<Error> given_up() { return fail(Code::failed, "the table was dropped, or another gateway gave its new key up"); }
+std::unexpected<Error> given_up() { return fail(SqlState::object_in_use, "the table was dropped, or another gateway gave its new key up"); }
 
 bool has_exchanged(const Table& table) { return !table.primary_key.empty(); }
 

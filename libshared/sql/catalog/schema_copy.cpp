@@ -309,7 +309,7 @@ Result<bool> SchemaCopy::try_recover() {
     const auto confirmed = meta_.txn({}, {{proto::schema_doubt_key, std::nullopt, {}, {}}});
     return confirmed ? Result<bool>{true} : std::unexpected(confirmed.error());
   }
-  if (has_diverged) return fail(Code::failed, "a gateway of an earlier release has changed tables since");
+  if (has_diverged) return fail(SqlState::general_error, "a gateway of an earlier release has changed tables since");
   const Schema after = with_skipped_ids(copy->schema, known->schema);
   AlsoInMeta also{{}, writes_beside_copy(database, definitions->entries, *copied), true};
   for (const auto& [id, table] : after.tables)

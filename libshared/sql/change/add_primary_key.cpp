@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
@@ -53,8 +54,8 @@ std::optional<AddPrimaryKey> parse_add_primary_key(std::string_view ddl) {
 
 Result<Table> clustered_by(const AddPrimaryKey& key, const Schema& schema, uint64_t& next_id) {
   const Table* table = schema.find_table(key.table);
-  if (table == nullptr) return fail(Code::failed, "no such table: " + key.table);
-  if (!table->primary_key.empty()) return fail(Code::failed, "table \"" + table->name + "\" has more than one primary key");
+  if (table == nullptr) return std::unexpected(no_such_table(key.table));
+  if (!table->primary_key.empty()) return fail(SqlState::invalid_table_definition, "table \"" + table->name + "\" has more than one primary key");
   const bool building = std::ranges::any_of(table->indexes, [](const Index& index) { return index.state != IndexState::public_; });
   if (building) return fail(Code::try_again, "an index of table " + table->name + " is being built", "try again when it is there");
   Schema wanted = schema;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sql/constraint/parent_keys.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/key_literal.hpp"
 #include "sql/row/row_decoder.hpp"
@@ -32,16 +33,16 @@ class Misfits {
   void add(const Bytes& key, const Error& why) {
     if (!last_.empty() && key <= last_) return;
     last_ = key;
-    if (count_++ == 0) why_ = why.message;
+    if (count_++ == 0) why_ = why;
     if (count_ <= named_max) named_ += (named_.empty() ? "" : ", ") + name_of_key(schema_, key).literals;
   }
 
   Result<void> result(const Table& table) const {
     if (count_ == 0) return {};
     return fail(
-        Code::failed,
+        why_.code == Code::failed ? sqlstate(why_) : SqlState{SqlState::integrity_constraint_violation},
         fmt::format("{} row{} of {} {} not fit the schema after the migration: {}, for {}{}", count_, count_ == 1 ? "" : "s",
-                    table.name, count_ == 1 ? "does" : "do", why_, named_, count_ > named_max ? ", ..." : ""),
+                    table.name, count_ == 1 ? "does" : "do", why_.message, named_, count_ > named_max ? ", ..." : ""),
         "UPDATE them, or have the migration say what they become, and go on");
   }
 
@@ -49,7 +50,7 @@ class Misfits {
   const Schema& schema_;
   uint64_t count_ = 0;
   Bytes last_;
-  std::string why_;
+  Error why_;
   std::string named_;
 };
 
@@ -184,7 +185,7 @@ class ParentLook {
     for (const auto& [parent, rows] : children) {
       if (there.contains(parent)) continue;
       for (const auto& [key, lacks] : rows)
-        misfits.try_emplace(key, Error{Code::failed, "FOREIGN KEY constraint failed: " + lacks, {}, {}});
+        misfits.try_emplace(key, Error{SqlState::foreign_key_violation, "FOREIGN KEY constraint failed: " + lacks});
     }
     return {};
   }

@@ -5,6 +5,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/in_doubt_schema.hpp"
 #include "sql/schema/shadow_catalog.hpp"
@@ -55,7 +56,7 @@ Result<void> take_away_what_speaks_of(const Table& table, const Schema& schema, 
 
 std::string free_name(const Table& table, const Schema& schema) {
   std::string name = table.name + "_new";
-  while (schema.find_table(name) != nullptr || schema.find_view(name) != nullptr) name += "_";
+  while (schema.find_table(name) != nullptr || schema.find_object(name) != nullptr) name += "_";
   return name;
 }
 
@@ -123,10 +124,10 @@ Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Parse
   const bool converts = wanted && wanted->change == AlterTable::Change::type && !wanted->value.empty();
   if (!s.is(part.first, "ALTER") || (!generates && !converts)) return false;
   const Column* const column = table.find_column(s.name(name));
-  if (column == nullptr) return fail(Code::failed, "no such column: " + s.name(name));
-  if (generates && column->generated == Generated::no) return fail(Code::failed, "column " + column->name + " is not generated");
+  if (column == nullptr) return std::unexpected(no_such_column(s.name(name)));
+  if (generates && column->generated == Generated::no) return fail(SqlState::object_not_in_prerequisite_state, "column " + column->name + " is not generated");
   if (generates ? !out.generated.insert(column->id).second : !out.values.emplace(column->id, wanted->value).second)
-    return fail(Code::failed, "column " + column->name + " is changed twice");
+    return fail(SqlState::duplicate_column, "column " + column->name + " is changed twice");
   if (auto fits = converts ? check_expiry_retype(expiry_rules(table), *column, wanted->text, affinity_of_type(wanted->text))
                            : Result<void>{};
       !fits)
@@ -152,7 +153,7 @@ Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const P
     const auto changed = part.empty() ? false : change_column(s, part, create, table, out);
     if (!changed) return std::unexpected(changed.error());
     if (!*changed && out.new_values)
-      return fail(Code::failed, "only TYPE ... USING and SET EXPRESSION can be in one ALTER TABLE");
+      return fail(SqlState::feature_not_supported, "only TYPE ... USING and SET EXPRESSION can be in one ALTER TABLE");
     if (!*changed) break;
     out.new_values = true;
   }
@@ -222,8 +223,8 @@ std::vector<Successor> successors(const Schema& before, const Schema& after) {
     for (const Column& column : was.columns)
       if (const Column* const same = is->find_column(column.name)) all.back().columns.emplace(column.id, same->id);
   }
-  for (const auto& [id, was] : before.views)
-    if (const View* const is = after.views.contains(id) ? nullptr : after.find_view(was.name))
+  for (const auto& [id, was] : before.objects())
+    if (const SchemaObject* const is = after.objects().contains(id) ? nullptr : after.find_object(was.name))
       all.push_back({.of = id, .id = is->id});
   return all;
 }
@@ -247,7 +248,7 @@ void inherit_access(const std::vector<Successor>& all, const Schema& now, Access
   }
   const auto is_gone = [&](uint64_t id) {
     const auto is_about = [id](const Successor& one) { return one.of == id || one.id == id; };
-    return !now.tables.contains(id) && !now.views.contains(id) && std::ranges::any_of(all, is_about);
+    return !now.tables.contains(id) && !now.objects().contains(id) && std::ranges::any_of(all, is_about);
   };
   std::erase_if(access.owners, [&](const Owner& owner) { return is_gone(owner.object); });
   std::erase_if(access.grants, [&](const Grant& grant) { return is_gone(grant.object); });

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/shadow_catalog.hpp"
@@ -16,32 +17,32 @@ namespace {
 Result<void> check_name_is_free(const Schema& schema, const std::string& was, const std::string& name) {
   if (same_name(was, name)) return {};
   if (name.starts_with('$') || name.ends_with("$w") || to_lower(name).starts_with("sqlite_"))
-    return fail(Code::failed, "object name reserved for internal use: " + name);
-  if (schema.find_table(name) == nullptr && schema.find_view(name) == nullptr && schema.find_table_of_index(name) == nullptr)
+    return fail(SqlState::reserved_name, "object name reserved for internal use: " + name);
+  if (schema.find_table(name) == nullptr && schema.find_object(name) == nullptr && schema.find_table_of_index(name) == nullptr)
     return {};
-  return fail(Code::failed, "table " + name + " already exists");
+  return fail(SqlState::duplicate_table, "table " + name + " already exists");
 }
 
 /// Sets texts and names, and adds the ids of the tables that change to `tables`.
 Result<void> put_restatement(const Restatement& one, Schema& schema, std::set<uint64_t>& tables) {
   const ParsedStatement s = parse_statement(one.sql);
-  if (s.head.object.empty() || !is_blank(s.text.substr(s.tail))) return fail(Code::failed, "this is no definition: " + one.sql);
+  if (s.head.object.empty() || !is_blank(s.text.substr(s.tail))) return fail(SqlState::syntax_error, "this is no definition: " + one.sql);
   const std::string& name = s.head.object.back();
-  if (const auto view = schema.views.find(one.id); view != schema.views.end()) {
+  if (const auto view = schema.objects().find(one.id); view != schema.objects().end()) {
     if (auto free = check_name_is_free(schema, view->second.name, name); !free) return free;
     view->second = {one.id, name, one.sql, oldest_sqlite_for(one.sql)};
     return {};
   }
   if (const auto trigger = schema.triggers.find(one.id); trigger != schema.triggers.end()) {
     const auto has_name = [&](const auto& other) { return other.first != one.id && same_name(other.second.name, name); };
-    if (std::ranges::any_of(schema.triggers, has_name)) return fail(Code::failed, "trigger " + name + " already exists");
+    if (std::ranges::any_of(schema.triggers, has_name)) return fail(SqlState::duplicate_table, "trigger " + name + " already exists");
     const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
     trigger->second = {one.id, name, s.name(on + (s.symbol(on + 2, ".") ? 3 : 1)), one.sql, oldest_sqlite_for(one.sql)};
     return {};
   }
   const auto has_it = [&](const auto& table) { return table.first == one.id || table.second.index(one.id) != nullptr; };
   const auto owner = std::ranges::find_if(schema.tables, has_it);
-  if (owner == schema.tables.end()) return fail(Code::failed, "no such table: " + name);
+  if (owner == schema.tables.end()) return std::unexpected(no_such_table(name));
   Table& table = schema.tables.edit(owner->first);
   tables.insert(table.id);
   if (table.id == one.id) return table.sql = one.sql, Result<void>{};
@@ -63,7 +64,7 @@ Result<Table> described_again(const Table& table, const Schema& schema) {
   const Table& after = read->tables.at(table.id);
   if (read->next_id != alone.next_id || after.primary_key != table.primary_key || after.rowid_alias != table.rowid_alias ||
       !std::ranges::equal(after.columns, table.columns, {}, &Column::id, &Column::id))
-    return fail(Code::failed, "table " + table.name + " would have other columns or keys");
+    return fail(SqlState::invalid_table_definition, "table " + table.name + " would have other columns or keys");
   return after;
 }
 

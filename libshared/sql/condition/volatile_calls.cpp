@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "base/cause.hpp"
 #include "sql/parse/function_traits.hpp"
 #include "sql/row/query.hpp"
 
@@ -36,9 +37,9 @@ class VolatileNames {
   std::set<std::string> names_{"pg_call"};  // a user's function that is VOLATILE, and those of applications
 };
 
-bool fails_with(sqlite3* db, const std::string& sql, std::string_view words) {
+bool fails_with(sqlite3* db, const std::string& sql, Cause cause) {
   const auto query = Query::prepare(db, sql);
-  return !query && query.error().message.contains(words);
+  return !query && query.error().cause == cause;
 }
 
 /// The tables that the span names have such a column, and it is TEXT in all of them.
@@ -96,7 +97,7 @@ bool VolatileCalls::is_call(size_t token) {
   // A view or trigger may be installed before the application has added its functions.
   std::string nulls;
   for (auto i = std::ranges::count_if(call->children, &SyntaxNode::is_expression); i > 0; --i) nulls += i > 1 ? "NULL, " : "NULL";
-  return known->second = fails_with(db_, fmt::format("SELECT {}({})", s_.at(token), nulls), "no such function");
+  return known->second = fails_with(db_, fmt::format("SELECT {}({})", s_.at(token), nulls), Cause::no_such_function);
 }
 
 /// It may name a view or a common table that is read there.

@@ -1,5 +1,6 @@
 #include "sql/constraint/deferred_unique.hpp"
 
+#include <fmt/ranges.h>
 #include <sqlite3.h>
 
 #include <algorithm>
@@ -7,6 +8,8 @@
 
 #include "codec/row.hpp"
 #include "sql/constraint/exclusion.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/query.hpp"
 
@@ -100,17 +103,22 @@ Result<void> DeferredUnique::check_excluded(const Known& known, const std::vecto
   if (found->empty()) return {};
   const auto& keys = known.exclusion->keys;
   const auto shown_keys = [&](size_t first) {
-    std::string out;
+    std::vector<std::string> out;
     for (size_t place = 0; place < keys.size(); ++place) {
       const auto at = std::ranges::find(keys, place, &Exclusion::Key::place) - keys.begin();
-      out += (place == 0 ? "" : ", ") + shown((*found)[first + static_cast<size_t>(at)]);
+      out.push_back(shown((*found)[first + static_cast<size_t>(at)]));
     }
     return out;
   };
   const bool told = !may_tell_ || std::ranges::all_of(known.reads, [&](uint32_t id) { return may_tell_(*known.table, id); });
-  return fail(Code::failed, "EXCLUDE constraint failed: " + known.index->name,
-              told ? "a row with (" + shown_keys(0) + ") conflicts with one with (" + shown_keys(keys.size()) + ")"
-                   : "another row conflicts with it");
+  Error error{SqlState::exclusion_violation, "EXCLUDE constraint failed: " + known.index->name, "another row conflicts with it"};
+  ErrorFacts facts{.name = known.index->name};
+  if (told) {
+    facts.values = shown_keys(0);
+    facts.other_values = shown_keys(keys.size());
+    error.hint = fmt::format("a row with ({}) conflicts with one with ({})", fmt::join(facts.values, ", "), fmt::join(facts.other_values, ", "));
+  }
+  return std::unexpected(std::move(error).with(Cause::excluded_key, std::move(facts)));
 }
 
 Result<void> DeferredUnique::check_one(const Known& known, const std::vector<Value>& values) {
@@ -120,11 +128,7 @@ Result<void> DeferredUnique::check_one(const Known& known, const std::vector<Val
              collate_clause(known.index->columns[i].type_order);
   auto query = Query::prepare(db_, "SELECT 1 FROM main." + quote_name(known.table->name) + " WHERE " + where + " LIMIT 2");
   if (!query) return std::unexpected(query.error());
-  std::string shown_values;
-  for (size_t i = 0; i < values.size(); ++i) {
-    query->bind(static_cast<int>(i) + 1, codec::to_view(values[i]));
-    shown_values += (i == 0 ? "" : ", ") + shown(values[i]);
-  }
+  for (size_t i = 0; i < values.size(); ++i) query->bind(static_cast<int>(i) + 1, codec::to_view(values[i]));
   int rc = query->step();
   if (rc == SQLITE_ROW) rc = query->step();
   if (rc == SQLITE_DONE) return {};
@@ -132,8 +136,9 @@ Result<void> DeferredUnique::check_one(const Known& known, const std::vector<Val
   const bool told = !may_tell_ || std::ranges::all_of(known.columns, [&](size_t at) {
     return may_tell_(*known.table, known.table->columns[at].id);
   });
-  return fail(Code::exists, "UNIQUE constraint failed: " + shown_columns(*known.table, *known.index),
-              told ? "a row with (" + shown_values + ") is already there" : "another row has these values");
+  ErrorFacts key = key_facts(*known.table, known.index);
+  for (size_t i = 0; told && i < values.size(); ++i) key.values.push_back(shown(values[i]));
+  return std::unexpected(duplicate_key_error(std::move(key)));
 }
 
 }  // namespace ddb::sql

@@ -87,8 +87,7 @@ SqlResult<void> ByKey::check(const Row& row) const {
   for (size_t i = 0; i < row.values.size(); ++i) {
     const Column& column = form_.table.columns[i];
     if (!column.not_null || !codec::is_null(row.values[i])) continue;
-    Error error{Code::failed, "NOT NULL constraint failed: " + form_.table.name + "." + column.name, {}, {}};
-    return std::unexpected(to_sql_error(std::move(error), SQLITE_CONSTRAINT_NOTNULL));
+    return refuse(null_value_error(form_.table.name, column.name));
   }
   return {};
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/sql_error.hpp"
 #include "sql/read/statement_snapshot.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/write/own_index.hpp"
@@ -57,8 +58,7 @@ SqlResult<void> DraftIndexes::check_no_duplicates(const Table& table, const Inde
   work_.tables().end_statement();
   if (rc == SQLITE_DONE) return {};
   if (rc != SQLITE_ROW) return errors_.of_step();
-  return std::unexpected(to_sql_error(
-      {Code::exists, "UNIQUE constraint failed: " + shown_columns(table, index), "two rows have the same values", {}}));
+  return refuse(duplicate_key_error(key_facts(table, &index), "two rows have the same values"));
 }
 
 bool DraftIndexes::is_unfilled(const Table& table, const Index& index) const {

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "sql/access/statement.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_error.hpp"
 
 namespace ddb::sql {
 
@@ -20,7 +22,7 @@ std::unexpected<SqlError> changed_own_query() {
 void raise_in_trigger(sqlite3_context* context, int count, sqlite3_value** values) {
   Workspace::owner_of<StackFrame>(context).raise = static_cast<Raise>(sqlite3_value_int(values[0]));
   const auto* const message = count > 1 ? reinterpret_cast<const char*>(sqlite3_value_text(values[1])) : nullptr;
-  sqlite3_result_error(context, message != nullptr ? message : "", -1);
+  set_error(context, {SqlState::integrity_constraint_violation, message != nullptr ? message : ""});
   sqlite3_result_error_code(context, SQLITE_CONSTRAINT_TRIGGER);
 }
 
@@ -53,13 +55,13 @@ bool RoutineCalls::skips_triggers(std::span<sqlite3_value*> values) const {
 }
 
 void RoutineCalls::call_from_sql(sqlite3_context* context, std::span<sqlite3_value*> values, bool is_stable) {
-  if (!stack_.is_running()) return sqlite3_result_error(context, "a stored function cannot be called here", -1);
+  if (!stack_.is_running()) return set_error(context, {SqlState::feature_not_supported, "a stored function cannot be called here"});
   std::vector<ValueView> arguments;
   arguments.reserve(values.size());
   for (sqlite3_value* const value : values) arguments.push_back(view_of(value));
   auto result = checked_call(arguments, is_stable);
   if (result) return set_result(context, codec::to_view(*result));
-  sqlite3_result_error(context, result.error().error.message.c_str(), -1);
+  set_error(context, from_sql_error(result.error()));
   stack_.frame().raised = std::move(result.error());
 }
 
@@ -99,7 +101,7 @@ std::optional<SqlResult<Value>> RoutineCalls::marked_call(std::vector<ValueView>
   if (!marked->may_stop || marked->nested_writes != stack_.nested_writes()) return std::nullopt;
   marked->made[number].arguments = std::move(owned);
   marked->wanted = number;
-  return refuse("the query stops for a call");
+  return refuse(SqlState::general_error, "the query stops for a call");
 }
 
 /// Computes each pg_ahead() by itself, so that no cursor is open when a function changes the schema.

@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/counter_changes.hpp"
+#include "sql/parse/sqlite_error.hpp"
 
 namespace ddb::sql {
 
@@ -20,7 +21,7 @@ void SequenceTable::write(sqlite3_context* context, int, sqlite3_value** values)
   const Table* const table = name != nullptr ? self.work_.schema()->find_table(name) : nullptr;
   if (table == nullptr || !table->autoincrement) return;
   if (!self.privileges_.may(Right::update, table->id))
-    return sqlite3_result_error(context, "permission denied for table sqlite_sequence", -1);
+    return set_error(context, {SqlState::insufficient_privilege, "permission denied for table sqlite_sequence"});
   self.written_[table->id] = sqlite3_value_type(values[1]) == SQLITE_NULL ? Counter{} : sqlite3_value_int64(values[1]);
 }
 

@@ -41,7 +41,8 @@ struct Outcome {
 /// The result of a statement that has changed and returned no rows.
 inline StatementResult result_of(const ParsedStatement& s) { return {.kind = s.head.kind, .tag = s.head.tag}; }
 
-[[gnu::cold]] inline std::unexpected<SqlError> refuse(std::string message, Code code = Code::failed) {
+/// For the codes that imply a SQLSTATE.
+[[gnu::cold]] inline std::unexpected<SqlError> refuse(std::string message, Code code) {
   return std::unexpected(to_sql_error({code, std::move(message), {}, {}}));
 }
 

@@ -129,7 +129,7 @@ void TransactionControl::end(bool committed) {
     triggers.statement() = {};  // they refer to the buffer
   privileges_.watched() = {};
   if (queries_.is_suspended()) {
-    const SqlError gone{{Code::failed, "the transaction of the query has ended", {}, {}}, "24000", std::nullopt};
+    const SqlError gone = to_sql_error({SqlState::invalid_cursor_state, "the transaction of the query has ended"});
     queries_.close_cursor(&gone);
   }
   txn_.close(committed);

@@ -15,7 +15,7 @@ struct OutputTable::Contents {
 
 namespace {
 
-struct OutputModule : sqlite3_vtab {
+struct OutputModule : FallibleTable {
   static std::unique_ptr<OutputModule> connect(void* aux, const char*, std::string& declaration) {
     auto table = std::make_unique<OutputModule>();
     table->contents = static_cast<OutputTable::Contents*>(aux);
@@ -37,16 +37,16 @@ class OutputCursor : public sqlite3_vtab_cursor {
     output_ = static_cast<OutputModule*>(pVtab)->contents->output.lock();
     fragment_ = 0;
     reader_.reset();
-    return output_ != nullptr ? next() : report("the fragments of the query have not run");
+    return output_ != nullptr ? next() : report({SqlState::internal_error, "the fragments of the query have not run"});
   }
   int next() {
     for (++rowid_; !at_end(); ++fragment_, reader_.reset()) {
       if (!reader_) reader_.emplace(*output_, fragment_);
       const auto pair = reader_->next();
-      if (!pair) return report(pair.error().message);
+      if (!pair) return report(pair.error());
       if (!*pair) continue;
       const auto opened = row_.open((*pair)->value);
-      return opened ? SQLITE_OK : report(opened.error().message);
+      return opened ? SQLITE_OK : report(opened.error());
     }
     return SQLITE_OK;
   }
@@ -54,15 +54,12 @@ class OutputCursor : public sqlite3_vtab_cursor {
   void column(sqlite3_context* context, int column) {
     const auto id = static_cast<uint32_t>(column);
     if (codec::ValueView cell; id < row_.cells() && row_.read(id, cell)) set_result(context, cell);
-    else sqlite3_result_error(context, "a fragment has returned a damaged row", -1);
+    else set_error(context, {SqlState::data_corrupted, "a fragment has returned a damaged row"});
   }
   int64_t rowid() const { return rowid_; }
 
  private:
-  int report(const std::string& message) {
-    sqlite3_free(std::exchange(pVtab->zErrMsg, sqlite3_mprintf("%s", message.c_str())));
-    return SQLITE_ERROR;
-  }
+  int report(Error error) { return static_cast<OutputModule*>(pVtab)->report(std::move(error)); }
 
   std::shared_ptr<FragmentOutput> output_;
   size_t fragment_ = 0;

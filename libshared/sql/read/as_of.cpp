@@ -79,9 +79,8 @@ std::string without(const ParsedStatement& s, const AsOfClause& clause) {
 SqlResult<Timestamp> resolve_as_of(sqlite3* db, std::string_view when, Timestamp now) {
   const auto ts = meant(db, when, now);
   if (!ts || !*ts) {
-    return std::unexpected(to_sql_error({Code::failed, "AS OF SYSTEM TIME takes an age, a date and time, or a timestamp",
-         "write '-10s', 'recent 5s', '2026-11-22 10:00:00' (UTC, unless an offset follows) or a timestamp of the oracle's",
-         {}}));
+    return std::unexpected(to_sql_error({SqlState::invalid_parameter_value, "AS OF SYSTEM TIME takes an age, a date and time, or a timestamp",
+         "write '-10s', 'recent 5s', '2026-11-22 10:00:00' (UTC, unless an offset follows) or a timestamp of the oracle's"}));
   }
   if (*ts > now) {
     return std::unexpected(to_sql_error({Code::refused, "AS OF SYSTEM TIME " + std::string{when} + " has yet to come: it is " + utc(now),

@@ -9,7 +9,7 @@ namespace {
 
 // generate_series(start, stop [, step])
 
-struct SeriesTable : sqlite3_vtab {
+struct SeriesTable : FallibleTable {
   static std::unique_ptr<SeriesTable> connect(void*, const char*, std::string& declaration) {
     declaration = "CREATE TABLE x(value int8, start HIDDEN, stop HIDDEN, step HIDDEN)";
     return std::make_unique<SeriesTable>();
@@ -23,10 +23,7 @@ struct SeriesTable : sqlite3_vtab {
       if (constraint.usable == 0) return SQLITE_CONSTRAINT;
       at[constraint.iColumn - 1] = i;
     }
-    if (at[0] < 0 || at[1] < 0) {
-      zErrMsg = sqlite3_mprintf("generate_series takes a start and a stop");
-      return SQLITE_ERROR;
-    }
+    if (at[0] < 0 || at[1] < 0) return report({SqlState::undefined_function, "generate_series takes a start and a stop"});
     int arguments = 0;
     for (const int i : at) {
       if (i < 0) continue;
@@ -47,10 +44,7 @@ class SeriesCursor : public sqlite3_vtab_cursor {
     step_ = values.size() > 2 ? sqlite3_value_int64(values[2]) : 1;
     bool null = false;
     for (sqlite3_value* value : values) null = null || sqlite3_value_type(value) == SQLITE_NULL;
-    if (step_ == 0 && !null) {
-      pVtab->zErrMsg = sqlite3_mprintf("step size cannot equal zero");
-      return SQLITE_ERROR;
-    }
+    if (step_ == 0 && !null) return static_cast<FallibleTable*>(pVtab)->report({SqlState::invalid_parameter_value, "step size cannot equal zero"});
     done_ = null || past();
     return SQLITE_OK;
   }

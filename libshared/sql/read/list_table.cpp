@@ -16,7 +16,7 @@ struct Source {
   ListSource rows;
   int name_column;
 };
-struct ListTable : sqlite3_vtab {
+struct ListTable : FallibleTable {
   explicit ListTable(Source& of) : sqlite3_vtab{}, source{of} {}
   static std::unique_ptr<ListTable> connect(void* aux, const char*, std::string& declaration) {
     auto* source = static_cast<Source*>(aux);
@@ -49,10 +49,7 @@ class ListCursor : public sqlite3_vtab_cursor {
   int filter(int column, std::span<sqlite3_value*> values) {
     Source& source = static_cast<ListTable*>(pVtab)->source;
     auto rows = source.rows();
-    if (!rows) {
-      pVtab->zErrMsg = sqlite3_mprintf("%s", rows.error().message.c_str());
-      return SQLITE_ERROR;
-    }
+    if (!rows) return static_cast<ListTable*>(pVtab)->report(rows.error());
     rows_ = *std::move(rows);
     at_ = 0;
     const bool named = column > 0 && column - 1 == source.name_column;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -69,7 +70,7 @@ Result<void> TextCursor::filter(const TextPlan& plan, std::span<sqlite3_value*> 
   ReadContext& context = *table_.context;
   leave_row();
   hits_.clear();
-  if (table_.reads_content) return fail(Code::failed, "recursively defined fts5 content table");
+  if (table_.reads_content) return fail(SqlState::invalid_object_definition, "recursively defined fts5 content table");
   if (auto readable = context.check_readable(table()); !readable) return readable;
   // Read tables count each other's cursors, and cannot see this one.
   context.one_query = false;
@@ -109,7 +110,7 @@ Result<void> TextCursor::take(const TextPlan::Argument& argument, sqlite3_value*
 
 Result<void> TextCursor::take_match(int column, const std::string& text) {
   if (text == "*rank" || text == "*entries")
-    return column < 0 ? start_listing(text) : fail(Code::failed, "unknown special query: " + text.substr(1));
+    return column < 0 ? start_listing(text) : fail(SqlState::invalid_parameter_value, "unknown special query: " + text.substr(1));
   if (auto opened = table_.open_helpers(); !opened) return opened;
   auto query = parse_text_query(text, text_definition_of(table()).columns, *table_.tokenizer);
   if (!query && query.error().code == Code::too_long) return std::unexpected(query.error());
@@ -295,7 +296,7 @@ Result<Query> TextCursor::select_documents(const std::string& rest) const {
   const bool external = options.content == Content::external;
   const std::string from = external ? options.content_table : table().name + std::string{internal::unindexed_suffix};
   if (external && schema.find_table(from) == nullptr && schema.find_view(from) == nullptr)
-    return fail(Code::failed, "no such table: main." + from);
+    return std::unexpected(no_such_table("main." + from));
   std::string sql = "SELECT " + content_rowid();
   for (const Column& column : table().columns) sql += ", content." + quote_name(column.name);
   return Query::prepare(table_.context->db, sql + " FROM main." + quote_name(from) + " AS content" + rest);

@@ -8,6 +8,7 @@
 
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/read/text_cursor.hpp"
 #include "sql/read/volatile_constraints.hpp"
 
@@ -29,16 +30,14 @@ CheckedTextCursor& text_cursor(sqlite3_vtab_cursor* cursor) { return *static_cas
 /// If the query for documents has failed, the context knows better already.
 int report_text(TextTable& table, const Error& error) {
   if (error.code == Code::failed && sqlite3_errcode(table.context->db) == SQLITE_INTERRUPT) return SQLITE_INTERRUPT;
-  sqlite3_free(table.zErrMsg);
-  table.zErrMsg = sqlite3_mprintf("%s", error.message.c_str());
   if (!table.context->error) table.context->error = error;
-  return SQLITE_ERROR;
+  return set_error(table.context->db, table, error);
 }
 
 int answer_text(TextTable& table, sqlite3_context* context, const Result<Value>& value) {
   if (value) return set_result(context, codec::to_view(*value)), SQLITE_OK;
   const int code = report_text(table, value.error());
-  sqlite3_result_error(context, value.error().message.c_str(), -1);
+  set_error(context, value.error());
   sqlite3_result_error_code(context, code);
   return code;
 }
@@ -104,7 +103,7 @@ void text_function(sqlite3_context* context, int count, sqlite3_value** argument
   const std::string_view name = static_cast<const char*>(sqlite3_user_data(context));
   if (cursor == nullptr && sqlite3_value_type(arguments[0]) == SQLITE_NULL) return;
   if (cursor == nullptr)
-    return sqlite3_result_error(context, (std::string{name} + "() takes the table's name first").c_str(), -1);
+    return set_error(context, {SqlState::invalid_parameter_value, std::string{name} + "() takes the table's name first"});
   const std::span rest{arguments + 1, static_cast<size_t>(count - 1)};
   TextTable& table = text_table(cursor->pVtab);
   if (name == "bm25") {

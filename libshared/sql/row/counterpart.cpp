@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "sql/parse/sql_error.hpp"
 #include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::sql {
@@ -104,7 +105,7 @@ Result<void> CounterpartMaker::check_key(const std::vector<Value>& values) const
     for (const KeyColumn& part : table->primary_key) {
       const Column* const column = to_.column(part.column);
       if (column != nullptr && codec::is_null(values[to_.position(part.column)]))
-        return fail(Code::failed, "NOT NULL constraint failed: " + to_.name + "." + column->name);
+        return std::unexpected(null_value_error(to_.name, column->name));
     }
   }
   return {};

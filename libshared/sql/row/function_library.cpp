@@ -7,6 +7,7 @@
 #include <string>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/row/limited_change.hpp"
 #include "sql/row/prepare_hook.hpp"
 #include "sql/row/program_collations.hpp"
@@ -19,17 +20,6 @@ namespace {
 
 std::atomic<FunctionLibrary> library_in_use{nullptr};
 
-/// The function or collation that a message of SQLite's misses; empty: it is another message.
-std::string missed_by(std::string_view message) {
-  for (const std::string_view words : {"no such function: ", "unknown function: ", "no such collation sequence: "}) {
-    const size_t at = message.find(words);
-    if (at == std::string_view::npos) continue;
-    message.remove_prefix(at + words.size());
-    return to_lower(words.contains("collation") ? message : message.substr(0, message.find('(')));
-  }
-  return {};
-}
-
 /// The parser of SQLite 3.46 to 3.51 takes any depth, and what recurses over its tree would overflow a session's stack.
 bool is_nested_too_deeply(std::string_view sql) {
   constexpr std::ptrdiff_t parentheses_max = 500;
@@ -39,8 +29,8 @@ bool is_nested_too_deeply(std::string_view sql) {
   return parentheses_depth(sql) > parentheses_max;
 }
 
-bool is_about_limit(std::string_view message) {
-  return equal_nocase(message, R"(near "ORDER": syntax error)") || equal_nocase(message, R"(near "LIMIT": syntax error)");
+bool is_about_limit(const Error& error) {
+  return error.cause == Cause::syntax && (equal_nocase(error.about().name, "ORDER") || equal_nocase(error.about().name, "LIMIT"));
 }
 
 }  // namespace
@@ -49,23 +39,24 @@ void use_function_library(FunctionLibrary library) { library_in_use = library; }
 
 int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqlite3_stmt** statement, const char** tail) {
   if (is_nested_too_deeply(sql)) return prepare_with_library(db, failing_query("parser stack overflow"), flags, statement);
-  for (std::string last_message;;) {
+  for (Error last;;) {
     const int code = sqlite3_prepare_v3(db, sql.data(), static_cast<int>(sql.size()), flags, statement, tail);
     if (code == SQLITE_OK) return code;
     const FunctionLibrary library = library_in_use;
-    const std::string message = sqlite3_errmsg(db), name = missed_by(message);
-    if (message != last_message && is_about_limit(message)) {
+    const Error error = sqlite_error(db);
+    if (error != last && is_about_limit(error)) {
       const ParsedStatement s = parse_statement(sql.substr(0, sql.find('\0')));
       if (const auto rewritten = with_limit_in_subquery(db, s)) {
         if (tail != nullptr) *tail = sql.data() + s.tail;
         return prepare_with_library(db, *rewritten, flags, statement);
       }
-      last_message = message;  // once more, to restore the connection's error
+      last = error;  // once more, to restore the connection's error
       continue;
     }
-    if (library == nullptr || name.empty() || message == last_message) return code;
-    library(db, message.contains("collation sequence") ? Missed::collation : Missed::function, name);
-    last_message = message;
+    const bool is_collation = error.cause == Cause::no_such_collation;
+    if (library == nullptr || (!is_collation && error.cause != Cause::no_such_function) || error == last) return code;
+    library(db, is_collation ? Missed::collation : Missed::function, to_lower(error.about().name));
+    last = error;
   }
 }
 

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "codec/decimal_order.hpp"
 #include "sql/parse/long_call.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/row/hashes.hpp"
 #include "sql/row/ranges.hpp"
 #include "sql/row/regexp.hpp"
@@ -37,7 +38,7 @@ void regexp(sqlite3_context* context, int, sqlite3_value** arguments) try {
   const auto* compiled = static_cast<const RegExp*>(sqlite3_get_auxdata(context, 0));
   if (compiled == nullptr) {
     auto made = RegExp::compile(text_of(arguments[0]), {.fold = sqlite3_user_data(context) != nullptr});
-    if (!made) return sqlite3_result_error(context, made.error().c_str(), -1);
+    if (!made) return set_error(context, made.error());
     const bool matches = made->matches(text_of(arguments[1]));
     sqlite3_set_auxdata(context, 0, new RegExp{*std::move(made)}, [](void* old) { delete static_cast<RegExp*>(old); });
     return sqlite3_result_int(context, matches ? 1 : 0);
@@ -67,7 +68,7 @@ void unistr(sqlite3_context* context, int, sqlite3_value** arguments) {
     const size_t digits = kind == '+' ? 6 : kind == 'U' ? 8 : 4;
     const std::string hex{text.substr(at + prefix, digits)};
     if (hex.size() != digits || hex.find_first_not_of("0123456789abcdefABCDEF") != hex.npos)
-      return sqlite3_result_error(context, "invalid Unicode escape", -1);
+      return set_error(context, {SqlState::invalid_parameter_value, "invalid Unicode escape"});
     append_utf8(out, static_cast<uint32_t>(std::strtoul(hex.c_str(), nullptr, 16)));
     at += prefix + digits;
   }
@@ -132,7 +133,8 @@ void add_functions(sqlite3* db) {
   sqlite3_create_function_v2(
       db, "raise_error", -1, SQLITE_UTF8 | SQLITE_INNOCUOUS, nullptr,
       [](sqlite3_context* context, int count, sqlite3_value** arguments) {
-        sqlite3_result_error(context, count > 0 ? std::string{text_of(arguments[0])}.c_str() : "", -1);
+        const SqlState state = SqlState::parse(count > 1 ? text_of(arguments[1]) : "", SqlState::general_error);
+        set_error(context, {state, std::string{count > 0 ? text_of(arguments[0]) : ""}});
       },
       nullptr, nullptr, nullptr);
   add("pg_ahead", 1, nullptr,
@@ -143,7 +145,7 @@ void add_functions(sqlite3* db) {
         db, name, -1, SQLITE_UTF8 | SQLITE_INNOCUOUS, nullptr,
         [](sqlite3_context* context, int count, sqlite3_value** arguments) {
           const std::string function = count > 0 ? std::string{text_of(arguments[0])} : std::string{};
-          sqlite3_result_error(context, ("function " + function + " needs a session, and cannot be called here").c_str(), -1);
+          set_error(context, {SqlState::feature_not_supported, "function " + function + " needs a session, and cannot be called here"});
         },
         nullptr, nullptr, nullptr);
   for (const char* name : {"pg_fires", "pg_fire"})
@@ -151,9 +153,7 @@ void add_functions(sqlite3* db) {
         db, name, -1, SQLITE_UTF8 | SQLITE_INNOCUOUS, nullptr,
         [](sqlite3_context* context, int count, sqlite3_value** arguments) {
           const std::string trigger = count > 0 ? std::string{text_of(arguments[0])} : std::string{};
-          sqlite3_result_error(
-              context,
-              ("trigger " + trigger + " runs PL/pgSQL, which sessions of PostgreSQL's clients do: connect by --pg").c_str(), -1);
+          set_error(context, {SqlState::feature_not_supported, "trigger " + trigger + " runs PL/pgSQL, which sessions of PostgreSQL's clients do: connect by --pg"});
         },
         nullptr, nullptr, nullptr);
   add("unistr_quote", 1, nullptr,

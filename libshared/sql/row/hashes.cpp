@@ -34,7 +34,7 @@ void give_hash(sqlite3_context* context, int count, sqlite3_value** arguments) {
   size_t size = 0;
   if (EVP_Q_digest(nullptr, name.c_str(), nullptr, value.data(), value.size(), reinterpret_cast<unsigned char*>(hash.data()),
                    &size) != 1)
-    return sqlite3_result_error(context, ("Cannot use \"" + name + "\": No such hash algorithm").c_str(), -1);
+    return set_error(context, {SqlState::invalid_parameter_value, "Cannot use \"" + name + "\": No such hash algorithm"});
   hash.resize(size);
   if (count == 1 && name == "md5") set_result(context, std::string_view{to_hex(hash)});
   else set_result(context, codec::BlobView{hash});

@@ -9,6 +9,7 @@
 #include "codec/group_key.hpp"
 #include "codec/row.hpp"
 #include "env/limits.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/dual_write.hpp"
 #include "sql/row/row_expressions.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -349,20 +350,20 @@ std::string column_name(const Table& table, const KeyColumn& column) {
   return found == nullptr ? "rowid" : found->name;
 }
 
-/// As SQLite words it: by column, or by index where an expression has no name.
-std::string violated(const Table& table, const Index* index, const std::vector<KeyColumn>& columns) {
-  if (index != nullptr && index->has_expressions() && index->where.empty()) return "index '" + index->name + "'";
-  std::string list;
-  for (const auto& column : columns) {
-    if (column.column == expression_column) return "index '" + index->name + "'";
-    list += (list.empty() ? "" : ", ") + table.name + "." + column_name(table, column);
-  }
-  return list;
-}
-
 }  // namespace
 
-std::string shown_columns(const Table& table, const Index& index) { return violated(table, &index, index.columns); }
+ErrorFacts key_facts(const Table& table, const Index* index) {
+  ErrorFacts key{.table = table.name};
+  const auto& columns = index == nullptr ? table.declared_key() : index->columns;
+  if (index != nullptr && ((index->has_expressions() && index->where.empty()) || std::ranges::count(columns, expression_column, &KeyColumn::column) > 0)) {
+    key.name = index->name;
+    return key;
+  }
+  for (const auto& column : columns) key.columns.push_back(column_name(table, column));
+  return key;
+}
+
+std::string shown_columns(const Table& table, const Index& index) { return shown_key(key_facts(table, &index)); }
 
 /// The table and the index that have such keys; nullptr for both: none.
 static std::pair<const Table*, const Index*> index_of_key(const Schema& schema, BytesView key) {
@@ -396,15 +397,17 @@ std::optional<Error> unique_violation(const Schema& schema, BytesView key, const
   const Index* index = table.index(index_id);
   const auto& columns = index == nullptr ? table.declared_key() : index->columns;
   if (index == nullptr && table.prepends_tenant()) codec::skip_key_part(key);
-  std::string values;
+  ErrorFacts facts = key_facts(table, index);
   for (const auto& column : columns) {
     const auto value = take_key_value(key, column, affinity_of(table, column));
     if (!value) return std::nullopt;
-    values += (values.empty() ? "" : ", ") + shown(*value);
+    facts.values.push_back(shown(*value));
   }
   const bool told = !may_tell || std::ranges::all_of(columns, [&](const KeyColumn& one) { return may_tell(table, one.column); });
-  return Error{Code::exists, "UNIQUE constraint failed: " + violated(table, index, columns),
-               told ? "a row with (" + values + ") is already there" : "another row has these values", whole};
+  if (!told) facts.values.clear();
+  Error error = duplicate_key_error(std::move(facts));
+  error.detail = whole;
+  return error;
 }
 
 }  // namespace ddb::sql

@@ -13,6 +13,7 @@
 
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/counterpart.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/write_buffer.hpp"
@@ -97,6 +98,8 @@ class RowWriter {
 
 /// "t.a, t.b", or "index 'i'" where an expression has no name: as SQLite words it.
 std::string shown_columns(const Table& table, const Index& index);
+/// Names a key for duplicate_key_error() as SQLite does: by its columns, or by its index if it has expressions. nullptr is the primary key.
+ErrorFacts key_facts(const Table& table, const Index* index);
 
 /// "UNIQUE constraint failed: t.a, t.b", as SQLite says it, for a key that already exists (Code::exists, detail = key).
 /// The key is the row's or a unique entry's; hint: the values, if they may be shown. nullopt: the key is none of this schema's.

@@ -125,7 +125,7 @@ Result<Bytes> key_of_literals(const Table& table, std::string_view text) {
   const auto values = evaluate(table, first, *literals);
   if (!values) return std::unexpected(values.error());
   if (table.clustering == Clustering::rowid && first.size() == columns.size() && !std::holds_alternative<int64_t>(values->back()))
-    return fail(Code::failed, fmt::format("{} is no key of table {}: it has integers", text, table.name));
+    return fail(SqlState::invalid_parameter_value, fmt::format("{} is no key of table {}: it has integers", text, table.name));
   std::vector<ValueView> borrowed;
   for (const Value& value : *values) borrowed.push_back(codec::to_view(value));
   Bytes key = row_prefix(table);

@@ -9,11 +9,20 @@
 #include <string>
 #include <type_traits>
 
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/row/program_collations.hpp"
 
 namespace ddb::sql {
 
-/// Table derives from sqlite3_vtab, and has
+/// The base of a table whose methods can fail.
+struct FallibleTable : sqlite3_vtab {
+  /// Returns the code that the method has to return.
+  int report(Error error) { return set_error(connection, *this, std::move(error)); }
+
+  sqlite3* connection = nullptr;
+};
+
+/// Table derives from sqlite3_vtab or FallibleTable, and has
 ///   static std::unique_ptr<Table> connect(void* aux, const char* name, std::string& declaration);  // nullptr: an error
 ///   int best_index(sqlite3_index_info& info);
 /// Cursor derives from sqlite3_vtab_cursor, stands at the first row after filter(), and has
@@ -22,7 +31,7 @@ namespace ddb::sql {
 ///   bool at_end() const;
 ///   void column(sqlite3_context* context, int column) const;
 ///   int64_t rowid() const;
-/// An int is a code of SQLite's; whoever returns an error may have put its words into zErrMsg of the table.
+/// An int is a code of SQLite's.
 template <class Table, class Cursor>
 inline const sqlite3_module table_module = [] {
   sqlite3_module module{};
@@ -30,7 +39,9 @@ inline const sqlite3_module table_module = [] {
     std::string declaration;
     std::unique_ptr<Table> table = Table::connect(aux, names[0], declaration);
     const int rc = table == nullptr ? SQLITE_ERROR : declare_virtual_table(db, declaration);
-    if (rc == SQLITE_OK) *vtab = table.release();
+    if (rc != SQLITE_OK) return rc;
+    if constexpr (std::is_base_of_v<FallibleTable, Table>) table->connection = db;
+    *vtab = table.release();
     return rc;
   };
   module.xDisconnect = [](sqlite3_vtab* vtab) {

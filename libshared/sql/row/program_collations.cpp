@@ -8,6 +8,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sqlite_error.hpp"
 
 namespace ddb::sql {
 
@@ -67,10 +68,9 @@ CollationStandIns::~CollationStandIns() {
 }
 
 bool CollationStandIns::add_missed(const std::function<bool(std::string_view)>& is_allowed) {
-  constexpr std::string_view words = "no such collation sequence: ";
-  const std::string_view message = sqlite3_errmsg(db_);
-  if (!message.starts_with(words) || has_busy_statement(db_)) return false;
-  const std::string name{message.substr(words.size())};
+  const Error error = sqlite_error(db_);
+  if (error.cause != Cause::no_such_collation || error.about().is_indirect || has_busy_statement(db_)) return false;
+  const std::string& name = error.about().name;
   if (std::ranges::count(names_, name) > 0 || (is_allowed && !is_allowed(name))) return false;
   names_.push_back(name);
   const auto compare = [](void*, int, const void*, int, const void*) { return 0; };

@@ -81,7 +81,7 @@ Result<StoredRange> stored_range(std::string_view type, std::string_view text) {
   const bool dates = type == "daterange", counted = dates || type == "int4range" || type == "int8range";
   StoredRange out{.numbers = counted || type == "numrange"};
   if (equal_nocase(text, "empty")) return out;
-  const auto malformed = [&] { return fail(Code::failed, "malformed range literal: \"" + std::string{text} + "\""); };
+  const auto malformed = [&] { return fail(SqlState::invalid_text_representation, "malformed range literal: \"" + std::string{text} + "\""); };
   size_t at = 1;
   out.lower.value = written_end(text, at, ",");
   out.upper.value = written_end(text, ++at, ")]");
@@ -95,7 +95,7 @@ Result<StoredRange> stored_range(std::string_view type, std::string_view text) {
     cut->value = std::to_string(*count);
   }
   if (out.lower.value && out.upper.value && out.compare(out.lower, out.upper) > 0)
-    return fail(Code::failed, "range lower bound must be less than or equal to range upper bound");
+    return fail(SqlState::data_exception, "range lower bound must be less than or equal to range upper bound");
   out.lower.above = out.lower.value && text.front() == '(';
   out.upper.above = !out.upper.value || text.back() == ']';
   for (size_t i = 0; RangeCut* const cut : {&out.lower, &out.upper})  // nothing is between a whole number and the next
@@ -113,10 +113,10 @@ void give_range_of(sqlite3_context* context, int, sqlite3_value** arguments) {
     return sqlite3_value_type(value) == SQLITE_NULL ? "" : quote_name(range_argument(value));
   };
   const std::string bounds = range_argument(arguments[3]);
-  if (bounds.size() != 2) return sqlite3_result_error(context, "invalid range bound flags", -1);
+  if (bounds.size() != 2) return set_error(context, {SqlState::syntax_error, "invalid range bound flags"});
   const std::string text = bounds[0] + end(arguments[1]) + "," + end(arguments[2]) + bounds[1];
   if (const auto range = stored_range(range_argument(arguments[0]), text); !range)
-    return sqlite3_result_error(context, range.error().message.c_str(), -1);
+    return set_error(context, range.error());
   set_result(context, std::string_view{text});
 }
 
@@ -124,7 +124,7 @@ void give_relation(sqlite3_context* context, int, sqlite3_value** arguments) {
   if (sqlite3_value_type(arguments[1]) == SQLITE_NULL || sqlite3_value_type(arguments[3]) == SQLITE_NULL) return;
   const std::string type = range_argument(arguments[0]), symbol = range_argument(arguments[2]);
   const auto a = stored_range(type, range_argument(arguments[1])), b = stored_range(type, range_argument(arguments[3]));
-  if (!a || !b) return sqlite3_result_error(context, (a ? b : a).error().message.c_str(), -1);
+  if (!a || !b) return set_error(context, (a ? b : a).error());
   const bool both = !a->empty() && !b->empty();
   const int before = a->compare(a->upper, b->lower), behind = a->compare(b->upper, a->lower);
   const bool equal = both ? a->compare(a->lower, b->lower) == 0 && a->compare(a->upper, b->upper) == 0 : a->empty() == b->empty();

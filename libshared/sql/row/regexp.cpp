@@ -270,7 +270,7 @@ bool RegExp::Options::set(char flag) {
   return std::string_view{"cimnpqstw"}.contains(flag);
 }
 
-std::expected<RegExp, std::string> RegExp::compile(std::string_view pattern, Options options) {
+Result<RegExp> RegExp::compile(std::string_view pattern, Options options) {
   auto program = regexps::compile(pattern, options);
   if (!program) return std::unexpected(std::move(program.error()));
   program->first_bytes = regexps::first_bytes_of(*program);

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/result.hpp"
+
 namespace ddb::sql {
 
 namespace regexps {
@@ -36,7 +38,7 @@ class RegExp {
   };
 
   /// The error says what is wrong with the pattern.
-  static std::expected<RegExp, std::string> compile(std::string_view pattern, Options options);
+  static Result<RegExp> compile(std::string_view pattern, Options options);
 
   /// Anywhere in the text.
   bool matches(std::string_view text) const;

@@ -21,7 +21,7 @@ class PatternReader {
   PatternReader(std::string_view pattern, Program& into) : pattern_{pattern}, into_{into}, options_{into.options} {}
 
   /// Empty: it went well.
-  std::string run() {
+  std::optional<Error> run() {
     if (options_.postgres) embedded_options();
     into_.whole = choice(0);
     if (at_ < pattern_.size()) fail(options_.postgres ? "parentheses () not balanced" : "unrecognized character");
@@ -29,7 +29,7 @@ class PatternReader {
   }
 
  private:
-  bool done() const { return at_ >= pattern_.size() || !error_.empty(); }
+  bool done() const { return at_ >= pattern_.size() || error_.has_value(); }
   char peek(size_t ahead = 0) const { return at_ + ahead < pattern_.size() ? pattern_[at_ + ahead] : '\0'; }
   bool accept(std::string_view text) { return pattern_.substr(at_).starts_with(text) && (at_ += text.size()) > 0; }
   /// SQLite's shell folds the pattern, also the ends of ranges.
@@ -37,8 +37,8 @@ class PatternReader {
     const char32_t c = take(pattern_, at_);
     return options_.fold && !options_.postgres && c >= 'A' && c <= 'Z' ? c + 32 : c;
   }
-  void fail(const char* what) {
-    if (error_.empty()) error_ = what;
+  void fail(const char* what, SqlState state = SqlState::invalid_regular_expression) {
+    if (!error_) error_ = Error{state, what};
   }
   static Part step(Op op, char32_t value = 0) { return {.step = {op, value}}; }
   Part of_set(Set set) {
@@ -59,7 +59,7 @@ class PatternReader {
       options_.literal = accept("***=");
       if (options_.literal || peek() != '(' || peek(1) != '?' || peek(2) < 'a' || peek(2) > 'z') return;
       for (at_ += 2; !accept(")"); ++at_)
-        if (!options_.set(peek())) return fail("this embedded option is not supported");
+        if (!options_.set(peek())) return fail("this embedded option is not supported", SqlState::feature_not_supported);
     }
   }
 
@@ -103,7 +103,7 @@ class PatternReader {
 
   Part group(int depth) {
     const bool counts = options_.postgres && !accept("?:");
-    if (counts && peek() == '?' && std::string_view{"=!<"}.contains(peek(1))) fail("lookahead and lookbehind are not supported");
+    if (counts && peek() == '?' && std::string_view{"=!<"}.contains(peek(1))) fail("lookahead and lookbehind are not supported", SqlState::feature_not_supported);
     Part out{.kind = Kind::group, .group = counts ? ++into_.groups : 0, .captures = counts};
     add(out, choice(depth + 1));
     if (!accept(")")) fail(options_.postgres ? "parentheses () not balanced" : "unmatched '('");
@@ -210,9 +210,8 @@ class PatternReader {
     if (const size_t name = names.find(c); name != std::string_view::npos) return ++at_, static_cast<char32_t>(values[name]);
     const bool word = is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'z');
     if (!done() && (options_.postgres ? !word : std::string_view{"\\()*.+?[$^{|}]"}.contains(c))) return take(pattern_, at_);
-    fail(!options_.postgres ? "unknown \\ escape"
-         : is_digit(c)      ? "back references and octal escapes are not supported"
-                            : "invalid escape \\ sequence");
+    if (options_.postgres && is_digit(c)) fail("back references and octal escapes are not supported", SqlState::feature_not_supported);
+    else fail(options_.postgres ? "invalid escape \\ sequence" : "unknown \\ escape");
     return 0;
   }
 
@@ -222,7 +221,7 @@ class PatternReader {
     if (done()) return fail(options_.postgres ? "brackets [] not balanced" : "unclosed '['"), 0;
     if (options_.postgres && (accept("[.") || accept("[="))) {
       const char32_t c = next();
-      if (!accept(".]") && !accept("=]")) fail("names of characters are not supported");
+      if (!accept(".]") && !accept("=]")) fail("names of characters are not supported", SqlState::feature_not_supported);
       return c;
     }
     const char32_t c = next();
@@ -232,10 +231,10 @@ class PatternReader {
   Part plain_brackets() {
     Set set{.others = accept("^")};
     do {
-      if (accept("[:")) fail("POSIX character classes not supported");
+      if (accept("[:")) fail("POSIX character classes not supported", SqlState::feature_not_supported);
       const char32_t first = member();
       set.ranges.emplace_back(first, accept("-") ? member() : first);
-    } while (error_.empty() && !accept("]"));
+    } while (!error_ && !accept("]"));
     return of_set(std::move(set));
   }
 
@@ -248,7 +247,7 @@ class PatternReader {
       if (accept("[:")) named_class(set);
       else if (of_class) (void)(accept("\\") && class_escape(set));
       else range(set);
-    } while (error_.empty() && !accept("]"));
+    } while (!error_ && !accept("]"));
     return of_set(std::move(set));
   }
   void range(Set& set) {
@@ -274,7 +273,7 @@ class PatternReader {
   Program& into_;
   RegExp::Options& options_;
   size_t copied_ = 0;  // parts
-  std::string error_;
+  std::optional<Error> error_;
 };
 
 class StepWriter {
@@ -327,12 +326,12 @@ class StepWriter {
 
 }  // namespace
 
-std::expected<Program, std::string> compile(std::string_view pattern, RegExp::Options options) {
+Result<Program> compile(std::string_view pattern, RegExp::Options options) {
   Program out{options};
-  if (std::string error = PatternReader{pattern, out}.run(); !error.empty()) return std::unexpected(std::move(error));
+  if (auto error = PatternReader{pattern, out}.run()) return std::unexpected(*std::move(error));
   StepWriter writer{out.steps};
   writer.write(out.whole);
-  if (writer.is_full()) return std::unexpected(too_large);
+  if (writer.is_full()) return fail(SqlState::invalid_regular_expression, too_large);
   return out;
 }
 

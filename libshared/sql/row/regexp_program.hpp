@@ -80,7 +80,7 @@ struct Program {
   std::bitset<256> first_bytes = {};  // with which a match may begin
 };
 
-std::expected<Program, std::string> compile(std::string_view pattern, RegExp::Options options);
+Result<Program> compile(std::string_view pattern, RegExp::Options options);
 
 /// The character at `at`, which goes behind it; U+FFFD for what is no UTF-8.
 char32_t take(std::string_view text, size_t& at);

@@ -6,7 +6,6 @@
 #include <mutex>
 
 #include "base/assert.hpp"
-#include "sql/parse/hidden_names.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/functions.hpp"
 #include "sql/row/guest.hpp"
@@ -98,8 +97,6 @@ struct ShowValue {
 }  // namespace
 
 std::string shown(const codec::Value& value) { return std::visit(ShowValue{}, value); }
-
-Error sqlite_error(sqlite3* db) { return Error{Code::failed, without_drawn(std::string{placeholder_message(sqlite3_errmsg(db))}), {}, {}}; }
 
 std::string_view collation_name(Collation collation) {
   switch (collation) {

@@ -8,6 +8,7 @@
 #include "base/result.hpp"
 #include "codec/value.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/parse/sqlite_error.hpp"
 
 struct sqlite3;
 struct sqlite3_context;
@@ -25,9 +26,6 @@ void set_result(sqlite3_context* context, const codec::ValueView& value);
 
 /// As errors name it: 5, 'text', x'00'.
 std::string shown(const codec::Value& value);
-
-/// What SQLite says went wrong last on this connection.
-Error sqlite_error(sqlite3* db);
 
 /// "a INTEGER, b TEXT COLLATE NOCASE": columns for sqlite3_declare_vtab, with the table's affinities and collations.
 std::string declared_columns(const Table& table);

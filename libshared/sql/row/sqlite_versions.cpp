@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_features.hpp"
@@ -17,7 +18,6 @@ namespace {
 
 using FeatureKind = SqliteFeature::Kind;
 
-constexpr std::string_view placeholder_mark = "$needs: ";
 /// Earlier parsers have a stack of 100 entries.
 constexpr SqliteVersion growing_parser_since = 3'046'000;
 
@@ -79,7 +79,7 @@ bool overflows_old_parser(std::string_view sql) {
   if (s.head.tag == "CREATE TRIGGER")  // the parser stops at a table that is missing
     probe = fmt::format("CREATE TABLE t(a); CREATE TRIGGER g DELETE ON t {}", s.cut({after_trigger_table(s), s.tokens.size()}));
   const auto parsed = db.run(probe);
-  return !parsed && (parsed.error().message == "parser stack overflow" || parsed.error().message == "Recursion limit");
+  return !parsed && parsed.error().cause == Cause::nested_too_deeply;
 }
 
 /// The newest feature of the text that this process lacks.
@@ -98,6 +98,10 @@ std::optional<SqliteFeature> lacking_feature(std::string_view sql, SqliteVersion
   return newest;
 }
 
+std::unexpected<Error> version_error(std::string message) {
+  return std::unexpected(Error{SqlState::feature_not_supported, std::move(message)}.with(Cause::needs_other_sqlite));
+}
+
 std::string lack_message(std::string_view object, const SqliteFeature& feature) {
   return fmt::format("{} needs SQLite {} for {}, and this process has {}: run it with a newer SQLite, or drop the definition",
                      object, minor_version_text(feature.since), feature.name, sqlite3_libversion());
@@ -105,7 +109,7 @@ std::string lack_message(std::string_view object, const SqliteFeature& feature) 
 
 Result<void> check_features(std::string_view object, std::string_view sql, SqliteVersion recorded, TextUsage usage) {
   const auto lacking = lacking_feature(sql, recorded, usage);
-  return lacking ? fail(Code::failed, lack_message(object, *lacking)) : Result<void>{};
+  return lacking ? version_error(lack_message(object, *lacking)) : Result<void>{};
 }
 
 /// Fails when it is evaluated.
@@ -190,9 +194,8 @@ Result<void> can_evaluate(const Index& index) {
   for (const SqliteFeature& one : sqlite_features(index.sql)) {  // SV4
     const bool is_built_after = index.oldest_sqlite >= one.since;
     if (one.kind != FeatureKind::changed_result || is_built_after == (running_sqlite() >= one.since)) continue;
-    if (is_built_after) return fail(Code::failed, lack_message("index " + index.name, one));
-    return fail(Code::failed,
-                fmt::format("index {} needs SQLite older than {}, which changed the results of {}, and this process has {}: "
+    if (is_built_after) return version_error(lack_message("index " + index.name, one));
+    return version_error(fmt::format("index {} needs SQLite older than {}, which changed the results of {}, and this process has {}: "
                             "drop the index and create it again",
                             index.name, minor_version_text(one.since), one.name, sqlite3_libversion()));
   }
@@ -259,7 +262,7 @@ std::vector<SchemaRow> declarable_rows(const Schema& schema) {
     note("table", table, declarable_sql(table));
     for (const Index& index : table.indexes) note("index", index, declarable_sql(table, index));
   }
-  for (const auto& [id, view] : schema.views) note("view", view, declarable_sql(view));
+  for (const auto& [id, view] : schema.objects()) note("view", view, declarable_sql(view));
   for (const auto& [id, trigger] : schema.triggers) note("trigger", trigger, declarable_sql(trigger));
   std::vector<SchemaRow> rows = schema_rows(schema);
   for (SchemaRow& row : rows)
@@ -272,12 +275,5 @@ std::string failing_query(const std::string& message) {
 }
 
 bool has_placeholder(std::string_view sql) { return sql.contains(placeholder_mark); }
-
-std::string_view placeholder_message(std::string_view message) {
-  const size_t mark = message.find(placeholder_mark);
-  return mark == message.npos ? message : message.substr(mark + placeholder_mark.size());
-}
-
-bool is_version_error(const Error& error) { return error.message.contains(" needs SQLite "); }
 
 }  // namespace ddb::sql

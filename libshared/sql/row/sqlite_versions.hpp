@@ -7,13 +7,14 @@
 // SV3  A placeholder is never stored: a schema change that would have to edit the definition behind it is refused.
 // SV4  An index on a result that SQLite has changed is read and written only by versions that agree with the one that built it.
 //
-// All errors are Code::failed, and name the object, both versions and the remedy. Any thread.
+// All errors have Cause::needs_other_sqlite, and name the object, both versions and the remedy. Any thread.
 #pragma once
 
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/cause.hpp"
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -56,8 +57,5 @@ std::vector<SchemaRow> declarable_rows(const Schema& schema);
 /// A placeholder that fails with this message when it is compiled.
 std::string failing_query(const std::string& message);
 bool has_placeholder(std::string_view sql);
-/// Of a message of SQLite's that a placeholder has caused, the placeholder's part. Any other is returned whole.
-std::string_view placeholder_message(std::string_view message);
-bool is_version_error(const Error& error);
 
 }  // namespace ddb::sql

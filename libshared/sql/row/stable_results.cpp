@@ -8,6 +8,8 @@
 #include <span>
 #include <utility>
 
+#include "sql/parse/sqlite_error.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -40,7 +42,7 @@ void stable_round(sqlite3_context* context, int, sqlite3_value** arguments) {
 }
 
 void stable_concat_ws(sqlite3_context* context, int count, sqlite3_value** arguments) {
-  if (count < 2) return sqlite3_result_error(context, "wrong number of arguments to function concat_ws()", -1);
+  if (count < 2) return set_error(context, {SqlState::undefined_function, "wrong number of arguments to function concat_ws()"});
   if (sqlite3_value_type(arguments[0]) == SQLITE_NULL) return;
   std::string joined;
   const auto append = [&](sqlite3_value* value) {

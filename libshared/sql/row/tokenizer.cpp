@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -31,14 +32,14 @@ Tokenizer::~Tokenizer() { impl_->methods.xDelete(impl_->instance); }
 Result<std::unique_ptr<Tokenizer>> Tokenizer::open(std::span<const std::string> words) {
   auto impl = std::make_unique<Impl>();
   fts5_api* const api = fts5_of(impl->db.get());
-  if (api == nullptr) return fail(Code::failed, "no such module: fts5", "use a SQLite library that was built with it");
+  if (api == nullptr) return fail(SqlState::feature_not_supported, "no such module: fts5", "use a SQLite library that was built with it");
   void* data = nullptr;
   if (words.empty() || api->xFindTokenizer(api, words.front().c_str(), &data, &impl->methods) != SQLITE_OK)
-    return fail(Code::failed, "no such tokenizer: " + (words.empty() ? "" : words.front()));
+    return std::unexpected(no_such_object(SqlState::undefined_object, "tokenizer", (words.empty() ? "" : words.front())));
   std::vector<const char*> arguments;
   for (const std::string& word : words.subspan(1)) arguments.push_back(word.c_str());
   if (impl->methods.xCreate(data, arguments.data(), static_cast<int>(arguments.size()), &impl->instance) != SQLITE_OK)
-    return fail(Code::failed, "error in tokenizer constructor");
+    return fail(SqlState::invalid_parameter_value, "error in tokenizer constructor");
   return std::unique_ptr<Tokenizer>{new Tokenizer{std::move(impl)}};
 }
 
@@ -52,7 +53,7 @@ Result<void> Tokenizer::cut(std::string_view text, const Take& take) {
   const std::string ended{text};  // the trigram tokenizer of SQLite 3.46 ignores the size, and reads up to a NUL
   const int rc = impl_->methods.xTokenize(impl_->instance, const_cast<Take*>(&take), FTS5_TOKENIZE_DOCUMENT, ended.c_str(),
                                           static_cast<int>(text.size()), found);
-  return rc == SQLITE_OK ? Result<void>{} : fail(Code::failed, sqlite3_errstr(rc));
+  return rc == SQLITE_OK ? Result<void>{} : fail(SqlState::out_of_memory, sqlite3_errstr(rc));
 }
 
 }  // namespace ddb::sql

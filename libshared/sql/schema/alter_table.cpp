@@ -7,6 +7,7 @@
 #include <set>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
@@ -110,9 +111,9 @@ Result<std::string> with_constraint_renamed(const ParsedStatement& s, const Alte
     return found.empty() ? key_constraint(table, name) : found;
   };
   const TokenSpan there = find(wanted.name);
-  if (there.empty()) return fail(Code::failed, "no such constraint: " + wanted.name);
+  if (there.empty()) return std::unexpected(no_such_object(SqlState::undefined_object, "constraint", wanted.name));
   if (wanted.text != wanted.name && !find(wanted.text).empty())
-    return fail(Code::failed, "such a constraint already exists: " + wanted.text);
+    return fail(SqlState::duplicate_object, "such a constraint already exists: " + wanted.text);
   Edits edits{table.sql};
   const std::string name = quote_name(wanted.text);
   if (!s.is(there.first, "CONSTRAINT")) edits.insert(s.tokens[there.first].offset, "CONSTRAINT " + name + " ");
@@ -136,13 +137,17 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
   Edits edits{table.sql};
   if (wanted.change == Change::drop_constraint) {
     if (there.empty()) there = named_not_null(s, wanted.name);
-    if (there.empty()) return fail(Code::failed, "no such constraint: " + wanted.name, "an index is dropped by DROP INDEX");
+    if (there.empty()) {
+    Error error = no_such_object(SqlState::undefined_object, "constraint", wanted.name);
+    error.hint = "an index is dropped by DROP INDEX";
+    return std::unexpected(std::move(error));
+  }
     // One of the table goes with its comma.
     const size_t first = s.symbol(there.first - 1, ",") ? there.first - 1 : there.first;
     edits.replace(s.tokens[first - 1].end(), s.tokens[there.last - 1].end(), "");
     return edits.apply();
   }
-  if (!there.empty()) return fail(Code::failed, "such a constraint already exists: " + wanted.name);
+  if (!there.empty()) return fail(SqlState::duplicate_object, "such a constraint already exists: " + wanted.name);
   const size_t close = element_list(s).last;
   edits.insert(s.tokens[close].offset, ", CONSTRAINT " + quote_name(wanted.name) +
                                            (wanted.change == Change::add_check ? " CHECK " : " FOREIGN KEY ") + wanted.text);
@@ -151,7 +156,7 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
 
 Result<Table> with_index_comment(Table table, const AlterTable& wanted) {
   const auto index = std::ranges::find_if(table.indexes, [&](const Index& one) { return same_name(one.name, wanted.name); });
-  if (index == table.indexes.end() || index->sql.empty()) return fail(Code::failed, "no such index: " + wanted.name);
+  if (index == table.indexes.end() || index->sql.empty()) return std::unexpected(no_such_index(wanted.name));
   index->sql = with_comment(parse_statement(index->sql), "", wanted.text);
   return table;
 }
@@ -430,13 +435,13 @@ std::optional<AlterTable> parse_alter_table(std::string_view ddl) {
 
 Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   const Table* table = schema.find_table(wanted.table);
-  if (table == nullptr) return fail(Code::failed, "no such table: " + wanted.table);
-  if (table->text) return fail(Code::failed, "virtual tables may not be altered");
+  if (table == nullptr) return std::unexpected(no_such_table(wanted.table));
+  if (table->text) return fail(SqlState::feature_not_supported, "virtual tables may not be altered");
   if (wanted.change == Change::index_comment) return with_index_comment(*table, wanted);
   const bool of_column = wanted.change < Change::add_check || wanted.change == Change::expire ||
                          (wanted.change == Change::comment && !wanted.name.empty());
   const Column* column = of_column ? table->find_column(wanted.name) : nullptr;
-  if (of_column && column == nullptr) return fail(Code::failed, "no such column: " + wanted.name);
+  if (of_column && column == nullptr) return std::unexpected(no_such_column(wanted.name));
   if (wanted.change == Change::definition) return redefined(*table, wanted.text, schema);
   if (!wanted.value.empty()) {
     return fail(Code::refused,
@@ -458,7 +463,7 @@ Result<Table> altered(const AlterTable& wanted, const Schema& schema) {
   Table after = std::move(read->tables.edit(table->id));
   const bool same_columns = std::ranges::equal(after.columns, table->columns, {}, &Column::name, &Column::name) &&
                             after.indexes.size() == table->indexes.size();
-  if (!same_columns) return fail(Code::failed, "this is more than one change: " + wanted.text);
+  if (!same_columns) return fail(SqlState::syntax_error, "this is more than one change: " + wanted.text);
   if (column == nullptr) return after;
   if (auto fits = fits_rows(*table, after, *column); !fits) return std::unexpected(fits.error());
   return after;

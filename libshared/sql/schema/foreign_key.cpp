@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/cause.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -84,8 +85,8 @@ KeyColumn ForeignKey::parent_part(size_t place) const {
 std::string ForeignKey::collate(size_t place) const { return type_orders.empty() ? "" : collate_clause(type_orders[place]); }
 
 std::unexpected<Error> key_mismatch(const ForeignKey& key) {
-  return fail(Code::failed, "foreign key mismatch - \"" + key.child->name + "\" referencing \"" + key.parent_name + "\"",
-              "the columns that it refers to need a PRIMARY KEY or a UNIQUE index of their own");
+  return std::unexpected(Error{SqlState::general_error, "foreign key mismatch - \"" + key.child->name + "\" referencing \"" + key.parent_name + "\"",
+              "the columns that it refers to need a PRIMARY KEY or a UNIQUE index of their own"}.with(Cause::no_parent_key));
 }
 
 std::string and_condition(const ForeignKey& key) { return key.condition.empty() ? "" : " AND " + key.condition; }
@@ -209,9 +210,9 @@ Result<std::string> foreign_key_check_query(const Schema& schema, const Table* t
 namespace {
 
 Error refers_to(const ForeignKey& key, std::string_view would) {
-  return {Code::failed, "FOREIGN KEY constraint failed",
+  return {SqlState::foreign_key_violation, "FOREIGN KEY constraint failed",
           "rows of " + key.child->name + " refer to table " + key.parent->name + std::string{would} +
-              ": PRAGMA foreign_keys=OFF before the transaction leaves them as they are", {}};
+              ": PRAGMA foreign_keys=OFF before the transaction leaves them as they are"};
 }
 
 KeyDuties duties_of_drop(const Schema& schema, const Table& table, bool asked_for) {
@@ -253,7 +254,7 @@ KeyDuties key_duties(const Schema& schema, const ParsedStatement& ddl, bool aske
   const size_t name = find_word(ddl, {0, ddl.tokens.size()}, "ADD") - 1;
   const Table* table = schema.find_table(ddl.name(name));
   if (table == nullptr) return {};
-  Error error{Code::failed, "Cannot add a REFERENCES column with non-NULL default value", "add it without DEFAULT, then UPDATE the rows", {}};
+  Error error{SqlState::feature_not_supported, "Cannot add a REFERENCES column with non-NULL default value", "add it without DEFAULT, then UPDATE the rows"};
   return {.actions = {}, .checks = {{"SELECT 1 FROM main." + quote_name(table->name) + " LIMIT 1", std::move(error)}}};
 }
 

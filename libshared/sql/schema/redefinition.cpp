@@ -59,7 +59,7 @@ Result<Table> table_with_text(const Table& table, const std::string& create, con
   const ParsedStatement s = parse_statement(create);
   const bool is_one = s.is(0, "CREATE") && s.is(1, "TABLE") && s.head.object == std::vector{table.name} &&
                       s.head.create_as.select.empty() && is_blank(s.text.substr(s.tail));
-  if (!is_one) return fail(Code::failed, "the new text is no CREATE TABLE of " + table.name);
+  if (!is_one) return fail(SqlState::syntax_error, "the new text is no CREATE TABLE of " + table.name);
   const Schema before{
       .version = schema.version, .next_id = schema.next_id, .tables = {{table.id, table}}, .views = {}, .triggers = {}};
   Schema changed = before;

@@ -121,12 +121,12 @@ struct ShadowCatalog::Impl {
     auto statement = Query::prepare(db->get(), ddl);
     while (!statement && collations.add_missed(is_declared_collation)) statement = Query::prepare(db->get(), ddl);
     if (!statement) return std::unexpected(statement.error());
-    if (statement->get() == nullptr) return fail(Code::failed, "there is no statement");
+    if (statement->get() == nullptr) return fail(SqlState::syntax_error, "there is no statement");
     if (adds_constraint(s))
       return fail(Code::refused, "this form of ALTER TABLE is not supported", "see ddb-sql(7) for those that add a constraint");
     if (const Table* const owner = owner_of_part(schema, table_defined(s))) {
       if (s.head.tag == "CREATE TABLE") return schema;  // IF NOT EXISTS, as .schema prints it after the full-text table
-      return fail(Code::failed, "table " + table_defined(s) + " may not be modified",
+      return fail(SqlState::wrong_object_type, "table " + table_defined(s) + " may not be modified",
                   "it is a part of the full-text table " + owner->name);
     }
     if (const auto stepped = statement->next(); !stepped) return std::unexpected(stepped.error());
@@ -173,7 +173,7 @@ Result<void> ShadowCatalog::load() {
   if (auto done = db->run("PRAGMA foreign_keys = OFF"); !done) return done;
   for (const auto& row : declarable_rows(impl_->schema)) {
     auto done = row.sql ? db->run(*row.sql) : Result<void>{};
-    if (!done && row.type == "view") done = db->run(placeholder_for(*impl_->schema.find_view(row.name), done.error()));
+    if (!done && row.type == "view") done = db->run(placeholder_for(*impl_->schema.find_object(row.name), done.error()));
     if (!done) return done;
   }
   impl_->db = std::move(db);

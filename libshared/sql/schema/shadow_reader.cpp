@@ -12,6 +12,8 @@
 #include "sql/condition/partial_index.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/row/column_types.hpp"
 #include "sql/row/program_collations.hpp"
@@ -90,14 +92,14 @@ Tokens tokens_of(const Table& table, const Index& index) {
 }
 
 std::unexpected<Error> unfit_for_keys(std::string_view collation) {
-  return fail(Code::failed, "a key or an index cannot use the collation " + std::string{collation} + ", which only its program has",
+  return fail(SqlState::feature_not_supported, "a key or an index cannot use the collation " + std::string{collation} + ", which only its program has",
               "drop the index, or use NOCASE");
 }
 
 Result<Collation> known_collation(std::string_view name) {
   const auto collation = collation_named(name);
   if (!collation && is_declared_collation(name)) return unfit_for_keys(name);
-  if (!collation) return fail(Code::failed, "no such collation sequence: " + std::string{name});
+  if (!collation) return std::unexpected(no_such_collation(name));
   return *collation;
 }
 
@@ -162,7 +164,7 @@ class TableReader {
   Result<void> read_kind() {
     return query(db_, "SELECT type, wr, strict FROM pragma_table_list(?1) WHERE schema = 'main'", table_.name,
                  [&](const Query& row) -> Result<void> {
-                   if (row.text(0) == "virtual") return fail(Code::failed, "virtual tables are not supported: " + table_.name);
+                   if (row.text(0) == "virtual") return std::unexpected(Error{SqlState::feature_not_supported, "virtual tables are not supported: " + table_.name}.with(Cause::virtual_table));
                    table_.clustering = row.integer(1) != 0 ? Clustering::without_rowid : Clustering::rowid;
                    table_.strict = row.integer(2) != 0;
                    return {};
@@ -384,7 +386,7 @@ Result<void> can_evaluate_additions(const Table& table, const Table* old) {
 
 Result<Table> read_table(sqlite3* db, const Schema& before, const Table* old, const NamedSql& object, uint64_t& next_id) {
   Table table{.name = object.name, .sql = object.sql, .columns = {}, .primary_key = {}, .primary_key_index_name = {}, .indexes = {}, .stage_sql = {}, .second = {}};
-  if (reserved(table.name)) return fail(Code::failed, "object name reserved for internal use: " + table.name);
+  if (reserved(table.name)) return fail(SqlState::reserved_name, "object name reserved for internal use: " + table.name);
   if (old != nullptr) {
     table.id = old->id;
     table.version = old->version;
@@ -450,7 +452,7 @@ Result<void> read_plain(sqlite3* db, std::string_view type, const std::map<uint6
     const bool is_placeholder = old[i] != nullptr && has_placeholder(object.sql) && !has_placeholder(old[i]->sql);  // SV3
     if (is_placeholder) object.sql = old[i]->sql;
     object.oldest_sqlite = old[i] != nullptr && old[i]->sql == object.sql ? old[i]->oldest_sqlite : oldest_sqlite_for(object.sql);
-    if (reserved(object.name)) return fail(Code::failed, "object name reserved for internal use: " + object.name);
+    if (reserved(object.name)) return fail(SqlState::reserved_name, "object name reserved for internal use: " + object.name);
     objects_after.emplace(object.id, std::move(object));
   }
   return {};

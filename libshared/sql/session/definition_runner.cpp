@@ -57,7 +57,7 @@ SqlResult<void> DefinitionRunner::check_privileges(const ParsedStatement& s) {
     if (target == 0 && s.is(0, "REINDEX")) return privileges_.check_superuser("REINDEX of all tables");
     if (target != 0 && !rights.owns(target)) {
       const std::string name =
-          schema->tables.contains(target) ? "table " + schema->tables.at(target).name : "view " + schema->views.at(target).name;
+          schema->tables.contains(target) ? "table " + schema->tables.at(target).name : "view " + schema->objects().at(target).name;
       return permission_error({Code::refused, "must be owner of " + name, {}, {}});
     }
   }
@@ -129,15 +129,14 @@ SqlResult<void> DefinitionRunner::check_form(const ParsedStatement& s) const {
     return refuse(fmt::format("the name {} is reserved", s.text.substr(name->offset, name->size)), Code::refused);
   const Table* const altered = target_of("ALTER TABLE", s, *schema);
   if (altered != nullptr && altered->text && !(s.is(s.tokens.size() - 3, "RENAME") && s.is(s.tokens.size() - 2, "TO")))
-    return refuse("virtual tables may not be altered");
+    return refuse(SqlState::feature_not_supported, "virtual tables may not be altered");
   const Table* const dropped = target_of("DROP TABLE", s, *schema);
   if (const std::string column = dropped != nullptr && Sequence::of(*dropped) ? drawn_from(*schema, *dropped) : "";
       !column.empty())
     return std::unexpected(
-        to_sql_error({Code::failed,
+        to_sql_error({SqlState::dependent_objects_still_exist,
                       fmt::format("cannot drop sequence {}: the DEFAULT of {} draws from it", dropped->name, column),
-                      "drop that first",
-                      {}}));
+                      "drop that first"}));
   // ALTER has forms that SQLite does not know.
   auto wrong = block_.is_open() && s.head.kind != StatementKind::alter ? parse_error(work_.db(), s.text) : std::nullopt;
   return wrong ? std::unexpected(*std::move(wrong)) : SqlResult<void>{};
@@ -147,7 +146,7 @@ SqlResult<void> DefinitionRunner::check_form(const ParsedStatement& s) const {
 Executed DefinitionRunner::apply_plain(const ParsedStatement& s) {
   auto done = editor_.define(s.cut({0, s.tokens.size()}));
   const auto parsed = done ? std::nullopt : parse_error(work_.db(), s.text);
-  if (parsed && parsed->error.message == done.error().error.message) done.error().position = parsed->position;
+  if (parsed && parsed->error == done.error().error) done.error().position = parsed->position;
   return answer_of(s, done);
 }
 
@@ -239,7 +238,7 @@ SqlResult<void> DefinitionRunner::restate(std::span<const Restatement> restateme
   if (auto done = editor_.restate(restatements); !done) return done;
   for (const auto& [id, text] : restatements) {
     const ParsedStatement s = parse_statement(text);
-    if (before->views.contains(id)) block_.access().note_rename(before->views.at(id).name, s.head.object.back());
+    if (before->objects().contains(id)) block_.access().note_rename(before->objects().at(id).name, s.head.object.back());
     access_.audit("ALTER" + s.head.tag.substr(s.head.tag.find(' ')), s, StatementResult{});
   }
   return {};

@@ -2,6 +2,7 @@
 
 #include "codec/row.hpp"
 #include "sql/execute/fragment_runner.hpp"
+#include "sql/parse/sql_error.hpp"
 
 namespace ddb::sql {
 
@@ -45,7 +46,7 @@ Result<FragmentSummary> run_query_fragment(Executor& executor, const QueryFragme
   const auto done = executor.run({.sql = fragment.sql, .parameters = parameters, .is_fragment = true}, rows, {});
   FragmentSummary summary{done ? executor.transaction()->read_set() : env::ReadSet{}, counts.rows_examined - examined_before};
   executor.control().rollback();
-  if (!done) return std::unexpected(done.error().error);
+  if (!done) return std::unexpected(from_sql_error(done.error()));
   return summary;
 }
 

@@ -51,7 +51,7 @@ SqlResult<Outcome> pragma_statistics(const ParsedStatement& s, Executor& executo
   const auto schema = executor.transaction().present_schema();
   const auto hidden = executor.privileges().hidden();
   const Table* const table = hidden && hidden->contains(to_lower(name)) ? nullptr : schema->find_table(name);
-  if (table == nullptr) return std::unexpected(to_sql_error({Code::failed, "no such table: " + name, {}, {}}));
+  if (table == nullptr) return std::unexpected(to_sql_error(no_such_table(name)));
   Outcome outcome =
       pragma_outcome(s, {{"name", "TEXT"}, {"rows", "INTEGER"}, {"nulls", "REAL"}, {"distinct", "INTEGER"}, {"common", "TEXT"}});
   executor.settings().lock_limits.interrupted = false;

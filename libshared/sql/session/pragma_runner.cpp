@@ -6,6 +6,7 @@
 
 #include "sql/catalog/regrouper.hpp"
 #include "sql/numbering/database_numbers.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/session/group_report.hpp"
 #include "sql/session/planner_commands.hpp"
 #include "sql/session/pragma.hpp"
@@ -42,7 +43,7 @@ SqlResult<Outcome> shown_size_limit(const ParsedStatement& s, Catalog& catalog) 
 Executed PragmaRunner::run(const ParsedStatement& s, Delivery& delivery, StatementOptions options) {
   const PragmaHead& pragma = s.head.pragma;
   if (!pragma.schema.empty() && !same_name(pragma.schema, "main") && !same_name(pragma.schema, "temp"))
-    return refuse("unknown database " + pragma.schema);
+    return refuse(no_such_schema(pragma.schema));
   const bool checks_all = pragma.name == "integrity_check" || pragma.name == "quick_check";
   if (checks_all || is_group_request(pragma) || (pragma.assigns && DatabaseNumbers::has(pragma)))
     if (auto may = privileges_.check_superuser("PRAGMA " + pragma.name); !may) return std::unexpected(may.error());

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "sql/change/add_primary_key.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/session/integrity.hpp"
 
@@ -36,27 +37,27 @@ Result<std::vector<std::string>> check_queries(const Schema& schema, const Table
 }
 
 SqlError duplicate_error(const AlterTable& unique) {
-  std::string columns;
+  ErrorFacts key{.table = unique.table};
   const ParsedStatement names = parse_statement(unique.text);
   for (const TokenSpan term : split_row(names, {0, names.tokens.size()}))
-    columns += fmt::format("{}{}.{}", columns.empty() ? "" : ", ", unique.table, names.name(term.first));
-  return to_sql_error({Code::exists, "UNIQUE constraint failed: " + columns, "two rows have the same values", {}},
-                      SQLITE_CONSTRAINT_UNIQUE);
+    key.columns.push_back(names.name(term.first));
+  return to_sql_error(duplicate_key_error(std::move(key), "two rows have the same values"));
 }
 
 }  // namespace
 
 SqlError violation_of(const AlterTable& constraint) {
-  const auto error = [](std::string message, int code) {
-    return to_sql_error({Code::failed, std::move(message), "the table has such rows: change them first", {}}, code);
+  const std::string hint = "the table has such rows: change them first";
+  const auto named = [&](SqlState state, Cause cause, const char* words) {
+    return to_sql_error(Error{state, words + constraint.name, hint}.with(cause, {.name = constraint.name}));
   };
   switch (constraint.change) {
     case AlterTable::Change::add_unique: return duplicate_error(constraint);
-    case AlterTable::Change::add_exclusion: return error("EXCLUDE constraint failed: " + constraint.name, 0);
-    case AlterTable::Change::add_check: return error("CHECK constraint failed: " + constraint.name, SQLITE_CONSTRAINT_CHECK);
+    case AlterTable::Change::add_exclusion: return named(SqlState::exclusion_violation, Cause::excluded_key, "EXCLUDE constraint failed: ");
+    case AlterTable::Change::add_check: return named(SqlState::check_violation, Cause::failed_check, "CHECK constraint failed: ");
     case AlterTable::Change::set_not_null:
-      return error("NOT NULL constraint failed: " + constraint.table + "." + constraint.name, SQLITE_CONSTRAINT_NOTNULL);
-    default: return error("FOREIGN KEY constraint failed", SQLITE_CONSTRAINT_FOREIGNKEY);
+      return to_sql_error(null_value_error(constraint.table, constraint.name, hint));
+    default: return to_sql_error({SqlState::foreign_key_violation, "FOREIGN KEY constraint failed", hint});
   }
 }
 
@@ -93,7 +94,7 @@ Executed RowChecker::foreign_key_check(const ParsedStatement& s, Delivery& deliv
   const auto schema = txn_.present_schema();
   const PragmaHead& pragma = s.head.pragma;
   const Table* const table = pragma.assigns ? schema->find_table(pragma.value) : nullptr;
-  if (pragma.assigns && table == nullptr) return refuse("no such table: " + pragma.value);
+  if (pragma.assigns && table == nullptr) return refuse(no_such_table(pragma.value));
   const auto queries = check_queries(*schema, table);
   if (!queries) return std::unexpected(to_sql_error(queries.error()));
   const bool opens = !block_.is_open() && queries->size() > 1;
@@ -127,7 +128,7 @@ SqlResult<Outcome> RowChecker::integrity_check(const ParsedStatement& s) {
 /// An empty name means all tables.
 SqlResult<OwnedRows> RowChecker::integrity_findings(const std::string& name, size_t findings_max) {
   const Schema& schema = *work_.schema();
-  if (!name.empty() && schema.find_table(name) == nullptr) return refuse("no such table: " + name);
+  if (!name.empty() && schema.find_table(name) == nullptr) return refuse(no_such_table(name));
   OwnedRows rows;
   for (const auto& [id, table] : schema.tables) {
     if (!name.empty() && !same_name(table.name, name)) continue;

@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_error.hpp"
+
 namespace ddb::sql {
 
 Executed TableCopier::undo_on_failure(const ParsedStatement& s, Draft::Mark mark, const SqlResult<void>& done) {
@@ -38,7 +41,7 @@ SqlResult<std::string> TableCopier::definition_for_query(const ParsedStatement& 
     const auto query = Query::prepare(db, sql);
     const int rc = query ? query->step() : SQLITE_ERROR;
     if (rc == SQLITE_ROW || rc == SQLITE_DONE) return rc == SQLITE_ROW ? query->text(0) : "";
-    return std::unexpected(to_sql_error(query ? sqlite_error(db) : query.error(), sqlite3_extended_errcode(db)));
+    return std::unexpected(to_sql_error(query ? sqlite_error(db) : query.error()));
   };
   auto made = first_text(fmt::format("CREATE TEMP TABLE {} AS SELECT * FROM ({}) LIMIT 0", quote_name(head.table), select));
   if (!made) return made;
@@ -65,9 +68,12 @@ SqlResult<void> TableCopier::copy(const TableRebuild& table) {
   for (const std::string& text : table.before)
     if (auto defined = executor_.schema_editor().define(text); !defined) return defined;
   if (auto copied = fill(table.copy); !copied) {
-    std::string& message = copied.error().error.message;  // the client does not know the copy's name
-    if (const size_t at = message.find(table.name + "."); at != message.npos) message.replace(at, table.name.size(), table.of);
-    return copied;
+    const Error& error = copied.error().error;
+    ErrorFacts facts = error.about();
+    if (std::exchange(facts.table, table.of) != table.name) return copied;
+    // The client does not know the copy's name.
+    if (error.cause == Cause::null_value) return refuse(null_value_error(table.of, facts.columns.front(), error.hint));
+    return error.cause == Cause::duplicate_key ? refuse(duplicate_key_error(std::move(facts), error.hint)) : copied;
   }
   const auto last = catalog_.row_ids().last(table.table);
   if (!last) return std::unexpected(to_sql_error(last.error()));

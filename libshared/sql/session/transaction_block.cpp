@@ -1,5 +1,7 @@
 #include "sql/session/transaction_block.hpp"
 
+#include "sql/parse/sql_error.hpp"
+
 namespace ddb::sql {
 
 void TransactionBlock::open(Origin origin, const env::Past& as_of) {
@@ -31,7 +33,7 @@ SqlResult<void> TransactionBlock::check_writable() const {
 
 SqlResult<void> TransactionBlock::change_savepoints(StatementKind kind, const std::string& name) {
   const auto changed = control_.change_savepoints(kind, name);
-  if (changed && !*changed) return refuse("no such savepoint: " + name);
+  if (changed && !*changed) return refuse(no_such_savepoint(name));
   access_.change_savepoints(kind, name);
   return changed ? SqlResult<void>{} : std::unexpected(to_sql_error(changed.error()));
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
 
 namespace ddb::sql {
@@ -29,7 +30,7 @@ Executed TransactionCommands::run(const ParsedStatement& s) {
     case StatementKind::begin: return begin(s, TransactionBlock::Origin::begin);
     case StatementKind::commit: return commit(s);
     case StatementKind::rollback:
-      if (!block_.is_open()) return refuse("cannot rollback - no transaction is active");
+      if (!block_.is_open()) return refuse(SqlState::no_active_sql_transaction, "cannot rollback - no transaction is active");
       block_.close();
       return result_of(s);
     default: return savepoint(s);
@@ -51,7 +52,7 @@ Executed TransactionCommands::run_nested(const ParsedStatement& s) {
 }
 
 Executed TransactionCommands::begin(const ParsedStatement& s, TransactionBlock::Origin origin) {
-  if (block_.is_open()) return refuse("cannot start a transaction within a transaction");
+  if (block_.is_open()) return refuse(SqlState::active_sql_transaction, "cannot start a transaction within a transaction");
   const auto clause = find_as_of(s);
   const auto at = time_.resolve(clause ? clause->when : time_.fixed_setting());
   if (!at) return std::unexpected(at.error());
@@ -63,7 +64,7 @@ Executed TransactionCommands::savepoint(const ParsedStatement& s) {
   constexpr auto by_savepoint = TransactionBlock::Origin::savepoint;
   const std::string& name = s.head.transaction.savepoint;
   if (!block_.is_open()) {
-    if (s.head.kind != StatementKind::savepoint) return refuse("no such savepoint: " + name);
+    if (s.head.kind != StatementKind::savepoint) return refuse(no_such_savepoint(name));
     if (auto begun = begin(s, by_savepoint); !begun) return begun;
   }
   if (auto begun = block_.begin_statement(); !begun) return std::unexpected(begun.error());
@@ -92,7 +93,7 @@ SqlResult<void> TransactionCommands::fire_deferred_triggers() {
 }
 
 Executed TransactionCommands::commit(const ParsedStatement& s) {
-  if (!block_.is_open()) return refuse("cannot commit - no transaction is active");
+  if (!block_.is_open()) return refuse(SqlState::no_active_sql_transaction, "cannot commit - no transaction is active");
   if (auto fired = fire_deferred_triggers(); !fired) return std::unexpected(fired.error());
   if (auto checked = check_postponed_constraints(); !checked) return std::unexpected(checked.error());
   std::string sqlstate;  // of a GRANT that fails
@@ -107,7 +108,7 @@ Executed TransactionCommands::commit(const ParsedStatement& s) {
     if (txn_) return std::unexpected(error);  // the client may mend a deferred constraint
     // Statements have looked up all their new keys, except those with a generated rowid.
     const bool rowid_is_taken = error.error.code == Code::exists && settings_.options.unique_check == UniqueCheck::at_statement;
-    const bool same_numbers = !rowid_is_taken && !is_rowid_clash(error.error);
+    const bool same_numbers = !rowid_is_taken && error.error.cause != Cause::rowid_clash;
     if (rowid_is_taken)
       error = to_sql_error({Code::conflict, "another gateway has used a rowid that this transaction drew", {}, {}});
     if (!is_retryable(error.error)) return block_.close(), std::unexpected(error);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "sql/parse/sql_error.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/typed_table.hpp"
 #include "sql/write/typed_values.hpp"
@@ -62,7 +63,7 @@ SqlResult<TypeCommands::Tables> TypeCommands::tables_of(const PragmaHead& pragma
     const ParsedStatement list = parse_statement(pragma.value);
     for (const TokenSpan name : split_row(list, list.all())) {
       const Table* const table = schema_->find_table(name.last == name.first + 1 ? list.name(name.first) : list.cut(name));
-      if (table == nullptr) return refuse(fmt::format("no such table: {}", list.cut(name)));
+      if (table == nullptr) return refuse(no_such_table(list.cut(name)));
       if (std::ranges::count(tables, table) == 0) tables.push_back(table);
     }
   }
@@ -124,7 +125,7 @@ SqlResult<OwnedRows> TypeCommands::repair_all(const Tables& tables) {
   if (!after) return std::unexpected(after.error());
   for (const auto& [child, count] : *after)
     if (count > before->at(child))
-      return refuse(fmt::format("FOREIGN KEY constraint failed in table {}: name it and its parents in one type_repair", child));
+      return refuse(SqlState::foreign_key_violation, fmt::format("FOREIGN KEY constraint failed in table {}: name it and its parents in one type_repair", child));
   if (auto committed = run("COMMIT"); !committed) return std::unexpected(committed.error());
   return rows;
 }
@@ -135,7 +136,7 @@ SqlResult<int64_t> TypeCommands::repair_one(const Table& table) {
   const auto note = [&](const ValueView&, const Column& column, const ValueView&, const SqlResult<Value>& right) -> Result<void> {
     mistyped.insert(column.id);
     if (right) return {};
-    return fail(Code::failed, fmt::format("table {}, {}", table.name, right.error().error.message),
+    return fail(sqlstate(from_sql_error(right.error())), fmt::format("table {}, {}", table.name, right.error().error.message),
                 "PRAGMA type_check lists such values: change or delete them first");
   };
   MistypedValues values{table, *schema_, note};

@@ -216,7 +216,7 @@ Result<void> Statistics::analyze(uint64_t table, const std::atomic<bool>& interr
   StoredStatistics stored{env_.meta, table};
   Instant next_claim = env_.now() + sample_wait_max / 2;
   auto sampled = sample_table(env_.kv, found->second, [&]() -> Result<void> {
-    if (interrupted) return fail(Code::failed, "interrupted");
+    if (interrupted) return interruption();
     if (env_.now() < next_claim) return {};
     next_claim = env_.now() + claim_interval;
     const auto now = env_.kv.now();

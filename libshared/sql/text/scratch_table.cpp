@@ -6,6 +6,8 @@
 #include <array>
 #include <utility>
 
+#include "sql/parse/sql_error.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -70,9 +72,9 @@ Result<void> ScratchTable::check_command(const ValueView& command, const ValueVi
 
 Result<std::vector<double>> ScratchTable::weights_of(const std::string& rank) {
   const ParsedStatement s = parse_statement(rank);
-  const auto wrong = [&] { return fail(Code::failed, "parse error in rank function: " + rank); };
+  const auto wrong = [&] { return fail(SqlState::invalid_parameter_value, "parse error in rank function: " + rank); };
   if (!is_call_with_literals(s)) return wrong();
-  if (!s.is(0, "bm25")) return fail(Code::failed, "no such function: " + s.name(0));
+  if (!s.is(0, "bm25")) return std::unexpected(no_such_function(s.name(0)));
   std::vector<double> weights;
   if (s.tokens.size() == 3) return weights;
   const auto query = Query::prepare(db_.get(), "SELECT " + std::string{s.cut({2, s.tokens.size() - 1})});

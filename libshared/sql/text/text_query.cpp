@@ -60,7 +60,7 @@ class QueryParser {
     if (words_.size() > 8 * query_terms_max) return beyond(query_terms_max, "words");
     TextQuery query = expression(0);
     if (terms_ > query_terms_max) return beyond(query_terms_max, "words");
-    if (wrong_ || at_ < words_.size()) return fail(Code::failed, "fts5: syntax error");
+    if (wrong_ || at_ < words_.size()) return fail(SqlState::syntax_error, "fts5: syntax error");
     return query;
   }
 

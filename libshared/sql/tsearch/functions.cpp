@@ -6,6 +6,8 @@
 #include <memory>
 
 #include "sql/parse/long_call.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/tsearch/match.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
@@ -41,13 +43,13 @@ void as_sql_function(sqlite3_context* context, int count, sqlite3_value** values
   try {
     const LongCall interruptible;
     const auto result = body(arguments);
-    result ? give(context, *result) : sqlite3_result_error(context, to_string(result.error()).c_str(), -1);
+    result ? give(context, *result) : set_error(context, {sqlstate(result.error()), to_string(result.error())});
   } catch (const Interrupted&) {
     sqlite3_result_error_code(context, SQLITE_INTERRUPT);
   } catch (const std::bad_alloc&) {
     sqlite3_result_error_nomem(context);
   } catch (const MissingLibrary& error) {
-    sqlite3_result_error(context, error.what(), -1);
+    set_error(context, error.error());
   }
 }
 
@@ -76,7 +78,7 @@ Result<Vector> with_entries_changed(std::string_view text, Change change) {
 Result<Vector> set_weight(const Arguments& arguments) {
   const std::string_view letter = arguments.text(1);
   const auto weight = letter.empty() ? std::nullopt : weight_named(letter.front());
-  if (!weight) return fail(Code::failed, "unrecognized weight: \"" + std::string{letter} + "\"", "use A, B, C or D");
+  if (!weight) return fail(SqlState::invalid_parameter_value, "unrecognized weight: \"" + std::string{letter} + "\"", "use A, B, C or D");
   return with_entries_changed(arguments.text(0), [to = *weight](Entry& entry) {
     for (Position& position : entry.positions) position.weight = to;
   });

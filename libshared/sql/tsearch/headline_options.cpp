@@ -42,7 +42,7 @@ Result<void> set_option(HeadlineOptions& options, const std::string& name, const
     if (key != known) continue;
     const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), options.*member);
     if (error == std::errc{} && end == value.data() + value.size()) return {};
-    return fail(Code::failed, "invalid input syntax for type integer: \"" + value + "\"");
+    return fail(SqlState::invalid_text_representation, "invalid input syntax for type integer: \"" + value + "\"");
   }
   const std::string word = lower_case(value);
   if (key == "startsel") options.start_sel = value;
@@ -50,7 +50,7 @@ Result<void> set_option(HeadlineOptions& options, const std::string& name, const
   else if (key == "fragmentdelimiter") options.fragment_delimiter = value;
   else if (key == "highlightall")
     options.highlight_all = word == "1" || word == "on" || word == "true" || word == "t" || word == "y" || word == "yes";
-  else return fail(Code::failed, "unrecognized headline parameter: \"" + name + "\"");
+  else return fail(SqlState::invalid_parameter_value, "unrecognized headline parameter: \"" + name + "\"");
   return {};
 }
 
@@ -64,14 +64,14 @@ Result<HeadlineOptions> HeadlineOptions::parse(std::string_view text) {
     const bool assigns = text.substr(at).starts_with('=');
     if (assigns) at = skip(text, at + 1, is_white);
     const auto value = assigns ? take_option_word(text, at, false) : std::nullopt;
-    if (!name || !value) return fail(Code::failed, "invalid parameter list format: \"" + std::string{text} + "\"");
+    if (!name || !value) return fail(SqlState::syntax_error, "invalid parameter list format: \"" + std::string{text} + "\"");
     if (auto set = set_option(out, *name, *value); !set) return std::unexpected(set.error());
   }
   if (out.highlight_all) return out;
-  if (out.min_words >= out.max_words) return fail(Code::failed, "MinWords should be less than MaxWords");
-  if (out.min_words <= 0) return fail(Code::failed, "MinWords should be positive");
-  if (out.short_word < 0) return fail(Code::failed, "ShortWord should be >= 0");
-  if (out.max_fragments < 0) return fail(Code::failed, "MaxFragments should be >= 0");
+  if (out.min_words >= out.max_words) return fail(SqlState::invalid_parameter_value, "MinWords should be less than MaxWords");
+  if (out.min_words <= 0) return fail(SqlState::invalid_parameter_value, "MinWords should be positive");
+  if (out.short_word < 0) return fail(SqlState::invalid_parameter_value, "ShortWord should be >= 0");
+  if (out.max_fragments < 0) return fail(SqlState::invalid_parameter_value, "MaxFragments should be >= 0");
   return out;
 }
 

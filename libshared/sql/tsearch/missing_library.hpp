@@ -3,13 +3,15 @@
 
 #include <stdexcept>
 
+#include "base/result.hpp"
+
 namespace ddb::sql {
 
 /// The message has the cause and the remedy.
 class MissingLibrary : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
-  static constexpr const char* sqlstate = "58P01";
+  Error error() const { return {SqlState::undefined_file, what()}; }
 };
 
 }  // namespace ddb::sql

@@ -264,8 +264,8 @@ Result<void> cut(std::string_view text, const std::function<Result<void>(const P
   for (Cutter cutter{text}; cutter.has_more();) {
     const std::vector<Piece>& pieces = cutter.next();
     if (cutter.gave_up())
-      return fail(Code::too_long, "text is too complex for text search",
-                  "break up its long runs of words and punctuation with spaces");
+      return std::unexpected(Error{Code::too_long, "text is too complex for text search",
+                  "break up its long runs of words and punctuation with spaces"}.with(SqlState::statement_too_complex));
     for (const Piece& piece : pieces)
       if (auto taken = take(piece); !taken) return taken;
   }

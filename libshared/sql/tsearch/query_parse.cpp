@@ -127,7 +127,7 @@ class QueryParser {
     return found;
   }
   std::unexpected<Error> wrong(std::string_view what) const {
-    return fail(Code::failed, std::string{what} + " in tsquery: \"" + std::string{text_} + "\"");
+    return fail(SqlState::syntax_error, std::string{what} + " in tsquery: \"" + std::string{text_} + "\"");
   }
 
   Result<void> operand() {

@@ -59,7 +59,7 @@ class Entries {
 };
 
 std::unexpected<Error> not_a_vector(std::string_view what, std::string_view text) {
-  return fail(Code::failed, std::string{what} + " in tsvector: \"" + std::string{text} + "\"");
+  return fail(SqlState::syntax_error, std::string{what} + " in tsvector: \"" + std::string{text} + "\"");
 }
 
 /// 1A,2 behind the colon at `at`.

@@ -24,7 +24,7 @@ SqlResult<void> DeferredTriggers::run(const Defers& defers, const TriggerQueue::
     const std::array due{defers(false) ? SIZE_MAX : next_[0], defers(true) ? SIZE_MAX : next_[1]};
     const size_t index = std::ranges::min(due);
     if (index >= events_.size()) return {};
-    auto event = env::offer_yield() ? events_.at(index) : fail(Code::failed, "interrupted");
+    auto event = env::offer_yield() ? events_.at(index) : interruption();
     if (!event) return std::unexpected(to_sql_error(event.error()));
     for (size_t i = 0; i < next_.size(); ++i)
       if (due[i] == index) ++next_[i];

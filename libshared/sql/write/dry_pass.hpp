@@ -1,12 +1,14 @@
 // How a function with effects avoids running twice for a row.
 #pragma once
 
-#include <string_view>
+#include "base/cause.hpp"
 
 namespace ddb::sql {
 
-/// A function that fails with this message during TriggerPass::dry only ends that pass. The statement then reads the rows that are in its
+/// A function that fails with this error during TriggerPass::dry only ends that pass. The statement then reads the rows that are in its
 /// way one by one.
-inline constexpr std::string_view ends_dry_pass = "this function runs only once for a row";
+inline Error end_of_dry_pass() {
+  return Error{SqlState::general_error, "this function runs only once for a row"}.with(Cause::ends_dry_pass);
+}
 
 }  // namespace ddb::sql

@@ -8,6 +8,8 @@
 #include "base/assert.hpp"
 #include "sql/parse/chosen_change.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/row/counterpart.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/write/pieces.hpp"
@@ -57,14 +59,14 @@ struct Stages::Hooks {
 
   static Stage* stage(sqlite3_context* context, sqlite3_value** arguments) {
     Stage* const found = self(context).stages_.find(static_cast<uint64_t>(sqlite3_value_int64(arguments[0])));
-    if (found == nullptr) sqlite3_result_error(context, "internal function", -1);
+    if (found == nullptr) set_error(context, {SqlState::internal_error, "internal function"});
     return found;
   }
 
   static bool failed(sqlite3_context* context, const Result<void>& result) {
     if (result) return false;
     self(context).note(result);
-    sqlite3_result_error(context, result.error().message.c_str(), -1);
+    set_error(context, result.error());
     return true;
   }
 
@@ -86,7 +88,7 @@ struct Stages::Hooks {
     Stage* at = stage(context, arguments);
     if (at == nullptr || at->text == nullptr) return;
     const auto done = self(context).call_text(*at, sqlite3_value_int(arguments[1]) != 0, sqlite3_value_int64(arguments[2]));
-    if (!done && done.error().code == Code::failed) sqlite3_result_error(context, done.error().message.c_str(), -1);
+    if (!done && done.error().code == Code::failed) set_error(context, done.error());
     else failed(context, done);
   }
 
@@ -133,7 +135,7 @@ struct Stages::Hooks {
     if (const auto* const snapshot = self(context).loaded_as_of_;
         snapshot != nullptr && snapshot->is_outdated(key_bytes->bytes)) {
       failed(context,
-             fail(Code::failed, "a row was already modified by another part of this WITH", "change each row in one part"));
+             fail(SqlState::triggered_data_change_violation, "a row was already modified by another part of this WITH", "change each row in one part"));
       return;
     }
     if (self(context).rows_left_ != SIZE_MAX && self(context).paged_bytes_ > piece_bytes) self(context).rows_left_ = 0;
@@ -534,8 +536,7 @@ Result<void> Stages::check_rowid(Stage& stage, const RowView* before, const RowV
   const auto holder = is_known ? Result<std::optional<env::KeyValue>>{} : rowids_.used().holder(*reader_, table, after.rowid);
   if (!holder) return std::unexpected(holder.error());
   if (*holder)
-    return fail(Code::exists, "UNIQUE constraint failed: " + table.name + ".rowid",
-                "another row has " + std::to_string(after.rowid));
+    return std::unexpected(duplicate_key_error({.table = table.name, .columns = {"rowid"}}, "another row has " + std::to_string(after.rowid)));
   if (before != nullptr) rowids_.used().add(table, after.rowid);  // StageRowids::note_row() does it for new rows
   return {};
 }

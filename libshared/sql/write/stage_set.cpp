@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -61,8 +62,6 @@ std::string claimed_value(const Table& table, const Column& column) {
   return "coalesce(" + value + ", " + (column.affinity == Affinity::text ? "CAST(" + fallback + " AS TEXT)" : fallback) + ")";
 }
 
-constexpr std::string_view check_guard = "CASE WHEN \"$live\"() = 1 THEN ", check_guard_end = " END";
-
 /// A stored row may fail such a CHECK by now, and paging it in would skip it.
 std::string with_guarded_checks(sqlite3* db, const Schema& schema, std::string create) {
   const ParsedStatement s = parse_statement(create);
@@ -78,13 +77,6 @@ std::string with_guarded_checks(sqlite3* db, const Schema& schema, std::string c
 }
 
 }  // namespace
-
-std::string without_check_guard(std::string message) {
-  const size_t at = message.find(check_guard);
-  if (at == std::string::npos || !message.ends_with(check_guard_end)) return message;
-  message.resize(message.size() - check_guard_end.size());
-  return message.erase(at, check_guard.size());
-}
 
 Stage* StageSet::find(uint64_t table) const {
   const auto found = stages_.find(table);
@@ -199,7 +191,7 @@ Result<void> StageSet::prepare(const std::string& table_or_view, bool claims) {
 
 Result<void> StageSet::create_triggers(const std::string& table_or_view, std::vector<std::string>& writes) {
   for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
-    if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_view(table_or_view) == nullptr)
+    if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_object(table_or_view) == nullptr)
       continue;
     const std::string sql = with_volatile_marks(db_, *schema_, with_typed_body(runnable_sql(*trigger), *schema_));
     const ParsedStatement s = parse_statement(sql);
@@ -218,19 +210,19 @@ Result<void> StageSet::create_triggers(const std::string& table_or_view, std::ve
       if (auto done = create_claims(*stages_.at(id)); !done) return done;
     }
     if (auto made = run_with_library(db_, rewritten.text); !made) return made;
-    if (schema_->find_view(table_or_view) != nullptr) view_triggers_.push_back(trigger->name);
+    if (schema_->find_object(table_or_view) != nullptr) view_triggers_.push_back(trigger->name);
   }
   const Table* const table = schema_->find_table(table_or_view);
   // A duplicate has to fail at its own key, before a module finds it among its keys.
   if (table != nullptr && !shadow_tables_.empty() &&
-      std::ranges::any_of(writes, [&](const std::string& name) { return schema_->find_view(name) != nullptr; }))
+      std::ranges::any_of(writes, [&](const std::string& name) { return schema_->find_object(name) != nullptr; }))
     if (auto done = create_claims(*stages_.at(table->id)); !done) return done;
   return table != nullptr && foreign_keys_.acts_at_once(table->id) ? create_actions(*table, writes) : Result<void>{};
 }
 
 /// If the view stands in for a module's table. No stage can be made once the trigger runs.
 Result<void> StageSet::create_shadow_stages(const std::string& view, std::vector<std::string>& writes) {
-  const View* const found = schema_->find_view(view);
+  const SchemaObject* const found = schema_->find_object(view);
   if (found == nullptr || object_as<ModuleTable>(*found) == nullptr) return {};
   for (const auto& [id, table] : schema_->tables) {
     if (!same_name(std::string_view{table.name}.substr(0, table.name.rfind('_')), view)) continue;

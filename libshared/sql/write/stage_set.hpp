@@ -23,9 +23,6 @@
 
 namespace ddb::sql {
 
-/// A stage's CHECK calls volatile and stored functions only for rows that are written. Returns SQLite's message as if it always did.
-std::string without_check_guard(std::string message);
-
 struct Stage {
   const Table* table;
   std::string name;  // t$w

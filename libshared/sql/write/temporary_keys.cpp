@@ -43,10 +43,6 @@ std::vector<Made> concerned(std::vector<Made> tables) {
   return tables;
 }
 
-SqlError refused(std::string_view state, std::string message) {
-  return {{Code::failed, std::move(message), {}, {}}, std::string{state}, std::nullopt};
-}
-
 }  // namespace
 
 Result<void> TemporaryKeys::learn() {
@@ -90,11 +86,10 @@ SqlResult<void> TemporaryKeys::check_new(const Schema& main) {
   if (auto learnt = learn(); !learnt) return std::unexpected(to_sql_error(learnt.error()));
   for (const ForeignKey& key : foreign_keys(schema_)) {
     if (key.parent == nullptr && main.find_table(key.parent_name) != nullptr)
-      return std::unexpected(refused("42P16", "constraints on temporary tables may reference only temporary tables"));
-    if (key.parent == nullptr) return std::unexpected(refused("42P01", "relation \"" + key.parent_name + "\" does not exist"));
+      return refuse(SqlState::invalid_table_definition, "constraints on temporary tables may reference only temporary tables");
+    if (key.parent == nullptr) return refuse(SqlState::undefined_table, "relation \"" + key.parent_name + "\" does not exist");
     if (key.mismatch)
-      return std::unexpected(
-          refused("42830", "there is no unique constraint matching given keys for referenced table \"" + key.parent_name + "\""));
+      return refuse(SqlState::invalid_foreign_key, "there is no unique constraint matching given keys for referenced table \"" + key.parent_name + "\"");
   }
   return {};
 }

@@ -42,8 +42,8 @@ std::string renamed_trigger(const ParsedStatement& s, std::string_view name, std
 /// Empty: there is none.
 std::string name_of_host(const Schema& schema, uint64_t id) {
   if (const auto table = schema.tables.find(id); table != schema.tables.end()) return table->second.name;
-  const auto view = schema.views.find(id);
-  return view != schema.views.end() ? view->second.name : "";
+  const auto view = schema.objects().find(id);
+  return view != schema.objects().end() ? view->second.name : "";
 }
 
 /// Has SQLite judge the trigger, in a database with nothing but its table or view.
@@ -109,7 +109,7 @@ Result<std::optional<std::string>> TemporaryTriggers::create(const ParsedStateme
   const bool says_main = names.is_qualified() && same_name(s.name(names.host.first), "main");
   std::string create_host = says_main ? "" : temporary_sql(host);
   const Table* const table = schema.find_table(host);
-  const View* const view = schema.find_view(host);
+  const SchemaObject* const view = schema.find_object(host);
   const uint64_t id = !create_host.empty() ? 0 : table != nullptr ? table->id : view != nullptr ? view->id : 0;
   if (id != 0) create_host = table != nullptr ? declarable_sql(*table) : declarable_sql(*view);
   if (create_host.empty()) return std::nullopt;
@@ -119,7 +119,7 @@ Result<std::optional<std::string>> TemporaryTriggers::create(const ParsedStateme
   if (plain) plain->bind(1, std::string_view{name});
   if (has(name) || (plain && plain->step() == SQLITE_ROW)) {
     if (find_word(s, {0, names.name}, "IF") < names.name) return "SELECT 1 WHERE 0";
-    return fail(Code::failed, "trigger " + std::string{s.at(names.name)} + " already exists");
+    return fail(SqlState::duplicate_table, "trigger " + std::string{s.at(names.name)} + " already exists");
   }
 
   const RewrittenTrigger body = rewrite_trigger(s.text, schema);

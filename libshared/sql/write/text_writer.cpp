@@ -74,7 +74,7 @@ Result<RowTokens> TextWriter::tokens_of(const RowView* row, bool listed) {
 
 Result<void> TextWriter::change(const Target& to, const RowView* before, const RowView* after) {
   if (before != nullptr && table_.text->content == Content::none && !contentless_delete_)
-    return fail(Code::failed,
+    return fail(SqlState::invalid_parameter_value,
                 fmt::format("cannot {} contentless fts5 table: {}", after != nullptr ? "UPDATE" : "DELETE from", table_.name));
   return write(to, before, after);
 }
@@ -128,7 +128,7 @@ Result<RowTokens> TextWriter::remembered_tokens(int64_t rowid, BytesView stored)
   if (!row) return std::unexpected(row.error());
   const auto* const list = std::get_if<codec::Blob>(&row->values.front());
   if (list == nullptr)
-    return fail(Code::failed, fmt::format("row {} of {} was stored without the list of its tokens", rowid, table_.name),
+    return fail(SqlState::object_not_in_prerequisite_state, fmt::format("row {} of {} was stored without the list of its tokens", rowid, table_.name),
                 "run 'delete-all', and insert the documents again");
   BytesView rest = list->bytes;
   RowTokens tokens{.entries = {}, .length = static_cast<uint32_t>(take_varint(rest))};
@@ -184,7 +184,7 @@ Result<void> TextWriter::obey(const Target& to, int64_t number) {
 
 Result<void> TextWriter::obey(const Target& to, std::string_view command, const ValueView& value, const RowView& row) {
   if (command == "delete" && contentless_delete_)
-    return fail(Code::failed, "'delete' may not be used with a contentless_delete=1 table");
+    return fail(SqlState::feature_not_supported, "'delete' may not be used with a contentless_delete=1 table");
   if (command == "delete" && !owns_content()) return write(to, &row, nullptr);  // FT10
   if (command == "tokens" && !owns_content()) return write(to, nullptr, &row, true);
   if (command == "delete-all" && !owns_content()) return clear(to);
@@ -228,7 +228,7 @@ Result<void> TextWriter::clear(const Target& to) {
 }
 
 Result<void> TextWriter::rebuild(const Target& to) {
-  if (table_.text->content == Content::none) return fail(Code::failed, "'rebuild' may not be used with a contentless fts5 table");
+  if (table_.text->content == Content::none) return fail(SqlState::feature_not_supported, "'rebuild' may not be used with a contentless fts5 table");
   if (auto cleared = clear(to); !cleared) return cleared;
   return each_document([&](const RowView& row) -> Result<void> {
     if (!owns_content()) return write(to, nullptr, &row);

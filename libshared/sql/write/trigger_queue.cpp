@@ -52,7 +52,7 @@ SqlResult<void> TriggerQueue::for_each(const Visitor& visit) {
   for (TriggerEvent& event : oldest_)
     if (auto done = visit(event); !done) return done;
   for (size_t i = oldest_.size(); i < size(); ++i) {
-    auto event = env::offer_yield() ? at(i) : fail(Code::failed, "interrupted");
+    auto event = env::offer_yield() ? at(i) : interruption();
     if (!event) return std::unexpected(to_sql_error(event.error()));
     if (auto done = visit(*event); !done) return done;
   }

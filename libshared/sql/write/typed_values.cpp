@@ -11,6 +11,7 @@
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/unrefused_memory.hpp"
 #include "sql/schema/alter_table.hpp"
@@ -186,9 +187,8 @@ void TypedFunction::call(sqlite3_context* context, sqlite3_value** arguments) {
   const int kind = sqlite3_value_type(arguments[0]);
   if ((kind == SQLITE_INTEGER || kind == SQLITE_FLOAT) && converted.error().sqlstate == "22007")
     return sqlite3_result_value(context, arguments[0]);
-  error_ = std::move(converted.error());
-  error_->error.message.insert(0, fmt::format("column {}: ", text(2)));
-  sqlite3_result_error(context, error_->error.message.c_str(), -1);
+  converted.error().error.message.insert(0, fmt::format("column {}: ", text(2)));
+  set_error(context, from_sql_error(std::move(converted.error())));
 }
 
 }  // namespace ddb::sql

@@ -41,15 +41,12 @@ class TypedFunction {
 
   /// Has enumerations and composite types looked up in this schema, which it borrows.
   void use_schema(const Schema& schema);
-  /// The error of the last call that has failed, once.
-  std::optional<SqlError> take_error() { return std::exchange(error_, std::nullopt); }
 
  private:
   void call(sqlite3_context* context, sqlite3_value** arguments);
 
   const Schema* schema_ = nullptr;
   std::map<std::string, Conversion, std::less<>> conversions_;  // by type
-  std::optional<SqlError> error_;
 };
 
 }  // namespace ddb::sql

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/cause.hpp"
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
 #include "proto/changes.hpp"
@@ -16,7 +17,6 @@ namespace {
 
 constexpr size_t rowid_tables_max = 16;
 constexpr uint64_t rowid_guard_index = INT64_MAX;  // no index has this id
-constexpr std::string_view rowid_clash = "another transaction has used the same rowid";
 
 /// SC21. It is only ever erased, so nothing is left of it.
 Bytes rowid_guard(uint64_t table) {
@@ -52,8 +52,6 @@ bool needs_all_rows(const Result<void>& of_changes) {
 }
 
 }  // namespace
-
-bool is_rowid_clash(const Error& error) { return error.code == Code::conflict && error.message.starts_with(rowid_clash); }
 
 bool UsedRowids::Known::has(int64_t rowid) const {
   const auto word = words.find(rowid >> 6);
@@ -186,7 +184,7 @@ Result<void> UsedRowids::check_newest(env::Kv& kv, const WriteBuffer& own, const
     const auto row = decode_stored(table, key, entry.value);
     if (!row) read = std::unexpected(row.error());
     else if (others.has(row->rowid))
-      read = fail(Code::conflict, std::string{rowid_clash} + " in table " + table.name, "restart the transaction");
+      read = std::unexpected(Error{Code::conflict, "another transaction has used the same rowid in table " + table.name, "restart the transaction"}.with(Cause::rowid_clash));
     return read.has_value();
   });
   return read;

@@ -15,9 +15,6 @@ namespace ddb::sql {
 
 class Transaction;
 
-/// Of a failed commit: another transaction has committed one of its rowids, so a repetition must draw others.
-bool is_rowid_clash(const Error& error);
-
 /// Of one session. Memory: about a bit for each row where rowids are dense, for the few tables that were last asked about. Not thread-safe.
 class UsedRowids {
  public:

@@ -53,8 +53,8 @@ TEST_CASE("REGEXP says what is wrong with a pattern") {
                                                         {"a{3,2}", "n less than m in '{m,n}'"},
                                                         {"\\q", "unknown \\ escape"},
                                                         {"((a{999}){999}){999}", "the regular expression is too large"}})
-    CHECK(sql::RegExp::compile(pattern, {}).error() == error);
-  CHECK(sql::RegExp::compile(std::string(10'000, '('), {}).error() == "too many parentheses in each other");
+    CHECK(sql::RegExp::compile(pattern, {}).error().message == error);
+  CHECK(sql::RegExp::compile(std::string(10'000, '('), {}).error().message == "too many parentheses in each other");
 }
 
 TEST_CASE("functions of later versions and of the shell, in constraints and indexes too") {

@@ -13,6 +13,7 @@
 
 #include "env/random.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/write/dry_pass.hpp"
 #include "unit/sql/database.hpp"
 #include "unit/support/setting.hpp"
@@ -38,7 +39,7 @@ class CountingDie {
  private:
   static void roll(sqlite3_context* context, int, sqlite3_value** values) {
     auto& self = *static_cast<CountingDie*>(sqlite3_user_data(context));
-    if (self.is_dry_pass_) return sqlite3_result_error(context, sql::ends_dry_pass.data(), -1);
+    if (self.is_dry_pass_) return sql::set_error(context, sql::end_of_dry_pass());
     const std::pair arguments{sqlite3_value_int(values[0]), sqlite3_value_int(values[1])};
     uint64_t seed = self.seed_;
     for (const int part : {arguments.first, arguments.second, self.calls_[arguments]++}) seed = Random{seed + part}.next();
