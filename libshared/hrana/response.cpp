@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/cause.hpp"
 #include "base/overloaded.hpp"
 #include "cli/text.hpp"
 #include "codec/json.hpp"
@@ -87,8 +88,7 @@ std::string_view sqlite_code(const sql::SqlError& error) {
 std::string sqlite_message(const Error& error, std::string_view code) {
   if (code == "SQLITE_BUSY") return "database is locked";
   if (code == "SQLITE_READONLY") return "attempt to write a readonly database";
-  if (code == "SQLITE_CONSTRAINT") return error.message.substr(0, error.message.find(": a row with"));
-  return error.message.starts_with("no such ") ? error.message : to_string(error);
+  return code == "SQLITE_CONSTRAINT" || is_unknown_name(error) ? error.message : to_string(error);
 }
 
 }  // namespace

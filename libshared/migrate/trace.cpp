@@ -117,7 +117,9 @@ struct Trace::Impl {
   std::unexpected<Error> refuse(std::string what, std::string hint = {}) const {
     return fail(Code::bad_data, to_string(place) + ": " + std::move(what), std::move(hint));
   }
-  std::unexpected<Error> refuse(const Error& error) const { return refuse(error.message, error.hint); }
+  std::unexpected<Error> refuse(const Error& error) const {
+    return std::unexpected(refuse(error.message, error.hint).error().with(error.cause));
+  }
   std::unexpected<Error> refuse_rows(const std::string& table) const {
     return refuse("this changes rows of " + table + ", which is there already", std::string{as_script});
   }
@@ -283,7 +285,7 @@ struct Trace::Impl {
       for (const auto& [id, object] : is)
         if (!was.contains(id) || was.at(id) != object) touch(object.name);
     };
-    touch_others(schema.views, after->views);
+    touch_others(schema.objects(), after->objects());
     touch_others(schema.triggers, after->triggers);
     schema = *std::move(after);
     return {};

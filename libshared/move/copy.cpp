@@ -9,6 +9,7 @@
 #include "move/slot.hpp"
 #include "move/stamps.hpp"
 #include "move/turn.hpp"
+#include "sql/parse/foreign_messages.hpp"
 
 namespace ddb::move {
 
@@ -53,7 +54,8 @@ void store_plan(Move& move) {
 /// What a definition gets when it runs a second time.
 bool says_exists(const Error& error) {
   static constexpr std::array states{"42P06", "42P07", "42P16", "42710", "42723", "42809", "55000"};
-  return std::ranges::count(states, error.detail) > 0 || error.message.ends_with("more than one primary key");  // has no SQLSTATE
+  // Gateways up to 0.4.0 have no SQLSTATE for a second primary key.
+  return std::ranges::count(states, error.detail) > 0 || (error.detail == SqlState::general_error && sql::is_second_primary_key(error));
 }
 
 /// Not every definition can share a transaction with the removal of its step, so one that was interrupted may have taken effect.

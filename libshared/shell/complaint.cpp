@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/cause.hpp"
 #include "cli/text.hpp"
 #include "codec/json.hpp"
 #include "sql/parse/schema.hpp"
@@ -44,12 +45,8 @@ void name_row(Complaint& complaint, const sql::Schema& schema) {
     if (!name.table.empty()) complaint.key = std::move(name.literals);
     complaint.table = std::move(name.table);
   }
-  constexpr std::string_view mark = " constraint failed: ";
-  const size_t at = error.message.find(mark);
-  if (!complaint.table.empty() || at == std::string::npos) return;
-  const std::string_view column = std::string_view{error.message}.substr(at + mark.size());
-  const sql::Table* table = schema.find_table(column.substr(0, column.find('.')));
-  if (table != nullptr && column.contains('.')) complaint.table = table->name;
+  if (!complaint.table.empty() || (error.cause != Cause::duplicate_key && error.cause != Cause::null_value)) return;
+  if (const sql::Table* table = schema.find_table(error.about().table)) complaint.table = table->name;
 }
 
 std::string text_line(const Complaint& complaint) {

@@ -8,6 +8,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/row/sqlite_features.hpp"
 #include "sql/schema_text/key_order_text.hpp"
 
@@ -27,9 +28,8 @@ class StockSqlite {
   bool lacks_something_for(const std::string& statement) {
     if (sqlite3_exec(db_, sql::with_postgres_calls_qualified(statement).c_str(), nullptr, nullptr, nullptr) == SQLITE_OK)
       return false;
-    const std::string_view message = sqlite3_errmsg(db_);
-    return message.contains("no such function") || message.contains("no such collation") ||
-           message.contains("wrong number of arguments");
+    const Cause cause = sql::sqlite_error(db_).cause;
+    return cause == Cause::no_such_function || cause == Cause::no_such_collation || cause == Cause::wrong_argument_count;
   }
 
  private:

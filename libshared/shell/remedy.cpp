@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/cause.hpp"
 #include "cli/spelling.hpp"
 #include "shell/psql_aliases.hpp"
 #include "sql/parse/head.hpp"
@@ -10,14 +11,6 @@
 namespace ddb::shell {
 
 namespace {
-
-/// The words behind `mark` in a message, without the name of a table or schema in front.
-std::string_view name_behind(std::string_view message, std::string_view mark) {
-  const size_t at = message.find(mark);
-  if (at == std::string_view::npos) return {};
-  const std::string_view name = message.substr(at + mark.size());
-  return name.substr(name.rfind('.') + 1);  // npos + 1 is 0
-}
 
 /// Columns of the tables that a statement names.
 std::vector<std::string> columns_in(std::string_view statement, const sql::Schema& schema) {
@@ -40,26 +33,24 @@ std::vector<std::string> tables_in(const sql::Schema& schema) {
 }  // namespace
 
 void name_mismatch(Error& error, const sql::Table& table) {
-  const sql::Column* key = error.message == "datatype mismatch" ? table.column(table.rowid_alias) : nullptr;
-  if (key != nullptr) error.message += fmt::format(": {}.{} takes integers only", table.name, key->name);
+  const sql::Column* key = error.cause == Cause::rowid_not_integer ? table.column(table.rowid_alias) : nullptr;
+  if (key != nullptr) error.message = fmt::format("datatype mismatch: {}.{} takes integers only", table.name, key->name);
 }
 
 void add_remedy(Error& error, std::string_view statement, const sql::Schema& schema) {
   if (error.hint.empty()) error.hint = advice_for_psql(statement);
   if (!error.hint.empty()) return;
-  if (error.message == "datatype mismatch") {
+  if (error.cause == Cause::rowid_not_integer) {
     const sql::Table* table = schema.find_table(sql::parse_statement(statement).head.dml.table);
     if (table != nullptr) name_mismatch(error, *table);
     return;
   }
-  if (error.message.starts_with("no such collation sequence: ")) error.hint = "ddb has BINARY, NOCASE, RTRIM and decimal";
+  if (error.cause == Cause::no_such_collation) error.hint = "ddb has BINARY, NOCASE, RTRIM and decimal";
   std::string near;
-  if (const auto table = name_behind(error.message, "no such table: "); !table.empty())
-    near = cli::nearest(table, tables_in(schema));
-  else if (const auto column = name_behind(error.message, "no such column: "); !column.empty())
-    near = cli::nearest(column, columns_in(statement, schema));
-  else if (const auto other = name_behind(error.message, "has no column named "); !other.empty())
-    near = cli::nearest(other, columns_in(statement, schema));
+  const std::string& qualified = error.about().name;
+  const std::string name = qualified.substr(qualified.rfind('.') + 1);  // npos + 1 is 0
+  if (error.cause == Cause::no_such_table) near = cli::nearest(name, tables_in(schema));
+  if (error.cause == Cause::no_such_column) near = cli::nearest(name, columns_in(statement, schema));
   if (!near.empty()) error.hint = fmt::format("perhaps {}", near);
 }
 

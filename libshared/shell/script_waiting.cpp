@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/cause.hpp"
 #include "shell/script.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -29,8 +30,8 @@ bool is_of_dump(std::string_view statement) {
 
 /// A foreign key that may yet be kept.
 bool lacks_parent(const sql::SqlError& error) {
-  return error.sqlstate == "23503" || error.error.message.starts_with("foreign key mismatch") ||
-         (error.sqlstate == "42P01" && error.error.hint.contains(" refers to it"));
+  return error.sqlstate == "23503" || error.error.cause == Cause::no_parent_key ||
+         (error.error.cause == Cause::no_such_table && !error.error.about().table.empty());
 }
 
 }  // namespace

@@ -158,8 +158,8 @@ Result<void> TableExpiry::check_form() {
   if (sink.has_enough) return {};
   if (!done) return std::unexpected(done.error().error);
   if (!has_other_form) return {};
-  return fail(SqlState::general_error,
-              "no row expires, because column " + rule_.column + " has its times in another form than the rule says",
+  return fail(SqlState::object_not_in_prerequisite_state,
+"no row expires, because column " + rule_.column + " has its times in another form than the rule says",
               "set the rule again, with the right unit after IN UNIX, or without that for dates");
 }
 

@@ -1,7 +1,9 @@
 #include "sqlite/connection.hpp"
 
 #include <algorithm>
+#include <ranges>
 
+#include "base/cause.hpp"
 #include "sql/numbering/database_numbers.hpp"
 #include "sql/read/list_table.hpp"
 #include "sql/row/query.hpp"
@@ -25,28 +27,20 @@ Handles<sqlite3_stmt, Statement>& statements() {
   return *all;
 }
 
-/// The text that SQLite gives for two rows with the same PRIMARY KEY in this table.
-std::string same_key(const sql::Table& table) {
-  std::string columns;
-  for (const sql::KeyColumn& part : table.primary_key) {
-    const sql::Column* const column = table.column(part.column);
-    if (column != nullptr) columns += (columns.empty() ? "" : ", ") + table.name + "." + column->name;
-  }
-  return "UNIQUE constraint failed: " + columns;
+bool is_primary_key(const sql::Schema& schema, const ErrorFacts& key) {
+  const sql::Table* const table = schema.find_table(key.table);
+  return table != nullptr && std::ranges::equal(table->primary_key, key.columns, [&](const sql::KeyColumn& part, const std::string& name) {
+    const sql::Column* const column = table->column(part.column);
+    return column != nullptr && column->name == name;
+  });
 }
 
-bool is_same_temporary_key(sqlite3* inner, const std::string& message) {
-  constexpr std::string_view prefix = "UNIQUE constraint failed: ";
-  const size_t dot = message.find('.');
-  if (!message.starts_with(prefix) || dot == std::string::npos) return false;
-  const std::string table = message.substr(prefix.size(), dot - prefix.size());
-  const auto query = sql::Query::prepare(inner, "PRAGMA temp.table_info(" + sql::quote_name(table) + ")");
-  std::map<int64_t, std::string> key;  // by position
+bool is_temporary_primary_key(sqlite3* inner, const ErrorFacts& key) {
+  const auto query = sql::Query::prepare(inner, "PRAGMA temp.table_info(" + sql::quote_name(key.table) + ")");
+  std::map<int64_t, std::string> columns;  // by position
   while (query && query->step() == SQLITE_ROW)
-    if (query->integer(5) > 0) key[query->integer(5)] = query->text(1);
-  std::string columns;
-  for (const auto& [position, column] : key) columns.append(columns.empty() ? "" : ", ").append(table).append(".").append(column);
-  return message.substr(prefix.size()) == columns;
+    if (query->integer(5) > 0) columns[query->integer(5)] = query->text(1);
+  return std::ranges::equal(std::views::values(columns), key.columns);
 }
 
 }  // namespace
@@ -210,12 +204,10 @@ Result<int64_t> Connection::look_at_data() {
 Trouble Connection::trouble(const sql::SqlError& error) {
   Trouble found = trouble_of(error);
   if (function_code != 0 && !is_passing(error)) found.code = std::exchange(function_code, 0);
-  if (found.code != SQLITE_CONSTRAINT_UNIQUE) return found;
+  const ErrorFacts& key = error.error.about();
+  if (found.code != SQLITE_CONSTRAINT_UNIQUE || key.columns.empty()) return found;
   (void)with_inner([&](sqlite3* inner) {
-    if (is_same_temporary_key(inner, found.message)) found.code = SQLITE_CONSTRAINT_PRIMARYKEY;
-    const auto present = seat_.session->present_schema();
-    for (const auto& [id, table] : present->tables)
-      if (found.message.contains(table.name) && found.message == same_key(table)) found.code = SQLITE_CONSTRAINT_PRIMARYKEY;
+    if (is_temporary_primary_key(inner, key) || is_primary_key(*seat_.session->present_schema(), key)) found.code = SQLITE_CONSTRAINT_PRIMARYKEY;
   });
   return found;
 }

@@ -1,5 +1,6 @@
 // What the program's hooks are told about a statement: its changed rows, its commit, its rollback.
 #include "sql/parse/head.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite {
@@ -53,7 +54,7 @@ Connection::Ran Connection::run_hooked(std::string_view sql, std::span<const sql
   if (ends || (alone && in_transaction_ && (result || keeps_rows))) {
     const auto allowed = ask_commit_hook();
     Ran ended = allowed ? unhooked(ends ? sql : "COMMIT") : std::unexpected(allowed.error());
-    if (!allowed && allowed.error().error.message == commit_refused) (void)unhooked("ROLLBACK");
+    if (!allowed && allowed.error().error.cause == Cause::commit_hook) (void)unhooked("ROLLBACK");
     committed = ended.has_value();
     if (!committed && alone && changes_rows(head.kind)) uncount_last_change();
     if (!committed || ends) result = std::move(ended);
@@ -73,7 +74,7 @@ sql::SqlResult<void> Connection::ask_commit_hook() {
   const auto checked = use([&] { return seat_.session->check_deferred(); }, [](sql::SqlError error) { return error; });
   if (!checked && checked.error().sqlstate.starts_with("23")) return checked;
   if (hooks.commit.hook(hooks.commit.app) == 0) return {};
-  return std::unexpected(sql::SqlError{{Code::failed, std::string{commit_refused}, {}, {}}, "23000", std::nullopt});
+  return sql::refuse(Error{SqlState::integrity_constraint_violation, "constraint failed"}.with(Cause::commit_hook));
 }
 
 bool Connection::has_written_attached() const {

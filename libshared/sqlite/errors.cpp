@@ -1,7 +1,9 @@
 #include "sqlite/errors.hpp"
 
-#include <array>
+#include <utility>
+#include <vector>
 
+#include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sqlite/calls.hpp"
@@ -11,36 +13,44 @@ namespace ddb::sqlite {
 
 namespace {
 
-struct State {
-  std::string_view sqlstate;
-  std::string_view part;  // of the message; empty: any
-  int code;
+constexpr std::pair<std::string_view, int> codes_of_states[] = {
+    {SqlState::unique_violation, SQLITE_CONSTRAINT_UNIQUE},
+    {SqlState::not_null_violation, SQLITE_CONSTRAINT_NOTNULL},
+    {SqlState::foreign_key_violation, SQLITE_CONSTRAINT_FOREIGNKEY},
+    {SqlState::check_violation, SQLITE_CONSTRAINT_CHECK},
+    {SqlState::invalid_character_value_for_cast, SQLITE_MISMATCH},
+    {SqlState::integrity_constraint_violation, SQLITE_CONSTRAINT_TRIGGER},
+    {SqlState::deadlock_detected, SQLITE_BUSY},
+    {SqlState::lock_not_available, SQLITE_BUSY},
+    {SqlState::serialization_failure, SQLITE_BUSY_SNAPSHOT},
+    {SqlState::insufficient_resources, SQLITE_BUSY},
+    {SqlState::query_canceled, SQLITE_BUSY},
+    {SqlState::statement_completion_unknown, SQLITE_IOERR},
+    {SqlState::connection_failure, SQLITE_IOERR},
+    {SqlState::disk_full, SQLITE_FULL},
+    {SqlState::program_limit_exceeded, SQLITE_TOOBIG},
+    {SqlState::out_of_memory, SQLITE_NOMEM},
+    {SqlState::wrong_parameter_count, SQLITE_RANGE},
+    {SqlState::read_only_sql_transaction, SQLITE_READONLY},
+    {SqlState::data_corrupted, SQLITE_CORRUPT},
+    {SqlState::internal_error, SQLITE_INTERNAL},
 };
-constexpr std::array<State, 25> states{{{"23505", ".rowid", SQLITE_CONSTRAINT_ROWID},
-                                        {"23505", "", SQLITE_CONSTRAINT_UNIQUE},
-                                        {"23502", "", SQLITE_CONSTRAINT_NOTNULL},
-                                        {"23503", "", SQLITE_CONSTRAINT_FOREIGNKEY},
-                                        {"23514", "", SQLITE_CONSTRAINT_CHECK},
-                                        {"22018", "datatype mismatch", SQLITE_MISMATCH},
-                                        {"22018", "cannot store", SQLITE_CONSTRAINT_DATATYPE},
-                                        {"22018", "", SQLITE_MISMATCH},
-                                        {"23000", "", SQLITE_CONSTRAINT_TRIGGER},
-                                        {"40P01", "", SQLITE_BUSY},
-                                        {"55P03", "", SQLITE_BUSY},
-                                        {"40001", "", SQLITE_BUSY_SNAPSHOT},
-                                        {"53000", "", SQLITE_BUSY},
-                                        {"57014", "interrupt", SQLITE_INTERRUPT},
-                                        {"57014", "", SQLITE_BUSY},
-                                        {"40003", "", SQLITE_IOERR},
-                                        {"08006", "", SQLITE_IOERR},
-                                        {"53100", "", SQLITE_FULL},
-                                        {"54000", "", SQLITE_TOOBIG},
-                                        {"42704", "no such collation", SQLITE_ERROR_MISSING_COLLSEQ},
-                                        {"53200", "", SQLITE_NOMEM},
-                                        {"07001", "", SQLITE_RANGE},
-                                        {"25006", "", SQLITE_READONLY},
-                                        {"XX001", "", SQLITE_CORRUPT},
-                                        {"XX000", "", SQLITE_INTERNAL}}};
+
+int result_code_of(const sql::SqlError& error) {
+  switch (error.error.cause) {
+    case Cause::interrupted: return SQLITE_INTERRUPT;
+    case Cause::not_authorized: return SQLITE_AUTH;
+    case Cause::commit_hook: return SQLITE_CONSTRAINT_COMMITHOOK;
+    case Cause::wrong_strict_type: return SQLITE_CONSTRAINT_DATATYPE;
+    case Cause::no_such_collation: return SQLITE_ERROR_MISSING_COLLSEQ;
+    case Cause::duplicate_key:
+      return error.error.about().columns == std::vector<std::string>{"rowid"} ? SQLITE_CONSTRAINT_ROWID : SQLITE_CONSTRAINT_UNIQUE;
+    default: break;
+  }
+  for (const auto& [state, code] : codes_of_states)
+    if (error.sqlstate == state || error.error.state.text() == state) return code;
+  return SQLITE_ERROR;
+}
 
 /// An SQLSTATE of the library's own, before SQLite's code.
 constexpr std::string_view of_sqlite = "sqlite ";
@@ -51,12 +61,8 @@ constexpr std::string_view raise_text = "SELECT ddb_raise(?, ?)";
 std::string in_words(const sql::SqlError& error, int code) {
   if ((code & 0xff) == SQLITE_BUSY) return "database is locked";
   if (code == SQLITE_READONLY) return "attempt to write a readonly database";
-  std::string message = error.error.message;
-  if ((code & 0xff) == SQLITE_CONSTRAINT) {
-    if (const size_t more = message.find(": a row with"); more != std::string::npos) message.resize(more);
-    return message;
-  }
-  if (message.contains(" tables are not supported: ")) return message + ": create it in temp, or in an attached file";
+  const std::string& message = error.error.message;
+  if (error.error.cause == Cause::virtual_table) return message + ": create it in temp, or in an attached file";
   const bool own = !error.error.hint.empty() && ((code & 0xff) == SQLITE_ERROR || code == SQLITE_IOERR || code == SQLITE_FULL);
   return own ? to_string(error.error) : message;
 }
@@ -70,16 +76,7 @@ void raise_function(sqlite3_context* context, int, sqlite3_value** values) {
 
 Trouble trouble_of(const sql::SqlError& error) {
   if (error.sqlstate.starts_with(of_sqlite)) return {std::stoi(error.sqlstate.substr(of_sqlite.size())), error.error.message};
-  int code = SQLITE_ERROR;
-  for (const auto& [sqlstate, part, known] : states) {
-    if (error.sqlstate != sqlstate || !error.error.message.contains(part)) continue;
-    code = known;
-    break;
-  }
-  if (error.error.message == "not authorized") code = SQLITE_AUTH;
-  if (error.error.message == sqlite3_errstr(SQLITE_READONLY)) code = SQLITE_READONLY;
-  if (error.error.message == "interrupted") code = SQLITE_INTERRUPT;
-  if (code == SQLITE_CONSTRAINT_TRIGGER && error.error.message == commit_refused) code = SQLITE_CONSTRAINT_COMMITHOOK;
+  const int code = result_code_of(error);
   return {code, in_words(error, code)};
 }
 
@@ -89,7 +86,9 @@ Trouble trouble_of(const Error& error) {
 }
 
 sql::SqlError to_error(const Trouble& trouble) {
-  return {{Code::failed, trouble.message, {}, {}}, std::string{of_sqlite} + std::to_string(trouble.code), std::nullopt};
+  Error error = sql::read_sqlite_message(trouble.code, trouble.message);
+  error.message = trouble.message;
+  return {std::move(error), std::string{of_sqlite} + std::to_string(trouble.code), std::nullopt};
 }
 
 Trouble trouble_at(sqlite3* outer) { return {sqlite3_extended_errcode(outer), sqlite3_errmsg(outer)}; }

@@ -36,9 +36,6 @@ Trouble read_only_trouble();
 sql::SqlError interrupt_error();
 bool is_interrupt(const sql::SqlError& error);
 
-/// The message of a commit that the program's hook has turned into a rollback.
-inline constexpr std::string_view commit_refused = "constraint failed";
-
 /// The last error of SQLite's own connection from now on. Returns its code as the program wants to see it: extended or not.
 int set_error(sqlite3* outer, const Trouble& trouble);
 /// Once for each connection, before set_error().

@@ -3,6 +3,7 @@
 #include <cstring>
 #include <set>
 
+#include "sql/parse/foreign_messages.hpp"
 #include "sql/read/generate_series.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/function_library.hpp"
@@ -78,12 +79,12 @@ void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema, sqlite3* inne
   const auto run = [&](const std::string& sql) { (void)sql::run_with_library(db_, sql); };
   run("BEGIN");
   // If the module is SQLite's own, its table and shadow tables take their names first. Otherwise the stand-in does.
-  for (const auto& [id, view] : schema->views)
+  for (const auto& [id, view] : schema->objects())
     if (const auto table = sql::module_table(view)) run(table->sql);
   for (const auto& [id, table] : schema->tables) run(sql::declarable_sql(table));
   for (const auto& [id, table] : schema->tables)
     for (const sql::Index& index : table.indexes) run(sql::declarable_sql(table, index));
-  for (const auto& [id, view] : schema->views) run(sql::declarable_sql(view));
+  for (const auto& [id, view] : schema->objects()) run(sql::declarable_sql(view));
   for (const auto& [id, trigger] : schema->triggers) run(sql::declarable_sql(trigger));
   run("PRAGMA writable_schema = ON");  // the sqlite3 shell has a table sqlite_parameters
   // SQLite keeps these without the word TEMP, which an index does not take.
@@ -116,7 +117,7 @@ Verdict Mirror::authorize(const std::string& sql, const Authorizer& authorizer) 
   const std::string message = sqlite3_errmsg(db_);
   own.sqlite3_finalize(stmt);
   own.sqlite3_set_authorizer(db_, nullptr, nullptr);
-  if ((code & 0xff) == SQLITE_AUTH || message == "authorizer malfunction" || message.starts_with("not authorized to use"))
+  if (code != SQLITE_OK && sql::read_sqlite_message(code, message).cause == Cause::not_authorized)
     return {.denied = Trouble{code, message}};
   // NULL in place of a column, or a change that is left out: the session has no such thing.
   if (proxy.hides)
@@ -134,7 +135,7 @@ std::optional<Trouble> Mirror::beyond(const std::string& sql, const std::map<int
   own.sqlite3_finalize(stmt);
   for (const auto& [id, value] : before) own.sqlite3_limit(db_, id, value);
   // Of others the session tells.
-  if (code == SQLITE_OK || (!message.contains("too many ") && !message.contains("too large"))) return std::nullopt;
+  if (code == SQLITE_OK || sql::read_sqlite_message(code, message).cause != Cause::over_sqlite_limit) return std::nullopt;
   return Trouble{code, message};
 }
 

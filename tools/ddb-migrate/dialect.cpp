@@ -56,9 +56,10 @@ class Rewriter {
       for (; line_ < line; ++line_) out_.text += '\n';
       auto done = statement(text);
       if (done) continue;
-      if (!done.error().message.starts_with(script.file + ":"))
-        done.error().message = fmt::format("{}:{}: {}", script.file, line, done.error().message);
-      return fail(Code::bad_data, done.error().message, done.error().hint);
+      Error& error = done.error();
+      if (!has_trace_failed_) error.message = fmt::format("{}:{}: {}", script.file, line, error.message);
+      error.code = Code::bad_data;
+      return done;
     }
     script = std::move(out_);
     return {};
@@ -69,7 +70,9 @@ class Rewriter {
 
   Result<void> emit(std::string text) {
     text += text.contains("--") ? "\n;" : ";";
-    if (auto done = trace_.run({out_.file, text, line_}, migrate::Trace::Takes::definitions); !done) return done;
+    auto done = trace_.run({out_.file, text, line_}, migrate::Trace::Takes::definitions);
+    has_trace_failed_ = !done;
+    if (!done) return done;
     line_ += static_cast<size_t>(std::ranges::count(text, '\n'));
     out_.text += text;
     return {};
@@ -251,7 +254,7 @@ class Rewriter {
   Result<void> drop_type(const std::string& name, bool if_exists) {
     const auto type = pg::Enumeration::find(schema(), name);
     if (!type)
-      return if_exists && schema().find_view(name) == nullptr ? Result<void>{}
+      return if_exists && schema().find_object(name) == nullptr ? Result<void>{}
                                                               : fail(Code::bad_data, "no such enumeration: " + name);
     for (const auto& [id, table] : schema().tables) {
       for (const sql::Column& column : table.columns) {
@@ -264,6 +267,7 @@ class Rewriter {
   }
 
   migrate::Trace& trace_;
+  bool has_trace_failed_ = false;  // its errors name the file and line already
   const bool again_;  // no statement takes the label of an enumeration back, so it may be there still
   migrate::Script out_;
   size_t line_ = 1;  // on which out_ ends

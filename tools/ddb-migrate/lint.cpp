@@ -4,6 +4,7 @@
 
 #include <chrono>
 
+#include "base/cause.hpp"
 #include "cli/text.hpp"
 #include "migrate/difference.hpp"
 #include "migrate/lint.hpp"
@@ -54,7 +55,7 @@ Result<void> lint(cli::Context& context, const LintOptions& options) {
     auto difference = translated ? migrate::difference(*schema, *translated, now) : std::unexpected(translated.error());
     if (!difference) {
       Error error = std::move(difference.error());
-      if (options.schema.empty() && error.hint.empty() && error.message.contains("no such table"))
+      if (options.schema.empty() && error.hint.empty() && error.cause == Cause::no_such_table)
         error.hint = "--schema FILE sets the schema before the first file, as written by ddb-dump or sqlite3's .schema";
       return std::unexpected(std::move(error));
     }

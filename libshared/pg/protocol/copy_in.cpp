@@ -113,7 +113,7 @@ SqlResult<void> CopyIn::read_copied(BytesView bytes, bool all) {
 SqlResult<void> CopyIn::copy_rows() {
   Progress& copy = *copy_;
   const auto at_line = [&](SqlError error) {
-    error.error.cause = Cause::none;  // so that the report keeps this message
+    error.error = std::move(error.error).with(Cause::none, {});  // so that the report keeps this message
     error.error.message = fmt::format("COPY {}, line {}: {}", copy.command.table, copy.reader.line(), error.error.message);
     return std::unexpected(std::move(error));
   };

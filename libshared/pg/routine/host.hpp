@@ -51,7 +51,7 @@ class Host {
   virtual void tell(Report /*report*/, bool /*always*/) {}
   /// The error that stands for this report, and back.
   virtual SqlError error_of(Report report) {
-    return sql::to_sql_error(report.error());
+    return report.error();
   }
   virtual Report report_of(const SqlError& error) {
     return {.sqlstate = error.sqlstate,

@@ -1,6 +1,7 @@
 // Errors in PostgreSQL's words, with the fields that drivers read.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -9,10 +10,7 @@
 
 namespace ddb::pg {
 
-/// Drivers know it by these words, and by the routine that PostgreSQL names.
-constexpr std::string_view stale_plan = "cached plan must not change result type";
-
-/// Rewords cancellations, lock errors and unknown schemas. Resets `late`, which says that the statement has timed out.
+/// Rewords cancellations and lock errors. Resets `late`, which says that the statement has timed out.
 void reword(SqlError& error, bool& late);
 
 /// Of one session. Not thread-safe.
@@ -31,6 +29,7 @@ class ErrorReports {
   SchemaView& schemas_;
   std::string changed_;
   Report kept_;
+  std::shared_ptr<const ErrorFacts> kept_facts_;  // the copies of its error share them
 };
 
 }  // namespace ddb::pg

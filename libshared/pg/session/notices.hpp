@@ -28,6 +28,13 @@ struct Report {
   std::string table = {};
   std::string column = {};
   std::string constraint = {};
+
+  /// With its SQLSTATE, message, hint and detail.
+  SqlError error() const {
+    Error out{SqlState::parse(sqlstate, {}), message, hint};
+    out.detail = detail;
+    return {std::move(out), sqlstate, std::nullopt};
+  }
 };
 
 /// The protocol implements it.

@@ -20,7 +20,7 @@ Result<void> check_name_is_free(const Schema& schema, const std::string& was, co
     return fail(SqlState::reserved_name, "object name reserved for internal use: " + name);
   if (schema.find_table(name) == nullptr && schema.find_object(name) == nullptr && schema.find_table_of_index(name) == nullptr)
     return {};
-  return fail(SqlState::duplicate_table, "table " + name + " already exists");
+  return std::unexpected(Error{SqlState::duplicate_table, "table " + name + " already exists"}.with(Cause::duplicate_table, {.name = name}));
 }
 
 /// Sets texts and names, and adds the ids of the tables that change to `tables`.

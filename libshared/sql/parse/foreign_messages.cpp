@@ -218,6 +218,8 @@ void read_gateway_message(Error& error, std::string_view sqlstate) {
   error = std::move(error).with(read.cause, std::move(facts));
 }
 
+bool is_second_primary_key(const Error& error) { return error.message.ends_with("\" has more than one primary key"); }
+
 bool is_lock_queue_full(const Error& error) {
   return error.code == Code::try_again && error.message.starts_with("too many transactions wait");
 }

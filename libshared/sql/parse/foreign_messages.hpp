@@ -26,6 +26,8 @@ Error read_sqlite_message(int code, std::string_view message, std::optional<Erro
 Error read_grammar_message(std::string_view message);
 /// Restores the cause and the facts of an error that a gateway has sent with this SQLSTATE.
 void read_gateway_message(Error& error, std::string_view sqlstate);
+/// True if a gateway has refused to give a table another primary key.
+bool is_second_primary_key(const Error& error);
 
 // The store's messages have no user's text: they show keys in hexadecimal.
 

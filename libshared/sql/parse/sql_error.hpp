@@ -46,7 +46,7 @@ inline SqlError only_reads() {
 
 /// Of a change under PRAGMA query_only.
 inline SqlError read_only_session() {
-  return {{Code::refused, "attempt to write a readonly database", "PRAGMA query_only = OFF allows it", {}}, "25006", std::nullopt};
+  return to_sql_error(Error{Code::refused, "attempt to write a readonly database", "PRAGMA query_only = OFF allows it"}.with(SqlState::read_only_sql_transaction));
 }
 
 }  // namespace ddb::sql

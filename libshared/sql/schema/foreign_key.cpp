@@ -254,7 +254,7 @@ KeyDuties key_duties(const Schema& schema, const ParsedStatement& ddl, bool aske
   const size_t name = find_word(ddl, {0, ddl.tokens.size()}, "ADD") - 1;
   const Table* table = schema.find_table(ddl.name(name));
   if (table == nullptr) return {};
-  Error error{SqlState::feature_not_supported, "Cannot add a REFERENCES column with non-NULL default value", "add it without DEFAULT, then UPDATE the rows"};
+  Error error{SqlState::foreign_key_violation, "Cannot add a REFERENCES column with non-NULL default value", "add it without DEFAULT, then UPDATE the rows"};
   return {.actions = {}, .checks = {{"SELECT 1 FROM main." + quote_name(table->name) + " LIMIT 1", std::move(error)}}};
 }
 

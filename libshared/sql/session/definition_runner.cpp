@@ -172,7 +172,7 @@ SqlResult<void> DefinitionRunner::carry_out(const KeyDuties& duties) {
   for (const KeyDuties::Check& check : duties.checks) {
     const auto orphans = runner_.count_rows({.sql = check.query, .options = holding});
     if (!orphans) return std::unexpected(orphans.error());
-    if (*orphans > 0) return std::unexpected(to_sql_error(check.error, SQLITE_CONSTRAINT_FOREIGNKEY));
+    if (*orphans > 0) return std::unexpected(to_sql_error(check.error));
   }
   return {};
 }

@@ -14,7 +14,7 @@ std::optional<SqlError> parse_error(sqlite3* db, std::string_view sql) {
   const auto query = Query::prepare(db, sql);
   const int offset = query ? -1 : sqlite3_error_offset(db);
   if (offset < 0) return std::nullopt;
-  SqlError error = to_sql_error(query.error(), sqlite3_extended_errcode(db));
+  SqlError error = to_sql_error(query.error());
   error.position = position_at(sql, static_cast<size_t>(offset));
   return error;
 }
