@@ -77,6 +77,7 @@ sql::CatalogOptions Gateway::catalog_options() {
   options.sleep = [this](Duration time) { sleep(time); };
   options.warning = cluster_.options().warning;
   options.park = park_in(fibers_);
+  options.shared_row_ids = shared_row_ids_;
   options.journal = &meta_;
   options.cluster_level = [this] { return client::ask_cluster_level(cluster_.oracle(), fibers_); };
   options.workers = workers_.get();

@@ -34,6 +34,8 @@ class Gateway {
 
   /// Before open(): other gateways share large queries and indexes. Not for a program that adds SQL functions of its own.
   void use_fragments();
+  /// Before open(): it draws rowids and numbers of sequences together with the server's other threads.
+  void share_row_ids(sql::RowIds::Shared& shared) { shared_row_ids_ = &shared; }
 
   /// Runs `body` in a fiber, and the loop until it is done.
   Result<void> run(std::function<Result<void>()> body);
@@ -102,6 +104,7 @@ class Gateway {
   client::MetaClient oracle_meta_;
   sql::JournaledMeta meta_;
   std::unique_ptr<sql::FragmentWorkers> workers_;
+  sql::RowIds::Shared* shared_row_ids_ = nullptr;
   std::string address_;
   std::unique_ptr<OpenDatabase> main_;
   std::unique_ptr<OpenDatabase> roles_;  // the main database, if main_ is not, from when a session first needs a role

@@ -113,6 +113,7 @@ class Daemon {
   Result<void> open_and_serve() {
     loop_.set_spin(options_.spin);
     gateway_.use_fragments();
+    gateway_.share_row_ids(first_.row_ids_);
     const auto opened = gateway_.run([this, name = registered_address()] { return open_patiently(name); });
     if (!opened) return stopping_ ? Result<void>{} : opened;
     const auto served = stopping_ ? Result<void>{} : serve();
@@ -525,6 +526,7 @@ class Daemon {
   std::optional<cli::KeyWatch> keys_;
   const std::shared_ptr<net::SharedPort> port_ = options_.threads > 1 ? std::make_shared<net::SharedPort>() : nullptr;
   const std::shared_ptr<hrana::ServerGroup> http_group_ = hrana::make_server_group();
+  sql::RowIds::Shared row_ids_;
   uint32_t threads_ = 0;  // made so far
   size_t reported_ = 0;   // of the others: they serve, or have given up
 

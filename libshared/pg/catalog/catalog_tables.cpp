@@ -8,7 +8,6 @@
 #include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/depend/dependencies.hpp"
 #include "pg/type/composite.hpp"
@@ -91,7 +90,7 @@ void pg_class(Rows& out, const Schema& schema) {
   }
   for (const auto& [id, view] : schema.views)
     if (is_relation(view)) add(oid_of(id), view.name, view.name, "v", 0), set_rights(id);
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.types)
     if (const auto type = Composite::of(view))
       add(oid_of(id), view.name, view.name, "c", type->attributes.size()), out.set("reltype", {type->type()});
   for (const SystemRelation& one : system_relations()) {
@@ -249,13 +248,13 @@ std::optional<ObjectAddress> address_of(const Schema& schema, const std::string&
     return ObjectAddress{oid_of_class, oid_of(table->id),
                          column == nullptr ? 0 : static_cast<int64_t>(table->position(column->id)) + 1};
   }
-  const sql::View* const view = schema.find_view(object);
+  const sql::SchemaObject* const view = schema.find_object(object);
   if (view == nullptr) return std::nullopt;
   if (const auto made = made_type(schema, object)) return ObjectAddress{oid_of_type, made->type, 0};
-  const ObjectKind kind = kind_of_object(*view);
-  return ObjectAddress{kind == ObjectKind::routine  ? oid_of_proc
-                       : kind == ObjectKind::domain ? oid_of_type
-                       : kind == ObjectKind::schema ? oid_of_namespace
+  const sql::ObjectKind kind = view->kind();
+  return ObjectAddress{kind == sql::ObjectKind::routine  ? oid_of_proc
+                       : kind == sql::ObjectKind::domain ? oid_of_type
+                       : kind == sql::ObjectKind::schema ? oid_of_namespace
                                                     : oid_of_class,
                        oid_of(view->id), 0};
 }
@@ -269,7 +268,7 @@ void pg_description(Rows& out, const Schema& schema) {
     for (const IndexView& index : indexes_of(table))
       if (!index.comment.empty()) out.add({index.oid, oid_of_class, 0, index.comment});
   }
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.objects()) {
     const std::string& comment = descriptor_of(view).comment;
     if (const auto address = comment.empty() ? std::nullopt : address_of(schema, view.name))
       out.add({(*address)[1], (*address)[0], 0, comment});
@@ -308,7 +307,7 @@ void add_references(Rows& out, const Schema& schema) {
   const auto has_made_type = [](const sql::Column& column) { return !made_name(column.type).empty(); };
   for (const auto& [id, table] : schema.tables)
     if (std::ranges::any_of(table.columns, has_made_type) || !callees_in(table.sql).empty()) add(id);
-  for (const auto& [id, view] : schema.views) add(id);
+  for (const auto& [id, view] : schema.objects()) add(id);
   for (const auto& [user, used] : rows)
     if (const auto next = rows.upper_bound({user, used});
         used[2] != 0 || next == rows.end() || next->first != user || next->second[1] != used[1])
@@ -348,7 +347,7 @@ void pg_depend(Rows& out, const Schema& schema) {
 
 void pg_sequence(Rows& out, const Schema& schema) {
   for (const auto& [oid, name, sequence, table, position, type, identity] : sequences_in(schema))
-    out.add({oid, type, sequence.start, sequence.increment, sequence.max, sequence.min, sequence.cache, sequence.cycle});
+    out.add({oid, type, sequence.start, sequence.increment, sequence.max, sequence.min, std::max<int64_t>(sequence.cache, 1), sequence.cycle});
 }
 
 void pg_am(Rows& out, const Schema& schema) {
@@ -396,7 +395,7 @@ std::map<int64_t, std::string> relations_named_in(const sql::View& view, const S
 
 std::string object_description(const sql::Schema& schema, std::string_view catalog, int64_t oid) {
   const SystemRelation* const relation = find_system_relation(catalog);
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.objects()) {
     const std::string& comment = descriptor_of(view).comment;
     const bool may_be_it = !comment.empty() && (oid_of(id) == oid || made_type(schema, view.name));  // a type has its own number
     const auto address = may_be_it ? address_of(schema, view.name) : std::nullopt;

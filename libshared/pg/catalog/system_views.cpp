@@ -62,7 +62,7 @@ void pg_sequences(Rows& out, const Schema& schema) {
     const sql::Table* const own = one.oid > sequence_oids ? one.table : schema.find_table(one.name);
     const auto& [start, increment, min, max, cycle, owned, cache, bytes] = one.sequence;
     out.add({place_of(schema, one.name), owner_of(out.environment, schema, own == nullptr ? 0 : own->id), type_of(one.type).words,
-             start, min, max, increment, cycle, cache});
+             start, min, max, increment, cycle, std::max<int64_t>(cache, 1)});
     has_last = has_last && last->next().value_or(false);
     if (has_last && !last->text(0).empty()) out.set("last_value", {last->integer(0)});
   }
@@ -138,7 +138,7 @@ void add_damaged(Rows& out, const Schema& schema) {
       }
     }
   };
-  add(schema.tables), add(schema.views), add(schema.triggers);
+  add(schema.tables), add(schema.objects()), add(schema.triggers);
 }
 
 /// What upkeep has left unbound, because only the owner can tell what it should mean.
@@ -150,7 +150,7 @@ void add_unbound(Rows& out, const Schema& schema) {
              "-- define it again, with the function's schema"});
   }
   for (const uint64_t id : earlier.outdated_views) {
-    const sql::View& view = schema.views.at(id);
+    const sql::SchemaObject& view = schema.objects().at(id);
     if (!is_relation(view)) continue;
     const Place place = place_of(schema, view.name);
     out.add({shown_place(place, place.schema != "public"), "view", place.name, sql::query_of(view).query.source,

@@ -26,7 +26,6 @@ int64_t highest_in(int64_t bytes) { return bytes == 2 ? INT16_MAX : bytes == 4 ?
 
 void check_sequence(const sql::Sequence& one) {
   if (one.increment == 0) stop("22023", "INCREMENT must not be zero");
-  if (one.cache < 1) stop("22023", fmt::format("CACHE ({}) must be greater than zero", one.cache));
   if (one.min > one.max) stop("22023", fmt::format("MINVALUE ({}) must be less than MAXVALUE ({})", one.min, one.max));
   if (one.start < one.min) stop("22023", fmt::format("START value ({}) cannot be less than MINVALUE ({})", one.start, one.min));
   if (one.start > one.max)
@@ -93,6 +92,7 @@ sql::Sequence SequenceOptions::sequence(const std::optional<sql::Sequence>& befo
   out.bytes = given("as", out.bytes);
   out.increment = given("increment", out.increment);
   out.cache = given("cache", out.cache);
+  if (given("cache", 1) < 1) stop("22023", fmt::format("CACHE ({}) must be greater than zero", out.cache));
   out.cycle = given("cycle", out.cycle ? 1 : 0) != 0;
   out.owned = given("owned_by", out.owned ? 1 : 0) != 0;
   const bool up = out.increment > 0;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/cause.hpp"
 #include "proto/held_ids.hpp"
 #include "sql/catalog/dropped_tables.hpp"
 #include "sql/catalog/gateway_schema.hpp"
@@ -31,11 +32,12 @@ struct Catalog::Impl {
       : metadata{meta},
         key_space{kv},
         options{std::move(with)},
-        gateway{meta, options},
+        gateway{meta, options, [this] { row_ids.doubt_blocks(); }},
         drafts{meta, kv, gateway, options.sleep},
         clients{meta},
         use{meta},
-        row_ids{meta, kv, static_cast<uint64_t>(options.now().time_since_epoch().count()), options.park},
+        row_ids{meta, kv, static_cast<uint64_t>(options.now().time_since_epoch().count()), options.park,
+                [this] { return open_writers.reach_all(); }},
         changer{kv, gateway, drafts, row_ids, statistics, options} {}
 
   static Result<SchemaPin> hold(Catalog& catalog, Result<GatewaySchema::Pinned> pinned) {
@@ -65,7 +67,7 @@ struct Catalog::Impl {
   SchemaUseCounter use;
   RowIds row_ids;
   RowidFloors rowid_floors{metadata, gateway, drafts, row_ids};
-  OpenWriters open_writers{metadata, gateway, options};
+  OpenWriters open_writers{metadata, gateway, row_ids, options};
   Statistics statistics{{metadata, key_space, [this] { return gateway.schema(); }, options.now, options.sleep, options.spawn}};
   SchemaChanger changer;
   Regrouper regrouper{{key_space, options.journal != nullptr ? *options.journal : metadata, gateway, changer, rowid_floors,
@@ -135,6 +137,8 @@ Result<std::unique_ptr<Catalog>> Catalog::open(env::Meta& meta, env::Kv& kv, Cat
   DDB_ASSERT(options.now && options.sleep);
   auto impl = std::make_unique<Impl>(meta, kv, std::move(options));
   if (auto done = impl->gateway.ensure_lease(); !done) return std::unexpected(done.error());
+  if (RowIds::Shared* const shared = impl->options.shared_row_ids)
+    impl->row_ids.share(*shared, impl->gateway.schema()->next_id >> proto::object_ids_log2);
   return std::unique_ptr<Catalog>{new Catalog{std::move(impl)}};
 }
 
@@ -169,7 +173,7 @@ Result<void> Catalog::check_migration(const std::string& name) {
   const bool is_open = !open.empty() && std::ranges::find(open.front().files, name) != open.front().files.end();
   const auto done = is_open ? Result<bool>{true} : impl_->gateway.store().has_migration(name);
   if (!done) return std::unexpected(done.error());
-  if (!*done) return fail(Code::not_found, "no such migration: " + name, "ddb-migrate list shows those that there are");
+  if (!*done) return std::unexpected(Error{Code::not_found, "no such migration: " + name, "ddb-migrate list shows those that there are"}.with(Cause::no_such_object));
   const auto side = side_for(schema->schema, name, {}, impl_->ahead);
   return side ? Result<void>{} : std::unexpected(side.error());
 }

@@ -95,6 +95,8 @@ struct CatalogOptions {
   /// Lets sessions wait for the one that takes a lease, loads the schema or leases rowids. They must share a thread then. Empty: each does
   /// that itself.
   Park park = {};
+  /// Of a server with several threads. nullptr: this catalog has blocks of its own.
+  RowIds::Shared* shared_row_ids = nullptr;
 };
 
 class Catalog;

@@ -32,8 +32,9 @@ std::unexpected<Error> moved_on() {
 
 }  // namespace
 
-GatewaySchema::GatewaySchema(env::Meta& meta, const CatalogOptions& options)
+GatewaySchema::GatewaySchema(env::Meta& meta, const CatalogOptions& options, std::function<void()> entered)
     : options_{options},
+      entered_{std::move(entered)},
       meta_{meta},
       store_{meta},
       lease_{meta, options.gateway, options.address, options.lease_ttl, options.now} {}
@@ -122,6 +123,7 @@ Result<void> GatewaySchema::enter() {
     const auto entered = lease_.enter(std::min(stored->schema.version, oldest_committing()), stored->revision);
     if (!entered) return std::unexpected(entered.error());
     if (!*entered) return schema_keeps_changing();
+    if (entered_) entered_();
     with_rows_ = stored->schema.version;  // commits did not wait for this gateway
     take_over(std::move(*stored), *frozen);
     return {};

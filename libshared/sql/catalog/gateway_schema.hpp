@@ -24,7 +24,8 @@ namespace ddb::sql {
 /// Thread-safe. No lock is held across a metadata request.
 class GatewaySchema {
  public:
-  GatewaySchema(env::Meta& meta, const CatalogOptions& options);
+  /// `entered` is called with each new lease.
+  GatewaySchema(env::Meta& meta, const CatalogOptions& options, std::function<void()> entered = {});
 
   /// All of it, as it is stored.
   std::shared_ptr<const Schema> schema() const;
@@ -125,6 +126,7 @@ class GatewaySchema {
   uint64_t oldest_committing() const;
 
   const CatalogOptions& options_;
+  const std::function<void()> entered_;
   env::Meta& meta_;
   SchemaStore store_;
   GatewayLease lease_;

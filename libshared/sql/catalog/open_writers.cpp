@@ -5,6 +5,7 @@
 
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
+#include "proto/level.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
 #include "sql/catalog/gateway_schema.hpp"
 
@@ -15,6 +16,7 @@ namespace {
 constexpr BytesView writers_prefix = "writers/of/";
 constexpr size_t gates_max = 10'000;  // that a gateway remembers: nobody passes those of dropped tables
 constexpr Duration writers_silence_max = std::chrono::seconds{2};
+constexpr uint32_t always_answers_since = 9;  // a program level
 constexpr Duration writers_nap_min = std::chrono::milliseconds{2};
 constexpr Duration writers_nap_max = std::chrono::milliseconds{50};
 
@@ -30,9 +32,10 @@ struct OpenWriters::Answer {
   static constexpr auto fields() { return FieldList<&Answer::question, &Answer::writers>{}; }
 };
 
-OpenWriters::OpenWriters(env::Meta& meta, GatewaySchema& gateway, const CatalogOptions& options)
+OpenWriters::OpenWriters(env::Meta& meta, GatewaySchema& gateway, RowIds& row_ids, const CatalogOptions& options)
     : meta_{meta},
       gateway_{gateway},
+      row_ids_{row_ids},
       options_{options},
       wait_context_{std::make_unique<WaitContext>(WaitContext{&meta, [&gateway] { return gateway.name(); }})} {}
 
@@ -64,6 +67,7 @@ void OpenWriters::open_gate(uint64_t table, const Gate& gate) {
 void OpenWriters::hear(BytesView question) {
   const auto tables = codec::decode<std::vector<uint64_t>>(question);
   if (!tables) return;
+  if (tables->empty()) are_all_asked_ = true;
   const auto gate = std::make_shared<const std::set<uint64_t>>(tables->begin(), tables->end());
   const std::lock_guard lock{mutex_};
   if (gates_.size() > gates_max) gates_.clear();
@@ -104,7 +108,7 @@ Result<void> OpenWriters::tick() {
   const LeaseId lease = gateway_.lease();
   const bool is_enlisted = enlisted_ == lease.value;
   if (has_news) answered_ = {};  // so that a failed answer is repeated
-  if (!has_news && !(is_enlisted ? is_asked_.load() : has_writers)) return {};
+  if (!has_news && !(is_enlisted ? is_asked_.load() : has_writers || are_all_asked_)) return {};
   is_asked_ = false;
   const auto failed = [&](const Error& error) {
     is_asked_ = true;
@@ -118,10 +122,12 @@ Result<void> OpenWriters::tick() {
   if (std::exchange(heard_, question) != question) {
     if (question) hear(found->entries.front().value);  // the watch may be late, and whoever is not named has to wait
     named_ = list();
+    row_ids_.doubt_blocks();  // the question may have replaced that of a restart
   }
   const auto put = meta_.txn({}, {{writers_key(lease), codec::encode(Answer{question, named_}), {}, lease}});
   if (!put) return failed(put.error());
   answered_ = question;
+  are_all_asked_ = false;
   enlisted_ = lease.value;
   return {};
 }
@@ -152,6 +158,40 @@ Result<OpenWriters::Answers> OpenWriters::ask(const std::set<uint64_t>& tables) 
     answers = read(true);
   }
   return answers;
+}
+
+/// The name of another gateway whose lease is older than the question, and that has not answered; empty: there is none.
+Result<std::string> OpenWriters::silent_since(Revision question) {
+  const BytesView prefix = proto::gateway_level_prefix;
+  const auto living = meta_.range(prefix, prefix_end(prefix));
+  auto answers = living ? read(true) : std::unexpected(living.error());
+  if (!answers) return std::unexpected(answers.error());
+  for (const env::MetaEntry& one : living->entries)
+    if (one.lease != gateway_.lease() && one.mod_revision < question && (*answers)[writers_key(one.lease)].question < question &&
+        codec::decode<uint32_t>(one.value).value_or(0) >= always_answers_since)
+      return one.key.substr(prefix.size());
+  return std::string{};
+}
+
+Result<void> OpenWriters::reach_all() {
+  const Instant start = options_.now();
+  Instant next_question = start;
+  Revision first;
+  for (Duration nap = writers_nap_min;; nap = std::min(2 * nap, writers_nap_max)) {
+    if (options_.now() >= next_question) {  // again, because a watch that was lost has missed it
+      const auto asked = meta_.txn({}, {{question_key, codec::encode(std::vector<uint64_t>{}), {}, {}}});
+      if (!asked) return std::unexpected(asked.error());
+      if (!first) first = asked->revision;
+      next_question = options_.now() + writers_silence_max;
+    }
+    const auto silent = silent_since(first);
+    if (!silent) return std::unexpected(silent.error());
+    if (silent->empty()) return {};
+    if (options_.now() - start > options_.change_wait_max)
+      return fail(Code::try_again, "gateway " + *silent + " may still give the sequence's earlier numbers",
+                  "stop it, and set the sequence again");
+    options_.sleep(nap);
+  }
 }
 
 Result<OpenWriters::Blockers> OpenWriters::of(const std::set<uint64_t>& tables, const Ticket& own) {
@@ -192,7 +232,7 @@ Result<void> OpenWriters::wait(const Blockers& blockers, uint32_t session, std::
       return fail(Code::deadlock, "deadlock: TRUNCATE waits for a transaction that waits for this one",
                   "restart the transaction");
     options_.sleep(nap);
-    if (interrupted) return fail(Code::failed, "interrupted");
+    if (interrupted) return interruption();
   }
 }
 

@@ -1,7 +1,7 @@
 // The transactions that a TRUNCATE waits for, and those that wait for it. New rows are in their gateways until the commit, so row locks alone would not find them.
 //
 //   metadata key         value
-//   writers/asked        the ids of the tables, or nothing: a write asks the gateways
+//   writers/asked        the ids of the tables: a write asks the gateways that have an answer, or without ids, all
 //   writers/of/<lease>   a gateway's last answer; it has one from its first open writer on
 //
 // Writers send nothing for this. A gateway answers when it is asked, and again when a transaction that it has named ends.
@@ -10,6 +10,8 @@
 // writers of these tables to the gate, until one has passed it. Otherwise a busy table would change under every attempt.
 //
 // As with row locks, safety does not depend on this: a writer that is missed commits after the TRUNCATE, or makes it fail with a conflict.
+//
+// A statement that keeps losing against new rows closes the gates too (K13). A restart of a sequence asks only to be heard (row_ids.hpp).
 #pragma once
 
 #include <atomic>
@@ -31,6 +33,7 @@ namespace ddb::sql {
 
 struct CatalogOptions;
 class GatewaySchema;
+class RowIds;
 struct WaitContext;
 
 /// Of one gateway and database. Thread-safe; no lock is held across a request. Errors: of env::Meta.
@@ -55,7 +58,7 @@ class OpenWriters {
   /// Tells the sessions of the awaited transactions that have not ended.
   using Blockers = std::function<Result<std::vector<uint32_t>>()>;
 
-  OpenWriters(env::Meta& meta, GatewaySchema& gateway, const CatalogOptions& options);
+  OpenWriters(env::Meta& meta, GatewaySchema& gateway, RowIds& row_ids, const CatalogOptions& options);
   ~OpenWriters();
 
   /// What wait() finds deadlocks with. The owner of the catalog adds the row locks, before any session runs.
@@ -80,6 +83,9 @@ class OpenWriters {
   Result<void> wait(const Blockers& blockers, uint32_t session, std::optional<Duration> timeout,
                     const std::atomic<bool>& interrupted);
 
+  /// RowIds::Recall. Releases up to 0.4.0 are not waited for. Also fails with try_again if a gateway keeps its lease and does not answer.
+  Result<void> reach_all();
+
   /// A watch says that question_key was written: the next tick() looks.
   void look_soon() { is_asked_ = true; }
   /// Answers. For one caller at a time.
@@ -91,13 +97,16 @@ class OpenWriters {
 
   std::vector<Writer> list() const;
   Result<Answers> read(bool of_others);
+  Result<std::string> silent_since(Revision question);
   Result<Answers> ask(const std::set<uint64_t>& tables);
 
   env::Meta& meta_;
   GatewaySchema& gateway_;
+  RowIds& row_ids_;
   const CatalogOptions& options_;
   const std::unique_ptr<WaitContext> wait_context_;
   std::atomic<bool> is_asked_ = false;
+  std::atomic<bool> are_all_asked_ = false;
   std::atomic<uint64_t> enlisted_ = 0;  // the lease under which it has an answer
   // Only tick() uses these:
   Revision heard_;             // the last question

@@ -13,6 +13,7 @@
 #include "sql/schema/group_layout.hpp"
 #include "proto/migration.hpp"
 #include "sql/catalog/rowid_floors.hpp"
+#include "sql/numbering/row_ids.hpp"
 #include "sql/catalog/stored_access.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -144,7 +145,7 @@ SchemaLevel SchemaStore::level_of(const Schema& schema, bool has_split_access) {
 }
 
 bool same_objects(const Schema& a, const Schema& b) {
-  return a.tables == b.tables && a.views == b.views && a.triggers == b.triggers && a.open == b.open && same_access(a, b);
+  return a.tables == b.tables && a.objects() == b.objects() && a.triggers == b.triggers && a.open == b.open && same_access(a, b);
 }
 
 Result<StoredSchema> decode_schema(const std::vector<env::MetaEntry>& entries) { return with_changes({}, entries, {}); }
@@ -233,7 +234,7 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
   const bool splits = saves_split_access(before, after);
   ops.push_back(put(version_key, codec::encode(SchemaHead{after.version, after.next_id, {}, level_of(after, splits)})));
   write_difference(table_prefix, before.schema.tables, after.tables, ops);
-  write_difference(view_prefix, before.schema.views, after.views, ops);
+  write_difference(view_prefix, before.schema.objects(), after.objects(), ops);
   write_difference(trigger_prefix, before.schema.triggers, after.triggers, ops);
   write_open(before.schema, after, ops);
   std::ranges::move(access_changes({before.schema.access, before.has_split_access}, {after.access, splits}), std::back_inserter(ops));
@@ -287,7 +288,8 @@ Result<Revision> SchemaStore::settle(const Schema& after) {
 }
 
 Result<void> SchemaStore::forget_row_ids(uint64_t table) {
-  const auto done = meta_.txn({}, {erase("rowid/" + std::to_string(table)), erase(RowidFloors::key(table)), StoredStatistics::erasure(table)});
+  const auto done = meta_.txn({}, {erase("rowid/" + std::to_string(table)), erase(RowidFloors::key(table)), erase(RowIds::restart_key(table)),
+                                   StoredStatistics::erasure(table)});
   if (!done) return std::unexpected(done.error());
   return {};
 }

@@ -12,6 +12,18 @@ namespace ddb::sql {
 
 enum class ConstraintOp : uint8_t { eq, ne, lt, le, gt, ge, is, is_not, is_null, not_null, in };
 
+struct ParsedStatement;
+
+/// What a statement, its views or its triggers may have that makes a constraint mean less than it seems to. By default, all of it.
+struct MisleadingForms {
+  bool outer_joins = true;  // see tells()
+  bool casts = true;        // SQLite shows CAST(5 AS INT) as 5, but unlike 5 it equals the text '05'
+
+  static MisleadingForms of(const ParsedStatement& s);
+  MisleadingForms operator|(MisleadingForms other) const { return {outer_joins || other.outer_joins, casts || other.casts}; }
+  bool operator==(const MisleadingForms&) const = default;
+};
+
 /// SQLITE_INDEX_CONSTRAINT_...; a list looks like eq. nullopt: LIKE, LIMIT and others.
 std::optional<ConstraintOp> constraint_op(int sqlite_op);
 

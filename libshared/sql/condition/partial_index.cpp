@@ -53,12 +53,14 @@ std::optional<PartialTerm> term_of(const TableScope& scope, const SyntaxNode& no
 /// A comparison that a NULL would fail.
 bool wants_value(ConstraintOp op) { return op <= ConstraintOp::ge || op == ConstraintOp::not_null; }
 
-bool says(sqlite3_index_info* info, int constraint, ConstraintOp op, const PartialTerm& term, const Table& table) {
+bool says(sqlite3_index_info* info, int constraint, ConstraintOp op, const PartialTerm& term, const Table& table, bool casts) {
   if (term.op == ConstraintOp::not_null && wants_value(op)) return true;
   if (op != term.op) return false;
   if (op == ConstraintOp::is_null) return true;
   const Column* column = table.column(term.column);
   if (!same_name(sqlite3_vtab_collation(info, constraint), collation_name(column->collation))) return false;
+  const bool is_number = std::holds_alternative<int64_t>(term.value) || std::holds_alternative<double>(term.value);
+  if (casts && is_number && column->affinity < Affinity::numeric) return false;
   sqlite3_value* value = nullptr;  // of a literal; nobody knows those of parameters yet
   return sqlite3_vtab_rhs_value(info, constraint, &value) == SQLITE_OK && value != nullptr && to_owned(view_of(value)) == term.value;
 }
@@ -97,12 +99,12 @@ std::optional<std::vector<PartialTerm>> readable_where(const Table& table, const
   return terms;
 }
 
-std::optional<std::vector<int>> proof(const Table& table, const std::vector<PartialTerm>& terms, sqlite3_index_info* info, bool outer_joins) {
+std::optional<std::vector<int>> proof(const Table& table, const std::vector<PartialTerm>& terms, sqlite3_index_info* info, MisleadingForms forms) {
   std::vector<int> constraints;
   for (const PartialTerm& term : terms) {
     const auto proves = [&](int i) {
       const auto op = constraint_op(info->aConstraint[i].op);
-      return op && tells(info, i, outer_joins) && column_id(table, info->aConstraint[i].iColumn) == term.column && says(info, i, *op, term, table);
+      return op && tells(info, i, forms.outer_joins) && column_id(table, info->aConstraint[i].iColumn) == term.column && says(info, i, *op, term, table, forms.casts);
     };
     int i = 0;
     while (i < info->nConstraint && !proves(i)) ++i;

@@ -28,6 +28,6 @@ std::optional<std::vector<PartialTerm>> readable_where(const Table& table, const
 /// The constraints that prove that every row wanted fulfils all of these: each is a condition of the query, or says that a column
 /// which the query compares with something is not NULL. nullopt: there is no proof. Whoever relies on it has to take the constraints
 /// as arguments: else SQLite believes that they need not hold, as those of a LEFT JOIN's ON do not for the table on the left.
-std::optional<std::vector<int>> proof(const Table& table, const std::vector<PartialTerm>& terms, sqlite3_index_info* info, bool outer_joins);
+std::optional<std::vector<int>> proof(const Table& table, const std::vector<PartialTerm>& terms, sqlite3_index_info* info, MisleadingForms forms);
 
 }  // namespace ddb::sql

@@ -11,6 +11,7 @@
 #include "base/rule.hpp"
 #include "codec/row.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -94,26 +95,30 @@ std::string read_name(const ForeignKey& key, const Table& table) {
   return quote_name(key.beyond ? std::string{internal::beyond_table} + std::to_string(table.id) : table.name);
 }
 
+/// `values` are those of the key, if the role may read them.
+std::unexpected<Error> violated_key(const ForeignKey& key, Cause cause, std::string hint, std::span<const Value> values = {}) {
+  ErrorFacts facts{.table = key.child->name, .parent = key.parent_name};
+  for (const size_t column : key.child_columns) facts.columns.push_back(key.child->columns[column].name);
+  for (size_t i = 0; key.parent != nullptr && !key.mismatch && i < key.parent_columns.size(); ++i)
+    facts.parent_columns.push_back(key.parent->columns[key.parent_columns[i]].name);
+  for (const Value& value : values) facts.values.push_back(shown(value));
+  return std::unexpected(Error{SqlState::foreign_key_violation, "FOREIGN KEY constraint failed", std::move(hint)}.with(cause, std::move(facts)));
+}
+
 std::unexpected<Error> restricts(const ForeignKey& key) {
-  std::string columns;
-  for (const size_t column : key.child_columns) columns += (columns.empty() ? "" : ", ") + key.child->columns[column].name;
-  return std::unexpected(
-      Error{Code::failed, "FOREIGN KEY constraint failed",
-            "table " + key.child->name + " refers to a row of " + key.parent_name + ", which it keeps as it is (RESTRICT)",
-            "Key (" + columns + ") refers to the row."});
+  return violated_key(key, Cause::restricted_parent,
+                      "table " + key.child->name + " refers to a row of " + key.parent_name + ", which it keeps as it is (RESTRICT)");
 }
 
 std::unexpected<Error> half_null(const ForeignKey& key) {
-  std::string columns;
-  for (const size_t column : key.child_columns) columns += (columns.empty() ? "" : ", ") + key.child->columns[column].name;
-  return std::unexpected(Error{Code::failed, "FOREIGN KEY constraint failed",
-                               "table " + key.child->name + " has a key that is partly NULL (MATCH FULL)",
-                               "Key (" + columns + ") is partly NULL."});
+  return violated_key(key, Cause::partly_null_key, "table " + key.child->name + " has a key that is partly NULL (MATCH FULL)");
 }
 
 std::unexpected<Error> no_parent(const ForeignKey& key) {
-  return fail(Code::failed, "no such table: main." + key.parent_name,
-              "table " + key.child->name + " refers to it (PRAGMA foreign_keys=OFF loads tables in any order)");
+  const std::string name = "main." + key.parent_name;
+  Error error = no_such_table(name).with(Cause::no_such_table, {.name = name, .table = key.child->name});
+  error.hint = "table " + key.child->name + " refers to it (PRAGMA foreign_keys=OFF loads tables in any order)";
+  return std::unexpected(std::move(error));
 }
 
 /// The parent's table, or its key.
@@ -168,12 +173,9 @@ std::unexpected<Error> ForeignKeyChecks::lacks_parent(const ForeignKey& key, con
     wanted += (i == 0 ? "" : " and ") + key.parent->columns[key.parent_columns[i]].name + (told ? " " + shown(values[i]) : "");
   const std::string_view more =
       key.beyond ? " in the other schema of the migration that is open" : " (PRAGMA foreign_keys=OFF loads rows in any order)";
-  std::string columns;
-  for (const size_t column : key.child_columns) columns += (columns.empty() ? "" : ", ") + key.child->columns[column].name;
-  return std::unexpected(Error{Code::failed, "FOREIGN KEY constraint failed",
-                               "table " + key.parent->name + " has no row with " + wanted + ", which " + key.child->name +
-                                   " refers to" + std::string{more},
-                               "Key (" + columns + ") refers to no row."});
+  return violated_key(key, Cause::no_parent_row,
+                      "table " + key.parent->name + " has no row with " + wanted + ", which " + key.child->name + " refers to" + std::string{more},
+                      std::span{values}.first(told ? values.size() : 0));
 }
 
 void ForeignKeyChecks::read_keys() {
@@ -222,7 +224,9 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
     broken_ = key_mismatch(key);
   }
   // SQLite's order: the constraint that came last acts first.
-  for (const KeyId& id : std::views::reverse(roles->second.as_parent)) {
+  const auto& as_parent = roles->second.as_parent;
+  for (size_t i = 0; i < as_parent.size(); ++i) {
+    const KeyId& id = as_parent[as_postgres_ ? i : as_parent.size() - 1 - i];
     const ForeignKey& key = index_->keys.at(id);
     if (before == nullptr) continue;
     auto old = pick(*before, key.parent_columns);
@@ -233,7 +237,7 @@ void ForeignKeyChecks::on_change(uint64_t table, const RowView* before, const Ro
     const Demand parent{id, folded(key, old)};
     gone_.newer.erase(parent);
     if (action != KeyAction::no_action) note(gone_.keys.insert(parent, spill_));
-    if (action == KeyAction::restrict_) note(restricted_.insert(parent, spill_));
+    if (action == KeyAction::restrict_ && !as_postgres_) note(restricted_.insert(parent, spill_));
     if (gone_.latest.size() >= constraint_batch_size(spill_)) note(spill_gone());
     gone_.latest.push_back({id, owned(old), owned(now)});
   }
@@ -249,7 +253,7 @@ Result<void> ForeignKeyChecks::catch_up(const HeldChanges& held) {
     const auto known = tables.find({change.table, change.beyond});
     const RowView& row = *(change.before != nullptr ? change.before : change.after);
     if (known != tables.end() && known->second->columns.size() != row.values.size())
-      return fail(Code::failed, "table " + known->second->name + " was altered while a statement changed its rows");
+      return fail(SqlState::object_in_use, "table " + known->second->name + " was altered while a statement changed its rows");
     on_change(change.table, change.before, change.after, change.beyond);
     return {};
   });

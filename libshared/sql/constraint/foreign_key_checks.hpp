@@ -7,6 +7,7 @@
 //   FK4. Actions wait for the end too, but are for the children of that moment: REPLACE may have put another parent in the
 //        old one's place, and who refers to K since then means the new one.
 //   FK5. RESTRICT alone does not wait: a child that refers to K while its parent goes is one too many, even if it goes next.
+//        For PostgreSQL's clients it waits like the other actions.
 //   FK6. The commit validates the search for a gone parent's children (P12), so without an index any change of their table fails it.
 //        Where the transaction cannot be repeated then, the statement's search is not validated, and is repeated just before the commit.
 //        Otherwise a schema change, whose commit may take seconds, would hardly ever succeed beside writers of that table.
@@ -55,6 +56,8 @@ class ForeignKeyChecks {
   /// `place`: SQLite's name of the schema that the tables are in, main or temp.
   explicit ForeignKeyChecks(sqlite3* db, std::string place = "main") : db_{db}, place_{std::move(place)}, parents_{db, place_} {}
 
+  /// RESTRICT waits for the end of the statement, and the oldest constraint acts first.
+  void act_as_postgres() { as_postgres_ = true; }
   void tell_by(MayTell may_tell) { may_tell_ = std::move(may_tell); }
   /// As SessionOptions::assign_cascaded.
   using Assign = std::function<std::string(const std::string& value, const Column& from, const Column& to)>;
@@ -181,6 +184,7 @@ class ForeignKeyChecks {
   ConstraintKeys demands_;    // of the statement (FK2, FK3)
   ConstraintKeys deferred_;   // of the transaction
   ConstraintKeys postponed_;  // FK6
+  bool as_postgres_ = false;
   bool defers_ = false;
   bool defers_all_ = false;       // the statement that is ending leaves everything to the commit
   Result<void> broken_;           // the statement touched a constraint that makes no sense, broke MATCH FULL, or could not spill

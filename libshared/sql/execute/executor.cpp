@@ -50,6 +50,7 @@ void Executor::apply_options(const Request& request) {
 SqlResult<Outcome> Executor::run_outermost(const Request& request, RowSink& sink, Attempt attempt) {
   RunningStatement& statement = stack_.statement();
   statement = {.fills_new_table = request.options.fills_new_table,
+               .effects = request.options.effects,
                .locks_found_rows = settings_.is_read_committed() || !txn_.is_one_statement()};
   const Restore running{statement.sql, request.sql.empty() ? " " : request.sql};
   const Restore truncates{statement.has_truncate_privilege, request.has_truncate_privilege};
@@ -80,6 +81,7 @@ SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink, A
   const Restore statement{stack_.statement(),
                           {.sql = request.sql,
                            .has_truncate_privilege = request.has_truncate_privilege,
+                           .effects = request.options.effects,
                            .locks_found_rows = stack_.statement().locks_found_rows || !txn_.is_one_statement()}};
   const Restore watched{privileges_.watched(), {}};
   const Restore fired{work_.triggers().statement(), {.parts = work_.triggers().parts(true)}};
@@ -103,7 +105,7 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink,
   const bool is_nested = stack_.is_nested();
   if (plan.calls || work_.triggers().any()) progress_.expect_nesting();
   tables.reads_for_one_query(txn_.is_one_statement() && !plan.changes() && !plan.calls && !is_nested);
-  tables.expect_outer_joins(plan.outer_joins);
+  tables.expect(plan.forms);
   tables.expect_other_values(plan.reads_temporary || plan.temporary);
   tables.lock_rows(plan.changes() ? env::LockMode::none : locks);
   const bool kept =
@@ -141,6 +143,8 @@ SqlResult<void> Executor::admit(const Request& request, Plan& plan) {
   if (auto may = has_policies ? settings_.options.policies->admits(plan.secured) : SqlResult<void>{}; !may) return may;
   privileges_.watch(request.has_truncate_privilege ? std::string_view{} : request.sql, has_policies);
   for (const std::string& table : plan.audited) settings_.options.audit(plan.tag, table, nullptr);
+  const bool writes = plan.effects.writes || request.options.effects.writes;
+  if (writes && plan.kind == StatementKind::select && settings_.is_read_only()) return std::unexpected(read_only_session());
   if (!plan.changes()) return {};
   if (plan.temporary ? settings_.query_only : settings_.is_read_only()) {
     counters_.values().changes = 0;

@@ -10,10 +10,12 @@
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/decimal_results.hpp"
+#include "sql/parse/effects.hpp"
 #include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/upsert.hpp"
@@ -39,8 +41,8 @@ std::vector<ColumnInfo> columns_of(const Query& query) {
   return columns;
 }
 
-SqlError error_at(const ParsedStatement& s, size_t offset, Error error, int sqlite_code = 0) {
-  SqlError out = to_sql_error(std::move(error), sqlite_code);
+SqlError error_at(const ParsedStatement& s, size_t offset, Error error) {
+  SqlError out = to_sql_error(std::move(error));
   out.position = position_at(s.text, offset);
   return out;
 }
@@ -55,8 +57,6 @@ Plan plan_of(const ParsedStatement& s) {
 }
 
 bool has_word(const ParsedStatement& s, std::string_view word) { return s.contains(s.all(), word); }
-
-bool has_outer_join(const ParsedStatement& s) { return has_word(s, "LEFT") || has_word(s, "RIGHT") || has_word(s, "FULL"); }
 
 /// SQLite runs a subquery of SET or RETURNING once if it does not depend on the row, but again for each piece.
 bool has_volatile_query(const ParsedStatement& s, const DmlHead& change, VolatileCalls&& calls) {
@@ -75,45 +75,30 @@ bool reads_before_it_writes(const ParsedStatement& s, const Table& table) {
          });
 }
 
+bool is_marked_call(const ParsedStatement& s, const SyntaxNode& node) {
+  return node.is(NodeKind::call) && s.is(node.token, call_function) && node.children.size() > 1 &&
+         s.name(node[1].span.first).starts_with(once_mark);
+}
+
 /// RT5. These are called once, so they need not see the rows that the statement writes.
-bool has_only_marked_calls(std::string_view sql) {
-  const auto count = [&](std::string_view part) { return std::ranges::distance(std::views::split(sql, part)); };
-  return sql.contains(once_mark) && count(once_mark) == count("pg_call(");
-}
-
-/// In lower case; also those within strings, where functions have their bodies.
-void add_words(std::string_view text, std::set<std::string>& words) {
-  const auto is_letter = [](char c) { return is_digit(c) || c == '_' || (c & 0x80) != 0 || (lower(c) >= 'a' && lower(c) <= 'z'); };
-  for (auto at = text.begin(); at != text.end();) {
-    const auto begin = std::find_if(at, text.end(), is_letter);
-    at = std::find_if_not(begin, text.end(), is_letter);
-    words.insert(to_lower(std::string_view{begin, at}));
+bool has_only_marked_calls(const ParsedStatement& s) {
+  bool found = false;
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    if (!node.is(NodeKind::call) || !s.is(node.token, call_function)) continue;
+    if (!is_marked_call(s, node)) return false;
+    found = true;
   }
-}
-
-/// False: the volatile functions that the query calls use no relation, so it is all the same when the rows are written.
-bool calls_depend_on_rows(std::string_view query, const Schema& schema) {
-  if (!query.contains("pg_call(")) return !query.contains(stable_call_function);  // a view may call some
-  std::set<std::string> words, in_bodies;
-  add_words(query, words);
-  for (size_t known = 0; std::exchange(known, words.size()) != words.size();) {
-    for (const auto& [id, view] : schema.views) {
-      const std::string_view name = std::string_view{view.name}.substr(0, view.name.find('('));
-      if (words.contains(to_lower(name.substr(name.rfind('.') + 1)))) add_words(view.sql, words), add_words(view.sql, in_bodies);
-    }
-  }
-  return std::ranges::any_of(std::array{"from", "update", "insert", "execute", "nextval", "currval", "lastval"},
-                             [&](const char* word) { return in_bodies.contains(word); });
+  return found;
 }
 
 struct SchemaTraits {
   explicit SchemaTraits(const Schema& schema) {
-    const auto joins_outer = [](const auto& item) { return has_outer_join(parse_statement(item.second.sql)); };
-    outer_joins = std::ranges::any_of(schema.views, joins_outer) || std::ranges::any_of(schema.triggers, joins_outer);
-    views_call = std::ranges::any_of(schema.views, [](const auto& item) { return calls_routine(item.second.sql); });
+    for (const auto& [id, view] : schema.views) forms = forms | MisleadingForms::of(parse_statement(view.sql));
+    for (const auto& [id, trigger] : schema.triggers) forms = forms | MisleadingForms::of(parse_statement(trigger.sql));
     decimals = std::ranges::any_of(schema.tables, [](const auto& item) { return std::ranges::any_of(item.second.columns, is_decimal_column); });
   }
-  bool outer_joins, views_call, decimals;
+  MisleadingForms forms{false, false};
+  bool decimals;
 };
 
 }  // namespace
@@ -124,17 +109,16 @@ void Planner::use_schema(const Schema& stored) {
   kept_.clear();
   schema_ = &schema;
   const auto traits = schema.derived<SchemaTraits>();
-  stored_outer_joins_ = traits->outer_joins;
-  views_call_ = traits->views_call;
+  stored_forms_ = traits->forms;
   has_decimals_ = traits->decimals;
 }
 
-bool Planner::may_join_outer(const ParsedStatement& s) {
-  const bool own = has_outer_join(s);
-  temporary_outer_joins_ |= own && s.head.kind == StatementKind::create;
+MisleadingForms Planner::forms_of(const ParsedStatement& s) {
+  const MisleadingForms own = MisleadingForms::of(s) | temporary_forms_, all = own | stored_forms_;
+  if (s.head.kind == StatementKind::create) temporary_forms_ = own;
   const auto is_table = [&](const SourceName& source) { return schema_->find_view(s.name(source.name)) == nullptr; };
   const auto reads_only_tables = [&] { return s.head.kind == StatementKind::select && !temporary_.used() && std::ranges::all_of(sources_of(s), is_table); };
-  return own || (stored_outer_joins_ && !reads_only_tables()) || temporary_outer_joins_;
+  return all == own || reads_only_tables() ? own : all;
 }
 
 std::shared_ptr<Plan> Planner::find(std::string_view sql) {
@@ -172,19 +156,14 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_own(const ParsedStatement& s, boo
   return plan;
 }
 
-/// Itself, or by way of views.
-bool Planner::may_call(const ParsedStatement& s, int depth) const {
-  constexpr int depth_max = 8;
-  if (calls_routine(s.text) || depth == depth_max) return true;
-  if (depth == 0 && names_temporary(s) && temporary_.has_text(call_function)) return true;
-  std::set<const View*> views;
-  for (size_t i = depth == 0 ? 0 : 3; views_call_ && i < s.tokens.size(); ++i)
-    if (const View* const view = s.is_name(i) ? schema_->find_view(s.name(i)) : nullptr) views.insert(view);
-  return std::ranges::any_of(views, [&](const View* view) { return view->sql != s.text && may_call(parse_statement(view->sql), depth + 1); });
+StatementEffects Planner::effects_with_temporary(const ParsedStatement& s) const {
+  StatementEffects out = effects_of(s, *schema_);
+  if (names_temporary(s) && temporary_.has_text(call_function)) out.calls_routine = out.calls_volatile_routine = true;
+  return out;
 }
 
 void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
-  plan.calls = plan.kind <= StatementKind::erase && may_call(s);
+  plan.calls = plan.kind <= StatementKind::erase && plan.effects.calls_routine;
   if (!plan.calls) return;
   plan.has_cursors = plan.reads_relations = false;
   const SyntaxTree& tree = s.tree();
@@ -192,7 +171,7 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
   for (const SourceName& source : sources_of(s)) {
     const std::string name = s.name(source.name);
     plan.has_cursors |= !has_with || tree.common_table_at(source.name) == nullptr;
-    plan.reads_relations |= schema_->find_table(name) != nullptr || schema_->find_view(name) != nullptr || temporary_.owns({}, name);
+    plan.reads_relations |= schema_->find_table(name) != nullptr || schema_->find_object(name) != nullptr || temporary_.owns({}, name);
   }
   plan.has_cursors |= plan.reads_relations;
   std::vector<TokenSpan> marks;  // inner ones first, and those that only read before all calls
@@ -212,7 +191,7 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
     plan.has_cursors = s.contains({i, behind}, "FROM");
     return;
   }
-  if (s.text.contains(once_mark)) plan.behind = s.text;
+  if (tree.may_have(s.all(), [&](const SyntaxNode& node) { return is_marked_call(s, node); })) plan.behind = s.text;
 }
 
 SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Target target, const Table* table, Plan& plan) const {
@@ -222,7 +201,7 @@ SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Targ
   const bool inserts = plan.kind == StatementKind::insert;
   const auto has_call = [](const Column& column) { return calls_routine(column.default_sql); };
   const bool by_default = inserts && (table != nullptr ? std::ranges::any_of(table->columns, has_call) : temporary_.has_text(call_function));
-  plan.calls = by_default || may_call(s);
+  plan.calls = by_default || plan.effects.calls_routine;
   if (!plan.triggers && !plan.calls) return {};
   plan.assigned = assigned_by(s);
   plan.can_lift = false;
@@ -231,9 +210,12 @@ SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Targ
   if (!before && (!plan.calls || target == RowChange::Target::view)) return {};
   auto rows = RowChange::of(s, target, table, db_);
   if (!rows) return std::unexpected(rows.error());
-  plan.source_calls = plan.calls && may_call(parse_statement(rows->source)) && !has_only_marked_calls(rows->source);
-  // Without an open cursor the BEFORE triggers can change the schema (RT5).
-  if (before && plan.source_calls) plan.source_calls = calls_depend_on_rows(rows->source, *schema_);
+  if (plan.calls) {
+    const ParsedStatement source = parse_statement(rows->source);
+    const StatementEffects effects = effects_with_temporary(source);
+    plan.source_calls = (before ? effects.calls_volatile_routine : effects.calls_routine) && !has_only_marked_calls(source);
+  }
+  plan.fires_before = before;
   plan.rows = *std::move(rows);
   return {};
 }
@@ -249,13 +231,13 @@ SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
   size_t selects = 0;
   for (size_t i = 0; i < s.tokens.size(); ++i) selects += s.is(i, "SELECT") ? 1 : 0;
   if (selects > selects_max) {
-    return std::unexpected(to_sql_error({Code::failed, "a statement takes at most " + std::to_string(selects_max) + " SELECTs", {}, {}}));
+    return std::unexpected(to_sql_error({SqlState::statement_too_complex, "a statement takes at most " + std::to_string(selects_max) + " SELECTs"}));
   }
   const Head head = explained_head(s);
   const DmlHead& dml = head.dml;
   if (const auto lost = misplaced_name(s, dml)) {
     const std::string name = s.name(lost->schema) + "." + s.name(lost->name);
-    return std::unexpected(error_at(s, s.tokens[lost->schema].offset, {Code::failed, "no such table: " + name, {}, {}}));
+    return std::unexpected(error_at(s, s.tokens[lost->schema].offset, no_such_table(name)));
   }
   const bool change = head.kind == StatementKind::insert || head.kind == StatementKind::update ||
                       head.kind == StatementKind::erase;
@@ -274,7 +256,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
     if (*changed) return make_changed(s, **changed, *table);
     return must_convert(s, *table) ? make_typed(s, head, *table, s) : make_dml(s, head, *table, s);
   }
-  if (schema_->find_view(dml.table) != nullptr) return make_on_view(s, head, dml.table);
+  if (schema_->find_object(dml.table) != nullptr) return make_on_view(s, head, dml.table);
   auto plan = make_select(s);  // SQLite says what is wrong with the target
   // What it takes all the same would be lost: it is about the session's connection.
   const bool lost = plan && s.head.kind == StatementKind::other && sqlite3_stmt_readonly((*plan)->main.get()) == 0;
@@ -296,11 +278,9 @@ std::optional<SourceName> Planner::misplaced_name(const ParsedStatement& s, cons
 
 SqlError Planner::prepare_error(const ParsedStatement& s, const Edits& edits) const {
   Error error = sqlite_error(db_);
-  error.message = strip_stage_names(error.message);
-  const int code = sqlite3_extended_errcode(db_);
   const int offset = sqlite3_error_offset(db_);
-  if (offset < 0) return to_sql_error(std::move(error), code);
-  return error_at(s, edits.original_offset(static_cast<size_t>(offset)), std::move(error), code);
+  if (offset < 0) return to_sql_error(std::move(error));
+  return error_at(s, edits.original_offset(static_cast<size_t>(offset)), std::move(error));
 }
 
 SqlResult<Query> Planner::prepare(const ParsedStatement& s, Edits& edits) {
@@ -320,6 +300,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_query(const ParsedStatement& s, E
   auto query = prepare(s, edits);
   if (!query) return std::unexpected(query.error());
   Plan plan = plan_of(s);
+  plan.effects = effects_with_temporary(s);
   plan.reads_temporary = names_temporary(s);
   plan.columns = columns_of(*query);
   plan.main = *std::move(query);
@@ -432,6 +413,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_changed(const ParsedStatement& s,
 
 SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, const Head& head, const Table& table, const ParsedStatement& said) {
   Plan plan = plan_of(said);
+  plan.effects = effects_with_temporary(s);
   plan.reads_temporary = names_temporary(s);
   plan.table = table.id;
   plan.claims = head.kind != StatementKind::erase && needs_claims(head.dml, table);
@@ -445,13 +427,9 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.one_row = head.dml.rows.size() == 1;
   const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
   plan.has_snapshot = options_.statement_snapshots && !table.text && std::ranges::all_of(schema_->triggers_of(table.name), is_program);
-  plan.reads_own_table = plan.has_snapshot && may_see_own_rows(s, head, table, *schema_);
+  plan.reads_own_table = plan.has_snapshot && may_see_own_rows(s, head, {table, *schema_, temporary_});
   plan.can_lift = schema_->triggers_of(table.name).empty() && !has_word(s, "FAIL") && !has_word(parse_statement(table.sql), "FAIL");
-  if (auto ready = stages_.prepare(table.name, plan.claims); !ready) {
-    Error error = ready.error();
-    error.message = strip_stage_names(error.message);
-    return std::unexpected(to_sql_error(std::move(error)));
-  }
+  if (auto ready = stages_.prepare(table.name, plan.claims); !ready) return refuse(ready.error());
   Edits edits{s.text};
   number_parameters(s, edits);
   fit_read_tables(s, edits);
@@ -475,9 +453,9 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
     if (auto load = Query::prepare(db_, "EXPLAIN QUERY PLAN " + rewritten.load, true)) plan.main = *std::move(load);
   } else if (!rewritten.load.empty()) {
     auto load = Query::prepare(db_, rewritten.load, true);
-    if (!load) return std::unexpected(to_sql_error(load.error(), sqlite3_extended_errcode(db_)));
+    if (!load) return std::unexpected(to_sql_error(load.error()));
     plan.load = *std::move(load);
-    plan.in_pieces = goes_in_pieces(s, head, table, *schema_) && !has_volatile_query(s, head.dml, VolatileCalls{db_, *schema_, s});
+    plan.in_pieces = goes_in_pieces(s, head, {table, *schema_, temporary_}) && !has_volatile_query(s, head.dml, VolatileCalls{db_, *schema_, s});
     plan.plain_erase = plan.in_pieces && plan.kind == StatementKind::erase && plan.columns.empty() && has_plain_stage(table, *schema_);
   }
   if (auto noted = note_programs(s, RowChange::Target::table, &table, plan); !noted) return std::unexpected(noted.error());
@@ -487,7 +465,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.plain_insert = PlainInsert::of(s, table, *schema_);
   if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
   const auto form =
-      plan.by_key || plan.in_pieces ? RowByRowForm::none : row_by_row_form(s, head, table, *schema_, plan.has_snapshot);
+      plan.by_key || plan.in_pieces ? RowByRowForm::none : row_by_row_form(s, head, {table, *schema_, temporary_}, plan.has_snapshot);
   // A write would end the scan of a temporary table.
   plan.has_late_values = form == RowByRowForm::values_late && !plan.reads_temporary;
   if (form == RowByRowForm::values_first || plan.has_late_values) plan.large_text = s.text;

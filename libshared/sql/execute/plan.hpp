@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sql/access/rights.hpp"
+#include "sql/condition/constraint.hpp"
 #include "sql/execute/by_key.hpp"
 #include "sql/execute/session_options.hpp"
 #include "sql/parse/head.hpp"
@@ -37,6 +38,7 @@ struct Plan {
   std::string tag;
   std::vector<std::string> parameters;  // names by number; empty for those without
   std::vector<ColumnInfo> columns;      // of its rows; empty: it returns none
+  StatementEffects effects{};
   Query main;
   std::unique_ptr<ByKey> by_key;        // the same without read tables and stages, of a statement about one row
   std::optional<PlainInsert> plain_insert;  // the same without the stage, of many rows
@@ -61,7 +63,7 @@ struct Plan {
   bool on_view = false;                 // its triggers do the work
   OnConflict on_conflict = OnConflict::none;
   bool can_lift = false;                // INSERT of literals: rows may run one by one
-  bool outer_joins = true;              // it may have some
+  MisleadingForms forms{};
   bool temporary = false;               // it changes temporary objects, and nothing else
   bool reads_temporary = false;         // it may
   std::string secured{};                // a table whose policies it has (SE13); empty: none. `main` may have one more result column
@@ -75,6 +77,7 @@ struct Plan {
   // Stored functions and their triggers (write/routines.hpp).
   bool calls = false;                           // it may call some
   bool source_calls = false;                    // so may the source of `rows`
+  bool fires_before = false;                    // triggers run before each of `rows`
   bool reads_relations = true;                  // false: it certainly names no table or view
   bool has_cursors = true;                      // false: nor any other source of rows; of `ahead`, if there is one
   Query ahead{};                                // the argument of pg_ahead()
@@ -107,8 +110,8 @@ class Planner {
   /// The number of texts whose plans are kept.
   size_t size() const { return kept_.size(); }
 
-  /// The statement has an outer join, or may read a view or fire a trigger that has.
-  bool may_join_outer(const ParsedStatement& s);
+  /// Of the statement, and of the views that it may read and the triggers that it may fire.
+  MisleadingForms forms_of(const ParsedStatement& s);
 
   /// Plans are kept and found for this role from now on.
   void plan_for(uint64_t role) { role_ = role; }
@@ -124,7 +127,7 @@ class Planner {
  private:
   SqlResult<std::shared_ptr<Plan>> make_query(const ParsedStatement& s, Edits& edits);
   bool names_temporary(const ParsedStatement& s) const;
-  bool may_call(const ParsedStatement& s, int depth = 0) const;
+  StatementEffects effects_with_temporary(const ParsedStatement& s) const;
   void note_calls(const ParsedStatement& s, Plan& plan) const;
   SqlResult<void> note_programs(const ParsedStatement& s, RowChange::Target target, const Table* table, Plan& plan) const;
   /// Of a table or view that is read, or changed, under a schema's name, and is not there.
@@ -158,11 +161,10 @@ class Planner {
   uint64_t role_ = everybody;
   bool is_own_ = false;      // make_own() is at work
   bool is_one_row_ = false;  // for one row
-  bool views_call_ = false;  // some call stored functions
   const Schema* schema_ = nullptr;
   bool has_decimals_ = false;           // a table has columns of them
-  bool stored_outer_joins_ = false;     // in the schema's views and triggers
-  bool temporary_outer_joins_ = false;  // in temporary ones, of which nobody says when they go
+  MisleadingForms stored_forms_{};      // in the schema's views and triggers
+  MisleadingForms temporary_forms_{false, false};  // in temporary ones, of which nobody says when they go
   uint64_t next_totals_ = 1;
   struct Kept {
     std::string text;

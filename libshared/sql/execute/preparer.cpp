@@ -41,7 +41,7 @@ SqlResult<std::vector<ValueView>> values_by_position(const Plan& plan, std::span
 /// It defines something temporary, or is a change whose triggers or sources, such as a catalog, may run SQL of their own.
 bool may_need_any_view(const ParsedStatement& s, const Schema& schema) {
   if (s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) return true;
-  if (s.head.kind == StatementKind::select || schema.views.empty()) return false;
+  if (s.head.kind == StatementKind::select || schema.objects().empty()) return false;
   const auto is_table = [&](const SourceName& source) { return schema.find_table(s.name(source.name)) != nullptr; };
   return !schema.triggers.empty() || !std::ranges::all_of(sources_of(s), is_table);
 }
@@ -73,10 +73,10 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_checked(const ParsedStatement& s
 SqlResult<std::shared_ptr<Plan>> Preparer::make_unchecked(const ParsedStatement& s) {
   if (may_need_any_view(s, *work_.schema()))
     if (auto created = work_.tables().create_all_views(); !created) return std::unexpected(to_sql_error(created.error()));
-  const bool outer_joins = work_.planner().may_join_outer(s);
-  work_.tables().expect_outer_joins(outer_joins);
+  const MisleadingForms forms = work_.planner().forms_of(s);
+  work_.tables().expect(forms);
   auto made = work_.planner().make(s);
-  if (made) (*made)->outer_joins = outer_joins;
+  if (made) (*made)->forms = forms;
   return made;
 }
 
@@ -123,12 +123,12 @@ SqlResult<BoundPlan> Preparer::bind(const Request& request) {
 /// It waits for statistics although its timestamp is given: the sender has planned with them.
 SqlResult<BoundPlan> Preparer::bind_fragment(const Request& request) {
   const ParsedStatement s = parse_statement(request.sql);
-  if (s.head.kind != StatementKind::select) return refuse("a fragment must be a query");
+  if (s.head.kind != StatementKind::select) return refuse(SqlState::general_error, "a fragment must be a query");
   BoundPlan bound{std::make_shared<Plan>()};
   Plan& plan = *bound.plan;
   plan.is_part = true;
-  plan.outer_joins = work_.planner().may_join_outer(s);
-  work_.tables().expect_outer_joins(plan.outer_joins);
+  plan.forms = work_.planner().forms_of(s);
+  work_.tables().expect(plan.forms);
   auto query = Query::prepare(work_.db(), request.sql);
   if (!query) return std::unexpected(to_sql_error(query.error()));
   plan.main = *std::move(query);

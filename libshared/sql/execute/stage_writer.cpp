@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/cause.hpp"
 #include "sql/execute/draft_indexes.hpp"
 #include "sql/write/dry_pass.hpp"
 #include "sql/write/pieces.hpp"
@@ -136,7 +137,7 @@ SqlResult<void> StageWriter::page_in_conflicts(const BoundPlan& bound) {
   for (size_t run = 0; run < bound.runs; ++run) {
     stepper_.bind(plan.main, bound, run);
     auto collected = stepper_.finish(plan.main);
-    if (!collected && collected.error().error.message == ends_dry_pass) break;
+    if (!collected && collected.error().error.cause == Cause::ends_dry_pass) break;
     if (!collected) return collected;
   }
   if (auto resolved = work_.stages().resolve_claims(); !resolved) return errors_.of_store(resolved.error());
@@ -172,7 +173,7 @@ SqlResult<StatementResult> StageWriter::change_shadow_table(std::string_view sql
   const auto bound = made ? preparer_.bind(*std::move(made), parameters) : std::unexpected(made.error());
   if (!bound) return std::unexpected(bound.error());
   const Plan& plan = *bound->plan;
-  work_.tables().expect_outer_joins(true);
+  work_.tables().expect(MisleadingForms{});
   work_.tables().expect_other_values(true);
   const ChangeCounters::Saved counted{counters_};
   if (auto done = run_between_rows(*bound, static_cast<bool>(plan.load)); !done) return std::unexpected(done.error());

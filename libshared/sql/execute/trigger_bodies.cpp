@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "sql/parse/sql_error.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -26,7 +28,7 @@ SqlResult<bool> TriggerBodies::fire(Timing timing) {
   for (const TriggerSet::One& one : change_.triggers->bodies) {
     if (!one.is_for(timing, change_.event, change_.assigned) || (!goes_on && !one.body->is_rule)) continue;
     if (std::ranges::count(stack_.frame().bodies, one.trigger.id) > 0 && !allows_recursion(work_.db())) continue;
-    if (stack_.frame().bodies.size() == depth_max) return refuse("too many levels of trigger recursion");
+    if (stack_.frame().bodies.size() == depth_max) return refuse(SqlState::statement_too_complex, "too many levels of trigger recursion");
     const Restore now{stack_.frame(),
                       {.check_unique = stack_.frame().check_unique,
                        .is_nested = true,
@@ -78,7 +80,7 @@ SqlResult<int64_t> TriggerBodies::run(const TriggerBody::Step& step, bool check_
     if (!value) return std::unexpected(value.error());
     bound.values.push_back(*value);
   }
-  work_.tables().expect_outer_joins(true);
+  work_.tables().expect(MisleadingForms{});
   work_.tables().expect_other_values(true);
   OwnedRows rows;
   if (step.kind == StatementKind::select) {
@@ -112,7 +114,7 @@ SqlResult<ValueView> TriggerBodies::value_of(const TriggerBody::Field& field) co
   if (const auto place = static_cast<size_t>(column - columns_.begin()); place < row.size()) return codec::to_view(row[place]);
   for (const char* const name : {"rowid", "oid", "_rowid_"})
     if (!row.empty() && same_name(field.column, name)) return ValueView{field.is_new ? change_.new_rowid : change_.old_rowid};
-  return refuse(fmt::format("no such column: {}.{}", field.is_new ? "new" : "old", field.column));
+  return refuse(no_such_column((field.is_new ? "new." : "old.") + field.column));
 }
 
 }  // namespace ddb::sql

@@ -13,6 +13,7 @@ namespace {
 
 constexpr uint64_t past_end = uint64_t{1} << 63;  // one above SQLite's largest rowid
 constexpr int lease_attempts_max = 16;                  // against other gateways' leases
+constexpr int ordered_attempts_max = 1000;              // the same where each number takes a lease
 constexpr uint64_t noted_blocks = 8;                    // at once: gateways that draw a number and end rarely note any
 // With turns, blocks grow only beyond so many ids: the rest of a block is a gap when another gateway comes next.
 constexpr uint64_t single_in_turn = 16;
@@ -26,87 +27,163 @@ int64_t draw(Random& random) { return static_cast<int64_t>(random.next() & (past
 
 }  // namespace
 
+struct RowIds::Sequence {
+  uint64_t next = 1;       // the first id not given yet
+  uint64_t end = 1;        // of the leased block, exclusive; at most 2^63
+  uint64_t block = block_min;
+  Revision mark;           // of the shared mark when the block was leased
+  Revision alone_since;    // nobody else has written the mark after this; zero: never
+  Revision recalled;       // nobody draws from blocks that were leased before this
+  uint64_t ahead = 1;      // the end of some blocks to come, and perhaps of this one
+  uint64_t noted = 1;      // numbers below this are noted as given
+  const RowIds* user = nullptr;  // the thread that the next three are about
+  bool only_observed = true;     // no id was drawn here, and no other gateway had leased before `mark`
+  uint64_t observed = 0;
+  Holding holding = {};
+  uint64_t doubts = 0;     // Blocks::doubts when the block was last known not to be void
+  uint64_t own_turns = 0;  // counts begin_turn() for this table
+  uint64_t turn = 0;       // in which the block was last known to be the newest
+  uint64_t in_turn = 0;    // ids leased in that turn
+  uint64_t in_row = 0;     // ids leased since another gateway has leased any
+
+  /// Gives up the block, because the mark was set at this revision.
+  void start_over(uint64_t first, Revision set) {
+    next = end = ahead = holding.from = first;
+    block = block_min;
+    mark = set;
+    only_observed = false;
+    in_turn = in_row = 0;
+  }
+};
+
+struct RowIds::Blocks {
+  std::mutex mutex;  // of what follows; never held across a request
+  std::map<uint64_t, Sequence> sequences;
+  size_t threads = 1;   // the last one gives the blocks back
+  uint64_t doubts = 0;  // counts doubt_blocks()
+  uint64_t turns = 0;   // counts begin_turn() for all tables
+  bool takes_turns = false;
+
+  uint64_t turn_of(const Sequence& sequence) const { return turns + sequence.own_turns; }
+  /// How many ids to lease next. Zero: no more than is needed now.
+  uint64_t size_for(const Sequence& sequence, const Course& course) const {
+    if (!takes_turns && !course.is_ordered) return sequence.block;
+    const uint64_t for_turn = sequence.turn == turn_of(sequence) && sequence.in_turn >= single_in_turn ? sequence.in_turn : 0;
+    const uint64_t for_row = sequence.in_row >= single_in_row ? sequence.in_row / row_per_block : 0;
+    return std::min(std::max(for_turn, for_row), block_max);
+  }
+};
+
+RowIds::RowIds(env::Meta& meta, env::Kv& kv, uint64_t seed, const Park& park, Recall recall)
+    : meta_{meta}, given_{kv}, leasing_{park}, noting_{park}, recall_{std::move(recall)}, blocks_{std::make_shared<Blocks>()}, random_{seed} {}
+
+void RowIds::share(Shared& shared, uint64_t database) {
+  const std::lock_guard lock{shared.mutex_};
+  std::erase_if(shared.databases_, [](const auto& one) { return one.second.expired(); });
+  if (auto known = shared.databases_[database].lock()) {
+    blocks_ = std::move(known);
+    const std::lock_guard of_blocks{blocks_->mutex};
+    ++blocks_->threads;
+    ++blocks_->doubts;  // the others may have lost their leases
+  }
+  shared.databases_[database] = blocks_;
+}
+
+Bytes RowIds::restart_key(uint64_t table) { return "rowid_floor/" + std::to_string(table) + "/set"; }
+
+RowIds::Sequence& RowIds::take(uint64_t table) {
+  Sequence& sequence = blocks_->sequences[table];
+  if (sequence.user != this && std::exchange(sequence.user, this) != nullptr) {
+    sequence.holding.from = sequence.next;
+    sequence.only_observed = false;
+  }
+  return sequence;
+}
+
 Result<int64_t> RowIds::next(uint64_t table, bool autoincrement) {
   const auto given = next(table, Course{}, autoincrement);
   if (!given) return std::unexpected(given.error());
   if (*given) return **given;
   if (autoincrement) return fail(Code::store_full, "database or disk is full", "the table's AUTOINCREMENT ids are used up");
-  const std::lock_guard lock{mutex_};
+  const std::lock_guard lock{blocks_->mutex};
   return draw(random_);
 }
 
 Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course) { return next(table, course, true); }
 
 Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course, bool autoincrement) {
-  if (auto caught_up = catch_up(table); !caught_up) return std::unexpected(caught_up.error());
+  uint64_t turn = UINT64_MAX;  // in which the call began: later ones do not concern it
   for (;;) {
-    uint64_t block = 0, unnoted = 0;
-    {
-      const std::lock_guard lock{mutex_};
-      Sequence& sequence = sequences_[table];
-      sequence.only_observed = false;
-      if (sequence.next < sequence.end && sequence.next <= course.last) {
-        if (!autoincrement || sequence.next < sequence.noted) {
-          sequence.holding.drawn_end = sequence.next + 1;
-          return static_cast<int64_t>(std::exchange(sequence.next, sequence.next + course.step));
-        }
-        unnoted = sequence.end;
-      }
-      if (sequence.next >= past_end && !course.cycle) return std::nullopt;
-      block = std::max<uint64_t>(block_for(sequence), 1);
+    std::unique_lock lock{blocks_->mutex};
+    Sequence& sequence = take(table);
+    sequence.only_observed = false;
+    turn = std::min<uint64_t>(turn, blocks_->takes_turns || course.is_ordered ? blocks_->turn_of(sequence) : 0);
+    const bool has_one = sequence.next < sequence.end && sequence.next <= course.last;
+    const bool is_used_up = sequence.next >= past_end && !course.cycle;
+    const bool is_doubted = sequence.doubts != blocks_->doubts && (has_one || is_used_up);
+    const bool is_behind = sequence.turn < turn && (has_one || sequence.in_row >= single_in_row);
+    if (has_one && !is_doubted && !is_behind && (!autoincrement || sequence.next < sequence.noted)) {
+      sequence.holding.drawn_end = sequence.next + 1;
+      return static_cast<int64_t>(std::exchange(sequence.next, sequence.next + course.step));
     }
-    if (unnoted != 0) {
-      if (auto noted = note(table, unnoted); !noted) return std::unexpected(noted.error());
+    const uint64_t end = sequence.end, block = std::max<uint64_t>(blocks_->size_for(sequence, course), 1);
+    lock.unlock();
+    if (is_doubted || is_behind || has_one) {
+      if (auto done = is_doubted || is_behind ? catch_up(table, !is_doubted) : note(table, end); !done) return std::unexpected(done.error());
       continue;
     }
-    const auto leased = lease(table, block, 0, course);
+    const auto leased = is_used_up ? false : lease(table, block, 0, course);
     if (!leased) return std::unexpected(leased.error());
     if (!*leased) return std::nullopt;
   }
 }
 
 void RowIds::begin_turn() {
-  const std::lock_guard lock{mutex_};
-  takes_turns_ = true;
-  ++turn_;
+  const std::lock_guard lock{blocks_->mutex};
+  blocks_->takes_turns = true;
+  ++blocks_->turns;
+}
+
+void RowIds::begin_turn(uint64_t table) {
+  const std::lock_guard lock{blocks_->mutex};
+  ++blocks_->sequences[table].own_turns;
 }
 
 void RowIds::end_turns() {
-  const std::lock_guard lock{mutex_};
-  takes_turns_ = false;
+  const std::lock_guard lock{blocks_->mutex};
+  blocks_->takes_turns = false;
 }
 
-/// Zero: no more than is needed now.
-uint64_t RowIds::block_for(const Sequence& sequence) const {
-  if (!takes_turns_) return sequence.block;
-  const uint64_t for_turn = sequence.turn == turn_ && sequence.in_turn >= single_in_turn ? sequence.in_turn : 0;
-  const uint64_t for_row = sequence.in_row >= single_in_row ? sequence.in_row / row_per_block : 0;
-  return std::min(std::max(for_turn, for_row), block_max);
+void RowIds::doubt_blocks() {
+  const std::lock_guard lock{blocks_->mutex};
+  ++blocks_->doubts;
 }
 
-Result<void> RowIds::catch_up(uint64_t table) {
-  uint64_t turn = 0;
-  {
-    const std::lock_guard lock{mutex_};
-    if (!takes_turns_) return {};
-    const Sequence& sequence = sequences_[table];
-    if (sequence.turn == turn_ || (sequence.next == sequence.end && sequence.in_row < single_in_row)) return {};
-    turn = turn_;
+Result<void> RowIds::catch_up(uint64_t table, bool in_turn) {
+  std::unique_lock lock{blocks_->mutex};
+  const uint64_t asked = in_turn ? blocks_->turn_of(blocks_->sequences[table]) : blocks_->doubts;
+  lock.unlock();
+  const auto found = meta_.range(in_turn ? mark_key(table) : restart_key(table), {});
+  if (!found) return std::unexpected(found.error());
+  const Revision written = found->entries.empty() ? Revision{} : found->entries.front().mod_revision;
+  lock.lock();
+  Sequence& sequence = blocks_->sequences[table];
+  uint64_t& known = in_turn ? sequence.turn : sequence.doubts;
+  known = std::max(known, asked);
+  if (in_turn) sequence.in_turn = 0;
+  if (written <= sequence.mark) return {};
+  if (in_turn) {
+    sequence.next = sequence.end;
+    sequence.in_row = 0;
+  } else {
+    sequence.start_over(1, written);
+    sequence.alone_since = written;
   }
-  const auto mark = meta_.range(mark_key(table), {});
-  if (!mark) return std::unexpected(mark.error());
-  const std::lock_guard lock{mutex_};
-  Sequence& sequence = sequences_[table];
-  sequence.turn = turn;
-  sequence.in_turn = 0;
-  if (mark->entries.empty() || mark->entries.front().mod_revision <= sequence.mark) return {};
-  sequence.next = sequence.end;
-  sequence.in_row = 0;
   return {};
 }
 
 Result<void> RowIds::note(uint64_t table, uint64_t end) {
-  if (const std::lock_guard lock{mutex_}; end <= sequences_[table].noted) return {};
+  if (const std::lock_guard lock{blocks_->mutex}; end <= blocks_->sequences[table].noted) return {};
   bool is_own = false;
   auto noted = noting_.run([&] { return is_own = true, request_note(table, end); }, table);
   return is_own ? noted : request_note(table, end);  // the other caller may have needed less, or had an earlier deadline
@@ -115,28 +192,50 @@ Result<void> RowIds::note(uint64_t table, uint64_t end) {
 Result<void> RowIds::request_note(uint64_t table, uint64_t end) {
   uint64_t ahead = end;
   {
-    const std::lock_guard lock{mutex_};
-    const Sequence& sequence = sequences_[table];
+    const std::lock_guard lock{blocks_->mutex};
+    const Sequence& sequence = blocks_->sequences[table];
     if (end <= sequence.noted) return {};
     ahead = std::max(end, sequence.ahead);
   }
   const auto noted = given_.note(table, end, ahead);
   if (!noted) return std::unexpected(noted.error());
-  const std::lock_guard lock{mutex_};
-  Sequence& sequence = sequences_[table];
+  const std::lock_guard lock{blocks_->mutex};
+  Sequence& sequence = blocks_->sequences[table];
   sequence.noted = std::max(sequence.noted, *noted);
   return {};
 }
 
-Result<void> RowIds::set(uint64_t table, uint64_t next) {
-  if (auto noted = note(table, next); !noted) return noted;
-  const auto put = meta_.txn({}, {{.key = mark_key(table), .value = codec::encode(next), .end = {}, .lease = {}}});
+Result<Revision> RowIds::put_mark(uint64_t table, uint64_t next, std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
+  if (auto noted = note(table, next); !noted) return std::unexpected(noted.error());
+  const bool follows_own = !compares.empty();
+  ops.push_back({.key = mark_key(table), .value = codec::encode(next), .end = {}, .lease = {}});
+  const auto put = meta_.txn(std::move(compares), std::move(ops));
   if (!put) return std::unexpected(put.error());
-  const std::lock_guard lock{mutex_};
-  Sequence& sequence = sequences_[table];
-  if (put->revision > sequence.mark)
-    sequence = {.next = next, .end = next, .mark = put->revision, .noted = sequence.noted, .only_observed = false,
-                .holding = {next, sequence.holding.drawn_end}};
+  if (!put->succeeded) return Revision{};
+  const std::lock_guard lock{blocks_->mutex};
+  Sequence& sequence = take(table);
+  if (put->revision >= sequence.mark) sequence.start_over(next, put->revision);
+  if (!follows_own) sequence.alone_since = std::max(sequence.alone_since, put->revision);
+  return put->revision;
+}
+
+Result<void> RowIds::set(uint64_t table, uint64_t next) {
+  const auto put = put_mark(table, next, {}, {});
+  return put ? Result<void>{} : std::unexpected(put.error());
+}
+
+/// The others are left alone if none of them can have a block, as when a dump is loaded.
+Result<void> RowIds::restart(uint64_t table, uint64_t next) {
+  std::unique_lock lock{blocks_->mutex};
+  const Sequence before = blocks_->sequences[table];
+  lock.unlock();
+  auto put = before.alone_since <= before.recalled ? put_mark(table, next, {{mark_key(table), before.mark}}, {}) : Revision{};
+  if (put && *put) return {};
+  if (put) put = put_mark(table, next, {}, {{.key = restart_key(table), .value = Bytes{}, .end = {}, .lease = {}}});
+  if (!put) return std::unexpected(put.error());
+  if (auto recalled = recall_ ? recall_() : Result<void>{}; !recalled) return recalled;
+  lock.lock();
+  blocks_->sequences[table].recalled = *put;
   return {};
 }
 
@@ -146,17 +245,19 @@ Result<void> RowIds::observe(uint64_t table, int64_t rowid, bool autoincrement) 
   if (autoincrement)
     if (auto noted = note(table, taken + 1); !noted) return noted;
   for (bool first = true;; first = false) {
-    uint64_t block = 0;
-    {
-      const std::lock_guard lock{mutex_};
-      Sequence& sequence = sequences_[table];
-      sequence.observed += first ? 1 : 0;
-      if (taken < sequence.next) return {};
-      if (taken < sequence.end) {
-        sequence.next = taken + 1;
-        return {};
-      }
-      block = block_for(sequence);
+    std::unique_lock lock{blocks_->mutex};
+    Sequence& sequence = take(table);
+    sequence.observed += first ? 1 : 0;
+    const bool is_leased = taken < std::max(sequence.next, sequence.end);
+    if (is_leased && sequence.doubts == blocks_->doubts) {
+      sequence.next = std::max(sequence.next, taken + 1);
+      return {};
+    }
+    const uint64_t block = blocks_->size_for(sequence, {});
+    lock.unlock();
+    if (is_leased) {
+      if (auto caught_up = catch_up(table, false); !caught_up) return caught_up;
+      continue;
     }
     if (auto leased = lease(table, block, taken + 1, {}); !leased) return std::unexpected(leased.error());
   }
@@ -164,8 +265,8 @@ Result<void> RowIds::observe(uint64_t table, int64_t rowid, bool autoincrement) 
 
 Result<uint64_t> RowIds::sole_observations(uint64_t table) {
   const auto known = [&] {
-    const std::lock_guard lock{mutex_};
-    return sequences_[table];
+    const std::lock_guard lock{blocks_->mutex};
+    return take(table);
   };
   if (!known().only_observed) return 0;
   const auto mark = meta_.range(mark_key(table), {});
@@ -188,7 +289,10 @@ Result<bool> RowIds::lease(uint64_t table, uint64_t block, uint64_t at_least, co
 Result<bool> RowIds::request_lease(uint64_t table, uint64_t block, uint64_t at_least, const Course& course) {
   const Bytes key = mark_key(table);
   const uint64_t held = end_of(table);
-  return with_attempts(lease_attempts_max, [&](int) -> Attempted<bool> {
+  return with_attempts(course.is_ordered ? ordered_attempts_max : lease_attempts_max, [&](int) -> Attempted<bool> {
+    std::unique_lock lock{blocks_->mutex};
+    const uint64_t doubts = blocks_->doubts, turn = blocks_->turn_of(blocks_->sequences[table]);
+    lock.unlock();
     const auto mark = meta_.range(key, {});
     if (!mark) return std::unexpected(mark.error());
     uint64_t free = course.first;
@@ -214,17 +318,24 @@ Result<bool> RowIds::request_lease(uint64_t table, uint64_t block, uint64_t at_l
       if (end_of(table) != held) return true;  // others of this gateway were faster: what they leased may do
       return TryAgain{{Code::try_again, "rowids are being leased by too many gateways at once", "try again", {}}};
     }
-    const std::lock_guard lock{mutex_};
-    Sequence& sequence = sequences_[table];
+    lock.lock();
+    Sequence& sequence = take(table);
     // Another thread may have leased a later block meanwhile: this one is a gap then, so that ids never fall back.
+    if (put->revision <= sequence.mark) return true;
+    const bool follows_own = revision == sequence.mark;
     const uint64_t count = std::max<uint64_t>(block, 1);
-    if (put->revision > sequence.mark)
-      sequence = {.next = from, .end = end, .block = std::clamp(block * 2, block_min, block_max), .mark = put->revision,
-                  .ahead = after(std::max(block, block_min) * noted_blocks), .noted = sequence.noted,
-                  .only_observed = sequence.only_observed && revision == sequence.mark, .observed = sequence.observed,
-                  .holding = {free == sequence.end ? sequence.holding.from : free, sequence.holding.drawn_end},
-                  .turn = turn_, .in_turn = count + (sequence.turn == turn_ ? sequence.in_turn : 0),
-                  .in_row = count + (revision == sequence.mark ? sequence.in_row : 0)};
+    // If that was the block before, the rest of it comes first.
+    if (!follows_own || from != sequence.end || sequence.next > from) sequence.next = from;
+    if (free != sequence.end) sequence.holding.from = free;
+    if (!follows_own) sequence.alone_since = put->revision;
+    sequence.end = end;
+    sequence.block = std::clamp(block * 2, block_min, block_max);
+    sequence.mark = put->revision;
+    sequence.ahead = after(std::max(block, block_min) * noted_blocks);
+    sequence.only_observed &= follows_own;
+    sequence.doubts = doubts;
+    sequence.in_turn = count + (std::exchange(sequence.turn, turn) == turn ? sequence.in_turn : 0);
+    sequence.in_row = count + (follows_own ? sequence.in_row : 0);
     return true;
   });
 }
@@ -235,25 +346,26 @@ Result<std::optional<int64_t>> RowIds::last(uint64_t table) {
   if (mark->entries.empty()) return std::nullopt;
   const auto free = codec::decode<uint64_t>(mark->entries.front().value);
   if (!free) return std::unexpected(free.error());
-  const std::lock_guard lock{mutex_};
-  const Sequence& sequence = sequences_[table];
-  return static_cast<int64_t>((sequence.end == *free ? sequence.next : *free) - 1);
+  const std::lock_guard lock{blocks_->mutex};
+  const Sequence& sequence = blocks_->sequences[table];
+  const bool is_own = sequence.end == *free && sequence.mark == mark->entries.front().mod_revision;
+  return static_cast<int64_t>((is_own ? sequence.next : *free) - 1);
 }
 
 RowIds::Holding RowIds::holding(uint64_t table) {
-  const std::lock_guard lock{mutex_};
-  return sequences_[table].holding;
+  const std::lock_guard lock{blocks_->mutex};
+  return take(table).holding;
 }
 
 uint64_t RowIds::next_here(uint64_t table) {
-  const std::lock_guard lock{mutex_};
-  return sequences_[table].next;
+  const std::lock_guard lock{blocks_->mutex};
+  return blocks_->sequences[table].next;
 }
 
 /// The block is given up first, because the request may succeed without an answer.
 void RowIds::take_back(uint64_t table, uint64_t next, uint64_t held_from) {
-  std::unique_lock lock{mutex_};
-  Sequence& sequence = sequences_[table];
+  std::unique_lock lock{blocks_->mutex};
+  Sequence& sequence = blocks_->sequences[table];
   if (next >= sequence.next || sequence.holding.from > held_from) return;
   sequence.next = sequence.end;
   const Revision mark = sequence.mark;
@@ -261,7 +373,7 @@ void RowIds::take_back(uint64_t table, uint64_t next, uint64_t held_from) {
   const Bytes key = mark_key(table);
   const auto put = meta_.txn({{key, mark}}, {{.key = key, .value = codec::encode(next), .end = {}, .lease = {}}});
   lock.lock();
-  Sequence& lowered = sequences_[table];
+  Sequence& lowered = blocks_->sequences[table];
   if (!put || !put->succeeded || put->revision <= lowered.mark) return;
   lowered.next = lowered.end = next;
   lowered.mark = put->revision;
@@ -269,8 +381,8 @@ void RowIds::take_back(uint64_t table, uint64_t next, uint64_t held_from) {
 }
 
 void RowIds::skip_below(uint64_t table, uint64_t floor) {
-  const std::lock_guard lock{mutex_};
-  Sequence& sequence = sequences_[table];
+  const std::lock_guard lock{blocks_->mutex};
+  Sequence& sequence = blocks_->sequences[table];
   sequence.next = std::max(sequence.next, std::min(floor, sequence.end));
 }
 
@@ -285,8 +397,9 @@ Numbering RowIds::numbering(uint64_t table, bool autoincrement) {
 void RowIds::give_back() {
   std::map<uint64_t, Sequence> leased;
   {
-    const std::lock_guard lock{mutex_};
-    leased.swap(sequences_);
+    const std::lock_guard lock{blocks_->mutex};
+    if (blocks_->threads > 1) --blocks_->threads;
+    else leased.swap(blocks_->sequences);
   }
   for (const auto& [table, sequence] : leased) {
     if (sequence.next == sequence.end) continue;
@@ -296,13 +409,13 @@ void RowIds::give_back() {
 }
 
 uint64_t RowIds::end_of(uint64_t table) {
-  const std::lock_guard lock{mutex_};
-  return sequences_[table].end;
+  const std::lock_guard lock{blocks_->mutex};
+  return blocks_->sequences[table].end;
 }
 
 void RowIds::forget(uint64_t table) {
-  const std::lock_guard lock{mutex_};
-  sequences_.erase(table);
+  const std::lock_guard lock{blocks_->mutex};
+  blocks_->sequences.erase(table);
 }
 
 }  // namespace ddb::sql

@@ -3,10 +3,21 @@
 // Unique always, dense from one gateway, gaps allowed; after an explicit id the next one is above it, as in SQLite.
 // A gateway that ends gives back what is left of its newest block, so that one after the other leave no gaps.
 // Gateways whose writers take turns can have their ids rise together: see begin_turn().
+//
+//   metadata key              value
+//   rowid/<table>             the mark: the first id that nobody has leased
+//   rowid_floor/<table>/set   nothing; its revision is that of the last restart that concerned other gateways
+//
+// The threads of a server are gateways to the cluster, but draw from the same blocks, so their ids rise together.
+//
+// A restart, as by setval(), voids all earlier blocks. It writes both keys, and waits until every gateway has called doubt_blocks(). These
+// read the second key before they next draw. So does one that takes a new lease, because nobody has waited for it.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 
@@ -25,19 +36,33 @@ struct Course {
   uint64_t step = 1;
   uint64_t last = (uint64_t{1} << 63) - 1;
   bool cycle = false;
+  bool is_ordered = false;  // its users call RowIds::begin_turn(table), so blocks are small
 };
 
 /// One gateway's sequences. Thread-safe; a call that needs a block makes one or two metadata requests. Of sequences and of AUTOINCREMENT,
 /// whose numbers never return, it now and then notes how far they are given (GivenNumbers).
 class RowIds {
+  struct Blocks;
+
  public:
   /// Blocks grow from block_min to block_max ids as a table asks for more.
   static constexpr uint64_t block_min = 32;
   static constexpr uint64_t block_max = 1 << 16;
 
+  /// The blocks of a server's threads, by database. It outlives their RowIds.
+  class Shared {
+    friend class RowIds;
+    std::mutex mutex_;
+    std::map<uint64_t, std::weak_ptr<Blocks>> databases_;
+  };
+  /// Returns once all other gateways have called doubt_blocks(), or have lost their leases.
+  using Recall = std::function<Result<void>()>;
+
   /// `park`: as in CatalogOptions.
-  RowIds(env::Meta& meta, env::Kv& kv, uint64_t seed, const Park& park = {})
-      : meta_{meta}, given_{kv}, leasing_{park}, noting_{park}, random_{seed} {}
+  RowIds(env::Meta& meta, env::Kv& kv, uint64_t seed, const Park& park = {}, Recall recall = {});
+  /// Joins the other threads. Call it before the first id is drawn.
+  void share(Shared& shared, uint64_t database);
+  static Bytes restart_key(uint64_t table);
 
   /// An id that no next() anywhere has given for this table. It may still meet a row that brought its own id on another
   /// gateway: then the write says exists, and the caller asks again. When 2^63-1 is reached: a random one in
@@ -47,6 +72,10 @@ class RowIds {
   Result<std::optional<int64_t>> next(uint64_t table, const Course& course);
   /// The next one is this, in [1, 2^63], be it one that was given before. Other gateways use up their blocks first.
   Result<void> set(uint64_t table, uint64_t next);
+  /// As set(), but no gateway draws from an earlier block once it has returned. Also fails as Recall.
+  Result<void> restart(uint64_t table, uint64_t next);
+  /// Another gateway may have restarted any sequence. Makes no request.
+  void doubt_blocks();
   /// A row brings its own id: later ones come after it. Cheap below the leased block's end. Ids below 1 do not count.
   Result<void> observe(uint64_t table, int64_t rowid, bool autoincrement);
   /// The calls of observe() here, with ids from 1 on, if no row of the table has ever got its id otherwise: by next(), or at another gateway.
@@ -56,7 +85,9 @@ class RowIds {
   /// request for each table. From the first call until end_turns(), blocks have one id unless this gateway has drawn many in a row.
   void begin_turn();
   void end_turns();
-  /// What this gateway has of a table's ids (SC20).
+  /// The next number of an ordered Course is above all that any gateway has given by now.
+  void begin_turn(uint64_t table);
+  /// What this gateway has of a table's ids (SC20). Other threads count as other gateways.
   struct Holding {
     uint64_t from = 1;       // no other gateway has leased any from here to the end of this one's block
     uint64_t drawn_end = 1;  // above all that next() has given here
@@ -81,24 +112,14 @@ class RowIds {
   Result<std::optional<int64_t>> last(uint64_t table);
 
  private:
-  struct Sequence {
-    uint64_t next = 1;       // the first id not given yet
-    uint64_t end = 1;        // of the leased block, exclusive; at most 2^63
-    uint64_t block = block_min;
-    Revision mark;           // of the shared mark when the block was leased
-    uint64_t ahead = 1;      // the end of some blocks to come, and perhaps of this one
-    uint64_t noted = 1;      // numbers below this are noted as given
-    bool only_observed = true;  // no id was drawn here, and no other gateway had leased before `mark`
-    uint64_t observed = 0;
-    Holding holding = {};
-    uint64_t turn = 0;     // in which the block was last known to be the newest
-    uint64_t in_turn = 0;  // ids leased in that turn
-    uint64_t in_row = 0;   // ids leased since another gateway has leased any
-  };
-  /// How many ids to lease next. The caller holds the mutex.
-  uint64_t block_for(const Sequence& sequence) const;
-  /// Drops the rest of the block if another gateway has leased beyond it.
-  Result<void> catch_up(uint64_t table);
+  struct Sequence;
+
+  /// The table's sequence, for this thread to draw from. The caller holds the mutex.
+  Sequence& take(uint64_t table);
+  /// Drops the rest of the block if the sequence was restarted since it was leased, or with `in_turn`, if another gateway has leased beyond it.
+  Result<void> catch_up(uint64_t table, bool in_turn);
+  /// Sets the mark, in one transaction with `ops`. Returns its revision, or zero if a comparison has failed.
+  Result<Revision> put_mark(uint64_t table, uint64_t next, std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops);
   Result<std::optional<int64_t>> next(uint64_t table, const Course& course, bool autoincrement);
   /// Has numbers below `end` noted.
   Result<void> note(uint64_t table, uint64_t end);
@@ -113,11 +134,9 @@ class RowIds {
   env::Meta& meta_;
   GivenNumbers given_;
   SingleFlight leasing_, noting_;
-  std::mutex mutex_;  // of what follows; never held across a request
-  std::map<uint64_t, Sequence> sequences_;
-  Random random_;
-  uint64_t turn_ = 0;  // counts begin_turn()
-  bool takes_turns_ = false;
+  const Recall recall_;
+  std::shared_ptr<Blocks> blocks_;
+  Random random_;  // under the mutex of the blocks
 };
 
 }  // namespace ddb::sql

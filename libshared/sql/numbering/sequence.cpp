@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -13,7 +14,7 @@ namespace ddb::sql {
 
 namespace {
 
-std::unexpected<Error> no_sequence(std::string_view name) { return fail(Code::failed, "no such sequence: " + std::string{name}); }
+std::unexpected<Error> no_sequence(std::string_view name) { return std::unexpected(no_such_object(SqlState::undefined_table, "sequence", name)); }
 
 }  // namespace
 
@@ -28,7 +29,9 @@ Course course_of(const Sequence& sequence) {
   return {.first = number_of(sequence, sequence.start),
           .step = ascends ? step : -step,
           .last = std::min(number_of(sequence, ascends ? sequence.max : sequence.min), Course{}.last),
-          .cycle = sequence.cycle};
+          .cycle = sequence.cycle,
+          // pg_dump says CACHE 1 of every serial column, whose INSERTs must not each wait for the oracle.
+          .is_ordered = sequence.cache == 1 && !sequence.owned};
 }
 
 namespace {
@@ -118,7 +121,7 @@ struct SequenceFunctions::Calls {
   static void give(sqlite3_context* context, const Result<int64_t>& number) {
     if (number) return sqlite3_result_int64(context, *number);
     self(context).error_ = number.error();
-    sqlite3_result_error(context, number.error().message.c_str(), -1);
+    set_error(context, number.error());
   }
   static bool any_null(int count, sqlite3_value** arguments) {
     return std::any_of(arguments, arguments + count, [](sqlite3_value* one) { return sqlite3_value_type(one) == SQLITE_NULL; });
@@ -184,11 +187,13 @@ Result<int64_t> SequenceFunctions::next(std::string_view name) {
   if (const auto may = may_ ? may_(*found->table, use) : Result<void>{}; !may) return std::unexpected(may.error());
   const uint64_t id = found->table->id;
   const auto fresh = [&]() -> Result<int64_t> {
-    const auto drawn = ids_.next(id, course_of(found->sequence));
+    const Course course = course_of(found->sequence);
+    if (course.is_ordered && std::ranges::count(in_turn_, id) == 0) ids_.begin_turn(in_turn_.emplace_back(id));
+    const auto drawn = ids_.next(id, course);
     if (!drawn) return std::unexpected(drawn.error());
     if (*drawn) return **drawn;
     const bool up = found->sequence.increment > 0;
-    return fail(Code::failed, std::string{"reached "} + (up ? "maximum" : "minimum") + " value of sequence \"" +
+    return fail(SqlState::sequence_generator_limit_exceeded, std::string{"reached "} + (up ? "maximum" : "minimum") + " value of sequence \"" +
                                   found->table->name + "\" (" + std::to_string(up ? found->sequence.max : found->sequence.min) +
                                   ")");
   };
@@ -203,12 +208,12 @@ Result<int64_t> SequenceFunctions::current(std::string_view name) const {
   if (!found) return no_sequence(name);
   const auto drawn = drawn_.by_table.find(found->table->id);
   if (drawn != drawn_.by_table.end()) return found->sequence.value(drawn->second);
-  return fail(Code::failed, "currval of sequence \"" + found->table->name + "\" is not yet defined in this session");
+  return fail(SqlState::object_not_in_prerequisite_state, "currval of sequence \"" + found->table->name + "\" is not yet defined in this session");
 }
 
 Result<int64_t> SequenceFunctions::last() const {
   const auto table = schema_->tables.find(drawn_.last);
-  if (table == schema_->tables.end()) return fail(Code::failed, "lastval is not yet defined in this session");
+  if (table == schema_->tables.end()) return fail(SqlState::object_not_in_prerequisite_state, "lastval is not yet defined in this session");
   return Sequence::of(table->second).value_or(Sequence{}).value(drawn_.by_table.at(drawn_.last));
 }
 
@@ -228,12 +233,12 @@ Result<int64_t> SequenceFunctions::set(std::string_view name, int64_t value, boo
   const Sequence& sequence = found->sequence;
   if (const auto may = may_ ? may_(*found->table, Use::set) : Result<void>{}; !may) return std::unexpected(may.error());
   if (value < sequence.min || value > sequence.max) {
-    return fail(Code::failed, "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" +
+    return fail(SqlState::numeric_value_out_of_range, "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" +
                                   found->table->name + "\" (" + std::to_string(sequence.min) + ".." +
                                   std::to_string(sequence.max) + ")");
   }
   const uint64_t number = number_of(sequence, value);
-  if (auto done = ids_.set(found->table->id, called ? number + course_of(sequence).step : number); !done)
+  if (auto done = ids_.restart(found->table->id, called ? number + course_of(sequence).step : number); !done)
     return std::unexpected(done.error());
   ++drawn_.sets;
   if (called) drawn_.note(found->table->id, static_cast<int64_t>(number));

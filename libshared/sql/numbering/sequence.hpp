@@ -29,7 +29,12 @@ Course course_of(const Sequence& sequence);
 struct FoundSequence {
   const Table* table = nullptr;
   Sequence sequence;
+
+  /// True if it numbers the key of `table`, whose owner and schema it has. Otherwise `table` is the sequence itself.
+  bool of_key() const { return !Sequence::of(*table); }
 };
+/// True if the table is no sequence, and has a key that numbers its rows.
+inline bool has_key_sequence(const Table& table) { return table.rowid_alias != 0 && !Sequence::of(table); }
 std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name);
 /// The name that catalogs show for the sequence of the table's INTEGER PRIMARY KEY. One that it has kept through a rename lasts until another
 /// object takes it. t_c_seq with the present names finds it too, as in releases before 0.4.0.
@@ -76,6 +81,8 @@ class SequenceFunctions {
   SequenceFunctions(sqlite3* db, RowIds& ids, RandomNumbers& repeated);
 
   void use_schema(const Schema* schema) { schema_ = schema; }
+  /// From now on, ordered sequences give numbers above all that other gateways have given so far.
+  void begin_statement() { in_turn_.clear(); }
   /// Whether whoever runs the statement may do that with a sequence: to draw from it, from one that is a table's own, or to set it.
   enum class Use : uint8_t { draw, draw_owned, set };
   void ask_before(std::function<Result<void>(const Table& sequence, Use use)> may) { may_ = std::move(may); }
@@ -96,6 +103,7 @@ class SequenceFunctions {
   RandomNumbers& repeated_;
   const Schema* schema_ = nullptr;
   DrawnNumbers drawn_;
+  std::vector<uint64_t> in_turn_;  // the ordered sequences that the statement has drawn from
   std::optional<Error> error_;
   std::function<Result<void>(const Table& sequence, Use use)> may_;
 };

@@ -37,7 +37,7 @@ class SyntaxParser : TokenCursor {
 
   Start open() const { return {at_, stack_.size()}; }
   void close(Start start, NodeKind kind, size_t token = no_token, Precedence level = Precedence::atom) {
-    SyntaxNode& node = nodes_.emplace_back(SyntaxNode{kind, level, {start.token, at_}, token});
+    SyntaxNode& node = nodes_.emplace_back(SyntaxNode{.kind = kind, .loosest = level, .span = {start.token, at_}, .token = token});
     node.children.assign(stack_.begin() + static_cast<ptrdiff_t>(start.nodes), stack_.end());
     for (; stack_.size() > start.nodes; stack_.pop_back()) {
       stack_.back()->parent = &node;
@@ -237,9 +237,15 @@ class SyntaxParser : TokenCursor {
     const Start start = open();
     for (source(); is_any({",", "JOIN"}) || is_join_word(); source()) {
       const Start join = open();
-      while (is_join_word()) ++at_;
+      bool keeps_left = false, keeps_right = false;
+      for (; is_join_word(); ++at_) {
+        keeps_left |= is_any({"LEFT", "FULL"});
+        keeps_right |= is_any({"RIGHT", "FULL"});
+      }
       if (!accept_symbol(",")) expect("JOIN");
       close(join, NodeKind::join);
+      stack_.back()->keeps_left = keeps_left;
+      stack_.back()->keeps_right = keeps_right;
     }
     close(start, NodeKind::from);
     --depth_;

@@ -90,6 +90,8 @@ struct SyntaxNode {
 
   NodeKind kind = NodeKind::literal;
   Precedence loosest = Precedence::atom;  // of all its operators outside parentheses, calls and CASE
+  bool keeps_left = false;                // of a join: LEFT or FULL
+  bool keeps_right = false;               // of a join: RIGHT or FULL
   TokenSpan span = {};
   size_t token = no_token;
   const SyntaxNode* parent = nullptr;

@@ -72,7 +72,7 @@ struct ReadContext {
   Mechanisms mechanisms;
   std::shared_ptr<const PlanHints> hints;  // of the statement in hand; nullptr: none
   bool one_query = false;            // is all of the transaction
-  bool outer_joins = true;           // the statement in hand may have some
+  MisleadingForms forms{};           // of the statement in hand
   bool other_values = false;         // it has columns that no read table gives: of the row that it changes, of temporary tables
   uint64_t changes = 0;              // the table whose rows are read to be changed; zero: none
   env::LockMode change_mode = env::LockMode::no_key_update;  // by which these are locked (K5)

@@ -42,7 +42,7 @@ Collation declared_collation(const Table& table, uint32_t id) {
 class PathPlanner {
  public:
   PathPlanner(const ReadQuestion& question, const Selectivity& selectivity, const KeyPath& path)
-      : table_{question.table}, sort_keys_{question.sort_keys}, selectivity_{selectivity}, info_{question.info}, outer_joins_{question.outer_joins} {
+      : table_{question.table}, sort_keys_{question.sort_keys}, selectivity_{selectivity}, info_{question.info}, outer_joins_{question.forms.outer_joins} {
     plan_.path = path;
     if (question.hints != nullptr && question.hints->adds_up && selectivity.has_statistics()) per_row_ = costs::added_up;
   }
@@ -487,7 +487,7 @@ ChosenRead cheapest_read(const ReadQuestion& question) {
   const Selectivity selectivity{table, info, question.hints};
   std::optional<PathPlanner> best;
   for (const auto& path : question.paths) {
-    const auto relied = proof(table, path.where, info, question.outer_joins);
+    const auto relied = proof(table, path.where, info, question.forms);
     if (!relied) continue;
     PathPlanner planner{question, selectivity, path};
     planner.run(*relied);
@@ -543,7 +543,7 @@ ChosenRead plan_read(const ReadQuestion& question) {
     if (path.where.empty() && volatiles.are_on(path.parts.front().column)) serving.push_back(path);
   if (!serving.empty() && (chosen.plan.whole() || chosen.plan.path.kind == KeyPath::Kind::column)) {
     volatiles.erase_answer();
-    chosen = cheapest_read({question.table, serving, question.sort_keys, question.info, question.outer_joins, question.hints});
+    chosen = cheapest_read({question.table, serving, question.sort_keys, question.info, question.forms, question.hints});
   }
   while (volatiles.leave_to_sqlite(chosen.plan)) chosen = cheapest_read(question);
   chosen.plan.checks = volatiles.take(true);

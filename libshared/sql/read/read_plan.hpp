@@ -106,7 +106,7 @@ struct ReadQuestion {
   const std::vector<KeyPath>& paths;
   const SortKeys& sort_keys;
   sqlite3_index_info* info;
-  bool outer_joins;        // the statement may have some; see tells()
+  MisleadingForms forms;
   const PlanHints* hints;  // nullptr: none
 };
 

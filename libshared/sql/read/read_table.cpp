@@ -66,10 +66,9 @@ VirtualTable* table_of(sqlite3_vtab* vtab) { return static_cast<VirtualTable*>(v
 
 const WriteBuffer::Past* snapshot_of(sqlite3_vtab_cursor* cursor) { return table_of(cursor->pVtab)->context->snapshot; }
 
-/// SQLite gets the sentence, the context keeps the code.
+/// The context keeps the code, which set_error() does not.
 int report(sqlite3_vtab* vtab, Error error) {
-  sqlite3_free(vtab->zErrMsg);
-  vtab->zErrMsg = sqlite3_mprintf("%s", error.message.c_str());
+  set_error(table_of(vtab)->context->db, *vtab, error);
   table_of(vtab)->context->error = std::move(error);
   return SQLITE_ERROR;
 }
@@ -113,7 +112,7 @@ void plan_nulls_apart(ReadTable& table, ReadPlan& plan) {
 int read_best_index(sqlite3_vtab* vtab, sqlite3_index_info* info) {
   ReadTable& table = *table_of(vtab)->table;
   const ReadContext& context = *table_of(vtab)->context;
-  auto [plan, rows] = plan_read({*table.table, table.paths, table_of(vtab)->sort_keys, info, context.outer_joins, context.hints.get()});
+  auto [plan, rows] = plan_read({*table.table, table.paths, table_of(vtab)->sort_keys, info, context.forms, context.hints.get()});
   if (plan.key_order && plan.key_order->nulls_apart) plan_nulls_apart(table, plan);
   info->idxStr = sqlite3_mprintf("%s", PathLabel{plan.text, rows}.text().c_str());
   info->needToFreeIdxStr = 1;
@@ -161,7 +160,7 @@ int read_column(sqlite3_vtab_cursor* cursor, sqlite3_context* context, int numbe
   const SortKey* const key = table_of(cursor->pVtab)->sort_keys.at(number);
   auto value = self(cursor)->column(key != nullptr ? key->position : static_cast<size_t>(number));
   if (!value) {
-    sqlite3_result_error(context, value.error().message.c_str(), -1);
+    set_error(context, value.error());
     return report(cursor->pVtab, std::move(value.error()));
   }
   if (key != nullptr) set_result(context, codec::BlobView{key->of(*value)});
@@ -286,7 +285,7 @@ void ReadTables::lock_several(bool on) { impl_->context.locks_several = on; }
 
 void ReadTables::reads_for_one_query(bool one) { impl_->context.one_query = one; }
 
-void ReadTables::expect_outer_joins(bool any) { impl_->context.outer_joins = any; }
+void ReadTables::expect(MisleadingForms forms) { impl_->context.forms = forms; }
 
 void ReadTables::expect_other_values(bool any) { impl_->context.other_values = any; }
 
@@ -309,7 +308,7 @@ struct ReadTables::Suspended::State {
   void exchange(ReadContext& context) {
     const auto swap = [&](auto... members) { (std::swap(kept.*members, context.*members), ...); };
     using C = ReadContext;
-    swap(&C::error, &C::hints, &C::one_query, &C::outer_joins, &C::other_values, &C::changes, &C::change_mode, &C::locks, &C::locks_several);
+    swap(&C::error, &C::hints, &C::one_query, &C::forms, &C::other_values, &C::changes, &C::change_mode, &C::locks, &C::locks_several);
     swap(&C::snapshot, &C::totals, &C::first, &C::cursors, &C::reopens, &C::caches, &C::subsets, &C::loops, &C::lookups);
     std::swap(kept.cache_resources.bytes, context.cache_resources.bytes);
     std::swap(kept.cache_resources.work, context.cache_resources.work);

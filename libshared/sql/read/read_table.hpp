@@ -16,6 +16,7 @@
 #include <string>
 
 #include "base/result.hpp"
+#include "sql/condition/constraint.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/mechanisms.hpp"
 #include "sql/row/reader.hpp"
@@ -77,9 +78,9 @@ class ReadTables {
   /// Whether the next statement is a query, and all of its transaction. Between statements only.
   void reads_for_one_query(bool one);
 
-  /// Whether statements may have outer joins, from now on: of those that are prepared, and those that run, for SQLite may prepare
-  /// them anew. Until it is said they may.
-  void expect_outer_joins(bool any);
+  /// What statements may have, from now on: of those that are prepared, and those that run, for SQLite may prepare
+  /// them anew. Until it is said they may have all.
+  void expect(MisleadingForms forms);
 
   /// Whether the next statement compares with columns that no read table gives: those of the row that is being changed, or of
   /// temporary tables. Between statements only.

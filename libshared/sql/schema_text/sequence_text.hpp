@@ -18,7 +18,7 @@ struct Sequence {
   int64_t max = INT64_MAX;
   bool cycle = false;  // from one end on again after the other
   bool owned = false;  // goes with the table whose DEFAULT draws from it
-  int64_t cache = 1;   // only shown: every gateway draws from blocks
+  int64_t cache = 0;   // zero: not stated. Only 1 has an effect: see course_of()
   int64_t bytes = 8;   // of its type; only shown
 
   /// What a table says that create_text() has made; nullopt: it is another.

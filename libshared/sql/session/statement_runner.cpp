@@ -29,10 +29,14 @@ bool StatementRunner::means_the_same(std::string_view sql, const std::shared_ptr
 }
 
 /// At first it does not lock the rows that it scans, so it could lose against other gateways every time. After some attempts it locks
-/// those that it changes, and keeps its place in their queues. Then it locks all that it scans (K13).
+/// those that it changes, and keeps its place in their queues. Then it locks all that it scans. No row lock stops new rows, so at
+/// last it makes the new writers of its tables wait (K13).
 Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, const std::string& when) {
   constexpr int attempts_without_locks = 2;
   constexpr int attempts_without_scan_locks = 4;
+  constexpr int attempts_without_gates = 6;
+  int passers = 64;  // so many writers that have passed the gates before may still win
+  std::set<uint64_t> gates;
   const auto at = time_.resolve(when);
   if (!at) return std::unexpected(at.error());
   std::optional<env::HeldLocks> locks;
@@ -41,7 +45,8 @@ Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, 
     delivery.restart();
     const bool locks_scans = budget.attempt() > attempts_without_scan_locks &&
                              settings_.isolation == env::Isolation::serializable && !is_query(request);
-    auto outcome = run_and_commit(request, delivery, *at, locks, locks_scans);
+    const bool had_gates = !gates.empty(), needs_gates = budget.attempt() >= attempts_without_gates && !turns_.is_required();
+    auto outcome = run_and_commit(request, delivery, *at, locks, locks_scans, needs_gates ? &gates : nullptr);
     if (block_.is_open()) {  // by a function, so the caller commits
       if (txn_.is_lost()) block_.close();
       return delivery.finish(std::move(outcome));
@@ -52,25 +57,37 @@ Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, 
         why.code == Code::exists && work_.stages().drawn(why.detail);  // by a row that has brought its own
     const bool retries =
         ((is_retryable(why) && !*at) || rowid_is_taken) && !delivery.has_started() && budget.allows_retry() && scope.undo();
-    // Scans lock in the order of the keys. With a lock from the middle, two of them would deadlock.
-    const bool keeps_locks = why.code != Code::deadlock && txn_ && budget.attempt() != attempts_without_scan_locks;
+    // Scans lock in the order of the keys. With a lock from the middle, two of them would deadlock. Gates come before rows.
+    const bool keeps_locks = why.code != Code::deadlock && txn_ && budget.attempt() != attempts_without_scan_locks &&
+                             (had_gates || gates.empty());
     locks.reset();
     if (retries && budget.attempt() >= attempts_without_locks) locks = keeps_locks ? txn_->pass_locks() : env::HeldLocks{};
-    budget.count_failure(locks && locks_scans ? locks->keys.size() : 0);
+    if (!had_gates || why.code != Code::conflict || --passers < 0) budget.count_failure(locks && locks_scans ? locks->keys.size() : 0);
     control_.rollback();
     // After a change of a column's type, which is rare, the locks are left to expire.
     if (!retries || !means_the_same(request.sql, work_.schema())) return std::unexpected(outcome.error());
   }
 }
 
+Result<void> StatementRunner::close_gates(const std::set<uint64_t>& tables) {
+  if (auto closed = txn_->close_gates(tables, env::LockMode::update); !closed) return closed;
+  if (auto told = catalog_.open_writers().of(tables, txn_->writer()); !told) return std::unexpected(told.error());
+  txn_->read_anew();
+  return {};
+}
+
 /// After a failure the caller rolls back. It takes `locks`; nullopt: it does not lock the rows that it finds.
+/// It closes the `gates` of these tables, and adds those that it changes.
 SqlResult<Outcome> StatementRunner::run_and_commit(const Request& request, Delivery& delivery, const env::Past& at,
-                                                   std::optional<env::HeldLocks>& locks, bool locks_scans) {
+                                                   std::optional<env::HeldLocks>& locks, bool locks_scans, std::set<uint64_t>* gates) {
+  work_.sequences().begin_statement();
   auto begun = control_.begin(at, !locks);
   if (begun && locks && locks->id) begun = txn_->take_locks(*std::exchange(locks, std::nullopt));
+  if (begun && gates != nullptr && !gates->empty()) begun = close_gates(*gates);
   if (begun && locks_scans) txn_->reader().lock_scans();
   const ChangeCounters::Values before = counters_.values();
   auto outcome = begun ? executor_.run(request, delivery, {}) : std::unexpected(to_sql_error(begun.error()));
+  if (gates != nullptr && txn_ && txn_->writer()) gates->insert(txn_->writer()->tables.begin(), txn_->writer()->tables.end());
   if (!begun || executor_.queries().is_suspended() || block_.is_open()) return outcome;
   if (!outcome && !stack_.statement().keeps_changes) return outcome;
   if (auto fired = outcome ? control_.fire_deferred_triggers() : SqlResult<void>{}; !fired || block_.is_open()) {
@@ -127,6 +144,7 @@ Executed StatementRunner::run_in_block(const Request& request, Delivery& deliver
 Executed StatementRunner::run_logged(const Request& request, Delivery& delivery, bool is_retry) {
   ReplayLog& log = block_.log();
   ShownRows shown{ReplayLog::bytes_max};
+  work_.sequences().begin_statement();
   const uint64_t sequences_set = work_.sequences().drawn().sets;
   if (log.take_effect()) log.give_up();  // since the last statement
   delivery.restart();
@@ -156,7 +174,7 @@ SqlResult<void> StatementRunner::restart(const SqlError& conflict, bool same_num
     auto replayed = replay(std::move(locks));
     if (replayed) return {};
     why = replayed.error().error.code;
-    if (why == Code::busy || replayed.error().error.message == "interrupted") return block_.close(), replayed;
+    if (why == Code::busy || is_interruption(replayed.error().error)) return block_.close(), replayed;
     if (!is_retryable(replayed.error().error)) break;
   }
   block_.close();
@@ -172,7 +190,7 @@ SqlResult<void> StatementRunner::replay(env::HeldLocks locks) {
   if (done && locks.id) done = with_sqlstate(txn_->take_locks(std::move(locks)));
   if (!done) return done;
   if (!std::ranges::all_of(entries, [&](const ReplayLog::Entry& entry) { return means_the_same(entry.sql, before); }))
-    return refuse("the transaction would not come out the same");
+    return refuse(SqlState::general_error, "the transaction would not come out the same");
   const Restore counters{counters_.values(), block_.log().counters_at_start()};
   const AttemptScope scope{watcher_};
   for (size_t i = 0; done && i < entries.size(); ++i) done = replay(entries[i]);
@@ -191,7 +209,7 @@ SqlResult<void> StatementRunner::replay(const ReplayLog::Entry& entry) {
   const bool had_effect = block_.log().take_effect();
   if (!result) return std::unexpected(result.error());
   const bool is_same = *result == entry.result && shown.is_whole() && shown.bytes() == entry.rows && !had_effect;
-  return is_same ? SqlResult<void>{} : refuse("the transaction would not come out the same");
+  return is_same ? SqlResult<void>{} : refuse(SqlState::general_error, "the transaction would not come out the same");
 }
 
 }  // namespace ddb::sql

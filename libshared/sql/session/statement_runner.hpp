@@ -43,7 +43,8 @@ class StatementRunner : private SessionContext {
 
  private:
   SqlResult<Outcome> run_and_commit(const Request& request, Delivery& delivery, const env::Past& at,
-                                    std::optional<env::HeldLocks>& locks, bool locks_scans);
+                                    std::optional<env::HeldLocks>& locks, bool locks_scans, std::set<uint64_t>* gates);
+  Result<void> close_gates(const std::set<uint64_t>& tables);
   Executed run_in_block(const Request& request, Delivery& delivery);
   Executed run_logged(const Request& request, Delivery& delivery, bool is_retry);
   Executed run_nested(const Request& request, Delivery& delivery);

@@ -21,7 +21,7 @@ class NumberRows final : public RowSink {
   Result<void> row(std::span<const ValueView> values) override {
     const auto* name = name_ < values.size() ? std::get_if<std::string_view>(&values[name_]) : nullptr;
     const auto* last = seq_ < values.size() ? std::get_if<int64_t>(&values[seq_]) : nullptr;
-    if (name == nullptr || last == nullptr) return fail(Code::failed, "sqlite_sequence takes a name and an integer");
+    if (name == nullptr || last == nullptr) return fail(SqlState::invalid_parameter_value, "sqlite_sequence takes a name and an integer");
     found.emplace_back(*name, *last);
     return {};
   }
@@ -78,7 +78,7 @@ Executed SystemTables::change_sequences(const ParsedStatement& s) {
     if (table == nullptr) continue;
     sequences_.lowered().erase(table->id);
     const bool is_exact = last >= 0 && Sequence::of(*table);
-    const auto set = is_exact  ? catalog_.row_ids().set(table->id, static_cast<uint64_t>(last) + 1)
+    const auto set = is_exact  ? catalog_.row_ids().restart(table->id, static_cast<uint64_t>(last) + 1)
                      : inserts ? catalog_.row_ids().observe(table->id, last, table->autoincrement)
                                : set_back(*table, s.head.kind == StatementKind::update ? std::optional{last} : std::nullopt);
     if (!set) return std::unexpected(to_sql_error(set.error()));

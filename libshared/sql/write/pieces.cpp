@@ -6,6 +6,7 @@
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/write/plain_stage.hpp"
+#include "sql/write/temporary.hpp"
 
 namespace ddb::sql {
 
@@ -20,13 +21,6 @@ bool tells_time(const ParsedStatement& s) {
     if (node.is(NodeKind::literal)) return s.is_any(node.token, {"CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME"});
     static constexpr std::array functions{"date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff"};
     return node.is(NodeKind::call) && std::ranges::count(functions, to_lower(s.name(node.token))) > 0;
-  });
-}
-
-/// Beside the change itself: by its name, or by way of a view.
-bool reads_own_table(const ParsedStatement& s, TokenSpan part, const Table& table, const Schema& schema) {
-  return !part.empty() && s.tree().may_have(part, [&](const SyntaxNode& node) {
-    return node.is_relation() && (same_name(s.name(node.token), table.name) || schema.find_view(s.name(node.token)) != nullptr);
   });
 }
 
@@ -68,24 +62,35 @@ bool scans_one_table(const ParsedStatement& s, const DmlHead& head, const Table&
 
 }  // namespace
 
-bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema) {
+bool ChangedTable::is_read_in(const ParsedStatement& s, TokenSpan part) const {
+  return !part.empty() && s.tree().may_have(part, [&](const SyntaxNode& node) {
+    if (!node.is_relation()) return false;
+    const std::string name = s.name(node.token);
+    const Table* const other = schema.find_table(name);
+    return same_name(name, table.name) || schema.find_view(name) != nullptr || temporary.has_view(name) ||
+           (other != nullptr && other->text && other->text->content == Content::external);
+  });
+}
+
+bool goes_in_pieces(const ParsedStatement& s, const Head& head, const ChangedTable& changed) {
   const DmlHead& d = head.dml;
+  const Table& table = changed.table;
   if (table.text && table.text->content != Content::own)
     return false;  // later pieces are read by their keys, and have no documents
-  const bool alone = schema.triggers_of(table.name).empty() && d.from.empty() && d.order_limit.empty() && d.with.empty();
-  if (!alone || needs_claims(d, table) || tells_time(s) || reads_own_table(s, s.all(), table, schema)) return false;
+  const bool alone = changed.schema.triggers_of(changed.table.name).empty() && d.from.empty() && d.order_limit.empty() && d.with.empty();
+  if (!alone || needs_claims(d, table) || tells_time(s) || changed.is_read_in(s, s.all())) return false;
   return head.kind == StatementKind::erase || (head.kind == StatementKind::update && !sets_key(s, d.set, table));
 }
 
-RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,
-                             bool has_snapshot) {
+RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const ChangedTable& changed, bool has_snapshot) {
   using enum RowByRowForm;
   const DmlHead& d = head.dml;
+  const Table& table = changed.table;
   if (table.text || d.on_conflict == OnConflict::fail || d.on_conflict == OnConflict::rollback) return none;
   // SQLite computes these parts between the rows, so their queries may see what was changed so far, or only run once.
   const auto sees_changes = [&](TokenSpan part) {
-    return has_query(s, part) && (!schema.triggers_of(table.name).empty() || reads_own_table(s, part, table, schema) ||
-                                  reads_own_table(s, d.with, table, schema));
+    return has_query(s, part) && (!changed.schema.triggers_of(changed.table.name).empty() || changed.is_read_in(s, part) ||
+                                  changed.is_read_in(s, d.with));
   };
   if (sees_changes(d.returning) || sees_changes(d.upsert)) return none;
   if (head.kind == StatementKind::insert)
@@ -96,12 +101,12 @@ RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const T
   return d.order_limit.empty() && !tells_time(s) ? values_late : none;
 }
 
-bool may_see_own_rows(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema) {
+bool may_see_own_rows(const ParsedStatement& s, const Head& head, const ChangedTable& changed) {
   const DmlHead& d = head.dml;
   const auto sees_them = [&](TokenSpan part) {
-    return has_query(s, part) && (reads_own_table(s, part, table, schema) || reads_own_table(s, d.with, table, schema));
+    return has_query(s, part) && (changed.is_read_in(s, part) || changed.is_read_in(s, d.with));
   };
-  if (!schema.triggers_of(table.name).empty() && (has_query(s, d.returning) || has_query(s, d.upsert)))
+  if (!changed.schema.triggers_of(changed.table.name).empty() && (has_query(s, d.returning) || has_query(s, d.upsert)))
     return true;  // theirs, too
   // SQLite computes the rows of INSERT ... SELECT, and the new values of UPDATE ... FROM, before it writes one.
   return sees_them(d.upsert) || sees_them(d.returning) || (d.from.empty() && (sees_them(d.where) || sees_them(d.set)));

@@ -16,7 +16,7 @@ constexpr size_t piece_rows = 4096;
 constexpr size_t piece_bytes = 2 << 20;  // a piece ends with the row that exceeds them
 
 /// Of an UPDATE or DELETE. Its rows are chosen before the first one changes.
-bool goes_in_pieces(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema);
+bool goes_in_pieces(const ParsedStatement& s, const Head& head, const ChangedTable& changed);
 
 /// How a RowChange has the same effect as a change on the stage.
 enum class RowByRowForm : uint8_t {
@@ -25,11 +25,10 @@ enum class RowByRowForm : uint8_t {
   values_late,   // it computes those of a row when it has written the rows before
 };
 /// Of a change that does not go in pieces. `has_snapshot`: its queries do not see its own rows (SN1).
-RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,
-                             bool has_snapshot);
+RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const ChangedTable& changed, bool has_snapshot);
 
 /// Whether the change has a query that runs between its rows, and may read its table or what its triggers write.
-bool may_see_own_rows(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema);
+bool may_see_own_rows(const ParsedStatement& s, const Head& head, const ChangedTable& changed);
 
 /// An INSERT from a query as two statements: one gives the rows, the other, a text of its own, takes them.
 struct SplitInsert {

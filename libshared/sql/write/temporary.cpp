@@ -27,6 +27,8 @@ bool Temporary::owns(std::string_view schema, std::string_view name) const {
   return query->step() == SQLITE_ROW;
 }
 
+bool Temporary::has_view(std::string_view name) const { return owns({}, name) && text_of(name).empty(); }
+
 bool Temporary::owns(const ParsedStatement& ddl) const {
   const Head& head = ddl.head;
   if (head.temporary) return true;

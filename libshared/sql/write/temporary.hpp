@@ -30,6 +30,7 @@ class Temporary {
   bool used() const { return used_; }
   /// `schema`.`name` is, or would be, temporary. An empty schema: only if there is one of that name, as SQLite resolves it.
   bool owns(std::string_view schema, std::string_view name) const;
+  bool has_view(std::string_view name) const;
   /// The DDL is about temporary objects.
   bool owns(const ParsedStatement& ddl) const;
 

@@ -22,7 +22,7 @@ namespace ddb::sql {
 /// Of one connection. Not thread-safe.
 class TemporaryKeys {
  public:
-  explicit TemporaryKeys(sqlite3* db) : db_{db}, checks_{db, "temp"} {}
+  explicit TemporaryKeys(sqlite3* db) : db_{db}, checks_{db, "temp"} { checks_.act_as_postgres(); }
 
   /// A definition or a rollback may have changed what there is: it is read again when it is asked for.
   void forget() { known_ = false; }

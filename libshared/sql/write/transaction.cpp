@@ -202,11 +202,11 @@ Result<void> Transaction::lock_definition(uint64_t object) {
   return {};
 }
 
-/// The lock is shared, so that a writer whom one TRUNCATE waits for can run another.
-Result<void> Transaction::close_gates(const std::set<uint64_t>& tables) {
+/// The lock of a TRUNCATE is shared, so that a writer whom one TRUNCATE waits for can run another.
+Result<void> Transaction::close_gates(const std::set<uint64_t>& tables, env::LockMode mode) {
   std::vector<Bytes> keys;
   for (const uint64_t table : tables) keys.push_back(OpenWriters::gate_key(table));
-  if (auto locked = txn_.lock(keys, definition_lock(env::LockMode::share)); !locked) return std::unexpected(locked.error());
+  if (auto locked = txn_.lock(keys, definition_lock(mode)); !locked) return std::unexpected(locked.error());
   closed_gates_.insert(tables.begin(), tables.end());
   return {};
 }

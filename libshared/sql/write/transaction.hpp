@@ -175,8 +175,8 @@ class Transaction {
   void touch(uint64_t table) { reads_.touch(table); }
   /// Its entry among the open writers.
   OpenWriters::Ticket& writer() { return writer_; }
-  /// For TRUNCATE: keeps new writers of these tables waiting until the transaction ends (open_writers.hpp).
-  Result<void> close_gates(const std::set<uint64_t>& tables);
+  /// Keeps new writers of these tables waiting until the transaction ends (open_writers.hpp).
+  Result<void> close_gates(const std::set<uint64_t>& tables, env::LockMode mode = env::LockMode::share);
   /// Before a change of the table: waits for another transaction's TRUNCATE, unless that may be waiting for this one.
   Result<void> pass_gate(OpenWriters& writers, uint64_t table);
   /// Others may have to wait for it.
