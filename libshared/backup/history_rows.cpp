@@ -11,6 +11,7 @@
 #include "backup/timeline.hpp"
 #include "backup/times.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/statement.hpp"
 
 namespace ddb::backup {
 
@@ -33,20 +34,6 @@ std::string with_value(std::string_view short_name, std::string_view long_name, 
                                 : fmt::format(" {} {}", short_name, shell_word(value));
 }
 
-/// Comments in /* */ stay: PostgreSQL's attributes are stored in them.
-std::string on_one_line(std::string_view statement) {
-  std::string line;
-  size_t end = 0;
-  for (const sql::Token& token : sql::tokenize(statement)) {
-    std::string gap{statement.substr(end, token.offset - end)};
-    if (gap.contains("--") && !gap.contains("/*")) gap = " ";
-    if (!gap.contains("--")) std::ranges::replace_if(gap, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-    line.append(gap).append(statement.substr(token.offset, token.size));
-    end = token.end();
-  }
-  return line;
-}
-
 std::string_view event_of(Loss::Kind kind) {
   switch (kind) {
     case Loss::Kind::database: return "drop database";
@@ -64,7 +51,7 @@ std::string_view event_of(Loss::Kind kind) {
 
 std::string undo_command(const Loss& loss, const std::vector<std::string>& source) {
   const std::string database = loss.database.empty() ? "" : with_value("--database", "--database", loss.database);
-  if (!loss.definition.empty()) return fmt::format("ddb-route{} -c {}", database, shell_word(on_one_line(loss.definition)));
+  if (!loss.definition.empty()) return fmt::format("ddb-route{} -c {}", database, shell_word(sql::on_one_line(loss.definition)));
   std::string command = "ddb-backup restore";
   for (const std::string& word : source) command += " " + shell_word(word);
   command += fmt::format(" --to {}{}", loss.before.value, database);

@@ -9,6 +9,7 @@
 #include "shell/dump.hpp"
 #include "shell/portable_table.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/statement.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::backup {
@@ -116,7 +117,7 @@ class SqlLines final : public Lines {
     std::string text;
     for (const auto& [id, derived] : derived_of(some)) {
       if (const auto same = known.find(id); same != known.end() && same->second == derived) continue;
-      text += derived.*statement + ((derived.*statement).contains("--") ? "\n;\n" : ";\n");
+      text.append(derived.*statement).append(sql::terminator_of(derived.*statement)).append("\n");
     }
     return text;
   }

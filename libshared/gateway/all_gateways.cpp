@@ -9,6 +9,7 @@
 #include "proto/gateways.hpp"
 #include "proto/meta_keys.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/statement.hpp"
 
 namespace ddb::gateway {
 
@@ -34,13 +35,11 @@ constexpr size_t texts_bytes_max = 1 << 20;  // of the statements in one answer:
 
 /// The oracle writes it to disk, so it must not have a password.
 Bytes encode_sessions(std::vector<Activity> all) {
-  constexpr std::string_view password = "password";
   size_t bytes = 0;
   for (Activity& one : all) {
     for (std::string* const text : {&one.statement, &one.user, &one.database, &one.application})
       text->resize(shown_part(*text).size());
-    const size_t at = sql::to_lower(one.statement).find(password);
-    if (at != std::string::npos) one.statement.resize(at + password.size());
+    one.statement.resize(sql::before_password(one.statement).size());
     bytes += one.statement.size();
     if (bytes > texts_bytes_max) one.statement.clear();
   }

@@ -30,6 +30,7 @@ struct Constraint {
   std::string name;  // empty: it has none
   std::string text;
   std::set<uint32_t> columns;
+  bool is_foreign_key = false;
 };
 
 std::vector<Constraint> checks_of(const Table& table) {
@@ -62,7 +63,7 @@ std::vector<Constraint> checks_of(const Table& table) {
 std::map<uint64_t, std::vector<Constraint>> keys_of(const Schema& schema) {
   std::map<uint64_t, std::vector<Constraint>> all;
   for (const sql::ForeignKey& key : sql::foreign_keys(schema)) {
-    Constraint constraint{.same = {}, .name = key.name, .text = "FOREIGN KEY (", .columns = {}};
+    Constraint constraint{.same = {}, .name = key.name, .text = "FOREIGN KEY (", .columns = {}, .is_foreign_key = true};
     for (const size_t position : key.child_columns) {
       const Column& column = key.child->columns[position];
       constraint.text += (constraint.columns.empty() ? "" : ", ") + column.name;
@@ -145,11 +146,11 @@ class TableComparison {
       }
       add(Object::constraint, Action::drop, name_of(was), was.text, Work::share);
       changes_.back().loosens = true;
-      changes_.back().refers = was.text.starts_with("FOREIGN");
+      changes_.back().refers = was.is_foreign_key;
     }
     for (const Constraint& is : after) {
       add(Object::constraint, Action::add, name_of(is), is.text, holds_nulls(is) ? Work::share : Work::look);
-      changes_.back().refers = is.text.starts_with("FOREIGN");
+      changes_.back().refers = is.is_foreign_key;
     }
   }
 
@@ -170,7 +171,7 @@ class TableComparison {
 
   /// Of a foreign key: all rows that are there have NULL in a new column of it.
   bool holds_nulls(const Constraint& key) const {
-    return key.text.starts_with("FOREIGN") && std::ranges::any_of(key.columns, [&](uint32_t id) {
+    return key.is_foreign_key && std::ranges::any_of(key.columns, [&](uint32_t id) {
              const auto cell = cells_.find(id);
              return before_.column(id) == nullptr && cell != cells_.end() && cell->second.reads.empty() &&
                     after_.column(id)->missing.empty();
@@ -212,7 +213,10 @@ class TableComparison {
       change(fmt::format("COLLATE {}, was {}", sql::collation_name(is.collation), sql::collation_name(was.collation)),
              Work::copy);
     const bool told = made != nullptr && made->same != is.id;
-    if (told) change("made of " + made->text, Work::copy, made->place);
+    if (told) {
+      change("made of " + made->text, Work::copy, made->place);
+      changes_.back().fills = true;
+    }
     if (!was.not_null && is.not_null) change("NOT NULL", Work::look);
     if (was.not_null && !is.not_null) {
       change("no longer NOT NULL", Work::share);
@@ -241,11 +245,10 @@ class TableComparison {
   void index(const Index& index, const Table& table, Action action, Work work) {
     if (index.origin == sql::IndexOrigin::primary_key) return;  // it follows the primary key, whose change is listed
     const std::string columns = "(" + names_of(table, index.columns) + ")";
-    if (index.sql.empty()) return add(Object::constraint, action, after_.name, "UNIQUE " + columns, work);
-    add(Object::index, action, index.name,
-        (index.unique ? "UNIQUE ON " : "ON ") + after_.name + " " + columns +
-            (index.where.empty() ? "" : " WHERE " + index.where),
-        work, touched_(index.name));
+    const std::string key = columns + (index.where.empty() ? "" : " WHERE " + index.where);
+    if (index.sql.empty()) add(Object::constraint, action, after_.name, "UNIQUE " + columns, work);
+    else add(Object::index, action, index.name, (index.unique ? "UNIQUE ON " : "ON ") + after_.name + " " + key, work, touched_(index.name));
+    if (index.unique) changes_.back().unique_key = key;
   }
 
   const Table& before_;
@@ -288,9 +291,9 @@ class Meaning {
   std::map<std::string, std::string> columns_;  // of all tables that have one of this name
 };
 
-template <class SchemaObject>
-void compare_texts(Object kind, const std::map<uint64_t, SchemaObject>& before, const Meaning& meant,
-                   const std::map<uint64_t, SchemaObject>& after, const Meaning& means, const auto& table_of,
+template <class Map>
+void compare_texts(Object kind, const Map& before, const Meaning& meant,
+                   const Map& after, const Meaning& means, const auto& table_of,
                    const std::function<Place(const std::string&)>& touched, std::vector<Change>& changes) {
   for (const auto& [id, was] : before)
     if (!after.contains(id)) changes.push_back({kind, Action::drop, table_of(was), was.name, {}, Work::share, touched(was.name)});
@@ -337,7 +340,7 @@ std::vector<Change> changes_between(const Schema& before, const Matched& matched
   }
   const Meaning meant{before}, means{after};
   const auto none = [](const sql::View&) { return uint64_t{0}; };
-  compare_texts(Object::view, before.views, meant, after.views, means, none, touched, changes);
+  compare_texts(Object::view, before.objects(), meant, after.objects(), means, none, touched, changes);
   const auto table_of = [&](const sql::Trigger& trigger) {
     const Table* table = after.find_table(trigger.table);
     if (table == nullptr) table = before.find_table(trigger.table);

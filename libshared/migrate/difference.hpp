@@ -43,6 +43,8 @@ struct Change {
   Place place;           // of the statement that made it so
   bool loosens = false;  // the new side takes rows that the old one does not
   bool refers = false;   // it is about a foreign key
+  bool fills = false;  // the migration says what the values of an old column become
+  std::string unique_key = {};  // of a unique index or constraint: "(a, b) WHERE c"
 };
 
 /// What a column has on one side that is not simply the same column's value on the other.

@@ -79,12 +79,12 @@ class Linter {
       add(change.place, "no-down", fmt::format("table {} goes, and no part down brings it back", change.name));
     const auto table = before_.tables.find(change.table);
     if (table == before_.tables.end() || !difference_.after.tables.contains(change.table)) return;
-    if (change.work == Work::entries && change.detail.starts_with("UNIQUE"))
+    if (change.work == Work::entries && !change.unique_key.empty())
       add(change.place, "unique",
           fmt::format("rows of {} that are there may be alike in {}: look before", table->second.name,
-                      change.detail.substr(change.detail.find('('))));
+                      change.unique_key));
     const bool filled = std::ranges::any_of(difference_.changes, [&](const Change& other) {
-      return other.name == change.name && other.detail.starts_with("made of");
+      return other.name == change.name && other.fills;
     });
     if (change.object == Object::column && change.detail == "NOT NULL" && !filled)
       add(change.place, "not-null",

@@ -15,6 +15,7 @@
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/identities.hpp"
 
 namespace ddb::migrate {
 
@@ -268,6 +269,7 @@ struct Trace::Impl {
   Result<void> take_over() {
     auto after = sql::read_schema(db->get(), schema);
     if (!after) return refuse(after.error());
+    sql::identify_objects(*after, schema.namespaces);
     for (const auto& [id, table] : schema.tables)
       if (!after->tables.contains(id)) rows.erase(id), touch(table.name);
     for (const auto& [id, table] : after->tables) {
@@ -304,8 +306,8 @@ struct Trace::Impl {
 
   Result<Cell> default_of(const sql::Column& column) {
     std::string text = column.default_sql.empty() ? "NULL" : column.default_sql;
-    const bool is_name = text.front() != '(' && sql::tokenize(text).size() == 2 &&
-                         sql::tokenize(text).front().kind == sql::TokenKind::word &&
+    const sql::ParsedStatement s = sql::parse_statement(text);
+    const bool is_name = s.tokens.size() == 1 && s.tokens.front().kind == sql::TokenKind::word &&
                          sqlite3_keyword_check(text.data(), static_cast<int>(text.size())) == 0 &&
                          !sql::equal_nocase(text, "TRUE") && !sql::equal_nocase(text, "FALSE");
     if (is_name) text = sql::quote_text(text);  // DEFAULT word means 'word'

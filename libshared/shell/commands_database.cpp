@@ -12,6 +12,7 @@
 #include "shell/dump_file.hpp"
 #include "shell/file_input.hpp"
 #include "shell/import.hpp"
+#include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -75,8 +76,9 @@ Result<void> Commands::schema(const Words& given) {
   if (!found) return std::unexpected(found.error());
   for (const auto& row : *found) {
     std::string text = row[2];
-    constexpr std::string_view create = "CREATE TABLE ";
-    if (text.starts_with("CREATE TABLE \"") || text.starts_with("CREATE TABLE '")) text.replace(0, create.size(), "CREATE TABLE IF NOT EXISTS ");
+    const sql::ParsedStatement s = sql::parse_statement(row[2]);
+    const bool is_quoted = s.at(2).starts_with('"') || s.at(2).starts_with('\'');
+    if (s.is(1, "TABLE") && is_quoted) text.insert(s.tokens[2].offset, "IF NOT EXISTS ");
     const auto view = row[0] == "view" ? at_.session.describe("SELECT * FROM " + sql::quote_name(row[1])) : sql::SqlResult<sql::Session::Description>{};
     if (row[0] == "view" && view) {
       text += "\n/* " + cli::sql_name(row[1]) + "(";

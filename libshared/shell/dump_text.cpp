@@ -5,6 +5,7 @@
 
 #include "shell/dump.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/statement.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::shell {
@@ -87,7 +88,7 @@ Result<void> DumpText::end() { return write_("COMMIT;\n"); }
 /// A comment at its end would take the semicolon in.
 Result<void> DumpText::statement(std::string_view sql) {
   line_ = sql;
-  line_ += sql.find("--") == std::string_view::npos ? ";\n" : "\n;\n";
+  line_.append(sql::terminator_of(sql)).append("\n");
   return write_(line_);
 }
 

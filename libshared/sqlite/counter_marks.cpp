@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/possible_names.hpp"
 
 namespace ddb::sqlite {
 
@@ -60,7 +61,7 @@ void CounterMarks::go_back() {
 }
 
 bool changes_counters(std::string_view sql) {
-  return (sql.contains("_sequence") || sql.contains("_SEQUENCE")) &&
+  return sql::may_name(sql, "_sequence") &&
          sql::same_name(sql::parse_statement(sql).head.dml.table, "sqlite_sequence");
 }
 

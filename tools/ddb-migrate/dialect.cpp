@@ -44,7 +44,7 @@ class Rewriter {
   Rewriter(migrate::Trace& trace, bool again) : trace_{trace}, again_{again} {}
 
   Result<void> rewrite(migrate::Script& script) {
-    if (script.text.contains(in_sqlite_already)) return trace_.run(script, migrate::Trace::Takes::definitions);
+    if (sql::has_comment(script.text, in_sqlite_already)) return trace_.run(script, migrate::Trace::Takes::definitions);
     out_ = {script.file, {}, script.line};
     line_ = script.line;
     size_t line = script.line;  // of `passed`
@@ -69,7 +69,7 @@ class Rewriter {
   const sql::Schema& schema() const { return trace_.schema(); }
 
   Result<void> emit(std::string text) {
-    text += text.contains("--") ? "\n;" : ";";
+    text += sql::terminator_of(text);
     auto done = trace_.run({out_.file, text, line_}, migrate::Trace::Takes::definitions);
     has_trace_failed_ = !done;
     if (!done) return done;
@@ -163,7 +163,7 @@ class Rewriter {
   Result<void> alter(const pg::AlterCommand& command) {
     for (const pg::AlterCommand::Action& action : command.actions) {
       const sql::Table* const table = schema().find_table(command.table);
-      if (table == nullptr) return command.if_exists ? Result<void>{} : fail(Code::bad_data, "no such table: " + command.table);
+      if (table == nullptr) return command.if_exists ? Result<void>{} : std::unexpected(sql::no_such_table(command.table));
       if (action.trigger_switch) return not_in_migrations("ENABLE or DISABLE TRIGGER");
       const bool there =
           action.constraint.empty() ? table->find_column(action.column) != nullptr : has_constraint(action.constraint);

@@ -7,7 +7,6 @@
 #include "pg/define/expression_words.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/query/null_keys.hpp"
@@ -127,13 +126,6 @@ std::string primary_key_name(const sql::Table& table) {
   return declared.empty() ? table.name + "_pkey" : declared;
 }
 
-/// Earlier ADD UNIQUEs made an index like another, but for its name.
-bool is_constraint(const sql::Table& table, const sql::Index& index) {
-  return index.origin == sql::IndexOrigin::unique || descriptor_of(index).is_constraint() ||
-         (index.unique && index.where.empty() && descriptor_of(index).uniqueness.role == sql::Uniqueness::Role::unstated &&
-          sql::same_name(index.name, constraint_name(table, index)));
-}
-
 void take_type_of_column(SequenceView& one) {
   const sql::Column& column = one.table->columns[one.position - 1];
   const uint32_t type = declared_type(declaration_of(*one.table, column)).oid;
@@ -243,14 +235,17 @@ std::string default_text(const sql::Schema& schema, const sql::Table& table, con
     const std::string made = made_name(column.type);
     return text + "::" + (made.empty() ? type_words(type, -1) : words_of_made(made));
   }
-  if (const size_t at = text.find("'public."); at != text.npos) text.erase(at + 1, 7);  // it is searched anyway
-  text = sql::without_twin_marks(std::move(text));
-  if (const size_t quote = text.find("'\""), point = text.find('.');
-      table.name.contains('.') && quote < point && point != text.npos) {
-    const std::string name = sql::unquote(text.substr(quote + 1, text.rfind('"') - quote));  // 'shop.item_id_seq'
-    const size_t own = name.find('.');
-    if (own != name.npos)
-      text.replace(quote + 1, text.rfind('"') - quote, shown_place({name.substr(0, own), name.substr(own + 1)}, true));
+  const std::string drawn = key ? "" : sql::drawn_by(column);
+  const auto found = key ? std::optional{sql::FoundSequence{&table, {}}} : sql::find_sequence(schema, drawn);
+  if (found) {
+    const std::string stored = sql::Sequence::of(*found->table) ? found->table->name : sql::key_sequence_name(schema, *found->table);
+    const Place place = place_of(schema, stored);
+    const auto tokens = sql::tokenize(text);
+    const auto name = std::ranges::find_if(tokens, [&](const sql::Token& one) {
+      return one.kind == sql::TokenKind::string && (key || sql::unquote(text.substr(one.offset, one.size)) == drawn);
+    });
+    const bool is_bare = place.schema == "public" && place_of(schema, place.name).schema == "public";
+    if (name != tokens.end()) text.replace(name->offset, name->size, sql::quote_text(shown_place(place, !is_bare)));
   }
   return text.insert(text.rfind(')'), "::regclass");
 }
@@ -293,7 +288,7 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
                    .name = std::move(name),
                    .unique = index.unique || deferrable,
                    .primary = false,
-                   .constraint = deferrable || is_constraint(table, index),
+                   .constraint = index.identity.kind == sql::ObjectKind::constraint,
                    .deferrable = deferrable,
                    .deferred = declared.is_deferred(),
                    .columns = queries::declared_keys(table, index),
@@ -317,15 +312,14 @@ std::optional<IndexView> find_index(const sql::Schema& schema, int64_t oid) {
 
 std::string index_text(const IndexView& index, Parentheses parentheses) {
   std::string out = index.unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ";
-  // "shop.item_a_idx" ON shop.item
-  const std::string of = sql::without_twin_marks(index.table->name), name = sql::without_twin_marks(index.name);
-  const size_t point = of.find('.');
-  const std::string_view space = index.table->id >= temporary_ids ? "pg_temp"
-                                 : point == of.npos               ? "public"
-                                                                  : std::string_view{of}.substr(0, point);
-  out += shown_identifier(name.substr(name.find('.') + 1)) + " ON " +
-         shown_place({space, std::string_view{of}.substr(point + 1)}, true) + " USING " + index.method() + " " +
-         columns_text(index, parentheses) + (index.equal_nulls ? " NULLS NOT DISTINCT" : "") + options_text(index);
+  Place table = index.table->identity.place();
+  if (table.schema == temporary_schema) table.schema = "pg_temp";
+  out += shown_identifier(sql::name_within(*index.table, index.name)) + " ON " + shown_place(table, true) + " USING ";
+  return out + index_body(index, parentheses);
+}
+
+std::string index_body(const IndexView& index, Parentheses parentheses) {
+  const std::string out = index.method() + " " + columns_text(index, parentheses) + (index.equal_nulls ? " NULLS NOT DISTINCT" : "") + options_text(index);
   return index.where.empty() ? out : out + " WHERE " + index_condition(index, parentheses);
 }
 
@@ -355,12 +349,12 @@ std::string constraint_text(const IndexView& index) {
   return out + (index.deferred ? " DEFERRABLE INITIALLY DEFERRED" : index.deferrable ? " DEFERRABLE" : "");
 }
 
-bool is_relation(const sql::View& view) { return kind_of_object(view) == ObjectKind::view; }
+bool is_relation(const sql::View& view) { return view.kind() == sql::ObjectKind::view; }
 
 std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid) {
   const sql::Table* const table = table_of_oid(schema, oid);
   if (table != nullptr && oid_of(table->id) == oid) return table->name;
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.objects()) {
     if (oid_of(id) == oid) return view.name;
   }
   if (const auto index = find_index(schema, oid)) return index->name;
@@ -370,20 +364,10 @@ std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid)
   return system == nullptr ? std::nullopt : std::optional{std::string{system->sql_name}};
 }
 
-std::string unqualified(std::string name) {
-  std::erase(name, '"');
-  for (const std::string_view schema : {"public.", "pg_catalog."}) {
-    const size_t at = name.find(schema);
-    if (at == 0 || (at != std::string::npos && name[at - 1] == '.')) return name.substr(at + schema.size());
-  }
-  return name;
-}
-
 std::optional<int64_t> relation_number(const sql::Schema& schema, std::string_view name) {
-  const std::string plain = unqualified(std::string{name});
-  const std::string bare = sql::twin_or_same(schema, name.contains('"') ? plain : sql::to_lower(plain));
+  const std::string bare = sql::twin_or_same(schema, std::string{name});
   if (const sql::Table* table = schema.find_table(bare)) return oid_of(table->id);
-  if (const sql::View* view = schema.find_view(bare)) return oid_of(view->id);
+  if (const sql::SchemaObject* view = schema.find_object(bare)) return oid_of(view->id);
   if (const SystemRelation* const system = find_system_relation(bare)) return system->oid;
   for (const auto& [id, table] : schema.tables) {
     for (const IndexView& index : indexes_of(table)) {

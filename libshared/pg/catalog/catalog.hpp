@@ -77,6 +77,8 @@ std::optional<IndexView> find_index(const sql::Schema& schema, int64_t oid);
 DeclaredType type_of_key(const IndexView& index, size_t position);
 /// CREATE UNIQUE INDEX i ON public.t USING btree (a, b DESC) INCLUDE (d) WITH (fillfactor='50') WHERE c
 std::string index_text(const IndexView& index, Parentheses parentheses = Parentheses::all);
+/// The part of index_text() after USING.
+std::string index_body(const IndexView& index, Parentheses parentheses = Parentheses::all);
 /// Of a partial one.
 std::string index_condition(const IndexView& index, Parentheses parentheses = Parentheses::all);
 std::string index_column(const IndexView& index, size_t position);  // from 1; quoted where it has to be

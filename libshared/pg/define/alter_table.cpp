@@ -94,7 +94,9 @@ std::string TableChanges::check_name(const Node& expression) {
   return free_name(usual, [&](const std::string& name) { return !checks_.insert(name).second; });
 }
 
-void TableChanges::pass(const std::string& change) { command_.actions.push_back({.sql = alter_ + change, .column = {}}); }
+AlterCommand::Action& TableChanges::pass(const std::string& change) {
+  return command_.actions.emplace_back(AlterCommand::Action{.sql = alter_ + change, .column = {}});
+}
 
 AlterCommand TableChanges::take() {
   if (retyping_) end_retyping();
@@ -124,7 +126,7 @@ void TableChanges::end_retyping() {
   // As in PostgreSQL, what the statement drops is not in the way of a new type.
   const auto first =
       std::stable_partition(actions.begin() + static_cast<ptrdiff_t>(all.place), actions.end(), [](const auto& one) {
-        return !one.constraint.empty() || one.sql.ends_with(" DROP DEFAULT") || one.sql.ends_with(" DROP NOT NULL");
+        return !one.constraint.empty() || one.relaxes_column;
       });
   std::vector<AlterCommand::Action> later{std::make_move_iterator(first), std::make_move_iterator(actions.end())};
   actions.erase(first, actions.end());
@@ -133,7 +135,7 @@ void TableChanges::end_retyping() {
   if (stored != nullptr && stored->id < temporary_ids) dependents = retyped_expressions(schema_, *stored, table);
   std::erase_if(dependents, [&](const Retranslation& one) {
     return std::ranges::any_of(
-        actions, [&](const auto& action) { return sql::same_name(action.constraint, place_of(schema_, one.name).name); });
+        actions, [&](const auto& action) { return sql::same_name(action.constraint, sql::name_within(table, one.name)); });
   });
   const size_t begin = actions.size();
   replace(dependents, all.keeping, all.converting);
@@ -158,12 +160,12 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
   else table.columns = std::move(with.columns), table.next_column_id = with.next_column_id;
   run(parts.sequences);
   for (const std::string& added : parts.columns)
-    command_.actions.push_back({.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false});
+    command_.actions.push_back({.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false, .adds_column = true});
   if (had_none) pass("DROP COLUMN " + sql::quote_name(no_columns));
   for (std::string& added : parts.constraints) {
     if ((*element.node)["skip_validation"] && schema_.find_view(table.name) == nullptr)  // no partition
       added = sql::with_validity(added, false);
-    pass((added.starts_with("CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " " : "ADD ") +
+    pass((sql::begins_with_word(added, "CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " " : "ADD ") +
          added);
   }
   for (const Unique& unique : parts.uniques) add(unique);
@@ -203,8 +205,11 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
     return;
   }
   if (kind == "AT_DropNotNull") check_no_equal_nulls(table, name, true);
-  if (kind == "AT_SetNotNull" || kind == "AT_DropNotNull")
-    return pass(column + (kind == "AT_SetNotNull" ? " SET NOT NULL" : " DROP NOT NULL"));
+  if (kind == "AT_SetNotNull" || kind == "AT_DropNotNull") {
+    const bool drops = kind == "AT_DropNotNull";
+    pass(column + (drops ? " DROP NOT NULL" : " SET NOT NULL")).relaxes_column = drops;
+    return;
+  }
   if (kind == "AT_AddIdentity" || kind == "AT_SetIdentity" || kind == "AT_DropIdentity") return change_identity(text, node);
   if (kind == "AT_SetOptions" || kind == "AT_ResetOptions") run(own_options(table.name, node));
   if (kind == "AT_ValidateConstraint") return validate(name);
@@ -212,7 +217,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   AlterCommand::Action action{.sql = {}, .column = conditional ? name : "", .cascades = cascades};
   if (kind == "AT_DropColumn") {
     if (table.columns.size() == 1 && sql::same_name(table.columns.front().name, name)) {
-      pass("ADD COLUMN " + sql::quote_name(no_columns) + " text");
+      pass("ADD COLUMN " + sql::quote_name(no_columns) + " text").adds_column = true;
       table.columns.push_back(
           {.id = table.next_column_id++, .name = std::string{no_columns}, .type = {}, .default_sql = {}, .missing = {}});
     }
@@ -220,7 +225,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
     std::erase_if(table.columns, [&](const sql::Column& one) { return sql::same_name(one.name, name); });
   } else if (kind == "AT_DropConstraint") {
     action.sql = alter_ + "DROP CONSTRAINT " + sql::quote_name(action.constraint = name);
-    std::erase_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(place_of(schema_, one.name).name, name); });
+    std::erase_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(sql::name_within(table, one.name), name); });
     checks_.erase(name), checks_.erase(beside(text.schema(), table.name, name));
   } else if (kind.ends_with("TrigAll") || kind.ends_with("TrigUser")) {
     action.trigger_switch =
@@ -240,7 +245,7 @@ void TableChanges::validate(const std::string& name) {
   std::vector<sql::TableDescriptor::Constraint> all{declared.checks.begin(), declared.checks.end()};
   all.insert(all.end(), declared.foreign_keys.begin(), declared.foreign_keys.end());
   for (const sql::TableDescriptor::Constraint& one : all) {
-    if (one.valid || !sql::same_name(place_of(schema_, one.name).name, name)) continue;
+    if (one.valid || !sql::same_name(sql::name_within(table, one.name), name)) continue;
     pass("DROP CONSTRAINT " + sql::quote_name(one.name));
     pass("ADD CONSTRAINT " + sql::quote_name(one.name) + " " + sql::with_validity(one.sql, true));
   }

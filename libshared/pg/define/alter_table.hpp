@@ -27,7 +27,7 @@ class TableChanges {
   /// `changes`: to be made by the same copy of the table as those of generated columns.
   void replace(const std::vector<Retranslation>& definitions, const std::vector<std::string>& before, std::string changes);
   /// One in SQLite's words.
-  void pass(const std::string& change);
+  AlterCommand::Action& pass(const std::string& change);
   /// Those since the last call.
   AlterCommand take();
 

@@ -67,12 +67,17 @@ struct ScriptCommand {
   std::vector<std::string> statements;
   std::vector<std::string> after = {};  // set the options of a view, once it has the rights of the one that it replaces
 };
+/// What ON COMMIT of a temporary table asks for.
+struct OnCommit {
+  bool deletes_rows = false;
+  std::string drop = {};  // the statement that drops the table; empty: it stays
+};
 /// CREATE TABLE, INDEX, VIEW or TRIGGER, in SQLite's words.
 struct CreateCommand {
   std::string sql;
   std::vector<std::string> before = {};  // these and the next do not run if the table is there
   std::vector<std::string> after = {};
-  std::string at_commit = {};             // what ON COMMIT of a temporary table asks for; empty: nothing
+  OnCommit at_commit = {};
   std::vector<std::string> notices = {};  // for clients that want to know everything
 };
 struct CreateAsCommand {
@@ -81,7 +86,7 @@ struct CreateAsCommand {
   bool fills = true;            // not WITH NO DATA
   std::string definition = {};  // SQLite's
   std::string insertion = {};   // PostgreSQL's; empty: the definition does all
-  std::string at_commit = {};
+  OnCommit at_commit = {};
 };
 /// CREATE, ALTER and DROP TYPE, of enumerations, composite types and ranges.
 struct TypeCommand {
@@ -152,6 +157,8 @@ struct AlterCommand {
     std::string renamed_to = {};            // the new name of that column, or else of the table
     bool cascades = false;                  // to what needs the dropped column
     bool deferrable = false;                // `index` is, and so it is not unique to SQLite
+    bool adds_column = false;
+    bool relaxes_column = false;  // DROP DEFAULT or DROP NOT NULL
   };
   std::string table;
   bool if_exists = false;

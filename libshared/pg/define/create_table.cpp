@@ -37,11 +37,12 @@ CreateCommand create_table(const Text& text, const NewTable& made, std::span<con
   return out;
 }
 
-std::string at_commit(const Node& action, const std::string& table, bool temporary) {
+OnCommit at_commit(const Node& action, const std::string& table, bool temporary) {
   if (action.text() == "ONCOMMIT_NOOP") return {};
   if (!temporary) stop("42P16", "ON COMMIT can only be used on temporary tables");
   if (action.text() == "ONCOMMIT_PRESERVE_ROWS") return {};
-  return (action.text() == "ONCOMMIT_DROP" ? "DROP TABLE IF EXISTS temp." : "DELETE FROM temp.") + sql::quote_name(table);
+  if (action.text() == "ONCOMMIT_DELETE_ROWS") return {.deletes_rows = true};
+  return {.drop = "DROP TABLE IF EXISTS temp." + sql::quote_name(table)};
 }
 
 Command create_table(const Text& text, const Node& root) {
@@ -50,7 +51,7 @@ Command create_table(const Text& text, const Node& root) {
   (void)root["tablespacename"], (void)root["accessMethod"];
   const NewTable made{text.new_name(relation, bool{root["if_not_exists"]}), text.is_temporary(relation),
                       bool{root["if_not_exists"]}};
-  const std::string later = at_commit(root["oncommit"], made.name, made.temporary);
+  const OnCommit later = at_commit(root["oncommit"], made.name, made.temporary);
   if (root["partbound"]) return DefineCommand{std::make_shared<const Definition>(partition_of(text, root))};
   if (root["inhRelations"]) unsupported("INHERITS", "LIKE copies the columns of a table");
   if (root["ofTypename"]) unsupported("CREATE TABLE ... OF a type", root["ofTypename"].offset(), "list the columns");

@@ -19,6 +19,6 @@ struct NewTable {
 CreateCommand create_table(const Text& text, const NewTable& made, std::span<const Element> elements);
 Command create_table(const Text& text, const Node& root);
 /// What ON COMMIT asks for, in SQLite's words; empty: nothing.
-std::string at_commit(const Node& action, const std::string& table, bool temporary);
+OnCommit at_commit(const Node& action, const std::string& table, bool temporary);
 
 }  // namespace ddb::pg::define

@@ -177,7 +177,7 @@ class Dialect {
       return changes.add(key);
     }
     if (!if_not_exists || changes.table.find_column(text_.name_at(at_)) == nullptr)
-      changes.pass((begins_constraint(at_) ? "ADD " : "ADD COLUMN ") + added.rest);
+      changes.pass((begins_constraint(at_) ? "ADD " : "ADD COLUMN ") + added.rest).adds_column = !begins_constraint(at_);
   }
 
   const Text& text_;

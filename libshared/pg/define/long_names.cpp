@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "pg/define/names.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
@@ -48,7 +49,7 @@ class LongNames {
       for (const sql::Index& index : table.indexes) add(index.name, table.name);
       if (with_constraints) add_constraints(table);
     }
-    for (const auto& [id, view] : schema.views) add(std::string_view{view.name}.substr(0, view.name.find('(')));
+    for (const auto& [id, view] : schema.objects()) add(view.name);
     for (const auto& [id, trigger] : schema.triggers) add(std::string_view{trigger.name}.substr(0, trigger.name.find(" on ")));
   }
 
@@ -99,11 +100,23 @@ bool may_have_long_name(std::string_view text) {
 
 }  // namespace
 
+std::string cut_generated_name(const sql::Schema& schema, std::string_view table, const std::string& usual,
+                               const std::function<bool(const std::string&)>& is_taken) {
+  const Place place = place_of(schema, table);
+  const std::string whole = std::string{place.name} + usual.substr(table.size());
+  if (whole.size() <= cut_name_max) return {};
+  const auto cut = [&](const std::string& name) { return sql::stored_name_of(schema, {place.schema, shortened_name(name, place.name)}); };
+  return cut(free_name(whole, [&](const std::string& name) {
+    return !sql::stored_spelling(schema, cut(name)).empty() || (is_taken && is_taken(cut(name)));
+  }));
+}
+
 std::optional<std::string> with_known_lengths(const Reading& reading) {
   if (!may_have_long_name(reading.text)) return std::nullopt;
   const Tokens tokens = scan(reading.text);
   const bool has_variables = reading.variables != nullptr && is_query(reading.text);  // whose names and offsets have to stay
-  const bool names_constraint = sql::to_lower(reading.text).contains("constraint");
+  bool names_constraint = false;
+  for (size_t i = 0; i < tokens.last(); ++i) names_constraint |= tokens.is_any(i, {"CONSTRAINT", "CONSTRAINTS"});
   std::optional<LongNames> names;
   sql::Edits edits{reading.text};
   for (size_t i = 0; i < tokens.last(); ++i) {

@@ -6,7 +6,6 @@
 #include "pg/define/definition.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/type/namespaces.hpp"
@@ -58,9 +57,9 @@ std::vector<AlterCommand::Action> fixing_names(const sql::Schema& schema, const 
 
 /// Whether the name is that of a type. 42809: it is a composite one, which is a relation too.
 bool names_type(const sql::Schema& schema, const std::string& name, const std::string& wanted) {
-  const sql::View* const view = schema.find_view(name);
-  const ObjectKind kind = view == nullptr ? ObjectKind::view : kind_of_object(*view);
-  if (kind == ObjectKind::composite)
+  const sql::SchemaObject* const view = schema.find_object(name);
+  const sql::ObjectKind kind = view == nullptr ? sql::ObjectKind::view : view->kind();
+  if (kind == sql::ObjectKind::composite)
     stop("42809", fmt::format("\"{}\" is not a {}", name, sql::to_lower(wanted)), "it is a type");
   return is_type_kind(kind);
 }
@@ -79,12 +78,12 @@ std::optional<Command> renamed_key(const sql::Schema& schema, const std::string&
 }
 
 /// nullptr: no user has made such a view, type or schema.
-const sql::View* commented_object(const Text& text, const std::string& kind, const Node& object) {
+const sql::SchemaObject* commented_object(const Text& text, const std::string& kind, const Node& object) {
   if (kind == "SCHEMA") return find_namespace(text.schema(), object.text());
   if (kind != "VIEW" && kind != "TYPE" && kind != "DOMAIN") return nullptr;
-  const sql::View* const view = text.schema().find_view(text.named(kind == "VIEW" ? object : object["names"]));
+  const sql::SchemaObject* const view = text.schema().find_object(text.named(kind == "VIEW" ? object : object["names"]));
   if (view == nullptr) return nullptr;
-  return (kind == "VIEW" ? kind_of_object(*view) == ObjectKind::view : is_type_kind(kind_of_object(*view))) ? view : nullptr;
+  return (kind == "VIEW" ? view->kind() == sql::ObjectKind::view : is_type_kind(view->kind())) ? view : nullptr;
 }
 
 }  // namespace
@@ -96,6 +95,11 @@ std::optional<Command> drop_relations(const Text& text, const Node& root) {
   DropCommand out{kind, {}, bool{root["missing_ok"]}, root["behavior"].text() == "DROP_CASCADE"};
   for (const Node& names : root["objects"]) {
     if (skips_object(root, names, text.reading())) continue;
+    const sql::Index* const index = kind == "INDEX" ? text.schema().find_index(text.named(names)) : nullptr;
+    if (index != nullptr && index->identity.kind == sql::ObjectKind::constraint && text.reading().strict)
+      stop(SqlState::dependent_objects_still_exist,
+           fmt::format("cannot drop index {0} because constraint {0} requires it", index->identity.name),
+           "use ALTER TABLE ... DROP CONSTRAINT");
     if (!names_type(text.schema(), text.named(names), kind)) out.names.push_back(text.named(names));
     else if (!out.if_exists) stop("42P01", is_missing(sql::to_lower(kind), text.named(names)));
   }
@@ -115,7 +119,7 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   const sql::View* const view = text.schema().find_view(name);
   const std::string said = kind == "COLUMN" ? object_kind(root["relationType"]) : kind;
   const std::string tag = said == "MATVIEW" ? "ALTER MATERIALIZED VIEW" : "ALTER " + said;
-  if (kind == "COLUMN" && view != nullptr && kind_of_object(*view) == ObjectKind::view)
+  if (kind == "COLUMN" && view != nullptr && view->kind() == sql::ObjectKind::view)
     return as_command({tag, name, {RenameField{std::string{root["subname"].text()}, std::string{root["newname"].text()}}}});
   if (!is_relation_kind(kind)) return renamed_part(name, root);
   if (kind == "VIEW" && has_temporary(text.schema(), name))
@@ -124,9 +128,8 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
                      : kind == "MATVIEW" && has_relation(text.schema(), name) && find_query(text.schema(), name) == nullptr)
     stop("42809", fmt::format("\"{}\" is not a {}view", name, kind == "VIEW" ? "" : "materialized "));
   if (moves && has_temporary(text.schema(), name)) stop("0A000", "cannot move objects into or out of temporary schemas");
-  if (!moves && place_of(text.schema(), name).schema == "public") check_public_name(text.schema(), root["newname"].text());
   const std::string wanted =
-      unused_spelling(text.schema(), moves ? text.new_name(root["newschema"].text(), root["relation"]["relname"].text(), false)
+      unused_spelling(text.schema(), moves ? text.new_name(root["newschema"].text(), place_of(text.schema(), name).name, false)
                                            : beside(text.schema(), name, root["newname"].text()));
   if (moves && wanted == name) return NoCommand{tag};
   if (kind == "VIEW" || (kind == "TABLE" && view != nullptr)) return as_command({tag, name, {RenameObject{wanted}}, conditional});
@@ -137,7 +140,7 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   if (const auto found = sql::find_sequence(text.schema(), sql::quote_name(name)))
     return SequenceCommand{name, false, conditional, {"ALTER " + kind, renamed_sequence(text.schema(), *found, wanted)}, wanted};
   std::string sql = "ALTER TABLE " + sql::quote_name(name) + " RENAME TO " + sql::quote_name(wanted);
-  if (kind == "SEQUENCE") return SequenceCommand{name, false, conditional, {"ALTER SEQUENCE", {std::move(sql)}}};
+  if (kind == "SEQUENCE") return SequenceCommand{name, false, conditional, {"ALTER SEQUENCE", {std::move(sql)}}, wanted};
   AlterCommand out{name, conditional, fixing_names(text.schema(), name)};
   out.actions.push_back({.sql = std::move(sql), .column = {}, .renamed_to = wanted});
   if (moves) return as_command({tag, name, {PlainStep{std::move(out)}, MoveParts{wanted}}, conditional});
@@ -161,13 +164,13 @@ Command comment_on(const Text& text, const Node& root) {
     return ScriptCommand{"COMMENT",
                          {fmt::format("ALTER TABLE {} ALTER INDEX {} COMMENT {}", sql::quote_name(indexed->name),
                                       sql::quote_name(text.named(names)), said)}};
-  if (const sql::View* const object = commented_object(text, kind, names))
+  if (const sql::SchemaObject* const object = commented_object(text, kind, names))
     return as_command({"COMMENT", object->name, {SetComment{std::string{root["comment"].text()}}}});
   const bool is_materialized = kind == "MATVIEW" && find_query(text.schema(), text.named(names)) != nullptr;
   if (kind != "TABLE" && kind != "COLUMN" && !is_materialized) return NoCommand{"COMMENT"};
   const bool of_column = kind == "COLUMN";
   if (of_column && names.size() < 2) stop("42601", "column name must be qualified");
-  if (of_column && text.schema().find_view(text.named(names, 1)) != nullptr) return NoCommand{"COMMENT"};
+  if (of_column && text.schema().find_object(text.named(names, 1)) != nullptr) return NoCommand{"COMMENT"};
   return ScriptCommand{"COMMENT",
                        {fmt::format("ALTER TABLE {} {}COMMENT {}", sql::quote_name(text.named(names, of_column ? 1 : 0)),
                                     of_column ? "ALTER COLUMN " + sql::quote_name(names.back().text()) + " " : "", said)}};

@@ -53,7 +53,7 @@ struct Partition {
   /// The condition of an index of its own begins with this. That of the default partition changes with its siblings, so there an index that is not
   /// unique has the rows of all partitions, and need not be built again.
   std::string mark(bool unique = false) const;
-  bool owns(const sql::Index& of_parent) const { return of_parent.where.starts_with(mark(of_parent.unique)); }
+  bool owns(const sql::Index& of_parent) const { return sql::own_condition(of_parent.where, mark(of_parent.unique)).has_value(); }
 };
 
 /// In order of creation.

@@ -13,8 +13,10 @@
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/identities.hpp"
 
 namespace ddb::pg {
 
@@ -106,10 +108,10 @@ std::string moved_index(std::string_view create, const std::string& name, const 
 std::vector<sql::Index> own_indexes(const sql::Table& parent, const Partition& partition) {
   std::vector<sql::Index> out;
   for (const sql::Index& index : parent.indexes) {
-    if (!partition.owns(index)) continue;
-    const std::string joined = partition.mark(index.unique) + " AND (";
+    auto where = sql::own_condition(index.where, partition.mark(index.unique));
+    if (!where) continue;
     sql::Index& own = out.emplace_back(index);
-    own.where = index.where.starts_with(joined) ? index.where.substr(joined.size(), index.where.size() - joined.size() - 1) : "";
+    own.where = *std::move(where);
     own.sql = moved_index(index.sql, index.name, partition.name, own.where);
   }
   return out;
@@ -138,7 +140,7 @@ std::string parent_alone(const Node& node, const DefinitionSource& source) {
 
 SqlResult<void> reads_all_partitions(std::string_view statement, const sql::Schema& schema,
                                      const std::optional<std::vector<std::string>>& path) {
-  if (!sql::to_lower(statement).contains("only")) return {};
+  if (!sql::may_name(statement, "ONLY")) return {};
   const auto tree = Tree::of(statement);
   if (!tree || tree->root().is("AlterTableStmt") || tree->root().is("RenameStmt") || tree->root().is("IndexStmt") ||
       tree->root().is("LockStmt"))
@@ -170,10 +172,12 @@ void add_partition_tables(sql::Schema& schema) {
       sql::Table& table = made.emplace_back(shared);
       table.id = partition.id;
       table.name = partition.name;
+      table.identity = schema.views.at(partition.id).identity;
       table.sql = partition_text(parent, partition, columns);
       for (sql::Index& index : table.indexes) {
         index.id = copied++;
         index.name = copy_name(parent, index, partition);
+        index.identity = {};
       }
       for (sql::Index& index : own_indexes(parent, partition)) table.indexes.push_back(std::move(index));
     }
@@ -185,6 +189,7 @@ void add_partition_tables(sql::Schema& schema) {
     const uint64_t id = table.id;
     schema.tables.emplace(id, std::move(table));
   }
+  sql::identify_objects(schema);
 }
 
 std::vector<std::string> partition_as_table(const sql::Schema& schema, const Partition& partition) {

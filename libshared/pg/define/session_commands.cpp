@@ -32,7 +32,7 @@ Command transaction(const Node& node, const Reading&) {
   if (kind == "TRANS_STMT_START") return BeginCommand{"START TRANSACTION", modes_of(node["options"])};
   if (kind.ends_with("_PREPARED"))
     stop("42704", "prepared transaction with identifier \"" + text_of(node, "gid") + "\" does not exist");
-  if (kind.contains("PREPARE")) unsupported("a prepared transaction");
+  if (kind == "TRANS_STMT_PREPARE") unsupported("a prepared transaction");
   return EndCommand{.commit = kind == "TRANS_STMT_COMMIT", .chain = says(node, "chain")};
 }
 

@@ -66,7 +66,7 @@ struct NewColumn {
   std::string rest = {};
   bool is_virtual = false;
 
-  const Clause* find(std::string_view kind) const {
+  const Clause* clause(std::string_view kind) const {
     const auto found = std::ranges::find_if(clauses, [&](const Clause& one) { return is_kind(one.node, kind); });
     return found == clauses.end() ? nullptr : &*found;
   }
@@ -91,8 +91,8 @@ class ElementWriter {
             .name = std::string{(*element.node)["colname"].text()}, .rest = element.rest, .is_virtual = element.is_virtual};
         declare(column, *element.text, *element.node);
         add_column(column.name, column.declared);
-        if (column.find("PRIMARY") != nullptr) key_column_ = column.name;
-        if (column.find("NOTNULL") != nullptr) not_null_.push_back(column.name);
+        if (column.clause("PRIMARY") != nullptr) key_column_ = column.name;
+        if (column.clause("NOTNULL") != nullptr) not_null_.push_back(column.name);
         columns.emplace_back(out_.columns.size(), std::move(column));
         out_.columns.emplace_back();
       }
@@ -145,7 +145,7 @@ class ElementWriter {
 
   /// A serial or identity column that is the key becomes an INTEGER, which SQLite numbers. Any other draws from a sequence.
   std::string definition(const NewColumn& column) {
-    const Clause* const identity = column.find("IDENTITY");
+    const Clause* const identity = column.clause("IDENTITY");
     const bool serial =
         column.declared.contains("serial") && is_integer(checked_type(column.declared == "serial2" ? "int2" : column.declared));
     const uint32_t type = column.declared == "serial2" ? oid::int2 : declared_type(column.declared).oid;
@@ -153,11 +153,11 @@ class ElementWriter {
         identity == nullptr ? SequenceOptions{} : SequenceOptions::of(identity->text, identity->node["options"]);
     const sql::Sequence drawn = identity == nullptr ? sql::Sequence{.owned = true} : identity_sequence(options, type);
     const sql::Identity kind = identity == nullptr ? sql::Identity::none : identity_in(identity->node);
-    const bool in_key = column.find("PRIMARY") != nullptr || is_named(key_, column.name);
-    if (in_key && column.find("GENERATED") != nullptr)
+    const bool in_key = column.clause("PRIMARY") != nullptr || is_named(key_, column.name);
+    if (in_key && column.clause("GENERATED") != nullptr)
       unsupported("a generated column in a PRIMARY KEY", "make it UNIQUE and NOT NULL");
     const bool numbers_rows = in_key && !alters() && key_.size() <= 1 && counts_as_key(drawn);
-    const bool as_in_sqlite = column.spelled == "integer" && column.find("DEFAULT") == nullptr;
+    const bool as_in_sqlite = column.spelled == "integer" && column.clause("DEFAULT") == nullptr;
     const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
     const std::string sequence = !options.name.empty() ? options.name
                                  : serial              ? serial_sequence_name(column.name)
@@ -169,14 +169,14 @@ class ElementWriter {
                        : type == oid::int2 ? "SMALLINT"
                                            : "INT")
                     : with_collation(column.declared, *column.collation);
-    if (!counts && (in_key || numbered) && column.find("NOTNULL") == nullptr) out += " NOT NULL";  // SQLite's keys take NULL
+    if (!counts && (in_key || numbered) && column.clause("NOTNULL") == nullptr) out += " NOT NULL";  // SQLite's keys take NULL
     if (numbered && !counts) out_.sequences.push_back(drawn.create_text(sequence, true));
     if (numbered && (!counts || identity != nullptr)) out += " DEFAULT " + drawing_default(counts ? "" : sequence, kind);
     if (serial)
       out_.notices.push_back(fmt::format("CREATE TABLE will create implicit sequence \"{}\" for serial column \"{}.{}\"",
                                          sequence, table_.name, column.name));
     for (const Clause& clause : column.clauses)
-      if (const std::string text = constraint(clause, &column, column.rest.starts_with("ON ")); !text.empty()) out += " " + text;
+      if (const std::string text = constraint(clause, &column, sql::begins_with_word(column.rest, "ON")); !text.empty()) out += " " + text;
     return column.rest.empty() ? out : out + " " + column.rest;
   }
 
@@ -380,7 +380,7 @@ std::string Unique::on(const std::string& table) const {
 std::string Unique::create_text(const std::string& index, const std::string& table) const {
   const bool lacks_prefix = table.starts_with(temporary_prefix) && !index.starts_with(temporary_prefix);
   return (deferrable || deferred || !exclusion.empty() ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") +
-         sql::quote_name(lacks_prefix ? stored_name(temporary_schema, index) : index) + on(table);
+         sql::quote_name(lacks_prefix ? temporary_name(index) : index) + on(table);
 }
 
 Elements table_elements(const sql::Schema& schema, std::span<const Element> elements, sql::Table& table, bool strict) {

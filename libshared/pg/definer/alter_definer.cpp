@@ -42,10 +42,6 @@ std::vector<std::string> drops_of_sequence(const sql::Schema& schema, const sql:
   return {"DROP TABLE " + sql::quote_name(found->table->name)};
 }
 
-bool adds_column(const std::string& table, const AlterCommand::Action& action) {
-  return action.sql.starts_with("ALTER TABLE " + sql::quote_name(table) + " ADD COLUMN ");
-}
-
 /// What an action means for the dependents of its table.
 std::vector<depend::Change> changes_by(const AlterCommand::Action& action, const sql::Table* table) {
   using Verb = depend::Change::Verb;
@@ -54,7 +50,7 @@ std::vector<depend::Change> changes_by(const AlterCommand::Action& action, const
   if (!action.dropped.empty()) return {{Verb::drop, table->name, column, action.dropped, "", action.cascades}};
   if (!action.renamed.empty()) return {{Verb::rename, table->name, column, action.renamed, action.renamed_to}};
   if (!action.renamed_to.empty()) return {depend::Change::renaming(table->name, action.renamed_to)};
-  if (adds_column(table->name, action)) return {{Verb::extend, table->name, column}};
+  if (action.adds_column) return {{Verb::extend, table->name, column}};
   std::vector<depend::Change> out;
   for (const std::string& name : action.retyped) out.push_back({Verb::redefine, table->name, column, name});
   return out;
@@ -100,10 +96,9 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
   if (command.if_exists && with_temporaries()->find_table(command.table) == nullptr)
     return skip(true, "42P01", is_missing("relation", command.table)), "ALTER TABLE";
   // A key's sequence and index are called as their table is: when that was renamed, they were.
-  const std::string rename = "ALTER TABLE " + sql::quote_name(command.table) + " RENAME TO ";
-  const bool followed = command.actions.size() == 1 && command.actions[0].sql.starts_with(rename) &&
+  const bool followed = command.actions.size() == 1 && command.actions[0].renamed.empty() && !command.actions[0].renamed_to.empty() &&
                         !relation_number(*schema(), command.table) &&
-                        relation_number(*schema(), command.actions[0].sql.substr(rename.size()));
+                        relation_number(*schema(), command.actions[0].renamed_to);
   if (followed) return "ALTER TABLE";
   const bool own = is_own(alone);
   // What to run is decided by the schema, so that has to be the one after the wait.
@@ -143,23 +138,27 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
   std::string constraint = called;
   // What has no name of its own is called as its table is, schema and all.
   const Place place = place_of(*schema, command.table);
-  const std::string whole =
-      called.starts_with(place.name) && schema->find_table_of_index(stored_name(place.schema, called)) != table
-          ? command.table + called.substr(place.name.size())
-          : stored_name(place.schema, called);
+  const std::string beside = sql::stored_name_of(*schema, {place.schema, called});
+  const std::string whole = called.starts_with(place.name) && schema->find_table_of_index(beside) != table
+                                ? command.table + called.substr(place.name.size())
+                                : beside;
+  const auto has_index_for = [&](const std::string& name) {
+    const sql::Index* const found = schema->find_table_of_index(name) == table ? schema->find_index(name) : nullptr;
+    return found != nullptr && (found->identity.kind == sql::ObjectKind::constraint || sql::may_be_old_constraint(*table, *found));
+  };
   const auto has_constraint = [&](const std::string& name) {
     if (table == nullptr || table->sql.empty() || name.empty()) return false;
-    return schema->find_table_of_index(name) == table || !sql::key_constraint(*table, name).empty() ||
+    return has_index_for(name) || !sql::key_constraint(*table, name).empty() ||
            std::ranges::count(sql::named_constraints(*table, sql::foreign_keys(*schema, *table)), name,
                               &sql::NamedConstraint::name) > 0;
   };
   const bool is_given = called == whole || has_constraint(called);
   if (!called.empty() && !is_given) {
     constraint = whole;
-    const std::string name = "CONSTRAINT " + sql::quote_name(called);
-    if (const size_t at = sql.find(name); at != sql.npos) sql.replace(at, name.size(), "CONSTRAINT " + sql::quote_name(whole));
+    sql = fmt::format("ALTER TABLE {} {} CONSTRAINT {}", sql::quote_name(command.table), new_name.empty() ? "DROP" : "RENAME", sql::quote_name(whole));
+    if (!new_name.empty()) sql += " TO " + sql::quote_name(new_name);
   }
-  const bool index = !constraint.empty() && table != nullptr && schema->find_table_of_index(constraint) == table;
+  const bool index = !constraint.empty() && table != nullptr && has_index_for(constraint);
   const bool there = constraint.empty() ? table != nullptr && table->find_column(column) != nullptr : has_constraint(constraint);
   if (!column.empty() && there != action.wanted) {
     notice(fmt::format("{} \"{}\" of relation \"{}\" {}, skipping", constraint.empty() ? "column" : "constraint", column,
@@ -167,13 +166,13 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
     return;
   }
   if (index && !new_name.empty()) {
-    relations_.rename_index({.index = constraint, .name = temporary ? stored_name(temporary_schema, new_name) : new_name}, false);
+    relations_.rename_index({.index = constraint, .name = temporary ? temporary_name(new_name) : new_name}, false);
     return;
   }
   if (!dropped.empty() && table != nullptr && table->find_column(dropped) == nullptr)
     stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", dropped, command.table));
   if (!constraint.empty() && new_name.empty() ? drop_numbering_key(sql, command.table, constraint) : add_key(sql, sole)) return;
-  const bool adds = adds_column(command.table, action);
+  const bool adds = action.adds_column;
   const auto all = adds || !dropped.empty() ? with_temporaries() : nullptr;
   const sql::Table* const rows = all ? all->find_table(command.table) : nullptr;
   if (rows != nullptr) types_.follow_row_type(*rows, adds);

@@ -71,8 +71,7 @@ void fits_parent(const sql::Schema& schema, const sql::Table& table, const sql::
 
 /// "(a, b DESC) WHERE c", and whether it is unique.
 std::string index_shape(const IndexView& index) {
-  const std::string text = index_text(index);
-  return (index.unique ? "UNIQUE" : "") + text.substr(text.find(" USING "));
+  return (index.unique ? "UNIQUE " : "") + index_body(index);
 }
 
 bool has_index_like(const sql::Table& table, const IndexView& index) {
@@ -166,7 +165,7 @@ void PartitionDefiner::share_foreign_keys(const sql::Schema& schema, const Parti
     if (one.table == &all.table()) parents.push_back(std::move(one));
     else if (one.table == schema.find_table(name)) own.push_back(std::move(one));
   }
-  const std::string alter = "ALTER TABLE " + bound_name(all.table().name);
+  const std::string alter = "ALTER TABLE " + shown_place(all.table().identity.place(), true);
   std::vector<std::string> changes;
   for (const ConstraintView& one : parents)
     if (one.name.ends_with(shared_key_suffix) && std::ranges::count(own, one.text, &ConstraintView::text) == 0)

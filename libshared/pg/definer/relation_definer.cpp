@@ -7,7 +7,6 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/definer/planned_change.hpp"
@@ -52,7 +51,7 @@ std::vector<std::string> children_first(std::vector<std::string> tables, const s
 
 /// 42809: it is no view. 42P16, if `strict`: the CREATE VIEW lacks one of its columns, or gives that another type.
 void check_replaceable(const sql::View& view, const std::string& create, bool strict) {
-  if (kind_of_object(view) != ObjectKind::view) stop("42809", "\"" + view.name + "\" is not a view");
+  if (view.kind() != sql::ObjectKind::view) stop("42809", "\"" + view.name + "\" is not a view");
   const sql::ViewText was = sql::ViewText::decode(view.sql), is = sql::ViewText::decode(create);
   const auto name = [](const sql::ViewText& text, size_t i) {
     return i < text.columns.size() ? text.columns[i] : text.results[i].name;
@@ -85,7 +84,7 @@ std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone
   if (comments && Partition::find(*schema(), sql::parse_statement(command.statements.front()).name(2))) return command.tag;
   const auto before = schema();
   const sql::Head head = command.tag == "CREATE VIEW" ? sql::parse_statement(command.statements.back()).head : sql::Head{};
-  const sql::View* const replaced = head.temporary || head.object.empty() ? nullptr : before->find_view(head.object.back());
+  const sql::SchemaObject* const replaced = head.temporary || head.object.empty() ? nullptr : before->find_object(head.object.back());
   const bool own = is_own(alone);
   if (replaced == nullptr) return run_together(command.statements, alone), command.tag;
   check_replaceable(*replaced, command.statements.back(), state().settings.get("ddb.strict") == "on");
@@ -135,11 +134,11 @@ bool RelationDefiner::index_partition(const std::string& create) {
   return true;
 }
 
-void RelationDefiner::note_at_commit(const std::string& sql) {
-  if (sql.empty()) return;
-  if (sql.starts_with("DELETE")) session().empty_at_commit();
-  else if (transaction().is_open()) transaction().effects().before_commit(sql);
-  else execute_own(sql);
+void RelationDefiner::note_at_commit(const OnCommit& action) {
+  if (action.deletes_rows) session().empty_at_commit();
+  if (action.drop.empty()) return;
+  if (transaction().is_open()) transaction().effects().before_commit(action.drop);
+  else execute_own(action.drop);
 }
 
 std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
@@ -241,7 +240,7 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
     }
     if (kind == "VIEW" && table != nullptr) stop("42809", "\"" + name + "\" is not a view");
     statements.push_back("DROP " + kind + (command.if_exists ? " IF EXISTS " : " ") + sql::quote_name(name));
-    if (!command.is_planned && (kind == "TABLE" ? table != nullptr : kind == "VIEW" && schema->find_view(name) != nullptr))
+    if (!command.is_planned && (kind == "TABLE" ? table != nullptr : kind == "VIEW" && schema->find_object(name) != nullptr))
       changes.push_back(depend::Change::dropping(name, command.cascades));
   }
   PlannedChange{*this, changes}.run(statements, alone);
@@ -266,11 +265,9 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
     if (!command.creates && command.conditional && schema->find_table(name) == nullptr)
       return skip(true, "42P01", is_missing("relation", name)), command.script.tag;
     // It is called as its table is: when that was renamed, it was.
-    const std::string rename = "ALTER TABLE " + sql::quote_name(name) + " RENAME TO ";
-    const bool followed = command.script.statements.size() == 1 && command.script.statements[0].starts_with(rename) &&
-                          schema->find_table(name) == nullptr &&
-                          numbers_a_column(sql::unquote(command.script.statements[0].substr(rename.size())));
-    if (command.new_name.empty()) return followed ? command.script.tag : run_script(command.script, alone);
+    const bool is_there = sql::find_sequence(*schema, sql::quote_name(name)).has_value();
+    if (!command.new_name.empty() && schema->find_table(name) == nullptr && numbers_a_column(command.new_name)) return command.script.tag;
+    if (command.new_name.empty() || !is_there) return run_script(command.script, alone);
     PlannedChange{*this, {depend::Change::renaming(name, command.new_name)}}.run(command.script.statements, alone);
     return command.script.tag;
   }
@@ -307,8 +304,10 @@ std::string RelationDefiner::rename_index(const RenameIndexCommand& command, boo
       std::ranges::find_if(table->indexes, [&](const sql::Index& one) { return sql::same_name(one.name, command.index); });
   if (index == table->indexes.end() || index->sql.empty()) stop("0A000", "an index that belongs to a constraint keeps its name");
   std::string text = with_index_name(index->sql, command.name);
-  if (index->unique && index->where.empty() && command.name.ends_with("_key") && !index->name.ends_with("_key"))
-    text = sql::with_role(text, sql::Uniqueness::Role::index);
+  using Role = sql::Uniqueness::Role;
+  const bool is_constraint = index->identity.kind == sql::ObjectKind::constraint;
+  if (index->unique && descriptor_of(*index).uniqueness.role == Role::unstated && (is_constraint || command.name.ends_with("_key")))
+    text = sql::with_role(text, is_constraint ? Role::constraint : Role::index);  // for dumps, where the name would decide
   check_owner(*table, "table");
   if (table->id < temporary_ids) {
     restate({{index->id, text}});
@@ -380,7 +379,7 @@ std::string RelationDefiner::refresh_materialized(const MaterializedCommand& com
   if (table == nullptr || find_query(*now, name) == nullptr) stop("42809", "\"" + name + "\" is not a materialized view");
   check_owner(*table, "materialized view");
   match_owners(name);
-  const std::string insertion = "INSERT INTO " + bound_name(name) + " SELECT * FROM " + bound_name(query_name(name));
+  const std::string insertion = "INSERT INTO " + bound_name(*now, name) + " SELECT * FROM " + bound_name(*now, query_name(name));
   return atomically(alone, [&] {
     as_owner(*table, [&] {
       execute_own("DELETE FROM " + sql::quote_name(name));

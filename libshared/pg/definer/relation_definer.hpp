@@ -36,7 +36,7 @@ class RelationDefiner : public Definer {
   std::string drop(const DropCommand& command, bool alone);
 
  private:
-  void note_at_commit(const std::string& sql);
+  void note_at_commit(const OnCommit& action);
   bool numbers_a_column(std::string_view sequence);
   std::string create_materialized(const MaterializedCommand& command);
   std::string refresh_materialized(const MaterializedCommand& command, bool alone);

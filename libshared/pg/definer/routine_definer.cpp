@@ -18,6 +18,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema/schema_part.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -37,14 +38,10 @@ std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view na
   return out;
 }
 
-bool has_numbered_parameter(std::string_view statement) {
-  return std::ranges::count(scan(statement), Form::numbered, &Token::form) > 0;
-}
-
 /// nullptr: none has its name and the types of its arguments, however these are spelled.
 const sql::SchemaObject* stored_as(const Routine& routine, const sql::Schema& schema) {
   for (const auto& [id, view] : schema.routines) {
-    const auto other = sql::same_name(view.name.substr(0, view.name.find('(')), routine.name) ? Routine::of(view) : std::nullopt;
+    const auto other = sql::same_name(sql::without_arguments(view.name), routine.name) ? Routine::of(view) : std::nullopt;
     if (other && other->signature() == routine.signature()) return &view;
   }
   return nullptr;
@@ -74,8 +71,7 @@ void check_aggregate(const Routine& routine, const sql::Schema& schema) {
     text += ", " + queries::aggregate_part(aggregate.final, aggregate.final_extra ? step.arguments.size() : 1);
   if (aggregate.initial) text += fmt::format(", {}::{}", sql::quote_text(*aggregate.initial), aggregate.state);
   sql::Edits edits{text};
-  for (const Token& token : scan(text))
-    if (token.form == Form::numbered)
+  for (const Token& token : numbered_parameters(text))
       edits.replace(token.offset, token.end(), "NULL::" + step.arguments.at(std::stoul(text.substr(token.offset + 1)) - 1).type);
   must(unplaced(read_query({.text = edits.apply(), .schema = schema})));
 }
@@ -103,7 +99,7 @@ void check_result(const Routine& routine, const sql::Schema& schema) {
   const auto last = read_query({.text = statements.back(), .schema = schema});
   if (!last || last->columns.empty()) return;
   const std::vector<NamedKind>& given = last->columns;
-  const bool counted = !statements.back().contains('*'), typed = !has_numbered_parameter(statements.back());
+  const bool counted = !statements.back().contains('*'), typed = numbered_parameters(statements.back()).empty();
   if (sole != oid::unknown) {
     if (counted && given.size() != 1) wrong("Final statement must return exactly one column.");
     const uint32_t type = given.front().kind.type;
@@ -156,11 +152,11 @@ bool has_trigger_in_other_case(const sql::Schema& schema, const std::string& nam
 std::vector<TriggerCommand> RoutineDefiner::take_triggers(const AlterCommand& command) {
   std::vector<TriggerCommand> out;
   const bool other_columns = std::ranges::any_of(
-      command.actions, [](const AlterCommand::Action& one) { return !one.dropped.empty() || one.sql.contains(" ADD COLUMN "); });
+      command.actions, [](const AlterCommand::Action& one) { return !one.dropped.empty() || one.adds_column; });
   if (!other_columns) return out;
   const auto schema = this->schema();
   for (const auto& [id, trigger] : schema->triggers) {
-    if (!sql::same_name(trigger.table, command.table) || !trigger.sql.contains("pg_fire('")) continue;
+    if (!sql::same_name(trigger.table, command.table) || !descriptor_of(trigger).uses.functions.contains("pg_fire")) continue;
     auto known = trigger_command(trigger);
     if (!known || std::ranges::count(out, known->name, &TriggerCommand::name) > 0) continue;
     known->table = trigger.table;
@@ -248,7 +244,7 @@ std::string RoutineDefiner::define_routine(const DropFunctionCommand& command, b
   std::vector<depend::Change> changes;
   for (const DropFunctionCommand::Name& named : command.names) {
     const auto& [name, types] = named;
-    const auto is_it = [&](const sql::SchemaObject& one) { return one.name.starts_with(name + "("); };
+    const auto is_it = [&](const sql::SchemaObject& one) { return sql::without_arguments(one.name) == name; };
     if (name.starts_with(temporary_prefix) && std::erase_if(schemas().edit_temporary_routines(), is_it) > 0) continue;
     const std::vector<std::string> found = named.views_in(*schema);
     if (found.size() > 1) stop("42725", "function name \"" + name + "\" is not unique", "say the types of its arguments");

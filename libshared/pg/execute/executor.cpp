@@ -211,7 +211,7 @@ SqlResult<void> Executor::execute_own(const std::string& sql, sql::StatementOpti
   if (auto added = planner_.add_functions_for(sql); !added) return added;
   NoRows none;
   auto done = connection_->execute(sql, {}, none, options);
-  if (done && (sql.starts_with("CREATE") || sql.starts_with("DROP") || sql.starts_with("ALTER"))) schemas_.note_definition(sql);
+  if (done && (done->kind == StatementKind::create || done->kind == StatementKind::drop || done->kind == StatementKind::alter)) schemas_.note_definition(sql);
   if (done) return {};
   done.error().position.reset();
   reword(done.error(), state_.timed_out);

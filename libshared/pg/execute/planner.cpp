@@ -17,39 +17,7 @@
 
 namespace ddb::pg {
 
-namespace {
-
 using sql::StatementKind;
-
-/// Where EXECUTE begins in EXPLAIN [options] EXECUTE; zero: it is another statement.
-size_t explained_execute(std::string_view text) {
-  sql::Lexer lexer{text};
-  sql::Token token = lexer.next();
-  const auto is = [&](std::string_view word) { return sql::equal_nocase(text.substr(token.offset, token.size), word); };
-  if (!is("EXPLAIN")) return 0;
-  if (token = lexer.next(); is("("))
-    while (token.kind != sql::TokenKind::end && !is(")") && !is("SELECT")) token = lexer.next();
-  while (is(")") || is("ANALYZE") || is("ANALYSE") || is("VERBOSE") || is("ROUTE")) token = lexer.next();
-  return is("EXECUTE") ? token.offset : 0;
-}
-
-constexpr size_t nesting_max =
-    200;  // parentheses: SQLite's parser takes no more than half of it, and each level has its place on the stack
-
-bool nests_too_deeply(std::string_view text) {
-  const auto opens = [](char c) { return c == '(' || c == '['; };
-  if (text.size() <= nesting_max || std::ranges::count_if(text, opens) <= static_cast<ptrdiff_t>(nesting_max)) return false;
-  size_t depth = 0;
-  for (const Token& token : scan(text)) {
-    if (token.kind != sql::TokenKind::symbol || token.size != 1) continue;
-    const char c = text[token.offset];
-    if (opens(c) && ++depth > nesting_max) return true;
-    if ((c == ')' || c == ']') && depth > 0) --depth;
-  }
-  return false;
-}
-
-}  // namespace
 
 Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, std::span<const uint32_t> parameter_types) {
   const bool strict = state_.settings.parsed().strict;
@@ -258,7 +226,7 @@ SqlResult<void> Planner::add_functions_for(std::string_view sql) {
     materialized_ = false;
     for (const auto& [id, view] : schema->objects()) {
       added = connection_.add_table_functions(view.sql) && added;
-      materialized_ = materialized_ || !materialized_by(view.name).empty();
+      materialized_ = materialized_ || !materialized_by(view).empty();
     }
     known_views_ = std::move(schema);
   }

@@ -4,6 +4,7 @@
 #include "pg/define/long_names.hpp"
 #include "pg/define/read_command.hpp"
 #include "pg/define/read_definition.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/translate/respelling.hpp"
@@ -14,8 +15,6 @@
 namespace ddb::pg {
 
 namespace {
-
-bool may_have_comments(std::string_view text) { return text.contains("/*") || text.contains("--"); }
 
 /// Stored definitions keep facts in comments, so their readers see none of the client's. Null: it is no command and no definition.
 SqlResult<std::shared_ptr<Statement>> statement_of_tree(const Node& root, const Reading& reading) {

@@ -221,4 +221,39 @@ std::vector<std::string_view> split(std::string_view script) {
   return out;
 }
 
+size_t explained_execute(std::string_view text) {
+  sql::Lexer lexer{text};
+  sql::Token token = lexer.next();
+  const auto is = [&](std::string_view word) { return sql::equal_nocase(text.substr(token.offset, token.size), word); };
+  if (!is("EXPLAIN")) return 0;
+  if (token = lexer.next(); is("("))
+    while (token.kind != sql::TokenKind::end && !is(")") && !is("SELECT")) token = lexer.next();
+  while (is(")") || is("ANALYZE") || is("ANALYSE") || is("VERBOSE") || is("ROUTE")) token = lexer.next();
+  return is("EXECUTE") ? token.offset : 0;
+}
+
+bool nests_too_deeply(std::string_view text) {
+  // SQLite's parser takes no more than half as many, and each level has its place on the stack.
+  constexpr size_t nesting_max = 200;
+  const auto opens = [](char c) { return c == '(' || c == '['; };
+  if (text.size() <= nesting_max || std::ranges::count_if(text, opens) <= static_cast<ptrdiff_t>(nesting_max)) return false;
+  size_t depth = 0;
+  for (const Token& token : scan(text)) {
+    if (token.kind != sql::TokenKind::symbol || token.size != 1) continue;
+    const char c = text[token.offset];
+    if (opens(c) && ++depth > nesting_max) return true;
+    if ((c == ')' || c == ']') && depth > 0) --depth;
+  }
+  return false;
+}
+
+bool may_have_comments(std::string_view text) { return text.contains("/*") || text.contains("--"); }
+
+std::vector<Token> numbered_parameters(std::string_view text) {
+  std::vector<Token> found;
+  for (const Token& token : scan(text))
+    if (token.form == Form::numbered) found.push_back(token);
+  return found;
+}
+
 }  // namespace ddb::pg

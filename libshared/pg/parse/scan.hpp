@@ -73,4 +73,13 @@ std::string literal(std::string_view text, const Token& token);
 /// A trigger's body holds semicolons, as in SQLite.
 std::vector<std::string_view> split(std::string_view script);
 
+/// Where EXECUTE begins in EXPLAIN [options] EXECUTE; zero: it is another statement.
+size_t explained_execute(std::string_view text);
+/// True if its parentheses and brackets are too deep for the parsers.
+bool nests_too_deeply(std::string_view text);
+/// Cheap, and never false for a text with comments.
+bool may_have_comments(std::string_view text);
+/// Its $1, $2 and so on, in the order of the text.
+std::vector<Token> numbered_parameters(std::string_view text);
+
 }  // namespace ddb::pg

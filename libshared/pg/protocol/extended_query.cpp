@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "pg/type/values.hpp"
+#include "sql/parse/head.hpp"
 
 namespace ddb::pg {
 
@@ -114,7 +115,7 @@ SqlResult<void> ExtendedQuery::execute(const Execute& message, bool alone) {
   const bool suspended = portals_.contains(message.portal) && (rows->waits() || !portal.held.empty());
   if (suspended) portal.later = rows;
   if (!suspended) return put_command_complete(output_.bytes(), *tag), SqlResult<void>{};
-  if (!tag->starts_with("SELECT")) portal.tag = *tag;
+  if (!sql::begins_with_word(*tag, "SELECT")) portal.tag = *tag;
   put_plain(output_.bytes(), 's');
   return {};
 }

@@ -6,9 +6,11 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/schema_memo.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/identities.hpp"
 
 namespace ddb::pg {
 
@@ -72,10 +74,9 @@ std::optional<std::vector<std::string>> SchemaView::search_path(const sql::Schem
 
 void SchemaView::note_definition(std::string_view sql) {
   doubt_temporaries();
-  if (!sql.contains(temporary_prefix)) return;
-  for (const sql::Token& token : sql::tokenize(sql))
-    if (const std::string name = sql::unquote(sql.substr(token.offset, token.size)); name.starts_with(temporary_prefix))
-      note_temporary(name);
+  sql::for_each_name(sql, [this](std::string_view name) {
+    if (name.starts_with(temporary_prefix)) note_temporary(std::string{name});
+  });
 }
 
 void SchemaView::note_temporary(const std::string& table) {
@@ -160,12 +161,13 @@ std::shared_ptr<const sql::Schema> SchemaView::joined(std::shared_ptr<const sql:
   }
   for (sql::SchemaObject one : temporary_routines_) {
     one.id = --id;
-    with.views.emplace(id, std::move(one));
+    with.put(std::move(one));
   }
   for (sql::Trigger one : temporary_triggers_) {
     one.id = --id;
     with.triggers.emplace(id, std::move(one));
   }
+  sql::identify_objects(with);
   without_ = std::move(all);
   with_ = sql::sealed(std::move(with));
   return with_;

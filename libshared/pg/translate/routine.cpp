@@ -85,10 +85,10 @@ void read_parameters(const StoredText& stored, const Node& parameters, Routine& 
   const DefinitionSource source = stored.source();
   for (const Node& parameter : parameters) {
     const std::string_view said = parameter["mode"].text();
-    const char mode = said.ends_with("INOUT")      ? 'b'
-                      : said.ends_with("OUT")      ? 'o'
-                      : said.ends_with("VARIADIC") ? 'v'
-                      : said.ends_with("TABLE")    ? 't'
+    const char mode = said == "FUNC_PARAM_INOUT"      ? 'b'
+                      : said == "FUNC_PARAM_OUT"      ? 'o'
+                      : said == "FUNC_PARAM_VARIADIC" ? 'v'
+                      : said == "FUNC_PARAM_TABLE"    ? 't'
                                                    : 'i';
     const Node& type = parameter["argType"];
     Routine::Column one{std::string{parameter["name"].text()}, written_type(type, stored.text)};
@@ -169,7 +169,7 @@ SqlResult<void> add_transition(const Node& transition, TriggerCommand& trigger) 
   if (event == "TRUNCATE") return refuse("0A000", "TRUNCATE triggers with transition tables are not supported");
   if (trigger.events.size() > 1)
     return refuse("0A000", "transition tables cannot be specified for triggers with more than one event");
-  if (event.starts_with("UPDATE OF"))
+  if (event != "INSERT" && event != "UPDATE" && event != "DELETE")
     return refuse("0A000", "transition tables cannot be specified for triggers with column lists");
   if (event == (is_new ? "DELETE" : "INSERT")) return refuse("42P17", words + " cannot be specified for a trigger on " + event);
   if (!std::exchange(is_new ? trigger.new_table : trigger.old_table, transition["name"].text()).empty())
@@ -239,7 +239,7 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
                      .deferrable = static_cast<bool>(node["deferrable"]),
                      .deferred = static_cast<bool>(node["initdeferred"])};
   if (table["schemaname"] && table["schemaname"].text() != "pg_temp")
-    out.table = pg::stored_name(table["schemaname"].text(), table["relname"].text());
+    out.table = sql::plain_stored_name({table["schemaname"].text(), table["relname"].text()});
   if (fit_for_comment(out.definition).contains("*/"))
     return refuse("0A000", "a name with */ in it is not supported in a trigger");
   if ((events & truncates) != 0 && out.each_row) return refuse("0A000", "TRUNCATE FOR EACH ROW triggers are not supported");
@@ -262,7 +262,9 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
 }
 
 std::string routine_name(const Node& names, const sql::Schema& schema, const std::optional<std::vector<std::string>>& path) {
-  return names.size() > 1 ? spelled_name(names) : NameResolver{schema, path}.routine(names.back().text());
+  const std::string_view space = names.at(names.size() - 2).text(), name = names.back().text();
+  if (space.empty()) return NameResolver{schema, path}.routine(name);
+  return sql::stored_name_of_routine(schema, {space == "pg_catalog" ? "public" : space, name});
 }
 
 std::string Routine::signature() const {
@@ -285,7 +287,7 @@ Routine Routine::transition() const {
 
 std::string Routine::create_text() const { return sql::RoutineDescriptor{definition, definer}.encode(stored_name()); }
 
-std::optional<Routine> Routine::of(const sql::View& view) {
+std::optional<Routine> Routine::of(const sql::SchemaObject& view) {
   const auto* const stored = sql::object_as<sql::RoutineDescriptor>(view);
   if (stored == nullptr) return std::nullopt;
   auto routine = decoded(stored->source, [&] { return read(stored->source); });
@@ -295,17 +297,17 @@ std::optional<Routine> Routine::of(const sql::View& view) {
 }
 
 std::optional<Routine> Routine::find(const sql::Schema& schema, std::string_view name) {
-  const sql::View* const view = schema.find_view(std::string{name} + "()");
+  const sql::SchemaObject* const view = schema.find_routine(std::string{name} + "()");
   return view == nullptr ? std::nullopt : of(*view);
 }
 
 std::vector<queries::Callee> routines_named(const Node& names, const sql::Schema& schema,
                                             const std::optional<std::vector<std::string>>& path) {
   std::vector<queries::Callee> out;
-  if (schema.views.empty() || names.at(0).text() == "pg_catalog") return out;
+  if (schema.routines.empty() || names.at(0).text() == "pg_catalog") return out;
   const std::string name = routine_name(names, schema, path);
-  for (const auto& [id, view] : schema.views) {
-    if (!view.name.ends_with(')') || !sql::same_name(std::string_view{view.name}.substr(0, view.name.find('(')), name)) continue;
+  for (const auto& [id, view] : schema.routines) {
+    if (!sql::same_name(sql::without_arguments(view.name), name)) continue;
     auto found = Routine::of(view);
     if (!found) continue;
     found->restricted = schema.access && (sql::is_restricted(*schema.access, id) ||
@@ -317,7 +319,7 @@ std::vector<queries::Callee> routines_named(const Node& names, const sql::Schema
 
 std::vector<std::string> DropFunctionCommand::Name::views_in(const sql::Schema& schema) const {
   std::vector<std::string> found;
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.routines) {
     const auto routine = Routine::of(view);
     if (routine && routine->name == name && (!types || routine->signature() == *types)) found.push_back(view.name);
   }
@@ -375,8 +377,7 @@ std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger) {
 }
 
 std::optional<Routine> built_in_trigger(const TriggerCommand& trigger) {
-  const std::string name =
-      trigger.function.substr(trigger.function.starts_with("pg_catalog.") ? trigger.function.find('.') + 1 : 0);
+  const std::string& name = trigger.function;
   const std::vector<std::string>& arguments = trigger.arguments;
   Routine routine{};
   routine.name = name, routine.language = "plpgsql", routine.returns = "trigger";

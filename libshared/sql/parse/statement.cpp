@@ -176,4 +176,39 @@ bool is_blank(std::string_view sql) {
   }
 }
 
+std::string_view terminator_of(std::string_view statement) {
+  if (!statement.contains("--")) return ";";
+  const std::vector<Token> tokens = tokenize(statement);
+  const size_t end = tokens.size() > 1 ? tokens[tokens.size() - 2].end() : 0;
+  return statement.substr(end).contains("--") ? "\n;" : ";";
+}
+
+std::string on_one_line(std::string_view statement) {
+  std::string line;
+  size_t end = 0;
+  for (const Token& token : tokenize(statement)) {
+    std::string gap{statement.substr(end, token.offset - end)};
+    if (gap.contains("--") && !gap.contains("/*")) gap = " ";
+    if (!gap.contains("--")) std::ranges::replace_if(gap, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+    line.append(gap).append(statement.substr(token.offset, token.size));
+    end = token.end();
+  }
+  return line;
+}
+
+std::string_view before_password(std::string_view text) {
+  constexpr std::string_view word = "password";
+  const size_t at = to_lower(text).find(word);
+  return at == std::string::npos ? text : text.substr(0, at + word.size());
+}
+
+bool has_comment(std::string_view text, std::string_view words) {
+  size_t end = 0;
+  for (const Token& token : tokenize(text)) {
+    if (text.substr(end, token.offset - end).contains(words)) return true;
+    end = token.end();
+  }
+  return false;
+}
+
 }  // namespace ddb::sql

@@ -61,5 +61,13 @@ class StatementSplitter {
 
 /// Nothing but white space, comments and semicolons.
 bool is_blank(std::string_view sql);
+/// The semicolon that ends the statement: on a new line if a comment would swallow it.
+std::string_view terminator_of(std::string_view statement);
+/// Without the line ends between its tokens. Comments in /* */ stay: PostgreSQL's attributes are stored in them.
+std::string on_one_line(std::string_view statement);
+/// Up to the first word PASSWORD, also one in a string or a comment: the body of a function may set one.
+std::string_view before_password(std::string_view text);
+/// True if a comment between its tokens has the words.
+bool has_comment(std::string_view text, std::string_view words);
 
 }  // namespace ddb::sql

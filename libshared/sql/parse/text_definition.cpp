@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sql/parse/possible_names.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -41,6 +43,7 @@ void take_text_option(std::string_view name, std::string value, TextDefinition& 
 }  // namespace
 
 std::optional<TextDefinition> parse_text_definition(std::string_view create) {
+  if (!may_name(create, "VIRTUAL")) return std::nullopt;
   const ParsedStatement s = parse_statement(create);
   if (!s.is(0, "CREATE") || !s.is(1, "VIRTUAL") || s.head.object.empty()) return std::nullopt;
   const size_t last = s.tokens.size();

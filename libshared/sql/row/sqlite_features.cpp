@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/schema_text/expression_text.hpp"
@@ -184,7 +185,7 @@ class FeatureFinder {
 std::vector<SqliteFeature> sqlite_features(std::string_view sql) { return FeatureFinder{sql}.run(); }
 
 std::string with_postgres_calls_qualified(std::string_view sql) {
-  if (!sql.contains("jsonb_")) return std::string{sql};
+  if (!may_name(sql, "jsonb_")) return std::string{sql};
   const ParsedStatement s = parse_statement(sql);
   Edits edits{sql};
   for (size_t i = 0; i < s.tokens.size(); ++i)

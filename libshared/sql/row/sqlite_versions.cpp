@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sql/parse/foreign_messages.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_features.hpp"
@@ -274,6 +275,10 @@ std::string failing_query(const std::string& message) {
   return "SELECT * FROM " + quote_name(std::string{placeholder_mark} + message);
 }
 
-bool has_placeholder(std::string_view sql) { return sql.contains(placeholder_mark); }
+bool has_placeholder(std::string_view sql) {
+  bool found = false;
+  if (may_name(sql, placeholder_mark)) for_each_name(sql, [&](std::string_view name) { found |= name.starts_with(placeholder_mark); });
+  return found;
+}
 
 }  // namespace ddb::sql

@@ -16,6 +16,7 @@
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/sequence_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -60,7 +61,8 @@ TokenSpan not_null_clause(const ParsedStatement& s, TokenSpan definition) {
 
 /// `numbered`: it is the rowid, of which NOT NULL says nothing, and a DEFAULT only that it is an identity (sequence.hpp).
 std::string altered_column(const ParsedStatement& s, const AlterTable& wanted, bool numbered) {
-  const bool counts = wanted.change == Change::type || wanted.change == Change::drop_default || wanted.text.starts_with("(NULL ");
+  const bool is_identity = wanted.text == default_with_identity("NULL", Identity::always) || wanted.text == default_with_identity("NULL", Identity::by_default);
+  const bool counts = wanted.change == Change::type || wanted.change == Change::drop_default || is_identity;
   if (numbered && !counts) return std::string{s.text};
   Edits edits{s.text};
   const TokenSpan definition = column_definition(s, wanted.name);

@@ -185,9 +185,8 @@ std::string parent_of_child(const ForeignKey& key) {
   return "EXISTS (SELECT 1 FROM main." + quote_name(key.parent->name) + " AS p WHERE " + where + ")";
 }
 
-std::string child_rows(const ForeignKey& key) {
-  return "main." + quote_name(key.child->name) + " AS c WHERE " + (key.full ? begun(key) : whole(key)) + and_condition(key);
-}
+std::string has_key(const ForeignKey& key) { return (key.full ? begun(key) : whole(key)) + and_condition(key); }
+std::string child_rows(const ForeignKey& key) { return "main." + quote_name(key.child->name) + " AS c WHERE " + has_key(key); }
 
 }  // namespace
 
@@ -228,7 +227,8 @@ KeyDuties duties_of_drop(const Schema& schema, const Table& table, bool asked_fo
       continue;
     }
     if (asked_for && sets) {
-      duties.actions.push_back("UPDATE main." + quote_name(key.child->name) + " AS c SET " + set_list(key, key.on_delete) + rows.substr(rows.find(" WHERE ")));
+      duties.actions.push_back("UPDATE main." + quote_name(key.child->name) + " AS c SET " + set_list(key, key.on_delete) +
+                               " WHERE " + has_key(key) + " AND " + parent_of_child(key));
     }
     duties.checks.push_back({"SELECT 1 FROM " + rows + " LIMIT 1", refers_to(key, asked_for ? "" : would)});
   }

@@ -46,10 +46,6 @@ bool resolves_views(const ParsedStatement& s) {
 
 }  // namespace
 
-bool may_name(std::string_view sql, std::string_view name) {
-  return to_lower(sql).contains(to_lower(name.substr(0, name.find_first_of("\"'`"))));
-}
-
 std::optional<Schema> part_for_definition(const Schema& schema, std::string_view ddl) {
   const ParsedStatement s = parse_statement(ddl);
   const bool resolves = resolves_views(s);
@@ -74,8 +70,8 @@ std::optional<Schema> part_for_definition(const Schema& schema, std::string_view
     if (names.has(table.name) || names.has_index_of(table) || (renames && may_name(table.sql, s.head.object.back())))
       part.tables.share(schema.tables, id);
   }
-  for (const auto& [id, view] : schema.views)
-    if (names.has(view.name)) part.views.emplace(id, view);
+  for (const auto& [id, view] : schema.objects())
+    if (names.has(view.name)) part.put(view);
   for (const auto& [id, trigger] : schema.triggers)
     if (names.has(trigger.table)) part.triggers.emplace(id, trigger);
   if (part.tables.size() + part.views.size() + part.triggers.size() > part_objects_max) return std::nullopt;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
@@ -12,8 +13,5 @@ namespace ddb::sql {
 /// A schema on which the CREATE, ALTER or DROP has the same effect and the same errors as on the whole. nullopt: it needs the
 /// whole, or too much of it.
 std::optional<Schema> part_for_definition(const Schema& schema, std::string_view ddl);
-
-/// False: the SQL text does not have the name, in any case or quoting. Much cheaper than parsing it.
-bool may_name(std::string_view sql, std::string_view name);
 
 }  // namespace ddb::sql

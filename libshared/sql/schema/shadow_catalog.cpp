@@ -19,6 +19,7 @@
 #include "sql/schema/schema_part.hpp"
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema/stand_ins.hpp"
+#include "sql/schema_text/identities.hpp"
 
 namespace ddb::sql {
 
@@ -59,7 +60,7 @@ std::string table_made(std::string_view ddl) {
 
 /// The table that a statement makes, changes or drops, or that its index or trigger is on.
 std::string table_defined(const ParsedStatement& s) {
-  if (s.head.tag.ends_with(" TABLE")) return s.head.object.empty() ? "" : s.head.object.back();
+  if (s.head.tag == "CREATE TABLE" || s.head.tag == "ALTER TABLE" || s.head.tag == "DROP TABLE") return s.head.object.empty() ? "" : s.head.object.back();
   const size_t on =
       s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER" ? find_word(s, {0, s.tokens.size()}, "ON") : s.tokens.size();
   const size_t name = s.symbol(on + 2, ".") ? on + 3 : on + 1;
@@ -207,6 +208,7 @@ Result<Schema> ShadowCatalog::execute(std::string_view ddl, const std::map<std::
     if (auto done = impl_->roll_back(); !done) return std::unexpected(done.error());
     return after;
   }
+  identify_objects(*after, impl_->schema.namespaces);
   impl_->before = std::exchange(impl_->schema, *after);
   impl_->can_undo = true;
   return after;

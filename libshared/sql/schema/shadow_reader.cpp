@@ -66,7 +66,7 @@ Result<std::vector<NamedSql>> tables_of_users(sqlite3* db) {
   if (!found) return found;
   std::set<std::string> parts;
   for (const NamedSql& table : *found) {
-    const auto text = table.sql.starts_with("CREATE VIRTUAL") ? parse_text_definition(table.sql) : std::nullopt;
+    const auto text = parse_text_definition(table.sql);
     if (!text) continue;
     for (const std::string& part : parts_of_text(table.name, text->options)) parts.insert(to_lower(part));
   }
@@ -156,6 +156,7 @@ class TableReader {
     Index index{.name = table_.name + "_idx", .sql = {}, .origin = IndexOrigin::text,
                 .columns = {{.column = 1, .expression = {}}}, .where = {}, .knows_generated = true, .tokens = Tokens::fts5};
     index.id = before_ != nullptr ? before_->indexes.front().id : next_id_++;
+    if (before_ != nullptr && before_->name == table_.name) index.identity = before_->indexes.front().identity;
     table_.indexes = {std::move(index)};
     table_.stage_sql = {"CREATE TABLE " + quote_name(stage_name(table_.name)) + "(" + declared_columns(table_) + ")"};
     return {};
@@ -299,6 +300,7 @@ class TableReader {
       index.knows_generated = old->knows_generated;
       index.tokens = old->tokens;
       index.oldest_sqlite = old->oldest_sqlite;
+      if (index.name == old->name) index.identity = old->identity;
     } else {
       index.id = next_id_++;
       index.knows_generated = true;
@@ -390,6 +392,7 @@ Result<Table> read_table(sqlite3* db, const Schema& before, const Table* old, co
   if (old != nullptr) {
     table.id = old->id;
     table.version = old->version;
+    table.identity = table.name == old->name ? old->identity : ObjectIdentity{old->identity.kind};
   }
   if (auto done = TableReader{db, before, table, old, next_id}.read(); !done) return std::unexpected(done.error());
   if (auto done = old != nullptr ? restore_definitions(table, *old) : Result<void>{}; !done) return std::unexpected(done.error());
@@ -437,14 +440,13 @@ Result<Schema> with_made(sqlite3* db, const Schema& before, std::string_view mad
   return after;
 }
 
-template <class Object>
-Result<void> read_plain(sqlite3* db, std::string_view type, const std::map<uint64_t, Object>& before, Schema& after,
-                        std::map<uint64_t, Object>& objects_after) {
+template <class Map>
+Result<void> read_plain(sqlite3* db, std::string_view type, const Map& before, Schema& after) {
   const auto found = objects(db, type);
   if (!found) return std::unexpected(found.error());
   const auto old = match(before, *found);
   for (size_t i = 0; i < found->size(); ++i) {
-    Object object;
+    typename Map::mapped_type object;
     object.id = old[i] != nullptr ? old[i]->id : after.next_id++;
     object.name = (*found)[i].name;
     object.sql = (*found)[i].sql;
@@ -453,7 +455,12 @@ Result<void> read_plain(sqlite3* db, std::string_view type, const std::map<uint6
     if (is_placeholder) object.sql = old[i]->sql;
     object.oldest_sqlite = old[i] != nullptr && old[i]->sql == object.sql ? old[i]->oldest_sqlite : oldest_sqlite_for(object.sql);
     if (reserved(object.name)) return fail(SqlState::reserved_name, "object name reserved for internal use: " + object.name);
-    objects_after.emplace(object.id, std::move(object));
+    if constexpr (requires { object.table; }) {
+      after.triggers.emplace(object.id, std::move(object));
+    } else {
+      if (old[i] != nullptr && old[i]->name == object.name) object.identity = old[i]->identity;
+      after.put(std::move(object));
+    }
   }
   return {};
 }
@@ -485,10 +492,10 @@ Result<Schema> read_schema(sqlite3* db, const Schema& before, std::string_view m
   if (!made.empty()) return with_made(db, before, made);
   Schema after{.version = before.version, .next_id = before.next_id, .tables = {}, .views = {}, .triggers = {}, .open = before.open, .access = before.access, .beyond = before.beyond};
   if (auto done = read_tables(db, before, after); !done) return std::unexpected(done.error());
-  if (auto done = read_plain(db, "view", before.views, after, after.views); !done) return std::unexpected(done.error());
-  if (auto done = read_plain(db, "trigger", before.triggers, after, after.triggers); !done)
+  if (auto done = read_plain(db, "view", before.objects(), after); !done) return std::unexpected(done.error());
+  if (auto done = read_plain(db, "trigger", before.triggers, after); !done)
     return std::unexpected(done.error());
-  if (after.tables != before.tables || after.views != before.views || after.triggers != before.triggers) ++after.version;
+  if (after.tables != before.tables || after.objects() != before.objects() || after.triggers != before.triggers) ++after.version;
   return after;
 }
 

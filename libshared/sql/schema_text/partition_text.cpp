@@ -37,6 +37,13 @@ std::optional<PartitionCheck> PartitionCheck::decode(const ParsedStatement& s, T
 
 std::string partition_condition(std::string_view bound) { return fmt::format("({} {})", bound, partition_condition_mark); }
 
+std::optional<std::string> own_condition(std::string_view where, std::string_view condition) {
+  if (!where.starts_with(condition)) return std::nullopt;
+  where.remove_prefix(condition.size());
+  constexpr std::string_view joint = " AND (";
+  return std::string{where.starts_with(joint) ? where.substr(joint.size(), where.size() - joint.size() - 1) : ""};
+}
+
 bool has_partition_condition(std::string_view sql) { return has_mark(sql, partition_condition_mark); }
 
 }  // namespace ddb::sql

@@ -44,7 +44,9 @@ struct PartitionCheck {
 
 /// The condition for the rows of a partition, in parentheses, as views, indexes and CHECKs store it.
 std::string partition_condition(std::string_view bound);
-/// Whether an expression has one.
+/// The rest of the WHERE of an index that begins with a partition's `condition`, which may be nothing; nullopt: it begins otherwise.
+std::optional<std::string> own_condition(std::string_view where, std::string_view condition);
+/// Whether an expression has a partition's condition.
 bool has_partition_condition(std::string_view sql);
 
 }  // namespace ddb::sql

@@ -50,6 +50,7 @@ TriggerDescriptor TriggerDescriptor::decode(std::string_view create) {
   const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
   for (const std::string_view event : {"INSERT", "UPDATE", "DELETE"})
     if (find_word(s, {0, on}, event) < on) out.event = event;
+  out.uses = ExpressionUses::decode(s, on);
   return out;
 }
 

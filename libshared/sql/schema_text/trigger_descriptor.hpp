@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::sql {
 
@@ -34,6 +35,7 @@ struct TriggerDescriptor {
   std::optional<FunctionTrigger> function =
       {};                              // only if PostgreSQL's grammar takes its source: any body may begin with a comment
   std::vector<std::string> note = {};  // the texts of a note; empty: it is none
+  ExpressionUses uses = {};  // of its condition and its body
 
   /// Of any text.
   static TriggerDescriptor decode(std::string_view create);

@@ -11,6 +11,7 @@
 #include "sql/row/spill_queue.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -146,7 +147,7 @@ ProgramTriggers::Known::Known(const Schema& schema, Routines& routines, sqlite3*
     set->is_partitioned = descriptor_of(*table).partition_key.has_value();
   }
   for (const Trigger& trigger : own)
-    if (!add_program(trigger, routines, temporary) && trigger.sql.contains(temporary_trigger_guard)) bodies.push_back(&trigger);
+    if (!add_program(trigger, routines, temporary) && descriptor_of(trigger).uses.functions.contains("pg_fires")) bodies.push_back(&trigger);
   add_bodies(schema, bodies, db);
 }
 
@@ -166,7 +167,7 @@ void ProgramTriggers::Known::add_bodies(const Schema& schema, const std::vector<
     for (const auto& [relation, set] : *sets) with_programs.insert(relation);
   with_bodies = relations_with_bodies(schema, with_programs, bodies);
   const auto is_stored = [&](const std::string& name) {
-    return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr;
+    return schema.find_table(name) != nullptr || schema.find_object(name) != nullptr;
   };
   const auto names = db != nullptr && !with_bodies.empty() ? Query::prepare(db, "SELECT name FROM temp.sqlite_schema") : Query{};
   while (names && *names && names->next().value_or(false))

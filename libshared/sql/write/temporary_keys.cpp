@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "sql/parse/lexer.hpp"
@@ -11,6 +12,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 namespace {
@@ -36,10 +38,10 @@ Result<std::vector<Made>> temporary_objects(sqlite3* db, std::string_view type) 
 
 /// Neither the tables that have no part in a foreign key, nor what only a session's own connection can make of them.
 std::vector<Made> concerned(std::vector<Made> tables) {
-  std::string referring;
+  std::set<std::string> related;
   for (const Made& table : tables)
-    if (const std::string text = to_lower(table.sql); text.contains("references")) referring += text + "\n";
-  std::erase_if(tables, [&](const Made& table) { return !referring.contains(to_lower(table.name)); });
+    for (const auto& key : TableDescriptor::decode(table.sql).foreign_keys) related.insert({to_lower(table.name), to_lower(key.parent)});
+  std::erase_if(tables, [&](const Made& table) { return !related.contains(to_lower(table.name)); });
   return tables;
 }
 
