@@ -80,19 +80,140 @@ test_expect_success 'each class of a PostgreSQL session has one header and one s
 	test_cmp /dev/null found
 '
 
-test_expect_success 'in the executor, the SQL session and the query writers, no class is spread over source files' '
-	for room in sql/execute sql/session pg/query; do
+test_expect_success 'in the executor, the SQL session and the stages of a query, no class is spread over source files' '
+	for room in sql/execute sql/session pg/query pg/query/tree pg/query/bind pg/query/rewrite pg/query/print; do
 		grep -oE "^([A-Za-z][^(]* )?[A-Z][A-Za-z]*::[A-Za-z_]*[(]" "$top/libshared/$room"/*.cpp | sed "s/:.* /:/; s/::.*//" | sort -u |
 			cut -d: -f2 | sort | uniq -d
 	done >found &&
 	test_cmp /dev/null found
 '
 
-# The scanner of PostgreSQL's dialect is built on the lexer too. The three files read literals with it, and no statements.
-test_expect_success 'only the parser, the shell and the code that edits stored DDL run the lexer' '
-	(cd "$top/libshared" && grep -rlE --include="*pp" "\<(Lexer\>|tokenize[(])" .) |
-		grep -vE "^[.]/(sql/(parse|schema|schema_text)/|shell/|migrate/|backup/history_rows|pg/)" | LC_ALL=C sort >found &&
-	printf "./sql/%s.cpp\n" optimize/key_queries row/key_literal text/text_query >wanted && test_cmp wanted found
+# Lines of the sources below the folder $1 that match the pattern $2, in files whose paths do not match $3. Comments do not count.
+lines_outside() {
+	(cd "$1" && grep -rnE --include='*.[ch]pp' -e "$2" libshared tools) | sed -E "\\,^libshared/($3),d; \\,^[^ ]* *//,d"
+}
+
+# is_noticed CHECK FILE LINE...: the check complains of each of these lines, if it stands in that file of libshared.
+is_noticed() {
+	check=$1 file=sample/libshared/$2
+	shift 2
+	for line; do
+		rm -rf sample && mkdir -p sample/tools "${file%/*}" && printf '%s\n' "$line" >"$file" &&
+			"$check" sample | grep -q . && continue
+		echo "not noticed: $line"
+		return 1
+	done
+}
+
+search='(\.|->)(contains|r?find|starts_with|ends_with)\('
+# sql/schema_text is the parser of stored definitions, and has the module for the old ones.
+parsers='(sql/parse|pg/parse|sql/schema_text)/'
+
+# A search in anything for a piece of SQL, or a search for anything but one character in what is named as SQL.
+searches_in_sql() {
+	keyword='SELECT|INSERT|UPDATE|DELETE|CREATE|ALTER|DROP|ADD|RENAME|FROM|WHERE|JOIN|USING|ON|AS|IN|IS|BY|AND|OR|NOT|NULL|CASE|CAST'
+	keyword="$keyword|WITH|VALUES|UNION|DISTINCT|LIMIT|OVER|EXISTS|COLLATE|RETURNING|CONFLICT|TABLE|VIEW|INDEX|TRIGGER|COLUMN"
+	keyword="$keyword|CONSTRAINT|DEFAULT|CHECK|UNIQUE|PRIMARY|FOREIGN|REFERENCES|CURRENT_[A-Z]*"
+	piece="(fmt::format\\()?\"(([^\"]*[ (])?($keyword)[ (\"]|[^\"]*([a-z_}]\\(|[?][0-9]))"
+	text='(sql|where|statement|definition|condition|(\<s_?|reading|statement|script)(\.|->)text)_?(\(\))?[)}]?'
+	lines_outside "$1" "$search$piece|$text${search}[^']|\\<regex_search\\(|instr\\(sql" "$parsers"
+}
+
+test_expect_success 'only the parsers search SQL text' '
+	searches_in_sql "$top" >found &&
+	test_cmp /dev/null found
+'
+
+test_expect_success 'a search in SQL text is noticed' '
+	is_noticed searches_in_sql pg/query/bind/x.cpp "x.contains(\"pg_call(\")" "x->starts_with(\"SELECT \")" "x.rfind(\" AS \")" \
+		"view.sql.contains(mark)" "to_lower(one.sql()).find(name)" "s.text.ends_with(word)"
+'
+
+# Besides the parsers, those that turn a client's or a stored text into trees and descriptors may cut it into tokens, and so may the
+# tools that read scripts. The single files read literals and names, and no statements.
+runs_of_lexers() {
+	readers='(sql/schema|pg/(type|translate|define)|shell|migrate|move)/'
+	literals='sql/(optimize/key_queries|row/key_literal|text/text_query)|pg/function/functions_(catalog|text)'
+	lines_outside "$1" '\<(Lexer\>|(tokenize|first_token|pg::scan)\()' "$parsers|$readers|$literals" | sed -E '\,^tools/ddb-(migrate|bench)/,d'
+	lines_outside "$1" '[^._>[:alnum:]]scan\(' "$parsers|$readers" | sed -n '\,^libshared/pg/,p'
+}
+
+test_expect_success 'what binds, plans or runs a statement runs no lexer' '
+	runs_of_lexers "$top" >found &&
+	test_cmp /dev/null found
+'
+
+test_expect_success 'a loop over tokens is noticed' '
+	is_noticed runs_of_lexers pg/execute/x.cpp "for (auto token : scan(text))" "sql::Lexer lexer{text};" "sql::tokenize(text)"
+'
+
+# The messages of SCRAM are no errors, and a node only avoids naming a directory twice.
+reads_of_messages() {
+	words='(message|hint|\.what\(\)|errmsg\([a-z_]*\))[)}]?'
+	lines_outside "$1" "$words${search}[^']|$words [!=]= \"|(error|error\\(\\))(\\.|->)(message|hint) [!=]= " \
+		'sql/parse/foreign_messages|sql/access/scram|server/node_stores'
+}
+
+test_expect_success 'only one module reads error messages' '
+	reads_of_messages "$top" >found &&
+	test_cmp /dev/null found
+'
+
+test_expect_success 'a decision by a message is noticed, also in a parser' '
+	is_noticed reads_of_messages sql/parse/x.cpp "error.message.contains(words)" "message == \"interrupted\"" \
+		"done.error().message != words" "to_lower(error.hint).find(name)"
+'
+
+# Code::failed implies no SQLSTATE, and SQLite's own calls lose it.
+errors_without_state() {
+	lines_outside "$1" 'Code::failed,|sqlite3_result_error\(|sqlite3_errmsg\(|zErrMsg' sql/parse/sqlite_error |
+		sed -En '\,^libshared/(sql|pg)/,p'
+}
+
+test_expect_success 'errors of SQL are raised with their SQLSTATE' '
+	errors_without_state "$top" >found &&
+	test_cmp /dev/null found
+'
+
+test_expect_success 'an error without a SQLSTATE is noticed' '
+	is_noticed errors_without_state sql/row/x.cpp "return fail(Code::failed, why);" "sqlite3_result_error(context, why, -1);"
+'
+
+# "MODULE MODULE" for each include in pg/query.
+query_includes() {
+	(cd "$1/libshared" && grep -r --include='*.[ch]pp' '^#include "' pg/query) | sed 's/[.].pp:#include "/ /; s/[.]hpp".*//'
+}
+
+test_expect_success 'the modules of pg/query include each other in no circle' '
+	query_includes "$top" >edges && test -s edges && tsort edges >/dev/null
+'
+
+test_expect_success 'a circle through source files is noticed' '
+	mkdir -p circle/libshared/pg/query/bind &&
+	echo "#include \"pg/query/bind/b.hpp\"" >circle/libshared/pg/query/bind/a.cpp &&
+	echo "#include \"pg/query/bind/a.hpp\"" >circle/libshared/pg/query/bind/b.cpp &&
+	query_includes circle >edges && ! tsort edges
+'
+
+# The stages share only the tree, and only the binder sees a parse tree.
+crossed_stages() {
+	query_includes "$1" | awk '{
+		if (split($1, from, "/") < 4) next
+		split($2, to, "/")
+		if ($2 ~ "^pg/query/" ? to[3] != "tree" && to[3] != from[3] : $2 ~ "^pg/parse/" && from[3] != "bind") print
+	}'
+}
+
+test_expect_success 'a query passes binder, rewrites and printer, which do not know each other' '
+	echo "$all_dirs" | grep -q "pg/query/tree pg/query/bind pg/query/rewrite pg/query/print pg/query " &&
+	crossed_stages "$top" >found &&
+	test_cmp /dev/null found
+'
+
+test_expect_success 'a stage that sees another is noticed' '
+	is_noticed crossed_stages pg/query/bind/x.cpp "#include \"pg/query/print/y.hpp\"" "#include \"pg/query/query.hpp\"" &&
+	is_noticed crossed_stages pg/query/rewrite/x.cpp "#include \"pg/query/bind/y.hpp\"" "#include \"pg/parse/tree.hpp\"" &&
+	is_noticed crossed_stages pg/query/print/x.hpp "#include \"pg/query/rewrite/y.hpp\"" "#include \"pg/parse/tree.hpp\""
 '
 
 # What the linker would have to find for a clock, a thread, a socket, a file or chance.

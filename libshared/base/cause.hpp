@@ -67,7 +67,7 @@ enum class Cause : uint8_t {
   ends_dry_pass,  // sql/write/dry_pass.hpp
 };
 
-/// The objects and values that a message names, as SQLite knows them.
+/// The objects and values that a message names. Relations have their stored names.
 struct ErrorFacts {
   std::string name{};
   std::string table{};

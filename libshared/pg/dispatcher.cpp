@@ -59,7 +59,7 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
             });
           },
           [&](const CopyCommand& command) {
-            return copy_out(statement, command, state.settings, planner, locking, connection.session(), output, alone);
+            return copy_out(command, state.settings, planner, locking, connection.session(), output, alone);
           },
           [&](const NoCommand& command) { return command.tag; },
 

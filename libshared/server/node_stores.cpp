@@ -9,6 +9,8 @@
 #include <thread>
 #include <utility>
 
+#include "base/cause.hpp"
+
 namespace ddb::server {
 
 namespace {
@@ -47,7 +49,8 @@ Result<void> advance_port(net::Address& address, size_t by) {
 
 Error in_directory(Error error, const std::string& directory) {
   if (!error.message.contains(directory)) error.message = directory + ": " + error.message;
-  return error;
+  const Cause cause = error.cause;
+  return std::move(error).with(cause, {.name = directory});
 }
 
 Result<NodeServerOptions> options_of_store(const NodeStoresOptions& all, size_t place) {
@@ -129,7 +132,7 @@ Result<std::unique_ptr<NodeStores>> NodeStores::open(net::Loop& loop, const Node
 Result<bool> NodeStores::mend(const NodeStoresOptions& options, const Events& events, const Error& failure) {
   bool any = false;
   for (size_t place = 0; place < options.directories.size(); ++place) {
-    if (options.directories.size() > 1 && !failure.message.contains(options.directories[place]))
+    if (!failure.about().name.empty() && failure.about().name != options.directories[place])
       continue;  // mending copies it all
     const auto one = options_of_store(options, place);
     if (!one) return std::unexpected(one.error());

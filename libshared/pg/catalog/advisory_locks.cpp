@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/assert.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
 
 namespace ddb::pg {
@@ -35,8 +36,8 @@ Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
     if (held->second.lease == *lease) return hold(name, held->second, until_commit), true;
     if (!held->second.by_transaction) held_.erase(held);  // otherwise the commit has to fail, even if this error is caught
     find_oldest();
-    return fail(Code::conflict, "advisory lock " + name + " was lost: the gateway was out of touch for too long",
-                "restart the transaction");
+    Error lost{Code::conflict, "advisory lock " + name + " was lost: the gateway was out of touch for too long", "restart the transaction"};
+    return std::unexpected(std::move(lost).with(SqlState::object_not_in_prerequisite_state));  // after 40001, a retry would hide the loss
   }
   const std::string holder = room_.gateway() + "/" + std::to_string(owner_);
   const auto put =
@@ -117,7 +118,7 @@ Result<std::vector<AdvisoryLocks::Taken>> AdvisoryLocks::all_taken() const {
 }
 
 Result<void> AdvisoryLocks::sleep(Duration time) {
-  if (!room_.sleep) return fail(Code::refused, "pg_sleep() is not supported here");
+  if (!room_.sleep) return fail(SqlState::feature_not_supported, "pg_sleep() is not supported here");
   while (time > Duration::zero() && !interrupted_) {
     const Duration nap = std::min<Duration>(time, nap_max);
     room_.sleep(nap);
@@ -133,6 +134,7 @@ Result<void> AdvisoryLocks::yield() {
 
 /// Whoever has it by now, if the lease has run out, keeps it: then it is false.
 Result<bool> AdvisoryLocks::erase(std::map<std::string, Held>::iterator lock) {
+  DDB_ASSERT(lock->second.is_unused());
   const Bytes key = key_of(lock->first);
   const auto done = room_.meta->txn({{key, lock->second.revision}}, {{.key = key, .value = {}, .end = {}, .lease = {}}});
   held_.erase(lock);

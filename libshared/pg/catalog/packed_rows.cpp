@@ -5,6 +5,8 @@
 #include <string>
 #include <variant>
 
+#include "base/assert.hpp"
+
 namespace ddb::pg {
 
 namespace {
@@ -36,6 +38,8 @@ size_t PackedRows::Hash::operator()(const codec::Value& hashed) const {
 }
 
 void PackedRows::add(int64_t id, std::span<const codec::Value> row) {
+  DDB_ASSERT(known_codes_.size() == columns_.size());  // not sealed yet
+  DDB_ASSERT(row.size() >= columns_.size());
   for (size_t i = 0; i < columns_.size(); ++i) {
     Column& column = columns_[i];
     column.nulls += codec::is_null(row[i]) ? 1 : 0;
@@ -86,6 +90,7 @@ std::optional<std::span<const uint32_t>> PackedRows::find(size_t column, const c
     by.sorted.reserve(size() - by.nulls);
     for (uint32_t row = 0; row < size(); ++row)
       if (!codec::is_null(value_in(row))) by.sorted.push_back(row);
+    DDB_ASSERT(by.sorted.size() + by.nulls == size());
     std::ranges::stable_sort(by.sorted, sorts_before, value_in);
   }
   return std::span<const uint32_t>{std::ranges::equal_range(by.sorted, wanted, sorts_before, value_in)};

@@ -132,6 +132,7 @@ struct SequenceCommand {
   bool conditional = false;  // IF EXISTS, IF NOT EXISTS
   ScriptCommand script;
   std::string new_name = {};
+  bool restarts = false;  // it sets the counter
 };
 /// ENABLE or DISABLE TRIGGER ALL, or USER: to PostgreSQL foreign keys are triggers, too.
 struct DisableTriggers {
@@ -236,6 +237,7 @@ struct CopyCommand {
   std::string table;  // empty: query
   std::vector<std::string> columns;
   std::string query;  // of COPY (query) TO; PostgreSQL's
+  size_t query_offset = 0;  // in the statement
   bool csv = false;
   bool binary = false;
   bool header = false;

@@ -66,7 +66,8 @@ Command copy(const Node& node, const Reading& reading) {
     if (!node["query"].is("SelectStmt")) unsupported("COPY of this statement");
     node["query"].skip();
     const DefinitionSource source = source_of(reading);
-    out.query = source.text({token_behind(reading.text, 0, 2), source.behind_list(0) - 1});
+    out.query_offset = token_behind(reading.text, 0, 2);
+    out.query = source.text({out.query_offset, source.behind_list(0) - 1});
   }
   take_format(node["options"], out);
   for (const Node& option : node["options"]) take_option(option, out);

@@ -156,7 +156,7 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
   if (!called.empty() && !is_given) {
     constraint = whole;
     sql = fmt::format("ALTER TABLE {} {} CONSTRAINT {}", sql::quote_name(command.table), new_name.empty() ? "DROP" : "RENAME", sql::quote_name(whole));
-    if (!new_name.empty()) sql += " TO " + sql::quote_name(new_name);
+    if (!new_name.empty()) sql += " TO " + define::plain_name(new_name);
   }
   const bool index = !constraint.empty() && table != nullptr && has_index_for(constraint);
   const bool there = constraint.empty() ? table != nullptr && table->find_column(column) != nullptr : has_constraint(constraint);

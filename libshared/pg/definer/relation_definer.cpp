@@ -257,8 +257,7 @@ bool RelationDefiner::numbers_a_column(std::string_view sequence) {
 /// When Django gives such a column another type, it makes the sequence anew, to the same end.
 std::string RelationDefiner::define_sequence(const SequenceCommand& command, bool alone) {
   const std::string& name = command.sequence;
-  const auto restarts = [](const std::string& one) { return one.starts_with("SELECT setval("); };
-  if (!command.creates && !is_own(alone) && std::ranges::any_of(command.script.statements, restarts))
+  if (command.restarts && !is_own(alone))
     must(transaction().effects().restarts().note(sql::quote_name(name)));
   if (!numbers_a_column(name)) {
     const auto schema = this->schema();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <span>
 
+#include "base/assert.hpp"
 #include "codec/row.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -62,6 +63,7 @@ void AffectedRows::begin(sql::TriggerPass pass) {
   is_dry_pass_ = pass == sql::TriggerPass::dry;
   if (pass == sql::TriggerPass::begins) of_callers_.push_back(std::exchange(now_, {}));
   if (pass != sql::TriggerPass::ends) return;
+  DDB_ASSERT(!of_callers_.empty());  // each end has its beginning
   now_ = std::move(of_callers_.back());
   of_callers_.pop_back();
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "base/cause.hpp"
 #include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/statement_traits.hpp"
@@ -41,6 +42,7 @@ class PlanLines final : public sql::RowSink {
     return lines_.columns({&column, 1});
   }
   Result<void> row(std::span<const sql::ValueView> step) override {
+    DDB_ASSERT(step.size() >= 4);  // id, parent, unused, detail
     const auto* const id = std::get_if<int64_t>(&step[0]);
     const auto* const parent = std::get_if<int64_t>(&step[1]);
     const auto* const detail = std::get_if<std::string_view>(&step[3]);
@@ -94,6 +96,7 @@ Tag Executor::run_sql(const Statement& statement, std::span<const sql::Parameter
 /// A function may turn the statement's transaction into the implicit one (routine/client_host.hpp), which the session does not repeat.
 Tag Executor::run_alone(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
   const Effects::Mark before = transaction_.effects().mark();
+  DDB_ASSERT(!transaction_.is_open());
   state_.settings.begin();
   Tag tag = run_in_transaction(statement, parameters, rows);
   if (!transaction_.is_open()) {

@@ -94,10 +94,10 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_explained_execute(std::strin
   return statement;
 }
 
-SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const Statement& whole, const std::string& query) {
+SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const std::string& query, size_t offset) {
   auto made = read(query);
   if (!made && made.error().position)
-    made.error().position->offset += without_comments(whole.text).rfind(without_comments(query));
+    made.error().position->offset += offset;
   if (!made) return made;
   if ((*made)->written.minds_locks)
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");

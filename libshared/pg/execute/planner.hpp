@@ -31,8 +31,8 @@ class Planner {
   SqlResult<std::shared_ptr<Statement>> read(std::string_view text, std::span<const uint32_t> parameter_types = {});
   /// Of a function, which gives the schema and its variables.
   SqlResult<std::shared_ptr<Statement>> read(Reading reading);
-  /// The query of DECLARE or COPY, whose errors have their place in the whole statement.
-  SqlResult<std::shared_ptr<Statement>> inner_query(const Statement& whole, const std::string& query);
+  /// The query of DECLARE or COPY. It begins at `offset` of the whole statement, where its errors have their place.
+  SqlResult<std::shared_ptr<Statement>> inner_query(const std::string& query, size_t offset);
   /// Fills in its columns and parameter types.
   SqlResult<void> describe(Statement& statement);
   /// 25P02 (TB3), 25006 in a transaction that only reads, 0A000.

@@ -181,7 +181,7 @@ SqlResult<std::string> date_bin(const Interval& length, std::string_view text, s
   if (!moment || !origin) return invalid_input("timestamp", moment ? first : text);
   const int64_t step = length.days * day_microseconds + length.microseconds;
   if (length.months != 0) return refuse(SqlState::feature_not_supported, "timestamps cannot be binned into intervals containing months or years: not supported");
-  if (step <= 0) return refuse(SqlState::numeric_value_out_of_range, "stride must be greater than zero: out of range");
+  if (step <= 0) return refuse(SqlState::datetime_field_overflow, "stride must be greater than zero: out of range");
   int64_t apart = 0;
   if (__builtin_sub_overflow(*moment, *origin, &apart)) return refuse(SqlState::datetime_field_overflow, "interval out of range");
   return moment_text(*moment - (apart % step + step) % step, has_zone(text));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "base/overloaded.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/escaped_strings.hpp"
@@ -150,6 +151,7 @@ bool Conversation::starts_again(const SqlError& error) {
     return false;
   if (transaction_.in_block()) (void)transaction_.end({.commit = false});
   else transaction_.fail();
+  DDB_ASSERT(!transaction_.is_open());
   output_.take_back(query_->output);
   query_->retries->count_failure(), query_->next = 0;
   return true;

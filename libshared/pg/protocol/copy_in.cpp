@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "base/cause.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
@@ -86,6 +87,7 @@ bool CopyIn::expects(const Message& message) {
 }
 
 std::optional<Tag> CopyIn::take(const Message& message) {
+  DDB_ASSERT(copy_ != nullptr);
   if (const auto* data = std::get_if<CopyData>(&message)) {
     auto taken = read_copied(data->bytes, false);
     if (taken) taken = copy_rows();
@@ -145,6 +147,8 @@ SqlResult<void> CopyIn::copy_rows() {
 
 SqlResult<void> CopyIn::insert_copied(bool is_last) {
   Progress& copy = *copy_;
+  DDB_ASSERT(copy.waiting <= copy.batch_rows);
+  DDB_ASSERT(copy.values.size() == copy.waiting * copy.columns.size());
   if (copy.waiting == 0 && !copy.has_triggers) return {};
   const auto next = copy.has_triggers && !is_last && !copy.command.freeze ? sql::NextPart::batch : sql::NextPart::none;
   if (auto minded = switches_.any() ? switches_.mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "base/cause.hpp"
 #include "pg/session/error_reports.hpp"
 
@@ -57,6 +58,7 @@ Result<void> PortalRows::stop(SqlError refusal) {
 
 Result<void> PortalRows::row(std::span<const sql::ValueView> values) {
   if (settles_) settle(values);
+  DDB_ASSERT(sent_ <= rows_max_);
   const bool hold = sent_ == rows_max_;
   Bytes held;
   Bytes& out = hold ? held : output_.bytes();

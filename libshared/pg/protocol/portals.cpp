@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/assert.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/execute/statement_traits.hpp"
 
@@ -75,7 +76,7 @@ SqlResult<void> Portals::hold_before(const Statement& statement) {
 Tag Portals::declare(const Statement& declaration, const DeclareCommand& command) {
   if (!transaction_.in_block() && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
-  const auto query = must(planner_.inner_query(declaration, command.query));
+  const auto query = must(planner_.inner_query(command.query, declaration.text.size() - command.query.size()));
   const bool locks = query->locks() && transaction_.is_open();
   auto statement = locks ? Statement::of(query->text, query->written) : Statement::of_sql(query->sql(), query->written.columns);
   must(planner_.describe(*statement));
@@ -86,6 +87,7 @@ Tag Portals::declare(const Statement& declaration, const DeclareCommand& command
 }
 
 SqlResult<void> Portals::start(Portal& portal, PortalRows& rows) {
+  DDB_ASSERT(!portal.started);  // its query runs once
   portal.started = true;
   const auto outcome = [&](const auto& result) {
     return result ? SqlResult<void>{} : std::unexpected(rows.take_refusal().value_or(result.error()));
@@ -144,6 +146,7 @@ Tag Portals::scroll(const FetchCommand& command, Portal& portal) {
   }
   const auto size = static_cast<int64_t>(portal.rows.size());
   int64_t at = static_cast<int64_t>(portal.place);
+  DDB_ASSERT(at <= size + 1);
   int64_t shown = 0;
   if (!command.move) output_.tell_columns(portal.fields());
   const auto show = [&] {

@@ -48,6 +48,7 @@ SqlResult<void> encode(Bytes& out, size_t begin, const Encoding& encoding) {
 SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<const sql::ValueView> values, const Settings& settings) {
   MessageWriter row{out, 'D'};
   if (fields.empty()) values = {};  // see no_columns
+  DDB_ASSERT(values.size() <= fields.size());
   row.u16(static_cast<uint16_t>(values.size()));
   const bool is_utf8 = settings.encoding().is_utf8();
   for (size_t i = 0; i < values.size(); ++i) {

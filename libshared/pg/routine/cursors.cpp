@@ -2,11 +2,15 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
+
 namespace ddb::pg::routines {
 
 uint64_t OpenCursor::move(BlockStep::Direction direction, int64_t count) {
   using Direction = BlockStep::Direction;
   const int64_t size = std::ssize(rows.rows), before = place;
+  DDB_ASSERT(place >= 0);
+  DDB_ASSERT(place <= size + 1);
   count = std::clamp(direction == Direction::backward ? -count : count, -size - 2, size + 2);
   place = std::clamp(direction != Direction::absolute ? place + count
                      : count < 0                      ? size + 1 + count

@@ -8,10 +8,10 @@
 #include "pg/execute/read_statement.hpp"
 #include "pg/function/call.hpp"
 #include "pg/function/library.hpp"
-#include "pg/parse/scan.hpp"
 #include "pg/query/table_functions.hpp"
 #include "pg/routine/interpreter.hpp"
 #include "pg/translate/query_reader.hpp"
+#include "pg/translate/temporary_names.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/column_conversion.hpp"
 #include "pg/type/namespaces.hpp"
@@ -21,6 +21,7 @@
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/time_slice.hpp"
+#include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/write/typed_values.hpp"
 
@@ -114,16 +115,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
  private:
   /// True if PostgreSQL would take a temporary relation too: pg_temp is searched first, and the name never has a schema.
   bool may_mean_temporary(std::string_view statement, std::string_view name) {
-    const Tokens tokens = scan(statement);
-    bool is_named = false;
-    for (size_t i = 0; i < tokens.size(); ++i) {
-      if (!tokens.is_name(i)) continue;
-      const bool is_it = sql::same_name(tokens.name(i), name);
-      if (is_it ? tokens.is(i - 1, ".") : schema()->find_view(tokens.name(i)) != nullptr)
-        return false;  // a view may stand for it
-      is_named = is_named || is_it;
-    }
-    return is_named && !name.contains('.') && !settings().contains("pg_temp");
+    return names_only_unqualified(statement, name, *schema()) && place_of(*schema(), name).name == name && !settings().contains("pg_temp");
   }
   SqlResult<void> execute(const std::string& sql) {
     const auto done = session_.execute(sql);
@@ -159,17 +151,17 @@ class PrivateHost final : public PlainHost {
   explicit PrivateHost(std::string_view definitions) {
     sql::Schema all;
     const auto add = [&](std::string name, std::string text) {
-      const auto id = all.next_id++;
-      all.views[id] = {.id = id, .name = std::move(name), .sql = std::move(text)};
+      all.put({.id = all.next_id++, .name = std::move(name), .sql = std::move(text)});
     };
     for (const auto& definition : array_of(definitions)) {
       const auto routine = Routine::read(definition.value_or(""));
       if (routine) add(routine->stored_name(), routine->create_text());
-      const std::string space = routine && routine->name.contains('.') ? routine->name.substr(0, routine->name.find('.')) : "";
+      const std::string space{routine ? sql::implied_schema(routine->name) : ""};
       if (!space.empty())
         add(sql::parse_statement(sql::NamespaceDescriptor{space}.encode()).head.object.back(),
             sql::NamespaceDescriptor{space}.encode());
     }
+    sql::identify_objects(all);
     schema_ = sql::sealed(std::move(all));
     sqlite3_progress_handler(db_.get(), sql::steps_per_offer, [](void*) { return env::offer_yield() ? 0 : 1; }, nullptr);
     for (const std::string_view name : {sql::call_function, sql::stable_call_function})

@@ -16,6 +16,8 @@ std::unexpected<SqlError> aborted() {
 }
 
 void Transaction::enter(Phase phase) {
+  DDB_ASSERT(phase != Phase::implicit || phase_ == Phase::idle);
+  DDB_ASSERT(phase != Phase::failed || in_block());  // an implicit transaction ends at its first error
   phase_ = phase;
   schemas_.set_failed(has_failed());
 }
@@ -46,6 +48,7 @@ SqlResult<void> Transaction::begin_implicit(const TransactionModes& modes) {
 }
 
 sql::SqlResult<sql::StatementResult> Transaction::commit_session() {
+  DDB_ASSERT(!has_failed());
   const auto lost = state_.locks.has_lost();
   if (!lost) return std::unexpected(sql::to_sql_error(lost.error()));
   if (*lost)
@@ -172,6 +175,7 @@ void Transaction::follow_savepoint(const Statement& statement) {
   const std::string name = sql::parse_statement(statement.sql()).head.transaction.savepoint;
   if (statement.kind == sql::StatementKind::savepoint) return effects_.savepoint(name);
   if (statement.kind == sql::StatementKind::release) return effects_.release(name);
+  DDB_ASSERT(statement.kind == sql::StatementKind::rollback_to);
   effects_.roll_back_to(name);
   enter(Phase::block);
   schemas_.doubt_temporaries();

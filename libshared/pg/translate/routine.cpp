@@ -21,6 +21,7 @@
 #include "sql/access/scopes.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/statement.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -240,7 +241,7 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
                      .deferred = static_cast<bool>(node["initdeferred"])};
   if (table["schemaname"] && table["schemaname"].text() != "pg_temp")
     out.table = sql::plain_stored_name({table["schemaname"].text(), table["relname"].text()});
-  if (fit_for_comment(out.definition).contains("*/"))
+  if (!sql::fits_in_comment(fit_for_comment(out.definition)))
     return refuse("0A000", "a name with */ in it is not supported in a trigger");
   if ((events & truncates) != 0 && out.each_row) return refuse("0A000", "TRUNCATE FOR EACH ROW triggers are not supported");
   if (timing == instead && (node["whenClause"] || node["columns"]))

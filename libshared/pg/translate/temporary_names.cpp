@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "pg/parse/scan.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/namespaces.hpp"
@@ -38,7 +39,7 @@ std::string with_temporary_names(std::string_view statement, const Reading& read
     if (!s.is_name(i) && !is_string) continue;
     const size_t first = s.symbol(i - 1, ".") ? i - 2 : i;
     const std::string space = first < i ? sql::to_lower(s.name(first)) : "", name = s.name(i);
-    const std::string stored = stored_name(temporary_schema, name);
+    const std::string stored = temporary_name(name);
     bool is_temporary = false;
     if (awaits_name) {
       awaits_name = i + 1 < s.tokens.size() && !s.symbol(i + 1, "(") && !s.is(i + 1, "AS") && !s.is(i + 1, "USING");
@@ -58,6 +59,18 @@ bool names_temporary(std::string_view query, const sql::Schema& schema) {
   const sql::ParsedStatement s = sql::parse_statement(query);
   return std::ranges::any_of(sql::sources_of(s),
                              [&](const sql::SourceName& one) { return has_temporary(schema, s.name(one.name)); });
+}
+
+bool names_only_unqualified(std::string_view statement, std::string_view name, const sql::Schema& schema) {
+  const Tokens tokens = scan(statement);
+  bool is_named = false;
+  for (size_t i = 0; i < tokens.size(); ++i) {
+    if (!tokens.is_name(i)) continue;
+    const bool is_it = sql::same_name(tokens.name(i), name);
+    if (is_it ? tokens.is(i - 1, ".") : schema.find_view(tokens.name(i)) != nullptr) return false;
+    is_named = is_named || is_it;
+  }
+  return is_named;
 }
 
 }  // namespace ddb::pg

@@ -15,4 +15,7 @@ std::string with_temporary_names(std::string_view statement, const Reading& read
 /// Whether a query in SQLite's words reads a temporary relation.
 bool names_temporary(std::string_view query, const sql::Schema& schema);
 
+/// True if a client's statement has the name, never after a schema, and names no view that could stand for it.
+bool names_only_unqualified(std::string_view statement, std::string_view name, const sql::Schema& schema);
+
 }  // namespace ddb::pg

@@ -1,31 +1,33 @@
 #include "pg/type/namespaces.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "pg/type/identifier.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/schema/twin_names.hpp"
+#include "sql/parse/hidden_names.hpp"
 
 namespace ddb::pg {
 
-Place place_of(const sql::Schema& schema, std::string_view stored) {
-  if (stored.starts_with(temporary_prefix) && schema.find_view(stored) == nullptr &&
-      (schema.find_table(stored) == nullptr || has_temporary(schema, stored)))
-    return {temporary_schema, stored.substr(temporary_prefix.size())};
-  const size_t point = stored.find('.');
-  const bool in_public = point == stored.npos || find_namespace(schema, stored.substr(0, point)) == nullptr;
-  Place out = in_public ? Place{"public", stored} : Place{stored.substr(0, point), stored.substr(point + 1)};
-  for (const std::string_view mark : sql::twin_marks)
-    if (out.name.starts_with(mark)) out.name.remove_prefix(mark.size());
+WrittenName WrittenName::of(std::string_view text) {
+  WrittenName out;
+  sql::Lexer lexer{text, 0};
+  sql::Token part, next;
+  do {
+    part = lexer.next(), next = lexer.next();
+    const std::string_view word = text.substr(part.offset, part.size);
+    out.schema = std::exchange(out.name, part.kind == sql::TokenKind::quoted ? sql::unquote(word) : sql::to_lower(word));
+  } while (text.substr(next.offset, next.size) == ".");
+  if (next.kind != sql::TokenKind::end) out.rest = text.substr(part.end());
   return out;
 }
 
-std::string stored_name(std::string_view schema, std::string_view name) {
-  if (schema == temporary_schema) return std::string{temporary_prefix}.append(name);
-  return (schema == "public" ? std::string{} : std::string{schema} + ".") + std::string{name};
-}
+std::string temporary_name(std::string_view name) { return sql::plain_stored_name({temporary_schema, name}); }
 
-std::string bound_name(std::string_view stored) { return "public." + sql::quote_name(stored); }
+std::string bound_name(const sql::Schema& schema, std::string_view stored) {
+  const Place place = place_of(schema, stored);
+  return sql::quote_name(place.schema) + "." + sql::quote_name(place.name);
+}
 
 bool has_temporary(const sql::Schema& schema, std::string_view stored) {
   const sql::Table* table = schema.find_table(stored);
@@ -37,11 +39,7 @@ bool is_temporary_space(const sql::Schema& schema, std::string_view space) {
   return space == "pg_temp" || space == temporary_schema || (space == "temp" && find_namespace(schema, space) == nullptr);
 }
 
-std::string without_temporary_prefixes(std::string message) {
-  for (size_t at = message.find(temporary_prefix); at != std::string::npos; at = message.find(temporary_prefix, at))
-    message.erase(at, temporary_prefix.size());
-  return message;
-}
+std::string without_temporary_prefixes(std::string message) { return sql::without_mark(std::move(message), temporary_prefix); }
 
 std::string shown_place(const Place& place, bool with_schema) {
   return (with_schema ? shown_identifier(place.schema) + "." : "") + shown_identifier(place.name);
@@ -50,27 +48,14 @@ std::string shown_place(const Place& place, bool with_schema) {
 std::string shown_name(const sql::Schema& schema, std::string_view stored, const std::vector<std::string>& path) {
   const Place place = place_of(schema, stored);
   const auto hides = [&](const std::string& other) {
-    const std::string name = sql::twin_or_same(schema, stored_name(other, place.name));
-    return other != place.schema && (schema.find_table(name) != nullptr || schema.find_view(name) != nullptr);
+    const std::string name = sql::stored_name_of(schema, {other, place.name});
+    return other != place.schema && (schema.find_table(name) != nullptr || schema.find_object(name) != nullptr);
   };
   const auto found = std::ranges::find(path, place.schema);
   const bool is_first = found != path.end() ? std::none_of(path.begin(), found, hides) : place.schema == "public";
   const bool visible =
-      place.schema == temporary_schema || (is_first && !has_temporary(schema, stored_name(temporary_schema, place.name)));
+      place.schema == temporary_schema || (is_first && !has_temporary(schema, temporary_name(place.name)));
   return visible ? std::string{place.name} : std::string{place.schema} + "." + std::string{place.name};
-}
-
-const sql::View* find_namespace(const sql::Schema& schema, std::string_view name) {
-  return name.empty() ? nullptr : schema.find_view(std::string{name} + ".");
-}
-
-std::string_view namespace_of(const sql::View& view) {
-  const std::string_view name = view.name;
-  return name.ends_with('.') ? name.substr(0, name.size() - 1) : std::string_view{};
-}
-
-bool has_namespaces(const sql::Schema& schema) {
-  return std::ranges::any_of(schema.views, [](const auto& entry) { return !namespace_of(entry.second).empty(); });
 }
 
 std::vector<std::string> path_of(std::string_view setting, std::string_view user, const sql::Schema& schema) {

@@ -158,7 +158,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_own(const ParsedStatement& s, boo
 
 StatementEffects Planner::effects_with_temporary(const ParsedStatement& s) const {
   StatementEffects out = effects_of(s, *schema_);
-  if (names_temporary(s) && temporary_.has_text(call_function)) out.calls_routine = out.calls_volatile_routine = true;
+  if (names_temporary(s) && temporary_.calls_routine()) out.calls_routine = out.calls_volatile_routine = true;
   return out;
 }
 
@@ -200,7 +200,7 @@ SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Targ
   plan.triggers = programs_.of(d.table, table == nullptr && temporary_.owns(d.schema, d.table));
   const bool inserts = plan.kind == StatementKind::insert;
   const auto has_call = [](const Column& column) { return calls_routine(column.default_sql); };
-  const bool by_default = inserts && (table != nullptr ? std::ranges::any_of(table->columns, has_call) : temporary_.has_text(call_function));
+  const bool by_default = inserts && (table != nullptr ? std::ranges::any_of(table->columns, has_call) : temporary_.calls_routine());
   plan.calls = by_default || plan.effects.calls_routine;
   if (!plan.triggers && !plan.calls) return {};
   plan.assigned = assigned_by(s);
@@ -435,7 +435,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   fit_read_tables(s, edits);
   Edits with_tokens = head.kind != StatementKind::insert ? edits : Edits{s.text};
   LoadedOnce once = head.kind != StatementKind::insert ? VolatileCalls{db_, *schema_, s}.loaded_once(head.dml) : LoadedOnce{};
-  if (head.kind != StatementKind::insert && plan.reads_temporary && temporary_.has_text("CREATE VIEW")) once.rows = true;
+  if (head.kind != StatementKind::insert && plan.reads_temporary && temporary_.has_view()) once.rows = true;
   if (once.rows) {  // SQLite judges the whole statement, which is about to be taken apart
     Edits whole = rewrite_dml(s, head, table, edits, Place::top).edits;
     if (auto judged = prepare(s, whole); !judged) return std::unexpected(refused(head.dml, s, table, judged.error()));

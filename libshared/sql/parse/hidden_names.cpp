@@ -1,6 +1,8 @@
 #include "sql/parse/hidden_names.hpp"
 
+#include <algorithm>
 #include <random>
+#include <utility>
 
 namespace ddb::sql {
 
@@ -20,8 +22,13 @@ const std::string& drawn() {
 
 std::string hidden_name(std::string_view name) { return std::string{name} + drawn(); }
 
-std::string without_drawn(std::string text) {
-  for (size_t at = text.find(drawn()); at != std::string::npos; at = text.find(drawn(), at)) text.erase(at, drawn().size());
+std::string without_drawn(std::string text) { return without_mark(std::move(text), drawn()); }
+
+std::string without_mark(std::string text, std::string_view mark) {
+  size_t kept = 0;
+  for (size_t at = 0; at < text.size(); at += mark.size())
+    for (const size_t end = std::min(text.find(mark, at), text.size()); at < end;) text[kept++] = text[at++];
+  text.resize(kept);
   return text;
 }
 

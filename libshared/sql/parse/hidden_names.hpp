@@ -11,5 +11,7 @@ namespace ddb::sql {
 std::string hidden_name(std::string_view name);
 /// The text without what was drawn: errors may name a column.
 std::string without_drawn(std::string text);
+/// Erases a part of internal names from a text that clients will see.
+std::string without_mark(std::string text, std::string_view mark);
 
 }  // namespace ddb::sql

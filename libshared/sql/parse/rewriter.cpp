@@ -69,16 +69,7 @@ size_t Edits::original_offset(size_t offset) const {
 std::string stage_name(std::string_view table) { return std::string{table}.append(internal::stage_suffix); }
 std::string command_stage_name(std::string_view table) { return stage_name(stage_name(table)); }
 
-std::string strip_stage_names(std::string_view message) {
-  std::string out;
-  for (size_t at = 0; at < message.size();) {
-    const size_t found = message.find(internal::stage_suffix, at);
-    out += message.substr(at, found - at);
-    if (found == message.npos) break;
-    at = found + internal::stage_suffix.size();
-  }
-  return out;
-}
+std::string strip_stage_names(std::string_view message) { return without_mark(std::string{message}, internal::stage_suffix); }
 
 bool has_key_column(const Table& table) { return table.columns.size() + 2 <= columns_max; }
 

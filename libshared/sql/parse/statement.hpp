@@ -67,6 +67,8 @@ std::string_view terminator_of(std::string_view statement);
 std::string on_one_line(std::string_view statement);
 /// Up to the first word PASSWORD, also one in a string or a comment: the body of a function may set one.
 std::string_view before_password(std::string_view text);
+/// False if the text would end a comment around it.
+inline bool fits_in_comment(std::string_view text) { return !text.contains("*/"); }
 /// True if a comment between its tokens has the words.
 bool has_comment(std::string_view text, std::string_view words);
 

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "sql/parse/effects.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/query.hpp"
 
@@ -79,10 +81,20 @@ std::string Temporary::text_of(std::string_view table) const {
   return out;
 }
 
-bool Temporary::has_text(std::string_view words) const {
-  const auto query = used_ ? Query::prepare(db_, "SELECT 1 FROM temp.sqlite_schema WHERE instr(sql, ?1)") : Query{};
-  if (query && *query) query->bind(1, words);
+bool Temporary::has_view() const {
+  const auto query = used_ ? Query::prepare(db_, "SELECT 1 FROM temp.sqlite_schema WHERE type = 'view'") : Query{};
   return query && *query && query->step() == SQLITE_ROW;
+}
+
+bool Temporary::calls_routine() const {
+  const auto query = used_ ? Query::prepare(db_, "SELECT sql FROM temp.sqlite_schema WHERE sql IS NOT NULL") : Query{};
+  while (query && *query && query->step() == SQLITE_ROW) {
+    const std::string create = query->text(0);
+    if (!may_name(create, call_function)) continue;
+    const ParsedStatement s = parse_statement(create);
+    if (effects_of(s, s.all()).calls_routine) return true;
+  }
+  return false;
 }
 
 std::string Temporary::newest_table() const {

@@ -46,8 +46,9 @@ class Temporary {
   Result<bool> roll_back_to(std::string_view name);
   /// The table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
   std::string text_of(std::string_view table) const;
-  /// Whether the definition of some object contains these words.
-  bool has_text(std::string_view words) const;
+  bool has_view() const;
+  /// True if the definition of a temporary object calls a stored function.
+  bool calls_routine() const;
   /// Empty: there is none.
   std::string newest_table() const;
   /// A CREATE TABLE is over, before which `newest` was the newest table.

@@ -51,6 +51,7 @@ TEST_CASE("script: functions write in RETURNING, DO UPDATE and rules, and define
 }
 TEST_CASE("script: numerics in ranges and records keep their zeros") { run_script("zeros"); }
 TEST_CASE("script: effects in an upsert happen once") { run_script("effects"); }
+TEST_CASE("script: an error has its SQLSTATE and fields, whatever its message quotes") { run_script("errors"); }
 TEST_CASE("script: arrays of regclass and its like") { run_script("object-arrays"); }
 TEST_CASE("script: a row that changes its partition fires the triggers of DELETE and INSERT") { run_script("moved-rows"); }
 TEST_CASE("script: CREATE AGGREGATE") { run_script("aggregates"); }
