@@ -307,6 +307,8 @@ std::vector<queries::Callee> routines_named(const Node& names, const sql::Schema
   std::vector<queries::Callee> out;
   if (schema.routines.empty() || names.at(0).text() == "pg_catalog") return out;
   const std::string name = routine_name(names, schema, path);
+  // A function of public is found outside the path too, but must not hide a built-in one then.
+  if (names.size() == 1 && path && std::ranges::count(*path, "public") == 0 && !queries::signatures_of(name).empty()) return out;
   for (const auto& [id, view] : schema.routines) {
     if (!sql::same_name(sql::without_arguments(view.name), name)) continue;
     auto found = Routine::of(view);
@@ -344,10 +346,20 @@ std::string TriggerCommand::create_text(const std::string& named, bool temporary
                      sql::quote_name(table), when, body.encode());
 }
 
-std::string TriggerCommand::text_in_place_of(std::string_view trigger) const {
-  const auto is_it = [&](const std::string& event) { return trigger.ends_with(sql::to_lower(event.substr(0, event.find(' ')))); };
+std::string TriggerCommand::condition_with(int64_t tableoid) const {
+  const Tokens tokens = scan(condition);
+  sql::Edits edits{condition};
+  for (size_t i = 0; i < tokens.size(); ++i)
+    if (tokens.is_any(i, {"old", "new"}) && tokens.is(i + 1, ".") && tokens.is(i + 2, "tableoid"))
+      edits.replace(tokens[i].offset, tokens[i + 2].end(), fmt::format("{}::oid", tableoid));
+  return edits.apply();
+}
+
+std::string TriggerCommand::text_in_place_of(const sql::Trigger& trigger) const {
+  const auto is_it = [&](const std::string& event) { return trigger.name.ends_with(sql::to_lower(event.substr(0, event.find(' ')))); };
   const auto event = std::ranges::find_if(events, is_it);
-  return create_text(event == events.end() ? events.front() : *event, false);
+  return sql::with_trigger_state(create_text(event == events.end() ? events.front() : *event, false),
+                                 descriptor_of(trigger).is_disabled);
 }
 
 std::string shown_columns(const std::vector<Routine::Column>& columns) {
@@ -364,7 +376,7 @@ std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger) {
   const std::optional<sql::FunctionTrigger>& stored = descriptor_of(trigger).function;
   if (!stored) return std::nullopt;
   return decoded(trigger.sql, [&]() -> std::optional<TriggerCommand> {
-    auto command = TriggerCommand::read(stored->source);
+    auto command = TriggerCommand::read(from_comment(stored->source));
     if (!command) return std::nullopt;
     const sql::ParsedStatement said = sql::parse_statement(command->condition);
     const std::vector<size_t> before = row_columns(said);

@@ -17,7 +17,7 @@ struct Source {
   int name_column;
 };
 struct ListTable : FallibleTable {
-  explicit ListTable(Source& of) : sqlite3_vtab{}, source{of} {}
+  explicit ListTable(Source& of) : FallibleTable{}, source{of} {}
   static std::unique_ptr<ListTable> connect(void* aux, const char*, std::string& declaration) {
     auto* source = static_cast<Source*>(aux);
     declaration = "CREATE TABLE x(" + source->columns + ")";
