@@ -115,8 +115,8 @@ searches_in_sql() {
 	keyword="$keyword|WITH|VALUES|UNION|DISTINCT|LIMIT|OVER|EXISTS|COLLATE|RETURNING|CONFLICT|TABLE|VIEW|INDEX|TRIGGER|COLUMN"
 	keyword="$keyword|CONSTRAINT|DEFAULT|CHECK|UNIQUE|PRIMARY|FOREIGN|REFERENCES|CURRENT_[A-Z]*"
 	piece="(fmt::format\\()?\"(([^\"]*[ (])?($keyword)[ (\"]|[^\"]*([a-z_}]\\(|[?][0-9]))"
-	text='(sql|where|statement|definition|condition|(\<s_?|reading|statement|script)(\.|->)text)_?(\(\))?[)}]?'
-	lines_outside "$1" "$search$piece|$text${search}[^']|\\<regex_search\\(|instr\\(sql" "$parsers"
+	text='(sql|select|where|statement|definition|condition|(\<s_?|reading|statement|script)(\.|->)text)_?(\(\))?[)}]?'
+	lines_outside "$1" "$search$piece|contains\\([a-z_:]*_(mark|guard|call)\\)|$text${search}[^']|\\<regex_search\\(|instr\\(sql" "$parsers"
 }
 
 test_expect_success 'only the parsers search SQL text' '
@@ -133,7 +133,7 @@ test_expect_success 'a search in SQL text is noticed' '
 # tools that read scripts. The single files read literals and names, and no statements.
 runs_of_lexers() {
 	readers='(sql/schema|pg/(type|translate|define)|shell|migrate|move)/'
-	literals='sql/(optimize/key_queries|row/key_literal|text/text_query)|pg/function/functions_(catalog|text)'
+	literals='sql/(optimize/key_queries|row/key_literal|text/text_query)|pg/function/functions_(catalog|text)|pg/depend/reprinter'
 	lines_outside "$1" '\<(Lexer\>|(tokenize|first_token|pg::scan)\()' "$parsers|$readers|$literals" | sed -E '\,^tools/ddb-(migrate|bench)/,d'
 	lines_outside "$1" '[^._>[:alnum:]]scan\(' "$parsers|$readers" | sed -n '\,^libshared/pg/,p'
 }

@@ -28,8 +28,8 @@ std::vector<std::string> literals(std::string_view select) {
 }  // namespace
 
 std::string expand(std::string_view sql, std::string_view select) {
-  if (!select.contains(arguments_call)) return std::string{sql};
   const std::vector<std::string> values = literals(select);
+  if (values.empty()) return std::string{sql};
   return sql::with_parameters(sql, [&](size_t number) { return number <= values.size() ? values[number - 1] : ""; });
 }
 

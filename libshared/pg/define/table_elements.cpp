@@ -4,12 +4,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <list>
+#include <set>
 
+#include "pg/define/column_default.hpp"
 #include "pg/define/columns.hpp"
 #include "pg/define/create_index.hpp"
+#include "pg/define/domain_rules.hpp"
 #include "pg/define/identity.hpp"
 #include "pg/define/key_orders.hpp"
+#include "pg/define/long_names.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/sequence.hpp"
@@ -44,6 +47,11 @@ std::string key_action(std::string_view event, std::string_view letter) {
   return letter == "a" ? "" : fmt::format(" ON {} {}", event, action_words(letter.at(0)));
 }
 
+void add_columns_of(const Node& expression, std::set<std::string_view>& names) {
+  if (expression.is("ColumnRef")) names.insert(expression["fields"].back().text());
+  for (const Node& child : expression) add_columns_of(child, names);
+}
+
 /// A constraint. Behind that of a column, DEFERRABLE and INITIALLY are nodes of their own.
 struct Clause {
   const Text& text;
@@ -55,12 +63,13 @@ struct Clause {
   Expression in_parentheses() const { return {text, node["raw_expr"], text.list_at(node.offset()).at(0)}; }
 };
 
-/// A ColumnDef with all that its domain adds.
+/// A ColumnDef.
 struct NewColumn {
   std::string name;
   std::string domain = {};
   std::string declared = {};
   std::string spelled = {};  // the first word of its type
+  const Text* text = nullptr;
   const Node* collation = nullptr;
   std::vector<Clause> clauses = {};
   std::string rest = {};
@@ -78,6 +87,7 @@ class ElementWriter {
 
   /// An expression may name a column that comes later, so all are declared first.
   Elements write(std::span<const Element> elements) {
+    cuts_names_ = std::ranges::any_of(elements, [](const Element& one) { return one.text != nullptr && one.text->reading().strict; });
     for (const Element& element : elements)
       if (element.node != nullptr && is_kind(*element.node, "PRIMARY")) key_ = names_of((*element.node)["keys"]);
     std::vector<std::pair<size_t, NewColumn>> columns;
@@ -104,10 +114,38 @@ class ElementWriter {
       if (!element.rest.empty()) append(text, element.rest, " ");
       if (!text.empty()) out_.constraints.push_back(std::move(text));
     }
+    for (Unique& unique : out_.uniques) unique.name = index_name(unique);
     return std::move(out_);
   }
 
  private:
+  /// What PostgreSQL makes of a generated name that is too long; empty: it stays as it is.
+  std::string cut_name(const std::string& usual) {
+    if (!cuts_names_) return {};
+    const auto others = sql::named_constraints(table_, sql::foreign_keys(schema_, table_));
+    const auto is_taken = [&](const std::string& one) {
+      return is_named(cut_names_, one) || std::ranges::count(others, one, &sql::NamedConstraint::name) > 0;
+    };
+    return cut_names_.emplace_back(cut_generated_name(schema_, table_.name, usual, is_taken));
+  }
+
+  /// A given name is stored without its schema, unless it means something else then.
+  std::string index_name(const Unique& unique) {
+    if (unique.name.empty()) return cut_name(unique.usual_name(table_.name));
+    const bool is_free = sql::stored_spelling(schema_, unique.name).empty() && place_of(schema_, unique.name).name == unique.name;
+    return is_free ? unique.name : beside(schema_, table_.name, unique.name);
+  }
+
+  /// Of a constraint that stands in the table's text; empty: it needs none.
+  std::string stated_name(const Node& node, const NewColumn* column) {
+    if (node["conname"] || !cuts_names_) return std::string{node["conname"].text()};
+    if (is_kind(node, "PRIMARY")) return cut_name(table_.name + "_pkey");
+    if (is_kind(node, "CHECK")) return cut_name(usual_check_name(table_.name, node["raw_expr"]));
+    if (!is_kind(node, "FOREIGN")) return {};
+    const std::vector<std::string> columns = column != nullptr ? std::vector{column->name} : names_of(node["fk_attrs"]);
+    return cut_name(fmt::format("{}_{}_fkey", table_.name, fmt::join(columns, "_")));
+  }
+
   static bool is_constraint(std::string_view text) {
     const sql::ParsedStatement s = sql::parse_statement(text);
     return s.is(0, "CONSTRAINT") || s.is(0, "PRIMARY") || s.is(0, "UNIQUE") || s.is(0, "CHECK") || s.is(0, "FOREIGN");
@@ -117,21 +155,14 @@ class ElementWriter {
     table_.columns.push_back({.id = table_.next_column_id++, .name = name, .type = declared, .default_sql = {}, .missing = {}});
   }
 
-  void declare(NewColumn& column, const Text& text, const Node& node, size_t depth = 0) {
-    constexpr size_t depth_max = 16;  // of domains over each other
+  void declare(NewColumn& column, const Text& text, const Node& node) const {
     const Node &type = node["typeName"], &collation = node["collClause"], &constraints = node["constraints"];
     (void)node["is_local"], (void)node["compression"];
-    if (column.collation == nullptr || !*column.collation) column.collation = &collation;
-    const bool own = type["names"].at(0).text() == "pg_catalog" || type["arrayBounds"] || depth == depth_max;
-    if (const auto domain = own ? std::nullopt : Domain::find(text.schema(), text.named(type["names"]))) {
-      if (depth == 0) column.domain = domain->name;
-      const Parsed& below = domains_.emplace_back("CREATE TABLE t (c " + domain->of_column(column.name) + ")", text);
-      declare(column, below.text(), below.root()["tableElts"].at(0), depth + 1);
-    } else {
-      column.spelled = type["arrayBounds"] ? "" : text.name_at(text.token_at(type.offset()));
-      column.declared = declaration(text, type, *column.collation);
-      if (strict_ && (column.spelled == "integer" || column.spelled == "real")) column.declared = column.spelled;
-    }
+    column.text = &text, column.collation = &collation;
+    column.domain = domain_of(text, type).value_or(Domain{}).name;
+    column.spelled = type["arrayBounds"] ? "" : text.name_at(text.token_at(type.offset()));
+    column.declared = declaration(text, type, collation);
+    if (strict_ && (column.spelled == "integer" || column.spelled == "real")) column.declared = column.spelled;
     for (size_t i = 0; i < constraints.size(); ++i) {
       const Node& one = constraints.at(i);
       size_t end = std::min(text.item_end(one.offset()), constraints.at(i + 1).offset());
@@ -175,6 +206,9 @@ class ElementWriter {
     if (serial)
       out_.notices.push_back(fmt::format("CREATE TABLE will create implicit sequence \"{}\" for serial column \"{}.{}\"",
                                          sequence, table_.name, column.name));
+    DomainRules rules = DomainRules::of(schema_, *table_.find_column(column.name), column.domain);
+    if (numbered || column.clause("DEFAULT") != nullptr || column.clause("GENERATED") != nullptr) rules.default_words.clear();
+    out += rules.clauses(*column.text, table_);
     for (const Clause& clause : column.clauses)
       if (const std::string text = constraint(clause, &column, sql::begins_with_word(column.rest, "ON")); !text.empty()) out += " " + text;
     return column.rest.empty() ? out : out + " " + column.rest;
@@ -196,7 +230,7 @@ class ElementWriter {
   /// `column`: nullptr for one of the table. `continues`: SQLite's ON CONFLICT follows. Empty: nothing of it stands in the table's text.
   std::string constraint(const Clause& clause, const NewColumn* column, bool continues) {
     const Node& node = clause.node;
-    const std::string name = constraint_name(node["conname"].text());
+    const std::string name = constraint_name(stated_name(node, column));
     for (const std::string_view idle : {"initially_valid", "skip_validation", "is_no_inherit", "generated_when", "indexspace"})
       (void)node[idle];  // NOT VALID is for ALTER TABLE
     if (node["indexname"]) unsupported("USING INDEX in CREATE TABLE", node.offset());
@@ -253,7 +287,7 @@ class ElementWriter {
       if (table.find_column(name) == nullptr) stop("42703", fmt::format("column \"{}\" named in key does not exist", name));
       sql::Column column = *table.find_column(name);
       column.not_null = column.not_null || is_named(not_null_, name);
-      append(out, queries::with_equal_nulls(column).sql + sql::collate_clause(key_order(schema_, column)));
+      append(out, print(queries::with_equal_nulls(column)) + sql::collate_clause(key_order(schema_, column)));
     }
     return out + sql::Uniqueness{.equal_nulls = true}.encode();
   }
@@ -265,7 +299,7 @@ class ElementWriter {
     const std::string other = clause.text.existing(parent);
     const std::vector<std::string> path = clause.text.reading().path.value_or(std::vector<std::string>{});
     const auto place = [&](const std::string& name) { return std::ranges::find(path, place_of(schema, name).schema); };
-    const bool itself = sql::without_twin_marks(table_.name) == other ||
+    const bool itself = place_of(schema, table_.name) == place_of(schema, other) ||
                         (!parent["schemaname"] && parent["relname"].text() == place_of(schema, table_.name).name &&
                          (is_temporary() || schema.find_table(other) == nullptr || place(table_.name) < place(other)));
     if (!itself && !is_temporary() && has_temporary(schema, other))
@@ -286,12 +320,20 @@ class ElementWriter {
     if (table == nullptr)
       stop("42P01", fmt::format("relation \"{}\" does not exist", node["relation"]["relname"].text()), node["relation"].offset());
     const sql::ParsedStatement create = sql::parse_statement(table->sql);
-    for (const sql::Column& column : table->columns)
-      if (!has_no_columns(table->columns)) out_.columns.push_back(copied_column(*table, create, column, options));
+    std::vector<std::string> of_domains;
+    for (const sql::Column& column : table->columns) {
+      if (has_no_columns(table->columns)) break;
+      out_.columns.push_back(copied_column(*table, create, column, options));
+      DomainRules rules = DomainRules::of(schema_, *table, column);
+      rules.not_null = false;  // it is copied anyway
+      if ((options & (column.generated == sql::Generated::no ? like_defaults : like_generated)) != 0) rules.default_words.clear();
+      out_.columns.back() += rules.clauses(text, table_);
+      std::ranges::move(rules.stored_checks(text, *table), std::back_inserter(of_domains));
+    }
     if ((options & like_constraints) != 0)
       for (const auto& [name, span] : sql::named_constraints(*table, {}))
-        if (!serves_partitions(*table, span))
-          out_.constraints.push_back(constraint_name(name) +
+        if (!serves_partitions(*table, span) && !is_named(of_domains, name))
+          out_.constraints.push_back(constraint_name(sql::name_within(*table, name)) +
                                      std::string{create.cut({sql::find_word(create, span, "CHECK"), span.last})});
     if ((options & like_indexes) != 0) copy_keys(*table);
   }
@@ -306,7 +348,8 @@ class ElementWriter {
     std::string declared{declaration_of(table, column)};
     if (sql::equal_nocase(declared, "integer")) declared = "bigint";  // else it might number the rows
     add_column(column.name, declared);
-    std::string out = plain_name(column.name) + " ";
+    const std::string& domain = descriptor_of(table).column(column.name).domain;
+    std::string out = plain_name(column.name) + " " + (domain.empty() ? "" : sql::domain_clause(domain));
     if (counts && !defaults && (options & like_indexes) != 0)
       return out + "INTEGER" + (declared == "bigint" ? "" : key_mark(checked_type(declared))) +
              (drawn ? " DEFAULT " + drawing_default("", identity) : "");
@@ -337,8 +380,9 @@ class ElementWriter {
       const sql::IndexDescriptor& declared = descriptor_of(index);
       if (declared.exclusion) out_.uniques.push_back(copied_exclusion(table, index, table_));
       const bool deferrable = declared.is_deferrable();
-      if (!index.where.empty() || (index.origin != sql::IndexOrigin::unique && !declared.is_constraint() && !deferrable))
-        continue;
+      const bool is_index = index.identity.kind == sql::ObjectKind::index;
+      if (is_index && !index.sql.empty() && index.state == sql::IndexState::public_) out_.uniques.push_back(copied_index(table, index));
+      if (is_index || declared.exclusion || !index.where.empty()) continue;
       const std::vector<std::string> columns = names(queries::declared_keys(table, index));
       const std::string keys =
           queries::has_equal_nulls(index) ? keys_with_equal_nulls(table, columns) : ordered_key(schema_, table, columns);
@@ -351,10 +395,11 @@ class ElementWriter {
   const sql::Schema& schema_;
   sql::Table& table_;
   const bool strict_;
+  bool cuts_names_ = false;  // under ddb.strict
+  std::vector<std::string> cut_names_;
   std::vector<std::string> key_;       // the columns of a PRIMARY KEY of the table
   std::vector<std::string> not_null_;  // the new columns that say so
   std::string key_column_;             // that says PRIMARY KEY itself
-  std::list<Parsed> domains_;
   Elements out_;
 };
 
@@ -364,10 +409,11 @@ std::string Unique::usual_name(const std::string& table) const {
   std::string out = table;
   for (const auto* const names : {&columns, &included})
     for (const std::string& column : *names) out += "_" + column;
-  return out + (exclusion.empty() ? "_key" : "_excl");
+  return out + (copy_of != nullptr ? "_idx" : exclusion.empty() ? "_key" : "_excl");
 }
 
 std::string Unique::on(const std::string& table) const {
+  if (copy_of != nullptr) return fmt::format(" ON {} {}", sql::quote_name(table), behind_table(*copy_of));
   if (!exclusion.empty()) return fmt::format(" ON {} {}", sql::quote_name(table), exclusion);
   std::string list;
   for (const std::string& column : columns) append(list, queries::sql_name(column));
@@ -379,7 +425,8 @@ std::string Unique::on(const std::string& table) const {
 
 std::string Unique::create_text(const std::string& index, const std::string& table) const {
   const bool lacks_prefix = table.starts_with(temporary_prefix) && !index.starts_with(temporary_prefix);
-  return (deferrable || deferred || !exclusion.empty() ? "CREATE INDEX " : "CREATE UNIQUE INDEX ") +
+  const bool is_unique = copy_of != nullptr ? copy_of->unique : !deferrable && !deferred && exclusion.empty();
+  return (is_unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ") +
          sql::quote_name(lacks_prefix ? temporary_name(index) : index) + on(table);
 }
 
@@ -387,9 +434,15 @@ Elements table_elements(const sql::Schema& schema, std::span<const Element> elem
   return ElementWriter{schema, table, strict}.write(elements);
 }
 
+std::string usual_check_name(const std::string& table, const Node& expression) {
+  std::set<std::string_view> columns;
+  add_columns_of(expression, columns);
+  return fmt::format("{}_{}check", table, columns.size() == 1 ? std::string{*columns.begin()} + "_" : "");
+}
+
 std::string free_index_name(const sql::Schema& schema, const std::string& name, const std::vector<std::string>& others) {
   return free_name(name,
-                   [&](const std::string& one) { return schema.find_table_of_index(one) != nullptr || is_named(others, one); });
+                   [&](const std::string& one) { return !sql::stored_spelling(schema, one).empty() || is_named(others, one); });
 }
 
 }  // namespace ddb::pg::define

@@ -73,7 +73,7 @@ SqlResult<Outcome> QueryRunner::run_with_calls(const BoundPlan& whole, env::Lock
   const Restore checks{frame.check_unique, true};
   const auto schema = txn_.present_schema();  // a function may replace it
   const WriteBuffer::Mark mark = txn_->buffer().mark();
-  HeldBack held{sink, whole.plan->behind.contains(once_mark) ? 100'000U : 100U,
+  HeldBack held{sink, whole.plan->has_marked_calls ? 100'000U : 100U,
                 [&frame] { return frame.marked->may_stop = false, Result<void>{}; }};
   SqlResult<Outcome> outcome;
   auto stepped = calls_.step_with_calls({whole.plan, whole.values}, [&](const BoundPlan& bound) -> SqlResult<void> {
