@@ -9,8 +9,6 @@ namespace ddb::sqlite {
 
 namespace {
 
-constexpr std::string_view arguments_call = "ddb_arguments(";
-
 /// Of each call's arguments those behind the first two.
 std::vector<std::string> literals(std::string_view select) {
   std::vector<std::string> found;

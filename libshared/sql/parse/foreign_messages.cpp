@@ -243,8 +243,8 @@ void describe_range(Error& error, std::string_view table) {
 }
 
 std::string deadlock_cycle(const Error& error) {
-  const auto cycle = match_message("deadlock detected: %", error.message);
-  return cycle ? std::string{cycle->front()} : std::string{};
+  const auto cycle = match_message("deadlock%: %", error.message);
+  return cycle ? std::string{cycle->back()} : error.hint;
 }
 
 }  // namespace ddb::sql

@@ -37,7 +37,7 @@ bool is_lock_queue_full(const Error& error);
 void describe_keys(Error& error, const std::function<std::string(BytesView key)>& describe);
 /// Adds the table to the message of a range that has no leader.
 void describe_range(Error& error, std::string_view table);
-/// Of Code::deadlock: who waits for whom.
+/// Of Code::deadlock: who waits for whom, or else the hint.
 std::string deadlock_cycle(const Error& error);
 
 }  // namespace ddb::sql
