@@ -23,7 +23,7 @@ refused() {
 }
 
 test_expect_success 'SQL tests with the newest SQLite' '
-	(cd "$top" && with_newest env DDB_CALL_SEEDS=8 "$test_build/unit-sql" -sf="*sqlite_versions*,*differential*,*volatile_calls*" &&
+	(cd "$top" && with_newest env DDB_CALL_SEEDS=8 "$test_build/unit-sql" -sf="*sqlite_versions*,*sqlite_bugs*,*differential*,*volatile_calls*" &&
 		with_newest "$test_build/unit-pg" -sf="$(test_size "" "*scripts*,")*shared_functions*,*query/query*")
 '
 

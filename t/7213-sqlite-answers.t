@@ -14,4 +14,20 @@ test_expect_success 'random queries and changes' '
 	/usr/bin/python3 -B "$top/t/answers/run.py" sqlite :memory: 250 $seeds >wanted 2>errors && test -s wanted && test_cmp /dev/null errors &&
 	ddb-sqlite run -- /usr/bin/python3 -B "$top/t/answers/run.py" sqlite adopted.db 250 $seeds >got && test_cmp wanted got
 '
+
+# shapes LIBRARIES FILE [COMMAND...]
+shapes() {
+	libraries=$1 file=$2 && shift 2 &&
+		seq "$(test_size 2 60)" | LD_LIBRARY_PATH=$libraries SHAPES=yes xargs "$@" /usr/bin/python3 -B "$top/t/answers/run.py" sqlite "$file" 250
+}
+newest=$top/build/sqlite/lib
+if [ -f "$newest/libsqlite3.so.0" ]; then
+	test_expect_success 'deep shapes have the answers of the newest SQLite, with either library' '
+		shapes "$newest" :memory: >wanted 2>errors && test -s wanted && test_cmp /dev/null errors &&
+		shapes "" adopted.db ddb-sqlite run -- >got && test_cmp wanted got &&
+		shapes "$newest" adopted.db ddb-sqlite run -- >got && test_cmp wanted got
+	'
+else
+	test_skip 'deep shapes' 'no newer SQLite in build/sqlite: scripts/check fetches it'
+fi
 test_done

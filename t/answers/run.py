@@ -4,7 +4,7 @@ run.py matrix ADDRESS [TYPE...]              each type in each operation
 run.py postgresql ADDRESS COUNT SEED...      so many random statements for each seed
 run.py sqlite FILE COUNT SEED...             the same in SQLite's dialect
 
-$BEFORE is a statement to run first, without a line of output.
+$BEFORE is a statement to run first, without a line of output. With $SHAPES the statements are those of shapes.py.
 """
 
 import decimal
@@ -15,6 +15,7 @@ import sys
 
 import matrix
 from generator import Generator
+from shapes import Shapes
 
 SHOWN_MAX = 400
 
@@ -58,7 +59,8 @@ def main(kind, address, *arguments):
     if kind == "matrix":
         parts = matrix.parts(arguments)
     else:
-        parts = ((seed, Generator(kind, int(seed)).statements(int(arguments[0]))) for seed in arguments[1:])
+        generator = Shapes if os.environ.get("SHAPES") else Generator
+        parts = ((seed, generator(kind, int(seed)).statements(int(arguments[0]))) for seed in arguments[1:])
     cursor = (sqlite3.connect(address, isolation_level=None) if kind == "sqlite" else new_database(address, kind)).cursor()
     if "BEFORE" in os.environ:
         cursor.execute(os.environ["BEFORE"])

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "pg/define/command.hpp"
+#include "pg/define/domain_rules.hpp"
 #include "pg/define/retranslation.hpp"
 #include "pg/define/table_elements.hpp"
 #include "pg/define/text.hpp"
@@ -35,6 +36,12 @@ class TableChanges {
 
  private:
   void retype(const Text& text, const Node& node, Part part);
+  /// Takes from a column what its domains have given it, and converts its own DEFAULT. `before`: with its old type.
+  void leave_type(const Text& text, const sql::Column& before, const std::string& declared);
+  /// Those of a column that keeps its type.
+  DomainRules domain_rules(const std::string& column) const;
+  /// Of one action in PostgreSQL's words.
+  void change(const Text& outer, const std::string& action);
   /// The changes of types, with what has to be written again for them.
   void end_retyping();
   std::string check_name(const Node& expression);
@@ -45,7 +52,7 @@ class TableChanges {
   /// `value`: in SQLite's words; empty: none.
   void set_default(const std::string& name, const std::string& value);
   /// The table's INTEGER PRIMARY KEY becomes a column like others.
-  void end_numbering();
+  void end_numbering(std::vector<std::string> statements);
   /// Whole statements, in SQLite's words.
   void run(std::vector<std::string> statements);
 
@@ -58,6 +65,7 @@ class TableChanges {
     std::map<uint32_t, std::string> types = {};  // that the columns had, by their ids
     std::vector<std::string> keeping = {};       // statements that leave the values as they are
     std::string converting = {};                 // the other changes, with commas between them
+    std::map<uint32_t, std::string> defaults = {};  // for the new types, by the columns' ids
   };
   std::optional<Retyping> retyping_;
   AlterCommand command_;

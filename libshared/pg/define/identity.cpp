@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "pg/define/alter_table.hpp"
-#include "pg/define/columns.hpp"
+#include "pg/define/column_default.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/type/defaults.hpp"
@@ -25,14 +25,14 @@ void TableChanges::run(std::vector<std::string> statements) {
 
 /// Later changes of the statement see it.
 void TableChanges::set_default(const std::string& name, const std::string& value) {
-  pass("ALTER COLUMN " + plain_name(name) + (value.empty() ? " DROP DEFAULT" : " SET DEFAULT " + value));
+  pass("ALTER COLUMN " + plain_name(name) + (value.empty() ? " DROP DEFAULT" : " SET DEFAULT " + value)).relaxes_column = value.empty();
   for (sql::Column& column : table.columns)
     if (sql::same_name(column.name, name))
       column.default_sql = value.starts_with('(') ? value.substr(1, value.size() - 2) : value;
 }
 
-void TableChanges::end_numbering() {
-  run(without_numbering(table));
+void TableChanges::end_numbering(std::vector<std::string> statements) {
+  run(std::move(statements));
   const size_t key = table.position(table.rowid_alias);
   table.columns[key].type = std::string{declaration_of(table, table.columns[key])};
   table.rowid_alias = 0;
@@ -43,13 +43,18 @@ void TableChanges::change_default(const Text& text, const Node& node, Part part)
   const sql::Column* const column = table.find_column(name);
   if (column != nullptr && sql::identity_of(*column) != sql::Identity::none)
     stop_column("42601", table, name, "is an identity column");
+  const bool is_key = column != nullptr && column->id == table.rowid_alias;
+  if (!node["def"] && is_key && table.id < temporary_ids) {
+    if (!text.reading().strict) return set_default(name, std::string{dropped_key_default});
+    end_numbering(with_own_sequence(schema_, table));
+  }
   if (!node["def"]) return set_default(name, "");
   const Expression given{text, node["def"], {text.behind(part.begin, "DEFAULT"), part.end}};
   const std::string value = default_value(given, column == nullptr ? "" : std::string{declaration_of(table, *column)});
-  if (column != nullptr && column->id == table.rowid_alias && value != "NULL") {  // SQLite would ignore it
+  if (is_key && value != "NULL") {  // SQLite would ignore it
     const std::string drawn = sql::drawn_by({.name = name, .type = {}, .default_sql = value, .missing = {}});
     const auto found = drawn.empty() ? std::nullopt : sql::find_sequence(schema_, drawn);
-    if (!found || found->table->id != table.id) end_numbering();
+    if (!found || found->table->id != table.id) end_numbering(without_numbering(table));
   }
   set_default(name, value);
 }
@@ -69,8 +74,9 @@ void TableChanges::change_identity(const Text& text, const Node& node) {
     if (is_identity) stop_column("55000", table, name, "is already an identity column");
     const sql::Sequence sequence = identity_sequence(options, declared_type(declaration_of(table, *column)).oid);
     const std::string called = options.name.empty() ? free_sequence_name(schema_, table.name, name) : options.name;
-    if (is_key && counts_as_key(sequence)) return set_default(name, drawing_default("", identity_in(given)));
-    if (is_key) end_numbering();
+    const bool keeps_name = is_key && (options.name.empty() || options.name == sql::key_sequence_name(schema_, table));
+    if (keeps_name && counts_as_key(sequence)) return set_default(name, drawing_default("", identity_in(given)));
+    if (is_key) end_numbering(without_numbering(table));
     run({sequence.create_text(called)});
     return set_default(name, drawing_default(called, identity_in(given)));
   }
@@ -80,6 +86,7 @@ void TableChanges::change_identity(const Text& text, const Node& node) {
   if (!found && !is_identity) stop_column("55000", table, name, "is not an identity column");
   if (kind == "AT_DropIdentity") {
     set_default(name, "");
+    if (is_key && text.reading().strict) end_numbering(without_numbering(table));
     if (found && !is_key) run({"DROP TABLE " + sql::quote_name(found->table->name)});
     return;
   }

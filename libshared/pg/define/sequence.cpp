@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "pg/define/refusals.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/scan.hpp"
 
@@ -40,30 +41,35 @@ std::string altered_column(const sql::Table& table, const sql::Column& column) {
   return fmt::format("ALTER TABLE {} ALTER COLUMN {} ", sql::quote_name(table.name), sql::quote_name(column.name));
 }
 
-/// Statements after which the table's INTEGER PRIMARY KEY draws from a sequence, which goes on where it is.
-std::vector<std::string> with_own_sequence(const sql::Table& table, const sql::Sequence& sequence, const std::string& name) {
-  const sql::Column& key = numbering_key(table);
-  const std::string before = sequence_name(table.name, key.name), made = name + "_new";
-  const auto go_on = [&](const std::string& from) {
-    return fmt::format(
-        "SELECT setval({}, n) FROM (SELECT max(coalesce(sequence_last_value({}), 0), coalesce(max({}), 0)) AS n "
-        "FROM {}) WHERE n > 0",
-        sequence_literal(made), sequence_literal(from), sql::quote_name(key.name), sql::quote_name(table.name));
-  };
-  std::vector<std::string> out = without_numbering(table);
-  out.insert(out.begin(), {sequence.create_text(made), go_on(before)});
-  out.insert(out.end(), {go_on(made),  // rows may have come meanwhile
-                         fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(made), sql::quote_name(name)),
-                         altered_column(table, key) + "SET DEFAULT " + drawing_default(name, sql::identity_of(key))});
-  return out;
-}
-
 /// What the catalogs show for such a key.
 sql::Sequence sequence_of_key(const sql::Table& table) {
   return identity_sequence({}, declared_type(declaration_of(table, numbering_key(table))).oid);
 }
 
 }  // namespace
+
+std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql::Table& table, const std::optional<sql::Sequence>& sequence,
+                                           std::string name) {
+  const sql::Column& key = numbering_key(table);
+  const std::string before = sql::key_sequence_name(schema, table);
+  if (name.empty()) name = before;
+  const std::string made = name + "_new";
+  const auto go_on = [&](const std::string& from) {
+    return fmt::format(
+        "SELECT setval({}, n) FROM (SELECT max(coalesce(sequence_last_value({}), 0), coalesce(max({}), 0)) AS n "
+        "FROM {}) WHERE n > 0",
+        sequence_literal(made), sequence_literal(from), sql::quote_name(key.name), sql::quote_name(table.name));
+  };
+  const auto draw_from = [&](const std::string& source) {
+    return altered_column(table, key) + "SET DEFAULT " + drawing_default(source, sql::identity_of(key));
+  };
+  std::vector<std::string> out = without_numbering(table);
+  // The first DEFAULT says where the grants go when the table is rewritten.
+  out.insert(out.begin(), {sequence.value_or(sequence_of_key(table)).create_text(made), go_on(before), draw_from(made)});
+  out.insert(out.end(), {go_on(made),  // rows may have come meanwhile
+                         fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(made), sql::quote_name(name)), draw_from(name)});
+  return out;
+}
 
 SequenceOptions SequenceOptions::of(const Text& text, const Node& list) {
   SequenceOptions out;
@@ -110,12 +116,12 @@ sql::Sequence SequenceOptions::sequence(const std::optional<sql::Sequence>& befo
 
 std::vector<std::string> SequenceOptions::changes(const sql::Schema& schema, const sql::FoundSequence& found) const {
   const sql::Table& table = *found.table;
-  const bool of_key = !sql::Sequence::of(table);
+  const bool of_key = found.of_key();
   const std::string called = of_key ? sql::key_sequence_name(schema, table) : table.name;
   const sql::Sequence wanted = sequence(of_key ? sequence_of_key(table) : found.sequence);
   std::vector<std::string> out;
   if (!of_key) out = wanted.alter_texts(called, found.sequence);
-  else if (!counts_as_key(wanted)) out = with_own_sequence(table, wanted, called);
+  else if (!counts_as_key(wanted)) out = with_own_sequence(schema, table, wanted);
   if (values.contains("restart"))
     out.push_back(fmt::format("SELECT setval({}, {}, 0)", sequence_literal(called), values.at("restart").value_or(wanted.start)));
   return out;
@@ -129,7 +135,7 @@ sql::Sequence identity_sequence(SequenceOptions options, uint32_t type) {
 
 bool counts_as_key(const sql::Sequence& sequence) {
   return sequence.start == 1 && sequence.increment == 1 && sequence.min == 1 && sequence.max >= highest_in(sequence.bytes) &&
-         !sequence.cycle;
+         !sequence.cycle && sequence.owned;
 }
 
 std::string drawing_default(const std::string& sequence, sql::Identity identity) {
@@ -151,6 +157,20 @@ std::vector<std::string> without_numbering(const sql::Table& table) {
           alter + "SET NOT NULL"};
 }
 
+std::vector<std::string> without_key_sequence(const sql::Schema& schema, const sql::Table& table, bool cascades) {
+  const sql::Column& key = numbering_key(table);
+  const std::string name = sql::key_sequence_name(schema, table);
+  if (sql::identity_of(key) != sql::Identity::none && !cascades)
+    stop(SqlState::dependent_objects_still_exist,
+         fmt::format("cannot drop sequence {} because column {} of table {} requires it", name, key.name, table.name),
+         "use ALTER COLUMN ... DROP IDENTITY");
+  if (key.default_sql != dropped_key_default && !cascades)
+    stop(SqlState::dependent_objects_still_exist, "cannot drop sequence " + name + " because other objects depend on it", "use DROP ... CASCADE");
+  std::vector<std::string> out = with_own_sequence(schema, table);
+  out.back() = altered_column(table, key) + "DROP DEFAULT";
+  return out;
+}
+
 SequenceCommand sequence_command(const Text& text, const Node& root) {
   const Node& relation = root["sequence"];
   const bool creates = root.is("CreateSeqStmt"), conditional = root["if_not_exists"] || root["missing_ok"];
@@ -161,8 +181,8 @@ SequenceCommand sequence_command(const Text& text, const Node& root) {
   const auto found = sql::find_sequence(text.schema(), sql::quote_name(name));
   if (!found && text.schema().find_table(name) != nullptr) stop("42809", fmt::format("\"{}\" is not a sequence", name));
   if (!found && !conditional) stop("42P01", fmt::format("relation \"{}\" does not exist", name));
-  return {
-      name, false, conditional, {"ALTER SEQUENCE", found ? options.changes(text.schema(), *found) : std::vector<std::string>{}}};
+  if (!found) return {name, false, conditional, {"ALTER SEQUENCE", {}}};
+  return {name, false, conditional, {"ALTER SEQUENCE", options.changes(text.schema(), *found)}, {}, options.values.contains("restart")};
 }
 
 std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::FoundSequence& found, const std::string& name) {
@@ -170,17 +190,14 @@ std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::
       fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(found.table->name), sql::quote_name(name))};
   if (const sql::Table& keyed = *found.table; !sql::Sequence::of(keyed)) {
     const bool follows_table = name == sequence_name(keyed.name, numbering_key(keyed).name);
-    out = follows_table ? std::vector<std::string>{} : with_own_sequence(keyed, sequence_of_key(keyed), name);
+    out = follows_table ? std::vector<std::string>{} : with_own_sequence(schema, keyed, {}, name);
   }
   for (const auto& [id, table] : schema.tables) {
     for (const sql::Column& column : table.columns) {
-      const std::string drawn = sql::drawn_by(column), literal = sql::quote_text(drawn);
+      const std::string drawn = sql::drawn_by(column);
       const auto source = drawn.empty() ? std::nullopt : sql::find_sequence(schema, drawn);
       if (!source || source->table != found.table) continue;
-      std::string value = column.default_sql;
-      const std::string call = nextval_text(name), wanted = call.substr(call.find('\''), call.size() - 1 - call.find('\''));
-      for (size_t at = value.find(literal); at != std::string::npos; at = value.find(literal, at + wanted.size()))
-        value.replace(at, literal.size(), wanted);
+      const std::string value = sql::with_call_replaced(column, nextval_text(name));
       out.push_back(fmt::format("{}SET DEFAULT ({})", altered_column(table, column), value));
     }
   }

@@ -35,6 +35,13 @@ std::string drawing_default(const std::string& sequence, sql::Identity identity)
 std::optional<sql::FoundSequence> sequence_of(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
 /// Statements after which such a key is a column like others. They rewrite the table.
 std::vector<std::string> without_numbering(const sql::Table& table);
+/// The same, but its sequence becomes one like others, and keeps its next value and its grants. It may get other attributes and another name.
+std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql::Table& table,
+                                           const std::optional<sql::Sequence>& sequence = {}, std::string name = {});
+/// The same before DROP SEQUENCE: the key no longer draws from it. 2BP01: it has its DEFAULT still, and the statement does not cascade.
+std::vector<std::string> without_key_sequence(const sql::Schema& schema, const sql::Table& table, bool cascades);
+/// What DROP DEFAULT leaves such a key with unless ddb.strict is on: it numbers rows until its sequence is dropped.
+constexpr std::string_view dropped_key_default = "NULL";
 
 /// Of a CreateSeqStmt or an AlterSeqStmt.
 SequenceCommand sequence_command(const Text& text, const Node& root);

@@ -12,6 +12,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/text.hpp"
+#include "pg/define/sequence.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/defaults.hpp"
@@ -257,21 +258,8 @@ bool AlterDefiner::drop_numbering_key(const std::string& sql, const std::string&
   const sql::Column* const column = found == nullptr ? nullptr : found->column(found->rowid_alias);
   if (column == nullptr || sql::Sequence::of(*found) || !sql::same_name(indexes_of(*found).front().name, constraint))
     return false;
-  begin();
-  const std::string sequence = sql::key_sequence_name(*schema, *found), quoted = sql::quote_text(sql::quote_name(sequence));
-  const auto drawn = first_row(fmt::format("SELECT max(coalesce(sequence_last_value({}), 0), coalesce(max({}), 0)) FROM {}",
-                                           quoted, sql::quote_name(column->name), sql::quote_name(table)));
-  const std::string alter = "ALTER TABLE " + sql::quote_name(table) + " ALTER COLUMN " + sql::quote_name(column->name);
-  std::vector<std::string> statements{
-      sql,
-      sql::Sequence{.owned = true}.create_text(sequence),
-      alter + " TYPE " + std::string{type_of(declared_type(declaration_of(*found, *column)).oid).name},
-      alter + " DROP NOT NULL",  // whose name is key_mark()
-      alter + " SET NOT NULL",
-      alter + " SET DEFAULT (" + nextval_text(sequence) + ")"};
-  if (const int64_t last = std::get<int64_t>(drawn.at(0)); last > 0)
-    statements.push_back(fmt::format("SELECT setval({}, {})", quoted, last));
-  execute(statements);
+  execute(define::with_own_sequence(*schema, *found));
+  execute({sql});
   return true;
 }
 

@@ -9,8 +9,8 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/define/sequence.hpp"
 #include "pg/definer/planned_change.hpp"
-#include "pg/definer/view_renewal.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -90,10 +90,7 @@ std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone
   check_replaceable(*replaced, command.statements.back(), state().settings.get("ddb.strict") == "on");
   std::vector<std::string> statements = command.statements;
   statements.back() = sql::with_object_comment(statements.back(), descriptor_of(*replaced).comment);
-  PlannedChange{*this, {{depend::Change::Verb::redefine, replaced->name}}}.run([&] {
-    execute(statements);
-    execute(kept_by_successor(*replaced, *before, state()));
-  });
+  PlannedChange{*this, {{depend::Change::Verb::redefine, replaced->name}}}.run([&] { replace(*replaced, *before, statements); });
   if (own) commit();
   return command.tag;
 }
@@ -196,7 +193,7 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
     const sql::Table* const table = schema->find_table(name);
     for (const sql::Column& column : table == nullptr ? std::vector<sql::Column>{} : table->columns) {
       const bool key = column.id == table->rowid_alias;
-      const std::string sequence = key ? sql::quote_name(table->name + "_" + column.name + "_seq") : sql::drawn_by(column);
+      const std::string sequence = key ? sql::quote_name(sql::key_sequence_name(*schema, *table)) : sql::drawn_by(column);
       const auto found = sequence.empty() ? std::nullopt : sql::find_sequence(*schema, sequence);
       if (!found || (!key && !found->sequence.owned)) continue;
       must(transaction().effects().restarts().note(sequence));
@@ -210,6 +207,13 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
 
 std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
   const auto schema = this->schema();
+  for (const auto& name : command.names) {
+    if (command.kind != "SEQUENCE" || !numbers_a_column(name)) continue;
+    const sql::Table& keyed = *sql::find_sequence(*schema, sql::quote_name(name))->table;
+    DropCommand rest = command;
+    std::ranges::replace(rest.names, name, sql::key_sequence_name(*schema, keyed));
+    return atomically(alone, [&] { return execute(define::without_key_sequence(*schema, keyed, command.cascades)), drop(rest, false); });
+  }
   const std::string kind = command.kind == "SEQUENCE" ? "TABLE" : command.kind;
   std::vector<std::string> statements;
   if (command.kind == "TABLE") {
@@ -225,12 +229,6 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
     if (!there) stop("42P01", is_missing(sql::to_lower(command.kind), name));
   }
   for (const auto& name : kind == "TABLE" ? children_first(command.names, *schema) : command.names) {
-    if (command.kind == "SEQUENCE" && numbers_a_column(name)) {
-      if (!command.cascades)
-        stop("2BP01", "cannot drop sequence " + name + " because other objects depend on it", "use DROP ... CASCADE");
-      dropped_sequences_.insert(name);
-      continue;
-    }
     const sql::Table* const table = schema->find_table(name);
     if (command.kind == "SEQUENCE" && (table != nullptr ? !sql::Sequence::of(*table) : has_temporary(*with_temporaries(), name)))
       stop("42809", "\"" + name + "\" is not a sequence", "Use DROP TABLE to remove a table.");
@@ -247,14 +245,12 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
   return "DROP " + command.kind;
 }
 
-/// An INTEGER PRIMARY KEY has a sequence for the eye, as t_id_seq: it comes and goes with the column.
 bool RelationDefiner::numbers_a_column(std::string_view sequence) {
   const auto schema = this->schema();
   const auto found = sql::find_sequence(*schema, sql::quote_name(sequence));
-  return found && !sql::same_name(found->table->name, sequence);
+  return found && found->of_key();
 }
 
-/// When Django gives such a column another type, it makes the sequence anew, to the same end.
 std::string RelationDefiner::define_sequence(const SequenceCommand& command, bool alone) {
   const std::string& name = command.sequence;
   if (command.restarts && !is_own(alone))
@@ -282,7 +278,6 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
       return command.script.tag;
     });
   if (!command.creates) return run_script(command.script, alone);
-  if (dropped_sequences_.erase(name) > 0) return command.script.tag;
   if (!sql::same_name(name, usual)) return run_script(command.script, alone);  // releases have left the name free after a rename
   skip(command.conditional, "42P07", exists_already("relation", name));
   return command.script.tag;

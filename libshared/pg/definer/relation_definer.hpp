@@ -1,7 +1,6 @@
 // CREATE, DROP and TRUNCATE of tables, views, indexes and sequences, where PostgreSQL's take more than one of ddb's statements.
 #pragma once
 
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -44,7 +43,6 @@ class RelationDefiner : public Definer {
   std::string drop_materialized(const MaterializedCommand& command);
 
   KeyForms& forms_;
-  std::set<std::string> dropped_sequences_;  // of columns that number themselves all the same
 };
 
 }  // namespace ddb::pg

@@ -73,7 +73,9 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
     const bool needs_check = is_enumeration(scalar) || is_composite(scalar) || (element != oid::unknown && sql::is_typed(*table));
     copy_->checks.push_back(needs_check ? sql::conversion_to(column->type, schema.get()) : sql::Conversion{});
   }
-  for (const sql::Column* column : *columns) copy_->filled.push_back(column->not_null && column->id != table->rowid_alias && column->default_sql.empty());
+  const bool is_strict = state_.settings.get("ddb.strict") == "on";
+  for (const sql::Column* column : *columns)
+    copy_->filled.push_back(column->id == table->rowid_alias ? is_strict : column->not_null && column->default_sql.empty());
   copy_->has_triggers = std::ranges::any_of(schema->triggers, [](const auto& entry) { return trigger_command(entry.second).has_value(); });
   copy_->batch_rows = std::clamp<size_t>(batch_values / std::max<size_t>(columns->size(), 1), 1, batch_rows_max);
   put_copy_response(output_.bytes(), 'G', columns->size(), command.binary ? Format::binary : Format::text);

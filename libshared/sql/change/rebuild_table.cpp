@@ -10,6 +10,7 @@
 #include "sql/schema/in_doubt_schema.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/numbering/sequence.hpp"
 
 namespace ddb::sql {
 
@@ -222,38 +223,19 @@ std::vector<Successor> successors(const Schema& before, const Schema& after) {
     all.push_back({.of = id, .id = is->id});
     for (const Column& column : was.columns)
       if (const Column* const same = is->find_column(column.name)) all.back().columns.emplace(column.id, same->id);
+    const Column* const key = is->rowid_alias == 0 ? was.column(was.rowid_alias) : nullptr;
+    if (const auto found = key != nullptr ? find_sequence(after, drawn_by(*key)) : std::nullopt; found && !found->of_key())
+      all.back().key_sequence = found->table->id;
   }
   for (const auto& [id, was] : before.objects())
     if (const SchemaObject* const is = after.objects().contains(id) ? nullptr : after.find_object(was.name))
       all.push_back({.of = id, .id = is->id});
-  return all;
-}
-
-void inherit_access(const std::vector<Successor>& all, const Schema& now, Access& access) {
-  for (const Successor& next : all) {
-    if (const uint64_t owner = access.owner_of(next.of); owner != everybody) access.owners.push_back({next.id, owner});
-    if (std::ranges::find(access.audited, next.of) != access.audited.end()) access.audited.push_back(next.id);
-    if (access.is_invoker_view(next.of)) access.invoker_views.push_back(next.id);
-    for (Revocation& one : access.revocations)
-      if (one.object == next.of) one.object = next.id;
-    for (DefaultGrant& one : access.defaults)
-      if (one.schema == next.of) one.schema = next.id;
-    for (Grant grant : std::vector{access.grants}) {
-      if (grant.object != next.of) continue;
-      grant.object = next.id;
-      if (const auto column = next.columns.find(grant.column); column != next.columns.end()) grant.column = column->second;
-      else if (grant.column != all_columns && !next.columns.empty()) continue;  // of a column that was dropped
-      access.grants.push_back(grant);
-    }
+  for (const auto& [id, was] : before.triggers) {
+    if (after.triggers.contains(id)) continue;
+    for (const Trigger* const is : after.triggers_of(was.table))
+      if (is->name == was.name) all.push_back({.of = id, .id = is->id});
   }
-  const auto is_gone = [&](uint64_t id) {
-    const auto is_about = [id](const Successor& one) { return one.of == id || one.id == id; };
-    return !now.tables.contains(id) && !now.objects().contains(id) && std::ranges::any_of(all, is_about);
-  };
-  std::erase_if(access.owners, [&](const Owner& owner) { return is_gone(owner.object); });
-  std::erase_if(access.grants, [&](const Grant& grant) { return is_gone(grant.object); });
-  std::erase_if(access.audited, is_gone);
-  std::erase_if(access.invoker_views, is_gone);
+  return all;
 }
 
 }  // namespace ddb::sql

@@ -30,17 +30,15 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
 /// Whether the statement may concern a column that was made anew between these schemas, with another type.
 bool meets_new_type(std::string_view statement, const Schema& before, const Schema& now);
 
-/// A table or view that a rebuild has made in place of another.
+/// An object that a rebuild has made in place of another.
 struct Successor {
   uint64_t of = 0;  // the id before
   uint64_t id = 0;
   std::map<uint32_t, uint32_t> columns = {};  // of a table: the new ids, by the old ones
+  uint64_t key_sequence = 0;                  // has taken over from a key that numbered the rows; zero: none
 };
 
-/// Of the tables and views that `before` a rebuild has, and `after` it has not.
+/// Of the objects that `before` a rebuild has, and `after` it has not.
 std::vector<Successor> successors(const Schema& before, const Schema& after);
-/// Gives them the owner and the grants of their predecessors, and has them audited if these were. `all`: in the order of the rebuilds,
-/// including those that were rolled back; `now`: the schema after them.
-void inherit_access(const std::vector<Successor>& all, const Schema& now, Access& access);
 
 }  // namespace ddb::sql

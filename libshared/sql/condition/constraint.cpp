@@ -7,12 +7,13 @@
 
 namespace ddb::sql {
 
-MisleadingForms MisleadingForms::of(const ParsedStatement& s) {
+MisleadingForms MisleadingForms::of(const ParsedStatement& s, const Schema& schema, const IsTemporary& is_temporary) {
   const auto is_outer = [](const SyntaxNode& node) { return node.keeps_left || node.keeps_right; };
   const auto is_cast = [](const SyntaxNode& node) { return node.is(NodeKind::cast); };
   // The keywords spare most statements their tree.
   return {.outer_joins = s.contains(s.all(), "JOIN") && s.tree().may_have(s.all(), is_outer),
-          .casts = s.contains(s.all(), "CAST") && s.tree().may_have(s.all(), is_cast)};
+          .casts = s.contains(s.all(), "CAST") && s.tree().may_have(s.all(), is_cast),
+          .unsafe = unsafe_optimizations(s, schema, is_temporary)};
 }
 
 std::optional<ConstraintOp> constraint_op(int sqlite_op) {

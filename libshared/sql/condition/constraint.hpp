@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "sql/parse/schema.hpp"
+#include "sql/parse/sqlite_bugs.hpp"
 
 struct sqlite3_index_info;
 
@@ -12,15 +13,14 @@ namespace ddb::sql {
 
 enum class ConstraintOp : uint8_t { eq, ne, lt, le, gt, ge, is, is_not, is_null, not_null, in };
 
-struct ParsedStatement;
-
-/// What a statement, its views or its triggers may have that makes a constraint mean less than it seems to. By default, all of it.
+/// What a statement, its views or its triggers may have that misleads SQLite, or makes a constraint mean less than it seems to.
 struct MisleadingForms {
   bool outer_joins = true;  // see tells()
   bool casts = true;        // SQLite shows CAST(5 AS INT) as 5, but unlike 5 it equals the text '05'
+  Optimizations unsafe = 0;
 
-  static MisleadingForms of(const ParsedStatement& s);
-  MisleadingForms operator|(MisleadingForms other) const { return {outer_joins || other.outer_joins, casts || other.casts}; }
+  static MisleadingForms of(const ParsedStatement& s, const Schema& schema, const IsTemporary& is_temporary = {});
+  MisleadingForms operator|(MisleadingForms other) const { return {outer_joins || other.outer_joins, casts || other.casts, unsafe | other.unsafe}; }
   bool operator==(const MisleadingForms&) const = default;
 };
 

@@ -9,7 +9,7 @@ SqlResult<std::shared_ptr<Plan>> InternalPlans::of(const std::string& sql, bool 
   std::shared_ptr<Plan>* last = known == statements_.end() ? nullptr : &known->second;
   for (; last != nullptr && *last != nullptr; last = &(*last)->next)
     if (!(*last)->is_busy()) return *last;
-  tables_.expect(MisleadingForms{});
+  tables_.expect_any();
   auto plan = planner_.make_own(parse_statement(sql), whole);
   if (!plan) return plan.error().position.reset(), plan;
   (*plan)->source = {};  // its rows would be inserted by a statement whose privileges are checked

@@ -15,6 +15,7 @@
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/parse/syntax_tree.hpp"
@@ -91,10 +92,15 @@ bool has_only_marked_calls(const ParsedStatement& s) {
   return found;
 }
 
+IsTemporary names_of(const Temporary& temporary) {
+  if (!temporary.used()) return {};
+  return [&temporary](std::string_view name) { return temporary.owns({}, name); };
+}
+
 struct SchemaTraits {
   explicit SchemaTraits(const Schema& schema) {
-    for (const auto& [id, view] : schema.views) forms = forms | MisleadingForms::of(parse_statement(view.sql));
-    for (const auto& [id, trigger] : schema.triggers) forms = forms | MisleadingForms::of(parse_statement(trigger.sql));
+    for (const auto& [id, view] : schema.views) forms = forms | MisleadingForms::of(parse_statement(view.sql), schema);
+    for (const auto& [id, trigger] : schema.triggers) forms = forms | MisleadingForms::of(parse_statement(trigger.sql), schema);
     decimals = std::ranges::any_of(schema.tables, [](const auto& item) { return std::ranges::any_of(item.second.columns, is_decimal_column); });
   }
   MisleadingForms forms{false, false};
@@ -114,7 +120,7 @@ void Planner::use_schema(const Schema& stored) {
 }
 
 MisleadingForms Planner::forms_of(const ParsedStatement& s) {
-  const MisleadingForms own = MisleadingForms::of(s) | temporary_forms_, all = own | stored_forms_;
+  const MisleadingForms own = MisleadingForms::of(s, *schema_, names_of(temporary_)) | temporary_forms_, all = own | stored_forms_;
   if (s.head.kind == StatementKind::create) temporary_forms_ = own;
   const auto is_table = [&](const SourceName& source) { return schema_->find_view(s.name(source.name)) == nullptr; };
   const auto reads_only_tables = [&] { return s.head.kind == StatementKind::select && !temporary_.used() && std::ranges::all_of(sources_of(s), is_table); };
@@ -180,6 +186,7 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
     if (!s.contains({node.token + 1, node.span.last}, internal::ahead_function))
       marks.insert(s.contains(node.span, call_function) ? marks.end() : marks.begin(), node.span);
   }
+  plan.has_marked_calls = tree.may_have(s.all(), [&](const SyntaxNode& node) { return is_marked_call(s, node); });
   for (const auto [i, behind] : marks) {
     const size_t begin = s.tokens[i].offset, end = s.tokens[behind - 1].end();
     Edits edits{s.text};
@@ -191,7 +198,7 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
     plan.has_cursors = s.contains({i, behind}, "FROM");
     return;
   }
-  if (tree.may_have(s.all(), [&](const SyntaxNode& node) { return is_marked_call(s, node); })) plan.behind = s.text;
+  if (plan.has_marked_calls) plan.behind = s.text;
 }
 
 SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Target target, const Table* table, Plan& plan) const {
@@ -341,6 +348,7 @@ void Planner::fit_read_tables(const ParsedStatement& s, Edits& edits) const {
   replace_not_indexed(s, *schema_, edits);
   keep_row_lists_whole(s, *schema_, edits, temporary_.used());
   keep_explicit_collations(s, edits);
+  avoid_sqlite_bugs(s, *schema_, edits, names_of(temporary_));
   VolatileCalls{db_, *schema_, s}.mark_comparisons(edits);
   if (has_decimals_ && !options_.tells_decimals) compare_as_numbers(s, [&](std::string_view column) { return is_decimal(s, column); }, edits);
 }
@@ -427,7 +435,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.one_row = head.dml.rows.size() == 1;
   const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
   plan.has_snapshot = options_.statement_snapshots && !table.text && std::ranges::all_of(schema_->triggers_of(table.name), is_program);
-  plan.reads_own_table = plan.has_snapshot && may_see_own_rows(s, head, {table, *schema_, temporary_});
+  plan.reads_own_table = plan.has_snapshot && may_see_own_rows(s, head, {table, *schema_, &temporary_});
   plan.can_lift = schema_->triggers_of(table.name).empty() && !has_word(s, "FAIL") && !has_word(parse_statement(table.sql), "FAIL");
   if (auto ready = stages_.prepare(table.name, plan.claims); !ready) return refuse(ready.error());
   Edits edits{s.text};
@@ -436,6 +444,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   Edits with_tokens = head.kind != StatementKind::insert ? edits : Edits{s.text};
   LoadedOnce once = head.kind != StatementKind::insert ? VolatileCalls{db_, *schema_, s}.loaded_once(head.dml) : LoadedOnce{};
   if (head.kind != StatementKind::insert && plan.reads_temporary && temporary_.has_view()) once.rows = true;
+  once.rows |= may_choose_otherwise(s, head.dml, {table, *schema_, &temporary_}, plan.has_snapshot);
   if (once.rows) {  // SQLite judges the whole statement, which is about to be taken apart
     Edits whole = rewrite_dml(s, head, table, edits, Place::top).edits;
     if (auto judged = prepare(s, whole); !judged) return std::unexpected(refused(head.dml, s, table, judged.error()));
@@ -455,7 +464,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
     auto load = Query::prepare(db_, rewritten.load, true);
     if (!load) return std::unexpected(to_sql_error(load.error()));
     plan.load = *std::move(load);
-    plan.in_pieces = goes_in_pieces(s, head, {table, *schema_, temporary_}) && !has_volatile_query(s, head.dml, VolatileCalls{db_, *schema_, s});
+    plan.in_pieces = goes_in_pieces(s, head, {table, *schema_, &temporary_}) && !has_volatile_query(s, head.dml, VolatileCalls{db_, *schema_, s});
     plan.plain_erase = plan.in_pieces && plan.kind == StatementKind::erase && plan.columns.empty() && has_plain_stage(table, *schema_);
   }
   if (auto noted = note_programs(s, RowChange::Target::table, &table, plan); !noted) return std::unexpected(noted.error());
@@ -465,7 +474,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.plain_insert = PlainInsert::of(s, table, *schema_);
   if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
   const auto form =
-      plan.by_key || plan.in_pieces ? RowByRowForm::none : row_by_row_form(s, head, {table, *schema_, temporary_}, plan.has_snapshot);
+      plan.by_key || plan.in_pieces ? RowByRowForm::none : row_by_row_form(s, head, {table, *schema_, &temporary_}, plan.has_snapshot);
   // A write would end the scan of a temporary table.
   plan.has_late_values = form == RowByRowForm::values_late && !plan.reads_temporary;
   if (form == RowByRowForm::values_first || plan.has_late_values) plan.large_text = s.text;

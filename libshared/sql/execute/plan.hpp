@@ -82,6 +82,7 @@ struct Plan {
   bool has_cursors = true;                      // false: nor any other source of rows; of `ahead`, if there is one
   Query ahead{};                                // the argument of pg_ahead()
   std::string behind{};                         // the statement with one more parameter in its place; else its text, if RT5 needs it
+  bool has_marked_calls = false;                // RT5
   std::shared_ptr<const TriggerSet> triggers{};  // of the relation that it changes
   Assigned assigned{};                          // known if there are any
   std::optional<RowChange> rows{};              // it runs row by row
@@ -112,6 +113,7 @@ class Planner {
 
   /// Of the statement, and of the views that it may read and the triggers that it may fire.
   MisleadingForms forms_of(const ParsedStatement& s);
+  MisleadingForms forms_of_triggers() const { return MisleadingForms{} | stored_forms_ | temporary_forms_; }
 
   /// Plans are kept and found for this role from now on.
   void plan_for(uint64_t role) { role_ = role; }

@@ -173,7 +173,7 @@ SqlResult<StatementResult> StageWriter::change_shadow_table(std::string_view sql
   const auto bound = made ? preparer_.bind(*std::move(made), parameters) : std::unexpected(made.error());
   if (!bound) return std::unexpected(bound.error());
   const Plan& plan = *bound->plan;
-  work_.tables().expect(MisleadingForms{});
+  work_.tables().expect_any();
   work_.tables().expect_other_values(true);
   const ChangeCounters::Saved counted{counters_};
   if (auto done = run_between_rows(*bound, static_cast<bool>(plan.load)); !done) return std::unexpected(done.error());

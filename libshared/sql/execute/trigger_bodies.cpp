@@ -80,7 +80,7 @@ SqlResult<int64_t> TriggerBodies::run(const TriggerBody::Step& step, bool check_
     if (!value) return std::unexpected(value.error());
     bound.values.push_back(*value);
   }
-  work_.tables().expect(MisleadingForms{});
+  work_.tables().expect(work_.planner().forms_of_triggers());
   work_.tables().expect_other_values(true);
   OwnedRows rows;
   if (step.kind == StatementKind::select) {

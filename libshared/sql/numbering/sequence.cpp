@@ -4,8 +4,9 @@
 
 #include <algorithm>
 
-#include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -36,36 +37,39 @@ Course course_of(const Sequence& sequence) {
 
 namespace {
 
-std::optional<FoundSequence> sequence_by_present_name(const Schema& schema, const std::string& name) {
+/// The name, if the node is nextval('name').
+std::string drawn_at(const ParsedStatement& s, const SyntaxNode& node) {
+  const bool draws = node.is(NodeKind::call) && s.is(node.token, "NEXTVAL") && node.children.size() == 1 && node[0].is(NodeKind::literal);
+  return draws && s.tokens[node[0].token].kind == TokenKind::string ? s.name(node[0].token) : "";
+}
+
+std::string usual_key_sequence(const Table& table) { return table.name + "_" + table.column(table.rowid_alias)->name + "_seq"; }
+const std::string& kept_key_sequence(const Table& table) { return descriptor_of(table).column(table.column(table.rowid_alias)->name).sequence; }
+
+/// Among keys, the usual name of one that has no other comes first, then a kept name, and then the usual name of the rest.
+std::optional<FoundSequence> sequence_called(const Schema& schema, const std::string& name) {
   const std::string bare = twin_or_same(schema, name);
   if (const Table* table = schema.find_table(bare)) {
     if (const auto sequence = Sequence::of(*table)) return FoundSequence{table, *sequence};
   }
+  std::optional<FoundSequence> usual;
   for (const auto& [id, table] : schema.tables) {
-    const Column* column = table.column(table.rowid_alias);
-    if (column != nullptr && same_name(bare, table.name + "_" + column->name + "_seq")) return FoundSequence{&table, {}};
+    if (table.rowid_alias == 0 || !same_name(bare, usual_key_sequence(table))) continue;
+    usual = FoundSequence{&table, {}};
+    if (kept_key_sequence(table).empty()) return usual;
   }
-  return std::nullopt;
-}
-
-std::optional<FoundSequence> sequence_called(const Schema& schema, const std::string& name) {
-  if (auto found = sequence_by_present_name(schema, name)) return found;
-  if (!stored_spelling(schema, name).empty()) return std::nullopt;
-  for (const auto& [id, table] : schema.tables) {
-    const Column* const key = table.column(table.rowid_alias);
-    if (key != nullptr && !name.empty() && same_name(name, descriptor_of(table).column(key->name).sequence))
-      return FoundSequence{&table, {}};
-  }
-  return std::nullopt;
+  if (name.empty() || !stored_spelling(schema, name).empty()) return usual;
+  for (const auto& [id, table] : schema.tables)
+    if (table.rowid_alias != 0 && same_name(name, kept_key_sequence(table))) return FoundSequence{&table, {}};
+  return usual;
 }
 
 }  // namespace
 
 std::string key_sequence_name(const Schema& schema, const Table& table) {
-  const std::string& key = table.column(table.rowid_alias)->name;
-  const std::string& kept = descriptor_of(table).column(key).sequence;
+  const std::string& kept = kept_key_sequence(table);
   const auto found = kept.empty() ? std::nullopt : sequence_called(schema, kept);
-  return found && found->table->id == table.id ? kept : table.name + "_" + key + "_seq";
+  return found && found->table->id == table.id ? kept : usual_key_sequence(table);
 }
 
 std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name) {
@@ -74,15 +78,25 @@ std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_vie
   if (s.tokens.empty()) return std::nullopt;
   const size_t last = s.tokens.size() - 1;
   const std::string bare = s.tokens[last].kind == TokenKind::word ? to_lower(s.name(last)) : s.name(last);
-  const auto found = dotted ? sequence_called(schema, s.name(0) + "." + bare) : std::nullopt;
+  const auto found = dotted ? sequence_called(schema, stored_name_of(schema, {s.name(0), bare})) : std::nullopt;
   return found ? found : sequence_called(schema, bare);
 }
 
 std::string drawn_by(const Column& column) {
+  if (column.default_sql.empty()) return {};
   const ParsedStatement s = parse_statement(column.default_sql);
-  for (size_t i = 0; i + 2 < s.tokens.size(); ++i)
-    if (s.is(i, "NEXTVAL") && s.tokens[i + 2].kind == TokenKind::string) return s.name(i + 2);
+  for (const SyntaxNode& node : s.tree().nodes())
+    if (std::string name = drawn_at(s, node); !name.empty()) return name;
   return {};
+}
+
+std::string with_call_replaced(const Column& column, const std::string& call) {
+  const std::string drawn = drawn_by(column);
+  const ParsedStatement s = parse_statement(column.default_sql);
+  Edits edits{s.text};
+  for (const SyntaxNode& node : s.tree().nodes())
+    if (!drawn.empty() && drawn_at(s, node) == drawn) edits.replace(s.tokens[node.span.first].offset, s.tokens[node.span.last - 1].end(), call);
+  return edits.apply();
 }
 
 std::string drawn_from(const Schema& schema, const Table& sequence) {

@@ -41,6 +41,8 @@ std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_vie
 std::string key_sequence_name(const Schema& schema, const Table& table);
 /// The name that a column's DEFAULT draws from, as it is written there; empty: it does not.
 std::string drawn_by(const Column& column);
+/// The DEFAULT with `call` in the place of each nextval() of that name.
+std::string with_call_replaced(const Column& column, const std::string& call);
 /// "table.column" of a DEFAULT that draws from this sequence; empty: there is none.
 std::string drawn_from(const Schema& schema, const Table& sequence);
 /// The sequences that go with a table: they are owned, and no other table draws from them.

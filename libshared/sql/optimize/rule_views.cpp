@@ -7,6 +7,7 @@
 #include "sql/optimize/rewrite.hpp"
 #include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/row_lists.hpp"
+#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
@@ -46,6 +47,7 @@ std::optional<std::string> query_of_view(const View& view, const QueryBlocks& st
   replace_not_indexed(s, schema, edits);
   keep_row_lists_whole(s, schema, edits);
   keep_explicit_collations(s, edits);
+  avoid_sqlite_bugs(s, schema, edits);
   VolatileCalls{db, schema, s}.mark_comparisons(edits);
   if (const size_t list = s.find({0, as}, {"("}); list < as) {
     const QueryBlocks blocks{s, statement.names()};

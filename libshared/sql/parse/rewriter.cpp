@@ -12,6 +12,7 @@
 #include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/row_lists.hpp"
+#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/text_definition.hpp"
@@ -514,6 +515,7 @@ RewrittenTrigger rewrite_trigger(const ParsedStatement& s, const Schema& schema,
   replace_names(s, schema, edits);
   keep_row_lists_whole(s, schema, edits);
   keep_explicit_collations(s, edits);
+  avoid_sqlite_bugs(s, schema, edits);
   if (const Table* on = schema.find_table(s.name(trigger.table.last - 1))) {
     edits.replace(begin_of(s, trigger.table), end_of(s, trigger.table), quote_name(stage_name(on->name)));
     guard(s, trigger, edits);

@@ -10,6 +10,7 @@
 #include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/row_lists.hpp"
+#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/read/text_table.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/function_library.hpp"
@@ -44,14 +45,13 @@ Result<void> DeclaredRelations::before_prepare(std::string_view sql) {
 }
 
 void DeclaredRelations::declare_named(std::string_view sql) {
-  if (calls_routine(sql)) want_all_views();
-  if (views_.size() < context_.schema->views.size() || tables_.size() < context_.schema->tables.size())
-    for_each_name(sql, [this](std::string_view name) { declare(name); });
+  if (views_.size() < context_.schema->objects().size() || tables_.size() < context_.schema->tables.size())
+    for_each_name(sql, [this](std::string_view name) { is_routine_call(name) ? want_all_views() : declare(name); });
 }
 
 void DeclaredRelations::declare(std::string_view name) {
   const Schema& schema = *context_.schema;
-  if (const View* const view = schema.find_view(name)) want(*view);
+  if (const SchemaObject* const view = schema.find_object(name)) want(*view);
   const Table* const table = table_behind(name, schema);
   if (table == nullptr || tables_.contains(table->id)) return;
   tables_.share(schema.tables, table->id);
@@ -67,7 +67,7 @@ void DeclaredRelations::want(const View& view) {
 
 void DeclaredRelations::want_all_views() {
   if (std::exchange(wants_all_views_, true)) return;
-  for (const auto& [id, view] : context_.schema->views)
+  for (const auto& [id, view] : context_.schema->objects())
     if (!is_routine(view)) want(view);
 }
 
@@ -79,7 +79,7 @@ Result<void> DeclaredRelations::create_all_views() {
 
 Result<void> DeclaredRelations::create_missing() {
   while (!missing_.empty()) {
-    const View& view = context_.schema->views.at(*missing_.begin());
+    const SchemaObject& view = context_.schema->objects().at(*missing_.begin());
     if (auto created = create(view); !created) return created;
     missing_.erase(view.id);
   }
@@ -159,13 +159,13 @@ void DeclaredRelations::remove_tables(const Schema& schema) {
 Result<void> DeclaredRelations::remove_views() {
   const Schema& schema = *context_.schema;
   std::erase_if(provided_, [&](const auto& entry) {
-    const View* const view = schema.find_view(entry.first);
+    const SchemaObject* const view = schema.find_object(entry.first);
     if (view != nullptr && view->sql == entry.second) return false;
     remove_module(entry.first);
     return true;
   });
   for (auto at = views_.begin(); at != views_.end();) {
-    if (const View* const view = schema.find_view(at->first); view != nullptr && text_of(*view) == at->second) {
+    if (const SchemaObject* const view = schema.find_object(at->first); view != nullptr && text_of(*view) == at->second) {
       ++at;
       continue;
     }
@@ -195,6 +195,7 @@ std::string DeclaredRelations::text_of(const View& view) const {
   replace_not_indexed(s, schema, edits);
   keep_row_lists_whole(s, schema, edits);
   keep_explicit_collations(s, edits);
+  avoid_sqlite_bugs(s, schema, edits);
   VolatileCalls{context_.db, schema, s}.mark_comparisons(edits);
   return edits.apply();
 }

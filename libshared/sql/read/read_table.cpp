@@ -285,7 +285,11 @@ void ReadTables::lock_several(bool on) { impl_->context.locks_several = on; }
 
 void ReadTables::reads_for_one_query(bool one) { impl_->context.one_query = one; }
 
-void ReadTables::expect(MisleadingForms forms) { impl_->context.forms = forms; }
+void ReadTables::expect(MisleadingForms forms) {
+  if (std::exchange(impl_->context.forms, forms).unsafe != forms.unsafe) turn_off(impl_->context.db, forms.unsafe);
+}
+
+void ReadTables::expect_any() { impl_->context.forms = impl_->context.forms | MisleadingForms{}; }
 
 void ReadTables::expect_other_values(bool any) { impl_->context.other_values = any; }
 
@@ -310,6 +314,7 @@ struct ReadTables::Suspended::State {
     using C = ReadContext;
     swap(&C::error, &C::hints, &C::one_query, &C::forms, &C::other_values, &C::changes, &C::change_mode, &C::locks, &C::locks_several);
     swap(&C::snapshot, &C::totals, &C::first, &C::cursors, &C::reopens, &C::caches, &C::subsets, &C::loops, &C::lookups);
+    if (kept.forms.unsafe != context.forms.unsafe) turn_off(context.db, context.forms.unsafe);
     std::swap(kept.cache_resources.bytes, context.cache_resources.bytes);
     std::swap(kept.cache_resources.work, context.cache_resources.work);
   }

@@ -81,6 +81,8 @@ class ReadTables {
   /// What statements may have, from now on: of those that are prepared, and those that run, for SQLite may prepare
   /// them anew. Until it is said they may have all.
   void expect(MisleadingForms forms);
+  /// For SQL that the executor derives from the running statement: any constraint may mislead.
+  void expect_any();
 
   /// Whether the next statement compares with columns that no read table gives: those of the row that is being changed, or of
   /// temporary tables. Between statements only.

@@ -6,6 +6,7 @@
 #include <mutex>
 
 #include "base/assert.hpp"
+#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/functions.hpp"
 #include "sql/row/guest.hpp"
@@ -151,11 +152,7 @@ PrivateDb::PrivateDb() {
   sqlite3_limit(db_, SQLITE_LIMIT_EXPR_DEPTH, expression_depth_max + (sqlite3_libversion_number() >= 3'054'000 ? 600 : 0));
   sqlite3_limit(db_, SQLITE_LIMIT_COMPOUND_SELECT, compound_select_max);
   sqlite3_limit(db_, SQLITE_LIMIT_LIKE_PATTERN_LENGTH, like_pattern_bytes_max);
-  // SQLite 3.40 hashes a text by its length, whatever the collation: a join of subqueries would not find 1.5 for 1.50.
-  constexpr unsigned bloom_filters = 0x80000;
-  // Later versions turn count(*) of a UNION ALL or of VALUES into a sum of counts, which is too deep for many terms.
-  constexpr unsigned count_of_view = 0x200;
-  sqlite3_test_control(SQLITE_TESTCTRL_OPTIMIZATIONS, db_, bloom_filters | count_of_view);
+  turn_off(db_, 0);
   add_functions(db_);
 }
 

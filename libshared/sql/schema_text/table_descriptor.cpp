@@ -206,11 +206,25 @@ std::string domain_clause(std::string_view domain) {
   return domain.contains("*/") ? "" : fmt::format("{}{}{} ", domain_begin, quote_name(domain), mark_end);
 }
 
+std::string with_domain(std::string_view create, std::string_view column, std::string_view domain) {
+  const ParsedStatement s = parse_statement(create);
+  return std::string{create}.insert(s.tokens.at(column_definition(s, column).first + 1).offset, domain_clause(domain));
+}
+
+std::string with_second_not_null(std::string_view create, std::string_view column) {
+  const ParsedStatement s = parse_statement(create);
+  return std::string{create}.insert(s.tokens.at(column_definition(s, column).last - 1).end(), " NOT NULL");
+}
+
 std::string_view find_domain_clause(const ParsedStatement& create, std::string_view column) {
   const std::string_view gap = gap_behind(create, column_definition(create, column).first), mark = find_mark(gap, domain_begin);
   if (mark.empty()) return {};
   const std::string_view rest = gap.substr(static_cast<size_t>(mark.data() - gap.data()));
   return rest.substr(0, rest.find_first_not_of(' ', mark.size()));
+}
+
+std::string key_sequence_clause(std::string_view sequence) {
+  return fmt::format("{}{}{} ", key_sequence_begin, escaped_for_mark(sequence), mark_end);
 }
 
 std::string with_key_sequence(std::string_view create, std::string_view column, std::string_view sequence) {

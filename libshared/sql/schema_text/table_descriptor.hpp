@@ -90,10 +90,16 @@ std::vector<ExpiryRule> expiry_rules(const Table& table);
 
 /// What stands before the type of a column that has this domain, with a space behind it.
 std::string domain_clause(std::string_view domain);
-/// That clause of a column, as a part of the statement's text; empty: it has none.
+/// The CREATE TABLE with that clause for a column that has none.
+std::string with_domain(std::string_view create, std::string_view column, std::string_view domain);
+/// The CREATE TABLE with a NOT NULL of the column's domain beside its own, so that one stays when the other is dropped.
+std::string with_second_not_null(std::string_view create, std::string_view column);
+/// The domain_clause() of a column, as a part of the statement's text; empty: it has none.
 std::string_view find_domain_clause(const ParsedStatement& create, std::string_view column);
 /// The CREATE TABLE with this TableDescriptor::Column::sequence, which may be empty.
 std::string with_key_sequence(std::string_view create, std::string_view column, std::string_view sequence);
+/// The same as what follows the name of a new column.
+std::string key_sequence_clause(std::string_view sequence);
 /// What follows INTEGER for TableDescriptor::rowid_type.
 std::string rowid_type_clause(std::string_view type);
 /// What follows REFERENCES and the parent for ForeignKey::full.

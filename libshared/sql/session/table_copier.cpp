@@ -59,7 +59,11 @@ Executed TableCopier::rebuild(const ParsedStatement& s) {
   const Draft::Mark mark = control_.definition_mark();
   auto done = copy(**table);
   if (done && (*table)->new_values) done = check_new_values(**table);
-  if (done) block_.access().note_rebuild(*before, *work_.schema());
+  std::vector<Successor> next = done ? successors(*before, *work_.schema()) : std::vector<Successor>{};
+  // A DEFAULT may name anybody's sequence, which must not change hands.
+  for (Successor& one : next)
+    if (txn_.draft() == nullptr || !txn_.draft()->owns(one.key_sequence)) one.key_sequence = 0;
+  if (done) done = with_sqlstate(privileges_.inherit(next));
   return undo_on_failure(s, mark, done);
 }
 

@@ -67,7 +67,8 @@ bool ChangedTable::is_read_in(const ParsedStatement& s, TokenSpan part) const {
     if (!node.is_relation()) return false;
     const std::string name = s.name(node.token);
     const Table* const other = schema.find_table(name);
-    return same_name(name, table.name) || schema.find_view(name) != nullptr || temporary.has_view(name) ||
+    return same_name(name, table.name) || schema.find_view(name) != nullptr ||
+           (temporary != nullptr && temporary->has_view(name)) ||
            (other != nullptr && other->text && other->text->content == Content::external);
   });
 }
@@ -110,6 +111,13 @@ bool may_see_own_rows(const ParsedStatement& s, const Head& head, const ChangedT
     return true;  // theirs, too
   // SQLite computes the rows of INSERT ... SELECT, and the new values of UPDATE ... FROM, before it writes one.
   return sees_them(d.upsert) || sees_them(d.returning) || (d.from.empty() && (sees_them(d.where) || sees_them(d.set)));
+}
+
+bool may_choose_otherwise(const ParsedStatement& s, const DmlHead& change, const ChangedTable& changed, bool has_snapshot) {
+  if (change.where.empty() || changed.table.text || s.tree().root() == nullptr) return false;
+  const auto is_row_list = [](const SyntaxNode& node) { return node.is(NodeKind::in) && node[0].unwrapped().is(NodeKind::row); };
+  if (std::ranges::any_of(changed.table.indexes, &Index::unique) && s.tree().may_have(change.where, is_row_list)) return true;
+  return !has_snapshot && change.from.empty() && (changed.is_read_in(s, change.where) || changed.is_read_in(s, change.with));
 }
 
 std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,

@@ -12,8 +12,20 @@
 
 namespace ddb::sql {
 
+class Temporary;
+
 constexpr size_t piece_rows = 4096;
 constexpr size_t piece_bytes = 2 << 20;  // a piece ends with the row that exceeds them
+
+/// The table that a statement changes, among all that the statement may name.
+struct ChangedTable {
+  const Table& table;
+  const Schema& schema;
+  const Temporary* temporary = nullptr;  // nullptr: the statement cannot name any
+
+  /// True if this part of the statement may read the table: by its name, or by way of a view or a full-text table.
+  bool is_read_in(const ParsedStatement& s, TokenSpan part) const;
+};
 
 /// Of an UPDATE or DELETE. Its rows are chosen before the first one changes.
 bool goes_in_pieces(const ParsedStatement& s, const Head& head, const ChangedTable& changed);
@@ -29,6 +41,10 @@ RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const C
 
 /// Whether the change has a query that runs between its rows, and may read its table or what its triggers write.
 bool may_see_own_rows(const ParsedStatement& s, const Head& head, const ChangedTable& changed);
+
+/// Whether the WHERE of an UPDATE or DELETE may be false on the stage for a row that it has loaded, so that it must run only once. Its
+/// queries may see the first changes there, and SQLite before 3.49.2 loses rows of (a, b) IN in a unique index.
+bool may_choose_otherwise(const ParsedStatement& s, const DmlHead& change, const ChangedTable& changed, bool has_snapshot);
 
 /// An INSERT from a query as two statements: one gives the rows, the other, a text of its own, takes them.
 struct SplitInsert {

@@ -12,6 +12,7 @@
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/write/typed_values.hpp"
+#include "sql/write/pieces.hpp"
 
 namespace ddb::sql {
 
@@ -196,7 +197,11 @@ Result<void> StageSet::create_triggers(const std::string& table_or_view, std::ve
     const std::string sql = with_volatile_marks(db_, *schema_, with_typed_body(runnable_sql(*trigger), *schema_));
     const ParsedStatement s = parse_statement(sql);
     VolatileCalls calls{db_, *schema_, s};
-    const RewrittenTrigger rewritten = rewrite_trigger(s, *schema_, [&](const DmlHead& one) { return calls.loaded_once(one); });
+    const RewrittenTrigger rewritten = rewrite_trigger(s, *schema_, [&](const DmlHead& one) {
+      LoadedOnce once = calls.loaded_once(one);
+      if (const Table* const changed = schema_->find_table(one.table)) once.rows |= may_choose_otherwise(s, one, {*changed, *schema_}, false);
+      return once;
+    });
     for (const uint64_t id : rewritten.writes) {
       if (auto stage = stage_of(id); !stage) return std::unexpected(stage.error());
       writes.push_back(to_lower(schema_->tables.at(id).name));

@@ -123,7 +123,7 @@ class Twin {
   }
 
   RowSet query(const std::string& text, const std::vector<sql::Value>& parameters = {}) {
-    tables_->expect(ddb::sql::MisleadingForms::of(ddb::sql::parse_statement(text)));
+    tables_->expect(ddb::sql::MisleadingForms::of(ddb::sql::parse_statement(text), {}));
     return run_query(ours(), text, parameters);
   }
   RowSet expected(const std::string& text, const std::vector<sql::Value>& parameters = {}) {

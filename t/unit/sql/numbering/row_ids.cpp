@@ -185,3 +185,54 @@ TEST_CASE("what is given back after the table has gone stays gone") {
   ids.give_back();
   CHECK(meta.range("rowid/1", {})->entries.empty());
 }
+
+TEST_CASE("numbers: threads draw from one block, and the last one gives it back") {
+  ddb::test::MemoryMeta meta;
+  ddb::test::MemoryKv kv;
+  RowIds::Shared shared;
+  RowIds one{meta, kv, 1}, two{meta, kv, 2};
+  one.share(shared, 0);
+  two.share(shared, 0);
+  for (int64_t id = 1; id <= 100; ++id) CHECK(*(id % 2 == 1 ? one : two).next(7, false) == id);
+  CHECK(one.holding(7).from == 101);  // SC20
+  one.give_back();
+  CHECK(*two.next(7, false) == 101);
+  two.give_back();
+  CHECK(*RowIds{meta, kv, 3}.next(7, false) == 102);
+}
+
+TEST_CASE("numbers: a restart voids the blocks of others, and asks them only if they may have some") {
+  ddb::test::MemoryMeta meta;
+  ddb::test::MemoryKv kv;
+  int recalls = 0;
+  RowIds other{meta, kv, 2};
+  RowIds own{meta, kv, 1, {}, [&] { return ++recalls, other.doubt_blocks(), ddb::Result<void>{}; }};
+  REQUIRE(own.restart(7, 500));
+  CHECK(*other.next(7, true) == 500);
+  CHECK(*other.next(8, true) == 1);
+  CHECK(recalls == 0);
+  REQUIRE(own.restart(7, 20));
+  REQUIRE(own.restart(7, 10));
+  CHECK(recalls == 1);
+  CHECK(*other.next(7, true) == 10);
+  CHECK(*other.next(8, true) == 2);
+  REQUIRE(own.restart(7, 1));
+  REQUIRE(other.observe(7, 5, true));
+  CHECK(*own.next(7, true) > 5);
+}
+
+TEST_CASE("numbers: an ordered course rises from turn to turn, also after long ones") {
+  ddb::test::MemoryMeta meta;
+  ddb::test::MemoryKv kv;
+  RowIds gateways[] = {{meta, kv, 1}, {meta, kv, 2}};
+  int64_t last = 0;
+  for (int turn = 0; turn < 12; ++turn) {
+    RowIds& ids = gateways[turn % 2];
+    ids.begin_turn(7);
+    for (int i = 0; i < (turn == 6 ? 300 : 1); ++i) {
+      const int64_t number = **ids.next(7, ddb::sql::Course{.is_ordered = true});
+      CHECK((turn == 7 ? number > last : number == last + 1));
+      last = number;
+    }
+  }
+}

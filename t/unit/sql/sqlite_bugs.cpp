@@ -1,0 +1,157 @@
+// A query for each of SQLite's bugs. t/5040 runs them with the newest library too.
+#include "sql/parse/sqlite_bugs.hpp"
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "unit/sql/database.hpp"
+
+using namespace ddb;
+
+namespace {
+
+struct BugCase {
+  std::string_view bug;
+  std::string query, rows;
+  std::string before = {};  // @ stands for TEMP, or for nothing
+};
+
+constexpr std::string_view bug_tables = R"(
+  CREATE @ TABLE pot (id INTEGER PRIMARY KEY NOT NULL, size INT, color TEXT);
+  CREATE @ TABLE lid (id INTEGER PRIMARY KEY, pot INT, color TEXT COLLATE NOCASE);
+  INSERT INTO pot VALUES (1, 10, 'red'), (2, 20, '05'), (3, NULL, 'Blue');
+  INSERT INTO lid VALUES (7, 2, 'red'), (8, 2, 'blue'), (9, 4, NULL);)";
+
+std::vector<BugCase> bug_cases() {
+  const auto times_65 = [](std::string_view one, std::string_view between) {
+    return fmt::to_string(fmt::join(std::vector(65, one), between));
+  };
+  return {
+      {"a Bloom filter ignores the collation",
+       "SELECT count(*) FROM pot, (SELECT DISTINCT color COLLATE RTRIM AS c FROM lid) WHERE c = 'red  '", "3"},
+      {"count(*) of a compound ignores DISTINCT",
+       "SELECT count(*) FROM (SELECT DISTINCT pot FROM lid UNION ALL SELECT id FROM pot)", "5"},
+      {"an implied equality has another collation",
+       "SELECT p.id FROM pot p CROSS JOIN lid l WHERE p.color = l.color AND l.color = 'RED'", "1"},
+      {"an indexed expression is that of another row",
+       "SELECT l.id * 2 FROM pot p RIGHT JOIN lid l ON l.pot = p.id ORDER BY l.id", "14 16 18",
+       "CREATE INDEX twice ON lid (pot, id * 2)"},
+      {"a recursion counts as sorted",
+       "WITH RECURSIVE r(n) AS (SELECT 3 UNION ALL SELECT n - 1 FROM r WHERE n > 1 ORDER BY 1) SELECT n FROM r ORDER BY n",
+       "1 2 3"},
+      {"EXISTS as a join repeats rows",
+       "SELECT id FROM pot WHERE EXISTS (SELECT 1 FROM lid WHERE lid.pot >= pot.id) LIMIT 9 OFFSET 1", "2 3"},
+      {"a reduced RIGHT JOIN loses rows",
+       "SELECT count(*) FROM (SELECT 0) JOIN (SELECT 1 AS yes FROM (SELECT 1 FROM pot LEFT JOIN lid ON 0)) AS q ON q.yes, pot "
+       "RIGHT JOIN (SELECT 2 FROM (SELECT 3)) WHERE pot.size",
+       "6"},
+      {"an unused join cancels ORDER BY",
+       "SELECT l.id FROM pot p LEFT JOIN lid u ON u.id = p.size JOIN lid l ON l.pot = p.id WHERE p.id = 2 ORDER BY l.id DESC",
+       "8 7"},
+      {"a LEFT JOIN clears a subquery",
+       "SELECT quote(q.n) FROM pot LEFT JOIN (SELECT id, (SELECT max(size) FROM pot) AS n FROM lid) q ON q.id = pot.id % 2 * 7",
+       "20 NULL 20"},
+      {"a moving min() ignores its FILTER",
+       "SELECT quote(min(id) FILTER (WHERE id > 1) OVER (ORDER BY id ROWS 1 PRECEDING)) FROM pot", "NULL 2 2"},
+      {"DISTINCT with 64 sort keys loses a value",
+       "SELECT DISTINCT " + times_65("7", ", ") + " ORDER BY " + times_65("'k'", ", "), times_65("7", "|")},
+      {"an equal constant has another type",
+       "SELECT mean FROM (SELECT avg(size) AS mean FROM pot) WHERE mean = 15 AND mean / 2 > 7", "15.0"},
+      {"a pushed-down text counts as JSON", "SELECT j FROM (SELECT +json('[]') AS j) WHERE json_quote(j) = '\"[]\"'", "[]"},
+      {"UNION ALL loses a WHERE",
+       "SELECT * FROM (SELECT id FROM pot WHERE size = 10 UNION ALL SELECT l.id FROM pot RIGHT JOIN lid l ON l.pot = pot.id)",
+       "1 7 8 9"},
+      {"UNION ALL loses a WHERE",
+       "SELECT * FROM (SELECT id FROM pot WHERE size = 10 UNION ALL SELECT l.id FROM pot RIGHT JOIN lid l ON l.pot = pot.id "
+       "ORDER BY l.id) ORDER BY 1 DESC",
+       "9 8 7 1"},
+      {"a false ON empties a RIGHT JOIN",
+       "SELECT lid.id FROM pot a JOIN pot b ON a.id = b.id AND 1 > 2 RIGHT JOIN lid ON lid.pot = a.id", "7 8 9"},
+      {"a false ON empties a RIGHT JOIN",
+       "SELECT (SELECT count(*) FROM pot a JOIN pot b ON o.id > 3 RIGHT JOIN lid ON lid.pot = a.id) FROM pot o", "3 3 3"},
+      {"a function finds no partners", "SELECT quote(size) FROM pot RIGHT JOIN json_each('[2, 5]') ON json_each.value = pot.id",
+       "20 NULL"},
+      {"OFFSET keeps a DISTINCT value", "SELECT quote((SELECT DISTINCT pot FROM lid LIMIT 1 OFFSET 2))", "NULL"},
+      {"IN takes one row of a subquery", "SELECT id FROM pot WHERE id IN ((SELECT id - 6 FROM lid))", "1 2 3"},
+      {"NOT NULL holds for no row", "SELECT id IS NULL, max(size) FROM pot WHERE size > 99", "1|"},
+      {"RETURNING borrows NOT NULL", "DELETE FROM pot WHERE id > 1 RETURNING size IS NULL", "0 1"},
+      {"RETURNING borrows a type",
+       "INSERT INTO kept VALUES (0.5, 4, '05') RETURNING n, code = '5', code = 'X' OR kept.code = '05'", "4|0|1",
+       "CREATE TABLE kept (share REAL, n INT, code TEXT)"},
+      {"WHERE sees its own change", "SELECT id FROM pot", "2 3",
+       "DELETE FROM pot WHERE size = 10 OR id = (SELECT min(id) FROM pot)"},
+      {"WHERE sees its own change", "SELECT id FROM pot", "3",
+       "DELETE FROM pot WHERE size = 10 OR id = (SELECT min(id) + 1 FROM pot)"},
+      {"WHERE sees its own change", "SELECT size FROM pot", "0 0 0",
+       "UPDATE pot SET size = 0 WHERE color = 'red' OR id < (SELECT min(size) FROM pot)"},
+      {"a trigger of an upsert reads a freed value", "SELECT count(*) FROM pot", "3",
+       "CREATE TABLE page (n INT UNIQUE, body TEXT); CREATE @ TABLE copy AS SELECT l.id AS n, printf('%.8000c', l.id) AS body "
+       "FROM lid l CROSS JOIN pot; "
+       "CREATE TRIGGER same BEFORE UPDATE ON page BEGIN SELECT raise(ABORT, 'differs') WHERE old.body <> new.body; END; "
+       "INSERT INTO page SELECT n, body FROM copy WHERE true ON CONFLICT (n) DO UPDATE SET body = excluded.body"},
+  };
+}
+
+/// The rows of the script, with spaces between them.
+std::string rows_in_a_line(sql::Session& session, std::string script, std::string_view temp = "") {
+  for (size_t at = script.find('@'); at != script.npos; at = script.find('@')) script.replace(at, 1, temp);
+  std::string rows = test::script(session, script);
+  std::ranges::replace(rows, '\n', ' ');
+  return rows.substr(0, rows.size() - 1);
+}
+
+}  // namespace
+
+TEST_CASE("SQLite's bugs: each has a case") {
+  const std::vector<BugCase> cases = bug_cases();
+  for (const std::string_view bug : sql::known_sqlite_bugs())
+    CHECK_MESSAGE(std::ranges::count(cases, bug, &BugCase::bug) > 0, std::string{bug});
+}
+
+TEST_CASE("SQLite's bugs reach no statement, view or trigger, of stored or temporary tables") {
+  for (const BugCase& one : bug_cases()) {
+    for (const std::string temp : {"", "TEMP"}) {
+      INFO(temp, " ", one.query);
+      test::Database db;
+      const auto session = db.session();
+      const auto rows = [&](const std::string& script) { return rows_in_a_line(*session, script, temp); };
+      CHECK(rows(std::string{bug_tables} + one.before) == "");
+      CHECK(rows(one.query) == one.rows);
+      if (sql::parse_statement(one.query).head.kind != sql::StatementKind::select) continue;
+      CHECK(rows(fmt::format("CREATE @ TABLE fired (a); CREATE @ TABLE found AS SELECT * FROM ({0}) LIMIT 0;"
+                             "CREATE @ TRIGGER t AFTER INSERT ON fired BEGIN INSERT INTO found {0}; END;"
+                             "INSERT INTO fired VALUES (1); SELECT * FROM found; DROP TRIGGER t",
+                             one.query)) == one.rows);
+      CHECK(rows("CREATE @ VIEW v AS " + one.query + "; SELECT * FROM v") == one.rows);
+    }
+  }
+}
+
+TEST_CASE("SQLite's bugs: a rewritten result keeps its name") {
+  test::Database db;
+  test::Rows rows;
+  REQUIRE(db.session()->execute("SELECT (SELECT DISTINCT 1 LIMIT 1, 1)", {}, rows));
+  CHECK(rows.names.at(0).name == "(SELECT DISTINCT 1 LIMIT 1, 1)");
+}
+
+TEST_CASE("SQLite's bugs: a change finds all rows of a list of pairs") {
+  test::Database db;
+  CHECK(rows_in_a_line(*db.session(),
+                       "CREATE TABLE seat (id INTEGER PRIMARY KEY, hall INT, sold INT, UNIQUE (hall, id));"
+                       "INSERT INTO seat VALUES (1, 5, 0), (2, 2, 0); CREATE TABLE sale AS SELECT * FROM seat;"
+                       "UPDATE seat SET sold = 1 WHERE (id, hall) IN (SELECT id, hall FROM sale); SELECT sold FROM seat") ==
+        "1 1");
+}
+
+TEST_CASE("SQLite's bugs: a CAST does not prove the condition of a partial index on texts") {
+  test::Database db;
+  CHECK(rows_in_a_line(*db.session(),
+                       "CREATE TABLE t (k INT, code TEXT); CREATE INDEX seven ON t (k) WHERE code = 7;"
+                       "INSERT INTO t VALUES (1, '7'), (1, '007');"
+                       "SELECT code FROM t WHERE k = 1 AND code = CAST(7 AS INT);"
+                       "CREATE VIEW v AS SELECT *, CAST(7 AS INT) AS n FROM t; SELECT code FROM v WHERE k = 1 AND code = n") ==
+        "7 007 7 007");
+}
