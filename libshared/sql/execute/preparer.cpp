@@ -73,9 +73,14 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_checked(const ParsedStatement& s
 SqlResult<std::shared_ptr<Plan>> Preparer::make_unchecked(const ParsedStatement& s) {
   if (may_need_any_view(s, *work_.schema()))
     if (auto created = work_.tables().create_all_views(); !created) return std::unexpected(to_sql_error(created.error()));
-  const MisleadingForms forms = work_.planner().forms_of(s);
+  MisleadingForms forms = work_.planner().forms_of(s);
   work_.tables().expect(forms);
   auto made = work_.planner().make(s);
+  if (!made && forms.outer_joins && made.error().sqlstate == SqlState::general_error && refusing_optimizations() != 0) {
+    forms.unsafe |= refusing_optimizations();
+    work_.tables().expect(forms);
+    made = work_.planner().make(s);
+  }
   if (made) (*made)->forms = forms;
   return made;
 }

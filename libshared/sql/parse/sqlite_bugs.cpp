@@ -91,15 +91,17 @@ void nest_arm(const BugSite& at, Edits& edits) {
     at.wrap(query, "", " LIMIT -1", edits);
 }
 
+bool precedes_right_join(const SyntaxNode& source) {
+  const auto follows = [&](const SyntaxNode* one) { return one->keeps_right && one->span.first > source.span.first; };
+  const SyntaxNode& from = *source.parent;
+  return std::ranges::any_of(from.children, follows) ||
+         (from.parent->is(NodeKind::nested_join) && precedes_right_join(*from.parent->parent));
+}
+
 /// SQLite tests a term without columns before all else, and returns nothing if it is false.
 bool is_on_before_right_join(const BugSite& at) {
   const SyntaxNode* const own = join_of(*at.node.parent);
-  if (own == nullptr || own->keeps_left || own->keeps_right) return false;
-  const auto follows = [&](const SyntaxNode* one) { return one->keeps_right && one->span.first > at.node.span.first; };
-  for (const SyntaxNode* from = own->parent;; from = from->parent->parent->parent) {
-    if (std::ranges::any_of(from->children, follows)) return true;
-    if (!from->parent->is(NodeKind::nested_join)) return false;
-  }
+  return own != nullptr && !own->keeps_left && !own->keeps_right && precedes_right_join(*at.node.parent);
 }
 
 void test_for_each_row(const BugSite& at, Edits& edits) {
@@ -117,9 +119,12 @@ void test_for_each_row(const BugSite& at, Edits& edits) {
 }
 
 /// The function gets no arguments while SQLite looks for partners.
-bool is_function_behind_right_join(const BugSite& at) {
+bool is_function_in_right_join(const BugSite& at) {
   const SyntaxNode* const join = at.node.parent->is(NodeKind::source) ? join_of(*at.node.parent) : nullptr;
-  return join != nullptr && join->keeps_right && !join->keeps_left;
+  if (join == nullptr) return false;
+  const auto is_column = [](const SyntaxNode& one) { return one.is(NodeKind::column); };  // a subquery would not see it
+  return (join->keeps_right && !join->keeps_left) ||
+         (join->keeps_left && precedes_right_join(*at.node.parent) && !at.has(at.node, is_column));
 }
 
 void nest_function(const BugSite& at, Edits& edits) {
@@ -310,7 +315,7 @@ constexpr SqliteBug sqlite_bugs[] = {
 
     {"UNION ALL loses a WHERE", 40, 54, 0, NodeKind::select, is_later_arm_with_right_join, nest_arm},
     {"a false ON empties a RIGHT JOIN", 40, 45, 0, NodeKind::on, is_on_before_right_join, test_for_each_row},
-    {"a function finds no partners", 40, 45, 0, NodeKind::table_call, is_function_behind_right_join, nest_function},
+    {"a function finds no partners", 40, 45, 0, NodeKind::table_call, is_function_in_right_join, nest_function},
     {"OFFSET keeps a DISTINCT value", 40, 54, 0, NodeKind::subquery, is_distinct_value_with_offset, nest_subquery},
     {"IN takes one row of a subquery", 40, 45, 0, NodeKind::in, is_list_of_one_subquery, unwrap_list},
     {"NOT NULL holds for no row", 40, 46, 0, NodeKind::column, is_null_test_beside_aggregate, hide_declaration},
@@ -355,6 +360,9 @@ Optimizations unsafe_optimizations(const ParsedStatement& s, const Schema& schem
       if (node.is(bug.kind) && bug.has_form({s, node, schema, is_temporary})) unsafe |= bug.optimizations;
   return unsafe;
 }
+
+/// Beside a flattened RIGHT JOIN it says that an ON refers to tables on its right.
+Optimizations refusing_optimizations() { return sqlite3_libversion_number() < 3'054'000 ? optimization::flattening : 0; }
 
 void turn_off(sqlite3* db, Optimizations unsafe) {
   sqlite3_test_control(SQLITE_TESTCTRL_OPTIMIZATIONS, db, present_bugs().never_safe | unsafe);

@@ -27,6 +27,8 @@ using IsTemporary = std::function<bool(std::string_view name)>;
 
 /// Those that the running SQLite must not use for this statement, view or trigger.
 Optimizations unsafe_optimizations(const ParsedStatement& s, const Schema& schema, const IsTemporary& is_temporary = {});
+/// Those by which it may refuse a valid statement with outer joins, which is then prepared again without them.
+Optimizations refusing_optimizations();
 /// From now on the connection prepares statements without these, and without those that are never safe.
 void turn_off(sqlite3* db, Optimizations unsafe);
 /// Rewrites the forms that the running SQLite answers wrongly. Results keep their names.

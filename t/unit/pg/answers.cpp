@@ -56,6 +56,7 @@ std::vector<Answer> expected_answers() {
   if (psql != nullptr) {
     std::vector<Answer> asked = read_answers(recorded);
     add_seeded<Statements>(asked, 1, 4, 150);
+    add_seeded<ShapedStatements>(asked, 1, 1, 80);
     add_seeded<NestedQueries>(asked, 1, 11, 100);
     write_answers(recorded, answers_of_postgres(psql, std::move(asked)));
   }

@@ -107,6 +107,23 @@ class Statements {
     }
   }
 
+  /// Values of all types pass through an outer join within a compound, under a condition that can be pushed down.
+  std::string next_shape() {
+    const std::string column = pick({"i", "p", "n", "f", "t", "d", "iv", "a"});
+    std::string rows = "(SELECT id, " + column + " AS q FROM m" + where();
+    rows += pick({" UNION ALL ", " UNION ALL ", " UNION ", " EXCEPT "}) + "SELECT k, " + column + " FROM m ";
+    rows += pick({"LEFT", "RIGHT", "FULL"}) + " JOIN u ON k = i) AS z";
+    const std::string test = pick({"z.q IS NULL", "z.id > 1", "z.q >= (SELECT " + column + " FROM m WHERE id = 1)"});
+    switch (below(5)) {
+      case 0: return "SELECT id, q FROM " + rows + " WHERE " + test + " ORDER BY q, id";
+      case 1: return "SELECT id, rank() OVER (ORDER BY q) FROM " + rows + " WHERE " + test + " ORDER BY 1, 2";
+      case 2: return "SELECT k, (SELECT count(q) FROM " + rows + " WHERE z.id >= o.k AND " + test + ") FROM u AS o ORDER BY k";
+      case 3:
+        return "SELECT k, q FROM u AS o, LATERAL (SELECT q FROM " + rows + " WHERE z.id <= o.k ORDER BY q LIMIT 2) l ORDER BY 1, 2";
+      default: return "DELETE FROM u WHERE k IN (SELECT id FROM " + rows + " WHERE " + test + ")";
+    }
+  }
+
  private:
   uint32_t below(uint32_t limit) {
     state_ = state_ * 6364136223846793005u + 1442695040888963407u;
@@ -195,6 +212,11 @@ class Statements {
   }
 
   uint64_t state_;
+};
+
+struct ShapedStatements : Statements {
+  using Statements::Statements;
+  std::string next() { return next_shape(); }
 };
 
 }  // namespace ddb::pg
