@@ -54,7 +54,7 @@ test_expect_success 'of the PostgreSQL layer, only the protocol sees wire messag
 # The exceptions write comments into statements that are run or shown, and never stored.
 test_expect_success 'only one file spells the marks of stored definitions' '
 	(cd "$top/libshared" && grep -rlE --include="*pp" "^[^\"/]*(\"[^\"]*\"[^\"/]*)*\"[^\"]*/[*] " .) | LC_ALL=C sort >found &&
-	printf "./%s\n" pg/query/locking.cpp shell/commands_database.cpp sql/schema/legacy_alter.hpp sql/schema_text/row_security.hpp \
+	printf "./%s\n" shell/commands_database.cpp sql/schema/legacy_alter.hpp sql/schema_text/row_security.hpp \
 		sql/schema_text/marks.hpp sql/row/sqlite_versions.cpp | LC_ALL=C sort >wanted &&
 	test_cmp wanted found
 '

@@ -58,7 +58,8 @@ void MemoryReservation::resize(size_t bytes) {
 }
 
 std::unexpected<Error> out_of_memory(std::string_view what) {
-  return fail(SqlState::out_of_memory, "out of memory for " + std::string{what}, "do less at once, or raise the server's --memory");
+  return fail(SqlState::out_of_memory, "out of memory for " + std::string{what},
+              "do less at once, or raise the server's --memory");
 }
 
 }  // namespace ddb

@@ -44,9 +44,12 @@ int result_code_of(const sql::SqlError& error) {
     case Cause::wrong_strict_type: return SQLITE_CONSTRAINT_DATATYPE;
     case Cause::no_such_collation: return SQLITE_ERROR_MISSING_COLLSEQ;
     case Cause::duplicate_key:
-      return error.error.about().columns == std::vector<std::string>{"rowid"} ? SQLITE_CONSTRAINT_ROWID : SQLITE_CONSTRAINT_UNIQUE;
+      return error.error.about().columns == std::vector<std::string>{"rowid"} ? SQLITE_CONSTRAINT_ROWID
+                                                                              : SQLITE_CONSTRAINT_UNIQUE;
     default: break;
   }
+  if (error.error.code == Code::failed && error.sqlstate == SqlState::query_canceled)
+    return SQLITE_ERROR;  // of a function: no lock is in the way
   for (const auto& [state, code] : codes_of_states)
     if (error.sqlstate == state || error.error.state.text() == state) return code;
   return SQLITE_ERROR;

@@ -197,8 +197,10 @@ Error read_sqlite_message(int code, std::string_view message, std::optional<Erro
 }
 
 Error read_grammar_message(std::string_view message) {
-  constexpr std::pair<std::string_view, Cause> known[] = {{"syntax error%", Cause::syntax}, {"memory exhausted%", Cause::nested_too_deeply},
-    {"@ in FROM must have an alias", Cause::missing_alias}, {"multiple % not allowed", Cause::repeated_clause}};
+  constexpr std::pair<std::string_view, Cause> known[] = {{"syntax error%", Cause::syntax},
+                                                          {"memory exhausted%", Cause::nested_too_deeply},
+                                                          {"@ in FROM must have an alias", Cause::missing_alias},
+                                                          {"multiple % not allowed", Cause::repeated_clause}};
   Error error{SqlState::syntax_error, std::string{message}};
   for (const auto& [pattern, cause] : known)
     if (match_message(pattern, message)) error.cause = cause;
