@@ -5,12 +5,14 @@
 #include <cstdio>
 #include <set>
 
+#include "codec/archive.hpp"
 #include "sim-sql/fiber_kv.hpp"
 #include "sim-sql/joins.hpp"
 #include "sim-sql/numbers.hpp"
 #include "sim-sql/texts.hpp"
 #include "sim/guest.hpp"
 #include "sql/catalog/catalog.hpp"
+#include "sql/catalog/open_writers.hpp"
 #include "sql/session.hpp"
 
 namespace sim {
@@ -39,8 +41,8 @@ constexpr int pairs_max = 12;
 
 class Gateway {
  public:
-  Gateway(const GuestOptions& options, size_t number, GivenNumbers& given)
-      : options_{options}, world_{options.world}, number_{number}, given_{given} {}
+  Gateway(const GuestOptions& options, size_t number, GivenNumbers& given, RestartedSequence* restarted)
+      : options_{options}, world_{options.world}, number_{number}, given_{given}, restarted_{restarted} {}
   ~Gateway() { leave(); }
 
   void live() {
@@ -66,6 +68,7 @@ class Gateway {
   void leave() {
     if (fibers_) fibers_->stop();
     catalog_.reset();
+    other_thread_.reset();
     kv_.reset();
     fibers_.reset();
   }
@@ -88,6 +91,7 @@ class Gateway {
     options.drain_max = 500ms;
     options.change_wait_max = 20s;
     options.backfill_rows = 5;
+    options.shared_row_ids = &row_ids_;
     options.now = [this] { return world_.now() + 1h; };
     options.sleep = [this](Duration length) { pause(length); };
     options.park = [this](std::function<void()>& wake, ddb::sql::Interruptible) {
@@ -107,9 +111,31 @@ class Gateway {
     if (!catalog_) return;
     for (int i = 0; i < 2; ++i) fibers_->spawn([this] { work(); });
     if (!options_.alone) fibers_->spawn([this] { join(); });
+    if (restarted_ != nullptr) fibers_->spawn([this, options] { serve_other_thread(options); });
+    keep_up(*catalog_);
+  }
+
+  void serve_other_thread(const ddb::sql::CatalogOptions& options) {
+    other_thread_ = ddb::sql::Catalog::open(*kv_, *kv_, options).value_or(nullptr);
+    if (other_thread_) keep_up(*other_thread_);
+  }
+
+  void keep_up(ddb::sql::Catalog& catalog) {
+    if (restarted_ != nullptr) fibers_->spawn([this, &catalog] { use_sequence(catalog); });
     while (!fibers_->stopping()) {
-      (void)catalog_->tick();
+      if (restarted_ != nullptr && world_.chance(0.3)) {  // in place of a watch
+        catalog.open_writers().hear(ddb::codec::encode(std::vector<uint64_t>{}));
+        catalog.open_writers().look_soon();
+      }
+      (void)catalog.tick();
       pause(100ms);
+    }
+  }
+
+  void use_sequence(ddb::sql::Catalog& catalog) {
+    for (; !fibers_->stopping() && !ended_; pause(world_.between(1ms, 100ms))) {
+      if (number_ == 1 && &catalog == catalog_.get() && world_.chance(0.1)) restarted_->restart(catalog);
+      else restarted_->draw(catalog);
     }
   }
 
@@ -260,10 +286,12 @@ class Gateway {
   World& world_;
   const size_t number_;
   GivenNumbers& given_;
+  RestartedSequence* const restarted_;  // nullptr: the run has none, and each gateway has one thread
+  ddb::sql::RowIds::Shared row_ids_;
   std::vector<std::unique_ptr<Client>> idle_;
   std::unique_ptr<Fibers> fibers_;
   std::unique_ptr<FiberKv> kv_;
-  std::unique_ptr<ddb::sql::Catalog> catalog_;
+  std::unique_ptr<ddb::sql::Catalog> catalog_, other_thread_;
   const bool regroups_ = world_.chance(0.3);  // some runs stay without, for a table on the move refuses other changes
   bool ended_ = false;
   bool looked_at_the_end_ = false;
@@ -276,7 +304,8 @@ class Gateways final : public Guest {
  public:
   explicit Gateways(const GuestOptions& options) : options_{options} {
     sqlite3_test_control(SQLITE_TESTCTRL_PRNG_SEED, 1, nullptr);  // sessions draw their slots in totals from it
-    for (size_t i = 1; i <= 3; ++i) gateways_.push_back(std::make_unique<Gateway>(options_, i, given_));
+    RestartedSequence* const restarted = !options.alone && options.world.chance(0.25) ? &restarted_ : nullptr;
+    for (size_t i = 1; i <= 3; ++i) gateways_.push_back(std::make_unique<Gateway>(options_, i, given_, restarted));
   }
   void begin() override {
     for (auto& gateway : gateways_) gateway->live();
@@ -298,6 +327,7 @@ class Gateways final : public Guest {
  private:
   const GuestOptions options_;
   GivenNumbers given_;
+  RestartedSequence restarted_;
   std::vector<std::unique_ptr<Gateway>> gateways_;
 };
 

@@ -10,6 +10,7 @@ namespace sim {
 namespace {
 
 constexpr int many_max = 40'000;  // several blocks of sql/numbering/row_ids.hpp
+constexpr uint64_t restarted_table = 1'000'000;
 
 class OneNumber final : public ddb::sql::RowSink {
  public:
@@ -62,6 +63,21 @@ void GivenNumbers::note(uint64_t table, int64_t number) {
   if (joins_next) spans.erase(after);
   if (has_before && before->second == number - 1) before->second = last;
   else spans.emplace(number, last);
+}
+
+void RestartedSequence::restart(ddb::sql::Catalog& catalog) {
+  const uint64_t own = ++begun_;
+  if (catalog.row_ids().restart(restarted_table, own << 32)) returned_.insert(own);
+}
+
+void RestartedSequence::draw(ddb::sql::Catalog& catalog) {
+  const uint64_t newest = *returned_.rbegin();
+  if (!catalog.pin()) return;
+  const auto number = catalog.row_ids().next(restarted_table, false);
+  const auto restart = static_cast<uint64_t>(number.value_or(0)) >> 32;
+  if (!number || !returned_.contains(restart)) return;
+  require(restart >= newest, "number " + std::to_string(*number) + " was given after a later restart had returned");
+  given_.note(restarted_table, *number);
 }
 
 bool draw_numbers(World& world, ddb::sql::Catalog& catalog, ddb::sql::Session& session, GivenNumbers& given) {

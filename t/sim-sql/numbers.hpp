@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "sim/world.hpp"
 #include "sql/catalog/catalog.hpp"
@@ -17,6 +18,18 @@ class GivenNumbers {
 
  private:
   std::map<uint64_t, std::map<int64_t, int64_t>> given_;
+};
+
+/// A sequence that one gateway restarts at ever higher numbers, while all draw from it. No number is given twice, and none from a void block.
+class RestartedSequence {
+ public:
+  void restart(ddb::sql::Catalog& catalog);
+  void draw(ddb::sql::Catalog& catalog);
+
+ private:
+  GivenNumbers given_;
+  uint64_t begun_ = 0;              // restarts; each begins at its number times 2^32
+  std::set<uint64_t> returned_{0};  // the others may take effect at any time
 };
 
 /// One statement, or several that belong together. True: it came to what it is for.

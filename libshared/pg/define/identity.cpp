@@ -25,7 +25,8 @@ void TableChanges::run(std::vector<std::string> statements) {
 
 /// Later changes of the statement see it.
 void TableChanges::set_default(const std::string& name, const std::string& value) {
-  pass("ALTER COLUMN " + plain_name(name) + (value.empty() ? " DROP DEFAULT" : " SET DEFAULT " + value)).relaxes_column = value.empty();
+  pass("ALTER COLUMN " + plain_name(name) + (value.empty() ? " DROP DEFAULT" : " SET DEFAULT " + value)).relaxes_column =
+      value.empty();
   for (sql::Column& column : table.columns)
     if (sql::same_name(column.name, name))
       column.default_sql = value.starts_with('(') ? value.substr(1, value.size() - 2) : value;

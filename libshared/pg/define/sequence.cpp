@@ -48,8 +48,8 @@ sql::Sequence sequence_of_key(const sql::Table& table) {
 
 }  // namespace
 
-std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql::Table& table, const std::optional<sql::Sequence>& sequence,
-                                           std::string name) {
+std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql::Table& table,
+                                           const std::optional<sql::Sequence>& sequence, std::string name) {
   const sql::Column& key = numbering_key(table);
   const std::string before = sql::key_sequence_name(schema, table);
   if (name.empty()) name = before;
@@ -66,8 +66,9 @@ std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql:
   std::vector<std::string> out = without_numbering(table);
   // The first DEFAULT says where the grants go when the table is rewritten.
   out.insert(out.begin(), {sequence.value_or(sequence_of_key(table)).create_text(made), go_on(before), draw_from(made)});
-  out.insert(out.end(), {go_on(made),  // rows may have come meanwhile
-                         fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(made), sql::quote_name(name)), draw_from(name)});
+  out.insert(out.end(),
+             {go_on(made),  // rows may have come meanwhile
+              fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(made), sql::quote_name(name)), draw_from(name)});
   return out;
 }
 
@@ -165,7 +166,8 @@ std::vector<std::string> without_key_sequence(const sql::Schema& schema, const s
          fmt::format("cannot drop sequence {} because column {} of table {} requires it", name, key.name, table.name),
          "use ALTER COLUMN ... DROP IDENTITY");
   if (key.default_sql != dropped_key_default && !cascades)
-    stop(SqlState::dependent_objects_still_exist, "cannot drop sequence " + name + " because other objects depend on it", "use DROP ... CASCADE");
+    stop(SqlState::dependent_objects_still_exist, "cannot drop sequence " + name + " because other objects depend on it",
+         "use DROP ... CASCADE");
   std::vector<std::string> out = with_own_sequence(schema, table);
   out.back() = altered_column(table, key) + "DROP DEFAULT";
   return out;
@@ -182,7 +184,9 @@ SequenceCommand sequence_command(const Text& text, const Node& root) {
   if (!found && text.schema().find_table(name) != nullptr) stop("42809", fmt::format("\"{}\" is not a sequence", name));
   if (!found && !conditional) stop("42P01", fmt::format("relation \"{}\" does not exist", name));
   if (!found) return {name, false, conditional, {"ALTER SEQUENCE", {}}};
-  return {name, false, conditional, {"ALTER SEQUENCE", options.changes(text.schema(), *found)}, {}, options.values.contains("restart")};
+  return {name,        false,
+          conditional, {"ALTER SEQUENCE", options.changes(text.schema(), *found)},
+          {},          options.values.contains("restart")};
 }
 
 std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::FoundSequence& found, const std::string& name) {

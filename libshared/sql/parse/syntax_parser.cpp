@@ -37,7 +37,8 @@ class SyntaxParser : TokenCursor {
 
   Start open() const { return {at_, stack_.size()}; }
   void close(Start start, NodeKind kind, size_t token = no_token, Precedence level = Precedence::atom) {
-    SyntaxNode& node = nodes_.emplace_back(SyntaxNode{.kind = kind, .loosest = level, .span = {start.token, at_}, .token = token});
+    SyntaxNode& node =
+        nodes_.emplace_back(SyntaxNode{.kind = kind, .loosest = level, .span = {start.token, at_}, .token = token});
     node.children.assign(stack_.begin() + static_cast<ptrdiff_t>(start.nodes), stack_.end());
     for (; stack_.size() > start.nodes; stack_.pop_back()) {
       stack_.back()->parent = &node;

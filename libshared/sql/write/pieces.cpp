@@ -78,7 +78,8 @@ bool goes_in_pieces(const ParsedStatement& s, const Head& head, const ChangedTab
   const Table& table = changed.table;
   if (table.text && table.text->content != Content::own)
     return false;  // later pieces are read by their keys, and have no documents
-  const bool alone = changed.schema.triggers_of(changed.table.name).empty() && d.from.empty() && d.order_limit.empty() && d.with.empty();
+  const bool alone =
+      changed.schema.triggers_of(changed.table.name).empty() && d.from.empty() && d.order_limit.empty() && d.with.empty();
   if (!alone || needs_claims(d, table) || tells_time(s) || changed.is_read_in(s, s.all())) return false;
   return head.kind == StatementKind::erase || (head.kind == StatementKind::update && !sets_key(s, d.set, table));
 }

@@ -119,7 +119,8 @@ class Statements {
       case 1: return "SELECT id, rank() OVER (ORDER BY q) FROM " + rows + " WHERE " + test + " ORDER BY 1, 2";
       case 2: return "SELECT k, (SELECT count(q) FROM " + rows + " WHERE z.id >= o.k AND " + test + ") FROM u AS o ORDER BY k";
       case 3:
-        return "SELECT k, q FROM u AS o, LATERAL (SELECT q FROM " + rows + " WHERE z.id <= o.k ORDER BY q LIMIT 2) l ORDER BY 1, 2";
+        return "SELECT k, q FROM u AS o, LATERAL (SELECT q FROM " + rows +
+               " WHERE z.id <= o.k ORDER BY q LIMIT 2) l ORDER BY 1, 2";
       default: return "DELETE FROM u WHERE k IN (SELECT id FROM " + rows + " WHERE " + test + ")";
     }
   }
