@@ -48,6 +48,45 @@ struct BugSite {
     while (at != nullptr && !at->is(kind)) at = at->parent;
     return at;
   }
+  BugSite beside(const SyntaxNode& other) const { return {s, other, schema, is_temporary}; }
+  /// The columns of this name in the stored tables of a FROM, which may be null.
+  std::vector<const Column*> columns_in(const SyntaxNode* from, std::string_view name) const {
+    std::vector<const Column*> found;
+    for (size_t i = 0; from != nullptr && i < from->children.size(); i += 2)
+      if (const Table* const one = table((*from)[i][0]); one != nullptr && one->find_column(name) != nullptr)
+        found.push_back(one->find_column(name));
+    return found;
+  }
+  /// The stored column that the node names; nullptr: it names none, or that is not known.
+  const Column* column() const {
+    if (!node.is(NodeKind::column)) return nullptr;
+    if (node.token > node.span.first) {
+      const SyntaxNode* const source = source_named_at(s, node.token - 2);
+      const Table* const own = source != nullptr ? table((*source)[0]) : nullptr;
+      return own != nullptr ? own->find_column(s.name(node.token)) : nullptr;
+    }
+    const SyntaxNode* const select = enclosing(NodeKind::select);
+    const auto found = columns_in(select != nullptr ? select->child(NodeKind::from) : nullptr, s.name(node.token));
+    return found.empty() ? nullptr : found.front();
+  }
+  /// True if the column certainly belongs to no source of this SELECT around it.
+  bool is_from_outside(const SyntaxNode& select) const {
+    if (node.token > node.span.first) {
+      const SyntaxNode* const source = source_named_at(s, node.token - 2);
+      return source == nullptr || source->span.first < select.span.first || source->span.last > select.span.last;
+    }
+    const SyntaxNode* const from = select.child(NodeKind::from);
+    const auto is_known = [&](const SyntaxNode* one) { return one->is(NodeKind::join) || table((*one)[0]) != nullptr; };
+    return enclosing(NodeKind::select) == &select && !s.is_any(node.token, {"rowid", "_rowid_", "oid"}) &&
+           (from == nullptr || (std::ranges::all_of(from->children, is_known) && columns_in(from, s.name(node.token)).empty()));
+  }
+  bool is_compared() const {
+    return (user().is(NodeKind::cases) && user()[0].span.first == user().span.first + 1) ||
+           s.is_any(user().token, {"=", "==", "<>", "!=", "<", "<=", ">", ">=", "IS", "IN", "BETWEEN"});
+  }
+  bool aggregates(const SyntaxNode& one) const {
+    return calls(one, {"count", "min", "max", "sum", "total", "avg", "group_concat"});
+  }
   /// What the node is an operand of, without regard to parentheses.
   const SyntaxNode& user() const {
     const SyntaxNode* at = node.parent;
@@ -59,6 +98,35 @@ struct BugSite {
     edits.insert(s.tokens[one.span.last - 1].end(), std::move(behind));
   }
 };
+
+/// Empty for BINARY, and for a column that is not known.
+std::string declared_collation(const Column* column) {
+  if (column == nullptr) return {};
+  if (column->collation == Collation::nocase) return " COLLATE NOCASE";
+  return column->collation == Collation::rtrim ? " COLLATE RTRIM" : is_decimal_column(*column) ? " COLLATE decimal" : "";
+}
+
+bool compare_alike(const Column& one, const Column& other) {
+  return std::min(one.affinity, Affinity::numeric) == std::min(other.affinity, Affinity::numeric) &&
+         one.collation == other.collation;
+}
+
+/// A subquery has the value of its first row and the affinity of its last arm. A CAST of the value itself would convert it.
+void compare_as(const BugSite& at, const Column& column, Edits& edits) {
+  const std::string type = column.affinity == Affinity::blob ? "BLOB" : column.affinity == Affinity::text ? "TEXT" : "NUMERIC";
+  at.wrap(at.node, "((SELECT ", " UNION ALL SELECT CAST(NULL AS " + type + "))" + declared_collation(&column) + ")", edits);
+}
+
+/// Makes a subquery of the node, a table or function in FROM.
+void nest_source(const BugSite& at, const std::string& clauses, Edits& edits) {
+  const bool has_alias = at.node.parent->token != SyntaxNode::no_token;
+  at.wrap(at.node, "(SELECT * FROM ", clauses + (has_alias ? ")" : ") AS " + quote_name(at.s.name(at.node.token))), edits);
+}
+
+/// An expression that fails, for a form without a remedy.
+std::string refusal_of_form(const std::string& form) {
+  return "raise_error('SQLite " + std::string{sqlite3_libversion()} + " answers " + form + " wrongly: use SQLite 3.54', '0A000')";
+}
 
 // Joins.
 
@@ -84,9 +152,7 @@ bool is_later_arm_with_right_join(const BugSite& at) {
 void nest_arm(const BugSite& at, Edits& edits) {
   const SyntaxNode& query = *at.node.parent;
   if (query.child(NodeKind::order_by) == nullptr) return at.wrap(at.node, "SELECT * FROM (", ")", edits);
-  const auto is_such = [&](const SyntaxNode* arm) {
-    return is_later_arm_with_right_join({at.s, *arm, at.schema, at.is_temporary});
-  };
+  const auto is_such = [&](const SyntaxNode* arm) { return is_later_arm_with_right_join(at.beside(*arm)); };
   if (query.child(NodeKind::limit) == nullptr && *std::ranges::find_if(query.children, is_such) == &at.node)
     at.wrap(query, "", " LIMIT -1", edits);
 }
@@ -127,9 +193,82 @@ bool is_function_in_right_join(const BugSite& at) {
          (join->keeps_left && precedes_right_join(*at.node.parent) && !at.has(at.node, is_column));
 }
 
-void nest_function(const BugSite& at, Edits& edits) {
-  const bool has_alias = at.node.parent->token != SyntaxNode::no_token;
-  at.wrap(at.node, "(SELECT * FROM ", has_alias ? ")" : ") AS " + quote_name(at.s.name(at.node.token)), edits);
+void nest_function(const BugSite& at, Edits& edits) { nest_source(at, "", edits); }
+
+bool is_natural(const BugSite& at, const SyntaxNode& source) {
+  return join_of(source) != nullptr && at.s.contains(join_of(source)->span, "NATURAL");
+}
+
+/// Whether USING or NATURAL joins the source by a column of this name, if it has one.
+bool joins_by(const BugSite& at, const SyntaxNode& source, std::string_view name) {
+  const SyntaxNode* const names = source.child(NodeKind::names);
+  if (names == nullptr) return is_natural(at, source);
+  return std::ranges::any_of(names->children, [&](const SyntaxNode* one) { return same_name(at.s.name(one->token), name); });
+}
+
+/// A column that a FULL JOIN has merged is a coalesce() without affinity and collation. Only such a name can be in two tables.
+bool is_compared_merged_column(const BugSite& at) {
+  const SyntaxNode* const select = at.node.token == at.node.span.first ? at.enclosing(NodeKind::select) : nullptr;
+  const SyntaxNode* const from = select != nullptr ? select->child(NodeKind::from) : nullptr;
+  return from != nullptr &&
+         std::ranges::any_of(from->children, [](const SyntaxNode* one) { return one->keeps_left && one->keeps_right; }) &&
+         at.is_compared() && at.columns_in(from, at.s.name(at.node.token)).size() > 1;
+}
+
+void compare_as_declared(const BugSite& at, Edits& edits) { compare_as(at, *at.column(), edits); }
+
+/// Beside any RIGHT JOIN, so is the left side of a second USING.
+bool joins_unlike_merged_column(const BugSite& at) {
+  const SyntaxNode &source = *at.node.parent, &from = *source.parent;
+  const bool may_be =
+      source.is(NodeKind::source) && has_right_join(from) && from.children.size() > 4 && source.span.first >= from[4].span.first;
+  const Table* const own = may_be ? at.table(at.node) : nullptr;
+  return own != nullptr && std::ranges::any_of(own->columns, [&](const Column& column) {
+           const auto all = at.columns_in(&from, column.name);
+           return all.size() > 2 && joins_by(at, source, column.name) && !compare_alike(*all.front(), column);
+         });
+}
+
+void refuse_using(const BugSite& at, Edits& edits) {
+  nest_source(
+      at, " WHERE " + refusal_of_form("a second USING of columns with different types or collations beside a RIGHT or FULL JOIN"),
+      edits);
+}
+
+/// A later USING relies on the NOT NULL of a real table, although an outer join may have found no row of it.
+bool is_optional_temporary_before_using(const BugSite& at) {
+  const SyntaxNode& source = *at.node.parent;
+  if (!at.is_temporary || !source.is(NodeKind::source)) return false;
+  const SyntaxNode* const join = join_of(source);
+  const auto may_use_it = [&](const SyntaxNode* later) {
+    if (!later->is(NodeKind::source) || later->span.first <= std::max(source.span.first, (*source.parent)[2].span.first))
+      return false;
+    const SyntaxNode* const names = later->child(NodeKind::names);
+    const auto is_merged = [&](const SyntaxNode* name) {
+      return source.child(NodeKind::names) != nullptr && joins_by(at, source, at.s.name(name->token));
+    };
+    return names != nullptr ? !std::ranges::all_of(names->children, is_merged) : is_natural(at, *later);
+  };
+  return ((join != nullptr && join->keeps_left) || precedes_right_join(source)) && source.parent->children.size() > 4 &&
+         std::ranges::any_of(source.parent->children, may_use_it) && at.names_temporary(at.node);
+}
+
+void materialize_table(const BugSite& at, Edits& edits) { nest_source(at, " LIMIT -1 OFFSET 0", edits); }
+
+/// SQLite skips a term that is the condition of the table's partial index, also for its rows without a partner.
+bool is_on_behind_right_joined_temporary(const BugSite& at) {
+  const SyntaxNode &source = *at.node.parent, &from = *source.parent;
+  for (size_t i = 2; i < from.children.size() && from[i].span.first < source.span.first; i += 2)
+    if (from[i - 1].keeps_right && at.names_temporary(from[i][0])) return true;
+  return false;
+}
+
+void hide_filters(const BugSite& at, Edits& edits) {
+  for (const SyntaxNode* const term : at.node[0].operands(NodeKind::conjunction)) {
+    size_t columns = 0;
+    if (!at.has(*term, [&](const SyntaxNode& one) { return one.is(NodeKind::column) && ++columns > 1; }))
+      at.wrap(*term, "+(", ")", edits);
+  }
 }
 
 /// If SQLite leaves the join out, it may take the rows for sorted.
@@ -200,6 +339,65 @@ bool quotes_json_in_condition(const BugSite& at) {
   return at.calls(at.node, {"json_quote", "json_array", "json_object"}) && at.node.is_in_condition();
 }
 
+/// An aggregate of an outer query's columns, in the FROM of a subquery: a further subquery reads it before it is complete.
+bool is_outer_aggregate_in_from(const BugSite& at) {
+  const bool may_be = at.node.children.size() == 1 && at.node[0].is(NodeKind::column) && at.aggregates(at.node);
+  const SyntaxNode* const own = may_be ? at.enclosing(NodeKind::select) : nullptr;
+  const SyntaxNode* const reader = own != nullptr ? at.beside(*own).enclosing(NodeKind::select) : nullptr;
+  return reader != nullptr && own->parent->parent->parent->is(NodeKind::source) && at.beside(at.node[0]).is_from_outside(*own) &&
+         at.has((*reader)[0], [](const SyntaxNode& one) { return one.is(NodeKind::subquery); });
+}
+
+void refuse_aggregate(const BugSite& at, Edits& edits) {
+  at.wrap(at.node, " ifnull(" + refusal_of_form("an aggregate of an outer query within FROM") + ", ", ")", edits);
+}
+
+/// Only its lower 32 bits would count.
+bool is_huge_position(const BugSite& at) {
+  return at.s.tokens[at.node.token].kind == TokenKind::integer && at.s.tokens[at.node.token].size >= 10 &&
+         at.calls(*at.node.parent, {"substr", "substring", "round"}) && at.node.parent->children.front() != &at.node;
+}
+
+void clamp_position(const BugSite& at, Edits& edits) { at.wrap(at.node, " min(1000000000, ", ")", edits); }
+
+// Collations.
+
+/// In (SELECT a, b) < (c, d) those of c and d are ignored.
+bool is_collated_beside_row_subquery(const BugSite& at) {
+  const SyntaxNode& row = *at.node.parent;
+  return row.is(NodeKind::row) && row.parent->is(NodeKind::binary) && (*row.parent)[0].is(NodeKind::subquery) &&
+         !declared_collation(at.column()).empty();
+}
+
+void state_collation(const BugSite& at, Edits& edits) { at.wrap(at.node, "", declared_collation(at.column()) + " ", edits); }
+
+/// That of b, for the 'x' of (NULL, 'x') IN (SELECT a, b ...), which ignores it when it chooses between false and NULL.
+std::string collation_in_list(const BugSite& at) {
+  const SyntaxNode& row = *at.node.parent;
+  if (!row.is(NodeKind::row) || !row.parent->is(NodeKind::in) || !(*row.parent)[1].is(NodeKind::subquery)) return {};
+  const SyntaxNode& query = (*row.parent)[1][0];
+  if (query.children.size() > 1 || query[0][0].children.size() != row.children.size()) return {};
+  const SyntaxNode& result = query[0][0][static_cast<size_t>(std::ranges::find(row.children, &at.node) - row.children.begin())];
+  return result.is(NodeKind::result) ? declared_collation(at.beside(result[0]).column()) : "";
+}
+
+bool is_in_collated_list(const BugSite& at) { return !collation_in_list(at).empty(); }
+void state_collation_of_list(const BugSite& at, Edits& edits) { at.wrap(at.node, "", collation_in_list(at) + " ", edits); }
+
+/// SQLite makes one comparison of a > b OR b = a, although each has the collation of its left side.
+bool compares_both_ways(const BugSite& at) {
+  const auto mixes_collations = [&](const SyntaxNode& one) {
+    return (one.is(NodeKind::binary) || one.is(NodeKind::between)) && one[0].is(NodeKind::column) &&
+           std::ranges::any_of(one.children, [&](const SyntaxNode* other) {
+             return other->is(NodeKind::column) &&
+                    declared_collation(at.beside(*other).column()) != declared_collation(at.beside(one[0]).column());
+           });
+  };
+  return at.node.children.size() == 2 && at.has(at.node[0], mixes_collations) && at.has(at.node[1], mixes_collations);
+}
+
+void add_third_operand(const BugSite& at, Edits& edits) { edits.insert(at.s.tokens[at.node[0].span.last].offset, " OR 1 = 0 "); }
+
 // Columns.
 
 bool is_tested_for_null(const BugSite& at) {
@@ -215,9 +413,8 @@ void hide_declaration(const BugSite& at, Edits& edits) { at.wrap(at.node, " ifnu
 bool is_null_test_beside_aggregate(const BugSite& at) {
   if (!at.is_temporary || !is_tested_for_null(at) || !at.node.clause().is(NodeKind::result)) return false;
   const SyntaxNode& results = *at.node.clause().parent;
-  return results.parent->child(NodeKind::group_by) == nullptr && at.has(results, [&](const SyntaxNode& one) {
-    return at.calls(one, {"count", "min", "max", "sum", "total", "avg", "group_concat"});
-  });
+  return results.parent->child(NodeKind::group_by) == nullptr &&
+         at.has(results, [&](const SyntaxNode& one) { return at.aggregates(one); });
 }
 
 /// The changed table, if the node is one of its columns in RETURNING. SQLite gives them all the declaration of the first one.
@@ -225,8 +422,10 @@ const SyntaxNode* returned_from(const BugSite& at) {
   const SyntaxNode& root = *at.s.tree().root();
   const SyntaxNode* const results = root.is(NodeKind::change) ? root.child(NodeKind::results) : nullptr;
   if (results == nullptr || at.node.span.first < results->span.first || at.node.span.last > results->span.last) return nullptr;
-  const bool is_own = at.enclosing(NodeKind::query) == nullptr ||
-                      (at.node.token > at.node.span.first && source_named_at(at.s, at.node.token - 2) == nullptr);
+  bool is_own = true;
+  for (const SyntaxNode* around = at.node.parent; around != results; around = around->parent)
+    if (const SyntaxNode* const select = around->is(NodeKind::select) ? around : around->child(NodeKind::select))
+      is_own &= at.is_from_outside(*select);
   return is_own ? root.child(NodeKind::target) : nullptr;
 }
 
@@ -240,20 +439,27 @@ bool is_returned_as_first_column(const BugSite& at) {
   const Column& first = table->columns.front();
   const SyntaxNode& user = at.user();
   if (user.is(NodeKind::result)) return first.affinity == Affinity::real && own->affinity != Affinity::real;
-  const bool compares =
-      user.is(NodeKind::cases) || at.s.is_any(user.token, {"=", "==", "<>", "!=", "<", "<=", ">", ">=", "IS", "IN", "BETWEEN"});
-  return compares && (std::min(own->affinity, Affinity::numeric) != std::min(first.affinity, Affinity::numeric) ||
-                      own->collation != first.collation);
+  return at.is_compared() && !compare_alike(*own, first);
 }
 
 void restate_declaration(const BugSite& at, Edits& edits) {
-  const Column& own = *at.table(*returned_from(at))->find_column(at.s.name(at.node.token));
-  if (own.affinity != Affinity::text || at.user().is(NodeKind::result)) return hide_declaration(at, edits);
-  const char* const collation = own.collation == Collation::nocase  ? " COLLATE NOCASE"
-                                : own.collation == Collation::rtrim ? " COLLATE RTRIM"
-                                : is_decimal_column(own)            ? " COLLATE decimal"
-                                                                    : "";
-  at.wrap(at.node, " CAST(ifnull(", std::string{", NULL) AS TEXT)"} + collation, edits);
+  if (at.user().is(NodeKind::result)) return hide_declaration(at, edits);
+  compare_as(at, *at.table(*returned_from(at))->find_column(at.s.name(at.node.token)), edits);
+}
+
+bool returns_all_as_real(const BugSite& at) {
+  const Table* const table =
+      at.node.parent->parent->is(NodeKind::change) ? at.table(*at.node.parent->parent->child(NodeKind::target)) : nullptr;
+  return table != nullptr && table->columns.front().affinity == Affinity::real;
+}
+
+void list_columns(const BugSite& at, Edits& edits) {
+  std::string list;
+  for (const Column& column : at.table(*at.node.parent->parent->child(NodeKind::target))->columns) {
+    const std::string name = quote_name(column.name);
+    list += (list.empty() ? " " : ", ") + (column.affinity == Affinity::real ? name : "ifnull(" + name + ", NULL) AS " + name);
+  }
+  edits.replace(at.s.tokens[at.node.span.last - 1].offset, at.s.tokens[at.node.span.last - 1].end(), list);
 }
 
 // Changes.
@@ -321,6 +527,16 @@ constexpr SqliteBug sqlite_bugs[] = {
     {"NOT NULL holds for no row", 40, 46, 0, NodeKind::column, is_null_test_beside_aggregate, hide_declaration},
     {"RETURNING borrows NOT NULL", 40, 45, 0, NodeKind::column, is_returned_null_test, hide_declaration},
     {"RETURNING borrows a type", 40, 45, 0, NodeKind::column, is_returned_as_first_column, restate_declaration},
+    {"RETURNING * borrows REAL", 40, 45, 0, NodeKind::star, returns_all_as_real, list_columns},
+    {"a merged column has no type", 40, 54, 0, NodeKind::column, is_compared_merged_column, compare_as_declared},
+    {"a second USING has no type", 40, 51, 0, NodeKind::table, joins_unlike_merged_column, refuse_using},
+    {"USING matches a missing row", 40, 51, 0, NodeKind::table, is_optional_temporary_before_using, materialize_table},
+    {"a partial index proves a later ON", 40, 51, 0, NodeKind::on, is_on_behind_right_joined_temporary, hide_filters},
+    {"an outer aggregate is read early", 40, 45, 0, NodeKind::call, is_outer_aggregate_in_from, refuse_aggregate},
+    {"a position has 32 bits", 40, 51, 0, NodeKind::literal, is_huge_position, clamp_position},
+    {"a row loses its collations", 40, 54, 0, NodeKind::column, is_collated_beside_row_subquery, state_collation},
+    {"a row with NULL ignores those of a list", 40, 54, 0, NodeKind::literal, is_in_collated_list, state_collation_of_list},
+    {"OR merges two collations", 40, 54, 0, NodeKind::disjunction, compares_both_ways, add_third_operand},
     {"WHERE sees its own change", 40, 54, 0, NodeKind::change, changes_temporary_that_it_reads, find_rows_first},
     {"a trigger of an upsert reads a freed value", 40, 46, 0, NodeKind::assignment, assigns_selected_value, copy_value},
 };
@@ -343,9 +559,10 @@ const PresentBugs& present_bugs() {
   return *all;
 }
 
-/// Every form has one of the keywords, which spares long lists of VALUES their tree.
+/// The keywords spare long lists of VALUES their tree.
 bool may_have_bug(const ParsedStatement& s) {
-  const bool has_keyword = s.contains(s.all(), "SELECT") || s.contains(s.all(), "JOIN") || !s.head.dml.returning.empty();
+  const bool has_keyword =
+      s.contains(s.all(), "SELECT") || s.contains(s.all(), "JOIN") || !s.head.dml.returning.empty() || !s.head.dml.set.empty();
   return has_keyword && s.tree().root() != nullptr && !s.tree().root()->is_expression();
 }
 

@@ -16,7 +16,9 @@ namespace {
 struct BugCase {
   std::string_view bug;
   std::string query, rows;
-  std::string before = {};  // @ stands for TEMP, or for nothing
+  std::string before = {};          // @ stands for TEMP, or for nothing
+  bool needs_declarations = false;  // those of temporary tables are not known
+  bool may_refuse = false;
 };
 
 constexpr std::string_view bug_tables = R"(
@@ -87,6 +89,29 @@ std::vector<BugCase> bug_cases() {
        "DELETE FROM pot WHERE size = 10 OR id = (SELECT min(id) + 1 FROM pot)"},
       {"WHERE sees its own change", "SELECT size FROM pot", "0 0 0",
        "UPDATE pot SET size = 0 WHERE color = 'red' OR id < (SELECT min(size) FROM pot)"},
+      {"RETURNING borrows a type",
+       "INSERT INTO kept VALUES ('a', 10, '2031-05-06') RETURNING n > '9', (SELECT n > 9 FROM kept k LIMIT 0) IS NULL, (SELECT n "
+       "> 9), day > '2031-01-01'",
+       "1|1|1|1", "CREATE TABLE kept (code TEXT, n INT, day DATE)"},
+      {"RETURNING * borrows REAL", "INSERT INTO kept VALUES (1, 9007199254740993) RETURNING *", "1.0|9007199254740993",
+       "CREATE TABLE kept (share REAL, n INT)"},
+      {"a merged column has no type", "SELECT id FROM pot FULL JOIN lid USING (id) WHERE id = '7'", "7", "", true},
+      {"a second USING has no type",
+       "SELECT count(*) FROM lid LEFT JOIN lid b USING (color) RIGHT JOIN pot USING (color) WHERE lid.id", "2", "", true, true},
+      {"USING matches a missing row", "SELECT quote(pot.id) FROM (SELECT 1) LEFT JOIN box ON true LEFT JOIN pot USING (size)",
+       "NULL", "CREATE @ TABLE box (size INT NOT NULL)"},
+      {"a partial index proves a later ON",
+       "SELECT count(b.id) FROM pot a RIGHT JOIN lid ON lid.pot > 5 LEFT JOIN pot b ON lid.pot > 5", "0",
+       "CREATE INDEX large ON lid (pot) WHERE pot > 5"},
+      {"an outer aggregate is read early",
+       "SELECT (SELECT count(i) + (SELECT total) FROM (SELECT sum(p.size) AS total, l.id AS i FROM lid l)) FROM pot p", "33", "",
+       false, true},
+      {"a position has 32 bits", "SELECT substr('kettle', 2, 4294967297)", "ettle"},
+      {"a row loses its collations", "SELECT id FROM lid WHERE (SELECT 'RED', 1) >= (color, 1)", "7 8", "", true},
+      {"a row with NULL ignores those of a list", "SELECT quote((NULL, 'RED') IN (SELECT id, color FROM lid WHERE id = 7))",
+       "NULL", "", true},
+      {"OR merges two collations", "SELECT l.id FROM lid l, pot p WHERE p.id = 3 AND (p.color > l.color OR l.color = p.color)",
+       "8", "", true},
       {"a trigger of an upsert reads a freed value", "SELECT count(*) FROM pot", "3",
        "CREATE TABLE page (n INT UNIQUE, body TEXT); CREATE @ TABLE copy AS SELECT l.id AS n, printf('%.8000c', l.id) AS body "
        "FROM lid l CROSS JOIN pot; "
@@ -114,11 +139,13 @@ TEST_CASE("SQLite's bugs: each has a case") {
 TEST_CASE("SQLite's bugs reach no statement, view or trigger, of stored or temporary tables") {
   for (const BugCase& one : bug_cases()) {
     for (const std::string temp : {"", "TEMP"}) {
+      if (one.needs_declarations && !temp.empty()) continue;
       INFO(temp, " ", one.query);
       test::Database db;
       const auto session = db.session();
       const auto rows = [&](const std::string& script) { return rows_in_a_line(*session, script, temp); };
       CHECK(rows(std::string{bug_tables} + one.before) == "");
+      if (one.may_refuse && rows(one.query).contains("wrongly: use SQLite")) continue;
       CHECK(rows(one.query) == one.rows);
       if (sql::parse_statement(one.query).head.kind != sql::StatementKind::select) continue;
       CHECK(rows(fmt::format("CREATE @ TABLE fired (a); CREATE @ TABLE found AS SELECT * FROM ({0}) LIMIT 0;"
