@@ -17,11 +17,11 @@ constexpr size_t late_yields_max = 100;  // only a long query of the session get
 }  // namespace
 
 void ProgressHandler::install() {
-  work_.spill().yield = [this] { return slice_.yield() ? Result<void>{} : interruption(); };
+  work_.spill().yield = [this] { return slice_.yield() ? Result<void>{} : ddb::interruption(); };
   work_.foreign_keys().spill_by(work_.spill());
   work_.tables().yield_by([this]() -> Result<void> {
     slice_.yield();
-    return settings_.lock_limits.interrupted ? interruption() : Result<void>{};
+    return settings_.lock_limits.interrupted ? ddb::interruption() : Result<void>{};
   });
   const auto handler = [](void* self) { return static_cast<ProgressHandler*>(self)->must_stop() ? 1 : 0; };
   sqlite3_progress_handler(work_.db(), steps_per_offer, handler, this);
@@ -66,9 +66,7 @@ void ProgressHandler::interrupt() {
   if (!may_nest_ && !postpones_) sqlite3_interrupt(work_.db());
 }
 
-SqlResult<void> ProgressHandler::interruption() {
-  return refuse(interruption().error());
-}
+SqlResult<void> ProgressHandler::interruption() { return refuse(ddb::interruption().error()); }
 
 SqlResult<void> ProgressHandler::count_rows(size_t rows) {
   rows_since_yield_ += rows;
