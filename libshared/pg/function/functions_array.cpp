@@ -6,7 +6,8 @@
 #include <ranges>
 
 #include "pg/function/call.hpp"
-#include "pg/query/value.hpp"
+#include "pg/query/rewrite/forms.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/canonical_text.hpp"
 #include "pg/type/datetime.hpp"
@@ -152,7 +153,8 @@ Array array_slice(const Array& all, std::optional<int64_t> from, std::optional<i
 }
 /// array_fill(x, '{2,3}'): two arrays of three each.
 SqlResult<std::string> array_fill(const Call& call) {
-  if (call.null(1) || (call.count() > 2 && call.null(2))) return refuse(SqlState::null_value_not_allowed, "dimension array or low bound array cannot be null");
+  if (call.null(1) || (call.count() > 2 && call.null(2)))
+    return refuse(SqlState::null_value_not_allowed, "dimension array or low bound array cannot be null");
   const Array sizes = array_of(call.text(1));
   std::vector<int64_t> places;
   for (const auto& bound : array_of(call.text(2))) {
@@ -165,7 +167,8 @@ SqlResult<std::string> array_fill(const Call& call) {
     if (!written) return refuse(SqlState::null_value_not_allowed, "dimension values cannot be null");
     const auto size = static_cast<size_t>(std::strtoll(written->c_str(), nullptr, 10));
     const size_t each = std::max<size_t>(out.empty() ? call.bytes(0).size() : out.size(), 1);
-    if (size > result_bytes_max / each) return refuse(SqlState::program_limit_exceeded, "array size exceeds the maximum allowed: not supported");
+    if (size > result_bytes_max / each)
+      return refuse(SqlState::program_limit_exceeded, "array size exceeds the maximum allowed: not supported");
     if (size == 0) return "{}";
     out = out.empty() ? array_text(Array(size, call.text_or_null(0))) : nested_array_text(Array(size, out));
   }
@@ -175,7 +178,9 @@ SqlResult<std::string> array_fill(const Call& call) {
 SqlResult<Array> trim_array(std::string_view text, size_t count) {
   Array all = array_of(text);
   if (holds_arrays(text)) return refuse(SqlState::feature_not_supported, "trim_array() of arrays of arrays is not supported");
-  if (count > all.size()) return refuse(SqlState::array_subscript_error, "number of elements to trim must be between 0 and " + std::to_string(all.size()));
+  if (count > all.size())
+    return refuse(SqlState::array_subscript_error,
+                  "number of elements to trim must be between 0 and " + std::to_string(all.size()));
   all.resize(all.size() - count);
   return all;
 }
