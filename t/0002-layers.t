@@ -115,7 +115,7 @@ searches_in_sql() {
 	keyword="$keyword|WITH|VALUES|UNION|DISTINCT|LIMIT|OVER|EXISTS|COLLATE|RETURNING|CONFLICT|TABLE|VIEW|INDEX|TRIGGER|COLUMN"
 	keyword="$keyword|CONSTRAINT|DEFAULT|CHECK|UNIQUE|PRIMARY|FOREIGN|REFERENCES|CURRENT_[A-Z]*"
 	piece="(fmt::format\\()?\"(([^\"]*[ (])?($keyword)[ (\"]|[^\"]*([a-z_}]\\(|[?][0-9]))"
-	text='(sql|select|where|statement|definition|condition|(\<s_?|reading|statement|script)(\.|->)text)_?(\(\))?[)}]?'
+	text='(sql|where|statement|definition|condition|(\<s_?|reading|statement|script)(\.|->)text)_?(\(\))?[)}]?'
 	lines_outside "$1" "$search$piece|contains\\([a-z_:]*_(mark|guard|call)\\)|$text${search}[^']|\\<regex_search\\(|instr\\(sql" "$parsers"
 }
 

@@ -22,13 +22,15 @@ std::string list_of(const std::vector<std::string>& names) { return fmt::format(
 
 /// "(a, b)=(1, x)" for the literals 1 and 'x'.
 std::string key_with_values(const std::vector<std::string>& columns, std::vector<std::string> values) {
-  for (std::string& value : values) value = sql::unquote(value);
+  for (std::string& value : values)
+    if (value.starts_with('\'')) value = value.substr(1, value.size() - 2);  // sql::shown() doubles no quotes
   return "(" + list_of(columns) + ")=(" + list_of(values) + ")";
 }
 
 /// `positions`: from 1.
 bool are_columns(const sql::Table& table, const std::vector<size_t>& positions, const std::vector<std::string>& names) {
-  return std::ranges::equal(positions, names, [&](size_t at, const std::string& name) { return table.columns[at - 1].name == name; });
+  return std::ranges::equal(positions, names,
+                            [&](size_t at, const std::string& name) { return table.columns[at - 1].name == name; });
 }
 
 /// Without its schema, and in double quotes.
@@ -64,7 +66,8 @@ std::optional<Violation> check(std::string_view what, const sql::Schema& schema,
   if (what == PartitionKey{}.constraint() || what == PartitionKey{{.list = true}}.constraint()) {
     const sql::Table* const table = schema.find_table(changed);
     const std::string name{changed}, quoted = relation_in_quotes(schema, name);
-    if (Partition::find(schema, changed)) return Violation{"new row for relation " + quoted + " violates partition constraint", name};
+    if (Partition::find(schema, changed))
+      return Violation{"new row for relation " + quoted + " violates partition constraint", name};
     const std::string relation = table != nullptr && PartitionKey::of(*table) ? " of relation " + quoted : "";
     return Violation{"no partition" + relation + " found for row", name};
   }
@@ -75,7 +78,8 @@ std::optional<Violation> check(std::string_view what, const sql::Schema& schema,
       continue;
     const bool here = sql::same_name(one.table->name, changed);
     if (out && !here) continue;  // a trigger's table is another
-    out = of_constraint("new row for relation " + relation_in_quotes(schema, one.table->name) + " violates check", *one.table, one.name);
+    out = of_constraint("new row for relation " + relation_in_quotes(schema, one.table->name) + " violates check", *one.table,
+                        one.name);
     if (here) break;
   }
   return out;
@@ -89,7 +93,8 @@ std::optional<Violation> exclusion_violation(const ErrorFacts& facts, const sql:
     for (size_t i = 1; i <= index.keys; ++i) keys.push_back(index_column(index, i));
     Violation out = of_constraint("conflicting key value violates exclusion", *table, index.name);
     if (!facts.values.empty())
-      out.detail = fmt::format("Key {} conflicts with existing key {}.", key_with_values(keys, facts.values), key_with_values(keys, facts.other_values));
+      out.detail = fmt::format("Key {} conflicts with existing key {}.", key_with_values(keys, facts.values),
+                               key_with_values(keys, facts.other_values));
     return out;
   }
   return std::nullopt;
@@ -98,19 +103,23 @@ std::optional<Violation> exclusion_violation(const ErrorFacts& facts, const sql:
 std::optional<Violation> foreign(Cause cause, const ErrorFacts& facts, const sql::Schema& schema, std::string_view changed) {
   const auto is_child = [&](const sql::Table& table) { return sql::same_name(table.name, facts.table); };
   for (const ConstraintView& key : constraints_where(schema, Parentheses::all, is_child)) {
-    if (key.parent == nullptr || !sql::same_name(key.parent->name, facts.parent) || !are_columns(*key.table, key.columns, facts.columns) ||
+    if (key.parent == nullptr || !sql::same_name(key.parent->name, facts.parent) ||
+        !are_columns(*key.table, key.columns, facts.columns) ||
         !are_columns(*key.parent, key.parent_columns, facts.parent_columns) || (cause == Cause::partly_null_key && !key.full))
       continue;
     const std::string child = relation_in_quotes(schema, key.table->name), parent = relation_in_quotes(schema, key.parent->name);
-    const bool is_parent_changed = cause == Cause::restricted_parent ||
+    const bool is_parent_changed =
+        cause == Cause::restricted_parent ||
         (cause == Cause::no_parent_row && sql::same_name(changed, key.parent->name) && key.parent != key.table);
     const std::string change = is_parent_changed ? "update or delete on table " + parent : "insert or update on table " + child;
     Violation out = of_constraint(change + " violates foreign key", *key.table, key.name);
     if (is_parent_changed) out.message += " on table " + child;
     if (cause == Cause::partly_null_key) out.detail = "MATCH FULL does not allow mixing of null and nonnull key values.";
     if (facts.values.empty()) return out;
-    out.detail = is_parent_changed ? fmt::format("Key {} is still referenced from table {}.", key_with_values(facts.parent_columns, facts.values), child)
-                                   : fmt::format("Key {} is not present in table {}.", key_with_values(facts.columns, facts.values), parent);
+    out.detail =
+        is_parent_changed
+            ? fmt::format("Key {} is still referenced from table {}.", key_with_values(facts.parent_columns, facts.values), child)
+            : fmt::format("Key {} is not present in table {}.", key_with_values(facts.columns, facts.values), parent);
     return out;
   }
   return std::nullopt;
@@ -119,7 +128,8 @@ std::optional<Violation> foreign(Cause cause, const ErrorFacts& facts, const sql
 std::optional<Violation> null_violation(const ErrorFacts& facts, const sql::Schema& schema) {
   const sql::Table* const table = schema.find_table(facts.table);
   if (table == nullptr || facts.columns.size() != 1) return std::nullopt;
-  const std::string message = fmt::format(R"(null value in column "{}" of relation {} violates not-null constraint)", facts.columns.front(), relation_in_quotes(schema, table->name));
+  const std::string message = fmt::format(R"(null value in column "{}" of relation {} violates not-null constraint)",
+                                          facts.columns.front(), relation_in_quotes(schema, table->name));
   return Violation{.message = message, .table = table->name, .column = facts.columns.front()};
 }
 
