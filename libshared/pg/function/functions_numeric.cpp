@@ -111,14 +111,16 @@ Result<double> limit_of_size(double a, double) { return std::abs(a); }
 Result<double> limit_of_sign(double a, double) { return std::copysign(1.0, a); }
 Result<double> limit_of_exp(double a, double) { return std::exp(a); }
 Result<double> limit_of_root(double a, double) {
-  return a < 0 ? fail(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number") : Result<double>{a};
+  return a < 0 ? fail(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number")
+               : Result<double>{a};
 }
 Result<double> limit_of_remainder(double, double b) { return limit_of_quotient(NAN, b); }
 Result<double> limit_of_divisors(double, double) { return NAN; }
 Result<double> limit_of_power(double a, double b) {
   if (a == 0 && b < 0) return fail(SqlState::invalid_argument_for_power_function, "zero raised to a negative power is undefined");
   if (a < 0 && std::trunc(b) != b)
-    return fail(SqlState::invalid_argument_for_power_function, "a negative number raised to a non-integer power yields a complex result");
+    return fail(SqlState::invalid_argument_for_power_function,
+                "a negative number raised to a non-integer power yields a complex result");
   return std::pow(a, b);
 }
 Result<double> limit_of_logarithm(double base, double a) {
@@ -146,7 +148,9 @@ Decimal ceiling_of(const Decimal& number) { return number.negated().floor().nega
 Decimal absolute_of(const Decimal& number) { return number.absolute(); }
 Decimal sign_of(const Decimal& number) { return Decimal{number.is_zero() ? 0 : number.is_negative() ? -1 : 1}; }
 SqlResult<Decimal> square_root(const Decimal& number) {
-  return number.is_negative() ? refuse(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number") : SqlResult<Decimal>{number.square_root()};
+  return number.is_negative()
+             ? refuse(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number")
+             : SqlResult<Decimal>{number.square_root()};
 }
 
 void numeric_modulo(const Call& call) {
@@ -219,7 +223,8 @@ void to_number_beside(const Call& call) {
 /// As a column of this type keeps it: see stored_number().
 void to_stored(const Call& call) {
   if (const auto infinite = infinite_numeric(call, 0))
-    return call.integer(1) > 0 ? call.fail(SqlState::numeric_value_out_of_range, "numeric field overflow") : call.give_value(*infinite);
+    return call.integer(1) > 0 ? call.fail(SqlState::numeric_value_out_of_range, "numeric field overflow")
+                               : call.give_value(*infinite);
   if (const auto number = decimal(call, 0))
     call.give(stored_number(*number, static_cast<int>(call.integer(1)), static_cast<int>(call.integer(2))));
 }
@@ -229,7 +234,9 @@ void to_stored(const Call& call) {
 void plain_quotient(const Call& call) {
   if (call.real(1) == 0) return call.fail(SqlState::division_by_zero, "division by zero");
   if (call.type(0) != SQLITE_INTEGER || call.type(1) != SQLITE_INTEGER) return call.give_value(call.real(0) / call.real(1));
-  if (call.integer(1) == -1) return call.integer(0) == INT64_MIN ? call.fail(SqlState::numeric_value_out_of_range, "bigint out of range") : call.give(-call.integer(0));
+  if (call.integer(1) == -1)
+    return call.integer(0) == INT64_MIN ? call.fail(SqlState::numeric_value_out_of_range, "bigint out of range")
+                                        : call.give(-call.integer(0));
   call.give(call.integer(0) / call.integer(1));
 }
 void modulo(const Call& call) {
@@ -269,7 +276,8 @@ void bits_value(std::optional<int64_t>& bits, const Call& call) { call.give(bits
 SqlResult<Decimal> factorial(int64_t number) {
   constexpr int64_t longest = 400;  // of which the text has fewer digits than Decimal takes
   if (number < 0) return refuse(SqlState::numeric_value_out_of_range, "factorial of a negative number is undefined");
-  if (number > longest) return refuse(SqlState::feature_not_supported, "factorial() above " + std::to_string(longest) + " is not supported");
+  if (number > longest)
+    return refuse(SqlState::feature_not_supported, "factorial() above " + std::to_string(longest) + " is not supported");
   Decimal out{1};
   for (int64_t i = 2; i <= number; ++i) out = out.times(Decimal{i});
   return out;
@@ -296,7 +304,8 @@ void width_bucket(const Call& call) {
       infinite_numeric(call, 2))
     return call.fail(refuse("2201G", "the operand cannot be NaN, and the bounds must be finite"));
   const auto place = [&](const auto& x, const auto& low, const auto& high, auto inside) {
-    if (low == high) return call.fail(SqlState::invalid_argument_for_width_bucket_function, "lower bound cannot equal upper bound");
+    if (low == high)
+      return call.fail(SqlState::invalid_argument_for_width_bucket_function, "lower bound cannot equal upper bound");
     const bool up = low < high;
     if (up ? x < low : x > low) return call.give(0);
     if (up ? x >= high : x <= high) return call.give(count + 1);
@@ -519,7 +528,8 @@ SqlResult<std::string> moved_address(const Address& address, int64_t offset) {
 SqlResult<int64_t> address_distance(const Address& to, const Address& from) {
   if (to.host.size() != from.host.size()) return refuse("22023", "cannot subtract inet values of different sizes");
   int64_t distance = 0;
-  if (__builtin_sub_overflow(host_number(to), host_number(from), &distance)) return refuse(SqlState::numeric_value_out_of_range, "result is out of range");
+  if (__builtin_sub_overflow(host_number(to), host_number(from), &distance))
+    return refuse(SqlState::numeric_value_out_of_range, "result is out of range");
   return distance;
 }
 
@@ -542,7 +552,7 @@ constinit const FunctionList numeric_functions{
     Function{"pg_frame_key", 1, strict<frame_key>},
     Function{"pg_cents", 1, strict<cents_of_argument>},
     Function{"pg_of_cents", 1, strict<rounded_money>},
-    Function{"pg_number", 1, entry<to_number>},
+    Function{"pg_number", 1, entry<to_number>}.steadily(),
     Function{"pg_number_beside", 2, entry<to_number_beside>},
     Function{"pg_numeric_order", 1, entry<numeric_order>},
     Function{"pg_stored", 3, entry<to_stored>},

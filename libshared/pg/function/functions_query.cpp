@@ -21,6 +21,36 @@ namespace ddb::pg {
 
 namespace {
 
+/// The values that a running statement holds (../query/rewrite/held_values.hpp), by their slots. The innermost comes last.
+using HeldValues = std::vector<std::pair<int64_t, codec::Value>>;
+
+HeldValues& held_values(const Call& call) {
+  constexpr int key = -0x686f6c64;  // under a negative one, all calls of a statement share their data
+  if (sqlite3_get_auxdata(call.context(), key) == nullptr)
+    sqlite3_set_auxdata(call.context(), key, new HeldValues, [](void* values) { delete static_cast<HeldValues*>(values); });
+  auto* const values = static_cast<HeldValues*>(sqlite3_get_auxdata(call.context(), key));
+  if (values == nullptr) throw std::bad_alloc{};
+  return *values;
+}
+
+void hold_value(const Call& call) {
+  constexpr size_t held_max = 1000;  // expressions are no deeper
+  HeldValues& values = held_values(call);
+  if (values.size() == held_max) return call.fail(refuse("54001", "pg_hold() is called outside of pg_let()"));
+  values.emplace_back(call.integer(0), codec::to_owned(call.view(1)));
+}
+
+void held_value(const Call& call) {
+  const HeldValues& values = held_values(call);
+  const auto found = std::ranges::find(values.rbegin(), values.rend(), call.integer(0), &HeldValues::value_type::first);
+  found == values.rend() ? call.fail(refuse("55000", "pg_held() is called outside of pg_let()")) : call.give(found->second);
+}
+
+void end_let(const Call& call) {
+  if (HeldValues& values = held_values(call); !values.empty()) values.pop_back();
+  call.give_value(call.view(1));
+}
+
 /// pg_quantified(ALL, the test of the values that are not NULL, whether one is NULL). The last is NULL if there are no values.
 void quantified(const Call& call) {
   const bool all = call.integer(0) != 0;
@@ -195,6 +225,9 @@ SqlResult<Interval> interval_of_parts(int64_t years, int64_t months, int64_t wee
 }  // namespace
 
 constinit const FunctionList query_functions{
+    Function{"pg_hold", 2, entry<hold_value>}.needing(Needs::moment),
+    Function{"pg_held", 1, entry<held_value>}.needing(Needs::moment),
+    Function{"pg_let", 2, entry<end_let>}.needing(Needs::moment),
     Function{"pg_quantified", 3, entry<quantified>},
     Function{"pg_amount", 2, entry<amount>},
     Function{"pg_array_set", 4, entry<array_set>},

@@ -193,6 +193,14 @@ std::string literal(std::string_view text, const Token& token) {
   return token.form == Form::plain ? sql::unquote(text.substr(token.offset, token.size)) : content(text, token);
 }
 
+std::vector<std::string_view> called_names(std::string_view body) {
+  const Tokens tokens = scan(body);
+  std::vector<std::string_view> out;
+  for (size_t i = 0; i + 2 < tokens.size(); ++i)
+    if (tokens.is_name(i) && tokens.is(i + 1, "(")) out.push_back(tokens.cut(tokens.is(i - 1, ".") ? i - 2 : i, i + 1));
+  return out;
+}
+
 std::vector<std::string_view> split(std::string_view script) {
   // Most are one statement with nothing around it but a semicolon.
   const std::string_view bare = script.substr(0, script.find_last_not_of("; \n") + 1);

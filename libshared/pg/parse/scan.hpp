@@ -69,6 +69,9 @@ std::string content(std::string_view text, const Token& token);
 /// The same of any string.
 std::string literal(std::string_view text, const Token& token);
 
+/// Returns what stands before each opening parenthesis, with its schema: all that the body of a function may call.
+std::vector<std::string_view> called_names(std::string_view body);
+
 /// The statements of a query string, without their semicolons; those that are nothing but space and comments are left out.
 /// A trigger's body holds semicolons, as in SQLite.
 std::vector<std::string_view> split(std::string_view script);

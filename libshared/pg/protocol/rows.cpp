@@ -33,6 +33,14 @@ bool put_plain_field(Bytes& out, const Field& field, const sql::ValueView& value
   return true;
 }
 
+/// The zeros of a numeric(10,2) and the spaces of a char(5) are not stored, but the binary forms have them too.
+SqlResult<void> put_binary_field(Bytes& out, const Field& field, const sql::ValueView& value, const Settings& settings) {
+  if (field.modifier < 0 || (field.type != oid::numeric && field.type != oid::bpchar)) return put_binary(out, field.type, value);
+  Bytes padded;
+  put_field(padded, field, value, settings);
+  return put_binary(out, field.type, std::string_view{padded});
+}
+
 }  // namespace
 
 SqlResult<void> encode(Bytes& out, size_t begin, const Encoding& encoding) {
@@ -61,7 +69,7 @@ SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<con
     const size_t begin = out.size();
     if (fields[i].format == Format::text) {
       put_field(out, fields[i], values[i], settings);
-    } else if (auto put = put_binary(out, fields[i].type, values[i]); !put) {
+    } else if (auto put = put_binary_field(out, fields[i], values[i], settings); !put) {
       return put;
     }
     const bool text = fields[i].format == Format::text || is_text(fields[i].type) || fields[i].type == oid::json;

@@ -5,6 +5,7 @@
 #include "base/assert.hpp"
 #include "pg/type/cut.hpp"
 #include "pg/type/types.hpp"
+#include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
@@ -47,6 +48,11 @@ SqlResult<std::string> unpacked_bits(BytesView bytes) {
   DDB_ASSERT(count <= 8 * packed.size());
   for (size_t i = 0; i < count; ++i) out += (packed[i / 8] & 0x80 >> i % 8) != 0 ? '1' : '0';
   return out;
+}
+
+bool declares_numeric_bits(std::string_view declared) {
+  const sql::ParsedStatement type = sql::parse_statement(declared);
+  return type.is(0, "varbit") || (type.is(0, "bit") && type.is_any(1, {"(", "varying"}));
 }
 
 }  // namespace ddb::pg

@@ -20,4 +20,7 @@ Bytes packed_bits(std::string_view bits);
 /// 22P03.
 SqlResult<std::string> unpacked_bits(BytesView bytes);
 
+/// True for a column of bits as earlier releases declared it, which to SQLite is numeric.
+bool declares_numeric_bits(std::string_view declared);
+
 }  // namespace ddb::pg

@@ -1,0 +1,188 @@
+#include "pg/query/bind/calls.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/query/bind/comparisons.hpp"
+#include "pg/query/bind/containers.hpp"
+#include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/overloads.hpp"
+#include "pg/query/tree/build.hpp"
+#include "pg/query/tree/walk.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/domains.hpp"
+#include "pg/type/enumeration.hpp"
+#include "pg/type/interval.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+Value never_null(Value value) {
+  value.kind.nullable = false;
+  return value;
+}
+
+/// enum_range(), enum_first() and enum_last(), which look only at the type.
+Value enum_labels(const Binder& binder, std::string_view name, const Value& value) {
+  const auto type = Enumeration::find(binder.context.schema, value.type());
+  if (name == "enum_range")
+    return text_constant(array_text({type->labels.begin(), type->labels.end()}), array_type_of(value.type()).oid);
+  if ((name != "enum_first" && name != "enum_last") || type->labels.empty())
+    stop("42883", fmt::format("function {} does not exist", name), value.offset);
+  return text_constant(name == "enum_first" ? type->labels.front() : type->labels.back(), value.type());
+}
+
+/// 0A000 if extract() or date_part() asks for a field that the type lacks.
+void check_field(std::string_view name, std::span<const Value> given, size_t offset) {
+  const std::string field = field_named(given[0].literal);
+  const uint32_t type = given[1].type();
+  const bool of_day = field == "hour" || field == "minute" || field.contains("second");
+  if ((field.starts_with("timezone") && (type == oid::date || type == oid::timestamp)) ||
+      (of_day && type == oid::date && name == "extract"))
+    stop("0A000", fmt::format("unit \"{}\" not supported for type {}", field, words_of(type)), offset);
+}
+
+/// pg_typeof() gives the names of the types that have no number here.
+Value type_constant(const sql::Schema& schema, const Kind& kind) {
+  const TypeDomains domains = TypeDomains::of(schema, kind.type, kind.domain);
+  if (!domains.own.empty()) return text_constant(domains.own.back()->name);
+  if (!kind.domain.empty() && is_array(kind.type)) return text_constant(kind.domain + "[]");
+  if (kind.type == oid::text_array && kind.fields) return text_constant("record[]");
+  const bool is_named = has_object_numbers(kind.type) || is_bits(kind.type) || kind.type == jsonpath || kind.type == oid::unknown;
+  return is_named ? text_constant(words_of(kind.type)) : integer_constant(kind.type, oid::regtype);
+}
+
+std::optional<Value> json_call(Binder& binder, std::string_view name, const std::vector<Value>& given, size_t offset) {
+  const uint32_t type = name == "to_jsonb" || name == "jsonb_build_object" ? oid::jsonb : oid::json;
+  if (name == "json_build_object" || name == "jsonb_build_object") {
+    if (given.size() % 2 == 1) stop("22023", "argument list must have even number of elements", offset);
+    return convert(binder, never_null(resolve_implied(binder, "json_build_object", given)), type);
+  }
+  if (given.size() != 1) return std::nullopt;
+  const Value& first = given.front();
+  const bool of_its_kind = name == "row_to_json" ? is_record(first.type()) : name == "array_to_json" && is_array(first.type());
+  if (name != "to_json" && name != "to_jsonb" && !of_its_kind) return std::nullopt;
+  return convert(binder, is_json(first.type()) ? first : resolve_implied(binder, "to_json", given), type);
+}
+
+/// A function with the name of a type makes a range, or casts.
+std::optional<Value> constructor_call(Binder& binder, std::string_view name, std::vector<Value>& given) {
+  const auto made = made_type(binder.context.schema, name);
+  const bool is_built_in = std::ranges::count(types(), name, &Type::name) > 0;
+  const uint32_t type = made ? made->type : is_built_in ? type_of_cast(name) : oid::unknown;
+  if (is_range(type) && (given.size() == 2 || given.size() == 3)) {
+    for (size_t i = 0; i < given.size(); ++i)
+      given[i] = convert(binder, std::move(given[i]), i < 2 ? element_of_range(type) : oid::text);
+    given.insert(given.begin(), null_value({.type = type}));
+    return never_null(resolve_implied(binder, "range", given));
+  }
+  // text(1) is a cast. SQLite has its own time() and char().
+  const bool casts = given.size() == 1 && type != oid::unknown && !made && name != "time" && name != "char";
+  if (!casts) return std::nullopt;
+  return cast(binder, std::move(given.front()), {.type = type});
+}
+
+/// A function of SQLite's whose result has the type of its arguments, or that the table lacks (TY3).
+std::optional<Value> sqlite_call(Binder& binder, std::string_view name, std::vector<Value>& given) {
+  if ((name == "iif" && given.size() == 3) || name == "ifnull" || name == "min" || name == "max") {
+    if (name == "iif") given.front() = as_condition(binder, std::move(given.front()));
+    Kind kind = unify(binder, std::span{given}.subspan(name == "iif" ? 1 : 0));
+    return completed({.op = Op::pick, .kind = std::move(kind), .name = std::string{name}, .operands = std::move(given)});
+  }
+  if (!signatures_of(name).empty() || !sqlite_signatures_of(name).empty() ||
+      !binder.context.describes_function(name, given.size()))
+    return std::nullopt;
+  for (Value& value : given) value = convert(binder, std::move(value), dynamic);
+  const uint32_t type = type_of_function(name);
+  return call(name, type == oid::unknown ? dynamic : type, std::move(given));
+}
+
+}  // namespace
+
+std::string_view function_name(const Node& call) {
+  const Node& names = call["funcname"];
+  const std::string_view space = names.size() > 1 ? names.at(0).text() : "public";
+  if (space != "public" && space != "pg_catalog" && space != "information_schema")
+    stop("42883", fmt::format("function {}.{} does not exist", space, names.back().text()), call.offset());
+  return names.back().text();
+}
+
+Role role_of(const Node& call) {
+  const std::string_view name = call["funcname"].back().text();
+  const auto known = signatures_of(name).empty() ? sqlite_signatures_of(name) : signatures_of(name);
+  const bool of_several = (name == "min" || name == "max") && call["args"].size() > 1;  // SQLite's least() and greatest()
+  return known.empty() || of_several ? Role::scalar : known.front().role;
+}
+
+std::vector<Value> bind_arguments(Binder& binder, const Node& call, Scope& scope) {
+  static constexpr std::array<std::string_view, 7> units{"years", "months", "weeks", "days", "hours", "mins", "secs"};
+  const std::string_view name = call["funcname"].back().text();
+  const bool of_sequence = name == "nextval" || name == "currval" || name == "setval";
+  if (call["func_variadic"] && !call["args"].back().is("A_ArrayExpr"))
+    unsupported("VARIADIC before anything but ARRAY[...]", call.offset(), "list the arguments");
+  std::vector<Value> out;
+  for (const Node& argument : call["args"]) {
+    if (const auto* const unit = std::ranges::find(units, argument["name"].text());
+        name == "make_interval" && unit != units.end()) {
+      (void)argument["argnumber"];
+      out.resize(units.size(), number_constant("0", oid::int4));
+      out[static_cast<size_t>(unit - units.begin())] = binder.expression(argument["arg"], scope);
+    } else if (argument["typeName"]["names"].back().text() == "regclass" && of_sequence) {
+      out.push_back(binder.expression(argument["arg"], scope));  // sequences are found by their names
+    } else if (&argument == &call["args"].back() && argument.is("A_ArrayExpr") && call["func_variadic"]) {
+      std::ranges::move(bind_list(binder, argument["elements"], scope), std::back_inserter(out));
+    } else {
+      out.push_back(binder.expression(argument, scope));
+    }
+  }
+  // SQLite's functions take for JSON only what one of them has returned. Its json_object() has keys where PostgreSQL's has arrays.
+  if (name == "json_object" && !out.empty() && out.front().form == Form::untyped && !out.front().literal.starts_with('{'))
+    out.front() = text_constant(std::move(out.front().literal));
+  const bool makes_json =
+      name.starts_with("json_") && signatures_of(name).empty() && !name.contains("_build_") && !name.contains("_record");
+  for (Value& value : out)
+    if ((makes_json || name == "json_object") && is_json(value.type()) && value.form != Form::column)
+      value = called("json", value, dynamic);
+  if (names_relation_first(name) && !out.empty() && out.front().form == Form::untyped)
+    out.front() = text_constant(binder.context.stored_text(out.front().literal));
+  return out;
+}
+
+std::optional<Value> special_call(Binder& binder, std::string_view name, std::vector<Value>& given, size_t offset) {
+  if (auto json = json_call(binder, name, given, offset)) return json;
+  if (given.empty()) return std::nullopt;
+  Value& first = given.front();
+  if (name == "pg_typeof" && given.size() == 1 && first.type() != dynamic)
+    return never_null(resolve_implied(binder, name, {first, type_constant(binder.context.schema, first.kind)}));
+  if (name == "hstore" && given.size() == 1 && is_record(first.type())) return record_pairs(binder, first);
+  if (name == "populate_record" && given.size() == 2) return populated(binder, first, given[1]);
+  if (name.starts_with("enum_") && given.size() == 1 && is_enumeration(first.type())) return enum_labels(binder, name, first);
+  if ((name == "extract" || name == "date_part") && given.size() == 2) check_field(name, given, offset);
+  if (name == "to_char" && first.form == Form::untyped && first.literal.find('-', 1) == 4)  // to PostgreSQL it is ambiguous
+    first = convert(binder, std::move(first), oid::timestamptz);
+  // Programs that were written for ddb's first releases count on numbers here.
+  for (size_t i = 1; name == "substring" && i < given.size(); ++i)
+    if (given[i].form == Form::parameter && given[i].type() == oid::unknown && (i == 1 || is_integer(given[1].type())))
+      given[i] = convert(binder, std::move(given[i]), oid::int4);
+  if (!signatures_of(name).empty()) return std::nullopt;
+  return constructor_call(binder, name, given);
+}
+
+Value bind_call(Binder& binder, const Node& node, Scope& scope) {
+  const Node& names = node["funcname"];
+  const std::string own =
+      binder.context.path.empty() ? "" : binder.context.stored_name(names.at(names.size() - 2).text(), names.back().text());
+  const auto made = !own.empty() && own != names.back().text() ? made_type(binder.context.schema, own)
+                                                               : std::nullopt;  // a range of another schema
+  const std::string_view name = made && is_range(made->type) ? own : function_name(node);
+  std::vector<Value> given = bind_arguments(binder, node, scope);
+  if (auto special = special_call(binder, name, given, node.offset())) return *std::move(special);
+  if (auto other = sqlite_call(binder, name, given)) return *std::move(other);
+  return resolve(binder, name, std::move(given), node.offset());
+}
+
+}  // namespace ddb::pg::queries

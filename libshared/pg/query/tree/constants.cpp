@@ -1,0 +1,44 @@
+#include "pg/query/tree/constants.hpp"
+
+#include <fmt/format.h>
+
+#include <cmath>
+
+#include "base/text.hpp"
+#include "pg/type/decimal.hpp"
+#include "pg/type/values.hpp"
+
+namespace ddb::pg::queries {
+
+Value untyped_constant(std::string text) {
+  Value out = text_constant(std::move(text), oid::unknown);
+  out.form = Form::untyped;
+  return out;
+}
+
+Value constant_of(const codec::Value& value, uint32_t type) {
+  if (const auto* const text = std::get_if<std::string>(&value)) return text_constant(*text, type);
+  if (const auto* const blob = std::get_if<codec::Blob>(&value)) return blob_constant(to_hex(blob->bytes), type);
+  if (const auto* const whole = std::get_if<int64_t>(&value); whole != nullptr && !is_real(type))
+    return type == oid::boolean ? truth_constant(*whole != 0) : integer_constant(*whole, type);
+  const double real =
+      value.index() == codec::Value{0.0}.index() ? std::get<double>(value) : static_cast<double>(std::get<int64_t>(value));
+  if (std::isinf(real)) return number_constant(real > 0 ? "9e999" : "-9e999", type);
+  const std::string digits = fmt::format("{}", real);
+  return number_constant(digits.find_first_of(".e") == digits.npos && is_real(type) ? digits + ".0" : digits, type);
+}
+
+Value number_as(const Value& constant, uint32_t type) {
+  const bool rounds = is_integer(type) && constant.type() == oid::numeric;
+  const std::string digits = rounds ? Decimal::of(constant.literal)->rounded(0).text() : constant.literal;
+  const auto read = [&] {
+    auto value = take_value(digits, type, Format::text);
+    if (!value && is_integer(type) && type != oid::oid) stop("22003", words_of(type) + " out of range", constant.offset);
+    return value_at(std::move(value), constant.offset);
+  };
+  Value out = type == oid::numeric ? number_constant(digits, type) : constant_of(read(), type);
+  out.offset = constant.offset;
+  return out;
+}
+
+}  // namespace ddb::pg::queries
