@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "pg/query/table_functions.hpp"
+#include "pg/query/tree/table_functions.hpp"
 #include "pg/translate/respelling.hpp"
 #include "sql/parse/head.hpp"
 
@@ -11,10 +11,9 @@ namespace ddb::pg {
 
 namespace {
 
-sql::StatementKind kind_of_statement(std::string_view sql) {
-  for (const std::string_view verb : {"SELECT ", "INSERT ", "UPDATE ", "DELETE "})
-    if (sql.starts_with(verb)) sql = verb;  // the rest need not be cut into tokens
-  return sql::parse_statement(sql).head.kind;
+queries::Written::Head parsed_head(std::string_view sql) {
+  const sql::Head head = sql::parse_statement(sql).head;
+  return {head.kind, head.dml.table, !head.dml.upsert.empty()};
 }
 
 }  // namespace
@@ -23,9 +22,9 @@ Statement::Statement(std::string_view source, queries::Written made, Command wha
     : text{source},
       written{std::move(made)},
       command{std::move(what)},
-      kind{kind_of_statement(sql())},
-      has_table_functions{TableFunctions::any_in(sql())},
-      may_upsert{sql().contains("CONFLICT") || sql().contains("conflict")} {}
+      head{written.head ? *written.head : parsed_head(sql())},
+      kind{head.kind},
+      has_table_functions{TableFunctions::any_in(sql())} {}
 
 std::shared_ptr<Statement> Statement::of(std::string_view text, queries::Written written) {
   return std::shared_ptr<Statement>{new Statement{text, std::move(written), SqlCommand{}}};

@@ -42,9 +42,9 @@ struct Statement {
   const std::string text;  // empty: no statement
   const queries::Written written;
   const Command command;
+  const queries::Written::Head head;
   const sql::StatementKind kind;   // of sql()
   const bool has_table_functions;  // in sql(): see table_functions.hpp
-  const bool may_upsert;           // false: sql() is certainly no upsert
   std::vector<uint32_t> parameter_types;
   std::optional<std::vector<sql::ColumnInfo>> columns;  // as SQLite plans it; empty: it returns none
   std::vector<uint32_t> types;            // of the columns, as the client was told: they stay so; empty: not told yet

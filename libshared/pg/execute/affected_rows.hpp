@@ -1,7 +1,7 @@
 // What a change knows of the rows that it has come to so far. SQLite may run it as many statements.
 //
 // pg_affects(key...) fails when ON CONFLICT DO UPDATE comes to one for the second time (define/checked_change.hpp). pg_inserts(key...) notes one
-// and is true, and pg_inserted(key...) asks for it (query/returning.cpp). pg_keep(result, key, number, value, number, value...) keeps values of a
+// and is true, and pg_inserted(key...) asks for it (query/rewrite/returning.cpp). pg_keep(result, key, number, value, number, value...) keeps values of a
 // row for RETURNING, and pg_kept(key, number[, the result if there is none]) returns one.
 #pragma once
 

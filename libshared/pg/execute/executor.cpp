@@ -134,7 +134,9 @@ Tag Executor::run_changing(const Statement& statement, std::span<const sql::Para
   const auto once = [&]() -> Tag {
     const auto run_part = [&](const std::string& sql, sql::NextPart next) -> SqlResult<ChangedRows> {
       ReturnedRows returned;
-      if (auto done = execute(sql, returned, next); !done) return std::unexpected(done.error());
+      const auto done = execute(sql, returned, next);
+      if (!done) return std::unexpected(done.error());
+      returned.kept.changes = done->changes;
       return std::move(returned.kept);
     };
     const auto schema = connection_->is_running() ? schemas_.present() : schemas_.with_temporaries();
@@ -161,13 +163,14 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   if (ready && statement.locks()) ready = connection_->may_lock_rows(statement.written.locked);  // it may be a part of another
   if (ready && changes) ready = planner_.check_target(statement);
   if (ready && !connection_->is_running()) ready = connection_.isolate();
-  if (ready && changes && switches_.any()) ready = switches_.mind(sql::parse_statement(statement.sql()).head.dml.table);
+  if (ready && changes && switches_.any()) ready = switches_.mind(statement.head.changed);
   if (!ready) return std::unexpected(ready.error());
   options.locks = statement.written.lock_mode;
+  options.effects = statement.written.effects;
   connection_->only_under(state_.locks.lease());
   transaction_.note_statement();
   auto result = [&]() -> SqlResult<sql::StatementResult> {
-    if (changes) return execute_change(statement.sql(), parameters, rows, options, statement.may_upsert);
+    if (changes) return execute_change(statement.sql(), parameters, rows, options, statement.head.upserts);
     const bool may_pause = statement.kind == StatementKind::select && !statement.locks();
     if (const auto owned = may_pause ? rows.weak_from_this().lock() : nullptr) {
       if (!connection_->in_transaction()) owned->take_all();  // a portal ends with its transaction
@@ -175,7 +178,7 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
         return std::unexpected(started.error());
       return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = rows.sent()};
     }
-    if (!explains(statement)) return connection_->execute(statement.sql(), parameters, rows, options);
+    if (!statement.written.shows_plan) return connection_->execute(statement.sql(), parameters, rows, options);
     PlanLines lines{rows};
     return connection_->execute(statement.sql(), parameters, lines, options);
   }();
@@ -189,10 +192,11 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
 SqlError Executor::told(const Statement& statement, SqlError error) {
   if (error.sqlstate == "40001" && !transaction_.is_open())
     (void)state_.locks.has_lost();  // reported once: the next statement runs without them
-  errors_.blame(sql::parse_statement(statement.sql()).head.dml.table);
+  errors_.blame(statement.head.changed);
   error = statement.placed(std::move(error));
   reword(error, state_.timed_out);
-  if (statement.kind == StatementKind::create && error.error.cause == Cause::no_such_function && error.error.about().name.starts_with("pg_"))
+  if (statement.kind == StatementKind::create && error.error.cause == Cause::no_such_function &&
+      error.error.about().name.starts_with("pg_"))
     return refuse("0A000", "a cast or an operator of this definition is not supported there: " + error.error.message,
                   "it cannot depend on the session, or on a type that CREATE TYPE has made")
         .error();
@@ -214,7 +218,8 @@ SqlResult<void> Executor::execute_own(const std::string& sql, sql::StatementOpti
   if (auto added = planner_.add_functions_for(sql); !added) return added;
   NoRows none;
   auto done = connection_->execute(sql, {}, none, options);
-  if (done && (done->kind == StatementKind::create || done->kind == StatementKind::drop || done->kind == StatementKind::alter)) schemas_.note_definition(sql);
+  if (done && (done->kind == StatementKind::create || done->kind == StatementKind::drop || done->kind == StatementKind::alter))
+    schemas_.note_definition(sql);
   if (done) return {};
   done.error().position.reset();
   reword(done.error(), state_.timed_out);

@@ -5,10 +5,11 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/query/tree/build.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/access/rights.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/parse/effects.hpp"
 #include "sql/row/rows.hpp"
 
 namespace ddb::pg {
@@ -19,9 +20,8 @@ using define::must, define::stop, queries::LockingQuery;
 
 constexpr size_t lock_candidates_max = 100'000;  // that are looked at in a transaction that has changed their table
 constexpr size_t few_rows = 50;                  // are looked at first: mostly one of them is free
-const std::string few = " LIMIT " + std::to_string(few_rows);
-constexpr size_t locked_rows_max = 30'000;    // that a statement locks
-constexpr size_t locked_long_keys_max = 100;  // the same, of a key of several columns
+constexpr size_t locked_rows_max = 30'000;       // that a statement locks
+constexpr size_t locked_long_keys_max = 100;     // the same, of a key of several columns
 
 /// The rows that a query may want, until `take` has enough of them.
 class LockCandidates final : public sql::RowSink {
@@ -59,6 +59,16 @@ Bytes lock_key_of(const sql::Table& table, std::span<const codec::Value> key) {
   return must(sql::row_key_of(table, values));
 }
 
+/// A part of a statement may lack its last parameters.
+std::span<const sql::Parameter> first_parameters(std::span<const sql::Parameter> all, size_t count) {
+  return all.first(std::min(count, all.size()));
+}
+
+queries::Slots with_slot(queries::Slots slots, int32_t number, queries::Value condition) {
+  slots.insert_or_assign(number, std::move(condition));
+  return slots;
+}
+
 /// A partition's rows are its parent's.
 const sql::Table& stored_table_of(const sql::Schema& schema, const std::string& name) {
   const sql::Table* const table = schema.find_table(name);
@@ -82,9 +92,8 @@ bool add_lock(const sql::Schema& schema, const std::string& name, LockMode mode,
   if (lock.table >= temporary_ids || std::ranges::find(out, lock) != out.end())
     return true;  // nobody else sees what is temporary
   out.push_back(lock);
-  const sql::ParsedStatement s = sql::parse_statement(view == nullptr ? std::string_view{} : view->sql);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_name(i)) add_lock(schema, s.name(i), mode, out);
+  if (view != nullptr)
+    for (const std::string& below : sql::relations_below(*view, schema)) add_lock(schema, below, mode, out);
   return true;
 }
 
@@ -117,7 +126,8 @@ Tag Locking::lock_tables(const LockCommand& command, bool alone) {
   for (const std::string& name : command.tables) {
     if (!add_lock(*schema, name, command.mode, wanted) && find_system_relation(name) == nullptr)
       return refuse("42P01", "relation \"" + name + "\" does not exist");
-    if (!may_lock(state_.environment, *state_.surroundings.schema(), name, command.mode))
+    if (!may_lock(state_.environment, connection_->changed_roles() ? *schemas_.schema() : *state_.surroundings.schema(), name,
+                  command.mode))
       return refuse("42501", "permission denied for table " + name);
     names.resize(wanted.size(), name);
   }
@@ -147,18 +157,22 @@ bool Locking::lock_row(const LockingQuery& query, const Bytes& place, env::LockM
 /// Locks the rows that the query gets, and adds their keys to `parameters` and a condition on them to `conditions`. It adds nothing if the
 /// query may wait and they are too many. Throws a Refusal.
 void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
-                          Conditions& conditions) {
-  if (!query.wanted.empty()) return choose_correlated_rows(query, mode, parameters, conditions);
+                          queries::Slots& conditions) {
+  if (query.wanted) return choose_correlated_rows(query, mode, parameters, conditions);
   const auto known = schemas_.with_temporaries();
   const sql::Table& stored = stored_table_of(*known, query.table);
   const sql::Table* const table = known->find_table(query.table);
   if (&stored != table && query.wait == LockingQuery::Wait::block) return;
   const size_t own = parameters.size(), size = query.keys.size();
-  const std::string first_check =
-      queries::with_conditions(queries::with_conditions(query.check, conditions), {{query.mark, query.condition(1, own + 1)}});
-  if (!query.volatile_mark.empty()) conditions[query.volatile_mark] = "1 OR";  // only the first check computes them
-  const std::string candidates = queries::with_conditions(query.candidates, conditions);
-  const std::string check = queries::with_conditions(first_check, conditions);
+  const auto print_check = [&] {
+    return print(*query.check, with_slot(conditions, query.slot, query.condition(1, own + 1))).sql;
+  };
+  const std::string first_check = query.volatile_slot != 0 ? print_check() : "";
+  if (query.volatile_slot != 0) conditions[query.volatile_slot] = queries::integer_constant(1);  // only that check computes them
+  const std::string check = print_check();
+  queries::Select first_few = *query.candidates;
+  first_few.limit = queries::integer_constant(few_rows);
+  const queries::Printed few = print(first_few, conditions);
 
   std::vector<sql::Parameter> keys;
   std::vector<Bytes> awaited;  // places, all of them
@@ -181,7 +195,7 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
     std::vector<sql::Parameter> asked = parameters;
     for (const codec::Value& value : key) asked.push_back({.name = {}, .value = value});
     NoRows none;
-    if (!query.volatile_mark.empty() && must(connection_->execute(first_check, asked, none)).rows == 0) return true;
+    if (!first_check.empty() && must(connection_->execute(first_check, asked, none)).rows == 0) return true;
     if (!lock_row(query, place, mode)) return true;
     if (must(connection_->execute(check, asked, none, {.locks = mode})).rows == 0) return true;
     if (++found > most) too_many_locks(query);
@@ -190,14 +204,13 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
   };
 
   // What the transaction itself has changed nobody else can see.
-  const bool changed = connection_->has_changed(sql::row_prefix(stored)) ||
+  const bool changed = connection_->changed_roles() || connection_->has_changed(sql::row_prefix(stored)) ||
                        std::ranges::any_of(schemas_.temporary_tables(),
                                            [&](const sql::Table& one) { return sql::same_name(one.name, query.table); });
-  sql::Session* const scout = changed ? &connection_.session() : must(connection_.open_scout(candidates));
-  must(planner_.add_functions_for(candidates));
+  sql::Session* const scout = changed ? &connection_.session() : must(connection_.open_scout(few.sql));
+  must(planner_.add_functions_for(few.sql));
   std::vector<std::vector<codec::Value>> waiting;
   size_t looked_at = 0;
-  const size_t taken = sql::parameter_names(sql::parse_statement(candidates)).size();
   const auto look = [&](const std::string& text) {  // false: there are enough
     LockCandidates sink{[&](std::span<const sql::ValueView> values) {
       ++looked_at;
@@ -208,36 +221,36 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
       if (waiting.size() < lock_candidates_max) return true;
       stop("54000", "SKIP LOCKED looks at 100000 rows at most in a transaction that has changed their table", "commit first");
     }};
-    const auto done = scout->execute(text, std::span{parameters}.first(std::min(taken, own)), sink);
+    const auto done = scout->execute(text, first_parameters(parameters, few.parameters), sink);
     if (sink.trouble) stop(*sink.trouble);
     if (!done && !sink.stopped) stop(done.error());
     return !sink.stopped;
   };
-  if (changed || (look(candidates + few) && looked_at >= few_rows)) look(candidates);
+  if (changed || (look(few.sql) && looked_at >= few_rows)) look(print(*query.candidates, conditions).sql);
   for (const auto& row : waiting)
     if (!take(row)) break;
   if (found > most) return;
   if (!awaited.empty())
     if (const auto locked = connection_->lock_rows(awaited, mode, true); !locked) stop_waiting(locked.error(), state_.timed_out);
   parameters.insert(parameters.end(), keys.begin(), keys.end());
-  conditions[query.mark] = query.condition(found, own + 1);
+  conditions[query.slot] = query.condition(found, own + 1);
 }
 
 /// The scout sees the newest rows, and what it reads is no part of the transaction.
-std::vector<WantedRows::Key> Locking::wanted_rows(const std::string& query, std::span<const sql::Parameter> parameters,
+std::vector<WantedRows::Key> Locking::wanted_rows(const queries::Printed& query, std::span<const sql::Parameter> parameters,
                                                   bool sees_own_writes) {
-  sql::Session* const session = sees_own_writes ? &connection_.session() : must(connection_.open_scout(query));
-  must(planner_.add_functions_for(query));
-  const size_t taken = sql::parameter_names(sql::parse_statement(query)).size();
+  sql::Session* const session =
+      sees_own_writes || connection_->changed_roles() ? &connection_.session() : must(connection_.open_scout(query.sql));
+  must(planner_.add_functions_for(query.sql));
   (void)connection_.wanted_rows().take();
   NoRows none;
-  must(session->execute(query, parameters.first(std::min(taken, parameters.size())), none));
+  must(session->execute(query.sql, first_parameters(parameters, query.parameters), none));
   return connection_.wanted_rows().take();
 }
 
 /// As choose_rows(). It runs the query around the subquery, tries to lock what that wants, and repeats this without the busy rows.
 void Locking::choose_correlated_rows(const LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
-                                     Conditions& conditions) {
+                                     queries::Slots& conditions) {
   constexpr size_t calm_rounds_max = 8;  // new rows may keep coming first in the order
   const auto known = schemas_.with_temporaries();
   const sql::Table& stored = stored_table_of(*known, query.table);
@@ -245,17 +258,16 @@ void Locking::choose_correlated_rows(const LockingQuery& query, env::LockMode mo
     return connection_->has_changed(sql::row_prefix(one.second));
   });
   const size_t own = parameters.size(), size = query.keys.size();
-  const std::string around =
-      queries::with_conditions(queries::with_conditions(query.candidates, conditions), {{query.wanted_mark, query.wanted}});
-  const std::string check = queries::with_conditions(query.check, {{query.mark, query.condition(1, 1)}});
+  queries::Slots around = with_slot(conditions, query.wanted_slot, *query.wanted);
+  const std::string check = print(*query.check, with_slot({}, query.slot, query.condition(1, 1))).sql;
   std::vector<sql::Parameter> with_busy = parameters;
   const auto rows_in = [&](const std::vector<sql::Parameter>& all) { return (all.size() - own) / size; };
   std::set<Bytes> seen;
   // A row may have changed before it was locked, so only a round without new rows is the last.
   for (size_t calm_rounds = 0, tried = SIZE_MAX; tried != seen.size() && calm_rounds < calm_rounds_max; ++calm_rounds) {
     tried = seen.size();
-    const std::string text = queries::with_conditions(around, {{query.mark, query.condition(rows_in(with_busy), own + 1, true)}});
-    for (const WantedRows::Key& stored_key : wanted_rows(text, with_busy, sees_own_writes)) {
+    around[query.slot] = negated(query.condition(rows_in(with_busy), own + 1));
+    for (const WantedRows::Key& stored_key : wanted_rows(print(*query.candidates, around), with_busy, sees_own_writes)) {
       if (stored_key.size() < size) continue;  // the statement itself has called the function
       const auto [place, is_new] = seen.insert(lock_key_of(stored, stored_key));
       if (!is_new) continue;
@@ -270,7 +282,7 @@ void Locking::choose_correlated_rows(const LockingQuery& query, env::LockMode mo
       if (rows_in(keys) > locked_max(query)) too_many_locks(query);
     }
   }
-  conditions[query.mark] = query.condition(rows_in(parameters), own + 1);
+  conditions[query.slot] = query.condition(rows_in(parameters), own + 1);
 }
 
 bool Locking::finds_rows_first(const Statement& statement) {
@@ -283,18 +295,15 @@ bool Locking::finds_rows_first(const Statement& statement) {
 
 Tag Locking::run(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   const auto once = [&]() -> Tag {
+    if (statement.written.locking.empty()) return executor_.run_sql(statement, parameters, rows, false);
     std::vector<sql::Parameter> all{parameters.begin(), parameters.end()};
-    Conditions conditions;
+    queries::Slots conditions;
     for (const LockingQuery& query : statement.written.locking) {
-      if (!statement.sql().contains(query.mark)) continue;  // the writer has read it twice, and kept the other translation
       if (auto chosen = define::caught([&] { choose_rows(query, statement.written.lock_mode, all, conditions); }); !chosen)
         return std::unexpected(chosen.error());
     }
-    const auto made = Statement::of(
-        statement.text, {.sql = queries::with_conditions(statement.sql(), conditions),
-                         .lock_mode = statement.written.locks_what_it_reads ? statement.written.lock_mode : env::LockMode::none,
-                         .modifying_ctes = statement.written.modifying_ctes});
-    return executor_.run_sql(*made, all, rows, false);
+    const auto made = Statement::of(statement.text, statement.written.with_slots(conditions));
+    return executor_.run_sql(*made, first_parameters(all, made->written.parameter_count), rows, false);
   };
   auto tag = executor_.atomically(alone, once, &rows);
   if (!tag) tag.error().position.reset();  // the client has not written the text that it is in

@@ -2,7 +2,6 @@
 // about them. SKIP LOCKED and NOWAIT lock them one by one.
 #pragma once
 
-#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -32,13 +31,11 @@ class Locking : private LockingUses {
   Tag run(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
 
  private:
-  using Conditions = std::map<std::string, std::string, std::less<>>;  // by the marks of the queries whose rows are chosen
-
   void choose_rows(const queries::LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
-                   Conditions& conditions);
+                   queries::Slots& conditions);
   void choose_correlated_rows(const queries::LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
-                              Conditions& conditions);
-  std::vector<WantedRows::Key> wanted_rows(const std::string& query, std::span<const sql::Parameter> parameters,
+                              queries::Slots& conditions);
+  std::vector<WantedRows::Key> wanted_rows(const queries::Printed& query, std::span<const sql::Parameter> parameters,
                                            bool sees_own_writes);
   bool lock_row(const queries::LockingQuery& query, const Bytes& place, env::LockMode mode);
 };

@@ -96,8 +96,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_explained_execute(std::strin
 
 SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const std::string& query, size_t offset) {
   auto made = read(query);
-  if (!made && made.error().position)
-    made.error().position->offset += offset;
+  if (!made && made.error().position) made.error().position->offset += offset;
   if (!made) return made;
   if ((*made)->written.minds_locks)
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
@@ -115,7 +114,9 @@ SqlResult<void> Planner::describe(Statement& statement) {
   const std::string_view word = std::string_view{statement.text}.substr(0, statement.text.find_first_of(" \t\r\n;"));
   if (statement.kind == StatementKind::other && statement.is_sql() && !sql::equal_nocase(word, "ATTACH") &&
       !sql::equal_nocase(word, "DETACH")) {
-    SqlError error{{SqlState::syntax_error, "syntax error at or near \"" + std::string{word} + "\""}, SqlState::syntax_error, sql::Position{}};
+    SqlError error{{SqlState::syntax_error, "syntax error at or near \"" + std::string{word} + "\""},
+                   SqlState::syntax_error,
+                   sql::Position{}};
     return std::unexpected(std::move(error));
   }
   if (!has_plan || !statement.is_sql()) return {};
@@ -130,7 +131,7 @@ SqlResult<void> Planner::describe(Statement& statement) {
       for (const auto& column : described->columns) none.columns.push_back(column.name);
       return none;
     };
-    auto rest = after_changes(statement.written, *schemas_.schema(), describe_part);
+    auto rest = after_changes(statement.written, *schemas_.with_temporaries(), describe_part);
     if (!rest) return std::unexpected(rest.error());
     sql = *std::move(rest);
   }
@@ -140,7 +141,7 @@ SqlResult<void> Planner::describe(Statement& statement) {
   statement.columns = std::move(description->columns);
   if (is_silent_call(statement)) statement.columns->clear();
   statement.described.reset();
-  if (explains(statement)) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
+  if (statement.written.shows_plan) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
   // Parts of WITH that change rows were left out, with their parameters, or these have other numbers.
   statement.parameter_types.resize(sql == statement.sql() ? description->parameters.size()
                                                           : sql::parameter_names(sql::parse_statement(statement.sql())).size());
@@ -237,7 +238,7 @@ SqlResult<void> Planner::add_functions_for(std::string_view sql) {
 
 SqlResult<void> Planner::check_target(const Statement& change) const {
   if (!materialized_) return {};
-  const std::string table = sql::parse_statement(change.sql()).head.dml.table;
+  const std::string& table = change.head.changed;
   if (find_query(*known_views_, table) == nullptr) return {};
   return refuse("42809", "cannot change materialized view \"" + table + "\"", "REFRESH MATERIALIZED VIEW does");
 }

@@ -38,6 +38,7 @@ class NoRows final : public Receiver {
 struct ChangedRows {
   std::vector<std::string> columns;
   std::vector<std::vector<codec::Value>> rows;
+  int64_t changes = 0;  // also without RETURNING
 };
 
 /// Keeps rows, up to portal_bytes_max.

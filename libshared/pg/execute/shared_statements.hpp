@@ -10,17 +10,9 @@
 #include <vector>
 
 #include "pg/execute/planner.hpp"
+#include "pg/parse/lifting.hpp"
 
 namespace ddb::pg {
-
-struct ParameterizedStatement {
-  std::string text;              // with $1, $2 ...
-  std::vector<int64_t> numbers;  // the parameters' values, of up to 9 digits each
-};
-
-/// Replaces only numbers that are compared, added or inserted. Returns nullopt if there are none, or if replacing them could
-/// change the statement's meaning.
-std::optional<ParameterizedStatement> lifted(std::string_view statement);
 
 struct SharedStatementsUses {
   SessionState& state_;

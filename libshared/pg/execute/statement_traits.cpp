@@ -33,17 +33,10 @@ uint64_t rows_in_tag(std::string_view tag) {
 }
 
 bool writes(const Statement& statement) {
-  if (statement.has_modifying_ctes()) return true;
-  if (statement.is_sql() && (statement.kind == StatementKind::pragma || statement.kind == StatementKind::select ||
-                             statement.kind == StatementKind::explain)) {
+  if (statement.has_modifying_ctes() || statement.written.effects.writes) return true;
+  if (statement.is_sql() && statement.kind == StatementKind::pragma) {
     const sql::ParsedStatement s = sql::parse_statement(statement.sql());
-    if (statement.kind == StatementKind::pragma && stores(s.head.pragma)) return true;
-    for (size_t i = 0; i < s.tokens.size(); ++i) {
-      if ((s.is(i, "nextval") || s.is(i, "setval")) && s.symbol(i + 1, "(")) return true;
-      if (statement.kind == StatementKind::pragma && s.symbol(i, "=")) return true;
-    }
-    const size_t what = s.is(2, "ANALYZE") ? 3 : s.tokens.size();
-    return s.is(what, "INSERT") || s.is(what, "UPDATE") || s.is(what, "DELETE") || s.is(what, "REPLACE");
+    return stores(s.head.pragma) || s.symbol(s.head.pragma.schema.empty() ? 2 : 4, "=");  // name(value) may only ask
   }
   if (const auto* script = std::get_if<ScriptCommand>(&statement.command))
     return script->tag != "ANALYZE" && script->tag != "VACUUM";
@@ -79,12 +72,6 @@ bool leaves_rows(const Statement& statement) {
                      PrepareCommand, ExecuteCommand>(statement.command);
   const bool reads = statement.kind == StatementKind::select || statement.kind == StatementKind::explain;
   return statement.kind == StatementKind::savepoint || statement.kind == StatementKind::release || (reads && !writes(statement));
-}
-
-bool explains(const Statement& statement) {
-  if (statement.kind != StatementKind::explain) return false;
-  const sql::ParsedStatement s = sql::parse_statement(statement.text);
-  return s.is(0, "EXPLAIN") && !s.is(1, "QUERY") && !s.is(1, "ROUTE") && sql::parse_statement(statement.sql()).is(1, "QUERY");
 }
 
 }  // namespace ddb::pg

@@ -1,4 +1,4 @@
-// What a statement does, as far as its kind and its text tell.
+// What a statement does, as far as its kind and its effects tell.
 #pragma once
 
 #include "pg/define/statement.hpp"
@@ -27,7 +27,5 @@ bool is_transactional(const Command& command);
 bool is_definition(const Statement& statement);
 /// A cursor that has yet to compute its first row may see what there is behind it.
 bool leaves_rows(const Statement& statement);
-/// EXPLAIN, as PostgreSQL's: not EXPLAIN QUERY PLAN, whose rows are SQLite's.
-bool explains(const Statement& statement);
 
 }  // namespace ddb::pg

@@ -214,7 +214,7 @@ struct Function {
   using Entry = void (*)(sqlite3_context*, int, sqlite3_value**);
   static constexpr int as_in_table = -2;
 
-  /// It takes the arguments of those lines of ../query/function_table.cpp whose SQL is this name.
+  /// It takes the arguments of those lines of ../query/tree/function_table.cpp whose SQL is this name.
   constexpr Function(const char* called, Entry body) : Function{called, as_in_table, body} {}
   /// One that translations or stored views call in other ways.
   constexpr Function(const char* called, int count, Entry body) : name{called}, arguments{count}, entry{body} {}

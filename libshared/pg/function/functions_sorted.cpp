@@ -5,7 +5,7 @@
 // `how` has a + or - for each key, or < or > where NULLs come first in ascending or last in descending order. Before them, D drops values whose keys
 // are equal, d those whose texts are, and n starts a line for each. After them, "|" and a collation may follow for each key.
 //
-// A call that has WITHIN GROUP is written as a plain one: see ../query/aggregates.cpp.
+// A call that has WITHIN GROUP is written as a plain one: see ../query/rewrite/aggregates.cpp.
 //
 // An aggregate of CREATE AGGREGATE has pg_call(name, kinds, state, argument...) compute each next state:
 //
@@ -107,8 +107,10 @@ struct Sorted {
 template <SortedKind shape>
 void sorted_step(Sorted& sorted, const Call& call) {
   if (!sorted.begun) sorted.begin(call.text(0));
-  if (call.null(1) && shape == SortedKind::members) return call.fail(SqlState::invalid_parameter_value, "field name must not be null");
-  if (call.null(1) && shape == SortedKind::arrays) return call.fail(SqlState::null_value_not_allowed, "array cannot be null: it is accumulated");
+  if (call.null(1) && shape == SortedKind::members)
+    return call.fail(SqlState::invalid_parameter_value, "field name must not be null");
+  if (call.null(1) && shape == SortedKind::arrays)
+    return call.fail(SqlState::null_value_not_allowed, "array cannot be null: it is accumulated");
   if (call.null(1) && skips_nulls(shape)) return;
   Sorted::Element element{call.text_or_null(1), takes_second(shape) ? call.text(2) : "", {}};
   const int first_key = takes_second(shape) ? 3 : 2;
@@ -126,11 +128,13 @@ void sorted_inverse(Sorted& sorted, const Call& call) {
 
 /// Gives `at` a fraction, or an array of that for an array of fractions. An empty text is NULL.
 void give_at_fractions(const Call& call, const std::string& wanted, const std::function<SqlResult<codec::Value>(double)>& at) {
-  if (holds_arrays(wanted)) return call.fail(SqlState::feature_not_supported, "fractions in several dimensions are not supported");
+  if (holds_arrays(wanted))
+    return call.fail(SqlState::feature_not_supported, "fractions in several dimensions are not supported");
   const auto checked = [&](const std::string& text) {
     const double fraction = std::strtod(text.c_str(), nullptr);
-    return fraction >= 0 && fraction <= 1 ? at(fraction)
-                                          : refuse(SqlState::numeric_value_out_of_range, "percentile value is out of range: it has to be between 0 and 1");
+    return fraction >= 0 && fraction <= 1
+               ? at(fraction)
+               : refuse(SqlState::numeric_value_out_of_range, "percentile value is out of range: it has to be between 0 and 1");
   };
   if (!wanted.starts_with('{')) return wanted.empty() ? void() : call.give(checked(wanted));
   call.give(with_each(array_of(wanted), [&](const std::string& text) -> SqlResult<std::string> {
@@ -195,7 +199,8 @@ void sorted_value(Sorted& sorted, const Call& call) {
   const auto size_of = [](const Sorted::Element& element) { return array_of(*element.text).size(); };
   if (shape == SortedKind::arrays &&
       std::ranges::any_of(elements, [size = size_of(elements.front())](size_t one) { return one != size || one == 0; }, size_of))
-    return call.fail(SqlState::array_subscript_error, "mismatched array dimensions: only arrays of one size, and not empty ones, can be accumulated");
+    return call.fail(SqlState::array_subscript_error,
+                     "mismatched array dimensions: only arrays of one size, and not empty ones, can be accumulated");
   if (shape != SortedKind::array && shape != SortedKind::json) return call.give(joined_text(shape, sorted));
   Array texts;
   for (const auto& element : elements) texts.push_back(element.text);
@@ -267,7 +272,8 @@ class Folding {
 
   bool begin(const Call& call) {
     const int64_t count = call.integer(first_argument - 1);
-    if (count < 0 || count > call.count() - first_argument) return call.fail(SqlState::internal_error, "pg_call_agg() lacks arguments"), false;
+    if (count < 0 || count > call.count() - first_argument)
+      return call.fail(SqlState::internal_error, "pg_call_agg() lacks arguments"), false;
     count_ = static_cast<int>(count), name_ = call.text(0), kinds_ = call.text(1), initial_ = codec::to_owned(call.view(2));
     std::string marks = "?, ?, ?";
     for (int i = 0; i < count_; ++i) marks += ", ?";

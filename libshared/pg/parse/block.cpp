@@ -559,4 +559,11 @@ std::shared_ptr<const Block> block_of_statements(std::string_view body, bool ret
   return std::make_shared<const Block>(std::move(out));
 }
 
+bool begins_definition(std::string_view text) {
+  static constexpr std::array verbs{"create", "alter", "drop", "truncate", "refresh", "comment", "grant", "revoke"};
+  const Token first = first_token(text);
+  return std::ranges::any_of(verbs,
+                             [&](const char* verb) { return sql::equal_nocase(text.substr(first.offset, first.size), verb); });
+}
+
 }  // namespace ddb::pg

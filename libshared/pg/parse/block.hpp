@@ -97,6 +97,8 @@ struct DoCommand {
 SqlResult<std::shared_ptr<const Block>> block_of(std::string_view body);
 /// Of a function in SQL. `returns`: the rows of its last statement.
 std::shared_ptr<const Block> block_of_statements(std::string_view body, bool returns);
+/// True if the text of a step begins with CREATE, DROP or their like.
+bool begins_definition(std::string_view text);
 
 /// The SQLSTATE of a condition's name, as unique_violation; empty: there is none of this name.
 std::string_view state_of(std::string_view condition);

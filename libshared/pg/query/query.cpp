@@ -1,36 +1,134 @@
 #include "pg/query/query.hpp"
 
-#include "pg/query/writers.hpp"
+#include <set>
+#include <utility>
+
+#include "pg/query/bind/bodies.hpp"
+#include "pg/query/bind/statement.hpp"
+#include "pg/query/rewrite/ahead.hpp"
+#include "pg/query/rewrite/statement.hpp"
+#include "pg/query/rewrite/with.hpp"
+#include "pg/query/tree/change.hpp"
+#include "pg/query/tree/walk.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg::queries {
 
-Value write_part(const Node& node, size_t size, const Context& context, std::vector<Source> rows, const sql::Column* column) {
-  return Writers{context, size, true}.statements.part(node, std::move(rows), column);
-}
+namespace {
 
-Declared declared_type_of(std::string_view words, const Context& context) {
-  return Writers{context, words.size()}.types.declared(words);
-}
+/// What a bound statement has that takes a pass of its own.
+struct Survey {
+  bool locks = false;
+  bool calls = false;  // a user's VOLATILE function, itself
+  bool view_calls = false;
+  BodyEffects bodies = {};  // of those functions
+  std::vector<const sql::Table*> temporary = {};
+};
 
-std::vector<Declared> signature_of(const Callee& callee, const Polymorphs& polymorphs, const Context& context) {
-  Writers writers{context, callee.definition.size()};
-  std::vector<Declared> out;
-  for (const auto* const list : {&callee.arguments, &callee.columns})
-    for (const Callee::Column& one : *list) out.push_back(writers.types.instantiated(one.type, polymorphs));
-  out.push_back(writers.types.result_of(callee, polymorphs));
+Survey survey_of(const Select& bound, const Context& context) {
+  Survey out;
+  std::set<std::string> seen;
+  const auto note_value = [&](const Value& value) {
+    if (value.op == Op::user_call && value.callee->volatility == 'v' && !context.view &&
+        seen.insert(value.callee->stored_name()).second)
+      out.calls = true, out.bodies |= body_effects(context, *value.callee);
+    return value.has(Trait::volatile_call) || value.has(Trait::subquery);
+  };
+  const auto note_source = [&](const From& from) {
+    out.locks |= from.is_locked, out.view_calls |= from.own.has(Trait::volatile_call);
+    if (from.table != nullptr && from.table->id >= temporary_ids) out.temporary.push_back(from.table);
+    return true;
+  };
+  walk(bound, {.value = note_value, .from = note_source});
   return out;
 }
 
-std::string write_assignment(const Kind& from, const Declared& to, const Context& context) {
-  return Writers{context, 0}.types.assigned({.sql = "?1", .kind = from}, to).sql;
+sql::StatementEffects statement_effects(const Effects& effects, const Survey& survey) {
+  const BodyEffects& bodies = survey.bodies;
+  return {.volatility = effects.volatility,
+          .writes = effects.has(Trait::write),
+          .calls_routine = effects.has(Trait::volatile_call),
+          .calls_volatile_routine = effects.has(Trait::volatile_call),
+          .routines_use_rows =
+              !survey.calls || survey.view_calls || bodies.is_opaque || bodies.uses_sequence || !bodies.relations.empty()};
 }
 
-std::expected<Written, Refusal> write_statement(const Node& statement, size_t size, const Context& context) {
-  try {
-    return Writers{context, size}.statements.statement(statement);
-  } catch (Refusal& refusal) {
-    return std::unexpected(std::move(refusal));
+/// Returns the temporary tables that the statement reads and its functions may write.
+std::set<uint64_t> tables_to_copy(const Survey& survey, const sql::Schema& schema) {
+  std::set<uint64_t> out;
+  for (const sql::Table* const table : survey.temporary)
+    if (survey.bodies.is_opaque || survey.bodies.relations.contains(sql::to_lower(place_of(schema, table->name).name)))
+      out.insert(table->id);
+  return out;
+}
+
+Written::Head head_of(const Select& statement) {
+  if (!statement.change) return {};
+  constexpr std::array kinds{sql::StatementKind::insert, sql::StatementKind::update, sql::StatementKind::erase};
+  return {kinds.at(static_cast<size_t>(statement.change->verb)), statement.change->target, statement.change->upsert.has_value()};
+}
+
+void print_into(Written& out, const Select& statement, const Slots& slots, bool is_view) {
+  Printed whole = print(statement, slots, is_view);
+  out.sql = std::move(whole.sql), out.parameter_count = whole.parameters;
+  if (out.modifying_ctes.empty()) return;
+  for (size_t i = 0; i < statement.with.size(); ++i) out.parts.push_back(print_part(statement, i, slots));
+  Select rest = statement;
+  rest.with.clear();
+  out.rest = print(rest, slots).sql;
+}
+
+Written translated(const Node& node, size_t size, const Context& context) {
+  StatementBinder binder{context, size};
+  Select tree = binder.statement(node);
+  const Survey survey = survey_of(tree, context);
+  Written out{.sql = {},
+              .parameters = std::move(binder.parameters),
+              .head = head_of(tree),
+              .effects = statement_effects(effects_of(tree), survey),
+              .stars = std::move(binder.stars),
+              .is_call = node.is("CallStmt")};
+  const bool has_columns = !out.is_call || !tree.from.empty();
+
+  if (survey.locks) tree = with_locked_relations(tree, context.schema, out.locked);
+  if (!out.is_call && (survey.bodies.defines || survey.bodies.is_opaque))
+    tree = with_marked_calls(tree, [&](const Callee& callee) { return body_effects(context, callee).defines; });
+  if (!out.is_call && survey.calls) tree = with_values_ahead(std::move(tree));
+  StatementRewriter rewriter{{context.schema, context.zone, context.view, context.stored}, std::move(binder.aliases), size};
+  tree = out.is_call ? rewriter.query(tree)
+                     : rewriter.statement(tree, context.variables != nullptr ? context.variables->rows_max : 0);
+  if (const auto tables = tables_to_copy(survey, context.schema); !tables.empty()) tree = with_copies_of(tree, tables);
+  if (rewriter.has_changing_parts) out.modifying_ctes = order_of_parts(tree, context.schema);
+  out.lock_mode = rewriter.locks.mode();
+  out.locks_what_it_reads = rewriter.locks.locks_what_it_reads();
+  out.minds_locks = rewriter.locks.minds_locks();
+  out.locking = rewriter.locks.take(tree);
+
+  print_into(out, tree, {}, context.view);
+  for (size_t i = 0; has_columns && i < tree.targets.size(); ++i) {
+    out.columns.push_back({tree.targets[i].name, tree.targets[i].value.kind});
+    if (out.columns.back().kind.type == dynamic) out.columns.back().kind.type = oid::unknown;
   }
+  if (!out.locking.empty()) out.tree = shared(std::move(tree));
+  return out;
+}
+
+}  // namespace
+
+Written Written::with_slots(const Slots& slots) const {
+  Written out{.sql = {},
+              .head = head,
+              .effects = effects,
+              .lock_mode = locks_what_it_reads ? lock_mode : env::LockMode::none,
+              .modifying_ctes = modifying_ctes};
+  print_into(out, *tree, slots, false);
+  return out;
+}
+
+std::expected<Written, Refusal> write_statement(const Node& statement, size_t size, const Context& context) try {
+  return translated(statement, size, context);
+} catch (Refusal& refusal) {
+  return std::unexpected(std::move(refusal));
 }
 
 }  // namespace ddb::pg::queries

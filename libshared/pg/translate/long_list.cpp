@@ -79,8 +79,8 @@ struct ListPieces {
   std::vector<std::string> items;   // without those that an earlier part had
 };
 
-/// nullopt: a list has not become a list of as many items.
-std::optional<ListPieces> pieces_of_part(const std::string& sql, const std::vector<LongList>& lists, size_t part) {
+/// nullopt: a list has not become a list of as many items. Only a text that `is_whole` must have all.
+std::optional<ListPieces> pieces_of_part(const std::string& sql, const std::vector<LongList>& lists, size_t part, bool is_whole) {
   ListPieces pieces;
   std::vector<bool> is_found(lists.size());
   size_t at = 0;
@@ -94,9 +94,15 @@ std::optional<ListPieces> pieces_of_part(const std::string& sql, const std::vect
     pieces.items.push_back(sql.substr(begin, commas.back() - begin));
     at = commas.back();
   }
-  if (std::ranges::count(is_found, false) > 0) return std::nullopt;
+  if (is_whole && std::ranges::count(is_found, false) > 0) return std::nullopt;
   pieces.around.push_back(sql.substr(at));
   return pieces;
+}
+
+std::vector<std::string*> texts_of(queries::Written& written) {
+  std::vector out{&written.sql, &written.rest};
+  for (queries::PrintedPart& part : written.parts) out.push_back(&part.body);
+  return out;
 }
 
 }  // namespace
@@ -106,22 +112,31 @@ std::optional<SqlResult<queries::Written>> write_long_list(
   const std::vector<LongList> lists = lists_to_cut(statement);
   if (lists.empty()) return std::nullopt;
   queries::Written out;
-  ListPieces whole;
+  std::vector<ListPieces> wholes;  // of each text
   for (size_t part = 0; std::ranges::any_of(lists, [&](const LongList& list) { return list.repeated(part) < list.step; });
        ++part) {
     auto written = write(text_of_part(statement, lists, part));
     if (!written) return written.error().position.reset(), written;
-    const auto pieces = pieces_of_part(written->sql, lists, part);
-    if (!pieces) return std::nullopt;
-    if (part == 0) out = *written, whole = {pieces->around, std::vector<std::string>(pieces->items.size())};
+    if (part == 0) out = *written;
     const auto type_of_column = [](const NamedKind& column) { return column.kind.type; };
-    if (pieces->around != whole.around || !std::ranges::equal(written->columns, out.columns, {}, type_of_column, type_of_column))
+    if (out.minds_locks || !std::ranges::equal(written->columns, out.columns, {}, type_of_column, type_of_column))
       return std::nullopt;
-    for (size_t i = 0; i < whole.items.size(); ++i) whole.items[i] += pieces->items[i];
+    for (size_t number = 0; const std::string* const text : texts_of(*written)) {
+      const auto pieces = pieces_of_part(*text, lists, part, number == 0);
+      if (pieces && part == 0) wholes.push_back({pieces->around, std::vector<std::string>(pieces->items.size())});
+      if (!pieces || pieces->around != wholes[number].around) return std::nullopt;
+      for (size_t i = 0; i < pieces->items.size(); ++i) wholes[number].items[i] += pieces->items[i];
+      ++number;
+    }
     out.parameters.merge(written->parameters);
+    out.effects.writes |= written->effects.writes;
   }
-  out.sql = whole.around.front();
-  for (size_t i = 0; i < whole.items.size(); ++i) out.sql += whole.items[i] + whole.around[i + 1];
+  out.locking.clear();  // their trees have only the first items, so the session locks what it reads
+  for (size_t number = 0; std::string* const text : texts_of(out)) {
+    const ListPieces& whole = wholes[number++];
+    *text = whole.around.front();
+    for (size_t i = 0; i < whole.items.size(); ++i) *text += whole.items[i] + whole.around[i + 1];
+  }
   return out;
 }
 

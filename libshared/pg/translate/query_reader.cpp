@@ -5,17 +5,18 @@
 #include <algorithm>
 #include <map>
 
+#include "base/cause.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/query/signatures.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "pg/translate/binding.hpp"
-#include "pg/translate/domain.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/effects.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/write/typed_values.hpp"
@@ -38,7 +39,8 @@ std::string_view verb_of(std::string_view statement) {
 SqlResult<Written> unread(const Reading& reading) {
   auto sql = in_sqlite(with_temporary_names(reading.text, reading));
   if (!sql) return std::unexpected(sql.error());
-  return Written{.sql = *std::move(sql), .by_tree = false};
+  const sql::StatementEffects effects = sql::effects_of(sql::parse_statement(*sql), reading.schema);
+  return Written{.sql = *std::move(sql), .effects = effects, .by_tree = false};
 }
 
 /// For a change that was not translated.
@@ -53,9 +55,8 @@ Written with_converted_values(Written written, const sql::Schema& schema) {
 /// CAST(n AS datetime) a number.
 bool is_no_type_to_sqlite(const Tokens& tokens, const SqlError& error) {
   for (size_t i = 1; i + 1 < tokens.size(); ++i) {
-    const bool names_it = tokens[i].kind == sql::TokenKind::string &&
-                          sql::to_lower(error.error.message).contains(sql::to_lower(tokens.name(i - 1)) + '"');
-    if (error.sqlstate == "42704" && names_it) return true;
+    const bool is_literal = error.error.cause == Cause::no_such_type && tokens[i].kind == sql::TokenKind::string;
+    if (is_literal && sql::same_name(error.error.about().name, tokens.name(i - 1))) return true;
     if (error.sqlstate == "42846" && tokens.is(i - 1, "AS") && tokens.is(i, "datetime")) return true;
     if (error.sqlstate == "42704" && tokens.is(i - 1, "AS") && tokens.is_any(i, {"signed", "unsigned"})) return true;
   }
@@ -104,7 +105,12 @@ class QueryReader {
             .alias_prefix = reading.alias_prefix,
             .columns_of_view = [this, &reading](const sql::View& one) { return columns_of(one, reading); },
             .query_of_view = [&reading](const sql::View& one) { return tree_of(one, reading); },
-            .describe = reading.describe,
+            .effects_of_view = [this, &reading](const sql::View& one) { return effects_of(one, reading.schema); },
+            .describe =
+                [&reading](const queries::Select& query) {
+                  const std::vector<sql::ColumnInfo> none;
+                  return reading.describe ? reading.describe(queries::print(query).sql).value_or(none) : none;
+                },
             .routines =
                 [&reading](const Node& names) {
                   auto found = routines_named(names, reading.schema, reading.path);
@@ -112,8 +118,6 @@ class QueryReader {
                   for (size_t i = 0; reading.escapes && i < found.size(); ++i) found[i].body = with_escapes(found[i].body);
                   return found;
                 },
-            .domain =
-                [&reading](const std::string& name) { return Domain::find(reading.schema, name).value_or(Domain{}).definition; },
             .variables = reading.variables};
   }
 
@@ -147,6 +151,7 @@ class QueryReader {
       const bool tells_more = tree.has_value() || draft.is_edited();
       auto written = write(reading, draft, std::move(tree), view);
       if (written && past) (written->sql += ' ') += reading.text.substr(past->offset, past->size);
+      if (written && past) written->locking.clear(), written->rest.append(" ").append(reading.text, past->offset, past->size);
       if (written) return written;
       if (tells_more) error = std::move(written.error());
     }
@@ -154,9 +159,9 @@ class QueryReader {
     const Tokens tokens = scan(reading.text);
     const bool in_order = tokens.is(0, "WITH") && !tokens.is(1, "RECURSIVE");
     const bool of_names = is_among(error.sqlstate, {"42701", "42702", "42703", "42712", "42P10", "42P17"}) ||
-                          error.error.message == "subquery has too many columns" ||  // (SELECT a, b) = (1, 2)
+                          error.error.cause == Cause::subquery_too_wide ||  // (SELECT a, b) = (1, 2)
                           (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(tokens, error);
-    if ((parsed ? !of_names : !error.error.message.starts_with("syntax error")) || names_other_schema(reading) ||
+    if ((parsed ? !of_names : error.error.cause != Cause::syntax) || names_other_schema(reading) ||
         ((reading.variables != nullptr || (reading.strict && !past)) && parsed))
       return std::unexpected(std::move(error));
     return as_it_is(reading, std::move(error), parsed, past.has_value());
@@ -207,6 +212,10 @@ class QueryReader {
     auto written = is_query(inner.text) && !nested ? read(inner) : unread(inner);
     if (!written && written.error().position) written.error().position->offset += tokens[query].offset;
     if (!written) return written;
+    const sql::StatementKind kind = written->head ? written->head->kind : sql::parse_statement(written->sql).head.kind;
+    written->effects.writes = runs && (written->effects.writes || kind != sql::StatementKind::select);
+    written->shows_plan = !runs && !tokens.is_any(1, {"QUERY", "ROUTE"});
+    written->head = {.kind = sql::StatementKind::explain};
     written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : tokens.is(1, "ROUTE") ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");
     written->columns.clear();
     written->modifying_ctes.clear();
@@ -258,7 +267,7 @@ class QueryReader {
       if (!before.empty() && own != before) return std::unexpected(error);  // other columns have DEFAULT in all its rows
       (out.sql += before.empty() ? own : ", ") += s.cut({rows.front().first - 1, rows.back().last + 1});
       before = own, behind = s.text.substr(s.tokens[rows.back().last].end());
-      out.columns = std::move(written->columns);
+      out.columns = std::move(written->columns), out.head = written->head;
       out.parameters.merge(written->parameters);
     }
     out.sql += behind;
@@ -279,6 +288,7 @@ class QueryReader {
           read({.text = query, .schema = reading.schema, .zone = reading.zone, .describe = reading.describe, .callees = &callees},
                true);
       --depth_;
+      if (written) effects_[view.id] = written->effects;
       return written ? std::move(written->columns) : std::vector<NamedKind>{};
     };
     std::vector<NamedKind> columns = typed(printed_text(text.query, reading.schema));
@@ -297,12 +307,18 @@ class QueryReader {
       has_names = has_names && column.name != "?column?" && std::ranges::count_if(columns, is_like) == 1;
     }
     std::vector<NamedKind> named;
-    if (!has_names || columns.empty()) named = context(reading, false).described("SELECT * FROM " + queries::sql_name(view.name));
+    if (!has_names || columns.empty()) named = context(reading, false).described({.name = view.name});
     for (size_t i = 0; named.size() == columns.size() && i < named.size(); ++i) named[i].kind = columns[i].kind;
     return views_[view.id] = std::move(named.empty() ? columns : named);
   }
 
+  /// Call it after columns_of(). Of a view that cannot be bound, SQLite's syntax tree tells them.
+  sql::StatementEffects effects_of(const sql::View& view, const sql::Schema& schema) const {
+    return effects_.contains(view.id) ? effects_.at(view.id) : sql::effects_of(sql::parse_statement(view.sql), schema);
+  }
+
   std::map<uint64_t, std::vector<NamedKind>> views_;
+  std::map<uint64_t, sql::StatementEffects> effects_;
   size_t depth_ = 0;  // of views
 };
 
@@ -327,9 +343,8 @@ SqlResult<void> Reading::with_context(const std::function<void(const queries::Co
   return refusal.error.position.reset(), std::unexpected(std::move(refusal.error));
 }
 
-queries::Value Reading::part(const Node& node, std::vector<queries::Source> rows, queries::Stored stored,
-                             const sql::Column* column) const {
-  return queries::write_part(node, text.size(), QueryReader{}.context(*this, false, stored), std::move(rows), column);
+queries::Translation Reading::part(const Node& node, queries::Site site, queries::Stored stored) const {
+  return queries::translate_part(node, text.size(), QueryReader{}.context(*this, false, stored), std::move(site));
 }
 
 }  // namespace ddb::pg

@@ -143,8 +143,6 @@ SqlResult<void> Executor::admit(const Request& request, Plan& plan) {
   if (auto may = has_policies ? settings_.options.policies->admits(plan.secured) : SqlResult<void>{}; !may) return may;
   privileges_.watch(request.has_truncate_privilege ? std::string_view{} : request.sql, has_policies);
   for (const std::string& table : plan.audited) settings_.options.audit(plan.tag, table, nullptr);
-  const bool writes = plan.effects.writes || request.options.effects.writes;
-  if (writes && plan.kind == StatementKind::select && settings_.is_read_only()) return std::unexpected(read_only_session());
   if (!plan.changes()) return {};
   if (plan.temporary ? settings_.query_only : settings_.is_read_only()) {
     counters_.values().changes = 0;

@@ -69,6 +69,8 @@ const char* FragmentRunner::obstacle() {
   if (!work_.uses(Mechanism::fragments)) return "they are turned off";
   if (workers_->count(!txn_->only_reads()) < 2) return "fewer than two gateways or threads can run them";
   if (plan_.calls) return "it calls a stored function";
+  if (std::max(plan_.effects.volatility, stack_.statement().effects.volatility) == Volatility::effects)
+    return "it calls a function with effects";  // FR3: set_config() would come too late for them
   if (plan_.reads_temporary) return "it reads a temporary table";
   if (locks_ != env::LockMode::none) return "it locks rows";
   if (txn_.draft() != nullptr || std::ranges::any_of(tables, is_changed)) return "its transaction has unsent writes";
@@ -142,7 +144,7 @@ Result<std::vector<Fragment>> FragmentRunner::fragments_of(const FragmentPlan::S
 }
 
 Result<FragmentRunner::Outputs> FragmentRunner::run_all(FragmentPlan::Split& split, Timestamp read_ts) {
-  const auto check = [this] { return settings_.lock_limits.interrupted ? fail(Code::failed, "interrupted") : Result<void>{}; };
+  const auto check = [this] { return settings_.lock_limits.interrupted ? interruption() : Result<void>{}; };
   Outputs outputs;
   for (FragmentPlan::Select& select : split.selects) {
     const auto fragments = fragments_of(select, read_ts);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/cause.hpp"
 #include "sql/read/statement_snapshot.hpp"
 #include "sql/write/dry_pass.hpp"
 #include "sql/write/pieces.hpp"
@@ -38,7 +39,9 @@ class RowByRow : private TriggerContext {
  private:
   /// Rows are written while the source runs. A scan of a temporary table would come to them, because it has no snapshot.
   bool interleaves() const {
-    return (plan_.source_calls || change_.has_late_values) && !plan_.reads_temporary && change_.target != Target::temporary;
+    // Without an open cursor the BEFORE triggers can change the schema (RT5).
+    const bool calls = plan_.source_calls && (!plan_.fires_before || stack_.statement().effects.routines_use_rows);
+    return (calls || change_.has_late_values) && !plan_.reads_temporary && change_.target != Target::temporary;
   }
   bool is_stored() const { return change_.target == Target::table; }
 
@@ -145,7 +148,7 @@ class RowByRow : private TriggerContext {
       bind((*plan)->main, whole, all_places(false), {});
       done = stepper_.finish((*plan)->main);
     }
-    if (!done && done.error().error.message == ends_dry_pass) done = {};
+    if (!done && done.error().error.cause == Cause::ends_dry_pass) done = {};
     settings_.announce(TriggerPass::changes);
     const bool draws = !plan_.rows;  // no program runs between the rows, which might draw rowids itself
     return done ? errors_.checked(work_.stages().resolve_claims(draws)) : done;
@@ -359,11 +362,10 @@ class RowByRow : private TriggerContext {
       return own->value.empty() ? SqlResult<void>{}
                                 : errors_.checked(work_.stages().page_in(change_.table, stored_key(found), own->value));
     return std::unexpected(
-        SqlError{{Code::failed,
+        SqlError{{SqlState::triggered_data_change_violation,
                   fmt::format("tuple to be {} was already modified by an operation triggered by the current command",
                               change_.event == Event::erase ? "deleted" : "updated"),
-                  "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.",
-                  {}},
+                  "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows."},
                  "27000",
                  std::nullopt});
   }

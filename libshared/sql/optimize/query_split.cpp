@@ -7,7 +7,6 @@
 #include <ranges>
 #include <set>
 
-#include "sql/parse/function_traits.hpp"
 #include "sql/parse/hidden_names.hpp"
 
 namespace ddb::sql::optimize {
@@ -206,8 +205,8 @@ class SelectSplit {
     const auto bound = [&](TokenSpan span) { return rewrite_.resolver.is_constant(span) ? s_.cut(span) : "NULL"; };
     return SplitSelect{
         .reduction = clauses.reduction,
-        .before = sql.substr(0, sql.find(hole)),
-        .after = sql.substr(sql.find(hole) + 1),
+        .before = sql.substr(0, sql.find('\0')),
+        .after = sql.substr(sql.find('\0') + 1),
         .reference = quote_name(driver.source->label) + "." + (column != nullptr ? quote_name(column->name) : "_rowid_"),
         .column = driver.column,
         .bounds = fmt::format("SELECT {}, {}", bound(driver.range.lower), bound(driver.range.upper)),
@@ -228,22 +227,9 @@ class SelectSplit {
   std::vector<uint64_t> tables_;
 };
 
-/// FR3: the statement, or a view that it may read, calls a function such as set_config().
-bool calls_with_effects(const ParsedStatement& s, const Schema& schema, std::set<const View*>& seen) {
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (!s.is_name(i)) continue;
-    if (s.symbol(i + 1, "(") && volatility_of(to_lower(s.name(i))) == Volatility::effects) return true;
-    const View* const view = schema.find_view(s.name(i));
-    if (view != nullptr && seen.insert(view).second && calls_with_effects(parse_statement(view->sql), schema, seen)) return true;
-  }
-  return false;
-}
-
 }  // namespace
 
 Splittable<QuerySplit> split_query(Rewrite& rewrite, const SplitOptions& options) {
-  if (std::set<const View*> seen; calls_with_effects(rewrite.s, rewrite.blocks.names().schema, seen))
-    return std::unexpected("it calls a function with effects");
   ColumnBinder binder{rewrite.s, rewrite.blocks};
   std::vector<SplitSelect> selects;
   std::vector<TokenSpan> taken;

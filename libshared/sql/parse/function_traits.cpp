@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "sql/parse/lexer.hpp"
-
 namespace ddb::sql {
 
 namespace {
@@ -52,15 +50,6 @@ Volatility volatility_of(std::string_view function) {
   return found != volatile_functions.end() && found->name == function ? found->volatility : Volatility::stable;
 }
 
-Volatility volatility_of_calls(std::string_view sql) {
-  const auto is_of_name = [](char c) { return (c >= 'a' && c <= 'z') || c == '_' || is_digit(c); };
-  Volatility highest = Volatility::stable;
-  for (size_t open = sql.find('('); open != sql.npos; open = sql.find('(', open + 1)) {
-    size_t begin = open;
-    while (begin > 0 && is_of_name(sql[begin - 1])) --begin;
-    highest = std::max(highest, volatility_of(sql.substr(begin, open - begin)));
-  }
-  return highest;
-}
+bool writes_sequence(std::string_view function) { return function == "nextval" || function == "setval"; }
 
 }  // namespace ddb::sql

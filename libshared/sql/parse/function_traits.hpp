@@ -14,7 +14,24 @@ enum class Volatility : uint8_t {
 
 /// `function`: in lower case, as a client or a translation calls it. Any thread.
 Volatility volatility_of(std::string_view function);
-/// The highest of the functions that translated SQL calls. A literal that looks like a call counts too, which only costs time.
-Volatility volatility_of_calls(std::string_view sql);
+/// True for nextval() and setval().
+bool writes_sequence(std::string_view function);
+
+// These call stored functions (../write/routines.hpp).
+constexpr std::string_view call_function = "pg_call";
+constexpr std::string_view stable_call_function = "pg_call_stable";
+constexpr std::string_view aggregate_call_function = "pg_call_agg";
+constexpr bool is_routine_call(std::string_view function) {
+  return function == call_function || function == stable_call_function || function == aggregate_call_function;
+}
+
+/// What the functions of a statement do, those of its views included.
+struct StatementEffects {
+  Volatility volatility = Volatility::stable;
+  bool writes = false;  // it advances or sets a sequence
+  bool calls_routine = false;
+  bool calls_volatile_routine = false;
+  bool routines_use_rows = true;  // false: the volatile ones certainly use no relation
+};
 
 }  // namespace ddb::sql

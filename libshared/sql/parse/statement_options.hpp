@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "env/kv.hpp"
+#include "sql/parse/function_traits.hpp"
 
 namespace ddb::sql {
 
@@ -28,6 +29,8 @@ struct StatementOptions {
   bool fills_new_table = false;
   /// Restricts a TRUNCATE to one phase, so that several tables can go through each together.
   TruncatePhase truncate_phase = TruncatePhase::all;
+  /// What the caller's binder has found. The session adds what the SQL itself tells, with its policies (effects.hpp).
+  StatementEffects effects = {};
 };
 
 }  // namespace ddb::sql

@@ -7,10 +7,12 @@
 
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/assignments.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -134,7 +136,11 @@ std::string in_update(const std::string& text, const std::map<std::string, std::
 }
 
 bool mentions(const NewValues& one, const std::string& lower_column) {
-  const auto has = [&](const std::string& text) { return to_lower(text).contains(lower_column); };
+  const auto has = [&](const std::string& text) {
+    bool found = false;
+    for_each_name(text, [&](std::string_view name) { found |= equal_nocase(name, lower_column); });
+    return found;
+  };
   return has(one.condition) || std::ranges::any_of(one.values, [&](const auto& value) { return has(value.second); });
 }
 
@@ -201,7 +207,7 @@ SqlResult<std::optional<std::string>> with_new_values(const ParsedStatement& s, 
   const bool inserts = head.kind == StatementKind::insert;
   std::vector<const Trigger*> triggers = schema.triggers_of(table.name);
   std::erase_if(triggers, [&](const Trigger* one) {
-    return !to_lower(one->sql).contains(internal::new_values_function) || programs.runs(*one);
+    return !descriptor_of(*one).uses.functions.contains(std::string{internal::new_values_function}) || programs.runs(*one);
   });
   std::ranges::sort(triggers, {}, &Trigger::name);  // PostgreSQL's order
   if (triggers.empty() || (!inserts && head.kind != StatementKind::update)) return std::nullopt;
@@ -228,6 +234,21 @@ SqlResult<std::optional<std::string>> with_new_values(const ParsedStatement& s, 
     changed = true;
   }
   return changed ? std::optional{edits.apply()} : std::nullopt;
+}
+
+bool is_set_by_trigger(const Schema& schema, const Table& table, const Column& column) {
+  const bool is_key = std::ranges::count(table.primary_key, column.id, &KeyColumn::column) > 0;
+  for (const Trigger* const trigger : schema.triggers_of(table.name)) {
+    const ParsedStatement s = parse_statement(trigger->sql);
+    const TriggerHead head = parse_trigger(s);
+    if (!head.is_before || head.event != StatementKind::update) continue;
+    if (descriptor_of(*trigger).function && !is_key) return true;
+    std::vector<NewValues> all;
+    for (const TokenSpan statement : head.body) read_statement(s, statement, {}, all);
+    for (const NewValues& one : all)
+      if (std::ranges::any_of(one.values, [&](const auto& value) { return same_name(value.first, column.name); })) return true;
+  }
+  return false;
 }
 
 }  // namespace ddb::sql

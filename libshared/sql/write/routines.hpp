@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "sql/parse/answer.hpp"
+#include "sql/parse/effects.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/statement_options.hpp"
 #include "sql/row/spill_list.hpp"
@@ -33,15 +34,11 @@ namespace ddb::sql {
 
 class Session;
 
-constexpr std::string_view call_function = "pg_call";
-constexpr std::string_view stable_call_function = "pg_call_stable";
 /// SQLite always runs a trigger of a temporary table. With this before its condition it leaves the trigger to the executor where RT2 needs that.
 constexpr std::string_view temporary_trigger_guard = "NOT pg_fires()";
 /// RT5: the second argument of a marked pg_call() begins with this, a number for the call, and a blank. The number is negative if the call
 /// takes columns.
 constexpr std::string_view once_mark = "$once";
-/// It may be wrong about a text within a literal, which costs only time.
-inline bool calls_routine(std::string_view sql) { return sql.contains(call_function); }
 
 enum class Event : uint8_t { insert, update, erase, truncate };
 /// The rows that one statement has changed in one table by one event, for REFERENCING.

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "sql/parse/assignments.hpp"
+#include "sql/parse/effects.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -154,8 +155,6 @@ void plan_found_rows(RowChange& change, const ParsedStatement& s, const Table* t
                                     quote_name(d.table), alias, row_condition(change, parameter_names(s).size()));
 }
 
-bool may_write(std::string_view sql) { return sql.contains(fmt::format("{}(", call_function)); }
-
 std::vector<std::string> column_names(const RowChange& change) {
   std::vector<std::string> out;
   for (const Column& column : change.columns) out.push_back(quote_name(column.name));
@@ -164,7 +163,7 @@ std::vector<std::string> column_names(const RowChange& change) {
 
 void plan_returning(RowChange& change, const ParsedStatement& s, NumberedText& cut) {
   change.returning = cut(s.head.dml.returning);
-  if (change.target != RowChange::Target::view && !may_write(change.returning)) return;
+  if (change.target != RowChange::Target::view && !effects_of(s, s.head.dml.returning).calls_volatile_routine) return;
   const std::string all = fmt::format("{}", fmt::join(column_names(change), ", "));
   std::vector<std::string> results;
   for (const TokenSpan result : split_row(s, s.head.dml.returning))
@@ -213,7 +212,7 @@ SqlResult<void> plan_conflicts(RowChange& change, const ParsedStatement& s, cons
     assigned.push_back(one.value);
   }
   std::string condition = update->where.empty() ? "1" : cut(update->where);
-  if (may_write(cut({set.first, next}))) {
+  if (effects_of(s, TokenSpan{set.first, next}).calls_volatile_routine) {
     change.late_update = kept_values(std::exchange(assigned, {}));
     change.late_condition = std::exchange(condition, "1");
     for (const std::string& column : column_names(change)) assigned.push_back("excluded." + column);

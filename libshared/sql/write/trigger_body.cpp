@@ -16,7 +16,7 @@ namespace ddb::sql {
 
 namespace {
 
-bool is_rule(const Trigger& trigger) { return trigger.name.starts_with("rule ") && trigger.name.contains(" on "); }
+bool is_rule(const Trigger& trigger) { return trigger.identity.kind == ObjectKind::rule; }
 
 bool replaces_change(const Trigger& trigger, const ParsedStatement& s, const TriggerHead& head) {
   return is_rule(trigger) && (head.when.empty() || s.cut(head.when) == temporary_trigger_guard) && !head.is_after;
@@ -97,8 +97,7 @@ std::set<std::string> relations_with_bodies(const Schema& schema, const std::set
     for (const TokenSpan span : head.body) writers.emplace(to_lower(parse_head(s, span).dml.table), host);
     // SQLite never sees the rows of a view that has a program.
     const bool shares_view = with_programs.contains(host) && !head.instead_of.empty();
-    if (shares_view || trigger->sql.contains(fmt::format("{}(", call_function)) || replaces_change(*trigger, s, head))
-      out.insert(host);
+    if (shares_view || effects_of(s, s.all()).calls_volatile_routine || replaces_change(*trigger, s, head)) out.insert(host);
   }
   std::multimap<std::string, std::string> parents;  // by the child that their changes act on
   for (const ForeignKey& key : foreign_keys(schema))

@@ -1,0 +1,24 @@
+// What the body of a user's function may do, read from the parse trees of its steps.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "pg/query/bind/context.hpp"
+#include "pg/query/tree/callee.hpp"
+
+namespace ddb::pg::queries {
+
+struct BodyEffects {
+  bool defines = false;    // it has a definition, or a literal that is one
+  bool is_opaque = false;  // it has EXECUTE, or SQLite's dialect, and so may do anything
+  bool uses_sequence = false;
+  std::set<std::string> relations = {};  // without their schemas, in lower case
+
+  BodyEffects& operator|=(const BodyEffects& other);
+};
+
+/// Of the function and of all that it may call.
+BodyEffects body_effects(const Context& context, const Callee& callee);
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,160 @@
+#include "pg/query/bind/changed_relation.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/marks.hpp"
+#include "pg/query/bind/sources.hpp"
+#include "pg/query/tree/build.hpp"
+#include "sql/numbering/sequence.hpp"
+#include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+/// A view that shows the rows of one table.
+struct UpdatableView {
+  const sql::Table* table = nullptr;
+  Source rows = {};
+  std::optional<Value> condition = {};
+};
+
+std::string_view event_of(Change::Verb verb) { return std::array{"INSERT", "UPDATE", "DELETE"}.at(static_cast<size_t>(verb)); }
+
+bool has_trigger_for(const sql::View& view, Change::Verb verb, const sql::Schema& schema) {
+  return std::ranges::any_of(schema.triggers_of(view.name),
+                             [&](const sql::Trigger* one) { return descriptor_of(*one).event == event_of(verb); });
+}
+
+/// Each of its rows is one row of one relation, unless it has an aggregate.
+bool shows_one_relation(const Node& query) {
+  static constexpr auto members =
+      std::to_array<std::string_view>({"targetList", "fromClause", "whereClause", "sortClause", "op", "limitOption"});
+  return std::ranges::all_of(query, [](const Node& one) { return std::ranges::count(members, one.member()) > 0; }) &&
+         query["fromClause"].size() == 1 && query["fromClause"].at(0).is("RangeVar");
+}
+
+/// RETURNING knows it only by its own name, so that is its alias.
+Source changed_source(Binder& binder, const sql::Table& table) {
+  (void)binder.aliases.add(table.name), (void)binder.aliases.add(excluded_source);
+  return source_of(table, table.name);
+}
+
+/// nullopt: it cannot be changed.
+std::optional<UpdatableView> table_behind(Binder& binder, const sql::View& view, Change::Verb verb, size_t depth) {
+  constexpr size_t depth_max = 16;
+  const sql::Schema& schema = binder.context.schema;
+  if (const auto can = sql::can_evaluate(view); !can) stop("0A000", can.error().message);  // SV2
+  const auto tree = binder.context.query_of_view(view);
+  if (!tree || depth == depth_max || !shows_one_relation(tree->root())) return std::nullopt;
+  const Node &query = tree->root(), &relation = query["fromClause"].at(0);
+  const std::string name = Context{schema}.stored_name(relation["schemaname"].text(), relation["relname"].text());
+  const sql::Table* const table = schema.find_table(name);
+  const sql::View* const inner = schema.find_view(name);
+  std::optional<UpdatableView> out;
+  if (table != nullptr && !table->text && !sql::Sequence::of(*table) && schema.find_object(name + "$query") == nullptr)
+    out = UpdatableView{.table = table, .rows = changed_source(binder, *table)};
+  else if (inner != nullptr && !has_trigger_for(*inner, verb, schema)) out = table_behind(binder, *inner, verb, depth + 1);
+  if (!out || relation["alias"]["colnames"]) return std::nullopt;
+
+  Scope scope{.sources = {std::exchange(out->rows, {.name = view.name, .id = out->table->name, .is_view = true})}};
+  Source& below = scope.sources.front();
+  below.name = (relation["alias"] ? relation["alias"]["aliasname"] : relation["relname"]).text();
+  const auto read = [&](const Node& node) { return binder.view_expression(node, scope, view.sql.size()); };
+  if (const Node& where = query["whereClause"]) add_condition(out->condition, as_condition(binder, read(where)));
+  std::vector<Column>& columns = out->rows.columns;
+  for (const Node& target : query["targetList"]) {
+    if (target["val"]["fields"].back().is("A_Star")) columns.insert(columns.end(), below.columns.begin(), below.columns.end());
+    else columns.push_back({"", as_one_value(resolved(binder, read(target["val"])))});
+  }
+  const std::vector<NamedKind> names = binder.context.columns_of_view(view);
+  const bool has_window = std::ranges::any_of(columns, [](const Column& one) { return one.value.has(Trait::window); });
+  if (names.size() != columns.size() || scope.aggregates > 0 || has_window) return std::nullopt;
+  for (size_t i = 0; i < names.size(); ++i) columns[i].name = names[i].name;
+  return out;
+}
+
+UpdatableView updatable_view(Binder& binder, const sql::View& view, Change::Verb verb) {
+  try {
+    if (auto found = table_behind(binder, view, verb, 0)) return *std::move(found);
+  } catch (const Refusal& refusal) {
+    if (!refusal.error.sqlstate.starts_with("42")) throw;
+  }
+  const char* const words = std::array{"insert into", "update", "delete from"}.at(static_cast<size_t>(verb));
+  stop(refuse("55000", fmt::format("cannot {} view \"{}\"", words, view.name),
+              fmt::format("change its table, or give it an INSTEAD OF {} trigger", event_of(verb)))
+           .error());
+}
+
+/// For a change that the view's triggers make.
+std::shared_ptr<const sql::Table> view_as_table(const Context& context, const sql::View& view) {
+  auto table = std::make_shared<sql::Table>();
+  table->name = view.name;
+  for (const auto& [name, kind] : context.columns_of_view(view)) {
+    sql::Column& column = table->columns.emplace_back();
+    column.id = table->next_column_id++, column.name = name;
+    if (const sql::Column* const shown = stored_column(context.schema, kind))
+      column.type = declaration_of(context.schema.tables.at(kind.table), *shown);
+  }
+  return table;
+}
+
+Change::Policy policy_of(const Node& relation) {
+  const auto* const mark =
+      std::ranges::find(conflict_marks, relation[relation["catalogname"] ? "catalogname" : "schemaname"].text());
+  return mark == conflict_marks.end() ? Change::Policy::none : static_cast<Change::Policy>(mark - conflict_marks.begin() + 1);
+}
+
+}  // namespace
+
+std::optional<Value> bind_changed_relation(Binder& binder, const Node& relation, Change& change, Scope& scope) {
+  const Context& context = binder.context;
+  change.policy = policy_of(relation);
+  const bool has_space = change.policy == Change::Policy::none || relation["catalogname"];
+  const std::string_view name = relation["relname"].text();
+  if (!relation["schemaname"] && binder.variables != nullptr && binder.variables->table(name))
+    stop("0A000", fmt::format("relation \"{}\" cannot be the target of a modifying statement", name), relation.offset());
+  const std::string own = context.stored_name(has_space ? relation["schemaname"].text() : "", name);
+  const sql::View* const view = context.columns_of_view ? context.schema.find_view(own) : nullptr;
+  UpdatableView found{.table = context.schema.find_table(own)};
+  if (found.table == nullptr && view == nullptr)
+    stop("42P01", fmt::format("relation \"{}\" does not exist", own), relation.offset());
+  // In a trigger's body SQLite decides each time.
+  if (found.table == nullptr && !context.is_stored() && !has_trigger_for(*view, change.verb, context.schema))
+    found = updatable_view(binder, *view, change.verb);
+  change.table = found.table != nullptr ? std::shared_ptr<const sql::Table>{std::shared_ptr<void>{}, found.table}
+                                        : view_as_table(context, *view);
+  change.target = change.table->name;
+  if (!found.rows.is_view) found.rows = changed_source(binder, *change.table);
+  if (own != name) found.rows.name = name;
+  if (change.table->text) found.rows.table = 0;
+  add_source(binder, std::move(found.rows), relation["alias"], scope);
+  return std::move(found.condition);
+}
+
+const sql::Column& column_behind(const Column& column, const sql::Table& table) {
+  if (column.value.op != Op::column || column.value.is_hidden())
+    stop("0A000", fmt::format("cannot change column \"{}\", which the view computes", column.name));
+  return table.columns.at(column.value.place());
+}
+
+const sql::Column& changed_column(const sql::Table& table, const Node& target, const Scope& scope) {
+  static const sql::Column rowid{.name = "rowid", .type = "bigint", .default_sql = {}, .missing = {}};
+  const std::string_view name = target["name"].text();
+  const Source& rows = scope.sources.front();
+  if (rows.is_view) {
+    if (const Column* const shown = find_column({&rows, 1}, name, target.offset())) return column_behind(*shown, table);
+  } else if (const sql::Column* const column = table.find_column(name); column != nullptr || name == rowid.name) {
+    return column != nullptr ? *column : rowid;
+  }
+  stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, rows.is_view ? rows.name : table.name),
+       target.offset());
+}
+
+}  // namespace ddb::pg::queries

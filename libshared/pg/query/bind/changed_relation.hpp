@@ -1,0 +1,21 @@
+// The table that INSERT, UPDATE or DELETE changes, also through views, and its columns.
+#pragma once
+
+#include <optional>
+
+#include "pg/query/bind/binder.hpp"
+#include "pg/query/bind/scope.hpp"
+#include "pg/query/tree/change.hpp"
+
+namespace ddb::pg::queries {
+
+/// Fills the table, target and policy of `change`, and makes the relation the first source of the scope. Returns the condition of the
+/// views through which it is changed. 42P01; 55000 for a view that is not simple and has no trigger.
+std::optional<Value> bind_changed_relation(Binder& binder, const Node& relation, Change& change, Scope& scope);
+
+/// Returns the column that stores one of that source. 0A000 if a view computes it.
+const sql::Column& column_behind(const Column& column, const sql::Table& table);
+/// The same by the name in a ResTarget or an IndexElem. 42703.
+const sql::Column& changed_column(const sql::Table& table, const Node& target, const Scope& scope);
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,44 @@
+// Prints a rewritten tree in SQLite's dialect. A bound node throws a Refusal (XX000). Any thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "codec/value.hpp"
+#include "pg/query/tree/select.hpp"
+
+namespace ddb::pg::queries {
+
+/// Conditions for the nodes of Op::slot, by their numbers.
+using Slots = std::map<int32_t, Value>;
+
+struct Printed {
+  std::string sql;
+  size_t parameters = 0;  // the highest number among them
+};
+
+/// `is_view`: its columns get the names of Select::names().
+Printed print(const Select& statement, const Slots& slots = {}, bool is_view = false);
+std::string print(const Value& value);
+/// In parentheses if it has an operator.
+std::string print_operand(const Value& value);
+/// In quotes where SQLite needs them.
+std::string sql_name(std::string_view name);
+
+/// A part of a WITH that runs in several statements, where rows take the place of its body.
+struct PrintedPart {
+  std::string head = {};  // from WITH or a comma on
+  std::string body = {};
+};
+/// Of the statement's part at this place.
+PrintedPart print_part(const Select& statement, size_t place, const Slots& slots);
+/// Returns a statement without a WITH of its own behind these parts.
+std::string print_behind(std::span<const PrintedPart> parts, std::string_view statement);
+/// Returns a query that yields these rows.
+std::string print_rows(std::span<const std::vector<codec::Value>> rows, size_t columns);
+
+}  // namespace ddb::pg::queries
