@@ -155,6 +155,8 @@ class Session {
   void empty_at_commit();
   /// The temporary table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
   std::string temporary_text(std::string_view table) const;
+  /// The temporary view's CREATE VIEW; empty: there is no such view.
+  std::string temporary_view_text(std::string_view view) const;
   /// The relations that a query or change names without a schema, and for which SQLite takes temporary ones.
   std::vector<std::string> shadowed_relations(std::string_view sql) const;
   /// It has changed some row whose key begins so.
@@ -165,8 +167,12 @@ class Session {
   Result<const Rights*> rights();
   /// 42501: the role lacks UPDATE, which FOR UPDATE and its weaker forms need, on one of these tables or views.
   SqlResult<void> may_lock_rows(std::span<const std::string> relations);
-  /// Makes a role the owner of the database, at once. The caller has checked the right to do so. Errors: of env::Meta.
-  Result<void> give_database(uint64_t role);
+  /// Makes a role the owner of a database; empty: of this one. The caller has checked the right to do so. Errors: of env::Meta.
+  Result<void> give_database(uint64_t role, const std::string& name = {});
+  /// Gives an object that the open transaction has created the owner and grants of one that it has dropped, and no others.
+  Result<void> inherit_rights(uint64_t dropped, uint64_t created);
+  /// The roles as the open transaction sees them. nullptr: it has changed no roles and granted nothing.
+  std::shared_ptr<const Access> changed_roles() const;
   /// As the option `roles`, from the next statement on.
   void find_roles_in(Catalog& main);
   /// In lower case, tables, views and indexes that nobody is to tell the client of: the role has no right to them at all (SE9). nullptr:

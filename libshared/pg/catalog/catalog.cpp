@@ -4,12 +4,13 @@
 #include <utility>
 
 #include "pg/catalog/operator_classes.hpp"
+#include "pg/define/column_default.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/shown_expression.hpp"
-#include "pg/query/null_keys.hpp"
+#include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/composite.hpp"
@@ -95,9 +96,8 @@ void take_exclusion(IndexView& index, const sql::Exclusion& exclusion) {
 
 /// range_of('tsrange', a, b, '[)') is tsrange(a, b, '[)').
 void show_constructor(std::string& expression) {
-  constexpr std::string_view call = "range_of('", behind = "', ";
-  const size_t end = expression.starts_with(call) ? expression.find(behind) : std::string::npos;
-  if (end != std::string::npos) expression.replace(end, behind.size(), "(").erase(0, call.size());
+  const sql::ParsedStatement s = sql::parse_statement(expression);
+  if (s.is(0, "range_of") && s.symbol(3, ",")) expression = s.name(2) + "(" + std::string{s.cut({4, s.tokens.size()})};
 }
 
 /// t_a_b_key: what PostgreSQL calls UNIQUE (a, b).
@@ -209,50 +209,9 @@ std::string description(const sql::Table& table, size_t position) {
   return position == 0 ? declared.comment : declared.column(table.columns[position - 1].name).comment;
 }
 
-std::string default_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
-  if (sql::identity_of(column) != sql::Identity::none) return {};
-  const bool key = column.id == table.rowid_alias && !sql::Sequence::of(table);
-  std::string text = key ? nextval_text(sql::key_sequence_name(schema, table)) : shown_definition(column.default_sql);
-  if (!key && sql::drawn_by(column).empty()) {
-    if (sql::equal_nocase(text, "null")) return {};  // as if nothing were said
-    if (text == uuid_default) return "gen_random_uuid()";
-    if (is_real(declared_type(column.type).oid) &&
-        (text == "Infinity" || text == "9e999" || text == "-9e999"))  // see typed_default()
-      return (text.starts_with('-') ? "'-Infinity'::" : "'Infinity'::") + type_words(declared_type(column.type).oid, -1);
-    if (text == now_default) return "now()";
-    if (auto source = sql::source_of_default(column.default_sql)) return shown_definition(*source);
-    for (const std::string_view word : {"CURRENT_TIMESTAMP", "CURRENT_DATE"})
-      if (sql::equal_nocase(text, word)) return std::string{word};
-    if (sql::equal_nocase(text, "true") || sql::equal_nocase(text, "false")) return sql::to_lower(text);
-    const auto tokens = sql::tokenize(text);
-    const bool literal = tokens.size() == 2 && tokens[0].kind == sql::TokenKind::string;
-    if (!literal) return text;
-    const uint32_t type = declared_type(column.type).oid;
-    if (is_moment(type)) text = sql::quote_text(without_rank(sql::unquote(text)));
-    if (type == oid::numeric && !text.starts_with("'-")) return sql::unquote(text);
-    // Without a length, "character" and "bit" would cut it to one.
-    if (type == oid::bpchar || type == oid::bit) return text + (type == oid::bit ? "::\"bit\"" : "::bpchar");
-    const std::string made = made_name(column.type);
-    return text + "::" + (made.empty() ? type_words(type, -1) : words_of_made(made));
-  }
-  const std::string drawn = key ? "" : sql::drawn_by(column);
-  const auto found = key ? std::optional{sql::FoundSequence{&table, {}}} : sql::find_sequence(schema, drawn);
-  if (found) {
-    const std::string stored = sql::Sequence::of(*found->table) ? found->table->name : sql::key_sequence_name(schema, *found->table);
-    const Place place = place_of(schema, stored);
-    const auto tokens = sql::tokenize(text);
-    const auto name = std::ranges::find_if(tokens, [&](const sql::Token& one) {
-      return one.kind == sql::TokenKind::string && (key || sql::unquote(text.substr(one.offset, one.size)) == drawn);
-    });
-    const bool is_bare = place.schema == "public" && place_of(schema, place.name).schema == "public";
-    if (name != tokens.end()) text.replace(name->offset, name->size, sql::quote_text(shown_place(place, !is_bare)));
-  }
-  return text.insert(text.rfind(')'), "::regclass");
-}
-
-std::string generation_text(const sql::Table& table, const sql::Column& column) {
+std::string generation_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
   if (column.generated == sql::Generated::no) return {};
-  return shown_expression(descriptor_of(table).column(column.name).generation, table);
+  return shown_definition(shown_expression(descriptor_of(table).column(column.name).generation, table), schema);
 }
 
 std::vector<IndexView> indexes_of(const sql::Table& table) {
@@ -291,7 +250,7 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
                    .constraint = index.identity.kind == sql::ObjectKind::constraint,
                    .deferrable = deferrable,
                    .deferred = declared.is_deferred(),
-                   .columns = queries::declared_keys(table, index),
+                   .columns = sql::declared_keys(table, index),
                    .where = index.where});
     take_words(declared.words);
     out.back().equal_nulls = declared.uniqueness.equal_nulls;
@@ -319,7 +278,8 @@ std::string index_text(const IndexView& index, Parentheses parentheses) {
 }
 
 std::string index_body(const IndexView& index, Parentheses parentheses) {
-  const std::string out = index.method() + " " + columns_text(index, parentheses) + (index.equal_nulls ? " NULLS NOT DISTINCT" : "") + options_text(index);
+  const std::string out = index.method() + " " + columns_text(index, parentheses) +
+                          (index.equal_nulls ? " NULLS NOT DISTINCT" : "") + options_text(index);
   return index.where.empty() ? out : out + " WHERE " + index_condition(index, parentheses);
 }
 
@@ -349,7 +309,9 @@ std::string constraint_text(const IndexView& index) {
   return out + (index.deferred ? " DEFERRABLE INITIALLY DEFERRED" : index.deferrable ? " DEFERRABLE" : "");
 }
 
-bool is_relation(const sql::View& view) { return view.kind() == sql::ObjectKind::view; }
+bool is_relation(const sql::View& view) {
+  return view.kind() == sql::ObjectKind::view || view.kind() == sql::ObjectKind::module_table;
+}
 
 std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid) {
   const sql::Table* const table = table_of_oid(schema, oid);

@@ -1,22 +1,14 @@
-// The type and the DEFAULT of a column, in SQLite's words.
+// The type of a column, in SQLite's words.
 #include "pg/define/columns.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "pg/define/expression_words.hpp"
-#include "pg/define/stored_expression.hpp"
-#include "pg/query/conversions.hpp"
-#include "pg/query/portable.hpp"
-#include "pg/type/array.hpp"
-#include "pg/type/bits.hpp"
+#include "pg/query/bind/conversions.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
-#include "pg/type/datetime.hpp"
-#include "pg/type/defaults.hpp"
-#include "pg/type/numbers.hpp"
-#include "pg/type/values.hpp"
+#include "pg/type/domains.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::define {
@@ -92,86 +84,22 @@ std::string type_declaration(const Text& text, const Node& type) {
   return (own && checked_type(said) == checked_type(name) ? said : name == "char" ? name : plain_name(name)) + numbers;
 }
 
-/// The constant within a cast that says nothing beside the type of a column; else the node itself.
-const Node& without_cast(const Node& node) {
-  const Node& inner = node["arg"];
-  const bool cuts = node["typeName"]["typmods"] && node["typeName"]["names"].back().text() == "interval";
-  const bool idle = inner["sval"] || inner["ival"] || inner["isnull"] || inner["bsval"] || inner.is("A_ArrayExpr");
-  return node.is("TypeCast") && idle && !cuts ? inner : node;
-}
-
-/// The text of ARRAY['a', 'b']; nullopt: its elements are more than literals.
-std::optional<std::string> array_literal(const Node& array) {
-  Array elements;
-  for (const Node& item : array["elements"]) {
-    const Node& one = without_cast(item);
-    if (!one.is("A_Const")) return std::nullopt;
-    if (one["isnull"]) elements.emplace_back();
-    else if (one["boolval"]) elements.emplace_back(one["boolval"].text().empty() ? "f" : "t");
-    else elements.emplace_back(one.at(0).text());
-  }
-  return array_text(elements);
-}
-
-/// A moment means the zone and the order of day and month of the session that gives it, and 'now' is when it does.
-std::string text_default(std::string said, const std::string& declared, const Reading& reading) {
-  const uint32_t type = checked_type(declared);
-  const std::string word = is_time(type) && reading.unix_microseconds != 0 ? sql::to_lower(said) : "";
-  const int64_t now = reading.unix_microseconds - unix_microseconds_at_2000, days = word == "tomorrow"    ? 1
-                                                                                    : word == "yesterday" ? -1
-                                                                                                          : 0;
-  if (word == "now" || word == "now()" || word == "today" || days != 0)
-    said = timestamp_text(word.starts_with("now") ? now : now - now % day_microseconds + days * day_microseconds, true)
-               .value_or(said);
-  if (type == oid::timestamptz || type == oid::timestamp || type == oid::date) {
-    if (const auto moment = take_value(said, type, Format::text, reading.zone)) {
-      said.clear();
-      put_text(said, type, codec::to_view(*moment));
-    }
-  }
-  return typed_default(declared, said).value_or(sql::quote_text(said));
-}
-
-/// nullopt: it has to be computed.
-std::optional<std::string> literal_default(const Node& node, const std::string& declared, const Reading& reading) {
-  if (const auto array = node.is("A_ArrayExpr") ? array_literal(node) : std::nullopt)
-    return text_default(*array, declared, reading);
-  if (!node.is("A_Const")) return std::nullopt;
-  const std::string said{node.at(0).text()};
-  const uint32_t type = checked_type(declared);
-  if (node["sval"]) return text_default(said, declared, reading);
-  if (node["isnull"]) return "NULL";
-  if (node["boolval"]) return is_text(type) ? (said.empty() ? "'false'" : "'true'") : said.empty() ? "FALSE" : "TRUE";
-  if (!node["bsval"]) return stored_value(said, declared).value_or(said);
-  return said.starts_with('x') && !is_bits(type) ? "x'" + said.substr(1) + "'" : sql::quote_text(must(bits_of(said)));
-}
-
-/// For these every connection has words, by which the catalogs know them again; nullopt: it is another.
-std::optional<std::string> shared_default(const Node& node) {
-  const std::string_view function = node.is("FuncCall") && !node["args"] ? node["funcname"].back().text() : "";
-  if (function == "now" || function == "transaction_timestamp" || function == "statement_timestamp")
-    return std::string{now_default};
-  if (function == "gen_random_uuid") return fmt::format("({})", uuid_default);
-  if (function == "uuid_generate_v4" || function.starts_with("uuid_generate_v1"))
-    return with_default_source(uuid_default, std::string{function} + "()");
-  if (node["op"].text().starts_with("SVFOP_CURRENT_TIMESTAMP")) return "CURRENT_TIMESTAMP";  // the column rounds it
-  return std::nullopt;
-}
-
-/// Of an expression that SQLite can compute by itself, as `loose`: that, if it gives the value that PostgreSQL does.
-std::string exact_default(const Expression& value, const sql::Column& column, const std::string& loose) {
-  try {
-    const std::string typed = value.for_column({}, column).sql;
-    if (const auto constant = constant_value(typed)) return constant == constant_value(loose) ? loose : *constant;
-    return is_same_sql(value.value({}, queries::Stored::exactly).sql, loose) ? loose : typed;
-  } catch (const queries::Refusal&) {  // it is in SQLite's dialect
-    return loose;
-  }
-}
-
 }  // namespace
 
-std::string declaration(const Text& text, const Node& type, const Node& collation) {
+std::optional<Domain> domain_of(const Text& text, const Node& type) {
+  return type["names"].at(0).text() == "pg_catalog" ? std::nullopt : Domain::find(text.schema(), text.named(type["names"]));
+}
+
+std::string declaration(const Text& text, const Node& type, const Node& collation, size_t depth) {
+  if (const auto domain = domain_of(text, type)) {
+    if (depth == domain_depth_max) stop("42P17", "domain " + domain->name + " is based on itself, or on too many others");
+    const Parsed below{"CREATE DOMAIN d AS " + (type["arrayBounds"] ? domain->as_array() : domain->definition), text};
+    const Node& root = below.root();
+    if (type["arrayBounds"] && root["typeName"]["arrayBounds"].size() > 1) unsupported("an array of a domain over an array");
+    type.skip();
+    return declaration(below.text(), root["typeName"], collation || type["arrayBounds"] ? collation : root["collClause"],
+                       depth + 1);
+  }
   std::string out = type_declaration(text, type);
   const std::string_view name = collation["collname"].back().text();
   const bool is_shown = (name == "C" || name == "POSIX") && is_text(checked_type(out));  // they sort as the default does
@@ -189,23 +117,6 @@ std::string own_collation(const Node& names) {
 std::string with_collation(const std::string& declaration, const Node& collation) {
   const std::string own = own_collation(collation["collname"]);
   return own.empty() ? with_order(declaration) : declaration + own;
-}
-
-std::string default_value(const Expression& value, const std::string& declared) {
-  const Node& node = value.node;
-  auto written = literal_default(without_cast(node), declared, value.text.reading());
-  if (!written) written = shared_default(node);
-  if (node.is("ColumnRef")) written = value.text.words(value.part);  // to SQLite such a name is a text
-  if (written) return node.skip(), *std::move(written);
-  const queries::Value portable = value.value({}, queries::Stored::loosely);
-  if (node.is("SQLValueFunction") && portable.sql.starts_with("CURRENT_")) return portable.sql;
-  const bool differs = portable.sql.contains("random()") || portable.sql.contains("clock_timestamp(") ||
-                       portable.sql.contains("CURRENT_") || queries::is_json(portable.type());
-  const sql::Column column{.name = "default", .type = declared, .default_sql = {}, .missing = {}};
-  const bool is_sqlites = !differs && queries::session_function(portable.sql).empty();
-  const std::string sql = is_sqlites ? exact_default(value, column, portable.sql) : value.for_column({}, column).sql;
-  if (is_sqlites && sql == portable.sql) return "(" + sql + ")";
-  return with_default_source(sql, value.stored_words());
 }
 
 }  // namespace ddb::pg::define

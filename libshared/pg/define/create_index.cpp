@@ -9,15 +9,20 @@
 #include "pg/define/columns.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/key_orders.hpp"
+#include "pg/define/long_names.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/define/table_elements.hpp"
-#include "pg/query/expressions.hpp"
-#include "pg/query/null_keys.hpp"
+#include "pg/query/bind/result_name.hpp"
+#include "pg/query/rewrite/forms.hpp"
+#include "pg/query/tree/build.hpp"
+#include "pg/query/tree/null_keys.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/index_words.hpp"
 
@@ -52,22 +57,21 @@ std::optional<queries::Value> constructed_range(const Text& text, const Node& ca
   const uint32_t type = call.is("FuncCall") ? checked_type(name) : oid::unknown;
   if (!is_range(type) || table.id >= temporary_ids || given.size() < 2 || given.size() > 3) return std::nullopt;
   const std::vector<Part> parts = text.list_at(call.offset());
-  std::vector<std::string> ends;
+  std::vector<queries::Value> ends;
   for (size_t i = 0; i < 2; ++i) {
-    const queries::Value end = stored_key({text, given.at(i), parts.at(i)}, table);
-    if (kept_words(end.sql, table)) return std::nullopt;
+    const auto [end, has_source] = stored_key({text, given.at(i), parts.at(i)}, table);
+    if (has_source) return std::nullopt;
     const uint32_t element = element_of_range(type);
-    if (end.type() != element && end.sql != "NULL" && !(is_integer(end.type()) && queries::is_number(element)))
+    if (end.type() != element && end.op != queries::Op::null && !(is_integer(end.type()) && queries::is_number(element)))
       unsupported(fmt::format("{}() of other values than {} in an index", name, type_of(element).words), given.at(i).offset());
-    ends.push_back(end.sql);
+    ends.push_back(end);
   }
   const Node& flags = given.at(2).is("TypeCast") ? given.at(2)["arg"] : given.at(2);
   const std::string_view bounds = flags ? flags["sval"].text() : "[)";
   if (bounds != "[)" && bounds != "[]" && bounds != "(]" && bounds != "()")
     stop("42601", "invalid range bound flags", flags.offset());
   call.skip();
-  return queries::Value{.sql = fmt::format("range_of('{}', {}, '{}')", name, fmt::join(ends, ", "), bounds),
-                        .kind = {.type = type}};
+  return queries::call("range_of", type, {name, ends[0], ends[1], bounds});
 }
 
 /// As sql/row/ranges.hpp calls one whose ends compare as its own do.
@@ -85,12 +89,16 @@ std::string stated_gin_class(uint32_t type, const sql::Column* column) {
 
 enum class KeyUse : uint8_t { plain, unique, equal_nulls, exclusion, exclusion_of_equal };
 
+struct IndexKey {
+  std::string sql;
+  uint32_t type = oid::unknown;
+};
+
 /// Of an IndexElem, which stands in `part`.
-queries::Value index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words,
-                         KeyUse use) {
-  queries::Value value{.sql = queries::sql_name(key["name"].text())};
+IndexKey index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words, KeyUse use) {
+  queries::Value value = queries::column_value("", std::string{key["name"].text()});
   if (auto range = constructed_range(text, key["expr"], table)) value = *std::move(range);
-  else if (key["expr"]) value = stored_key({text, key["expr"], {part.begin, text.behind_list(part.begin)}}, table);
+  else if (key["expr"]) value = stored_key({text, key["expr"], {part.begin, text.behind_list(part.begin)}}, table).value;
   else if (const sql::Column* const column = table.find_column(key["name"].text())) value.kind = kind_of(column->type, true);
   const std::string_view order = key["ordering"].text(), nulls = key["nulls_ordering"].text();
   key["opclassopts"].skip();
@@ -108,9 +116,7 @@ queries::Value index_key(const Text& text, const Node& key, Part part, const sql
   const std::string type_order = is_ordered && !key["collation"] ? sql::collate_clause(key_order(text.schema(), value.kind)) : "";
   if (const sql::Column* const column = table.find_column(key["name"].text()); use == KeyUse::equal_nulls)
     value = column != nullptr ? queries::with_equal_nulls(*column) : queries::with_equal_nulls(std::move(value));
-  value.sql = (value.sql.starts_with("CASE") ? "(" + value.sql + ")" : queries::operand(value, queries::Level::collation)) +
-              own_collation(key["collation"]) + type_order + (order == "SORTBY_DESC" ? " DESC" : "");
-  return value;
+  return {print(value) + own_collation(key["collation"]) + type_order + (order == "SORTBY_DESC" ? " DESC" : ""), value.type()};
 }
 
 void check_may_exclude(const sql::Table& table) {
@@ -143,14 +149,13 @@ Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table)
     const Node &key = node["exclusions"].at(i).at(0), &symbol = node["exclusions"].at(i).at(1);
     if (key["name"] && !table.columns.empty() && table.find_column(key["name"].text()) == nullptr)
       stop("42703", fmt::format("column \"{}\" named in key does not exist", key["name"].text()), parts[i].begin);
-    const queries::Value value =
-        index_key(text, key, parts[i], table, words,
-                  key["name"] && symbol.back().text() == "=" ? KeyUse::exclusion_of_equal : KeyUse::exclusion);
+    const IndexKey value = index_key(text, key, parts[i], table, words,
+                                     key["name"] && symbol.back().text() == "=" ? KeyUse::exclusion_of_equal : KeyUse::exclusion);
     sql::Exclusion::Key made{.place = i, .symbol = std::string{symbol.back().text()}, .expression = value.sql};
     // Stored ranges are equal if their keys are.
-    if (is_range(value.type()) && (made.symbol != "=" || !key["name"])) made.range = range_kind(value.type());
+    if (is_range(value.type) && (made.symbol != "=" || !key["name"])) made.range = range_kind(value.type);
     if (made.symbol != "=" && made.symbol != "<>" && (made.range.empty() || (made.symbol != "&&" && made.symbol != "-|-")))
-      unsupported(fmt::format("EXCLUDE of {} WITH {}", type_of(value.type()).words, made.symbol), parts[i].begin,
+      unsupported(fmt::format("EXCLUDE of {} WITH {}", type_of(value.type).words, made.symbol), parts[i].begin,
                   "it has = and <>, and && and -|- of ranges");
     symbol.skip();
     add_key_name(key, out.columns);
@@ -165,11 +170,26 @@ Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table)
   return out;
 }
 
+std::string behind_table(const sql::Index& index) {
+  const sql::ParsedStatement s = sql::parse_statement(index.sql);
+  return std::string{s.cut({sql::element_list(s).first - 1, s.tokens.size()})};
+}
+
+Unique copied_index(const sql::Table& table, const sql::Index& index) {
+  Unique out{.included = descriptor_of(index).words.included, .copy_of = &index};
+  for (const sql::KeyColumn& key : sql::declared_keys(table, index)) {
+    const sql::Column* const column = table.column(key.column);
+    const std::string words = column != nullptr ? sql::quote_name(column->name) : shown_expression(key.expression, table);
+    const std::string create = "CREATE INDEX ON t ((" + words + "))";
+    if (const auto tree = Tree::of(create)) add_key_name(tree->root()["indexParams"].at(0), out.columns);
+    else out.columns.emplace_back("expr");
+  }
+  return out;
+}
+
 Unique copied_exclusion(const sql::Table& table, const sql::Index& index, const sql::Table& other) {
   check_may_exclude(other);
-  const sql::ParsedStatement s = sql::parse_statement(index.sql);
-  Unique out{.columns = std::vector<std::string>(index.columns.size()),
-             .exclusion = std::string{s.cut({sql::find_word(s, {0, s.tokens.size()}, "ON") + 2, s.tokens.size()})}};
+  Unique out{.columns = std::vector<std::string>(index.columns.size()), .exclusion = behind_table(index)};
   const sql::Exclusion all = descriptor_of(index).exclusion.value();
   for (size_t i = 0; i < all.keys.size(); ++i) {
     const sql::Column* const column = table.column(index.columns[i].column);
@@ -197,8 +217,10 @@ Command create_index(const Text& text, const Node& root) {
     if (!table.columns.empty() && table.find_column(name) == nullptr) stop("42703", "column \"" + name + "\" does not exist");
     included.skip();
   }
-  std::string name = root["idxname"] ? beside(text.schema(), table.name, root["idxname"].text())
-                                     : free_index_name(text.schema(), usual_index_name(table.name, root));
+  std::string name = root["idxname"] ? beside(text.schema(), table.name, root["idxname"].text()) : "";
+  if (name.empty() && text.reading().strict)
+    name = cut_generated_name(text.schema(), table.name, usual_index_name(table.name, root));
+  if (name.empty()) name = free_index_name(text.schema(), usual_index_name(table.name, root));
   name = root["if_not_exists"] ? sql::twin_or_same(text.schema(), name) : unused_spelling(text.schema(), name);
   std::string sql =
       fmt::format("CREATE {}INDEX {}{} ON {} ({}{})", root["unique"] ? "UNIQUE " : "",

@@ -2,19 +2,25 @@
 
 #include <algorithm>
 
-#include "pg/query/records.hpp"
+#include "pg/query/print/printer.hpp"
+#include "pg/query/rewrite/forms.hpp"
+#include "pg/type/list_text.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg::define {
 
+static bool has_labels(const Kind& kind) {
+  if (kind.fields) return std::ranges::any_of(*kind.fields, has_labels, &NamedKind::kind);
+  return is_enumeration(kind.type) || is_enumeration_array(kind.type);
+}
+
 std::string key_order(const sql::Schema& schema, Kind kind) {
   if (kind.type == oid::unknown || kind.type == oid::numeric || !kind.collation.empty()) return {};
   kind.fields = queries::record_fields(schema, kind);
   if (!queries::has_several_texts(kind)) return {};
-  const std::string order = sql::unquote(queries::order_of(kind));
   // Labels have no order that a key could keep. Such a key only tells which values are equal.
-  return order.contains("pg_enum_") ? "pg_record" + queries::order_of_field(kind) : order;
+  return has_labels(kind) ? "pg_record" + queries::order_of_field(kind) : queries::order_of(kind);
 }
 
 std::string key_order(const sql::Schema& schema, const sql::Column& column) {
@@ -28,7 +34,7 @@ std::string ordered_key(const sql::Schema& schema, const sql::Table& table, cons
     const sql::Column* const column = table.find_column(name);
     const std::string order = column != nullptr ? key_order(schema, *column) : "";
     has_order = has_order || !order.empty();
-    queries::append(list, queries::sql_name(name) + sql::collate_clause(order));
+    append(list, queries::sql_name(name) + sql::collate_clause(order));
   }
   return has_order ? list : "";
 }

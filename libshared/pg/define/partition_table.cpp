@@ -7,7 +7,7 @@
 
 #include "pg/define/names.hpp"
 #include "pg/parse/tree.hpp"
-#include "pg/query/null_keys.hpp"
+#include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
@@ -120,7 +120,7 @@ std::vector<sql::Index> own_indexes(const sql::Table& parent, const Partition& p
 /// As PostgreSQL names a partition's part of an index of the parent.
 std::string copy_name(const sql::Table& parent, const sql::Index& index, const Partition& partition) {
   std::string name = partition.name;
-  for (const sql::KeyColumn& key : queries::declared_keys(parent, index))
+  for (const sql::KeyColumn& key : sql::declared_keys(parent, index))
     name += "_" + (parent.column(key.column) == nullptr ? "expr" : parent.column(key.column)->name);
   return name + (descriptor_of(index).is_constraint() ? "_key" : "_idx");
 }

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "pg/define/columns.hpp"
+#include "pg/define/column_default.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
@@ -13,8 +13,9 @@
 #include "pg/define/partition_table.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/define/stored_expression.hpp"
-#include "pg/query/null_keys.hpp"
+#include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/binding.hpp"
+#include "pg/type/list_text.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/create_text.hpp"
@@ -152,7 +153,7 @@ class Retranslator {
     const sql::IndexDescriptor& declared = descriptor_of(one);
     const bool constrains = one.unique || declared.is_deferrable() || declared.exclusion;
     if (renews_ || one.tokens != sql::Tokens::none || (!constrains && retyped_ == nullptr)) return;
-    const std::vector<sql::KeyColumn> keys = queries::declared_keys(table_, one);
+    const std::vector<sql::KeyColumn> keys = sql::declared_keys(table_, one);
     const std::vector<sql::TokenSpan> terms = sql::split_row(s, sql::element_list(s));
     for (size_t i = 0; i < std::min(keys.size(), terms.size()); ++i) {
       const sql::Column* column = table_.column(keys[i].column);
@@ -164,10 +165,10 @@ class Retranslator {
       if (excludes_ranges && (retyped_ == nullptr || !declared.exclusion->keys[i].range.empty())) continue;
       if (order == keys[i].type_order) continue;
       const std::string key =
-          one.columns[i].expression.empty() ? queries::sql_name(column->name) : queries::with_equal_nulls(*column).sql;
+          one.columns[i].expression.empty() ? queries::sql_name(column->name) : print(queries::with_equal_nulls(*column));
       edits.replace(s.tokens[terms[i].first].offset, s.tokens[terms[i].last - 1].end(),
                     key + sql::collate_clause(order) + (keys[i].descending ? " DESC" : ""));
-      queries::append(words, column->name);
+      append(words, column->name);
     }
   }
 
@@ -192,14 +193,12 @@ class Retranslator {
     const sql::ParsedStatement s = sql::parse_statement(one.sql);
     sql::Edits edits{one.sql};
     std::string words;
-    size_t at = s.tokens[sql::find_word(s, {0, s.tokens.size()}, "ON") + 2].offset;
+    size_t place = 0;
     const auto replace = [&](const std::string& sql, const std::optional<std::string>& now) {
-      at = one.sql.find(sql, at) + sql.size();
-      if (now) edits.replace(at - sql.size(), at, *now), queries::append(words, shown_expression(sql, table_));
+      const size_t at = parts.offsets.at(place++);
+      if (now) edits.replace(at, at + sql.size(), *now), append(words, shown_expression(sql, table_));
     };
-    const auto key = [](const Expression& value, const sql::Table& table) {
-      return queries::operand(stored_key(value, table), queries::Level::collation);
-    };
+    const auto key = [](const Expression& value, const sql::Table& table) { return print(stored_key(value, table).value); };
     const auto where = [](const Expression& value, const sql::Table& table) { return stored_immutable(value, table); };
     for (size_t i = 0; i < std::min(parts.columns.size(), one.columns.size()); ++i)
       replace(parts.columns[i],

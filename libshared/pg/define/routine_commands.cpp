@@ -7,6 +7,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/folding.hpp"
+#include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/twin_names.hpp"
 
@@ -38,7 +39,7 @@ std::string sole_routine(const Node& function, std::string_view kind, const Read
 
 /// Of the name that begins at `offset`.
 void store_name(size_t offset, const std::string& stored, const Reading& reading, sql::Edits& edits) {
-  if (stored.contains('.') || sql::is_twin(stored))
+  if (place_of(reading.schema, stored).name != stored)
     edits.replace(offset, source_of(reading).behind_name(offset), sql::quote_name(stored));
 }
 
@@ -47,7 +48,9 @@ Command create_routine(const Node& node, const Reading& reading) {
   node.skip();
   const std::string text = folded(reading.text);
   sql::Edits edits{text};
-  const std::string name = created_name(node[node.is("DefineStmt") ? "defnames" : "funcname"], reading);
+  const Node& names = node[node.is("DefineStmt") ? "defnames" : "funcname"];
+  const std::string space = schema_for_new(names.at(names.size() - 2).text(), reading);
+  const std::string name = sql::stored_name_of_routine(reading.schema, {space, names.back().text()});
   store_name(token_behind(text, 0, node["replace"] ? 4 : 2), name, reading, edits);
   fix_names(node[node.is("DefineStmt") ? "args" : "parameters"], reading, edits);
   const bool table = node["parameters"].back()["mode"].text() == "FUNC_PARAM_TABLE";  // whose type stands there only
@@ -68,14 +71,14 @@ Command grant_on_routines(const Node& node, const Reading& reading) {
   std::string views;
   for (const Node& object : node["objects"]) {
     if (node["targtype"].text() != "ACL_TARGET_ALL_IN_SCHEMA") {
-      queries::append(views, sql::quote_name(sole_routine(object, kind, reading)));
+      append(views, sql::quote_name(sole_routine(object, kind, reading)));
       continue;
     }
-    created_name(object.text(), "any", reading);  // the schema has to exist
-    for (const auto& [id, view] : reading.schema.views)
-      if (const auto one = Routine::of(view); one && place_of(reading.schema, one->name).schema == object.text() &&
-                                              (kind == "ROUTINE" || one->procedure == (kind == "PROCEDURE")))
-        queries::append(views, sql::quote_name(view.name));
+    schema_for_new(object.text(), reading);  // the schema has to exist
+    for (const auto& [id, view] : reading.schema.routines)
+      if (const auto one = Routine::of(view);
+          one && view.identity.schema == object.text() && (kind == "ROUTINE" || one->procedure == (kind == "PROCEDURE")))
+        append(views, sql::quote_name(view.name));
   }
   if (views.empty()) return NoCommand{tag};
   const DefinitionSource source = source_of(reading);
@@ -118,9 +121,9 @@ Command rename_routine(const Node& node, const Reading& reading) {
   node.skip();
   const std::string kind = object_of(node, node["newschema"] ? "objectType" : "renameType");
   define::skips_object(node, node["object"], reading);
-  const std::string view = sole_routine(node["object"], kind, reading), name = view.substr(0, view.find('('));
-  const std::string wanted = changed_name(node, name, reading);
-  if (node["newschema"] && wanted == name) return NoCommand{"ALTER " + kind};
+  const std::string view = sole_routine(node["object"], kind, reading);
+  const std::string wanted = changed_name(node, view, reading);
+  if (node["newschema"] && wanted == sql::without_arguments(view)) return NoCommand{"ALTER " + kind};
   return as_command({"ALTER " + kind, view, {RenameObject{wanted}}});
 }
 

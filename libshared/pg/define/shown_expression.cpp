@@ -9,9 +9,8 @@
 
 #include "pg/define/expression_words.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/query/portable.hpp"
-#include "pg/query/signatures.hpp"
-#include "pg/query/type_rules.hpp"
+#include "pg/query/tree/signatures.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"
@@ -55,6 +54,16 @@ std::optional<std::string> like_pattern(std::string_view glob) {
     if (single) ++i;
   }
   return out;
+}
+
+constexpr size_t json_renamings = 5;  // the calls of replace() in queries::json_type_name()
+
+/// If that form begins at this token, returns the token behind its json_type(...); else zero.
+size_t end_of_json_type_name(const sql::ParsedStatement& s, size_t token) {
+  for (size_t i = 0; i < json_renamings; ++i, token += 2)
+    if (!s.is(token, "replace") || !s.symbol(token + 1, "(")) return 0;
+  const size_t end = s.is(token, "json_type") ? sql::skip_parentheses(s, token + 1, s.tokens.size()) : 0;
+  return s.at(end + 1) == "'text'" && s.at(end + 3) == "'string'" ? end : 0;
 }
 
 class ShownExpression {
@@ -273,21 +282,17 @@ class ShownExpression {
 
 }  // namespace
 
-std::string in_postgres_words(std::string_view written) {
-  using queries::json_kind_close, queries::json_kind_open;
-  std::string expression{written};
-  for (size_t at = 0; (at = expression.find(json_kind_open)) != expression.npos;) {
-    const size_t end = expression.find(json_kind_close, at);
-    const size_t name = at + json_kind_open.size();
-    if (end == expression.npos || expression.compare(name, 10, "json_type(") != 0) break;
-    expression.erase(end, json_kind_close.size()).replace(at, json_kind_open.size() + 10, "jsonb_typeof(");
-  }
+std::string in_postgres_words(std::string_view expression) {
   const sql::ParsedStatement s = sql::parse_statement(expression);
   sql::Edits edits{expression};
   const auto replace = [&](size_t i, std::string text) { edits.replace(s.tokens[i].offset, s.tokens[i].end(), std::move(text)); };
   for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
     const size_t pattern = s.is(i + 1, "CAST") ? i + 3 : i + 1;
     const bool literal = pattern < s.tokens.size() && s.tokens[pattern].kind == sql::TokenKind::string;
+    if (const size_t close = end_of_json_type_name(s, i); close != 0) {
+      edits.replace(s.tokens[i].offset, s.tokens[i + 2 * json_renamings].end(), "jsonb_typeof");
+      edits.replace(s.tokens[close - 1].end(), s.tokens[sql::skip_parentheses(s, i + 1, s.tokens.size()) - 1].end(), "");
+    }
     if (s.is(i, "LIKE")) replace(i, "ILIKE");
     if (s.is(i, "REGEXP")) {
       if (s.is(i - 1, "NOT")) replace(i - 1, "!~"), replace(i, "");
@@ -336,9 +341,7 @@ std::string words_of_made(std::string_view made) {
   if (made.empty()) return {};
   const bool array = made.ends_with("[]");
   if (array) made.remove_suffix(2);
-  const size_t point = made.find('.');
-  const Place place = point == made.npos ? Place{{}, made} : Place{made.substr(0, point), made.substr(point + 1)};
-  return shown_place(place, point != made.npos) + (array ? "[]" : "");
+  return shown_identifier(made) + (array ? "[]" : "");
 }
 
 }  // namespace ddb::pg

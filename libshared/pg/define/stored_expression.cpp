@@ -1,19 +1,26 @@
-// What a schema stores for an expression. It computes what the same words compute in a query, on every connection (../query/portable.hpp).
+// What a schema stores for an expression. It computes what the same words compute in a query, on every connection (../query/rewrite/portable.hpp).
 #include "pg/define/stored_expression.hpp"
 
 #include <fmt/format.h>
 
 #include <vector>
 
+#include "base/cause.hpp"
+#include "pg/define/columns.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/shown_expression.hpp"
-#include "pg/query/portable.hpp"
+#include "pg/query/rewrite/forms.hpp"
+#include "pg/query/tree/build.hpp"
+#include "pg/query/tree/built_in_routines.hpp"
+#include "pg/query/tree/signatures.hpp"
+#include "pg/query/tree/sqlite_forms.hpp"
+#include "pg/query/tree/walk.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/query.hpp"
-#include "sql/row/sqlite_features.hpp"
+#include "sql/write/routines.hpp"
 
 namespace ddb::pg::define {
 
@@ -28,6 +35,11 @@ void check_search_config(const Node& node) {
     stop("42P17", "functions in a definition must be marked IMMUTABLE",
          fmt::format("name the configuration: {}('english', ...)", function));
   for (const Node& child : node) check_search_config(child);
+}
+
+bool casts_to_domain(const Text& text, const Node& node) {
+  return (node.is("TypeCast") && domain_of(text, node["typeName"])) ||
+         std::ranges::any_of(node, [&](const Node& child) { return casts_to_domain(text, child); });
 }
 
 std::vector<std::string> telling_tokens(std::string_view sql) {
@@ -53,44 +65,60 @@ Result<void> try_out(const std::string& sql, const sql::Table& table, Stored sto
                                           columns, stored == Stored::immutably ? "AS" : "CHECK", sql));
 }
 
+/// A rewritten tree, and what the schema holds for it.
+struct StoredForm {
+  queries::Value tree;
+  std::string sql;
+};
+
+/// An expression has PostgreSQL's meaning. Its source is stored too, unless it means the same in SQLite's dialect; and it has only that
+/// meaning if PostgreSQL would refuse it.
 class StoredWriter {
  public:
-  StoredWriter(const Expression& value, sql::Table table, Stored stored, const sql::Column* column)
-      : value_{value}, table_{std::move(table)}, stored_{stored}, column_{column}, temporary_{table_.id >= temporary_ids} {
+  StoredWriter(const Expression& value, sql::Table table, Stored stored, queries::Site site)
+      : value_{value}, table_{std::move(table)}, stored_{stored}, site_{std::move(site)}, temporary_{table_.id >= temporary_ids} {
     table_.id = 0;  // so that the SQL does not depend on the indexes that it has today
   }
 
-  queries::Value write() const {
+  StoredForm write() const {
     check_search_config(value_.node);
-    auto exact = attempt(value_, stored_), loose = attempt(value_, Stored::loosely);
-    const std::string function = loose ? queries::session_function(loose->sql) : "";
-    if (exact && loose && function.empty() && is_same_sql(exact->sql, loose->sql)) return loose->kind = exact->kind, *loose;
-    const Result<void> usable = exact ? try_out(exact->sql, table_, stored_) : Result<void>{};
-    if (exact && usable) return exact->sql = with_words(exact->sql, words(*exact, loose), table_), *exact;
-    if (loose && !exact && exact.error().sqlstate == "42P17")  // its SQL may be no expression of PostgreSQL's
-      loose->sql = with_words(loose->sql, value_.stored_words(), table_);
-    if (loose && (function.empty() || temporary_)) return *loose;
-    if (!exact && (loose || exact.error().sqlstate == "42P17")) stop(exact.error());
+    const auto exact = attempt(value_, stored_), loose = attempt(value_, Stored::loosely);
+    const std::string function = loose ? postgres_function_in(*loose) : "";
+    if (exact && loose && function.empty() && !names_domain_ && !exact->has(queries::Trait::write) && computes_the_same(*exact, *loose))
+      return {with_kind(*loose, exact->kind), print(*loose)};
+    const Result<void> usable = exact ? try_out(print(*exact), table_, stored_) : Result<void>{};
+    if (exact && usable) return with_source(*exact, words(*exact, loose));
+    if (exact && stored_ == Stored::exactly && !temporary_ && !has_subquery(value_.node))
+      if (const queries::Value routed = with_session_calls(*exact); try_out(print(routed), table_, stored_))
+        return with_source(routed, value_.stored_words());
+    const bool is_mutable = !exact && exact.error().sqlstate == "42P17";  // then its SQL may be no expression of PostgreSQL's
+    if (loose && (function.empty() || temporary_))
+      return is_mutable ? with_source(*loose, value_.stored_words()) : StoredForm{*loose, print(*loose)};
+    if (!exact && (loose || is_mutable)) stop(exact.error());
     if (!loose) stop(loose.error());
-    if (usable.error().message.starts_with("non-deterministic"))
-      stop("42P17", "functions in a definition must be marked IMMUTABLE");
+    if (usable.error().cause == Cause::not_deterministic) stop("42P17", "functions in a definition must be marked IMMUTABLE");
     stop("0A000", "a cast, an operator or a function of this definition is not supported there: " + function,
-         "a CHECK, an index or a generated column cannot depend on the session, on other rows, or on a type that CREATE "
-         "TYPE has made");
+         "no such expression can read other rows, and only a CHECK can depend on the session");
   }
 
  private:
   SqlResult<queries::Value> attempt(const Expression& value, Stored stored) const {
-    return caught([&] { return value.value(table_, stored, stored == Stored::loosely ? nullptr : column_); });
+    return caught(
+        [&] { return value.translated(table_, stored, stored == Stored::loosely ? queries::Site{} : site_).rewritten; });
+  }
+
+  StoredForm with_source(const queries::Value& tree, const std::string& source) const {
+    return {tree, with_words(print(tree), source, table_)};
   }
 
   /// The catalogs show those of the loose translation as PostgreSQL would, so these are kept if they mean the same.
   std::string words(const queries::Value& exact, const SqlResult<queries::Value>& loose) const {
-    if (loose) {
-      const std::string plain = without_comments(in_postgres_words(loose->sql));
+    const auto is_internal = [](const queries::Value& one) { return one.name.starts_with("pg_"); };
+    if (loose && !names_domain_ && !any_node(*loose, is_internal)) {
+      std::string plain = without_comments(in_postgres_words(print(*loose)));
       const Parsed again{"SELECT " + plain, value_.text};
-      const auto same = again ? attempt(sole_expression(again), stored_) : std::unexpected(again.error());
-      if (same && same->sql == exact.sql && !plain.contains("pg_")) return plain;
+      const auto meant = again ? attempt(sole_expression(again), stored_) : std::unexpected(again.error());
+      if (meant && same(*meant, exact)) return plain;
     }
     return value_.stored_words();
   }
@@ -98,48 +126,58 @@ class StoredWriter {
   const Expression& value_;
   sql::Table table_;
   const Stored stored_;
-  const sql::Column* const column_;
+  const queries::Site site_;
   const bool temporary_;  // only its session evaluates it
+  const bool names_domain_ = casts_to_domain(value_.text, value_.node);  // which may get constraints later
 };
 
 }  // namespace
 
 std::string stored_condition(const Expression& condition, const sql::Table& table) {
-  return StoredWriter{condition, table, Stored::exactly, nullptr}.write().sql;
+  return StoredWriter{condition, table, Stored::exactly, {.is_condition = true}}.write().sql;
 }
 
 std::string stored_immutable(const Expression& value, const sql::Table& table, const sql::Column* generated) {
-  return StoredWriter{value, table, Stored::immutably, generated}.write().sql;
+  return StoredWriter{value, table, Stored::immutably, {.column = generated, .is_condition = generated == nullptr}}.write().sql;
 }
 
-queries::Value stored_key(const Expression& key, const sql::Table& table) {
-  queries::Value out = StoredWriter{key, table, Stored::immutably, nullptr}.write();
-  return out.kind.exact && kept_words(out.sql, table) ? queries::ordered(std::move(out)) : out;
+StoredKey stored_key(const Expression& key, const sql::Table& table) {
+  using queries::Op;
+  const auto [tree, sql] = StoredWriter{key, table, Stored::immutably, {}}.write();
+  StoredKey out{tree, kept_words(sql, table).has_value()};
+  if (out.has_source) out.value = queries::completed({.op = Op::stored, .kind = tree.kind, .literal = sql});
+  if (tree.op == Op::prefix || tree.op == Op::infix || tree.op == Op::between || tree.op == Op::in || tree.op == Op::cases)
+    out.value = parenthesized(std::move(out.value));
+  if (out.has_source && tree.kind.exact) out.value = ordered(std::move(out.value));
+  return out;
 }
+
+bool needs_session(const queries::Value& node) {
+  const std::string name = sql::quote_name(node.name);
+  const sql::PrivateDb db;
+  const auto known =
+      sql::Query::prepare(db.get(), node.op == queries::Op::collate ? "SELECT '' < '' COLLATE " + name : "SELECT " + name + "()");
+  return !known && is_unknown_name(known.error());
+}
+
+queries::Value with_session_calls(const queries::Value& rewritten) {
+  using queries::Value;
+  const bool is_call = rewritten.op == queries::Op::call && needs_session(rewritten);
+  if (!is_call && !rewritten.query) return mapped(rewritten, {.value = with_session_calls});
+  std::vector<Value> arguments;
+  const std::function<Value(const Value&)> passed = [&](const Value& one) {
+    if (!is_call && (one.op != queries::Op::column || !one.source.empty())) return mapped(one, {.value = passed});
+    arguments.push_back(with_session_calls(one));
+    return queries::parameter_value(arguments.size());
+  };
+  const queries::Operands head{session_call_routine, "", print(mapped(rewritten, {.value = passed}))};
+  arguments.insert(arguments.begin(), head.begin(), head.end());
+  return call(rewritten.varies() ? sql::call_function : sql::stable_call_function, rewritten.kind, std::move(arguments));
+}
+
+bool has_subquery(const Node& node) { return node.is("SubLink") || std::ranges::any_of(node, has_subquery); }
 
 bool is_same_sql(std::string_view a, std::string_view b) { return telling_tokens(a) == telling_tokens(b); }
-
-bool needs_no_session(std::string_view exact, std::string_view loose) {
-  const sql::ParsedStatement s = sql::parse_statement(exact);
-  const sql::PrivateDb db;
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    const bool collates = s.is(i - 1, "COLLATE");
-    if (!s.is_identifier(i) || (!collates && !s.symbol(i + 1, "(")) || loose.contains(s.at(i))) continue;
-    const auto known =
-        sql::Query::prepare(db.get(), fmt::format(fmt::runtime(collates ? "SELECT '' < '' COLLATE {}" : "SELECT {}()"), s.at(i)));
-    if (!known && known.error().message.starts_with("no such ")) return false;
-  }
-  return true;
-}
-
-std::optional<std::string> constant_value(const std::string& sql) {
-  sql::PrivateDb db;
-  if (!db.run(fmt::format("CREATE TABLE t (a, b AS ({}) STORED); INSERT INTO t DEFAULT VALUES",
-                          sql::with_postgres_calls_qualified(sql))))
-    return std::nullopt;
-  const auto select = sql::Query::prepare(db.get(), "SELECT quote(b) FROM t");
-  return select && select->next().value_or(false) ? std::optional{select->text(0)} : std::nullopt;
-}
 
 std::string without_comments(std::string_view expression) {
   std::string out;
@@ -156,7 +194,7 @@ std::string Expression::stored_words() const {
   constexpr std::string_view select = "SELECT ";
   const std::string query = std::string{select} + without_comments(text.words(part));
   auto names = text.reading().path ? qualified_names(query, text.schema(), *text.reading().path) : std::nullopt;
-  return (names ? shown_definition(names->apply()) : query).substr(select.size());
+  return (names ? shown_definition(names->apply(), text.schema()) : query).substr(select.size());
 }
 
 }  // namespace ddb::pg::define

@@ -17,7 +17,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/define/stored_expression.hpp"
-#include "pg/query/null_keys.hpp"
+#include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
@@ -87,7 +87,8 @@ class ElementWriter {
 
   /// An expression may name a column that comes later, so all are declared first.
   Elements write(std::span<const Element> elements) {
-    cuts_names_ = std::ranges::any_of(elements, [](const Element& one) { return one.text != nullptr && one.text->reading().strict; });
+    cuts_names_ =
+        std::ranges::any_of(elements, [](const Element& one) { return one.text != nullptr && one.text->reading().strict; });
     for (const Element& element : elements)
       if (element.node != nullptr && is_kind(*element.node, "PRIMARY")) key_ = names_of((*element.node)["keys"]);
     std::vector<std::pair<size_t, NewColumn>> columns;
@@ -190,10 +191,12 @@ class ElementWriter {
     const bool numbers_rows = in_key && !alters() && key_.size() <= 1 && counts_as_key(drawn);
     const bool as_in_sqlite = column.spelled == "integer" && column.clause("DEFAULT") == nullptr;
     const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
-    const std::string sequence = !options.name.empty() ? options.name
-                                 : serial              ? serial_sequence_name(column.name)
-                                                       : identity_sequence_name(column.name);
+    std::string sequence = options.name;
+    if (sequence.empty() && numbered && cuts_names_ && !is_temporary()) sequence = strict_sequence_name(column.name);
+    if (sequence.empty()) sequence = serial && !counts ? serial_sequence_name(column.name) : identity_sequence_name(column.name);
     std::string out = plain_name(column.name) + " " + (column.domain.empty() ? "" : sql::domain_clause(column.domain));
+    if (counts && numbered && !is_temporary() && sequence != sequence_name(table_.name, column.name))
+      out += sql::key_sequence_clause(sequence);
     if (counts) out += "INTEGER" + (type == oid::int8 ? "" : key_mark(type == oid::int2 ? oid::int2 : oid::int4));
     else
       out += serial ? (type == oid::int8   ? "BIGINT"
@@ -210,7 +213,8 @@ class ElementWriter {
     if (numbered || column.clause("DEFAULT") != nullptr || column.clause("GENERATED") != nullptr) rules.default_words.clear();
     out += rules.clauses(*column.text, table_);
     for (const Clause& clause : column.clauses)
-      if (const std::string text = constraint(clause, &column, sql::begins_with_word(column.rest, "ON")); !text.empty()) out += " " + text;
+      if (const std::string text = constraint(clause, &column, sql::begins_with_word(column.rest, "ON")); !text.empty())
+        out += " " + text;
     return column.rest.empty() ? out : out + " " + column.rest;
   }
 
@@ -222,6 +226,13 @@ class ElementWriter {
     if (!is_temporary()) return sequence_name(table_.name, column);
     const std::string name{place_of(schema_, table_.name).name};
     return sequence_name(schema_.find_table(name) == nullptr ? name : name + "_temp", column);
+  }
+  std::string strict_sequence_name(const std::string& column) const {
+    const auto is_taken = [&](const std::string& name) {
+      return schema_.find_table(name) != nullptr || sql::find_sequence(schema_, sql::quote_name(name)).has_value();
+    };
+    const std::string usual = sequence_name(table_.name, column), cut = cut_generated_name(schema_, table_.name, usual, is_taken);
+    return cut.empty() ? free_name(usual, is_taken) : cut;
   }
   std::string identity_sequence_name(const std::string& column) const {
     return is_temporary() ? serial_sequence_name(column) : free_sequence_name(schema_, table_.name, column);
@@ -361,7 +372,7 @@ class ElementWriter {
           (counts ? identity_sequence({}, checked_type(declared)) : drawn->sequence).create_text(sequence, true));
       return out + " DEFAULT " + drawing_default(sequence, identity);
     }
-    const std::string value = counts ? nextval_text(sequence_name(table.name, column.name)) : column.default_sql;
+    const std::string value = counts ? nextval_text(sql::key_sequence_name(schema_, table)) : column.default_sql;
     if (defaults && !value.empty()) out += sql::tokenize(value).size() > 2 ? " DEFAULT (" + value + ")" : " DEFAULT " + value;
     if (column.generated == sql::Generated::no || (options & like_generated) == 0) return out;
     return fmt::format("{} GENERATED ALWAYS AS {} STORED", out, create.cut(generation_span(create, column.name)));
@@ -381,9 +392,10 @@ class ElementWriter {
       if (declared.exclusion) out_.uniques.push_back(copied_exclusion(table, index, table_));
       const bool deferrable = declared.is_deferrable();
       const bool is_index = index.identity.kind == sql::ObjectKind::index;
-      if (is_index && !index.sql.empty() && index.state == sql::IndexState::public_) out_.uniques.push_back(copied_index(table, index));
+      if (is_index && !index.sql.empty() && index.state == sql::IndexState::public_)
+        out_.uniques.push_back(copied_index(table, index));
       if (is_index || declared.exclusion || !index.where.empty()) continue;
-      const std::vector<std::string> columns = names(queries::declared_keys(table, index));
+      const std::vector<std::string> columns = names(sql::declared_keys(table, index));
       const std::string keys =
           queries::has_equal_nulls(index) ? keys_with_equal_nulls(table, columns) : ordered_key(schema_, table, columns);
       if (!queries::has_equal_nulls(index) && table_.id >= temporary_ids)
@@ -426,8 +438,8 @@ std::string Unique::on(const std::string& table) const {
 std::string Unique::create_text(const std::string& index, const std::string& table) const {
   const bool lacks_prefix = table.starts_with(temporary_prefix) && !index.starts_with(temporary_prefix);
   const bool is_unique = copy_of != nullptr ? copy_of->unique : !deferrable && !deferred && exclusion.empty();
-  return (is_unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ") +
-         sql::quote_name(lacks_prefix ? temporary_name(index) : index) + on(table);
+  return (is_unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ") + sql::quote_name(lacks_prefix ? temporary_name(index) : index) +
+         on(table);
 }
 
 Elements table_elements(const sql::Schema& schema, std::span<const Element> elements, sql::Table& table, bool strict) {

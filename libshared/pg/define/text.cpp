@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "pg/define/targets.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -58,14 +57,12 @@ size_t Text::item_end(size_t offset) const {
 }
 
 std::string Text::new_name(std::string_view space, std::string_view name, bool temporary) const {
-  if (temporary) return stored_name(temporary_schema, name);
-  if (space == "public") check_public_name(schema(), name);
-  if (space == "public" || (space == "main" && find_namespace(schema(), space) == nullptr)) return std::string{name};
-  if (space.empty())
-    return !reading_.path || place_of(schema(), name).name != name ? std::string{name}
-                                                                   : stored_name(creation_schema(*reading_.path), name);
-  if (find_namespace(schema(), space) == nullptr) stop("3F000", fmt::format("schema \"{}\" does not exist", space));
-  return stored_name(space, name);
+  if (temporary) return temporary_name(name);
+  if (space.empty()) return sql::stored_name_of(schema(), {reading_.path ? creation_schema(*reading_.path) : "public", name});
+  const bool exists = find_namespace(schema(), space) != nullptr;
+  if (!exists && space != "public" && space != "main")
+    stop(SqlState::invalid_schema_name, fmt::format("schema \"{}\" does not exist", space));
+  return sql::stored_name_of(schema(), {exists ? space : "public", name});
 }
 
 std::string Text::new_name(const Node& relation, bool conditional) const {
@@ -73,6 +70,10 @@ std::string Text::new_name(const Node& relation, bool conditional) const {
   const std::string_view name = relation["relname"].text();
   std::string stored = new_name(relation["schemaname"].text(), name, is_temporary(relation));
   if (is_temporary(relation)) return stored;
+  // Earlier releases created "shop.item" in shop, and an empty namesake would hide it from its program.
+  if (conditional && !reading_.strict && !relation["schemaname"] && place_of(schema(), name).name != name &&
+      existing("", name) == sql::stored_spelling(schema(), name))
+    return std::string{name};
   const bool exact = sql::unquote(at(token_at(behind_name(relation.offset())) - 1)) == name;
   return reading_.strict || (exact && !conditional) ? unused_spelling(schema(), stored)
                                                     : sql::twin_or_same(schema(), std::move(stored));
@@ -94,12 +95,11 @@ sql::Table table_named(const sql::Schema& schema, const std::string& name) {
 }
 
 std::string beside(const sql::Schema& schema, const std::string& other, std::string_view name) {
-  return stored_name(place_of(schema, other).schema, name);
+  return sql::stored_name_of(schema, {place_of(schema, other).schema, name});
 }
 
 std::string unused_spelling(const sql::Schema& schema, const std::string& stored) {
-  const Place place = place_of(schema, stored);
-  return place.schema == temporary_schema ? stored : sql::new_twin_or_same(schema, stored, stored.size() - place.name.size());
+  return place_of(schema, stored).schema == temporary_schema ? stored : sql::new_twin_or_same(schema, stored);
 }
 
 Parsed::Parsed(std::string text, const Text& outer)
@@ -119,21 +119,20 @@ Expression sole_expression(const Parsed& select) {
   return {select.text(), select.root()["targetList"].at(0)["val"], {select.text().tokens()[1].offset, select.text().end()}};
 }
 
-queries::Value Expression::value(const sql::Table& table, queries::Stored stored, const sql::Column* column) const {
-  std::vector<queries::Source> row{queries::source_of(table, "")};
-  row.front().name = place_of(text.schema(), table.name).name;
-  return text.reading().part(node, std::move(row), stored, column);
+queries::Translation Expression::translated(const sql::Table& table, queries::Stored stored, queries::Site site) const {
+  site.rows.push_back(queries::source_of(table, ""));
+  site.rows.back().name = place_of(text.schema(), table.name).name;
+  return text.reading().part(node, std::move(site), stored);
 }
 
-queries::Value Expression::for_column(const sql::Table& table, const sql::Column& column) const {
-  try {
-    return value(table, queries::Stored::no, &column);
-  } catch (const queries::Refusal& refusal) {
-    const bool of_sqlite =
-        refusal.error.sqlstate == "42883" || refusal.error.sqlstate == "42P18" || refusal.error.sqlstate == "42703";
-    if (!of_sqlite) throw;
-  }
-  return value(table, queries::Stored::loosely);
+bool may_be_dialect(const SqlError& error) {
+  return error.sqlstate == "42883" || error.sqlstate == "42P18" || error.sqlstate == "42703";
+}
+
+std::string Expression::for_column(const sql::Table& table, const sql::Column& column) const {
+  auto exact = caught([&] { return translated(table, queries::Stored::no, {.column = &column}); });
+  const bool is_dialect = !exact && may_be_dialect(exact.error());
+  return queries::print((is_dialect ? translated(table, queries::Stored::loosely) : must(std::move(exact))).rewritten);
 }
 
 }  // namespace ddb::pg::define

@@ -10,10 +10,10 @@
 #include "pg/query/query.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/reading.hpp"
+#include "pg/type/list_text.hpp"
 
 namespace ddb::pg::define {
 
-using queries::append;
 using Part = DefinitionSource::Part;
 
 /// In quotes where SQLite needs them. Not for expressions, where it takes an unknown "name" for a text.
@@ -92,13 +92,16 @@ struct Expression {
   const Node& node;
   Part part;
 
-  /// Over a row of the table. `column`: that stores it.
-  queries::Value value(const sql::Table& table, queries::Stored stored, const sql::Column* column = nullptr) const;
+  /// Over a row of the table, which is added to the site.
+  queries::Translation translated(const sql::Table& table, queries::Stored stored, queries::Site site = {}) const;
   /// As the column stores it, with PostgreSQL's functions; loosely if it is in SQLite's dialect.
-  queries::Value for_column(const sql::Table& table, const sql::Column& column) const;
+  std::string for_column(const sql::Table& table, const sql::Column& column) const;
   /// Its words, without comments, and with names that need no search path.
   std::string stored_words() const;
 };
+
+/// True if the binder may have refused an expression only because it is in SQLite's dialect.
+bool may_be_dialect(const SqlError& error);
 
 /// Of "SELECT expression".
 Expression sole_expression(const Parsed& select);

@@ -7,7 +7,8 @@
 #include <algorithm>
 
 #include "pg/define/stored_expression.hpp"
-#include "pg/query/table_functions.hpp"
+#include "pg/query/tree/sqlite_forms.hpp"
+#include "pg/query/tree/walk.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/temporary_names.hpp"
@@ -18,6 +19,15 @@
 namespace ddb::pg::define {
 
 namespace {
+
+/// True if every connection has the functions and collations of `exact` that `loose` does not use either.
+bool needs_no_session(const queries::Value& exact, const queries::Value& loose) {
+  std::set<std::string> seen;
+  walk(loose, {.value = [&](const queries::Value& one) { return seen.insert(one.name), true; }});
+  return !any_node(exact, [&](const queries::Value& one) {
+    return (one.op == queries::Op::call || one.op == queries::Op::collate) && seen.insert(one.name).second && needs_session(one);
+  });
+}
 
 class TriggerWriter {
  public:
@@ -70,12 +80,10 @@ class TriggerWriter {
     try {
       const Parsed parsed{casts ? respelled_tokens(said, text_.schema()).apply() : said, Text{body_}};
       const Node& node = condition ? sole_expression(parsed).node : parsed.root();
-      std::string sql = parsed.text().reading().part(node, rows_, queries::Stored::loosely).sql;
-      check_read(node);
-      sql = exact(parsed, node, std::move(sql));
-      if (sql.contains(unnest_prefix) || sql.contains(lateral_prefix))  // a connection declares these as its statements need them
+      const queries::Value tree = translated(parsed.text().reading(), node, condition);
+      if (tree.has(queries::Trait::table_function))  // a connection declares these as its statements need them
         unsupported("a function that returns rows, or LATERAL, in this trigger", "write the trigger in PL/pgSQL");
-      edits_.replace(part.begin, part.end, std::move(sql));
+      edits_.replace(part.begin, part.end, condition ? print(tree) : print(*tree.query).sql);
     } catch (const queries::Refusal& refusal) {
       if (casts || !refusal.error.sqlstate.starts_with("42")) throw;
       // It may be in SQLite's dialect, or name a table that is yet to come.
@@ -83,15 +91,14 @@ class TriggerWriter {
     }
   }
 
-  /// `loose` stays if it computes the same, if it is in SQLite's dialect, or if only PostgreSQL's clients could run the other.
-  std::string exact(const Parsed& parsed, const Node& node, std::string loose) const {
-    try {
-      std::string sql = parsed.text().reading().part(node, rows_, queries::Stored::exactly).sql;
-      const bool declares = sql.contains(unnest_prefix) || sql.contains(lateral_prefix);
-      return declares || is_same_sql(sql, loose) || !needs_no_session(sql, loose) ? loose : sql;
-    } catch (const queries::Refusal&) {
-      return loose;
-    }
+  /// SQLite's meaning stays if it is the same, if PostgreSQL has none, or if only PostgreSQL's clients could run the other.
+  queries::Value translated(const Reading& reading, const Node& node, bool condition) const {
+    const queries::Site site{.rows = rows_, .is_condition = condition};
+    const queries::Value loose = reading.part(node, site, queries::Stored::loosely).rewritten;
+    check_read(node);
+    const auto exact = caught([&] { return reading.part(node, site, queries::Stored::exactly).rewritten; });
+    const bool differs = exact && !exact->has(queries::Trait::table_function) && !computes_the_same(*exact, loose);
+    return differs && needs_no_session(*exact, loose) ? *exact : loose;
   }
 
   const Text& text_;

@@ -4,10 +4,11 @@
 
 #include <algorithm>
 
-#include "pg/define/columns.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/definer/planned_change.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/domains.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
@@ -19,7 +20,8 @@ using DomainVerb = ChangeDomain::Kind;
 bool is_replaced_by(const Domain::Clause& clause, const ChangeDomain& change) {
   if (change.kind == DomainVerb::set_default) return clause.kind == "CONSTR_DEFAULT";
   if (change.kind == DomainVerb::drop_check) return clause.name == change.name;
-  return (change.kind == DomainVerb::set_not_null || change.kind == DomainVerb::drop_not_null) && clause.kind.ends_with("NULL");
+  return (change.kind == DomainVerb::set_not_null || change.kind == DomainVerb::drop_not_null) &&
+         (clause.kind == "CONSTR_NOTNULL" || clause.kind == "CONSTR_NULL");
 }
 
 /// Each CHECK gets its name, which would depend on the others.
@@ -39,14 +41,34 @@ std::string changed_domain(const Domain& domain, const ChangeDomain& change) {
   return text;
 }
 
-/// The SQL that a column has got for a DEFAULT or CHECK of its domain.
-std::string copied_clause(const Domain& domain, const Domain::Clause& clause, const sql::Table& table, const sql::Column& column,
-                          const Reading& reading) {
-  const std::string words = domain.definition.substr(clause.body, clause.end - clause.body);
-  const define::Parsed parsed{"SELECT " + Domain{"", words.substr(first_token(words).end())}.of_column(column.name),
-                              define::Text{reading}};
-  return clause.kind == "CONSTR_CHECK" ? stored_condition(sole_expression(parsed), table)
-                                       : default_value(sole_expression(parsed), column.type);
+/// True if values of the type, or their parts, have this domain.
+bool has_domain(const sql::Schema& schema, const DeclaredType& type, const sql::SchemaObject& domain) {
+  const TypeDomains domains = TypeDomains::of(schema, type.oid, type.domain);
+  if (std::ranges::count(domains.own, &domain) > 0) return true;
+  if (domains.container.empty()) return false;
+  if (const uint32_t element = type_of(type.oid).element; element != oid::unknown)
+    return has_domain(schema, {.oid = element, .domain = type.domain}, domain);
+  return std::ranges::any_of(Composite::find(schema, type.oid).value().attributes, [&](const Composite::Attribute& one) {
+    return has_domain(schema, type_written(schema, one.type), domain);
+  });
+}
+
+/// Returns the present rules of the domain's columns, each with its table. `narrows`: stored values have to be checked, which
+/// PostgreSQL does not do within arrays and composites either (0A000).
+auto columns_of_domain(const sql::Schema& schema, const sql::SchemaObject& domain, bool narrows) {
+  std::vector<std::pair<std::string, define::DomainRules>> out;
+  for (const auto& [id, table] : schema.tables) {
+    for (const sql::Column& column : table.columns) {
+      const DeclaredType type{.oid = declared_type(column.type).oid, .domain = descriptor_of(table).column(column.name).domain};
+      if (!has_domain(schema, type, domain) || schema.views.contains(id)) continue;  // a partition has its parent's columns
+      if (std::ranges::count(TypeDomains::of(schema, type.oid, type.domain).own, &domain) > 0)
+        out.emplace_back(table.name, define::DomainRules::of(schema, table, column));
+      else if (narrows)
+        stop("0A000",
+             fmt::format("cannot alter type \"{}\" because column \"{}.{}\" uses it", domain.name, table.name, column.name));
+    }
+  }
+  return out;
 }
 
 }  // namespace
@@ -55,7 +77,7 @@ void DomainDefiner::step(const std::string& name, ChangeDomain change) {
   const auto schema = this->schema();
   const auto domain = Domain::find(*schema, name);
   if (!domain) stop("42704", is_missing("type", name));
-  const sql::View& view = *schema->find_view(name);
+  const sql::SchemaObject& view = *schema->find_type(name);
   check_owner(view);
   const auto has = [clauses = domain->clauses()](const std::string& one) {
     return std::ranges::count(clauses, one, &Domain::Clause::name) > 0;
@@ -70,68 +92,34 @@ void DomainDefiner::step(const std::string& name, ChangeDomain change) {
                                                                      : "";
   if (!made.empty() && has(made)) stop("42710", exists_already(words(made), name));
 
+  const bool narrows = change.kind == DomainVerb::add_check || change.kind == DomainVerb::set_not_null;
   const auto all = with_temporaries();
-  depend::Dependencies dependencies{*schema, {.text = "", .schema = *all}};
-  for (const depend::Dependent* const one : dependencies.dependents(view.name)) {
-    if (one->kind == depend::Dependent::Kind::domain)
-      stop("0A000", fmt::format("cannot alter domain {} because domain {} is based on it", name, one->owner), "alter that one");
-    if (one->kind != depend::Dependent::Kind::column) continue;
-    const auto now = with_temporaries();
-    const sql::Table& table = *now->find_table(one->owner);
-    change_column(table, *table.find_column(one->name), *domain, change);
-  }
+  const auto columns = columns_of_domain(*all, *all->find_type(name), narrows);
   PlannedChange{*this, {{depend::Change::Verb::redefine, view.name}}}.run(
       [&] { restate({{view.id, Domain{view.name, changed_domain(*domain, change)}.create_text()}}); });
   if (change.kind == DomainVerb::add_check) must(unplaced(planner().read("SELECT NULL::" + qualified_name(*schema, name))));
+  for (const auto& [table, rules] : columns) change_rules(table, rules);
 }
 
-void DomainDefiner::change_column(const sql::Table& table, const sql::Column& column, const Domain& before,
-                                  const ChangeDomain& change) {
-  check_owner(table, "table");
+void DomainDefiner::step(const std::string& table, const AdoptDomain& change) {
+  const auto schema = this->schema();
+  const sql::Table* const found = schema->find_table(table);
+  if (found == nullptr || found->find_column(change.column) == nullptr) return;  // the statement has dropped it
+  if (!change.domain.empty()) restate({{found->id, sql::with_domain(found->sql, change.column, change.domain)}});
+  change_rules(table, {change.column});
+}
+
+void DomainDefiner::change_rules(const std::string& table, const define::DomainRules& before) {
   const auto schema = with_temporaries();
+  const sql::Table& stored = *schema->find_table(table);
+  const sql::Column& column = *stored.find_column(before.column);
+  check_owner(stored, "table");
   const Reading reading{.text = "", .schema = *schema, .zone = state().settings.zone(), .path = schemas().search_path(*schema)};
-  const std::string alter =
-      fmt::format("ALTER TABLE {} ALTER {}", qualified_name(*schema, table.name), sql::quote_name(column.name));
-  const auto clauses = before.clauses();
-  const auto old = std::ranges::find_if(clauses, [&](const Domain::Clause& one) { return is_replaced_by(one, change); });
-  const auto is_copy = [&](std::string_view sql) {
-    return define::is_same_sql(sql, old == clauses.end() ? "" : copied_clause(before, *old, table, column, reading));
-  };
-  const sql::ParsedStatement s = sql::parse_statement(table.sql);
-  const sql::TokenSpan definition = sql::column_definition(s, column.name);
-  const auto checks = sql::named_constraints(table, {});
-  const auto replace = [&](size_t first, size_t last, const std::string& text) {
-    const size_t begin = s.tokens[first - 1].end();
-    restate({{table.id, std::string{table.sql}.replace(begin, s.tokens[last - 1].end() - begin, text)}});
-  };
-  const bool was_filled = old != clauses.end() && old->kind == "CONSTR_NOTNULL";
-  switch (change.kind) {
-    case DomainVerb::set_default:
-      if (!is_copy(column.default_sql) || column.generated != sql::Generated::no) return;  // it has its own
-      return perform_all({alter + (change.text.empty() ? " DROP DEFAULT" : " SET DEFAULT " + change.text)});
-    case DomainVerb::set_not_null:  // a column that says so itself has it twice, and keeps one when the domain's goes
-      if (was_filled) return;
-      return column.not_null ? replace(definition.last, definition.last, " NOT NULL") : perform_all({alter + " SET NOT NULL"});
-    case DomainVerb::drop_not_null:
-      if (was_filled && std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) == 0)
-        perform_all({alter + " DROP NOT NULL"});
-      return;
-    case DomainVerb::add_check: {
-      const auto is_taken = [&](const std::string& one) {
-        return std::ranges::count(checks, one, &sql::NamedConstraint::name) > 0;
-      };
-      return perform_all(
-          {fmt::format("ALTER TABLE {} ADD CONSTRAINT {} CHECK ({})", qualified_name(*schema, table.name),
-                       sql::quote_name(free_name(change.name, is_taken)), Domain{"", change.text}.of_column(column.name))});
-    }
-    case DomainVerb::drop_check:
-      for (const auto& [name, span] : checks)
-        if (is_copy(s.cut({sql::find_word(s, span, "CHECK") + 1, span.last})))
-          return replace(span.first - (s.symbol(span.first - 1, ",") ? 1 : 0), span.last, "");
-      return;
-    case DomainVerb::rename_check:
-    case DomainVerb::validate: return;
-  }
+  const auto next = define::DomainRules::of(*schema, stored, column);
+  if (next.not_null && !before.not_null && column.not_null && stored.id < temporary_ids)
+    restate({{stored.id, sql::with_second_not_null(stored.sql, column.name)}});
+  for (const std::string& action : before.changes_to(next, define::Text{reading}, stored))
+    perform_all({fmt::format("ALTER TABLE {} {}", qualified_name(*schema, table), action)});
 }
 
 }  // namespace ddb::pg

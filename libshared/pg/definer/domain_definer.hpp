@@ -1,9 +1,10 @@
-// ALTER DOMAIN. Each column of a domain has a copy of its DEFAULT and constraints, so those change with it.
+// ALTER DOMAIN. The columns of a domain, and of those that are based on it, get its new rules (../define/domain_rules.hpp).
 #pragma once
 
 #include <string>
 
 #include "pg/define/definition.hpp"
+#include "pg/define/domain_rules.hpp"
 #include "pg/definer/definer.hpp"
 
 namespace ddb::pg {
@@ -14,9 +15,10 @@ class DomainDefiner : public Definer {
 
   /// As a part of an open transaction. The role has to own the tables that have such columns.
   void step(const std::string& name, ChangeDomain change);
+  void step(const std::string& table, const AdoptDomain& change);
 
  private:
-  void change_column(const sql::Table& table, const sql::Column& column, const Domain& before, const ChangeDomain& change);
+  void change_rules(const std::string& table, const define::DomainRules& before);
 };
 
 }  // namespace ddb::pg

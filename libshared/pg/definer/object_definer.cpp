@@ -7,19 +7,20 @@
 #include "pg/define/command.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/text.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/depend/dependencies.hpp"
-#include "pg/parse/scan.hpp"
-#include "pg/query/null_keys.hpp"
+#include "pg/query/tree/null_keys.hpp"
+#include "pg/translate/definition_heads.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
+#include "pg/type/list_text.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -54,7 +55,7 @@ const sql::Table& ObjectDefiner::own_table(const sql::Schema& schema, const std:
 
 void ObjectDefiner::step(const std::string& object, const RenameObject& change) {
   const auto schema = this->schema();
-  const sql::View* const view = schema->find_view(object);
+  const sql::SchemaObject* const view = schema->find_object(object);
   if (view == nullptr) stop("42P01", is_missing("relation", object));
   must(session().may_define("CREATE VIEW " + sql::quote_name(change.name) + " AS SELECT 1"));
   const std::string name{place_of(*schema, change.name).name};
@@ -64,7 +65,7 @@ void ObjectDefiner::step(const std::string& object, const RenameObject& change) 
     if (!DropFunctionCommand::Name{change.name, routine->signature()}.views_in(*schema).empty())
       stop("42723", "function " + stored + " already exists");
   }
-  const bool is_type = is_type_kind(kind_of_object(*view));
+  const bool is_type = is_type_kind(view->kind());
   if (stored == view->name || (!sql::same_name(stored, object) && has_relation(*schema, stored)))
     stop(is_type ? "42710" : "42P07", exists_already(is_type ? "type" : "relation", name));
   if (const auto type = Enumeration::of(*view)) must(Enumeration{stored, type->labels}.check_storable());
@@ -73,9 +74,9 @@ void ObjectDefiner::step(const std::string& object, const RenameObject& change) 
 
 void ObjectDefiner::step(const std::string& object, const RenameField& change) {
   const auto schema = with_temporaries();
-  const sql::View* const view = schema->find_view(object);
+  const sql::SchemaObject* const view = schema->find_object(object);
   const auto type = view == nullptr ? std::nullopt : Composite::of(*view);
-  if (view == nullptr || (!type && kind_of_object(*view) != ObjectKind::view)) stop("42P01", is_missing("relation", object));
+  if (view == nullptr || (!type && view->kind() != sql::ObjectKind::view)) stop("42P01", is_missing("relation", object));
   std::vector<std::string> names;
   if (type) std::ranges::transform(type->attributes, std::back_inserter(names), &Composite::Attribute::name);
   else names = column_names_of(*view, {.text = "", .schema = *schema});
@@ -83,6 +84,22 @@ void ObjectDefiner::step(const std::string& object, const RenameField& change) {
   if (is_named(names, change.new_name)) stop("42701", exists_already("column \"" + change.new_name + "\" of relation", object));
   PlannedChange{*this, {{depend::Change::Verb::rename, view->name, sql::Reference::Kind::column, change.name, change.new_name}}}
       .run();
+}
+
+void ObjectDefiner::step(const std::string& table, const SwitchTrigger& change) {
+  lock(table);
+  const auto schema = this->schema();
+  own_table(*schema, table);
+  std::vector<sql::Restatement> texts;
+  for (const sql::Trigger* const trigger : schema->triggers_of(table)) {
+    const auto command = trigger_command(*trigger);
+    if (!command && trigger->name == change.name)
+      define::unsupported("switching one trigger in SQLite's dialect", "say ALL, or USER");
+    if (command && (change.name.empty() || command->name == change.name))
+      texts.push_back({trigger->id, sql::with_trigger_state(trigger->sql, change.disables)});
+  }
+  if (texts.empty() && !change.name.empty()) stop("42704", is_missing("trigger \"" + change.name + "\" for table", table));
+  restate(texts);
 }
 
 void ObjectDefiner::step(const std::string& table, const RenameTrigger& change) {
@@ -100,11 +117,8 @@ void ObjectDefiner::step(const std::string& table, const RenameTrigger& change) 
     if (name == stored(change.new_name)) stop("42710", exists_already(noun + " \"" + change.new_name + "\" for relation", table));
     if (name != stored(change.name)) continue;
     std::string text = command ? dependencies.parts_of(trigger->id).front().text.source : trigger->sql;
-    const Tokens tokens = scan(text);
-    size_t at = 1;
-    while (at < tokens.last() && !tokens.is(at - 1, "TRIGGER")) ++at;
-    text.replace(tokens[at].offset, tokens[at].size, sql::quote_name(stored(change.new_name)));
-    texts.push_back({trigger->id, command ? must(TriggerCommand::read(text)).text_in_place_of(trigger->name) : text});
+    text = with_trigger_name(std::move(text), stored(change.new_name));
+    texts.push_back({trigger->id, command ? must(TriggerCommand::read(text)).text_in_place_of(*trigger) : text});
   }
   if (texts.empty()) stop("42704", is_missing(noun + " \"" + change.name + "\" for table", table));
   restate(texts);
@@ -125,38 +139,38 @@ void ObjectDefiner::step(const std::string&, const MoveParts& change) {
   restate(texts);
   for (const std::string& sequence : sql::sequences_of(*schema, table))
     perform_all({fmt::format("ALTER SEQUENCE {} SET SCHEMA {}", qualified_name(*schema, sequence),
-                             sql::quote_name(place_of(*schema, table.name).schema))});
+                             sql::quote_name(table.identity.schema))});
 }
 
 /// Its objects move to a new schema, whose place the old one then takes with its owner and grants.
 void ObjectDefiner::step(const std::string& space, const RenameSchema& change) {
   const auto before = schema();
-  const sql::View* const old = find_namespace(*before, space);
+  const sql::SchemaObject* const old = find_namespace(*before, space);
   if (space == "public")
     stop("0A000", "renaming the schema public is not supported", "ALTER ... SET SCHEMA moves objects to another one");
-  if (old == nullptr || namespace_of(*old) != space) stop("3F000", is_missing("schema", space));
+  if (old == nullptr || old->identity.name != space) stop("3F000", is_missing("schema", space));
   if (change.name == "public") stop("42P06", exists_already("schema", change.name));
   check_owner(*old);
   perform_all({"CREATE SCHEMA " + sql::quote_name(change.name)});
   const auto left_in = [&](const auto& objects, uint64_t id) {
-    return objects.contains(id) && id != old->id && place_of(*before, objects.at(id).name).schema == space ? objects.at(id).name
-                                                                                                           : "";
+    return objects.contains(id) && objects.at(id).identity.schema == space ? objects.at(id).name : "";
   };
   for (const auto& entry : before->tables)
     if (const std::string name = left_in(schema()->tables, entry.first); !name.empty())
       perform_all({fmt::format("ALTER TABLE {} SET SCHEMA {}", qualified_name(*before, name), sql::quote_name(change.name))});
-  for (const auto& [id, view] : before->views) {
-    const std::string name = left_in(schema()->views, id);
-    const auto routine = name.empty() ? std::nullopt : Routine::of(view);
-    if (!name.empty()) step(name, RenameObject{change.name + (routine ? routine->name : name).substr(space.size())});
+  for (const auto& [id, view] : before->objects()) {
+    const std::string name = left_in(schema()->objects(), id);
+    const auto stored_name = is_routine(view) ? sql::stored_name_of_routine : sql::stored_name_of;
+    if (!name.empty()) step(name, RenameObject{stored_name(*schema(), {change.name, view.identity.name})});
   }
-  execute_own("DROP VIEW " + sql::quote_name(find_namespace(*schema(), change.name)->name));
-  restate({{old->id, sql::NamespaceDescriptor{change.name}.encode()}});
+  const sql::SchemaObject made = *schema()->find_namespace(change.name);
+  execute_own("DROP VIEW " + sql::quote_name(made.name));
+  restate({{old->id, made.sql}});
 }
 
 void ObjectDefiner::step(const std::string& name, const AlterRoutine& change) {
   const auto schema = this->schema();
-  const sql::View* const view = schema->find_view(name);
+  const sql::SchemaObject* const view = schema->find_routine(name);
   if (view == nullptr) stop("42883", "function " + name + " does not exist");
   check_owner(*view);
   const Routine was = Routine::of(*view).value();
@@ -176,7 +190,7 @@ void ObjectDefiner::step(const std::string& name, const DeferForeignKey& change)
   const sql::Table& table = own_table(*schema, name);
   const sql::ParsedStatement s = sql::parse_statement(table.sql);
   for (const auto& [constraint, span] : sql::named_constraints(table, sql::foreign_keys(*schema, table))) {
-    if (place_of(*schema, constraint).name != change.name) continue;
+    if (sql::name_within(table, constraint) != change.name) continue;
     if (sql::find_word(s, span, "REFERENCES") == span.last)
       stop("42809", fmt::format(R"(constraint "{}" of relation "{}" is not a foreign key constraint)", change.name, name));
     const size_t word = sql::find_word(s, span, "DEFERRABLE");
@@ -201,13 +215,13 @@ void ObjectDefiner::step(const std::string& name, const AdoptIndex& change) {
   const auto index = std::ranges::find(table.indexes, stored, &sql::Index::name);
   if (schema->find_table_of_index(stored) == nullptr) stop("42704", is_missing("index", change.index));
   if (index == table.indexes.end()) stop("55000", fmt::format(R"(index "{}" does not belong to table "{}")", change.index, name));
-  if (index->sql.empty() || descriptor_of(*index).is_constraint())
+  if (index->sql.empty() || index->identity.kind == sql::ObjectKind::constraint)
     stop("55000", "index \"" + change.index + "\" is already associated with a constraint");
   std::string columns;
-  for (const sql::KeyColumn& key : queries::declared_keys(table, *index)) {
+  for (const sql::KeyColumn& key : sql::declared_keys(table, *index)) {
     if (!index->unique || !index->where.empty() || key.descending || table.column(key.column) == nullptr)
       stop("42809", "\"" + change.index + "\" is not a unique index of plain columns in ascending order, for all rows");
-    queries::append(columns, sql::quote_name(table.column(key.column)->name));
+    append(columns, sql::quote_name(table.column(key.column)->name));
   }
   if (wanted != change.index)
     notice(fmt::format(R"(ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index "{}" to "{}")", change.index, wanted));
@@ -224,7 +238,7 @@ void ObjectDefiner::step(const std::string& name, const AdoptIndex& change) {
 /// Earlier releases accepted it from any role, and discarded it.
 void ObjectDefiner::step(const std::string& object, const SetComment& change) {
   const auto schema = this->schema();
-  const sql::View* const view = schema->find_view(object);
+  const sql::SchemaObject* const view = schema->find_object(object);
   if (view == nullptr) return;  // a temporary function
   const auto owned = define::caught([&] { check_owner(*view); });
   if (!owned && owned.error().sqlstate == "42501" && state().settings.get("ddb.strict") != "on")

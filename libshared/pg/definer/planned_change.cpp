@@ -8,6 +8,7 @@
 #include "pg/define/names.hpp"
 #include "pg/depend/reprinter.hpp"
 #include "pg/translate/view_source.hpp"
+#include "pg/type/list_text.hpp"
 
 namespace ddb::pg {
 
@@ -19,11 +20,11 @@ PlannedChange::PlannedChange(const Definer& base, const std::vector<depend::Chan
   const auto planned =
       define::caught([&] { plan_ = depend::plan_changes(dependencies, changes, state().settings.get("ddb.strict") == "on"); });
   renames_view_ = std::ranges::any_of(plan_.changes, [&](const depend::Change& change) {
-    return change.verb == depend::Change::Verb::rename && stored->find_view(change.object) != nullptr;
+    return change.verb == depend::Change::Verb::rename && stored->find_object(change.object) != nullptr;
   });
   if (planned && (is_idle() || adds_overload_)) return;  // the statement itself is judged
   for (const depend::Change& change : changes) {
-    if (const sql::View* const view = stored->find_view(change.object)) check_owner(*view);
+    if (const sql::SchemaObject* const view = stored->find_object(change.object)) check_owner(*view);
     if (const sql::Table* const table = stored->find_table(change.object)) check_owner(*table, "table");
   }
   must(planned);
@@ -75,8 +76,7 @@ void PlannedChange::set_views_aside() {
     if (view == nullptr) continue;
     sql::ViewText text = sql::ViewText::decode(view->sql);
     std::string results;
-    for (const std::string& name : column_names_of(*view, reading_of(*all)))
-      queries::append(results, "NULL AS " + sql::quote_name(name));
+    for (const std::string& name : column_names_of(*view, reading_of(*all))) append(results, "NULL AS " + sql::quote_name(name));
     text.sql = "SELECT " + results, text.query.references.clear();
     if (!results.empty()) blanks.push_back({view->id, text.encode()});
   }

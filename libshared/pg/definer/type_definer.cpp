@@ -6,12 +6,12 @@
 
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/definer/planned_change.hpp"
-#include "pg/query/portable.hpp"
+#include "pg/query/tree/sqlite_forms.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/list_text.hpp"
 #include "pg/type/range.hpp"
 #include "pg/type/types.hpp"
 #include "sql/schema/schema_part.hpp"
@@ -60,7 +60,7 @@ bool stores_type(const sql::Schema& schema, uint32_t type) {
 
 bool is_in_stored_record(const sql::Schema& schema, uint32_t type) {
   const auto is_it = [&](uint32_t one) { return one == type || one == array_type_of(type).oid; };
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.types) {
     const auto outer = Composite::of(view);
     const auto has_it = [&](const Composite::Attribute& one) { return is_it(type_written(schema, one.type).oid); };
     if (outer && outer->type() != type && std::ranges::any_of(outer->attributes, has_it) && stores_type(schema, outer->type()))
@@ -99,8 +99,8 @@ void TypeDefiner::drop_types(const std::vector<std::string>& names, bool if_exis
     if (made_type(*schema, name) && schema->find_table(name) != nullptr)
       stop("2BP01", fmt::format("cannot drop type {0} because table {0} requires it", name),
            "You can drop table " + name + " instead.");
-    const sql::View* const view = schema->find_view(name);
-    if (view == nullptr || !is_type_kind(kind_of_object(*view))) {
+    const sql::SchemaObject* const view = schema->find_object(name);
+    if (view == nullptr || !is_type_kind(view->kind())) {
       skip(if_exists, "42704", is_missing("type", name));
       continue;
     }
@@ -116,7 +116,7 @@ void TypeDefiner::change_labels(const TypeCommand& command) {
   const auto schema = this->schema();
   auto type = Enumeration::find(*schema, command.names.front());
   if (!type) stop("42704", is_missing("type", command.names.front()));
-  const sql::View& view = *schema->find_view(type->name);
+  const sql::SchemaObject& view = *schema->find_type(type->name);
   check_owner(view);
   const bool renames = command.kind == TypeCommand::Kind::rename;
   const std::string &made = command.labels.back(), &known = renames ? command.labels.front() : command.neighbour;
@@ -154,8 +154,8 @@ void TypeDefiner::relabel_rows(uint32_t type, const std::string& label, const st
       const std::string name = sql::quote_name(column.name);
       const std::string value = own == type ? fmt::format("iif({0} = {1}, {2}, {0})", name, was, is)
                                             : fmt::format("array_replace({}, {}, {})", name, was, is);
-      queries::append(values, fmt::format("{} = {}", name, value));
-      queries::append(rows, own == type ? fmt::format("{} = {}", name, was) : fmt::format("{} <> {}", name, value), " OR ");
+      append(values, fmt::format("{} = {}", name, value));
+      append(rows, own == type ? fmt::format("{} = {}", name, was) : fmt::format("{} <> {}", name, value), " OR ");
     }
     const bool is_view = id >= temporary_ids ? session().temporary_text(table.name).empty() : schema->views.contains(id);
     if (values.empty() || is_view) continue;
@@ -166,7 +166,7 @@ void TypeDefiner::relabel_rows(uint32_t type, const std::string& label, const st
 
 void TypeDefiner::step(const std::string& type, const ChangeAttribute& change) {
   const auto schema = this->schema();
-  auto composite = schema->find_view(type) == nullptr ? std::nullopt : Composite::find(*schema, type);
+  auto composite = schema->find_object(type) == nullptr ? std::nullopt : Composite::find(*schema, type);
   if (!composite) stop("42P01", is_missing("relation", type));
   if (stores_type(*schema, composite->type()))
     stop("0A000", "cannot alter type \"" + type + "\" because a column uses it", "create another type, and convert the column");
@@ -186,7 +186,7 @@ void TypeDefiner::step(const std::string& type, const ChangeAttribute& change) {
   else composite->attributes.erase(composite->attributes.begin() + static_cast<ptrdiff_t>(*place));
   using Verb = depend::Change::Verb;
   const Verb verb = adds ? Verb::extend : change.kind == ChangeAttribute::Kind::retype ? Verb::redefine : Verb::drop;
-  const sql::View& view = *schema->find_view(type);
+  const sql::SchemaObject& view = *schema->find_object(type);
   check_owner(view);
   PlannedChange{*this, {{verb, view.name, sql::Reference::Kind::column, change.name}}}.run(
       [&] { restate({{view.id, composite->create_text()}}); });
@@ -211,7 +211,7 @@ void TypeDefiner::follow_row_type(const sql::Table& table, bool adds) {
   const auto names_it = [&](const auto& other) {
     return other.first != table.id && sql::may_name(other.second.sql, table.name) && !Partition::find(*schema, other.second.name);
   };
-  if (std::ranges::none_of(schema->tables, names_it) && std::ranges::none_of(schema->views, names_it)) return;
+  if (std::ranges::none_of(schema->tables, names_it) && std::ranges::none_of(schema->objects(), names_it)) return;
   const auto type = made_type(*schema, table.name);
   std::vector<std::pair<std::string, std::string>> columns;
   bool is_nested = type && stores_type(*schema, type->type);

@@ -6,7 +6,6 @@
 #include <set>
 
 #include "pg/define/materialized.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/translate/printing.hpp"
@@ -82,11 +81,11 @@ class ChangePlanner {
 
   /// SQLite renames tables and their columns in all that it runs. Tokens tell views and routines for certain, but nothing else.
   Fate on_rename_unbound(const Dependent& one, const Change& change) const {
-    const sql::View* const view = schema_.find_view(change.object);
+    const sql::SchemaObject* const view = schema_.find_object(change.object);
     if (change.kind == Use::object && one.is_named_after_owner() && one.owner == change.object) return Fate::print;
     if (view == nullptr)
       return one.kind == Part::policy && (change.kind == Use::column || one.owner != change.object) ? Fate::refuse : Fate::keep;
-    const bool is_certain = change.kind == Use::object && !is_type_kind(kind_of_object(*view));
+    const bool is_certain = change.kind == Use::object && !is_type_kind(view->kind());
     return is_certain && (one.kind == Part::view || one.kind == Part::rule) ? Fate::print : Fate::refuse;
   }
 
@@ -114,6 +113,7 @@ class ChangePlanner {
   }
 
   Fate on_redefinition(const Dependent& one, const Change& change) const {
+    if (has_copy_of_type(one, change)) return Fate::print;
     const bool of_column = change.kind == Use::column, is_unbound = one.form == Dependent::Form::unbound;
     switch (one.kind) {
       case Part::view: return is_unbound ? Fate::keep : !of_column ? Fate::refresh : strict_ ? Fate::refuse : Fate::print;
@@ -121,7 +121,8 @@ class ChangePlanner {
       case Part::trigger:
       case Part::generated: return of_column && strict_ ? Fate::refuse : Fate::keep;
       case Part::default_value:
-      case Part::check: return change.object.ends_with(')') && one.form == Dependent::Form::source ? Fate::refresh : Fate::keep;
+      case Part::check:
+        return schema_.find_routine(change.object) != nullptr && one.form == Dependent::Form::source ? Fate::refresh : Fate::keep;
       case Part::index:  // ../define/retranslation.hpp writes a table's own expressions within the same copy of its rows
       case Part::routine:
       case Part::attribute:
@@ -154,6 +155,12 @@ class ChangePlanner {
       case Part::partition_key: return Fate::keep;
     }
     return Fate::keep;
+  }
+
+  /// The SQL of a table's expression may have copies of a domain's constraints and of an enumeration's labels.
+  bool has_copy_of_type(const Dependent& one, const Change& change) const {
+    return one.kind >= Part::default_value && one.kind <= Part::index && one.form == Dependent::Form::source &&
+           change.kind == Use::object && schema_.find_type(change.object) != nullptr;
   }
 
   bool is_identity(const Dependent& value) const {
@@ -233,12 +240,12 @@ class ChangePlanner {
 
   std::string target_of(const Change& change) const {
     const sql::Table* const table = schema_.find_table(change.object);
-    const sql::View* const view = schema_.find_view(change.object);
-    const ObjectKind kind = view == nullptr ? ObjectKind::view : kind_of_object(*view);
-    const char* const noun = table != nullptr              ? (sql::Sequence::of(*table) ? "sequence" : "table")
-                             : kind == ObjectKind::routine ? "function"
-                             : is_type_kind(kind)          ? "type"
-                                                           : "view";
+    const sql::SchemaObject* const view = schema_.find_object(change.object);
+    const sql::ObjectKind kind = view == nullptr ? sql::ObjectKind::view : view->kind();
+    const char* const noun = table != nullptr                   ? (sql::Sequence::of(*table) ? "sequence" : "table")
+                             : kind == sql::ObjectKind::routine ? "function"
+                             : is_type_kind(kind)               ? "type"
+                                                                : "view";
     if (change.kind == Use::object) return fmt::format("{} {}", noun, change.object);
     return fmt::format("{} {} of {} {}", change.kind == Use::label ? "label" : "column", change.part, noun, change.object);
   }

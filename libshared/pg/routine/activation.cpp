@@ -6,10 +6,11 @@
 #include <array>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/query/table_functions.hpp"
-#include "pg/query/type_rules.hpp"
+#include "pg/query/tree/table_functions.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/range.hpp"
 
@@ -43,20 +44,20 @@ void add_slices(std::string_view array, size_t dimensions, Array& out) {
 
 Activation::Activation(Interpreter& interpreter, std::shared_ptr<const Function> function)
     : interpreter_{interpreter}, function_{std::move(function)} {
-  found_ = declare(routine_.language == "sql" ? "" : "found", function_->label, {{.type = oid::boolean}});
+  found_ = declare(routine_.language == "sql" ? "" : "found", function_->label, {.type = oid::boolean});
   set_found(false);
 }
 
 Value Activation::call(std::span<const codec::ValueView> arguments) {
-  const std::vector<Declared>& types = function_->types;
+  const std::vector<Kind>& types = function_->types;
   const bool is_sql = routine_.language == "sql";
   for (size_t i = 0, given = 0, column = 0; i < routine_.modes.size(); ++i) {
     const char mode = routine_.modes[i];
     const bool is_given = mode != 't' && (mode != 'o' || routine_.procedure), is_output = mode != 'i' && mode != 'v';
     if (!is_given && is_sql) continue;
-    Declared type = types[is_given ? given : arguments.size() + column];
+    Kind type = types[is_given ? given : arguments.size() + column];
     const size_t slot = declare(routine_.declared[i].name, function_->label, type);
-    if (is_given && mode != 'o') scope_[slot].datum = values().unpacked(codec::to_owned(arguments[given]), type.kind);
+    if (is_given && mode != 'o') scope_[slot].datum = values().unpacked(codec::to_owned(arguments[given]), type);
     given += is_given ? 1 : 0, column += is_output ? 1 : 0;
     scope_.add({.name = fmt::format("${}", is_sql ? given : i + 1), .alias = slot});
     if (is_output) outputs_.push_back(slot);
@@ -71,7 +72,7 @@ Value Activation::call(std::span<const codec::ValueView> arguments) {
 
 void Activation::declare_rows(const Cache::Trigger& trigger, const sql::Firing& firing) {
   for (const auto& [name, row] : {std::pair{"old", firing.old_row}, {"new", firing.new_row}}) {
-    Datum& datum = scope_[declare(name, function_->label, {trigger.row})].datum;
+    Datum& datum = scope_[declare(name, function_->label, trigger.row)].datum;
     if (row.empty()) continue;
     if (row.size() != datum.fields.size())
       stop("55006", "table " + firing.trigger.table + " was altered before its triggers had run");
@@ -96,14 +97,14 @@ bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) 
   const size_t relation =
       trigger.asks_for_partition ? trigger.partition_of(host_, firing.old_row.empty() ? firing.new_row : firing.old_row) : 0;
   for (const Variable& variable : trigger.variables.at(relation)) scope_.add(variable);
-  scope_[declare("tg_op", {}, {{.type = oid::text}})].datum.value = operations.at(static_cast<size_t>(firing.event));
+  scope_[declare("tg_op", {}, {.type = oid::text})].datum.value = operations.at(static_cast<size_t>(firing.event));
   if (run(*function_->block) != Flow::over) stop("2F005", "control reached end of trigger procedure without RETURN");
   if (!result_ || result_->is_null()) return false;
   if (!result_->is_row()) stop("42804", "cannot return non-composite value from function returning composite type");
   if (trigger.command.timing == "AFTER" || firing.new_row.empty()) return true;
   if (result_->fields.size() != firing.new_row.size())
     stop("42804", "returned row structure does not match the structure of the triggering table");
-  if (result_->kind.fields != trigger.row.fields) result_ = values().converted(*std::move(result_), {trigger.row});
+  if (result_->kind.fields != trigger.row.fields) result_ = values().converted(*std::move(result_), trigger.row);
   std::ranges::move(result_->fields, firing.new_row.begin());
   for (const size_t i : trigger.dropping_zeros) {  // as Conversions::stored() does
     auto* const text = std::get_if<std::string>(&firing.new_row[i]);
@@ -181,7 +182,7 @@ Datum Activation::evaluate(const std::string& expression) {
 
 Value Activation::evaluate(const std::string& expression, uint32_t type) {
   Datum datum = evaluate(expression);
-  return values().converted(std::move(datum), {{.type = type}}).value;
+  return values().converted(std::move(datum), {.type = type}).value;
 }
 
 std::optional<std::string> Activation::text_of(const std::string& expression) {
@@ -195,8 +196,8 @@ bool Activation::holds(const std::string& condition) {
   return !codec::is_null(value) && value != Value{int64_t{0}};
 }
 
-size_t Activation::declare(std::string name, std::string_view label, Declared type) {
-  Datum none = queries::is_record(type.kind.type) ? values().none(type.kind) : Datum{type.kind};
+size_t Activation::declare(std::string name, std::string_view label, Kind type) {
+  Datum none = queries::is_record(type.type) ? values().none(type) : Datum{type};
   return scope_.add({.name = std::move(name), .label = label, .type = std::move(type), .datum = std::move(none)});
 }
 
@@ -207,11 +208,11 @@ void Activation::declare(const Block::Variable& variable, std::string_view label
   const std::array like{variable.type.substr(0, percent)};
   const auto other = percent == std::string::npos || like[0] == "$0" ? std::nullopt : scope_.find(like);
   Datum value = variable.value.empty() ? Datum{} : evaluate(variable.value);
-  Declared type = variable.type.empty() ? Declared{value.kind}
-                  : other               ? scope_[other->variable].type
-                  : like[0] == "$0" || queries::is_polymorphic(sql::to_lower(variable.type))
-                      ? function_->types.back()
-                      : values().declared(variable.type, function_->space);
+  Kind type = variable.type.empty() ? value.kind
+              : other               ? scope_[other->variable].type
+              : like[0] == "$0" || queries::is_polymorphic(sql::to_lower(variable.type))
+                  ? function_->types.back()
+                  : values().declared(variable.type, function_->space);
   const size_t slot = declare(variable.name, label, std::move(type));
   if (value.is_null() && variable.not_null)
     stop("22004", "null value cannot be assigned to variable \"" + variable.name + "\" declared NOT NULL");
@@ -229,7 +230,7 @@ void Activation::assign(Slot slot, Datum datum) {
   }
   Values& known = values();
   if (!slot.field) return (void)(variable.datum = known.converted(std::move(datum), variable.type));
-  variable.datum.fields[*slot.field] = known.converted(known.packed(datum), datum.kind, {scope_.kind_at(slot)});
+  variable.datum.fields[*slot.field] = known.converted(known.packed(datum), datum.kind, scope_.kind_at(slot));
   variable.datum.value = int64_t{1};
 }
 
@@ -248,6 +249,7 @@ Activation::Flow Activation::run(const Block& block) {
   const size_t outer = scope_.size();
   for (const Block::Variable& variable : block.variables) declare(variable, block.label);
   const Flow flow = block.handlers.empty() ? run(block.steps) : run_guarded(block);
+  DDB_ASSERT(scope_.size() >= outer);  // inner blocks drop only their own variables
   scope_.cut_to(outer);
   return flow == Flow::leave && !label_.empty() && label_ == block.label ? Flow::on : flow;
 }
@@ -264,13 +266,14 @@ Activation::Flow Activation::run_guarded(const Block& block) {
   if (!flow && !host_.savepoint(Host::Savepoint::roll_back, savepoint)) stop(std::move(flow.error()));
   must(host_.savepoint(Host::Savepoint::release, savepoint));
   if (flow) return *flow;
+  DDB_ASSERT(caught_.has_value());
   const auto handler = std::ranges::find_if(block.handlers, [&](const Block::Handler& one) {
     return std::ranges::any_of(one.states, [&](const std::string& state) { return is_caught_by(state, caught_->sqlstate); });
   });
   if (handler == block.handlers.end()) stop(std::move(flow.error()));
   scope_.cut_to(outer);
-  scope_[declare("sqlstate", {}, {{.type = oid::text}})].datum.value = caught_->sqlstate;
-  scope_[declare("sqlerrm", {}, {{.type = oid::text}})].datum.value = caught_->message;
+  scope_[declare("sqlstate", {}, {.type = oid::text})].datum.value = caught_->sqlstate;
+  scope_[declare("sqlerrm", {}, {.type = oid::text})].datum.value = caught_->message;
   const Flow handled = run(handler->steps);
   caught_ = before;
   return handled;
@@ -365,7 +368,7 @@ Activation::Flow Activation::count(const BlockStep& step) {
   const int64_t from = bound(step.text, "lower bound"), to = bound(step.arguments[0], "upper bound"),
                 by = bound(step.arguments[1], "BY value");
   if (by <= 0) stop("22023", "BY value of FOR loop must be greater than zero");
-  const size_t slot = declare(step.into.front(), step.label, {{.type = oid::int4}});
+  const size_t slot = declare(step.into.front(), step.label, {.type = oid::int4});
   int64_t at = from;
   const Flow flow = repeat(step, [&] {
     scope_[slot].datum.value = at;
@@ -514,15 +517,15 @@ Datum Activation::outputs() {
   if (outputs_.size() == 1 && !routine_.procedure) return scope_[outputs_.front()].datum;
   std::vector<Value> all;
   for (const size_t slot : outputs_) all.push_back(values().packed(scope_[slot].datum));
-  return Datum::row(function_->types.back().kind.fields, std::move(all));
+  return Datum::row(function_->types.back().fields, std::move(all));
 }
 
 void Activation::give(Datum datum) {
   constexpr size_t bytes_max = size_t{256} << 20;
-  const Declared& type = function_->types.back();
-  if (queries::is_record(type.kind.type) && !datum.is_null()) {
+  const Kind& type = function_->types.back();
+  if (queries::is_record(type.type) && !datum.is_null()) {
     if (!datum.is_row()) stop("42804", "cannot return non-composite value from function returning composite type");
-    if (type.kind.fields && type.kind.fields->size() != datum.fields.size())
+    if (type.fields && type.fields->size() != datum.fields.size())
       stop(routine_.language == "sql" ? "42P13" : "42804", "returned record type does not match expected record type");
   }
   Values& known = values();
@@ -537,7 +540,7 @@ void Activation::give_all(const BlockStep& step) {
   const bool is_sql = routine_.language == "sql";
   if (!routine_.rows && !is_sql) stop("42804", "cannot use RETURN QUERY in a non-SETOF function");
   Rows result = query(step, routine_.rows ? 0 : 1, routine_.rows ? SIZE_MAX : 1).rows;
-  const Kind& wanted = function_->types.back().kind;
+  const Kind& wanted = function_->types.back();
   const bool is_value = !queries::is_record(wanted.type);
   if (result.columns->empty() || (is_value && result.columns->size() != 1))
     stop(is_sql ? "42P13" : "42804",

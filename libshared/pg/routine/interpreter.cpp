@@ -9,13 +9,16 @@
 #include "pg/define/partition.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/query/tree/built_in_routines.hpp"
 #include "pg/routine/activation.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/schema/schema_part.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::routines {
 
@@ -24,7 +27,7 @@ namespace {
 std::vector<Variable> trigger_variables(const TriggerCommand& command, Place place, uint64_t relation) {
   std::vector<Variable> out;
   const auto add = [&](const char* name, uint32_t type, Value value) {
-    out.push_back({.name = name, .type = {{.type = type}}, .datum = {{.type = type}, std::move(value)}});
+    out.push_back({.name = name, .type = {.type = type}, .datum = {{.type = type}, std::move(value)}});
   };
   const Array arguments{command.arguments.begin(), command.arguments.end()};
   add("tg_name", oid::name, command.name);
@@ -39,14 +42,13 @@ std::vector<Variable> trigger_variables(const TriggerCommand& command, Place pla
   return out;
 }
 
-/// The rows of a WHEN condition have this system column, but as variables they have only the table's own.
-std::string with_tableoid(const std::string& condition, uint64_t relation) {
-  const Tokens tokens = scan(condition);
-  sql::Edits edits{condition};
-  for (size_t i = 0; i < tokens.size(); ++i)
-    if (tokens.is_any(i, {"old", "new"}) && tokens.is(i + 1, ".") && tokens.is(i + 2, "tableoid"))
-      edits.replace(tokens[i].offset, tokens[i + 2].end(), fmt::format("{}::oid", oid_of(relation)));
-  return edits.apply();
+Value call_built_in(Values& values, std::string_view routine, std::span<const codec::ValueView> arguments) {
+  const size_t place = routine == check_parts_routine ? 1 : 0;
+  const auto* const name = place < arguments.size() ? std::get_if<std::string_view>(&arguments[place]) : nullptr;
+  if (name == nullptr) stop("42883", fmt::format("function {} cannot be called so", routine));
+  if (routine == session_call_routine) return values.result_of(*name, arguments.subspan(1));
+  values.check_parts(codec::to_owned(arguments[0]), values.declared(std::string{*name}, {}));
+  return int64_t{1};
 }
 
 /// To the function of a trigger for rows, the table is the row's partition.
@@ -63,8 +65,8 @@ void add_partitions(Cache::Trigger& trigger, const sql::Schema& schema, const sq
   for (const std::string& name : key->columns) {
     const sql::Column& column = *table.find_column(name);
     trigger.key.push_back(table.position(column.id));
-    queries::append(columns, fmt::format("?{} COLLATE {} AS {}", trigger.key.size(), sql::collation_name(column.collation),
-                                         sql::quote_name(name)));
+    append(columns,
+           fmt::format("?{} COLLATE {} AS {}", trigger.key.size(), sql::collation_name(column.collation), sql::quote_name(name)));
   }
   trigger.partition = Statement::of_sql(fmt::format("SELECT CASE {} ELSE 0 END FROM (SELECT {})", cases, columns));
 }
@@ -112,7 +114,7 @@ void Interpreter::take_turns() {
 std::shared_ptr<const Function> Interpreter::function(Cache& cache, const std::string& name, std::string_view kinds) {
   const std::string key = name + std::string{kinds};
   if (const auto known = cache.functions.find(key); known != cache.functions.end()) return known->second;
-  const sql::View* const view = cache.values.schema().find_view(name);
+  const sql::SchemaObject* const view = cache.values.schema().find_routine(name);
   auto routine = view == nullptr ? std::nullopt : Routine::of(*view);
   if (!routine) stop("42883", "function " + name + " does not exist");
   if (routine->aggregate) routine = routine->transition();
@@ -134,11 +136,11 @@ std::shared_ptr<const Function> Interpreter::function(Cache& cache, const std::s
   std::vector<NamedKind> defined;
   for (size_t i = 1; i < told.size() && !out->types.empty(); ++i) {
     const size_t argument = told[i].name.starts_with('$') ? std::strtoul(told[i].name.c_str() + 1, nullptr, 10) : 0;
-    if (argument > 0 && argument <= routine->arguments.size()) out->types[argument - 1].kind = told[i].kind;
+    if (argument > 0 && argument <= routine->arguments.size()) out->types[argument - 1] = told[i].kind;
     else defined.push_back(told[i]);
   }
-  if (!defined.empty()) out->types.back().kind.fields = std::make_shared<const std::vector<NamedKind>>(std::move(defined));
-  for (Declared& type : out->types) type.kind = cache.values.with_fields(std::move(type.kind));
+  if (!defined.empty()) out->types.back().fields = std::make_shared<const std::vector<NamedKind>>(std::move(defined));
+  for (Kind& type : out->types) type = cache.values.with_fields(std::move(type));
   return cache.functions[key] = std::move(out);
 }
 
@@ -156,6 +158,7 @@ SqlResult<Value> Interpreter::call(std::span<const codec::ValueView> arguments) 
     if (kinds == nullptr) stop("42883", "pg_call() needs the name of a function");
     const Level level{*this};
     const auto held = cache();
+    if (is_built_in_routine(*name)) return call_built_in(held->values, *name, arguments.subspan(2));
     const auto called = function(*held, std::string{*name}, *kinds);
     arguments = arguments.subspan(2);
     if (called->types.empty() || arguments.size() != called->routine.arguments.size())
@@ -171,7 +174,7 @@ SqlResult<Value> Interpreter::call(std::span<const codec::ValueView> arguments) 
 SqlResult<void> Interpreter::run(const std::shared_ptr<const Block>& block) {
   return attempt([&] {
     const Level level{*this};
-    auto anonymous = std::make_shared<Function>(Function{{}, 0, {}, "inline_code_block", block, {{{.type = oid::text}}}});
+    auto anonymous = std::make_shared<Function>(Function{{}, 0, {}, "inline_code_block", block, {{.type = oid::text}}});
     anonymous->routine.returns = "void";
     Activation{*this, std::move(anonymous)}.call({});
   });
@@ -186,7 +189,7 @@ std::optional<sql::Routines::Traits> Interpreter::traits_of(const sql::Trigger& 
                 .function = command->function + "()",
                 .on_truncate = trigger.name.ends_with(", truncate"),
                 .has_transitions = command->has_transitions(),
-                .has_condition = !command->condition.empty(),
+                .has_condition = !command->condition.empty() || descriptor_of(trigger).is_disabled,
                 .condition_calls = command->condition_calls};
 }
 
@@ -201,25 +204,27 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
   if (table != nullptr) {
     const queries::Source source = queries::source_of(*table, "");
     std::vector<NamedKind> fields;
-    for (const queries::Column& column : source.columns) fields.push_back({column.name, queries::variable_kind(column.kind)});
+    for (const queries::Column& column : source.columns)
+      fields.push_back({column.name, queries::variable_kind(column.value.kind)});
     out->row = {.type = source.type, .fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields))};
     for (size_t i = 0; i < table->columns.size(); ++i)
       if (declared_type(table->columns[i].type).drops_zeros) out->dropping_zeros.push_back(i);
   } else {
-    out->row = cache.values.declared(bound_name(stored.table), {}).kind;
+    out->row = cache.values.declared(bound_name(schema, stored.table), {});
   }
-  const auto built_in = schema.find_view(command.function + "()") == nullptr ? built_in_trigger(command) : std::nullopt;
+  const auto built_in = schema.find_routine(command.function + "()") == nullptr ? built_in_trigger(command) : std::nullopt;
   out->function = built_in
                       ? std::make_shared<Function>(Function{*built_in, 0, {}, built_in->name, must(block_of(built_in->body)), {}})
                       : function(cache, command.function + "()", {});
   const uint64_t relation = table != nullptr ? table->id : view != nullptr ? view->id : 0;
   out->variables = {trigger_variables(command, place_of(schema, stored.table), relation)};
-  out->command.condition = with_tableoid(command.condition, relation);
+  out->command.condition = command.condition_with(oid_of(relation));
   if (table != nullptr) add_partitions(*out, schema, *table);
   return cache.triggers[stored.sql] = std::move(out);
 }
 
 SqlResult<bool> Interpreter::applies(const sql::Firing& firing) {
+  if (descriptor_of(firing.trigger).is_disabled) return false;
   return attempt([&] {
     const Level level{*this};
     const auto held = cache();

@@ -8,7 +8,7 @@
 #include "pg/execute/read_statement.hpp"
 #include "pg/function/call.hpp"
 #include "pg/function/library.hpp"
-#include "pg/query/table_functions.hpp"
+#include "pg/query/tree/table_functions.hpp"
 #include "pg/routine/interpreter.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/translate/temporary_names.hpp"
@@ -115,7 +115,8 @@ class SessionHost final : public PlainHost, public sql::Routines {
  private:
   /// True if PostgreSQL would take a temporary relation too: pg_temp is searched first, and the name never has a schema.
   bool may_mean_temporary(std::string_view statement, std::string_view name) {
-    return names_only_unqualified(statement, name, *schema()) && place_of(*schema(), name).name == name && !settings().contains("pg_temp");
+    return names_only_unqualified(statement, name, *schema()) && place_of(*schema(), name).name == name &&
+           !settings().contains("pg_temp");
   }
   SqlResult<void> execute(const std::string& sql) {
     const auto done = session_.execute(sql);
@@ -150,16 +151,17 @@ class PrivateHost final : public PlainHost {
  public:
   explicit PrivateHost(std::string_view definitions) {
     sql::Schema all;
-    const auto add = [&](std::string name, std::string text) {
-      all.put({.id = all.next_id++, .name = std::move(name), .sql = std::move(text)});
+    const auto add = [&](const std::string& create) {
+      const std::vector<std::string> names = sql::parse_statement(create).head.object;
+      if (!names.empty() && all.find_object(names.back()) == nullptr)
+        all.put({.id = all.next_id++, .name = names.back(), .sql = create});
+      return names.empty() ? "" : names.back();
     };
     for (const auto& definition : array_of(definitions)) {
-      const auto routine = Routine::read(definition.value_or(""));
-      if (routine) add(routine->stored_name(), routine->create_text());
-      const std::string space{routine ? sql::implied_schema(routine->name) : ""};
-      if (!space.empty())
-        add(sql::parse_statement(sql::NamespaceDescriptor{space}.encode()).head.object.back(),
-            sql::NamespaceDescriptor{space}.encode());
+      const auto routine = Routine::read(definition.value_or(""));  // or else it is the stored text of a type
+      const std::string name = add(routine ? routine->create_text() : definition.value_or(""));
+      if (const std::string space{sql::implied_schema(routine ? routine->name : name)}; !space.empty())
+        add(sql::NamespaceDescriptor{space}.encode());
     }
     sql::identify_objects(all);
     schema_ = sql::sealed(std::move(all));
@@ -179,7 +181,8 @@ class PrivateHost final : public PlainHost {
     thread_local std::map<std::string, std::unique_ptr<PrivateHost>, std::less<>> hosts;
     const codec::ValueView given = count > 2 ? sql::view_of(values[1]) : codec::ValueView{};
     const auto* const definitions = std::get_if<std::string_view>(&given);
-    if (definitions == nullptr) return sql::set_error(context, {SqlState::internal_error, "pg_immutable() needs the definition of a function"});
+    if (definitions == nullptr)
+      return sql::set_error(context, {SqlState::internal_error, "pg_immutable() needs the definition of a function"});
     if (hosts.size() > hosts_max) hosts.clear();
     auto found = hosts.find(*definitions);
     if (found == hosts.end()) found = hosts.emplace(*definitions, std::make_unique<PrivateHost>(*definitions)).first;

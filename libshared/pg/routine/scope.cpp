@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <map>
 
-#include "pg/parse/scan.hpp"
+#include "pg/query/tree/build.hpp"
+#include "pg/translate/command_words.hpp"
+#include "pg/type/list_text.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg::routines {
@@ -24,14 +26,14 @@ class Binder final : public queries::Variables {
     const bool is_whole = !slot->field && variable.datum.is_row();
     compiled_.guards.push_back(
         {slot->variable, variable.datum.kind, is_whole ? std::optional{variable.datum.is_null()} : std::nullopt});
-    queries::Value out =
-        !is_whole ? parameter(*slot) : queries::Value{.sql = "NULL", .kind = variable.datum.kind, .form = queries::Form::null};
-    std::string said = is_whole ? "" : "$" + out.said;
-    for (size_t i = 0; is_whole && i < variable.datum.fields.size(); ++i) {
-      out.parts.push_back(parameter({slot->variable, i}));
-      out.form = queries::Form::whole, out.kind.nullable = variable.datum.is_null();
-      queries::append(said, "$" + out.parts.back().said);
-    }
+    std::vector<queries::Value> fields;
+    for (size_t i = 0; is_whole && i < variable.datum.fields.size(); ++i) fields.push_back(parameter({slot->variable, i}));
+    queries::Value out = !is_whole        ? parameter(*slot)
+                         : fields.empty() ? queries::null_value(variable.datum.kind)
+                                          : node(queries::Op::row, variable.datum.kind, fields);
+    if (!fields.empty()) out.form = queries::Form::whole, out.kind.nullable = variable.datum.is_null();
+    std::string said = is_whole ? "" : fmt::format("${}", out.number);
+    for (const queries::Value& field : fields) append(said, fmt::format("${}", field.number));
     uses_[offset] = {names.size(), is_whole ? fmt::format("ROW({})", said) : said};
     return out;
   }
@@ -40,16 +42,15 @@ class Binder final : public queries::Variables {
     const auto found = std::ranges::find(scope_.tables(), name, &NamedKind::name);
     if (found == scope_.tables().end()) return std::nullopt;
     reads_table_ = true;
-    return queries::Value{.sql = parameter(scope_.rows_of(*found)).sql, .kind = found->kind};
+    return with_kind(parameter(scope_.rows_of(*found)), found->kind);
   }
 
   /// The text with parameters in place of the variables, for what is read again while it runs.
   std::string with_parameters(std::string_view text) const {
     if (reads_table_) stop("0A000", "a transition table is not supported in CREATE TABLE AS or beside FOR UPDATE");
-    const Tokens tokens = scan(text);
     sql::Edits edits{text};
     for (const auto& [offset, use] : uses_)
-      edits.replace(offset, tokens[tokens.index_at(offset) + 2 * (use.first - 1)].end(), use.second);
+      edits.replace(offset, token_behind(text, offset, 2 * use.first - 1), use.second + " ");
     return edits.apply();
   }
 
@@ -58,10 +59,7 @@ class Binder final : public queries::Variables {
     const auto is_same = [&](const Slot& other) { return other.variable == slot.variable && other.field == slot.field; };
     const auto place = static_cast<size_t>(std::ranges::find_if(compiled_.slots, is_same) - compiled_.slots.begin());
     if (place == compiled_.slots.size()) compiled_.slots.push_back(slot);
-    return {.sql = fmt::format("?{}", place + 1),
-            .kind = scope_.kind_at(slot),
-            .form = queries::Form::parameter,
-            .said = std::to_string(place + 1)};
+    return queries::parameter_value(place + 1, scope_.kind_at(slot));
   }
 
   const Scope& scope_;
@@ -69,27 +67,6 @@ class Binder final : public queries::Variables {
   bool reads_table_ = false;
   std::map<size_t, std::pair<size_t, std::string>> uses_;  // by offset: the number of names, and what stands for them
 };
-
-/// Empty if the text is more than names with points between them.
-std::vector<std::string> dotted_names(std::string_view text) {
-  const Tokens tokens = scan(text);
-  std::vector<std::string> names;
-  for (size_t i = 0; i + 1 < tokens.size(); ++i) {
-    if (i % 2 == 0 ? !tokens.is_name(i) && tokens[i].form != Form::numbered : !tokens.is(i, ".")) return {};
-    if (i % 2 == 0) names.push_back(tokens.name(i));
-  }
-  return tokens.size() % 2 == 0 ? names : std::vector<std::string>{};
-}
-
-/// Where the query begins in CREATE TABLE ... AS; zero: it is another statement.
-size_t query_of_new_table(std::string_view text) {
-  const Token verb = first_token(text);
-  if (!sql::equal_nocase(text.substr(verb.offset, verb.size), "CREATE")) return 0;
-  const sql::ParsedStatement s = sql::parse_statement(text);
-  const size_t as = sql::find_word(s, {0, s.tokens.size()}, "AS");
-  const bool has_query = s.is(as + 1, "SELECT") || s.is(as + 1, "WITH") || s.is(as + 1, "VALUES") || s.symbol(as + 1, "(");
-  return has_query && sql::find_word(s, {0, as}, "TABLE") < as ? s.tokens[as + 1].offset : 0;
-}
 
 }  // namespace
 
@@ -177,8 +154,7 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
   }
   out->statement = must(std::move(statement));
   out->outputs = std::move(binder.outputs);
-  const size_t used =
-      out->statement->is_sql() || query > 0 ? sql::parameter_names(sql::parse_statement(out->statement->sql())).size() : 0;
+  const size_t used = out->statement->written.parameter_count;
   if (query == 0) out->slots.resize(std::min(used, out->slots.size()));
   std::vector<NamedKind> columns = out->statement->written.columns;
   for (NamedKind& column : columns) column.kind = queries::variable_kind(std::move(column.kind));

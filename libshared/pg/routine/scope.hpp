@@ -16,7 +16,7 @@ namespace ddb::pg::routines {
 struct Variable {
   std::string name;
   std::string_view label = {};  // of its block or loop; of an argument, the function's name
-  Declared type = {};
+  Kind type = {};
   Datum datum = {};
   const Block::Variable* declaration = nullptr;
   std::optional<size_t> alias = {};  // the slot of the variable that it stands for

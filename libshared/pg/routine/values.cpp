@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <charconv>
 
-#include "pg/query/conversions.hpp"
-#include "pg/query/records.hpp"
+#include "pg/query/rewrite/forms.hpp"
+#include "pg/query/tree/build.hpp"
+#include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg::routines {
 
@@ -73,21 +75,24 @@ Reading Values::reading(std::string_view space) const {
   return out;
 }
 
-const Declared& Values::declared(const std::string& words, std::string_view space) {
+const Kind& Values::declared(const std::string& words, std::string_view space) {
   const std::pair key{words, std::string{space}};
   if (const auto known = declared_.find(key); known != declared_.end()) return known->second;
-  Declared type;
+  Kind type;
   must(reading(space).with_context([&](const queries::Context& context) { type = queries::declared_type_of(words, context); }));
-  type.kind = with_fields(std::move(type.kind));
+  type = with_fields(std::move(type));
   return declared_[key] = std::move(type);
 }
 
 Kind Values::with_fields(Kind kind) {
   if (!is_composite(kind.type)) return kind;
   Columns& known = fields_[kind.type];
-  const queries::Context context{.schema = *schema_};
-  if (const auto fields = known ? nullptr : queries::record_fields(context.schema, {.type = kind.type}))
-    known = as_unpacked(*fields);
+  if (const auto fields = known ? nullptr : queries::record_fields(*schema_, {.type = kind.type})) {
+    std::vector<NamedKind> all = *fields;
+    if (const sql::Table* const table = schema_->find_table(made_type(*schema_, kind.type)->name))
+      for (NamedKind& field : all) field.kind.domain = descriptor_of(*table).column(field.name).domain;
+    known = as_unpacked(std::move(all));
+  }
   kind.fields = known;
   return kind;
 }
@@ -127,42 +132,68 @@ Value Values::packed(const Datum& datum) {
   return record_text(texts);
 }
 
-Datum Values::converted(Datum datum, const Declared& type) {
-  if (!queries::is_record(type.kind.type)) return {type.kind, converted(packed(datum), datum.kind, type)};
+Datum Values::converted(Datum datum, const Kind& type) {
+  if (!queries::is_record(type.type)) return {type, converted(packed(datum), datum.kind, type)};
+  if (!type.domain.empty()) return unpacked(converted(packed(datum), datum.kind, type), type);
   if (!datum.is_row()) {
-    if (!datum.is_null() && (type.kind.type == oid::record || !queries::is_string(datum.kind.type)))
+    if (!datum.is_null() && (type.type == oid::record || !queries::is_string(datum.kind.type)))
       stop("42804", "cannot assign non-composite value to a record variable");
-    datum = unpacked(std::move(datum.value), type.kind);
+    datum = unpacked(std::move(datum.value), type);
   }
-  Datum out = none(type.kind);
+  Datum out = none(type);
   if (!out.kind.fields) return datum;
   if (datum.is_null()) return out;
   out.value = int64_t{1};
   for (size_t i = 0; i < std::min(out.fields.size(), datum.fields.size()); ++i)
-    out.fields[i] = converted(std::move(datum.fields[i]), (*datum.kind.fields)[i].kind, {(*out.kind.fields)[i].kind});
+    out.fields[i] = converted(std::move(datum.fields[i]), (*datum.kind.fields)[i].kind, (*out.kind.fields)[i].kind);
   return out;
 }
 
-Value Values::converted(Value value, const Kind& from, const Declared& type) {
-  const Kind& to = type.kind;
-  if (type.domain.empty() &&
-      (codec::is_null(value) || (from.type == to.type && from.modifier == to.modifier && from.exact == to.exact)))
-    return value;
-  if (queries::is_record(from.type) && queries::is_record(to.type))
-    return packed(converted(unpacked(std::move(value), from), type));
-  std::string& sql = assignments_[{from.type, from.modifier, from.exact, to.type, to.modifier, to.exact, type.domain}];
-  if (sql.empty())
-    must(
-        reading({}).with_context([&](const queries::Context& context) { sql = queries::write_assignment(from, type, context); }));
-  return computed(sql, std::move(value));
+Value Values::converted(Value value, const Kind& from, const Kind& type) {
+  if (type.domain.empty()) {
+    if (codec::is_null(value) || (from.type == type.type && from.modifier == type.modifier && from.exact == type.exact))
+      return value;
+    if (queries::is_record(from.type) && queries::is_record(type.type))
+      return packed(converted(unpacked(std::move(value), from), type));
+  }
+  return computed(Purpose::assign, from, type, std::move(value), [&](queries::Value out) {
+    must(reading({}).with_context([&](const queries::Context& context) { out = translate_assignment(from, type, context); }));
+    return out;
+  });
+}
+
+void Values::check_parts(const Value& value, const Kind& type) {
+  const auto* const text = std::get_if<std::string>(&value);
+  if (text == nullptr) return;
+  const auto check = [&](Value part, const Kind& kind) {
+    if (kind.domain.empty()) check_parts(part, kind);
+    else converted(std::move(part), kind, kind);
+  };
+  if (is_composite(type.type)) {
+    Datum row = unpacked(value, type);
+    for (size_t i = 0; i < row.fields.size(); ++i) check(std::move(row.fields[i]), (*row.kind.fields)[i].kind);
+  } else if (queries::is_array(type.type)) {
+    Kind element = queries::element_kind(type);
+    element.domain = type.domain;
+    for (const auto& leaf : leaves_of(*text)) check(of_text(leaf, element), element);
+  }
+}
+
+Value Values::result_of(std::string_view expression, std::span<const codec::ValueView> arguments) {
+  std::vector<sql::Parameter> parameters;
+  for (const codec::ValueView& argument : arguments) parameters.push_back({{}, codec::to_owned(argument)});
+  Rows result = rows_of(host_, *Statement::of_sql("SELECT " + std::string{expression}), parameters, nullptr, 1);
+  return result.rows.empty() ? Value{} : std::move(result.rows.front().front());
 }
 
 std::optional<std::string> Values::text_of(const Value& value, const Kind& kind, bool shown) {
   if (codec::is_null(value)) return std::nullopt;
-  const queries::Value given{.sql = "?1", .kind = kind};
-  Value out = computed((shown ? queries::as_shown(given) : queries::as_element(given)).sql, value);
+  Value out =
+      computed(shown ? Purpose::to_shown : Purpose::to_element, kind, {}, value, shown ? queries::as_shown : queries::as_element);
   if (const auto* const number = std::get_if<int64_t>(&out)) return std::to_string(*number);
-  if (!std::holds_alternative<std::string>(out)) out = computed("CAST(?1 AS text)", std::move(out));
+  if (!std::holds_alternative<std::string>(out))
+    out = computed(Purpose::to_text, {}, {}, std::move(out),
+                   [](const queries::Value& one) { return with_affinity(one, "text", oid::text); });
   auto* const text = std::get_if<std::string>(&out);
   return text == nullptr ? std::nullopt : std::optional{std::move(*text)};
 }
@@ -174,17 +205,27 @@ Value Values::of_text(const std::optional<std::string>& text, const Kind& kind) 
   const bool is_whole = is_integer(kind.type) || queries::is_object_number(kind.type);
   if (const auto read = std::from_chars(text->data(), end, number); is_whole && read.ptr == end && read.ec == std::errc{})
     return number;
-  const queries::Value value = queries::of_element("?1", kind);
-  return computed(kind.type == oid::bpchar && kind.modifier >= 0 ? "rtrim(?1)" : value.sql, *text);
+  return computed(Purpose::of_element, {}, kind, *text, [&](const queries::Value& one) {
+    return kind.type == oid::bpchar && kind.modifier >= 0 ? called("rtrim", one, kind.type) : of_element(one, kind);
+  });
 }
 
-Value Values::computed(const std::string& sql, Value value) {
-  if (sql == "?1") return value;
-  std::shared_ptr<Statement>& statement = expressions_[sql];
-  if (statement == nullptr) statement = Statement::of_sql("SELECT " + sql);
+Value Values::computed(Purpose purpose, const Kind& from, const Kind& to, Value value,
+                       const std::function<queries::Value(queries::Value)>& make) {
+  const Conversion key{purpose, from.type, from.modifier, from.exact, to.type, to.modifier, to.exact, to.domain};
+  auto known = conversions_.find(key);
+  if (known == conversions_.end()) {
+    const queries::Value tree = make(queries::parameter_value(1, from));
+    known =
+        conversions_
+            .emplace(key, tree.op == queries::Op::parameter ? nullptr : Statement::of_sql(print(queries::select_of({tree})).sql))
+            .first;
+  }
+  const std::shared_ptr<Statement> statement = known->second;
+  if (statement == nullptr) return value;
   const sql::Parameter parameter{{}, std::move(value)};
   static const Columns one = std::make_shared<const std::vector<NamedKind>>(1);
-  return std::move(rows_of(host_, *statement, {&parameter, sql.contains("?1") ? size_t{1} : 0}, one).rows.at(0).at(0));
+  return std::move(rows_of(host_, *statement, {&parameter, 1}, one).rows.at(0).at(0));
 }
 
 }  // namespace ddb::pg::routines

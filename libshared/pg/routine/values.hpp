@@ -13,7 +13,6 @@
 namespace ddb::pg::routines {
 
 using codec::Value;
-using queries::Declared;
 using Columns = std::shared_ptr<const std::vector<NamedKind>>;
 
 /// A value with its type. A row is taken apart: `value` is NULL or 1 then, and `fields` has a value for each of `kind.fields`.
@@ -50,7 +49,7 @@ class Values {
   const sql::Schema& schema() const { return *schema_; }
   /// `space`: the schema of the function, which is searched last.
   Reading reading(std::string_view space) const;
-  const Declared& declared(const std::string& words, std::string_view space);
+  const Kind& declared(const std::string& words, std::string_view space);
   /// With its fields, if it is a row.
   Kind with_fields(Kind kind);
 
@@ -60,22 +59,30 @@ class Values {
   Datum unpacked(Value value, const Kind& kind);
   Value packed(const Datum& datum);
   /// As PL/pgSQL assigns. Of rows, missing fields are NULL and further ones are dropped.
-  Datum converted(Datum datum, const Declared& type);
-  Value converted(Value value, const Kind& from, const Declared& type);
+  Datum converted(Datum datum, const Kind& type);
+  Value converted(Value value, const Kind& from, const Kind& type);
+  /// Checks the elements of an array, or the fields of a row, against their domains. 23514, 23502.
+  void check_parts(const Value& value, const Kind& type);
+  /// Computes an expression in SQLite's words, with these values for its parameters.
+  Value result_of(std::string_view expression, std::span<const codec::ValueView> arguments);
   /// As an array holds it, and back. `shown`: as a client sees it instead.
   std::optional<std::string> text_of(const Value& value, const Kind& kind, bool shown = false);
   Value of_text(const std::optional<std::string>& text, const Kind& kind);
 
  private:
-  /// `sql`: an expression of ?1.
-  Value computed(const std::string& sql, Value value);
+  enum class Purpose : uint8_t { assign, to_element, to_shown, to_text, of_element };
+  /// What a statement does, with the type, modifier and form that it takes and returns, and the domain of the result.
+  using Conversion = std::tuple<Purpose, uint32_t, int32_t, bool, uint32_t, int32_t, bool, std::string>;
+
+  /// `make` returns the rewritten expression, of the parameter that it is given. It is called once for each Conversion.
+  Value computed(Purpose purpose, const Kind& from, const Kind& to, Value value,
+                 const std::function<queries::Value(queries::Value)>& make);
 
   Host& host_;
   const std::shared_ptr<const sql::Schema> schema_;
-  std::map<std::pair<std::string, std::string>, Declared> declared_;
+  std::map<std::pair<std::string, std::string>, Kind> declared_;
   std::map<uint32_t, Columns> fields_;
-  std::map<std::tuple<uint32_t, int32_t, bool, uint32_t, int32_t, bool, std::string>, std::string> assignments_;
-  std::map<std::string, std::shared_ptr<Statement>> expressions_;
+  std::map<Conversion, std::shared_ptr<Statement>> conversions_;  // nullptr: the value stays
 };
 
 }  // namespace ddb::pg::routines

@@ -83,6 +83,7 @@ void SchemaView::note_temporary(const std::string& table) {
   const std::string text = connection_->temporary_text(table), name = sql::to_lower(table);
   if (const auto known = temporary_texts_.find(name); known != temporary_texts_.end() && known->second == text) return;
   temporary_texts_.erase(name);
+  view_texts_.erase(name);
   auto found = connection_->describe("SELECT * FROM temp." + sql::quote_name(table));
   // A view that cannot be read, for lack of a right or of its table, is there without columns.
   if (!found && found.error().error.about().name != "temp." + table &&
@@ -97,6 +98,7 @@ void SchemaView::note_temporary(const std::string& table) {
   made.id = found ? 0 : 1;  // dropped: a rollback may bring it back
   if (!found) return temporaries_.push_back(std::move(made));
   // A view, and a table whose definition takes the session's functions, have only their columns.
+  if (text.empty()) view_texts_[name] = connection_->temporary_view_text(table);
   sql::PrivateDb copy;
   auto read = !text.empty() && copy.run(text) ? sql::read_schema(copy.get(), {}).value_or(sql::Schema{}) : sql::Schema{};
   if (read.tables.size() == 1) {
@@ -157,6 +159,8 @@ std::shared_ptr<const sql::Schema> SchemaView::joined(std::shared_ptr<const sql:
     with.tables.erase_if([&](const auto& other) { return sql::same_name(other.second.name, one.name); });
     for (sql::Index& index : one.indexes) index.id = --id;
     one.id = --id;
+    if (const auto view = view_texts_.find(sql::to_lower(one.name)); view != view_texts_.end() && !view->second.empty())
+      with.temporary_views[id] = {.id = id, .name = one.name, .sql = view->second, .identity = {sql::ObjectKind::view}};
     with.tables.emplace(id, std::move(one));
   }
   for (sql::SchemaObject one : temporary_routines_) {

@@ -39,7 +39,7 @@ class SchemaView {
   /// Any temporary relation may have been changed or dropped.
   void doubt_temporaries() { temporaries_sure_ = false; }
   /// The caller may change these. Functions are those of pg_temp; triggers are those of temporary tables.
-  std::vector<sql::View>& edit_temporary_routines() { return with_.reset(), temporary_routines_; }
+  std::vector<sql::SchemaObject>& edit_temporary_routines() { return with_.reset(), temporary_routines_; }
   std::vector<sql::Trigger>& edit_temporary_triggers() { return with_.reset(), temporary_triggers_; }
 
   void begin_transaction() { routines_at_begin_ = temporary_routines_, triggers_at_begin_ = temporary_triggers_; }
@@ -57,10 +57,11 @@ class SchemaView {
   SqlConnection& connection_;
   std::vector<sql::Table> temporaries_;
   std::map<std::string, std::string> temporary_texts_;  // that their keys and indexes were read from, by name
+  std::map<std::string, std::string> view_texts_;       // of those that are views, by name
   bool temporaries_sure_ = true;
   bool frozen_ = false;
-  std::vector<sql::View> temporary_routines_;
-  std::vector<sql::View> routines_at_begin_;
+  std::vector<sql::SchemaObject> temporary_routines_;
+  std::vector<sql::SchemaObject> routines_at_begin_;
   std::vector<sql::Trigger> temporary_triggers_, triggers_at_begin_;
 
   // The last argument and result of shown(), joined() and known().

@@ -7,9 +7,10 @@
 #include <tuple>
 
 #include "pg/parse/scan.hpp"
+#include "pg/query/bind/resolutions.hpp"
 #include "pg/query/query.hpp"
-#include "pg/query/resolutions.hpp"
-#include "pg/query/signatures.hpp"
+#include "pg/query/tree/built_in_routines.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/array.hpp"
@@ -61,7 +62,7 @@ class Binder {
     for (const sql::SourceName& source : sql::sources_of(s))
       relation_anchors_.emplace(sql::to_lower(s.name(source.name)), source.name);
     for (size_t i = 2; i < s.tokens.size(); ++i) {
-      const auto origin = s.symbol(i - 1, ".") ? found_.origins.find(std::string{s.cut({i - 2, i + 1})}) : found_.origins.end();
+      const auto origin = s.symbol(i - 1, ".") ? found_.origins.find({s.name(i - 2), s.name(i)}) : found_.origins.end();
       if (origin != found_.origins.end() && origin->second.source != nullptr && origin->second.source->is("RangeVar"))
         column_anchors_.emplace(std::pair{origin->second.relation, origin->second.column}, i);
     }
@@ -80,7 +81,8 @@ class Binder {
 
   /// `spelled`: the stored name that the text would mean without a search path.
   void add_object(const std::string& object, size_t offset = nowhere, std::string_view spelled = {}) {
-    const bool needs_path = !spelled.empty() && !spelled.contains('.') && place_of(context_.schema, object).schema != "public";
+    const bool needs_path =
+        !spelled.empty() && place_of(context_.schema, spelled).schema != place_of(context_.schema, object).schema;
     add(Use::object, object, "", needs_path ? "" : object, offset);
   }
 
@@ -90,7 +92,7 @@ class Binder {
   std::string object_named(std::string_view space, std::string_view name) const {
     const std::string stored = space == "pg_catalog" ? "" : context_.stored_name(space, name);
     if (const sql::Table* const table = context_.schema.find_table(stored)) return table->name;
-    const sql::View* const view = context_.schema.find_view(stored);
+    const sql::SchemaObject* const view = context_.schema.find_object(stored);
     return view == nullptr ? "" : view->name;
   }
 
@@ -130,10 +132,10 @@ class Binder {
     const auto found = found_.columns.find(&node);
     const size_t offset = offset_of(node), count = node["fields"].size();
     if (found == found_.columns.end() || offset == nowhere || !seen_.insert(offset).second) return;
-    const auto& [sql, qualifier, is_row] = found->second;
+    const auto& [id, qualifier, is_row] = found->second;
     if (count == 1 && qualifies && !is_row && !qualifier.empty()) edits_.insert(offset, shown_identifier(qualifier) + ".");
     if (count > 2) edits_.replace(offset, tokens_[tokens_.index_at(offset) + 2 * (count - 2)].offset, "");
-    const auto origin = found_.origins.find(sql);
+    const auto origin = found_.origins.find(id);
     if (origin == found_.origins.end()) return;
     const auto& [source, table, name] = origin->second;
     const bool has_alias = source != nullptr && (aliased_.contains(source) || (*source)["alias"]["colnames"]);
@@ -246,8 +248,8 @@ class Binder {
   }
 
   void add_implied() {
-    for (const std::string& sql : found_.merged)
-      if (const auto origin = found_.origins.find(sql); origin != found_.origins.end())
+    for (const auto& id : found_.merged)
+      if (const auto origin = found_.origins.find(id); origin != found_.origins.end())
         add(Use::column, origin->second.relation, origin->second.column, origin->second.column, nowhere);
     for (const std::string& object : found_.objects) add_object(object);
     for (const uint32_t type : found_.types) {
@@ -319,7 +321,7 @@ std::vector<std::string> callees_in(std::string_view sql) {
   std::vector<std::string> out;
   for (size_t i = 2; i < s.tokens.size(); ++i) {
     const bool is_call = s.at(i - 2).starts_with("pg_call") || s.at(i - 2) == queries::immutable_call_function;
-    if (is_call && s.tokens[i].kind == sql::TokenKind::string) out.push_back(s.name(i));
+    if (is_call && s.tokens[i].kind == sql::TokenKind::string && !is_built_in_routine(s.name(i))) out.push_back(s.name(i));
   }
   return out;
 }

@@ -8,27 +8,32 @@
 
 namespace ddb::pg {
 
-std::optional<Domain> Domain::of(const sql::View& view) {
+std::optional<Domain> Domain::of(const sql::SchemaObject& view) {
   const auto* const stored = sql::object_as<sql::DomainDescriptor>(view);
-  return stored == nullptr ? std::nullopt : std::optional{Domain{view.name, stored->source}};
+  return stored == nullptr ? std::nullopt : std::optional{Domain{view.name, stored->source, view.identity.name}};
 }
 
 std::optional<Domain> Domain::find(const sql::Schema& schema, std::string_view name) {
-  const sql::View* const view = schema.find_view(name);
+  const sql::SchemaObject* const view = schema.find_type(name);
   return view == nullptr ? std::nullopt : of(*view);
 }
 
 std::string Domain::create_text() const { return sql::DomainDescriptor{definition}.encode(name); }
 
-std::string Domain::of_column(std::string_view column) const {
-  const Tokens tokens = scan(definition);
+std::string Domain::as_array() const {
+  return std::string{definition}.insert(sql::DomainDescriptor{definition}.base_type().size(), "[]");
+}
+
+std::string Domain::expression(const Clause& clause, std::string_view column) const {
   sql::Edits edits{definition};
-  for (size_t i = 0; i < tokens.last(); ++i) {
-    if (tokens.is(i, "VALUE")) edits.replace(tokens[i].offset, tokens[i].end(), sql::quote_name(column));
-    if (tokens.is(i, "CHECK") && !tokens.is(i - 2, "CONSTRAINT"))
-      edits.replace(tokens[i].offset, tokens[i].end(), "CONSTRAINT " + sql::quote_name(constraint()) + " CHECK");
-  }
-  return edits.apply();
+  for (const size_t at : clause.values) edits.replace(at, sql::Lexer{definition, at}.next().end(), sql::quote_name(column));
+  return edits.apply(token_behind(definition, clause.body), clause.end);
+}
+
+/// `shift`: the offset of the definition in the tree's text.
+static void find_values(const Node& node, size_t shift, std::vector<size_t>& out) {
+  if (node["fields"].at(0).text() == "value") out.push_back(node.offset() - shift);
+  for (const Node& child : node) find_values(child, shift, out);
 }
 
 std::vector<Domain::Clause> Domain::clauses() const {
@@ -37,7 +42,7 @@ std::vector<Domain::Clause> Domain::clauses() const {
   if (!tree) return {};
   const Node& all = tree->root()["constraints"];
   const size_t collation = tree->root()["collClause"].offset();
-  const std::string usual = constraint().substr(name.find('.') + 1);
+  const std::string usual = own_name + "_check";
   std::vector<Clause> out;
   for (size_t i = 0; i < all.size(); ++i) {
     const size_t at = all.at(i).offset(), begin = at - head.size();
@@ -48,6 +53,7 @@ std::vector<Domain::Clause> Domain::clauses() const {
     else if (one.kind == "CONSTR_CHECK") one.name = usual;
     for (int number = 1; !one.name.empty() && std::ranges::count(out, one.name, &Clause::name) > 0; ++number)
       one.name = usual + std::to_string(number);
+    find_values(all.at(i), head.size(), one.values);
     out.push_back(std::move(one));
   }
   return out;

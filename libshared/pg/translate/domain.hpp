@@ -1,4 +1,4 @@
-// CREATE DOMAIN. A column that is declared with a domain is of the type below, and has the domain's constraints itself.
+// CREATE DOMAIN. ../define/domain_rules.hpp says how a column gets its constraints.
 #pragma once
 
 #include <optional>
@@ -13,13 +13,14 @@ namespace ddb::pg {
 
 struct Domain {
   std::string name;
-  std::string definition;  // integer DEFAULT 1 CHECK (VALUE > 0)
+  std::string definition;     // integer DEFAULT 1 CHECK (VALUE > 0)
+  std::string own_name = {};  // within its schema, once it is stored
 
-  static std::optional<Domain> of(const sql::View& view);
+  static std::optional<Domain> of(const sql::SchemaObject& view);
   static std::optional<Domain> find(const sql::Schema& schema, std::string_view name);
   std::string create_text() const;
-  /// What stands for it behind a column's name.
-  std::string of_column(std::string_view column) const;
+  /// Returns the definition with an array of the type below in place of that type.
+  std::string as_array() const;
   /// A DEFAULT, NULL, NOT NULL or CHECK in the definition.
   struct Clause {
     std::string kind;  // as the grammar calls it, such as CONSTR_CHECK
@@ -27,9 +28,12 @@ struct Domain {
     size_t begin = 0;
     size_t body = 0;  // behind CONSTRAINT and the name
     size_t end = 0;
+    std::vector<size_t> values = {};  // where it says VALUE
   };
   std::vector<Clause> clauses() const;
-  /// Of its constraint, in whichever table.
+  /// Returns what follows DEFAULT or CHECK, with this column in place of VALUE.
+  std::string expression(const Clause& clause, std::string_view column) const;
+  /// What earlier releases have called each unnamed CHECK, in whichever table.
   std::string constraint() const { return name + "_check"; }
 };
 

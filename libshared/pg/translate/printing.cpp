@@ -3,15 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 
 #include "pg/parse/scan.hpp"
-#include "pg/query/expressions.hpp"
-#include "pg/query/signatures.hpp"
+#include "pg/query/bind/result_name.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
+#include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/view_text.hpp"
@@ -102,12 +104,12 @@ class BoundPrinter {
 
   std::string spelled(std::string_view object, bool was_qualified) const {
     const bool is_routine = object.ends_with(')') && schema_.find_table(object) == nullptr;
-    if (is_routine) object = object.substr(0, object.find('('));
+    if (is_routine) object = sql::without_arguments(object);
     const Place place = place_of(schema_, object);
     if (spelling_ == Spelling::stored)
       return is_routine && was_qualified && !sql::is_twin(object) ? shown_place(place, true) : shown_identifier(object);
     const bool is_hidden = is_routine ? !queries::signatures_of(place.name).empty() : common_tables_.contains(place.name);
-    return shown_place(place, place.schema != "public" || is_hidden);
+    return shown_place(place, place.schema != "public" || is_hidden || sql::is_twin(object));
   }
 
   void keep_names(const Node& node) {
@@ -136,14 +138,14 @@ class BoundPrinter {
     const size_t name = last_of_name(token_of(call));
     if (replaced_.contains(name))
       append_to(tokens_.next_outside(name + 1) + (node["ordinality"] ? 1 : -1),
-                " AS " + shown_identifier(queries::result_name(call)));
+                " AS " + shown_identifier(queries::result_name(call, &schema_)));
   }
 
   void keep_result(const Node& node) {
     if (node.offset() == std::string_view::npos) return;
     const size_t first = token_of(node);
     const size_t end = behind_result(tokens_, first);
-    const std::string name = queries::result_name(node["val"]);
+    const std::string name = queries::result_name(node["val"], &schema_);
     const auto gave_name = [&](const auto& change) {
       return sql::same_name(place_of(schema_, tokens_.name(change.first)).name, name) &&
              change.second != tokens_.text(change.first);
@@ -160,7 +162,7 @@ class BoundPrinter {
       return out;
     }
     for (const sql::Reference* const one : known) out.push_back(one->part);
-    const sql::View* const view = schema_.find_view(known.front()->object);
+    const sql::SchemaObject* const view = schema_.find_object(known.front()->object);
     const sql::ViewText text = view == nullptr ? sql::ViewText{} : sql::ViewText::decode(view->sql);
     for (size_t i = out.size(); i < text.results.size(); ++i)
       out.push_back(i < text.columns.size() ? text.columns[i] : text.results[i].name);
@@ -177,7 +179,7 @@ class BoundPrinter {
       std::string name = was == known.end() ? column : (*was)->written;
       for (int number = 1; was == known.end() && !claim(name); ++number) name = fmt::format("{}_{}", column, number);
       differs = differs || name != column;
-      queries::append(list, shown_identifier(name));
+      append(list, shown_identifier(name));
     }
     return differs ? "(" + list + ")" : "";
   }
@@ -215,8 +217,9 @@ std::string printed_expression(const sql::BoundText& select, const sql::Schema& 
 
 std::optional<std::string> with_result_names(const std::string& query, const std::vector<std::string>& names) {
   const auto tree = Tree::of(query);
-  if (!tree || !queries::has_only(tree->root(), {"targetList", "fromClause", "whereClause", "op", "limitOption"}))
-    return std::nullopt;
+  static constexpr std::array plain_clauses{"targetList", "fromClause", "whereClause", "op", "limitOption"};
+  const auto is_plain = [](const Node& clause) { return std::ranges::count(plain_clauses, clause.member()) > 0; };
+  if (!tree || !std::ranges::all_of(tree->root(), is_plain)) return std::nullopt;
   const Node& results = tree->root()["targetList"];
   if (results.size() != names.size() || !tree->root()["fromClause"]) return std::nullopt;
   const Tokens tokens = scan(query);

@@ -4,8 +4,8 @@
 #include <functional>
 
 #include "pg/parse/scan.hpp"
-#include "pg/query/context.hpp"
-#include "pg/query/signatures.hpp"
+#include "pg/query/bind/context.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
@@ -72,7 +72,7 @@ bool find_mentions(std::string_view text, const sql::Schema& schema, const std::
 /// A type of the user's gets its own spelling, and its schema unless `path` finds it.
 void show_type(const Mention& one, size_t begin, std::string_view text, const sql::Schema& schema,
                const std::vector<std::string>& path, sql::Edits& edits) {
-  const std::string written = stored_name(one.space.empty() ? "public" : one.space, one.name),
+  const std::string written = one.space.empty() ? std::string{one.name} : sql::stored_name_of(schema, {one.space, one.name}),
                     stored = sql::stored_spelling(schema, written);
   if (stored.empty() || (is_type(written) && !made_type(schema, stored))) return;
   const Place place = place_of(schema, stored);
@@ -102,8 +102,10 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
       if (one.kind == Mention::Of::function && !made_type(schema, stored))
         stored = routine_name(one.node["funcname"], schema, path);
       const std::string_view space = place_of(schema, stored).schema;
+      if (space == temporary_schema && one.kind == Mention::Of::relation && one.space.empty() && stored != one.name)
+        edits.insert(offset, std::string{temporary_prefix});
       if (stored == one.name || (space == "public" && !sql::is_twin(stored)) || space == temporary_schema) return;
-      if (one.kind == Mention::Of::type && schema.find_view(stored) == nullptr && schema.find_table(stored) == nullptr) return;
+      if (one.kind == Mention::Of::type && schema.find_object(stored) == nullptr && schema.find_table(stored) == nullptr) return;
       const bool needs_alias = one.kind == Mention::Of::relation && !one.node["alias"];
       edits.replace(offset, tokens[last].end(),
                     sql::quote_name(stored) + (needs_alias ? " AS " + sql::quote_name(one.name) : ""));
@@ -116,7 +118,7 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
   const bool has_public = std::ranges::count(path, "public") > 0;
   if (has_public && path.size() == 1 && !definition.contains('"')) return std::string{definition};
   const auto lies_there = [&](const std::string& name) {
-    const bool known = schema.find_table(name) != nullptr || schema.find_view(name) != nullptr ||
+    const bool known = schema.find_table(name) != nullptr || schema.find_object(name) != nullptr ||
                        sql::find_sequence(schema, sql::quote_name(name));
     return known && place_of(schema, name).schema == "public";
   };
@@ -126,7 +128,7 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
       if (offset < head.size() || one.node.member() == "relation") return;  // that of an index or a trigger keeps its schema
       const size_t begin = offset - head.size();
       if (one.kind == Mention::Of::function) {
-        if (const Place place = place_of(schema, one.name); one.space.empty() && place.schema != "public")  // a stored name
+        if (const Place place = place_of(schema, one.name); one.space.empty() && place.name != one.name)  // a stored name
           return edits.replace(begin, begin + first_token(definition.substr(begin)).end(), shown_place(place, true));
         static constexpr std::array<std::string_view, 5> of_pgcrypto{"crypt", "digest", "gen_random_bytes", "gen_salt", "hmac"};
         const bool is_users =
@@ -137,10 +139,10 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
       }
       if (one.kind == Mention::Of::type) return show_type(one, begin, definition, schema, path, edits);
       if (one.kind == Mention::Of::relation && !one.space.empty() && one.space != "public" &&
-          shown_name(schema, stored_name(one.space, one.name), path) == one.name)
-        edits.replace(begin, definition.find('.', begin) + 1, "");
+          shown_name(schema, sql::stored_name_of(schema, {one.space, one.name}), path) == one.name)
+        edits.replace(begin, begin + scan(definition.substr(begin))[2].offset, "");
       if (const std::string name = sql::unquote(one.name);
-          one.kind == Mention::Of::literal && name != one.name && place_of(schema, name).schema != "public")
+          one.kind == Mention::Of::literal && name != one.name && place_of(schema, name).name != name)
         return edits.replace(begin, begin + first_token(definition.substr(begin)).end(),
                              sql::quote_text(shown_place(place_of(schema, name), true)));
       if (!one.space.empty() || has_public) return;

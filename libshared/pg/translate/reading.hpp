@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "pg/parse/tree.hpp"
+#include "pg/query/parts.hpp"
+#include "pg/query/print/printer.hpp"
 #include "pg/query/query.hpp"
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
@@ -16,6 +18,9 @@
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
+
+/// Returns the columns of a statement in SQLite's words, or why SQLite refuses it. Nothing runs.
+using DescribeSql = std::function<SqlResult<std::vector<sql::ColumnInfo>>(const std::string& sql)>;
 
 /// The stored names of the users' functions that the calls of a text are bound to, which later ones of the same name cannot replace.
 using BoundCallees = std::vector<std::string>;
@@ -31,7 +36,7 @@ struct Reading {
   int64_t unix_microseconds = 0;              // for DEFAULT 'now'
   bool escapes = false;                       // standard_conforming_strings is off, also for the bodies of functions
   std::string_view alias_prefix = {};         // as queries::Context has it
-  queries::Describe describe = {};            // the same
+  DescribeSql describe = {};                     // empty: SQLite cannot be asked
   const BoundCallees* callees = nullptr;      // of a stored text; nullptr: any
   bool awaits_tables = false;                 // as queries::Context has it
   queries::Variables* variables = nullptr;    // the same
@@ -41,9 +46,8 @@ struct Reading {
   std::string_view database = {};             // its name; empty: unknown
   bool spells_casts = false;                  // binding writes the implicit casts of arguments into calls of users' functions
 
-  /// Of an expression or a statement within a definition: see queries::write_part(), whose Refusal this throws.
-  queries::Value part(const Node& node, std::vector<queries::Source> rows, queries::Stored stored,
-                      const sql::Column* column = nullptr) const;
+  /// Of an expression or a statement within a definition: see queries::translate_part(), whose Refusal this throws.
+  queries::Translation part(const Node& node, queries::Site site, queries::Stored stored) const;
   /// Calls `write` with the context that this stands for. A Refusal becomes the error.
   SqlResult<void> with_context(const std::function<void(const queries::Context&)>& write) const;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -10,7 +11,6 @@
 #include "sql/schema/in_doubt_schema.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
-#include "sql/numbering/sequence.hpp"
 
 namespace ddb::sql {
 
@@ -101,10 +101,12 @@ TokenSpan added_column(const ParsedStatement& s) {
   if (stored || find_word(s, column, "PRIMARY") < column.last) return column;
   const size_t value = find_word(s, column, "DEFAULT") + 1;
   const bool moment = s.is(value, "CURRENT_TIMESTAMP") || s.is(value, "CURRENT_DATE") || s.is(value, "CURRENT_TIME");
-  bool calls = false;
-  for (size_t i = value + 1; s.symbol(value, "(") && i < skip_parentheses(s, value, column.last); ++i)
-    calls = calls || (s.is_identifier(i - 1) && s.symbol(i, "(")) || s.is(i, "CURRENT_TIMESTAMP");
-  return moment || calls ? column : TokenSpan{};
+  size_t first = value;  // SQLite adds only a literal, which may have a sign and parentheses
+  while (s.symbol(first, "(") || s.symbol(first, "-") || s.symbol(first, "+")) ++first;
+  bool computes = first > value && (s.is(first, "CURRENT_TIMESTAMP") || s.is(first, "CURRENT_DATE") || s.is(first, "CURRENT_TIME"));
+  const size_t end = s.symbol(value, "(") ? skip_parentheses(s, value, column.last) : 0;
+  for (size_t i = first + 1; i < end; ++i) computes = computes || !s.symbol(i, ")");
+  return moment || computes ? column : TokenSpan{};
 }
 
 /// What becomes of the table's definition.
@@ -126,7 +128,8 @@ Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Parse
   if (!s.is(part.first, "ALTER") || (!generates && !converts)) return false;
   const Column* const column = table.find_column(s.name(name));
   if (column == nullptr) return std::unexpected(no_such_column(s.name(name)));
-  if (generates && column->generated == Generated::no) return fail(SqlState::object_not_in_prerequisite_state, "column " + column->name + " is not generated");
+  if (generates && column->generated == Generated::no)
+    return fail(SqlState::object_not_in_prerequisite_state, "column " + column->name + " is not generated");
   if (generates ? !out.generated.insert(column->id).second : !out.values.emplace(column->id, wanted->value).second)
     return fail(SqlState::duplicate_column, "column " + column->name + " is changed twice");
   if (auto fits = converts ? check_expiry_retype(expiry_rules(table), *column, wanted->text, affinity_of_type(wanted->text))

@@ -78,8 +78,10 @@ IndexDescriptor IndexDescriptor::decode(std::string_view create) {
   for (TokenSpan key : split_row(s, keys)) {
     if (key.last > key.first + 1 && (s.is(key.last - 1, "ASC") || s.is(key.last - 1, "DESC"))) --key.last;
     out.columns.emplace_back(s.cut(key));
+    out.offsets.push_back(key.empty() ? 0 : s.tokens[key.first].offset);
   }
   if (s.is(keys.last + 1, "WHERE")) out.where = s.cut({keys.last + 2, s.tokens.size()});
+  if (!out.where.empty()) out.offsets.push_back(s.tokens[keys.last + 2].offset);
   if (const auto words = mark_text(marks, exclusion_begin); words && s.is(1, "INDEX"))
     out.exclusion = decode_exclusion(*words, out);
   return out;
@@ -92,6 +94,21 @@ const IndexDescriptor& descriptor_of(const Index& index) {
 std::string with_role(std::string create, Uniqueness::Role role) {
   const ParsedStatement s = parse_statement(create);
   return create.insert(s.tokens.at(element_list(s).last).offset, Uniqueness{role}.encode());
+}
+
+std::vector<KeyColumn> declared_keys(const Table& table, const Index& index) {
+  std::vector<KeyColumn> out = index.columns;
+  if (!descriptor_of(index).uniqueness.equal_nulls) return out;
+  for (KeyColumn& key : out) {
+    const std::string stored = key.expression;
+    const ParsedStatement s = parse_statement(stored);
+    if (!s.is(0, "ifnull")) continue;
+    const size_t comma = skip_parentheses(s, 1, s.tokens.size()) - 3;
+    const Column* const column = comma == 3 ? table.find_column(s.name(2)) : nullptr;
+    key.expression = column != nullptr ? "" : stored.substr(s.tokens[2].offset, s.tokens[comma].offset - s.tokens[2].offset);
+    if (column != nullptr) key.column = column->id;
+  }
+  return out;
 }
 
 }  // namespace ddb::sql

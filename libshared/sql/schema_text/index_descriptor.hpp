@@ -61,6 +61,7 @@ struct IndexDescriptor {
   IndexWords words = {};
   std::string comment = {};
   ExpressionUses uses = {};
+  std::vector<size_t> offsets = {};  // in the statement: of each key, and then of `where` if there is one
 
   /// Of any text. A damaged mark counts as none.
   static IndexDescriptor decode(std::string_view create);
@@ -72,6 +73,8 @@ struct IndexDescriptor {
 
 /// Valid until the index changes or ends. Empty for a constraint of CREATE TABLE.
 const IndexDescriptor& descriptor_of(const Index& index);
+/// The keys of any index as they were declared, without the stand-ins of Uniqueness::equal_nulls.
+std::vector<KeyColumn> declared_keys(const Table& table, const Index& index);
 
 /// CREATE INDEX with a role that outranks those before it in Uniqueness::Role.
 std::string with_role(std::string create, Uniqueness::Role role);

@@ -81,6 +81,12 @@ std::string Temporary::text_of(std::string_view table) const {
   return out;
 }
 
+std::string Temporary::text_of_view(std::string_view view) const {
+  const auto query = Query::prepare(db_, "SELECT sql FROM temp.sqlite_schema WHERE name = ?1 COLLATE NOCASE AND type = 'view'");
+  if (query) query->bind(1, view);
+  return query && query->step() == SQLITE_ROW ? query->text(0) : "";
+}
+
 bool Temporary::has_view() const {
   const auto query = used_ ? Query::prepare(db_, "SELECT 1 FROM temp.sqlite_schema WHERE type = 'view'") : Query{};
   return query && *query && query->step() == SQLITE_ROW;

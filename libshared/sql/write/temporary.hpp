@@ -46,6 +46,8 @@ class Temporary {
   Result<bool> roll_back_to(std::string_view name);
   /// The table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
   std::string text_of(std::string_view table) const;
+  /// Empty: there is no such view.
+  std::string text_of_view(std::string_view view) const;
   bool has_view() const;
   /// True if the definition of a temporary object calls a stored function.
   bool calls_routine() const;

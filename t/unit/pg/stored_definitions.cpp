@@ -53,7 +53,7 @@ TEST_CASE("stored definitions: expressions compute as in a query, by what every 
   CHECK(stored_as("CREATE TABLE t (a int, p numeric, s varchar(5), CHECK (a / 2 + 1 < p * 1.5 AND lower(s) LIKE 'a%'))")
             .ends_with("AND pg_lower(s) GLOB /* pg: $1 / 2 + 1 < $2 * 1.5 AND lower($3) LIKE 'a%' */ 'a*'))"));
   CHECK(stored_as("CREATE TABLE t (a int CHECK (a % 2 = 0))") == "CREATE TABLE t (/* pg types */ a int CHECK (a % 2 = 0))");
-  CHECK(stored_as("CREATE TABLE t (s text CHECK (s <> current_user))") == "0A000");
+  CHECK(stored_as("CREATE TABLE t (s text, own bool GENERATED ALWAYS AS (s = current_user) STORED)") == "0A000");
   CHECK(stored_as("CREATE INDEX ON t USING gin (to_tsvector(s))") == "42P17");
   CHECK(stored_as("CREATE TABLE t (a int CHECK (sum(a) > 0))") == "42803");
 }

@@ -1,0 +1,108 @@
+#include "pg/define/domain_rules.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+
+#include "pg/define/column_default.hpp"
+#include "pg/define/names.hpp"
+#include "pg/define/stored_expression.hpp"
+#include "pg/translate/domain.hpp"
+#include "pg/type/domains.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+
+namespace ddb::pg::define {
+
+namespace {
+
+std::string stored_check_of(const DomainRules::Check& check, const Text& text, const sql::Table& table) {
+  return stored_condition(sole_expression({"SELECT " + check.condition, text}), table);
+}
+
+std::string stored_default_of(const DomainRules& rules, const Text& text, const sql::Table& table) {
+  if (rules.default_words.empty()) return {};
+  return default_value(sole_expression({"SELECT " + rules.default_words, text}), table.find_column(rules.column)->type);
+}
+
+}  // namespace
+
+DomainRules DomainRules::of(const sql::Schema& schema, const sql::Column& column, const std::string& domain) {
+  const TypeDomains domains = TypeDomains::of(schema, declared_type(column.type).oid, domain);
+  DomainRules out{column.name};
+  if (!domains.container.empty())
+    out.checks.push_back(
+        {domain.empty() ? std::string{fields_check} : fmt::format("{}_parts_check", place_of(schema, domain).name),
+         fmt::format("({0}::{1} IS NULL) = ({0} IS NULL)", sql::quote_name(column.name), domains.container)});
+  for (const sql::SchemaObject* const object : domains.own) {
+    const Domain one = Domain::of(*object).value();
+    for (const Domain::Clause& clause : one.clauses()) {
+      const auto words = [&] { return without_comments(one.expression(clause, column.name)); };
+      if (clause.kind == "CONSTR_NOTNULL") out.not_null = true;
+      if (clause.kind == "CONSTR_DEFAULT") out.default_words = words();
+      if (clause.kind != "CONSTR_CHECK") continue;
+      const std::string enclosed = words();
+      out.checks.push_back({clause.name, enclosed.substr(1, enclosed.rfind(')') - 1)});
+    }
+  }
+  return out;
+}
+
+DomainRules DomainRules::of(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  return of(schema, column, descriptor_of(table).column(column.name).domain);
+}
+
+std::string DomainRules::clauses(const Text& text, const sql::Table& table) const {
+  std::string out = default_words.empty() ? "" : " DEFAULT " + stored_default_of(*this, text, table);
+  if (not_null) out += " NOT NULL";
+  for (const Check& check : checks)
+    out += fmt::format(" CONSTRAINT {} CHECK ({})", plain_name(check.name), stored_check_of(check, text, table));
+  return out;
+}
+
+/// A check may have been renamed since, or have been translated by another release.
+std::vector<std::string> DomainRules::stored_checks(const Text& text, const sql::Table& table) const {
+  std::vector<std::string> out;
+  const auto& stored = descriptor_of(table).checks;
+  const auto names = sql::named_constraints(table, {});
+  for (const Check& check : checks) {
+    const std::string sql = stored_check_of(check, text, table);
+    const auto likeness = [&](const sql::TableDescriptor::Check& one) {
+      if (!is_named(one.names, column) && !is_named(one.columns, column)) return 0;
+      return (is_same_sql(one.expression, sql) ? 2 : 0) + (one.name == check.name ? 1 : 0);
+    };
+    const auto best = std::ranges::max_element(stored, {}, likeness);
+    if (best != stored.end() && likeness(*best) > 0) out.push_back(names[static_cast<size_t>(best - stored.begin())].name);
+  }
+  return out;
+}
+
+std::vector<std::string> DomainRules::changes_to(const DomainRules& next, const Text& text, const sql::Table& table) const {
+  const sql::Column& stored = *table.find_column(column);
+  const std::string alter = "ALTER " + sql::quote_name(column);
+  std::vector<std::string> out;
+  if (default_words != next.default_words && stored.generated == sql::Generated::no &&
+      is_same_sql(stored.default_sql, stored_default_of(*this, text, table)))
+    out.push_back(alter + (next.default_words.empty() ? " DROP DEFAULT" : " SET DEFAULT " + next.default_words));
+  if (not_null != next.not_null && std::ranges::count(table.primary_key, stored.id, &sql::KeyColumn::column) == 0)
+    out.push_back(alter + (next.not_null ? " SET NOT NULL" : " DROP NOT NULL"));
+
+  DomainRules gone{.column = column, .checks = checks};
+  std::vector<std::string> taken;
+  for (sql::NamedConstraint& one : sql::named_constraints(table, {})) taken.push_back(std::move(one.name));
+  for (const Check& check : next.checks) {
+    if (const auto kept = std::ranges::find(gone.checks, check.condition, &Check::condition); kept != gone.checks.end()) {
+      gone.checks.erase(kept);
+      continue;
+    }
+    taken.push_back(free_name(check.name, [&](const std::string& name) { return is_named(taken, name); }));
+    out.push_back(fmt::format("ADD CONSTRAINT {} CHECK ({})", sql::quote_name(taken.back()), check.condition));
+  }
+  const std::vector<std::string> dropped = gone.stored_checks(text, table);
+  for (const std::string& name : dropped | std::views::reverse) out.push_back("DROP CONSTRAINT " + sql::quote_name(name));
+  return out;
+}
+
+}  // namespace ddb::pg::define

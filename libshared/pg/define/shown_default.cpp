@@ -1,0 +1,42 @@
+#include "pg/define/shown_default.hpp"
+
+#include "pg/define/column_default.hpp"
+#include "pg/translate/folding.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/numbering/sequence.hpp"
+#include "sql/parse/rewriter.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// 'shop.item_id_seq'::regclass
+std::string sequence_literal(const sql::Schema& schema, const sql::Table& table) {
+  const std::string stored = sql::Sequence::of(table) ? table.name : sql::key_sequence_name(schema, table);
+  const Place place = place_of(schema, stored);
+  const bool is_bare = place.schema == "public" && place_of(schema, place.name).schema == "public";
+  return sql::quote_text(shown_place(place, !is_bare)) + "::regclass";
+}
+
+std::string with_sequences_shown(const std::string& text, const sql::Schema& schema) {
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  sql::Edits edits{text};
+  for (size_t i = 2; i < s.tokens.size(); ++i) {
+    if (!s.is(i - 2, "nextval") || s.tokens[i].kind != sql::TokenKind::string || !s.symbol(i + 1, ")")) continue;
+    const auto found = sql::find_sequence(schema, s.name(i));
+    edits.replace(s.tokens[i].offset, s.tokens[i].end(),
+                  found ? sequence_literal(schema, *found->table) : std::string{s.at(i)} + "::regclass");
+  }
+  return edits.apply();
+}
+
+}  // namespace
+
+std::string default_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  if (sql::identity_of(column) != sql::Identity::none) return {};
+  if (column.id == table.rowid_alias && !sql::Sequence::of(table)) return "nextval(" + sequence_literal(schema, table) + ")";
+  const std::string text = shown_definition(define::default_words(column), schema);
+  return sql::drawn_by(column).empty() ? text : with_sequences_shown(text, schema);
+}
+
+}  // namespace ddb::pg

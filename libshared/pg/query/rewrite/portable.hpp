@@ -1,0 +1,14 @@
+// A stored expression computes what a query does, but with SQLite's own operator or function wherever that gives the same. So the dump of an
+// ordinary table loads into SQLite.
+#pragma once
+
+#include <optional>
+
+#include "pg/query/rewrite/rewriter.hpp"
+
+namespace ddb::pg::queries {
+
+/// nullopt: the node is rewritten as in a query.
+std::optional<Value> rewrite_portable(Rewriter& rewriter, const Value& bound);
+
+}  // namespace ddb::pg::queries
