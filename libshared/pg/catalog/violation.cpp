@@ -133,9 +133,7 @@ std::optional<Violation> null_violation(const ErrorFacts& facts, const sql::Sche
   return Violation{.message = message, .table = table->name, .column = facts.columns.front()};
 }
 
-}  // namespace
-
-std::optional<Violation> violation_of(const SqlError& error, const sql::Schema& schema, std::string_view changed) {
+std::optional<Violation> of_stored_constraint(const SqlError& error, const sql::Schema& schema, std::string_view changed) {
   const ErrorFacts& facts = error.error.about();
   switch (error.error.cause) {
     case Cause::duplicate_key: return unique(facts, schema);
@@ -147,6 +145,17 @@ std::optional<Violation> violation_of(const SqlError& error, const sql::Schema& 
     case Cause::partly_null_key: return foreign(error.error.cause, facts, schema, changed);
     default: return std::nullopt;
   }
+}
+
+}  // namespace
+
+std::optional<Violation> violation_of(const SqlError& error, const sql::Schema& schema, std::string_view changed) {
+  if (auto stored = of_stored_constraint(error, schema, changed)) return stored;
+  // A constraint that could not be added is not in the schema.
+  const ErrorFacts& facts = error.error.about();
+  const sql::Table* const table = facts.name.empty() ? nullptr : schema.find_table(facts.table);
+  if (table == nullptr) return std::nullopt;
+  return Violation{error.error.message, table->name, std::string{sql::name_within(*table, facts.name)}};
 }
 
 }  // namespace ddb::pg

@@ -43,10 +43,13 @@ void record_is(const Call& call) {
 
 /// pg_domain(value, whether it is one, domain [, 1: it has to be there])
 void domain(const Call& call) {
-  if (call.count() > 3 && call.null(0)) return call.fail(SqlState::not_null_violation, "domain " + call.text(2) + " does not allow null values");
-  if (!call.null(1) && call.integer(1) == 0)
-    return call.fail(SqlState::check_violation, "value for domain " + call.text(2) + " violates check constraint \"" + call.text(2) + "_check\"");
-  call.give_value(call.view(0));
+  if (call.count() > 3 && call.null(0))
+    return call.fail(SqlState::not_null_violation, "domain " + call.text(2) + " does not allow null values");
+  if (call.null(1) || call.integer(1) != 0) return call.give_value(call.view(0));
+  const std::string constraint = call.text(2) + "_check";
+  call.fail(
+      Error{SqlState::check_violation, "value for domain " + call.text(2) + " violates check constraint \"" + constraint + "\""}
+          .with(Cause::none, {.name = constraint}));
 }
 
 void trigger_depth(const Call& call) { call.give(call.environment().trigger_depth()); }

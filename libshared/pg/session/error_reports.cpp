@@ -48,7 +48,8 @@ std::string worded(const Error& error, std::string_view rest) {
 void reword(SqlError& error, bool& late) {
   Error& inner = error.error;
   if (is_interruption(inner)) {
-    inner = {SqlState::query_canceled, std::string{"canceling statement due to "} + (std::exchange(late, false) ? "statement timeout" : "user request")};
+    inner = {SqlState::query_canceled,
+             std::string{"canceling statement due to "} + (std::exchange(late, false) ? "statement timeout" : "user request")};
   } else if (inner.code == Code::busy) {
     inner.hint = std::exchange(inner.message, "canceling statement due to lock timeout");
   } else if (inner.code == Code::deadlock) {
@@ -66,11 +67,9 @@ SqlError ErrorReports::keep(Report report) {
 
 Report ErrorReports::report_of(const SqlError& error, std::string_view near) {
   if (kept_facts_ != nullptr && error.error.facts == kept_facts_) return kept_;
-  Report report{.severity = Severity::error,
-                .sqlstate = error.sqlstate,
-                .message = worded(error.error, near),
-                .hint = error.error.hint};
-  if (error.error.code == Code::failed) report.detail = error.error.detail;  // of RAISE: elsewhere it is a key
+  Report report{
+      .severity = Severity::error, .sqlstate = error.sqlstate, .message = worded(error.error, near), .hint = error.error.hint};
+  if (error.error.code == Code::failed) report.detail = error.error.detail;              // of RAISE: elsewhere it is a key
   if (error.error.cause == Cause::stale_plan) report.routine = "RevalidateCachedQuery";  // drivers prepare again when they see it
   if (const auto found =
           report.sqlstate.starts_with("23") ? violation_of(error, *schemas_.with_temporaries(), changed_) : std::nullopt) {
@@ -84,6 +83,8 @@ Report ErrorReports::report_of(const SqlError& error, std::string_view near) {
     report.column = found->column;
     report.constraint = found->constraint;
   }
+  if (report.sqlstate == SqlState::check_violation && error.error.cause == Cause::none)
+    report.constraint = error.error.about().name;  // of a domain
   report.message = sql::without_twin_marks(without_temporary_prefixes(std::move(report.message)));
   report.detail = without_temporary_prefixes(std::move(report.detail));
   return report;

@@ -67,7 +67,24 @@ constexpr KnownMessage known_messages[] = {
     {"wrong number of arguments to function %()", SqlState::general_error, Cause::wrong_argument_count},
     {"@() may not be used as a window function", SqlState::general_error, Cause::no_window_function},
     {"non-deterministic %", SqlState::general_error, Cause::not_deterministic},
-    {"foreign key mismatch - %", SqlState::general_error, Cause::no_parent_key},
+    {"foreign key mismatch - %", SqlState::invalid_foreign_key, Cause::no_parent_key},
+    {"argument of ntile must be a positive integer", "22014"},
+    {"second argument to nth_value must be a positive integer", "22016"},
+    {"frame @ offset must be a non-negative @", SqlState::invalid_preceding_or_following_size},
+    {"misuse of window function %", SqlState::windowing_error},
+    {"misuse of aggregate%", SqlState::grouping_error},
+    {"Cannot add a NOT NULL column with default value NULL", SqlState::not_null_violation},
+    {"unknown column % in foreign key definition", SqlState::undefined_column},
+    {"views may not be indexed", SqlState::wrong_object_type},
+    {"Cannot add a column to a view", SqlState::wrong_object_type},
+    {"use DROP @ to delete %", SqlState::wrong_object_type},
+    {"cannot UPDATE generated column %", SqlState::generated_always},
+    {"cannot INSERT into generated column %", SqlState::generated_always},
+    {"cannot modify % because it is a view", SqlState::object_not_in_prerequisite_state},
+    {"subqueries prohibited in %", SqlState::feature_not_supported},
+    {"default value of column % is not constant", SqlState::feature_not_supported},
+    {"generated column loop on %", SqlState::invalid_object_definition},
+    {"malformed JSON", SqlState::invalid_text_representation},
     {"integer overflow", SqlState::numeric_value_out_of_range},
     {"cannot start a transaction within a transaction", SqlState::active_sql_transaction},
     {"cannot @ - no transaction is active", SqlState::no_active_sql_transaction},
@@ -214,7 +231,7 @@ void read_gateway_message(Error& error, std::string_view sqlstate) {
                    : error.message == "datatype mismatch"        ? SQLITE_MISMATCH
                                                                  : SQLITE_ERROR;
   const Error read = read_sqlite_message(code, error.message);
-  if (read.state != error.state) return;
+  if (read.state != error.state && error.state != SqlState::general_error) return;  // earlier releases know fewer states
   ErrorFacts facts = read.about();
   if (const auto child = match_message("table % refers to it (%)", error.hint)) facts.table = child->front();
   error = std::move(error).with(read.cause, std::move(facts));

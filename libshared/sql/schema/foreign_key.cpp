@@ -85,7 +85,7 @@ KeyColumn ForeignKey::parent_part(size_t place) const {
 std::string ForeignKey::collate(size_t place) const { return type_orders.empty() ? "" : collate_clause(type_orders[place]); }
 
 std::unexpected<Error> key_mismatch(const ForeignKey& key) {
-  return std::unexpected(Error{SqlState::general_error, "foreign key mismatch - \"" + key.child->name + "\" referencing \"" + key.parent_name + "\"",
+  return std::unexpected(Error{SqlState::invalid_foreign_key, "foreign key mismatch - \"" + key.child->name + "\" referencing \"" + key.parent_name + "\"",
               "the columns that it refers to need a PRIMARY KEY or a UNIQUE index of their own"}.with(Cause::no_parent_key));
 }
 

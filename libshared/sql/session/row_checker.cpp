@@ -39,8 +39,7 @@ Result<std::vector<std::string>> check_queries(const Schema& schema, const Table
 SqlError duplicate_error(const AlterTable& unique) {
   ErrorFacts key{.table = unique.table};
   const ParsedStatement names = parse_statement(unique.text);
-  for (const TokenSpan term : split_row(names, {0, names.tokens.size()}))
-    key.columns.push_back(names.name(term.first));
+  for (const TokenSpan term : split_row(names, {0, names.tokens.size()})) key.columns.push_back(names.name(term.first));
   return to_sql_error(duplicate_key_error(std::move(key), "two rows have the same values"));
 }
 
@@ -49,14 +48,15 @@ SqlError duplicate_error(const AlterTable& unique) {
 SqlError violation_of(const AlterTable& constraint) {
   const std::string hint = "the table has such rows: change them first";
   const auto named = [&](SqlState state, Cause cause, const char* words) {
-    return to_sql_error(Error{state, words + constraint.name, hint}.with(cause, {.name = constraint.name}));
+    return to_sql_error(
+        Error{state, words + constraint.name, hint}.with(cause, {.name = constraint.name, .table = constraint.table}));
   };
   switch (constraint.change) {
     case AlterTable::Change::add_unique: return duplicate_error(constraint);
-    case AlterTable::Change::add_exclusion: return named(SqlState::exclusion_violation, Cause::excluded_key, "EXCLUDE constraint failed: ");
+    case AlterTable::Change::add_exclusion:
+      return named(SqlState::exclusion_violation, Cause::excluded_key, "EXCLUDE constraint failed: ");
     case AlterTable::Change::add_check: return named(SqlState::check_violation, Cause::failed_check, "CHECK constraint failed: ");
-    case AlterTable::Change::set_not_null:
-      return to_sql_error(null_value_error(constraint.table, constraint.name, hint));
+    case AlterTable::Change::set_not_null: return to_sql_error(null_value_error(constraint.table, constraint.name, hint));
     default: return to_sql_error({SqlState::foreign_key_violation, "FOREIGN KEY constraint failed", hint});
   }
 }
