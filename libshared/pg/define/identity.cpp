@@ -13,7 +13,7 @@ namespace ddb::pg::define {
 
 namespace {
 
-[[noreturn]] void stop_column(const char* state, const sql::Table& table, std::string_view column, std::string_view what) {
+[[noreturn]] void stop_column(SqlState state, const sql::Table& table, std::string_view column, std::string_view what) {
   stop(state, fmt::format("column \"{}\" of relation \"{}\" {}", column, table.name, what));
 }
 
@@ -55,7 +55,8 @@ void TableChanges::change_default(const Text& text, const Node& node, Part part)
   if (is_key && value != "NULL") {  // SQLite would ignore it
     const std::string drawn = sql::drawn_by({.name = name, .type = {}, .default_sql = value, .missing = {}});
     const auto found = drawn.empty() ? std::nullopt : sql::find_sequence(schema_, drawn);
-    if (!found || found->table->id != table.id) end_numbering(without_numbering(table));
+    if (found && found->table->id == table.id) return set_default(name, "");
+    end_numbering(without_numbering(table));
   }
   set_default(name, value);
 }

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -59,10 +60,13 @@ TokenSpan not_null_clause(const ParsedStatement& s, TokenSpan definition) {
   return {with_name(s, begin), behind_conflict(s, begin + 2)};
 }
 
-/// `numbered`: it is the rowid, of which NOT NULL says nothing, and a DEFAULT only that it is an identity (sequence.hpp).
+/// `numbered`: it is the rowid, of which NOT NULL says nothing, and a DEFAULT only that it is an identity, that a client has dropped it, or
+/// which sequence is about to take over (sequence.hpp).
 std::string altered_column(const ParsedStatement& s, const AlterTable& wanted, bool numbered) {
-  const bool is_identity = wanted.text == default_with_identity("NULL", Identity::always) || wanted.text == default_with_identity("NULL", Identity::by_default);
-  const bool counts = wanted.change == Change::type || wanted.change == Change::drop_default || is_identity;
+  const ParsedStatement given = parse_statement(wanted.text);
+  const bool is_about_numbers = wanted.change == Change::set_default && given.tree().root() != nullptr &&
+                                given.is_any(given.tree().root()->unwrapped().token, {"NULL", "nextval"});
+  const bool counts = wanted.change == Change::type || wanted.change == Change::drop_default || is_about_numbers;
   if (numbered && !counts) return std::string{s.text};
   Edits edits{s.text};
   const TokenSpan definition = column_definition(s, wanted.name);
