@@ -25,6 +25,7 @@ struct ConstraintView {
   bool deferrable = false;  // if asked for
   bool full = false;        // MATCH FULL
   bool valid = true;        // not NOT VALID
+  std::string expression{};  // of a CHECK, without the parentheses that belong to that word
 
   bool is_check() const { return on_update == ' '; }
 };

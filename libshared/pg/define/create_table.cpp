@@ -17,7 +17,7 @@ CreateCommand create_table(const Text& text, const NewTable& made, std::span<con
   sql::Table table;
   table.name = made.name;
   table.id = made.temporary ? temporary_ids : 0;
-  Elements parts = table_elements(text.schema(), elements, table, sql::to_lower(made.options).contains("strict"));
+  Elements parts = table_elements(text.schema(), elements, table, made.is_strict);
   if (parts.columns.empty()) parts.columns.push_back(sql::quote_name(no_columns) + " text");
   parts.columns.insert(parts.columns.end(), parts.constraints.begin(), parts.constraints.end());
   CreateCommand out{.sql = fmt::format("CREATE {}TABLE {}{} ({}){}{}", made.temporary ? "TEMP " : "",

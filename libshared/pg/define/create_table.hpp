@@ -15,6 +15,7 @@ struct NewTable {
   bool temporary = false;
   bool if_not_exists = false;
   std::string options = {};  // SQLite's: WITHOUT ROWID, STRICT
+  bool is_strict = false;
 };
 CreateCommand create_table(const Text& text, const NewTable& made, std::span<const Element> elements);
 Command create_table(const Text& text, const Node& root);

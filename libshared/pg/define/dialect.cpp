@@ -117,8 +117,9 @@ class Dialect {
     temporary = temporary || space == "pg_temp";
     std::vector<Element> elements;
     for (const Part part : text_.list_at(offset(at_))) elements.push_back(element(part));
+    const bool is_strict = is(close + 1, "strict") || is(close + 4, "strict");  // before or after WITHOUT ROWID
     const NewTable made{text_.new_name(space, called, temporary), temporary, conditional,
-                        text_.words({offset(close + 1), text_.end()})};
+                        text_.words({offset(close + 1), text_.end()}), is_strict};
     return create_table(text_, made, elements);
   }
 

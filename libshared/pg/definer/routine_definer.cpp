@@ -10,9 +10,9 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/definer/planned_change.hpp"
-#include "pg/definer/view_renewal.hpp"
 #include "pg/parse/block.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/parse/tree.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -72,8 +72,12 @@ void check_aggregate(const Routine& routine, const sql::Schema& schema) {
   if (aggregate.initial) text += fmt::format(", {}::{}", sql::quote_text(*aggregate.initial), aggregate.state);
   sql::Edits edits{text};
   for (const Token& token : numbered_parameters(text))
-      edits.replace(token.offset, token.end(), "NULL::" + step.arguments.at(std::stoul(text.substr(token.offset + 1)) - 1).type);
+    edits.replace(token.offset, token.end(), "NULL::" + step.arguments.at(std::stoul(text.substr(token.offset + 1)) - 1).type);
   must(unplaced(read_query({.text = edits.apply(), .schema = schema})));
+}
+
+bool has_node(const Node& node, std::string_view type) {
+  return node.is(type) || std::ranges::any_of(node, [type](const Node& child) { return has_node(child, type); });
 }
 
 /// 42601: a body in PL/pgSQL cannot be parsed. 42P13: the last statement of a function in SQL gives something else than it is declared to return. What its text does not tell is for
@@ -99,7 +103,8 @@ void check_result(const Routine& routine, const sql::Schema& schema) {
   const auto last = read_query({.text = statements.back(), .schema = schema});
   if (!last || last->columns.empty()) return;
   const std::vector<NamedKind>& given = last->columns;
-  const bool counted = !statements.back().contains('*'), typed = numbered_parameters(statements.back()).empty();
+  const auto tree = Tree::of(statements.back());
+  const bool counted = tree && !has_node(tree->root(), "A_Star"), typed = tree && !has_node(tree->root(), "ParamRef");
   if (sole != oid::unknown) {
     if (counted && given.size() != 1) wrong("Final statement must return exactly one column.");
     const uint32_t type = given.front().kind.type;
@@ -195,7 +200,6 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
   if (before && before->aggregate.has_value() != routine.aggregate.has_value()) stop("42809", "cannot change routine kind");
   std::vector statements{sql::with_object_comment(routine.create_text(), exists ? descriptor_of(*stored).comment : "")};
   if (exists) statements.insert(statements.begin(), "DROP VIEW " + sql::quote_name(stored->name));
-  if (exists) std::ranges::move(kept_by_successor(*stored, *schema, state()), std::back_inserter(statements));
   const bool renews = before && before->volatility == 'i' && (before->body != routine.body || before->strict != routine.strict);
   const bool own = is_own(alone);
   std::vector<depend::Change> changes;
@@ -213,9 +217,11 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
     stop("42P13", "cannot change return type of existing function");
   if (returns_other || (before && before->volatility != routine.volatility))
     changes.push_back({depend::Change::Verb::redefine, stored->name});
-  PlannedChange{*this, changes}.run(statements, alone && !renews);
+  PlannedChange planned{*this, changes};
+  if (exists) planned.run([&] { replace(*stored, *schema, statements); });
+  else planned.run(statements, alone);
   if (renews) renew_copies(routine);
-  if (renews && own) commit();
+  if (exists && own) commit();
   return "CREATE " + routine.kind();
 }
 

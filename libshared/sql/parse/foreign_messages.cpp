@@ -43,6 +43,8 @@ constexpr KnownMessage known_messages[] = {
     {"no such %", SqlState::general_error, Cause::no_such_object},
     {"unknown database %", SqlState::invalid_schema_name, Cause::no_such_schema},
     {"ambiguous column name: %", SqlState::ambiguous_column, Cause::ambiguous_column},
+    {"CHECK constraint failed", SqlState::check_violation},  // this and the next of ADD COLUMN
+    {"Cannot add a NOT NULL column with default value NULL", SqlState::not_null_violation},
     {"duplicate column name: %", SqlState::duplicate_column, Cause::duplicate_column},
     {"table @ already exists", SqlState::duplicate_table, Cause::duplicate_table},
     {"view @ already exists", SqlState::duplicate_table},
@@ -73,7 +75,6 @@ constexpr KnownMessage known_messages[] = {
     {"frame @ offset must be a non-negative @", SqlState::invalid_preceding_or_following_size},
     {"misuse of window function %", SqlState::windowing_error},
     {"misuse of aggregate%", SqlState::grouping_error},
-    {"Cannot add a NOT NULL column with default value NULL", SqlState::not_null_violation},
     {"unknown column % in foreign key definition", SqlState::undefined_column},
     {"views may not be indexed", SqlState::wrong_object_type},
     {"Cannot add a column to a view", SqlState::wrong_object_type},

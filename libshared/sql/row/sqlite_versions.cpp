@@ -10,6 +10,7 @@
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/statement.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_features.hpp"
 
@@ -196,9 +197,10 @@ Result<void> can_evaluate(const Index& index) {
     const bool is_built_after = index.oldest_sqlite >= one.since;
     if (one.kind != FeatureKind::changed_result || is_built_after == (running_sqlite() >= one.since)) continue;
     if (is_built_after) return version_error(lack_message("index " + index.name, one));
-    return version_error(fmt::format("index {} needs SQLite older than {}, which changed the results of {}, and this process has {}: "
-                            "drop the index and create it again",
-                            index.name, minor_version_text(one.since), one.name, sqlite3_libversion()));
+    return version_error(
+        fmt::format("index {} needs SQLite older than {}, which changed the results of {}, and this process has {}: "
+                    "drop the index and create it again",
+                    index.name, minor_version_text(one.since), one.name, sqlite3_libversion()));
   }
   return {};
 }
@@ -276,8 +278,9 @@ std::string failing_query(const std::string& message) {
 }
 
 bool has_placeholder(std::string_view sql) {
-  bool found = false;
-  if (may_name(sql, placeholder_mark)) for_each_name(sql, [&](std::string_view name) { found |= name.starts_with(placeholder_mark); });
+  if (!may_name(sql, placeholder_mark)) return false;
+  bool found = has_comment(sql, placeholder_mark);
+  for_each_name(sql, [&](std::string_view name) { found |= name.starts_with(placeholder_mark); });
   return found;
 }
 
