@@ -5,11 +5,14 @@
 #include <iterator>
 
 #include "env/yield.hpp"
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/define/shown_default.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -57,7 +60,8 @@ std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& s
   };
   const auto read = read_query({.text = "SELECT * FROM " + sql::quote_name(view.name), .schema = schema, .describe = describe});
   for (size_t i = 0; read && read->columns.size() == out.size() && i < out.size(); ++i)
-    if (const Kind& kind = read->columns[i].kind; kind.type != oid::unknown) out[i].type = {kind.type, kind.modifier, kind.exact};
+    if (const Kind& kind = read->columns[i].kind; kind.type != oid::unknown)
+      out[i].type = {.oid = kind.type, .modifier = kind.modifier, .exact = kind.exact, .domain = kind.domain};
   return out;
 }
 
@@ -70,9 +74,11 @@ std::vector<Attribute> attributes_of(const sql::Table& table, const sql::Schema&
                    .type = shown_type(declaration_of(table, column)),
                    .position = static_cast<int64_t>(out.size()) + 1,
                    .not_null = is_not_null(table, column),
-                   .default_sql = default_text(schema, table, column),
-                   .generated = generation_text(table, column),
+                   .default_sql = has_default_of_domain(schema, table, column) ? "" : default_text(schema, table, column),
+                   .generated = generation_text(schema, table, column),
                    .identity = sql::identity_of(column)});
+  if (!schema.types.empty())
+    for (Attribute& one : out) one.type.domain = descriptor_of(table).column(one.name).domain;
   if (has_no_columns(out)) out.clear();
   return out;
 }
@@ -116,7 +122,7 @@ std::vector<Attribute> catalog::system_attributes(const Rows& rows) {
 
 std::vector<Attribute> catalog::type_attributes(const Schema& schema, const Rows& rows) {
   std::vector<Attribute> out;
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.types) {
     const auto type = rows.wants(schema, id, view.name) ? Composite::of(view) : std::nullopt;
     for (size_t i = 0; type && i < type->attributes.size(); ++i)
       out.push_back({.relation = oid_of(id),

@@ -32,10 +32,10 @@ namespace ddb::pg {
 namespace {
 
 /// f(...) and nothing else, which PostgreSQL has without parentheses around it.
-bool is_call(std::string_view expression) {
+bool is_call_or_parenthesized(std::string_view expression) {
   const sql::ParsedStatement s = sql::parse_statement(expression);
-  return s.tokens.size() > 2 && s.is_name(0) && s.symbol(1, "(") &&
-         sql::skip_parentheses(s, 1, s.tokens.size()) == s.tokens.size();
+  const size_t open = s.is_name(0) ? 1 : 0;
+  return s.symbol(open, "(") && sql::skip_parentheses(s, open, s.tokens.size()) == s.tokens.size();
 }
 
 std::string column_text(const sql::Table& table, const sql::KeyColumn& key, Parentheses parentheses = Parentheses::all) {
@@ -43,7 +43,7 @@ std::string column_text(const sql::Table& table, const sql::KeyColumn& key, Pare
   if (out.empty()) {
     const sql::Column* column = table.column(key.column);
     out = column == nullptr ? "rowid" : shown_identifier(column->name);
-  } else if (!out.starts_with('(') && !is_call(out)) {
+  } else if (!is_call_or_parenthesized(out)) {
     out = "(" + out + ")";
   }
   return key.descending ? out + " DESC" : out;
@@ -329,7 +329,9 @@ std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid)
 std::optional<int64_t> relation_number(const sql::Schema& schema, std::string_view name) {
   const std::string bare = sql::twin_or_same(schema, std::string{name});
   if (const sql::Table* table = schema.find_table(bare)) return oid_of(table->id);
-  if (const sql::SchemaObject* view = schema.find_object(bare)) return oid_of(view->id);
+  const sql::SchemaObject* const object = schema.find_object(bare);
+  if (object != nullptr && (schema.views.contains(object->id) || object->kind() == sql::ObjectKind::composite))
+    return oid_of(object->id);
   if (const SystemRelation* const system = find_system_relation(bare)) return system->oid;
   for (const auto& [id, table] : schema.tables) {
     for (const IndexView& index : indexes_of(table)) {

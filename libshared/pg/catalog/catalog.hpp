@@ -97,17 +97,15 @@ struct SequenceView {
 std::vector<SequenceView> sequences_in(const sql::Schema& schema);
 /// Those of them whose `table` has this oid.
 std::vector<SequenceView> sequences_of(const sql::Schema& schema, int64_t table);
-/// A column's DEFAULT as PostgreSQL words it; empty: none.
-std::string default_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
 /// What a generated column is computed from, in parentheses; empty: it is none.
-std::string generation_text(const sql::Table& table, const sql::Column& column);
+std::string generation_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
 
-/// A column that is declared with a domain shows the type below, and has the constraints itself.
 struct DomainView {
   struct Check {
     int64_t oid = 0;
     std::string name;  // without a schema
     std::string text;  // CHECK (VALUE > 0)
+    std::string expression;
   };
   int64_t oid = 0;
   std::string name;        // the stored one
@@ -128,11 +126,10 @@ std::string description(const sql::Table& table, size_t position);
 /// The same of a view, a type, a routine or a schema. `catalog`: such as pg_proc; empty: any.
 std::string object_description(const sql::Schema& schema, std::string_view catalog, int64_t oid);
 
-/// Types, schemas, functions and partitions are views to SQL alone.
+/// Partitions and materialized queries are views to SQL alone.
 bool is_relation(const sql::View& view);
-/// The last part of "database"."schema"."name", without quotes.
-std::string unqualified(std::string name);
 std::optional<std::string> relation_name(const sql::Schema& schema, int64_t oid);
+/// By its stored name.
 std::optional<int64_t> relation_number(const sql::Schema& schema, std::string_view name);
 
 /// The tables and views that a view uses, by their oids.
@@ -160,7 +157,7 @@ codec::Value shown_access(const Environment& environment, const sql::Schema& sch
                           uint32_t column = sql::all_columns);
 /// pg_namespace.nspacl or pg_database.datacl.
 codec::Value shown_scope_access(const Environment& environment, const sql::Schema& schema, uint64_t scope);
-/// The rights of a role in the session's schema. The present role owns the schemas that its transaction has created.
+/// The rights of a role in the session's schema.
 sql::Rights rights_in(const Environment& environment, const sql::Schema& schema, uint64_t role);
 /// Removes from a search path the schemas that the present role may not use.
 std::vector<std::string> usable_part(std::vector<std::string> path, const Environment& environment, const sql::Schema& schema);
@@ -181,7 +178,7 @@ int64_t type_function_number(std::string_view name);
 /// pg_proc.proacl of the view that holds a function.
 codec::Value shown_function_access(const Environment& environment, const sql::Schema& schema, uint64_t function);
 /// CREATE TRIGGER as PostgreSQL words it; empty: there is none of that number.
-std::string trigger_text_of(const sql::Schema& schema, int64_t oid, Parentheses parentheses = Parentheses::all);
+std::string trigger_text_of(const sql::Schema& schema, int64_t oid, Parentheses parentheses, bool searches_public);
 std::optional<Routine> find_routine(const sql::Schema& schema, int64_t oid);
 
 }  // namespace ddb::pg

@@ -4,8 +4,10 @@
 #include <algorithm>
 
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/names.hpp"
+#include "pg/translate/folding.hpp"
 
 namespace ddb::pg {
 
@@ -20,7 +22,7 @@ struct Constraint : ConstraintView {
 /// With keys, UNIQUEs and EXCLUDEs, which are indexes. Their expressions are the column zero.
 std::vector<Constraint> all_constraints(const Schema& schema) {
   std::vector<Constraint> out;
-  for (const ConstraintView& one : constraints_of(schema)) out.push_back({one, one.is_check() ? 'c' : 'f'});
+  for (const ConstraintView& one : declared_constraints(schema)) out.push_back({one, one.is_check() ? 'c' : 'f'});
   for (const auto& [id, table] : schema.tables) {
     for (const IndexView& index : indexes_of(table)) {
       if (!index.constraint) continue;
@@ -32,12 +34,6 @@ std::vector<Constraint> all_constraints(const Schema& schema) {
     }
   }
   return out;
-}
-
-/// CHECK (...) without its word and the parentheses that belong to that.
-std::string expression_of(const std::string& check) {
-  constexpr std::string_view word = "CHECK (";
-  return check.substr(word.size(), check.rfind(')') - word.size());
 }
 
 std::string number_array(const std::vector<size_t>& numbers) { return fmt::format("{{{}}}", fmt::join(numbers, ",")); }
@@ -59,10 +55,10 @@ void pg_constraint(Rows& out, const Schema& schema) {
     out.set("convalidated, conislocal, confupdtype, confdeltype, confmatchtype", {true, true, " ", " ", " "});
   };
   for (const Constraint& one : all_constraints(schema)) {
-    add(one.oid, place_of(schema, one.name).name, one.table->name, one.kind);
+    add(one.oid, sql::name_within(*one.table, one.name), one.table->name, one.kind);
     out.set("condeferrable, condeferred, convalidated", {one.deferrable || one.deferred, one.deferred, one.valid});
     out.set("conrelid, conkey", {oid_of(one.table->id), number_array(one.columns)});
-    if (one.kind == 'c') out.set("conbin", {expression_of(one.text)});
+    if (one.kind == 'c') out.set("conbin", {one.expression});
     else if (one.kind != 'f') out.set("conindid, connoinherit", {one.oid, true});
     else
       out.set("conindid, confrelid, confkey, confupdtype, confdeltype, confmatchtype",
@@ -72,7 +68,7 @@ void pg_constraint(Rows& out, const Schema& schema) {
   for (const DomainView& domain : domains_in(schema)) {
     for (const DomainView::Check& check : domain.checks) {
       add(check.oid, check.name, domain.name, 'c');
-      out.set("contypid, conbin", {domain.oid, expression_of(check.text)});
+      out.set("contypid, conbin", {domain.oid, check.expression});
     }
   }
 }
@@ -85,7 +81,7 @@ std::vector<Constraint> standard_constraints(const Schema& schema) {
     for (size_t i = 0; i < table.columns.size(); ++i) {
       if (!is_not_null(table, table.columns[i]) || sql::Sequence::of(table)) continue;
       Constraint& check = out.emplace_back(ConstraintView{}, 'c');
-      check.table = &table, check.text = "CHECK " + table.columns[i].name + " IS NOT NULL";
+      check.table = &table, check.expression = table.columns[i].name + " IS NOT NULL";
       check.name = fmt::format("{}_{}_{}_not_null", namespace_oid(schema, table.name), oid_of(id), i + 1);
     }
   }
@@ -93,8 +89,8 @@ std::vector<Constraint> standard_constraints(const Schema& schema) {
 }
 
 /// Of a constraint, in the schema of this table.
-Place place_beside(const Schema& schema, const sql::Table& table, std::string_view constraint) {
-  return {place_of(schema, table.name).schema, place_of(schema, constraint).name};
+Place place_beside(const sql::Table& table, std::string_view constraint) {
+  return {table.identity.schema, sql::name_within(table, constraint)};
 }
 
 /// `position`: from 1. Empty: there is none.
@@ -105,13 +101,17 @@ std::string_view column_name(const sql::Table& table, size_t position) {
 void table_constraints(Rows& out, const Schema& schema) {
   static const std::map<char, std::string> types{{'c', "CHECK"}, {'f', "FOREIGN KEY"}, {'p', "PRIMARY KEY"}, {'u', "UNIQUE"}};
   for (const Constraint& one : standard_constraints(schema))
-    out.add({place_beside(schema, *one.table, one.name), place_of(schema, one.table->name), types.at(one.kind),
-             one.deferred || one.deferrable, one.deferred, true, only_if(one.kind == 'u', true)});
+    out.add({place_beside(*one.table, one.name), one.table->identity.place(), types.at(one.kind), one.deferred || one.deferrable,
+             one.deferred, true, only_if(one.kind == 'u', true)});
 }
 
 void check_constraints(Rows& out, const Schema& schema) {
-  for (const Constraint& one : standard_constraints(schema))
-    if (one.kind == 'c') out.add({place_beside(schema, *one.table, one.name), one.text.substr(one.text.find(' ') + 1)});
+  for (const Constraint& one : standard_constraints(schema)) {
+    if (one.kind != 'c') continue;
+    const bool is_declared = one.oid != 0;  // otherwise it stands for a NOT NULL
+    const std::string clause = is_declared ? "(" + one.expression + (one.valid ? ")" : ") NOT VALID") : one.expression;
+    out.add({place_beside(*one.table, one.name), shown_definition(clause, schema)});
+  }
 }
 
 void domain_constraints(Rows& out, const Schema& schema) {
@@ -126,7 +126,7 @@ void constraint_column_usage(Rows& out, const Schema& schema) {
     const sql::Table& of = one.parent == nullptr ? *one.table : *one.parent;
     for (const size_t position : one.parent == nullptr ? one.columns : one.parent_columns)
       if (const std::string_view column = column_name(of, position); !column.empty())
-        out.add({place_of(schema, of.name), column, place_beside(schema, of, one.name)});
+        out.add({place_of(schema, of.name), column, place_beside(of, one.name)});
   }
 }
 
@@ -134,7 +134,7 @@ void constraint_column_usage(Rows& out, const Schema& schema) {
 void constraint_table_usage(Rows& out, const Schema& schema) {
   for (const Constraint& one : standard_constraints(schema))
     if (const sql::Table* const used = one.kind == 'p' || one.kind == 'u' ? one.table : one.parent)
-      out.add({place_of(schema, used->name), place_beside(schema, *one.table, one.name)});
+      out.add({place_of(schema, used->name), place_beside(*one.table, one.name)});
 }
 
 /// The key that a foreign key refers to, and where in it each of its columns is, from 1.
@@ -157,10 +157,10 @@ ReferredKey key_referred_to(const ConstraintView& one) {
 }
 
 void referential_constraints(Rows& out, const Schema& schema) {
-  for (const ConstraintView& one : constraints_of(schema)) {
+  for (const ConstraintView& one : declared_constraints(schema)) {
     if (one.parent == nullptr) continue;
     const std::string key = key_referred_to(one).name;
-    out.add({place_beside(schema, *one.table, one.name), place_beside(schema, *one.parent, key), one.full ? "FULL" : "NONE",
+    out.add({place_beside(*one.table, one.name), place_beside(*one.parent, key), one.full ? "FULL" : "NONE",
              action_words(one.on_update), action_words(one.on_delete)});
     if (key.empty()) out.set("unique_constraint_name", {null});
   }
@@ -170,8 +170,8 @@ void key_column_usage(Rows& out, const Schema& schema) {
   for (const Constraint& one : standard_constraints(schema)) {
     const std::vector<size_t> positions = key_referred_to(one).positions;
     for (size_t i = 0; one.kind != 'c' && i < one.columns.size(); ++i)
-      out.add({place_beside(schema, *one.table, one.name), place_of(schema, one.table->name),
-               column_name(*one.table, one.columns[i]), i + 1, i < positions.size() ? positions[i] : null});
+      out.add({place_beside(*one.table, one.name), one.table->identity.place(), column_name(*one.table, one.columns[i]), i + 1,
+               i < positions.size() ? positions[i] : null});
   }
 }
 

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/expiry_dependents.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
@@ -51,20 +52,20 @@ void pg_class(Rows& out, const Schema& schema) {
     out.set("relowner, relpersistence, relreplident", {owner, space == temporary_namespace ? "t" : "p", "d"});
     out.set("reltuples, relispopulated, relfrozenxid, relminmxid", {-1, true, 0, 0});
   };
-  const auto set_rights = [&](uint64_t id) {
-    out.set("relowner, relacl", {owner_oid(schema, id), shown_access(out.environment, schema, id)});
+  const auto set_rights = [&](uint64_t id, uint32_t part = sql::all_columns) {
+    out.set("relowner, relacl", {owner_oid(schema, id), shown_access(out.environment, schema, id, part)});
     if (schema.access && schema.access->is_invoker_view(id)) out.set("reloptions", {"{security_invoker=true}"});
   };
   for (const SequenceView& sequence : sequences_in(schema)) {
     add(sequence.oid, sequence.name, sequence.name, "S", 3);
-    const sql::Table* const own = schema.find_table(sequence.name);  // one that only numbers a key has no grants
+    const sql::Table* const own = schema.find_table(sequence.name);
     if (own != nullptr && sql::Sequence::of(*own)) set_rights(own->id);
-    else if (sequence.table != nullptr) out.set("relowner", {owner_oid(schema, sequence.table->id)});
+    else if (sequence.table != nullptr) set_rights(sequence.table->id, sql::key_sequence_column);
   }
   std::multiset<const sql::Table*> checked;
   // PostgreSQL keeps foreign keys by triggers, and clients look for them only where there are any.
   std::set<const sql::Table*> keyed;
-  for (const ConstraintView& one : constraints_of(schema)) {
+  for (const ConstraintView& one : declared_constraints(schema)) {
     if (one.is_check()) checked.insert(one.table);
     else keyed.insert({one.table, one.parent});
   }
@@ -155,7 +156,9 @@ Array column_options(const Schema& schema, const sql::Table& table, const sql::C
 void pg_attribute(Rows& out, const Schema& schema) {
   const auto add = [&](const Attribute& a) {
     const Type& type = type_of(a.type.oid);
-    out.add({a.relation, a.name, a.type.oid, -1, type.size, a.position, type.category == 'A', -1, a.type.modifier});
+    const int64_t declared = declared_oid(schema, a.type);
+    const int32_t modifier = declared == a.type.oid ? a.type.modifier : -1;
+    out.add({a.relation, a.name, declared, -1, type.size, a.position, type.category == 'A', -1, modifier});
     out.identify(a);
     out.set("attbyval, attalign, attstorage, attcompression", {is_by_value(type.size), "i", storage_of(a.type.oid), ""});
     out.set("attnotnull, atthasdef, attislocal", {a.not_null, !a.default_sql.empty() || !a.generated.empty(), true});
@@ -230,7 +233,7 @@ void pg_index(Rows& out, const Schema& schema) {
 /// The relation that the view makes: for the catalogs a materialized view is one, as its table. Zero: it makes none.
 int64_t relation_of(const Schema& schema, const sql::View& view) {
   if (is_relation(view)) return oid_of(view.id);
-  const sql::Table* const table = schema.find_table(materialized_by(view.name));
+  const sql::Table* const table = schema.find_table(materialized_by(view));
   return table == nullptr ? 0 : oid_of(table->id);
 }
 
@@ -255,7 +258,7 @@ std::optional<ObjectAddress> address_of(const Schema& schema, const std::string&
   return ObjectAddress{kind == sql::ObjectKind::routine  ? oid_of_proc
                        : kind == sql::ObjectKind::domain ? oid_of_type
                        : kind == sql::ObjectKind::schema ? oid_of_namespace
-                                                    : oid_of_class,
+                                                         : oid_of_class,
                        oid_of(view->id), 0};
 }
 
@@ -304,9 +307,12 @@ void add_references(Rows& out, const Schema& schema) {
       }
     }
   };
+  const auto has_domain = [](const sql::TableDescriptor::Column& column) { return !column.domain.empty(); };
   const auto has_made_type = [](const sql::Column& column) { return !made_name(column.type).empty(); };
   for (const auto& [id, table] : schema.tables)
-    if (std::ranges::any_of(table.columns, has_made_type) || !callees_in(table.sql).empty()) add(id);
+    if (std::ranges::any_of(table.columns, has_made_type) || std::ranges::any_of(descriptor_of(table).columns, has_domain) ||
+        !callees_in(table.sql).empty())
+      add(id);
   for (const auto& [id, view] : schema.objects()) add(id);
   for (const auto& [user, used] : rows)
     if (const auto next = rows.upper_bound({user, used});
@@ -347,7 +353,8 @@ void pg_depend(Rows& out, const Schema& schema) {
 
 void pg_sequence(Rows& out, const Schema& schema) {
   for (const auto& [oid, name, sequence, table, position, type, identity] : sequences_in(schema))
-    out.add({oid, type, sequence.start, sequence.increment, sequence.max, sequence.min, std::max<int64_t>(sequence.cache, 1), sequence.cycle});
+    out.add({oid, type, sequence.start, sequence.increment, sequence.max, sequence.min, std::max<int64_t>(sequence.cache, 1),
+             sequence.cycle});
 }
 
 void pg_am(Rows& out, const Schema& schema) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/type/composite.hpp"
@@ -82,7 +83,7 @@ std::vector<TypeRow> made_types(const Schema& schema) {
     out.push_back(row);
     out.push_back({array_type_of(type).oid, "_" + name, "array_", 'b', 'A', -1, type, 0, row.space, 0, row.role});
   };
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.types)
     if (const auto made = schema.tables.contains(id) ? std::nullopt : made_type(schema, view.name))
       add(id, view.name, made->type);
   for (const auto& [id, table] : schema.tables)
@@ -99,10 +100,13 @@ void pg_type(Rows& out, const Schema& schema) {
     if (below == all.end()) continue;
     add_type(out, *below);  // but for these columns
     out.set("oid, typname, typnamespace", {domain.oid, place_of(schema, domain.name).name, namespace_oid(schema, domain.name)});
-    out.set("typowner", {owner_oid(schema, schema.find_view(domain.name)->id)});
-    out.set("typtype, typrelid, typelem, typarray, typnotnull", {"d", 0, 0, 0, domain.not_null});
+    out.set("typowner", {owner_oid(schema, schema.find_type(domain.name)->id)});
+    out.set("typtype, typrelid, typelem, typarray, typnotnull", {"d", 0, 0, domain.oid + domain_array_oids, domain.not_null});
     out.set("typbasetype, typtypmod", {domain.base, domain.base == domain.type.oid ? domain.type.modifier : -1});
     out.set("typdefaultbin, typdefault", {or_null(domain.default_sql), or_null(domain.default_sql)});
+    add_type(out, {oid::text_array, "_" + std::string{place_of(schema, domain.name).name}, "array_", 'b', 'A', -1});
+    out.set("oid, typelem, typnamespace", {domain.oid + domain_array_oids, domain.oid, namespace_oid(schema, domain.name)});
+    out.set("typsubscript, typowner", {"array_subscript_handler", owner_oid(schema, schema.find_type(domain.name)->id)});
   }
 }
 
@@ -114,7 +118,7 @@ void pg_range(Rows& out, const Schema& schema) {
   };
   for (const Type& type : types())
     if (is_range(type.oid)) add(type.oid);
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.types)
     if (const auto made = RangeType::of(view)) add(made->type());
 }
 
@@ -142,13 +146,19 @@ std::string_view storage_of(uint32_t type) {
 
 void add_type_dependencies(Rows& out, const Schema& schema) {
   constexpr int64_t of_class = 1259, of_type = 1247;  // the oids of pg_class and pg_type
-  for (const DomainView& domain : domains_in(schema)) out.add({of_type, domain.oid, 0, of_type, domain.base, 0, "n"});
-  for (const auto& [id, view] : schema.views) {
+  for (const DomainView& domain : domains_in(schema)) {
+    out.add({of_type, domain.oid, 0, of_type, domain.base, 0, "n"});
+    out.add({of_type, domain.oid + domain_array_oids, 0, of_type, domain.oid, 0, "i"});
+  }
+  for (const auto& [id, view] : schema.types) {
     const auto type = Composite::of(view);
     if (!type) continue;
     out.add({of_class, oid_of(id), 0, of_type, type->type(), 0, "i"});
     for (size_t i = 0; i < type->attributes.size(); ++i) {
-      const uint32_t held = type_written(schema, type->attributes[i].type).oid;
+      const DeclaredType field = type_written(schema, type->attributes[i].type);
+      if (!field.domain.empty())
+        out.add({of_class, oid_of(id), i + 1, of_type, oid_of(schema.find_type(field.domain)->id), 0, "n"});
+      const uint32_t held = field.oid;
       const uint32_t one = type_of(held).element == oid::unknown ? held : type_of(held).element;
       if (made_type(schema, one)) out.add({of_class, oid_of(id), i + 1, of_type, one, 0, "n"});
     }

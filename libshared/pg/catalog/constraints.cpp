@@ -74,11 +74,13 @@ ConstraintView view_of(const sql::ForeignKey& key, bool says_full, const sql::Sc
 ConstraintView view_of(const sql::TableDescriptor::Check& check, const sql::Table& table, Parentheses parentheses) {
   std::vector<size_t> columns;
   for (const sql::Column* const column : sql::checked_columns(check, table)) columns.push_back(table.position(column->id) + 1);
+  const std::string expression = shown_expression(check.expression, table, parentheses);
   return {.table = &table,
           .name = {},
-          .text = "CHECK (" + shown_expression(check.expression, table, parentheses) + ")",
+          .text = "CHECK (" + expression + ")",
           .columns = std::move(columns),
-          .parent_columns = {}};
+          .parent_columns = {},
+          .expression = expression};
 }
 
 int64_t first_constraint_oid(const sql::Table& table) {

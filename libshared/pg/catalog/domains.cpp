@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/translate/command_words.hpp"
@@ -31,8 +32,9 @@ void read_constraints(const Node& constraints, const DefinitionSource& source, D
     if (kind != "CONSTR_CHECK") continue;
     std::string name{one["conname"].text()};
     if (name.empty()) name = unnamed++ == 0 ? usual : usual + std::to_string(unnamed - 1);
-    out.checks.push_back({domain_check_oids + out.oid * domain_checks_max + std::ssize(out.checks), std::move(name),
-                          "CHECK (" + with_bare_calls(source.text(source.list_at(one.offset()).at(0))) + ")"});
+    const std::string expression = with_bare_calls(source.text(source.list_at(one.offset()).at(0)));
+    const int64_t oid = domain_check_oids + out.oid * domain_checks_max + std::ssize(out.checks);
+    out.checks.push_back({oid, std::move(name), "CHECK (" + expression + ")", expression});
   }
 }
 
@@ -41,21 +43,16 @@ void read_constraints(const Node& constraints, const DefinitionSource& source, D
 std::vector<DomainView> domains_in(const sql::Schema& schema) {
   std::vector<DomainView> all;
   const std::optional<std::vector<std::string>> no_path;
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.types) {
     const auto domain = Domain::of(view);
     if (!domain) continue;
     const std::string create = "CREATE DOMAIN d AS " + domain->definition;
     const auto tree = Tree::of(create);
     if (!tree) continue;
-    const Node& type = tree->root()["typeName"];
     DomainView out{.oid = oid_of(id), .name = domain->name};
-    const auto below = std::ranges::find(all, spelled_name(type["names"]), &DomainView::name);
-    std::string written = create.substr(type.offset(), behind_type(create, type) - type.offset());
-    if (written.starts_with("public.")) written.erase(0, written.find('.') + 1);
-    out.type = below != all.end() ? below->type : type_written(schema, written);
-    if (below != all.end() && type["arrayBounds"]) out.type = {array_type_of(out.type.oid).oid};
-    if (out.type.oid == oid::unknown) out.type = {oid::text};
-    out.base = below != all.end() && !type["arrayBounds"] ? below->oid : out.type.oid;
+    out.type = type_written(schema, sql::DomainDescriptor{domain->definition}.base_type());
+    if (out.type.oid == oid::unknown) out.type.oid = oid::text;
+    out.base = declared_oid(schema, out.type);
     read_constraints(tree->root()["constraints"], {create, schema, no_path}, out);
     all.push_back(std::move(out));
   }
@@ -63,8 +60,8 @@ std::vector<DomainView> domains_in(const sql::Schema& schema) {
 }
 
 std::string domain_name(const sql::Schema& schema, int64_t oid) {
-  for (const auto& [id, view] : schema.views)
-    if (oid_of(id) == oid && Domain::of(view)) return view.name;
+  for (const auto& [id, view] : schema.types)
+    if (oid_of(id) + (is_domain_array(oid) ? domain_array_oids : 0) == oid && Domain::of(view)) return view.name;
   return {};
 }
 

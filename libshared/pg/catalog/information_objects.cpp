@@ -3,6 +3,7 @@
 #include <iterator>
 
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/information_types.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"
@@ -37,16 +38,16 @@ void information_tables(Rows& out, const Schema& schema) {
   };
   for (const auto& [id, table] : schema.tables)
     if (!sql::Sequence::of(table) && find_query(schema, table.name) == nullptr)
-      add(place_of(schema, table.name), id >= temporary_ids ? "LOCAL TEMPORARY" : "BASE TABLE");
+      add(table.identity.place(), id >= temporary_ids ? "LOCAL TEMPORARY" : "BASE TABLE");
   for (const auto& [id, view] : schema.views)
-    if (is_relation(view)) add(place_of(schema, view.name), "VIEW");
+    if (is_relation(view)) add(view.identity.place(), "VIEW");
   for (const SystemRelation& one : system_relations()) add({one.schema, one.name}, one.view ? "VIEW" : "BASE TABLE");
 }
 
 void information_views(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views)
     if (is_relation(view))
-      out.add({place_of(schema, view.name), view_query(view, schema, out.environment.settings->zone()), "NONE", false, false,
+      out.add({view.identity.place(), view_query(view, schema, out.environment.settings->zone()), "NONE", false, false,
                is_changed_by_trigger(schema, view, "UPDATE"), is_changed_by_trigger(schema, view, "DELETE"),
                is_changed_by_trigger(schema, view, "INSERT")});
 }
@@ -67,7 +68,7 @@ Place place_of_relation(const Schema& schema, const Attribute& a) {
 std::map<std::pair<int64_t, int64_t>, std::string> domains_of_columns(const Schema& schema, const Rows& rows) {
   std::map<std::pair<int64_t, int64_t>, std::string> out;
   std::vector<Domain> domains;
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.types)
     if (auto domain = Domain::of(view)) domains.push_back(*std::move(domain));
   if (domains.empty()) return out;
   for (const auto& [id, table] : schema.tables)
@@ -100,7 +101,8 @@ void information_columns(Rows& out, const Schema& schema) {
     out.set("is_generated, generation_expression", {a.generated.empty() ? "NEVER" : "ALWAYS", or_null(a.generated)});
     describe_type(out, schema, a.type);
     if (a.identity != sql::Identity::none) describe_identity(out, schema, a);
-    if (const auto [domain, end] = domains.equal_range({a.relation, a.position}); domain != end)
+    if (const auto [domain, end] = domains.equal_range({a.relation, a.position});
+        domain != end && !is_domain_array(declared_oid(schema, a.type)))
       out.set("domain_*", {place_of(schema, domain->second)});
   }
 }
@@ -114,8 +116,7 @@ void column_domain_usage(Rows& out, const Schema& schema) {
   for (const auto& [column, domain] : domains_of_columns(schema, out))
     for (const auto& [id, table] : schema.tables)
       if (oid_of(id) == column.first)
-        out.add(
-            {place_of(schema, domain), place_of(schema, table.name), table.columns[static_cast<size_t>(column.second) - 1].name});
+        out.add({place_of(schema, domain), table.identity.place(), table.columns[static_cast<size_t>(column.second) - 1].name});
 }
 
 /// Of arrays: a column's type is known here by its number, and what the array holds by "a" before that.
@@ -146,8 +147,8 @@ void view_table_usage(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views)
     if (is_relation(view))
       for (const auto& [oid, read] : relations_named_in(view, schema))
-        if (schema.find_table(read) != nullptr || is_relation(*schema.find_view(read)))
-          out.add({place_of(schema, view.name), place_of(schema, read)});
+        if (schema.find_table(read) != nullptr || is_relation(*schema.find_object(read)))
+          out.add({view.identity.place(), place_of(schema, read)});
 }
 
 void information_catalog(Rows& out, const Schema&) { out.add({out.environment.database}); }

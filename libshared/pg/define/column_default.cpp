@@ -190,6 +190,8 @@ std::string default_words(const sql::Column& column) {
   if (sql == now_default) return "now()";
   if (const auto word = look_up(words, sql::to_lower(sql))) return std::string{*word};
   if (is_quoted_text(sql)) return typed_literal(column);
+  if (const sql::Token first = sql::Lexer{sql}.next(); first.kind == sql::TokenKind::blob && first.size == sql.size())
+    return "'\\x" + sql.substr(2) + "::bytea";
   if (sql != "Infinity" && sql != "9e999" && sql != "-9e999") return sql;
   const uint32_t type = declared_type(column.type).oid;
   return !is_real(type) ? sql : (sql == "-9e999" ? "'-Infinity'::" : "'Infinity'::") + type_words(type, -1);

@@ -10,7 +10,6 @@
 #include "pg/define/stored_expression.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/domains.hpp"
-#include "pg/type/namespaces.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -33,9 +32,8 @@ DomainRules DomainRules::of(const sql::Schema& schema, const sql::Column& column
   const TypeDomains domains = TypeDomains::of(schema, declared_type(column.type).oid, domain);
   DomainRules out{column.name};
   if (!domains.container.empty())
-    out.checks.push_back(
-        {domain.empty() ? std::string{fields_check} : fmt::format("{}_parts_check", place_of(schema, domain).name),
-         fmt::format("({0}::{1} IS NULL) = ({0} IS NULL)", sql::quote_name(column.name), domains.container)});
+    out.checks.push_back({"pg_domains_within",
+                          fmt::format("({0}::{1} IS NULL) = ({0} IS NULL)", sql::quote_name(column.name), domains.container)});
   for (const sql::SchemaObject* const object : domains.own) {
     const Domain one = Domain::of(*object).value();
     for (const Domain::Clause& clause : one.clauses()) {
@@ -68,23 +66,30 @@ std::vector<std::string> DomainRules::stored_checks(const Text& text, const sql:
   const auto& stored = descriptor_of(table).checks;
   const auto names = sql::named_constraints(table, {});
   for (const Check& check : checks) {
-    const std::string sql = stored_check_of(check, text, table);
-    const auto likeness = [&](const sql::TableDescriptor::Check& one) {
-      if (!is_named(one.names, column) && !is_named(one.columns, column)) return 0;
-      return (is_same_sql(one.expression, sql) ? 2 : 0) + (one.name == check.name ? 1 : 0);
-    };
-    const auto best = std::ranges::max_element(stored, {}, likeness);
-    if (best != stored.end() && likeness(*best) > 0) out.push_back(names[static_cast<size_t>(best - stored.begin())].name);
+    auto found =
+        std::ranges::find_if(stored, [&](const auto& one) { return one.name == check.name && is_named(one.columns, column); });
+    if (found == stored.end() || checks.size() > 1) {  // the numbers in the names of several may have shifted
+      const std::string sql = stored_check_of(check, text, table);
+      const auto likeness = [&](const sql::TableDescriptor::Check& one) {
+        return (is_same_sql(one.expression, sql) ? 2 : 0) + (one.name == check.name && is_named(one.names, column) ? 1 : 0);
+      };
+      found = std::ranges::max_element(stored, {}, likeness);
+      if (found == stored.end() || likeness(*found) == 0) continue;
+    }
+    out.push_back(names[static_cast<size_t>(found - stored.begin())].name);
   }
   return out;
+}
+
+bool DomainRules::gives_default(const Text& text, const sql::Table& table) const {
+  return is_same_sql(table.find_column(column)->default_sql, stored_default_of(*this, text, table));
 }
 
 std::vector<std::string> DomainRules::changes_to(const DomainRules& next, const Text& text, const sql::Table& table) const {
   const sql::Column& stored = *table.find_column(column);
   const std::string alter = "ALTER " + sql::quote_name(column);
   std::vector<std::string> out;
-  if (default_words != next.default_words && stored.generated == sql::Generated::no &&
-      is_same_sql(stored.default_sql, stored_default_of(*this, text, table)))
+  if (default_words != next.default_words && stored.generated == sql::Generated::no && gives_default(text, table))
     out.push_back(alter + (next.default_words.empty() ? " DROP DEFAULT" : " SET DEFAULT " + next.default_words));
   if (not_null != next.not_null && std::ranges::count(table.primary_key, stored.id, &sql::KeyColumn::column) == 0)
     out.push_back(alter + (next.not_null ? " SET NOT NULL" : " DROP NOT NULL"));

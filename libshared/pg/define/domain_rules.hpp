@@ -6,15 +6,11 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "pg/define/text.hpp"
 
 namespace ddb::pg::define {
-
-/// The name of that CHECK of a composite, perhaps with a number. Catalogs hide it, because the column's type implies it.
-constexpr std::string_view fields_check = "pg_domains_of_fields";
 
 /// Expressions are in PostgreSQL's words.
 struct DomainRules {
@@ -32,6 +28,8 @@ struct DomainRules {
   std::string clauses(const Text& text, const sql::Table& table) const;
   /// Returns the names that the checks have in a table that has these rules.
   std::vector<std::string> stored_checks(const Text& text, const sql::Table& table) const;
+  /// True if the column has the DEFAULT of these rules, and no other of its own.
+  bool gives_default(const Text& text, const sql::Table& table) const;
   /// Returns the actions of an ALTER TABLE that gives the column other rules. Its own DEFAULT stays.
   std::vector<std::string> changes_to(const DomainRules& next, const Text& text, const sql::Table& table) const;
 

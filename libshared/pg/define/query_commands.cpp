@@ -1,9 +1,10 @@
 // COPY, cursors and prepared statements. A query within them stays a text, and is read when the command runs.
 #include "pg/define/command_readers.hpp"
-#include "pg/query/type_rules.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/encoding.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg::commands {
 
@@ -102,13 +103,26 @@ Command fetch(const Node& node, const Reading&) {
 
 Command close(const Node& node, const Reading&) { return CloseCommand{text_of(node, "portalname")}; }
 
+/// A parameter has the type below its domain, and each use checks it.
+std::string with_cast(const std::string& query, size_t parameter, const std::string& domain) {
+  const Tokens tokens = scan(query);
+  sql::Edits edits{query};
+  for (size_t i = 0; i < tokens.last(); ++i)
+    if (tokens.text(i) == fmt::format("${}", parameter))
+      edits.replace(tokens[i].offset, tokens[i].end(), fmt::format("(${}::{})", parameter, domain));
+  return edits.apply();
+}
+
 Command prepare(const Node& node, const Reading& reading) {
   PrepareCommand out{.name = text_of(node, "name"), .types = {}, .text = query_behind("AS", 2, node, reading)};
   for (const Node& type : node["argtypes"]) {
     type.skip();
     const std::string name = existing_name(type["names"], reading);
     const auto made = made_type(reading.schema, name);
-    const uint32_t one = made ? made->type : type_of_cast(name);
+    const DeclaredType below = type_written(reading.schema, sql::quote_name(name));
+    if (!below.domain.empty())
+      out.text = with_cast(out.text, out.types.size() + 1, bound_name(reading.schema, name) + (type["arrayBounds"] ? "[]" : ""));
+    const uint32_t one = made || !below.domain.empty() ? below.oid : type_of_cast(name);
     if (one == oid::unknown && name != "unknown") stop("42704", "type \"" + name + "\" does not exist");
     out.types.push_back(type["arrayBounds"] ? array_type_of(one).oid : one);
   }

@@ -19,6 +19,7 @@
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/query.hpp"
 #include "sql/write/routines.hpp"
 
@@ -42,18 +43,33 @@ bool casts_to_domain(const Text& text, const Node& node) {
          std::ranges::any_of(node, [&](const Node& child) { return casts_to_domain(text, child); });
 }
 
-std::vector<std::string> telling_tokens(std::string_view sql) {
-  const sql::ParsedStatement s = sql::parse_statement(sql);
-  std::vector<std::string> out;
-  std::vector<bool> idle(s.tokens.size());
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (s.is(i, "CAST") && s.is(i + 3, "AS") && s.symbol(i + 5, ")")) {
-      const bool of_number = s.tokens[i + 2].kind == sql::TokenKind::integer || s.tokens[i + 2].kind == sql::TokenKind::real;
-      idle[i] = idle[i + 3] = idle[i + 4] = s.is(i + 4, of_number ? "numeric" : "text");
-    }
-    if (idle[i] || s.symbol(i, "(") || s.symbol(i, ")")) continue;
-    out.push_back(s.is_identifier(i) ? sql::to_lower(s.name(i)) : std::string{s.at(i)});
+/// Appends the words of a syntax tree with brackets around each node, but without parentheses and casts that change nothing.
+void add_outline(const sql::ParsedStatement& s, const sql::SyntaxNode& given, std::string& out) {
+  const sql::SyntaxNode& node = given.unwrapped();
+  if (node.is(sql::NodeKind::cast) && node[0].children.empty()) {
+    const sql::TokenKind operand = s.tokens[node[0].span.first].kind;
+    const bool of_number = operand == sql::TokenKind::integer || operand == sql::TokenKind::real;
+    if (s.is(node.span.last - 2, of_number ? "numeric" : "text")) return add_outline(s, node[0], out);
   }
+  out += '[';
+  auto child = node.children.begin();
+  for (size_t i = node.span.first; i < node.span.last;) {
+    if (child != node.children.end() && (*child)->span.first == i) {
+      add_outline(s, **child, out);
+      i = (*child++)->span.last;
+    } else {
+      out += s.is_identifier(i) ? sql::quote_name(sql::to_lower(s.name(i))) : std::string{s.at(i)};
+      ++i;
+    }
+  }
+  out += ']';
+}
+
+std::string outline_of(std::string_view expression) {
+  std::string query = fmt::format("SELECT {}", expression), out;
+  const sql::ParsedStatement s = sql::parse_statement(query);
+  if (s.tree().root() == nullptr) return query;
+  add_outline(s, *s.tree().root(), out);
   return out;
 }
 
@@ -82,13 +98,15 @@ class StoredWriter {
 
   StoredForm write() const {
     check_search_config(value_.node);
+    if (has_subquery(value_.node)) stop("0A000", "cannot use subquery in a CHECK, an index or a generated column");
     const auto exact = attempt(value_, stored_), loose = attempt(value_, Stored::loosely);
     const std::string function = loose ? postgres_function_in(*loose) : "";
-    if (exact && loose && function.empty() && !names_domain_ && !exact->has(queries::Trait::write) && computes_the_same(*exact, *loose))
+    if (exact && loose && function.empty() && !names_domain_ && !exact->has(queries::Trait::write) &&
+        computes_the_same(*exact, *loose))
       return {with_kind(*loose, exact->kind), print(*loose)};
     const Result<void> usable = exact ? try_out(print(*exact), table_, stored_) : Result<void>{};
     if (exact && usable) return with_source(*exact, words(*exact, loose));
-    if (exact && stored_ == Stored::exactly && !temporary_ && !has_subquery(value_.node))
+    if (exact && stored_ == Stored::exactly && !temporary_)
       if (const queries::Value routed = with_session_calls(*exact); try_out(print(routed), table_, stored_))
         return with_source(routed, value_.stored_words());
     const bool is_mutable = !exact && exact.error().sqlstate == "42P17";  // then its SQL may be no expression of PostgreSQL's
@@ -127,7 +145,7 @@ class StoredWriter {
   sql::Table table_;
   const Stored stored_;
   const queries::Site site_;
-  const bool temporary_;  // only its session evaluates it
+  const bool temporary_;                                                 // only its session evaluates it
   const bool names_domain_ = casts_to_domain(value_.text, value_.node);  // which may get constraints later
 };
 
@@ -177,7 +195,7 @@ queries::Value with_session_calls(const queries::Value& rewritten) {
 
 bool has_subquery(const Node& node) { return node.is("SubLink") || std::ranges::any_of(node, has_subquery); }
 
-bool is_same_sql(std::string_view a, std::string_view b) { return telling_tokens(a) == telling_tokens(b); }
+bool is_same_sql(std::string_view a, std::string_view b) { return outline_of(a) == outline_of(b); }
 
 std::string without_comments(std::string_view expression) {
   std::string out;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "pg/define/column_default.hpp"
@@ -139,7 +140,9 @@ class ElementWriter {
 
   /// Of a constraint that stands in the table's text; empty: it needs none.
   std::string stated_name(const Node& node, const NewColumn* column) {
-    if (node["conname"] || !cuts_names_) return std::string{node["conname"].text()};
+    const std::string_view given = node["conname"].text();
+    if (place_of(schema_, given).name != given) return beside(schema_, table_.name, given);
+    if (!given.empty() || !cuts_names_) return std::string{given};
     if (is_kind(node, "PRIMARY")) return cut_name(table_.name + "_pkey");
     if (is_kind(node, "CHECK")) return cut_name(usual_check_name(table_.name, node["raw_expr"]));
     if (!is_kind(node, "FOREIGN")) return {};
@@ -178,8 +181,8 @@ class ElementWriter {
   /// A serial or identity column that is the key becomes an INTEGER, which SQLite numbers. Any other draws from a sequence.
   std::string definition(const NewColumn& column) {
     const Clause* const identity = column.clause("IDENTITY");
-    const bool serial =
-        column.declared.contains("serial") && is_integer(checked_type(column.declared == "serial2" ? "int2" : column.declared));
+    static constexpr std::array serial_types{"smallserial", "serial", "bigserial", "serial2", "serial4", "serial8"};
+    const bool serial = std::ranges::count(serial_types, column.declared) > 0;
     const uint32_t type = column.declared == "serial2" ? oid::int2 : declared_type(column.declared).oid;
     const SequenceOptions options =
         identity == nullptr ? SequenceOptions{} : SequenceOptions::of(identity->text, identity->node["options"]);

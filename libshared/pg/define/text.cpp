@@ -4,6 +4,7 @@
 
 #include "pg/translate/folding.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::define {
@@ -70,9 +71,12 @@ std::string Text::new_name(const Node& relation, bool conditional) const {
   const std::string_view name = relation["relname"].text();
   std::string stored = new_name(relation["schemaname"].text(), name, is_temporary(relation));
   if (is_temporary(relation)) return stored;
+  if (const auto found = reading_.strict && !conditional ? sql::find_sequence(schema(), sql::quote_name(stored)) : std::nullopt;
+      found && found->of_key() && sql::key_sequence_name(schema(), *found->table) == stored)
+    stop(SqlState::duplicate_table, "relation \"" + std::string{name} + "\" already exists");
   // Earlier releases created "shop.item" in shop, and an empty namesake would hide it from its program.
   if (conditional && !reading_.strict && !relation["schemaname"] && place_of(schema(), name).name != name &&
-      existing("", name) == sql::stored_spelling(schema(), name))
+      schema().find_table(name) != nullptr && existing("", name) == name)
     return std::string{name};
   const bool exact = sql::unquote(at(token_at(behind_name(relation.offset())) - 1)) == name;
   return reading_.strict || (exact && !conditional) ? unused_spelling(schema(), stored)

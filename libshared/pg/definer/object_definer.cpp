@@ -131,7 +131,7 @@ void ObjectDefiner::step(const std::string&, const MoveParts& change) {
   const sql::ParsedStatement s = sql::parse_statement(table.sql);
   sql::Edits edits{table.sql};
   for (size_t i = 1; i < s.tokens.size(); ++i)
-    if (s.is(i - 1, "CONSTRAINT") && place_of(*schema, s.name(i)).schema != "public")
+    if (s.is(i - 1, "CONSTRAINT") && place_of(*schema, s.name(i)).name != s.name(i))
       edits.replace(s.tokens[i].offset, s.tokens[i].end(), sql::quote_name(moved(s.name(i))));
   std::vector<sql::Restatement> texts{{table.id, edits.apply()}};
   for (const sql::Index& index : table.indexes)

@@ -9,13 +9,17 @@
 #include "base/assert.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/environment.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/query/signatures.hpp"
-#include "pg/query/table_functions.hpp"
-#include "pg/query/value.hpp"
+#include "pg/query/tree/signatures.hpp"
+#include "pg/query/tree/table_functions.hpp"
+#include "pg/query/tree/type_rules.hpp"
+#include "pg/translate/command_words.hpp"
+#include "pg/translate/definition_heads.hpp"
+#include "pg/translate/definition_source.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/array.hpp"
@@ -23,6 +27,7 @@
 #include "pg/type/datetime.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/interval.hpp"
+#include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/system_relations.hpp"
@@ -120,7 +125,8 @@ SqlResult<std::string> record(const Call& call) {
   constexpr size_t longest = 64 << 20;
   size_t bytes = 0;
   for (int i = 0; i < call.count(); ++i) bytes += call.bytes(i).size();
-  if (bytes > longest) return refuse(SqlState::program_limit_exceeded, "requested length too large: the values of a record take more than 64 MB");
+  if (bytes > longest)
+    return refuse(SqlState::program_limit_exceeded, "requested length too large: the values of a record take more than 64 MB");
   return record_text(call.texts(0));
 }
 /// In a dimension from 1; nullopt: there is none.
@@ -200,18 +206,21 @@ std::string shown_type_words(const Call& call, uint32_t type, int32_t modifier) 
   const std::string stored = made ? made->name : domain_name(*schema, type);
   if (stored.empty()) return type_words(type, modifier);
   const Place place = place_of(*schema, stored);
-  const std::string name = shown_identifier(place.name) + (made && made->array ? "[]" : "");
+  const std::string name = shown_identifier(place.name) + ((made ? made->array : is_domain_array(type)) ? "[]" : "");
   const bool bare = place.schema == "public" ? looks_in_public(call) : is_in_path(call, *schema, stored);
-  return bare ? name : std::string{place.schema} + "." + name;
+  return bare ? name : shown_identifier(place.schema) + "." + name;
 }
 
 std::string format_type(const Call& call, uint32_t type, std::optional<int32_t> modifier) {
   return shown_type_words(call, type, modifier.value_or(-1));
 }
 int64_t number_of_type(const sql::Schema& schema, std::string_view written) {
-  const std::string name = unqualified(std::string{written});
+  const auto [space, own, rest] = WrittenName::of(written);
+  const std::string name = (space.empty() || space == "pg_catalog" ? own : sql::stored_name_of(schema, {space, own})) + rest;
   const std::string one = name.substr(0, name.find('['));
   const auto made = made_type(schema, one);
+  if (const auto* const domain = made ? nullptr : schema.find_type(one))
+    return oid_of(domain->id) + (one == name ? 0 : domain_array_oids);
   const std::string bare = one.substr(0, one.find('('));
   const auto is_it = [&](const Type& known) { return bare == known.name || bare == known.words; };
   const auto known = std::ranges::find_if(types(), is_it);
@@ -295,18 +304,20 @@ void give_view_definition(const Call& call) {
 /// By a name that may have its schema, or else is looked for.
 std::optional<int64_t> find_relation(const Call& call, std::string_view name) {
   const auto schema = call.schema();
-  if (name.contains("public.")) return relation_number(*schema, name);
-  const std::string bare = unqualified(std::string{name}), own = name.ends_with('"') ? '"' + bare + '"' : bare;
-  if (const size_t point = bare.find('.'); point != std::string::npos && is_temporary_space(*schema, bare.substr(0, point)))
-    return relation_number(*schema, stored_name(temporary_schema, bare.substr(point + 1)));
+  const auto [space, own, rest] = WrittenName::of(name);
+  if (!rest.empty()) return relation_number(*schema, name);  // SQLite's clients do not quote
+  if (space == "pg_catalog") return relation_number(*schema, own);
+  if (!space.empty()) return relation_number(*schema, NameResolver{*schema, std::nullopt}.relation(space, own));
   const Environment& session = call.environment();
   for (const std::string& one :
        usable_part(path_with_temporaries(session.settings->get("search_path").value_or("public"), session.user, *schema), session,
                    *schema))
-    if (const auto found = one == "pg_catalog" ? std::nullopt : relation_number(*schema, stored_name(one, own))) return found;
-  if (session.settings->parsed().strict && !name.contains('.') && find_system_relation(sql::to_lower(bare)) == nullptr)
+    if (const auto found =
+            one == "pg_catalog" ? std::nullopt : relation_number(*schema, sql::stored_name_of(*schema, {one, own})))
+      return found;
+  if (session.settings->parsed().strict && place_of(*schema, own).name == own && find_system_relation(own) == nullptr)
     return std::nullopt;
-  return relation_number(*schema, name);
+  return relation_number(*schema, own);
 }
 std::optional<std::string> shown_relation(const Call& call, int64_t number) {
   const auto schema = call.schema();
@@ -319,7 +330,7 @@ bool is_visible(const Call& call) {
   const auto name = relation_name(*schema, call.integer(0));
   return !name || is_in_path(call, *schema, *name);
 }
-/// The same of a type or a function, which is a view to SQL; PostgreSQL's own are always seen.
+/// The same of a type or a function; PostgreSQL's own are always seen.
 bool is_visible_object(const Call& call, uint32_t type) {
   const auto schema = call.schema();
   const auto made = made_type(*schema, type);
@@ -343,7 +354,8 @@ SqlResult<int64_t> function_number(const Call& call, const std::string& text) {
   }
   const auto schema = call.schema();
   for (const std::string& where : last > 0 ? std::vector{name(0)} : search_path(call)) {
-    const auto views = DropFunctionCommand::Name{stored_name(where, name(last)), types}.views_in(*schema);
+    const auto views =
+        DropFunctionCommand::Name{sql::stored_name_of_routine(*schema, {where, name(last)}), types}.views_in(*schema);
     if (views.size() > 1) return refuse("42725", "more than one function named \"" + text + "\"");
     if (!views.empty()) return oid_of(schema->find_routine(views.front())->id);
   }
@@ -358,8 +370,7 @@ void regclass(const Call& call, const std::string& text) {
 /// The same of a schema.
 std::vector<std::pair<std::string_view, int64_t>> namespaces_of(const sql::Schema& schema) {
   std::vector<std::pair<std::string_view, int64_t>> out{{"pg_catalog", 11}, {"public", 2200}, {"information_schema", 13'000}};
-  for (const auto& [id, view] : schema.namespaces)
-    if (const auto name = namespace_of(view); !name.empty()) out.emplace_back(name, oid_of(id));
+  for (const auto& [id, space] : schema.namespaces) out.emplace_back(space.identity.name, oid_of(id));
   return out;
 }
 SqlResult<int64_t> namespace_number(const sql::Schema& schema, const std::string& said) {
@@ -398,23 +409,20 @@ void routine_result(const Call& call) {
 void routine_definition(const Call& call) {
   const auto routine = find_routine(*call.schema(), call.integer(0));
   if (!routine) return;
-  const std::string& text = routine->definition;
-  const auto tokens = scan(text);
-  const bool replaces = sql::equal_nocase(text.substr(tokens[1].offset, tokens[1].size), "OR");
-  call.give("CREATE OR REPLACE " + text.substr(tokens[replaces ? 3 : 1].offset));
+  std::string text = routine->definition;
+  const size_t word = behind_create(text), name = token_behind(text, word);
+  const auto schema = call.schema();
+  if (const Place place = place_of(*schema, routine->stored_name()); place.name != routine->name)
+    text.replace(name, DefinitionSource{text, *schema, std::nullopt}.behind_name(name) - name, shown_place(place, true));
+  call.give("CREATE OR REPLACE " + text.substr(word));
 }
 void trigger_definition(const Call& call) {
-  constexpr std::string_view action = "EXECUTE FUNCTION ";
-  std::string text = trigger_text_of(*call.schema(), call.integer(0), parentheses_for(call.integer(1) != 0));
-  if (text.empty()) return;
-  const size_t function = text.find(action) + action.size();
-  if (!looks_in_public(call) && text.find('.', function) > text.find('(', function)) text.insert(function, "public.");
-  give_definition(call, text);
+  const std::string text =
+      trigger_text_of(*call.schema(), call.integer(0), parentheses_for(call.integer(1) != 0), looks_in_public(call));
+  if (!text.empty()) give_definition(call, text);
 }
 /// RAISE EXCEPTION: a text, and its SQLSTATE.
-void raise_error(const Call& call) {
-  call.fail(SqlState::parse(call.bytes(1), SqlState::raise_exception), call.text(0));
-}
+void raise_error(const Call& call) { call.fail(SqlState::parse(call.bytes(1), SqlState::raise_exception), call.text(0)); }
 /// What an array holds, with spaces between: 23 25.
 std::string vector(const std::string& text) { return text.starts_with('{') ? joined_texts(array_of(text), " ") : text; }
 std::string relation_words(const Call& call, const std::string& text) {
@@ -462,7 +470,9 @@ SqlResult<int64_t> object_number(const Call& call, const std::string& name, uint
   const bool is_role = type == queries::regrole;
   const auto found = is_role ? role_number(call.environment(), name.starts_with('"') ? sql::unquote(name) : sql::to_lower(name))
                              : find_relation(call, name);
-  if (!found) return refuse(is_role ? SqlState::undefined_object : SqlState::undefined_table, fmt::format("{} \"{}\" does not exist", is_role ? "role" : "relation", name));
+  if (!found)
+    return refuse(is_role ? SqlState::undefined_object : SqlState::undefined_table,
+                  fmt::format("{} \"{}\" does not exist", is_role ? "role" : "relation", name));
   return *found;
 }
 std::string object_name(const Call& call, int64_t number, uint32_t type) {
@@ -578,7 +588,7 @@ constinit const FunctionList of_values{
     Function{"array_lower", strict<array_bound<false>>},
     Function{"array_to_string", entry<array_to_string>},
     Function{"pg_size_pretty", strict<size_words>},
-    Function{"pg__range", 2, entry<to_array>},
+    Function{"pg__range", -1, entry<to_array>},
 };
 
 constinit const FunctionList of_the_clock{

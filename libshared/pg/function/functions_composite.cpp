@@ -5,6 +5,7 @@
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/values.hpp"
 
 namespace ddb::pg {
 
@@ -17,8 +18,9 @@ SqlResult<std::string> composite(const Call& call, const std::string& record, ui
   return found ? found->value(*schema, record, call.count() > 2 ? Zeros::kept : Zeros::dropped)
                : refuse("42704", "this type does not exist any more");
 }
-SqlResult<Array> composite_array(const Call& call, Array records, uint32_t array_type) {
-  return with_each(std::move(records), [&](const auto& one) { return composite(call, one, array_type + composite_arrays); });
+SqlResult<Array> composite_array(const Call& call, std::string_view records, uint32_t array_type) {
+  if (auto is_array = check_braces(records, array_type); !is_array) return std::unexpected(is_array.error());
+  return with_each(array_of(records), [&](const auto& one) { return composite(call, one, array_type + composite_arrays); });
 }
 std::optional<std::string> field(std::string_view record, size_t place) {
   auto fields = fields_of(record);
@@ -28,7 +30,9 @@ std::optional<std::string> field(std::string_view record, size_t place) {
 SqlResult<std::string> enumerated(const Call& call, const std::string& label, uint32_t type) {
   return Enumeration::find(*call.schema(), type).value_or(Enumeration{"of another database", {}}).value(label);
 }
-SqlResult<Array> enumerated_array(const Call& call, Array labels, uint32_t array_type) {
+SqlResult<Array> enumerated_array(const Call& call, std::string_view text, uint32_t array_type) {
+  if (auto is_array = check_braces(text, array_type); !is_array) return std::unexpected(is_array.error());
+  Array labels = array_of(text);
   const auto type = Enumeration::find(*call.schema(), array_type + enumeration_arrays);
   return type ? with_each(std::move(labels), [&](const auto& label) { return type->value(label); }) : labels;
 }
@@ -41,12 +45,13 @@ void record_is(const Call& call) {
   call.give(fields ? std::ranges::all_of(*fields, is) : !filled);
 }
 
-/// pg_domain(value, whether it is one, domain [, 1: it has to be there])
+/// pg_domain(value, whether it is one or the constraint that it violates, domain [, 1: it has to be there])
 void domain(const Call& call) {
   if (call.count() > 3 && call.null(0))
     return call.fail(SqlState::not_null_violation, "domain " + call.text(2) + " does not allow null values");
-  if (call.null(1) || call.integer(1) != 0) return call.give_value(call.view(0));
-  const std::string constraint = call.text(2) + "_check";
+  const bool is_named = std::holds_alternative<std::string_view>(call.view(1));
+  if (call.null(1) || (!is_named && call.integer(1) != 0)) return call.give_value(call.view(0));
+  const std::string constraint = is_named ? call.text(1) : call.text(2) + "_check";
   call.fail(
       Error{SqlState::check_violation, "value for domain " + call.text(2) + " violates check constraint \"" + constraint + "\""}
           .with(Cause::none, {.name = constraint}));

@@ -17,6 +17,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/type_order.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/row/query.hpp"
@@ -115,8 +116,9 @@ class SessionHost final : public PlainHost, public sql::Routines {
  private:
   /// True if PostgreSQL would take a temporary relation too: pg_temp is searched first, and the name never has a schema.
   bool may_mean_temporary(std::string_view statement, std::string_view name) {
-    return names_only_unqualified(statement, name, *schema()) && place_of(*schema(), name).name == name &&
-           !settings().contains("pg_temp");
+    bool is_first = true;  // unless the path lists it
+    sql::for_each_name(settings(), [&](std::string_view space) { is_first &= !sql::same_name(space, "pg_temp"); });
+    return is_first && names_only_unqualified(statement, name, *schema()) && place_of(*schema(), name).name == name;
   }
   SqlResult<void> execute(const std::string& sql) {
     const auto done = session_.execute(sql);

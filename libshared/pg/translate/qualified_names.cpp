@@ -141,6 +141,7 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
       if (one.kind == Mention::Of::relation && !one.space.empty() && one.space != "public" &&
           shown_name(schema, sql::stored_name_of(schema, {one.space, one.name}), path) == one.name)
         edits.replace(begin, begin + scan(definition.substr(begin))[2].offset, "");
+      if (one.kind == Mention::Of::literal && !WrittenName::of(one.name).schema.empty()) return;
       if (const std::string name = sql::unquote(one.name);
           one.kind == Mention::Of::literal && name != one.name && place_of(schema, name).name != name)
         return edits.replace(begin, begin + first_token(definition.substr(begin)).end(),

@@ -36,7 +36,7 @@ struct Reading {
   int64_t unix_microseconds = 0;              // for DEFAULT 'now'
   bool escapes = false;                       // standard_conforming_strings is off, also for the bodies of functions
   std::string_view alias_prefix = {};         // as queries::Context has it
-  DescribeSql describe = {};                     // empty: SQLite cannot be asked
+  DescribeSql describe = {};                  // empty: SQLite cannot be asked
   const BoundCallees* callees = nullptr;      // of a stored text; nullptr: any
   bool awaits_tables = false;                 // as queries::Context has it
   queries::Variables* variables = nullptr;    // the same

@@ -90,7 +90,7 @@ std::string copying(const Table& table, const std::string& to, const ConvertedCo
 }
 
 /// ADD [COLUMN] and what SQLite does not add to a table with rows; empty: another statement.
-TokenSpan added_column(const ParsedStatement& s) {
+TokenSpan added_column(const ParsedStatement& s, const Table& table) {
   size_t at = s.is(2, "main") && s.symbol(3, ".") ? 5 : 3;
   if (!s.is(0, "ALTER") || !s.is(1, "TABLE") || !s.is(at++, "ADD")) return {};
   if (s.is(at, "COLUMN")) ++at;
@@ -99,11 +99,15 @@ TokenSpan added_column(const ParsedStatement& s) {
   const bool stored =
       find_word(s, column, "STORED") < column.last && find_word(s, column, "AS") < column.last;  // worked out for each row
   if (stored || find_word(s, column, "PRIMARY") < column.last) return column;
+  // With a new CHECK SQLite tests all of the table's, on a connection that cannot call routines.
+  const bool calls = !descriptor_of(table).uses.routines.empty() || !ExpressionUses::decode(s, at).routines.empty();
+  if (calls && find_word(s, column, "CHECK") < column.last) return column;
   const size_t value = find_word(s, column, "DEFAULT") + 1;
   const bool moment = s.is(value, "CURRENT_TIMESTAMP") || s.is(value, "CURRENT_DATE") || s.is(value, "CURRENT_TIME");
   size_t first = value;  // SQLite adds only a literal, which may have a sign and parentheses
   while (s.symbol(first, "(") || s.symbol(first, "-") || s.symbol(first, "+")) ++first;
-  bool computes = first > value && (s.is(first, "CURRENT_TIMESTAMP") || s.is(first, "CURRENT_DATE") || s.is(first, "CURRENT_TIME"));
+  bool computes =
+      first > value && (s.is(first, "CURRENT_TIMESTAMP") || s.is(first, "CURRENT_DATE") || s.is(first, "CURRENT_TIME"));
   const size_t end = s.symbol(value, "(") ? skip_parentheses(s, value, column.last) : 0;
   for (size_t i = first + 1; i < end; ++i) computes = computes || !s.symbol(i, ")");
   return moment || computes ? column : TokenSpan{};
@@ -145,7 +149,7 @@ Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Parse
 
 Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const ParsedStatement& create, const Table& table) {
   RebuildChange out{.edits = Edits{create.text}};
-  if (const TokenSpan added = added_column(s); !added.empty()) {
+  if (const TokenSpan added = added_column(s, table); !added.empty()) {
     if (find_word(s, added, "PRIMARY") < added.last && !table.primary_key.empty())
       return std::nullopt;  // SQLite says what is wrong
     const TokenSpan last = column_definition(create, table.columns.back().name);

@@ -77,15 +77,21 @@ Value with_own_checks(Binder& binder, Value result, const Value& value, const sq
   if (binder.context.resolutions != nullptr) binder.context.resolutions->objects.insert(domain.name);
   const auto tree = domain_tree(binder.context.schema, domain, offset);
   GivenValues values{"", {{"value", value}}};
-  std::vector<Value> checks;
+  std::vector<Value> checks;  // each violation, and the name of its constraint
+  int unnamed = 0;
   bool not_null = false;
   for (const Node& constraint : tree->root()["constraints"]) {
     not_null = not_null || constraint["contype"].text() == "CONSTR_NOTNULL";
-    if (constraint["contype"].text() == "CONSTR_CHECK")
-      checks.push_back(as_condition(binder, bind_with_values(binder, constraint["raw_expr"], values, offset)));
+    if (constraint["contype"].text() != "CONSTR_CHECK") continue;
+    std::string name{constraint["conname"].text()};
+    if (name.empty())
+      name = fmt::format("{}_check{}", domain.identity.name, unnamed > 0 ? std::to_string(unnamed) : ""), ++unnamed;
+    checks.push_back(negated(as_condition(binder, bind_with_values(binder, constraint["raw_expr"], values, offset))));
+    checks.push_back(text_constant(std::move(name)));
   }
   if (checks.empty() && !not_null) return result;
-  std::vector arguments{std::move(result), conjunction(std::move(checks)), text_constant(domain.name)};
+  std::vector arguments{std::move(result), checks.empty() ? truth_constant(true) : case_when({.type = oid::boolean}, checks),
+                        text_constant(domain.name)};
   if (not_null) arguments.push_back(integer_constant(1));
   return resolve(binder, "pg_domain", std::move(arguments), offset);
 }

@@ -114,7 +114,8 @@ std::optional<Value> portable_made_value(Rewriter& rewriter, const Value& bound)
   if (!made || (!bound.name.empty() && declared_type(bound.name).drops_zeros)) return std::nullopt;
   if (given.op == Op::text) {
     const auto read = column_types.conversion_to(keeping_zeros(made_declaration(schema, made->name, made->array)), &schema);
-    if (read) return with_kind(constant_of(value_at(read(std::string_view{given.literal}), given.offset), bound.type()), bound.kind);
+    if (read)
+      return with_kind(constant_of(value_at(read(std::string_view{given.literal}), given.offset), bound.type()), bound.kind);
   }
   if (given.type() != bound.type()) return std::nullopt;
   if (given.form != Form::row) return checked(rewriter.value(given));
