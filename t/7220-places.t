@@ -13,6 +13,11 @@ has_recorded_answers() {
 test_set_up 'a gateway with two threads' 'pg_up pg --data db --threads 2 --spin 0'
 test_expect_success 'each expression in each place' 'has_recorded_answers user=ddb "PRAGMA disabled_mechanisms = fragment_costs"'
 test_expect_long 'PostgreSQL gives the recorded answers' 'postgresql_up C.UTF-8 && has_recorded_answers "$postgresql"'
+test_expect_success 'each statement of a transaction has its own statement_timestamp()' '
+	answer "CREATE TABLE event (at timestamptz DEFAULT statement_timestamp())" &&
+	sql -1 -c "INSERT INTO event DEFAULT VALUES" -c "SELECT pg_sleep(0.05)" -c "INSERT INTO event DEFAULT VALUES" &&
+	test "$(answer "SELECT count(DISTINCT at) FROM event")" = 2
+'
 test_expect_success 'COPY checks the domains within arrays and composites' '
 	answer "CREATE TABLE bill (parts shop.cents[], top priced, tag text CHECK (tag ~* \$\$^a\$\$))" &&
 	echo "{1},(1),A" | answer "COPY bill FROM STDIN CSV" &&

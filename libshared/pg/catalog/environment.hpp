@@ -51,6 +51,7 @@ struct Environment {
   std::string database;
   uint32_t process = 0;
   int64_t transaction_microseconds = 0;  // since 1970: now(), one for a transaction
+  int64_t statement_microseconds = 0;    // the same for the client's statement; zero: that of the transaction
   std::function<int64_t()> unix_microseconds;
   AdvisoryLocks* locks = nullptr;
   std::function<sql::SqlResult<void>(std::string channel, std::string payload)> notify = {};

@@ -209,7 +209,7 @@ Command create_index(const Text& text, const Node& root) {
   std::string keys;
   for (size_t i = 0; i < parts.size(); ++i)
     append(keys, index_key(text, root["indexParams"].at(i), parts[i], table, words, use).sql);
-  const bool looks_like_constraint = root["unique"] && root["idxname"].text().ends_with("_key");
+  const bool looks_like_constraint = root["unique"] && sql::may_imply_constraint(root["idxname"].text());
   keys += sql::Uniqueness{looks_like_constraint ? sql::Uniqueness::Role::index : sql::Uniqueness::Role::unstated, equal_nulls}
               .encode();
   for (const Node& included : root["indexIncludingParams"]) {

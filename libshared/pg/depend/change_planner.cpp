@@ -82,7 +82,7 @@ class ChangePlanner {
   /// SQLite renames tables and their columns in all that it runs. Tokens tell views and routines for certain, but nothing else.
   Fate on_rename_unbound(const Dependent& one, const Change& change) const {
     const sql::SchemaObject* const view = schema_.find_object(change.object);
-    if (change.kind == Use::object && one.is_named_after_owner() && one.owner == change.object) return Fate::print;
+    if (change.kind == Use::object && one.is_rule && one.owner == change.object) return Fate::print;
     if (view == nullptr)
       return one.kind == Part::policy && (change.kind == Use::column || one.owner != change.object) ? Fate::refuse : Fate::keep;
     const bool is_certain = change.kind == Use::object && !is_type_kind(view->kind());
@@ -91,12 +91,13 @@ class ChangePlanner {
 
   Fate on_drop(const Dependent& one, const Change& change) const {
     const Fate usual = change.cascades ? Fate::drop : Fate::refuse;
+    const bool of_routine = schema_.find_routine(change.object) != nullptr;
     const bool of_column = change.kind == Use::column, is_unbound = one.form == Dependent::Form::unbound;
     switch (one.kind) {
       case Part::view: return is_unbound && of_column ? Fate::keep : usual;  // SQLite knows, and refuses
-      case Part::rule: return change.object.ends_with(')') ? usual : Fate::keep;
+      case Part::rule: return of_routine ? usual : Fate::keep;
       // Releases have let programs drop and create a type or a table under a function.
-      case Part::routine: return strict_ || change.cascades || change.object.ends_with(')') ? usual : Fate::dangle;
+      case Part::routine: return strict_ || change.cascades || of_routine ? usual : Fate::dangle;
       case Part::check:
       case Part::index: return of_column && sql::same_name(change.object, one.owner) ? Fate::drop : usual;
       case Part::default_value: return is_identity(one) ? Fate::refuse : usual;
@@ -114,6 +115,7 @@ class ChangePlanner {
 
   Fate on_redefinition(const Dependent& one, const Change& change) const {
     if (has_copy_of_type(one, change)) return Fate::print;
+    const bool of_routine = schema_.find_routine(change.object) != nullptr;
     const bool of_column = change.kind == Use::column, is_unbound = one.form == Dependent::Form::unbound;
     switch (one.kind) {
       case Part::view: return is_unbound ? Fate::keep : !of_column ? Fate::refresh : strict_ ? Fate::refuse : Fate::print;
@@ -122,7 +124,7 @@ class ChangePlanner {
       case Part::generated: return of_column && strict_ ? Fate::refuse : Fate::keep;
       case Part::default_value:
       case Part::check:
-        return schema_.find_routine(change.object) != nullptr && one.form == Dependent::Form::source ? Fate::refresh : Fate::keep;
+        return of_routine && one.form == Dependent::Form::source ? Fate::refresh : Fate::keep;
       case Part::index:  // ../define/retranslation.hpp writes a table's own expressions within the same copy of its rows
       case Part::routine:
       case Part::attribute:
@@ -295,7 +297,7 @@ std::string described(const Dependent& one) {
     case Part::attribute: return fmt::format("column {} of composite type {}", one.name, one.owner);
     case Part::domain: return "type " + one.owner;
     case Part::trigger:
-    case Part::rule: return one.is_named_after_owner() ? one.name : fmt::format("trigger {} on table {}", one.name, one.owner);
+    case Part::rule: return one.is_rule ? one.name : fmt::format("trigger {} on table {}", one.name, one.owner);
     case Part::policy: return fmt::format("policy {} on table {}", one.name, one.owner);
     case Part::column:
     case Part::generated: return fmt::format("column {} of table {}", one.name, one.owner);

@@ -6,7 +6,7 @@
 #include "codec/archive.hpp"
 #include "gateway/fragment_server.hpp"
 #include "pg/function/call.hpp"
-#include "pg/query/table_functions.hpp"
+#include "pg/query/tree/table_functions.hpp"
 #include "sql/parse/function_traits.hpp"
 
 namespace ddb::pg {
@@ -20,10 +20,11 @@ struct SavedSession {
   std::string database;
   int64_t transaction_microseconds = 0;
   std::vector<env::KeyValue> settings{};
+  int64_t statement_microseconds = 0;
 
   static constexpr auto fields() {
     using T = SavedSession;
-    return FieldList<&T::user, &T::login, &T::database, &T::transaction_microseconds, &T::settings>{};
+    return FieldList<&T::user, &T::login, &T::database, &T::transaction_microseconds, &T::settings, &T::statement_microseconds>{};
   }
 };
 
@@ -64,6 +65,7 @@ class WorkerContext final : public gateway::RestoredContext {
     environment_.login = std::move(saved->login);
     environment_.database = std::move(saved->database);
     environment_.transaction_microseconds = saved->transaction_microseconds;
+    environment_.statement_microseconds = saved->statement_microseconds;
     table_functions_->add_for(fragment.sql);
     return {};
   }
@@ -89,6 +91,7 @@ Bytes FragmentContext::save() const {
   if (saved.transaction_microseconds == 0) saved.transaction_microseconds = environment_.unix_microseconds();
   for (auto& [name, value] : environment_.settings->all()) saved.settings.push_back({std::move(name), std::move(value)});
   saved.settings.push_back({"role", environment_.settings->get("role").value_or("")});
+  saved.statement_microseconds = environment_.statement_microseconds;
   return codec::encode(saved);
 }
 

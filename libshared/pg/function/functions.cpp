@@ -42,6 +42,10 @@ namespace {
 /// What a clock in the session's time zone shows now.
 std::string local_now(const Call& call) { return timestamp_text(call.zone().to_wall(call.beginning()), false).value_or(""); }
 auto now(const Call& call) { return timestamp_text(call.beginning(), true); }
+auto statement_timestamp(const Call& call) {
+  const int64_t begun = call.environment().statement_microseconds;
+  return timestamp_text(begun == 0 ? call.beginning() : begun - unix_microseconds_at_2000, true);
+}
 auto clock_timestamp(const Call& call) {
   return timestamp_text(call.environment().unix_microseconds() - unix_microseconds_at_2000, true);
 }
@@ -594,7 +598,7 @@ constinit const FunctionList of_values{
 constinit const FunctionList of_the_clock{
     Function{"now", entry<now>},
     Function{"transaction_timestamp", entry<now>},
-    Function{"statement_timestamp", entry<now>},
+    Function{"statement_timestamp", entry<statement_timestamp>},
     Function{"pg_current_timestamp", 0, entry<now>},
     Function{"pg_localtimestamp", 0, entry<local_now>},
     Function{"pg_current_date", 0, entry<current_date>},

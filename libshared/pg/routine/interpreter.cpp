@@ -187,7 +187,7 @@ std::optional<sql::Routines::Traits> Interpreter::traits_of(const sql::Trigger& 
                 .deferrable = command->deferrable,
                 .deferred = command->deferred,
                 .function = command->function + "()",
-                .on_truncate = trigger.name.ends_with(", truncate"),
+                .on_truncate = descriptor_of(trigger).event == "TRUNCATE",
                 .has_transitions = command->has_transitions(),
                 .has_condition = !command->condition.empty() || descriptor_of(trigger).is_disabled,
                 .condition_calls = command->condition_calls};

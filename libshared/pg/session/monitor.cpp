@@ -47,7 +47,7 @@ Activity Monitor::activity(bool active) const {
 }
 
 void Monitor::begin_statement(const Statement& statement) {
-  statement_at_ = state_.surroundings.unix_microseconds();
+  state_.environment.statement_microseconds = statement_at_ = state_.surroundings.unix_microseconds();
   if (!transaction_.is_open()) state_.environment.transaction_microseconds = statement_at_;
   last_statement_ = statement.text;
   all_clients_.reset();

@@ -19,6 +19,7 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/sources.hpp"
 
 namespace ddb::pg {
@@ -326,10 +327,15 @@ std::vector<std::string> callees_in(std::string_view sql) {
   return out;
 }
 
-std::vector<std::string> callees_of(const sql::BoundText& text) {
+bool refers_to_routine(std::string_view object, const sql::Schema& schema) {
+  if (!sql::stored_spelling(schema, object).empty()) return schema.find_routine(object) != nullptr;
+  return sql::without_arguments(object) != object && !sql::find_sequence(schema, sql::quote_name(object));
+}
+
+std::vector<std::string> callees_of(const sql::BoundText& text, const sql::Schema& schema) {
   std::vector<std::string> out;
   for (const sql::Reference& one : text.references)
-    if (one.object.ends_with(')')) out.push_back(one.object);
+    if (refers_to_routine(one.object, schema)) out.push_back(one.object);
   return out;
 }
 

@@ -27,6 +27,8 @@ queries::Source bound_row(const sql::Table& table, std::string_view name, const 
 /// The stored names of the users' functions that SQL in SQLite's words calls.
 std::vector<std::string> callees_in(std::string_view sql);
 /// The same of a bound text.
-std::vector<std::string> callees_of(const sql::BoundText& text);
+std::vector<std::string> callees_of(const sql::BoundText& text, const sql::Schema& schema);
+/// Whether a reference is to a routine. That may be missing, or be about to get this name.
+bool refers_to_routine(std::string_view object, const sql::Schema& schema);
 
 }  // namespace ddb::pg

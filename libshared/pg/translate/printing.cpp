@@ -10,6 +10,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/query/bind/result_name.hpp"
 #include "pg/query/tree/signatures.hpp"
+#include "pg/translate/binding.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
@@ -103,7 +104,7 @@ class BoundPrinter {
   }
 
   std::string spelled(std::string_view object, bool was_qualified) const {
-    const bool is_routine = object.ends_with(')') && schema_.find_table(object) == nullptr;
+    const bool is_routine = refers_to_routine(object, schema_);
     if (is_routine) object = sql::without_arguments(object);
     const Place place = place_of(schema_, object);
     if (spelling_ == Spelling::stored)
