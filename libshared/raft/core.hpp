@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/prefetch.hpp"
 #include "base/rule.hpp"
 #include "env/random.hpp"
 #include "raft/config.hpp"
@@ -58,6 +59,12 @@ class Raft::Impl {
   Effects take(BatchNumber batch);
   bool has_effects() const;
 
+  void prefetch() const {
+    prefetch_memory(this, sizeof *this);
+    prefetch_memory(&configs_.latest(), sizeof(proto::Config));
+    prefetch_memory(batches_.data());
+    if (lead_) prefetch_memory(lead_->followers.data(), lead_->followers.size() * sizeof(Follower));
+  }
   ReplicaId id() const { return options_.id; }
   Role role() const { return role_; }
   ReplicaId leader() const { return leader_; }

@@ -20,6 +20,7 @@ void Log::append(Entry entry) {
   DDB_ASSERT(entry.index == last().index.next());
   DDB_ASSERT(entry.term >= last().term);
   bytes_ += size_of(entry);
+  last_ = {entry.index, entry.term};
   entries_.push_back(std::move(entry));
 }
 
@@ -29,6 +30,7 @@ void Log::truncate_from(LogIndex index) {
     bytes_ -= size_of(entries_.back());
     entries_.pop_back();
   }
+  last_ = entries_.empty() ? base_ : Base{entries_.back().index, entries_.back().term};
 }
 
 void Log::compact(LogIndex index) {
@@ -44,7 +46,7 @@ void Log::compact(LogIndex index) {
 }
 
 void Log::reset(Base base) {
-  base_ = base;
+  base_ = last_ = base;
   entries_.clear();
   bytes_ = 0;
 }

@@ -21,19 +21,17 @@ inline size_t size_of(const std::vector<proto::Entry>& entries) {
 /// Contiguous, terms never decreasing. Appending, truncating and compacting cost what they add or remove.
 class Log {
  public:
-  explicit Log(proto::Base base) : base_{base} {}
+  explicit Log(proto::Base base) : base_{base}, last_{base} {}
 
   proto::Base base() const { return base_; }
-  proto::Base last() const {
-    return entries_.empty() ? base_ : proto::Base{entries_.back().index, entries_.back().term};
-  }
+  proto::Base last() const { return last_; }
   size_t bytes() const { return bytes_; }
 
   const proto::Entry& at(LogIndex index) const {
     DDB_ASSERT(index > base_.index && index <= last().index);
     return entries_[index.value - base_.index.value - 1];
   }
-  Term term_at(LogIndex index) const { return index == base_.index ? base_.term : at(index).term; }
+  Term term_at(LogIndex index) const { return index == last_.index ? last_.term : index == base_.index ? base_.term : at(index).term; }
   bool holds(LogIndex index) const { return index >= base_.index && index <= last().index; }
   bool holds(proto::Base point) const { return holds(point.index) && term_at(point.index) == point.term; }
 
@@ -51,6 +49,7 @@ class Log {
 
  private:
   proto::Base base_;
+  proto::Base last_;  // of the last entry, which is seldom in the processor's cache; else base_
   std::deque<proto::Entry> entries_;
   size_t bytes_ = 0;
 };

@@ -46,6 +46,7 @@ bool Raft::has_effects() const { return impl_->has_effects(); }
 Role Raft::role() const { return impl_->role(); }
 Term Raft::term() const { return impl_->hard_state().term; }
 ReplicaId Raft::leader() const { return impl_->leader(); }
+void Raft::prefetch() const { impl_->prefetch(); }
 ReplicaId Raft::id() const { return impl_->id(); }
 const Config& Raft::config() const { return impl_->configs().latest(); }
 LogIndex Raft::config_index() const { return impl_->configs().latest_index(); }

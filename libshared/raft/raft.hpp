@@ -153,6 +153,7 @@ class Raft {
   Role role() const;
   Term term() const;
   ReplicaId leader() const;  // zero: unknown
+  void prefetch() const;  // its state, into the processor's cache
   ReplicaId id() const;
   const Config& config() const;  // in force: the last appended
   LogIndex config_index() const;  // of the entry that set it, or of the base; uncommitted while above commit_index()

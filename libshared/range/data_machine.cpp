@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/overloaded.hpp"
+#include "base/prefetch.hpp"
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "codec/group_key.hpp"
@@ -269,6 +270,8 @@ void DataMachine::note_decided() {
   }
   all_unlocked_ = true;
 }
+
+void DataMachine::prefetch(bool leads) const { leads ? prefetch_memory(this, sizeof *this) : prefetch_memory(&state_, sizeof state_); }
 
 size_t DataMachine::cache_bytes() const {
   return recent_.bytes() + floor_.bytes() + ageing_bytes_of(record_floor_) + row_locks_.floor_bytes() + verdicts_.bytes() + committed_.bytes();

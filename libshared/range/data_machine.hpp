@@ -131,6 +131,7 @@ class DataMachine : public replica::Machine {
   std::vector<env::TableSpan> spans(const proto::RangeDescriptor& descriptor) const override;
   uint64_t hash() const override { return state_.record().hash; }
   Size size() const override { return {record().rows, record().versions, record().bytes}; }
+  void prefetch(bool leads) const override;
   size_t cache_bytes() const override;
   void age_caches() override;
   Timestamp threshold() const override { return record().lowest_threshold(host_.descriptor().span); }

@@ -25,12 +25,10 @@ void CacheBudget::trim(Instant now) {
 
 void CacheBudget::age_down_to(size_t bytes, size_t rounds) {
   for (size_t left = rounds * counted_.size(); left > 0 && bytes_ > bytes; --left) {
-    auto next = counted_.upper_bound(hand_);
-    if (next == counted_.end()) next = counted_.begin();
-    hand_ = *next;
+    hand_ = counted_.next_in_turn(hand_);
     bytes_ -= sizes_[hand_];
     sizes_.erase(hand_);
-    counted_.erase(next);
+    counted_.erase(hand_);
     if (Replica* replica = replicas_.find(hand_)) {
       replica->age_caches();
       look_at(*replica);

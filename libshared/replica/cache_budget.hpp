@@ -1,8 +1,6 @@
 // One bound for the caches of all replicas of a store (OV13).
 #pragma once
 
-#include <set>
-
 #include "replica/replicas.hpp"
 
 namespace ddb::replica {
@@ -26,7 +24,7 @@ class CacheBudget {
 
   Replicas& replicas_;
   const size_t bytes_max_;
-  std::set<RangeId> counted_;
+  RangeSet counted_;
   RangeTable<size_t> sizes_;  // of these; none is zero
   size_t bytes_ = 0;          // their sum
   RangeId hand_;              // was aged last

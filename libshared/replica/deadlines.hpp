@@ -1,7 +1,8 @@
 // A priority queue of ranges, by the time at which each needs attention.
 #pragma once
 
-#include <set>
+#include <absl/container/btree_set.h>
+
 #include <utility>
 #include <vector>
 
@@ -35,7 +36,7 @@ class Deadlines {
 
  private:
   RangeTable<Instant> by_range_;
-  std::set<std::pair<Instant, RangeId>> by_time_;
+  absl::btree_set<std::pair<Instant, RangeId>> by_time_;
 };
 
 }  // namespace ddb::replica

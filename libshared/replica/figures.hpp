@@ -33,7 +33,7 @@ class Figures {
   Replicas& replicas_;
   Shedding& shedding_;
   proto::LoadLimits limits_;
-  std::set<RangeId> busy_;
+  RangeSet busy_;
   RangeId told_up_to_;    // the cursor of add_in_turn()
   RangeId looked_up_to_;  // the cursor of add_cold_pairs()
 };

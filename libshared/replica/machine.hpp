@@ -264,6 +264,8 @@ class Machine {
     uint64_t bytes = 0;
   };
   virtual Size size() const { return {}; }
+  /// Starts to load into the processor's cache what a leader or a follower works with.
+  virtual void prefetch(bool /*leads*/) const {}
   /// OV13: memory that age_caches() can free; zero after two such calls in a row.
   virtual size_t cache_bytes() const { return 0; }
   virtual void age_caches() {}

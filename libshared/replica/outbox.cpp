@@ -56,6 +56,18 @@ void Outbox::send_synced(const Replica& from, std::vector<proto::RaftMessage> me
   if (waiting < synced_messages_max || !DDB_KEEPS("SK12.messages")) add(batches, from, std::move(messages));
 }
 
+void Outbox::hold(const Replica& from, proto::RaftMessage message) {
+  const StoreId to = from.store_of(message.to);
+  if (!to) return;
+  const bool is_sent_anyway = std::ranges::find(messages_, to, &proto::PeerBatch::to) != messages_.end();
+  batch_for(is_sent_anyway ? messages_ : held_, self_, to)
+      .messages.push_back({from.range(), message.from, message.to, from.descriptor().epoch, std::move(message)});
+}
+
+void Outbox::send_held() {
+  for (const auto& batch : held_) send_heartbeat(batch.to);
+}
+
 void Outbox::send_heartbeat(StoreId to) { batch_for(messages_, self_, to); }
 
 proto::RestRound& Outbox::rest_round(StoreId to) {
@@ -72,7 +84,16 @@ void Outbox::add(std::vector<proto::PeerBatch>& out, const Replica& from, std::v
   }
 }
 
-std::vector<proto::PeerBatch> Outbox::take_messages() { return std::exchange(messages_, {}); }
+std::vector<proto::PeerBatch> Outbox::take_messages() {
+  for (auto& batch : messages_) {
+    const auto held = std::ranges::find(held_, batch.to, &proto::PeerBatch::to);
+    if (held == held_.end()) continue;
+    std::ranges::move(batch.messages, std::back_inserter(held->messages));
+    batch.messages = std::move(held->messages);
+    held_.erase(held);
+  }
+  return std::exchange(messages_, {});
+}
 
 void Outbox::write(proto::LogRecord record) {
   const RangeId range = record.key.range;

@@ -37,6 +37,9 @@ class Outbox {
   void send(const Replica& from, std::vector<proto::RaftMessage> messages);
   /// Once the batch that is being gathered is durable.
   void send_synced(const Replica& from, std::vector<proto::RaftMessage> messages);
+  /// It leaves ahead of the next other message to that store, or by send_held().
+  void hold(const Replica& from, proto::RaftMessage message);
+  void send_held();
   /// That this store lives, if there is nothing else to say.
   void send_heartbeat(StoreId to);
   /// To be filled in: it goes with what else is said to that store.
@@ -67,6 +70,7 @@ class Outbox {
   BatchNumber synced_;
   std::map<RangeId, proto::LogRecord> records_;
   std::vector<proto::PeerBatch> messages_;
+  std::vector<proto::PeerBatch> held_;
   std::map<BatchNumber, std::vector<proto::PeerBatch>> bound_;
 };
 

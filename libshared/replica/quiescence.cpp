@@ -16,12 +16,9 @@ constexpr size_t crowd_factor = 3;
 constexpr Duration quiet_leader_tick = std::chrono::seconds{1};  // of its machine: leases, collection
 
 /// Up to `count` of `ranges`, in a circle from behind `last`, which is moved on.
-std::vector<RangeId> next_in_turn(const std::set<RangeId>& ranges, RangeId& last, size_t count) {
+std::vector<RangeId> next_in_turn(const RangeSet& ranges, RangeId& last, size_t count) {
   std::vector<RangeId> chosen;
-  for (auto next = ranges.upper_bound(last); chosen.size() < std::min(count, ranges.size()); ++next) {
-    if (next == ranges.end()) next = ranges.begin();
-    last = chosen.emplace_back(*next);
-  }
+  while (chosen.size() < std::min(count, ranges.size())) last = chosen.emplace_back(ranges.next_in_turn(last));
   return chosen;
 }
 
@@ -160,7 +157,7 @@ bool Quiescence::tick() {
   // Q5. The timers of state machines have no deadlines here. They run with each heartbeat, and more often while few groups are awake.
   const auto& early = awake_.size() > early_ticks_max && DDB_KEEPS("Q5") ? steady_leaders_ : awake_;
   for (const RangeId range : next_in_turn(early, early_up_to_, early_ticks_max)) deadlines_.advance(range, turn_.now);
-  for (const RangeId range : deadlines_.take_due(turn_.now)) tick(*replicas_.find(range));
+  for (const RangeId range : deadlines_.take_due(turn_.now)) tick(*replicas_.fetch(range));
   tick_quiet_leaders();
   if (!peers_.beat_due(turn_.now)) return false;
   send_heartbeats();
@@ -199,7 +196,7 @@ void Quiescence::tick_quiet_leaders() {
   if (turn_.now < quiet_leaders_due_) return;
   quiet_leaders_due_ = turn_.now + quiet_leader_tick;
   for (const RangeId range : next_in_turn(quiet_leaders_, ticked_up_to_, quiet_leaders_per_tick)) {
-    Replica& leader = *replicas_.find(range);
+    Replica& leader = *replicas_.fetch(range);
     leader.tick();
     // A sweep needs more ticks than these. Without a lease, it wakes the group by asking for one.
     if (leader.is_collecting() && leader.lease_valid()) wake(leader);

@@ -12,7 +12,7 @@
 // After a restart every replica is quiesced (Q3); a few wake at a time.
 #pragma once
 
-#include <set>
+#include <map>
 
 #include "replica/closed_ts_side_transport.hpp"
 #include "replica/deadlines.hpp"
@@ -67,10 +67,15 @@ class Quiescence {
   bool any_to_wake() const { return !dormant_.empty(); }
   /// It sleeps, and should not: who asks for it has it wake now.
   bool is_to_wake(RangeId range) const { return dormant_.contains(range); }
-  const std::set<RangeId>& awake() const { return awake_; }
-  const std::set<RangeId>& quiet_leaders() const { return quiet_leaders_; }
+  const RangeSet& awake() const { return awake_; }
+  const RangeSet& quiet_leaders() const { return quiet_leaders_; }
   /// The awake leaders that send heartbeats: all but those that woke briefly (Q4).
-  const std::set<RangeId>& steady_leaders() const { return steady_leaders_; }
+  const RangeSet& steady_leaders() const { return steady_leaders_; }
+  /// Q4: it leads, and hopes to quiesce with the next round.
+  bool is_awake_briefly(RangeId range) const {
+    const Phase* phase = phases_.find(range);
+    return phase != nullptr && *phase == Phase::brief;
+  }
   /// Whether the replica follows a leader whose store is silent, or has restarted or stalled since they quiesced.
   bool misses_leader(const Replica& replica) const;
 
@@ -99,16 +104,16 @@ class Quiescence {
   const Duration late_max_;  // of a tick: more, and this process stood still
   const size_t lingering_max_;
   PeerWatch peers_;
-  std::set<RangeId> awake_;
+  RangeSet awake_;
   RangeTable<Phase> phases_;  // of these
   Deadlines deadlines_;       // of these: at or before their Raft timers
   RangeId early_up_to_;       // the last of these that was ticked early
-  std::set<RangeId> steady_leaders_;
+  RangeSet steady_leaders_;
   WakeQueue dormant_;
-  std::set<RangeId> quiet_leaders_;
-  RangeId ticked_up_to_;                          // of these
-  std::map<StoreId, std::set<RangeId>> without_;  // led here, and at rest without a member there
-  std::map<StoreId, size_t> neighbours_;          // with how many members of ranges that are here
+  RangeSet quiet_leaders_;
+  RangeId ticked_up_to_;                  // of these
+  std::map<StoreId, RangeSet> without_;   // led here, and at rest without a member there
+  std::map<StoreId, size_t> neighbours_;  // with how many members of ranges that are here
   Instant quiet_leaders_due_{};
   Instant crowded_until_{};  // Q4: no leader lingers before
 };

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "base/assert.hpp"
+#include "base/prefetch.hpp"
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "proto/replicas.hpp"
@@ -138,6 +139,14 @@ StoreId Replica::store_of(ReplicaId member) const {
   }
   const auto found = heard_from_.find(member);
   return found == heard_from_.end() ? StoreId{} : found->second;
+}
+
+void Replica::prefetch() const {
+  prefetch_memory(this, static_cast<size_t>(reinterpret_cast<const char*>(&switch_) - reinterpret_cast<const char*>(this)));
+  prefetch_memory(machine_.get());
+  prefetch_memory(descriptor_.replicas.data());
+  raft_.prefetch();
+  machine_->prefetch(announced_);
 }
 
 void Replica::step(const proto::RaftMessage& message) {

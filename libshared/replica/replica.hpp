@@ -107,6 +107,8 @@ class Replica final : public MachineHost {
   proto::ReplicaStatus status() const;
   proto::RangeFigures figures(Instant now) const;
   Machine::Size size() const { return machine_->size(); }
+  /// Starts to load into the processor's cache what most inputs read.
+  void prefetch() const;
   size_t cache_bytes() const { return machine_->cache_bytes(); }
   void age_caches() { machine_->age_caches(); }
   const Load& measured() const { return load_; }

@@ -8,13 +8,14 @@ namespace ddb::replica {
 void Replicas::add(std::unique_ptr<Replica> replica) {
   touch(replica->range());
   place(*replica);
-  slots_[replica->range()].replica = replica.get();
+  slots_[replica->range()] = replica.get();
   by_range_[replica->range()] = std::move(replica);
 }
 
 void Replicas::remove(const Replica& replica) {
   const RangeId range = replica.range();
   touched_.erase(range);
+  changed_.erase(range);
   slots_.erase(range);
   starts_.erase({replica.descriptor().span.start, range});
   by_range_.erase(range);
@@ -25,13 +26,20 @@ void Replicas::place(const Replica& replica) {
 }
 
 Replica* Replicas::find(RangeId range) {
-  const Slot* slot = slots_.find(range);
-  return slot == nullptr ? nullptr : slot->replica;
+  Replica* const* slot = slots_.find(range);
+  return slot == nullptr ? nullptr : *slot;
 }
 
 const Replica* Replicas::find(RangeId range) const {
-  const Slot* slot = slots_.find(range);
-  return slot == nullptr ? nullptr : slot->replica;
+  Replica* const* slot = slots_.find(range);
+  return slot == nullptr ? nullptr : *slot;
+}
+
+Replica* Replicas::fetch(RangeId range) {
+  constexpr size_t cached_max = 64;  // replicas
+  Replica* replica = find(range);
+  if (size() > cached_max && replica != nullptr && std::exchange(fetched_, range) != range) replica->prefetch();
+  return replica;
 }
 
 /// The one with the highest first key up to this one; null: there is none.
@@ -76,28 +84,24 @@ std::vector<proto::RangeInfo> Replicas::other_halves(const proto::RangeDescripto
 
 Replica* Replicas::next_touched() {
   while (!touched_.empty()) {
-    Replica* replica = find(*touched_.begin());
-    touched_.erase(touched_.begin());
+    const RangeId range = *touched_.begin();
+    touched_.erase(range);
+    Replica* replica = find(range);
     if (replica == nullptr) continue;
-    note_change(replica->range());
+    changed_.insert(range);
     return replica;
   }
   return nullptr;
 }
 
 void Replicas::note_change(RangeId range) {
-  if (find(range) != nullptr && !std::exchange(slots_[range].is_changed, true)) changed_.push_back(range);
+  if (find(range) != nullptr) changed_.insert(range);
 }
 
 /// Those that are yet to be looked at change once more by that, and are told of again.
-std::set<RangeId> Replicas::take_changed() {
-  std::set<RangeId> changed = touched_;
-  for (const RangeId range : std::exchange(changed_, {})) {
-    if (find(range) == nullptr) continue;
-    slots_[range].is_changed = false;
-    changed.insert(range);
-  }
-  return changed;
+RangeSet Replicas::take_changed() {
+  for (const RangeId range : touched_) changed_.insert(range);
+  return std::exchange(changed_, {});
 }
 
 }  // namespace ddb::replica

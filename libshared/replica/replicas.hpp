@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "proto/meta_keys.hpp"
+#include "replica/range_set.hpp"
 #include "replica/range_table.hpp"
 #include "replica/replica.hpp"
 
@@ -25,6 +26,8 @@ class Replicas {
 
   Replica* find(RangeId range);  // null: there is none
   const Replica* find(RangeId range) const;
+  /// As find(), for a caller that is about to work on the replica: among many, little of it is in the processor's cache.
+  Replica* fetch(RangeId range);
   ByRange::const_iterator begin() const { return by_range_.begin(); }
   ByRange::const_iterator end() const { return by_range_.end(); }
   ByRange::const_iterator after(RangeId range) const { return by_range_.upper_bound(range); }
@@ -45,21 +48,17 @@ class Replicas {
   /// What the next flush is to say of it may have changed. That goes without saying for what was touched.
   void note_change(RangeId range);
   /// Those of which that is so since the last call.
-  std::set<RangeId> take_changed();
+  RangeSet take_changed();
 
  private:
-  struct Slot {
-    Replica* replica = nullptr;
-    bool is_changed = false;  // listed in changed_
-  };
-
   const Replica* next_to(const Bytes& key) const;
 
   ByRange by_range_;
-  RangeTable<Slot> slots_;
+  RangeTable<Replica*> slots_;
   std::set<std::pair<Bytes, RangeId>> starts_;
-  std::set<RangeId> touched_;
-  std::vector<RangeId> changed_;  // some may have been removed since
+  RangeSet touched_;
+  RangeSet changed_;
+  RangeId fetched_;  // last
 };
 
 }  // namespace ddb::replica

@@ -97,6 +97,7 @@ Store::Store(const StoreOptions& options, const StoreIdentity& identity, env::St
       random_{options.seed},
       shedding_{now},
       outbox_{identity, next},
+      trailing_{outbox_, trail_interval, trail_max},
       write_pace_{defer_max},
       quiescence_{turn_, replicas_, outbox_, rest_rounds_, options.raft, options.lingering_max},
       clearings_{state},
@@ -208,6 +209,7 @@ void Store::tick(Instant now, uint64_t wall_millis) {
     has_new_vitals_ = true;
   }
   if (log_bytes_ > truncated_to_ + options_.truncation.keep_bytes / 8) truncate_logs();
+  trailing_.tick(now);
   sender_.tick(now);
   bulk_rows_.tick();
   if (!options_.has_oracle) return;
@@ -230,7 +232,7 @@ bool Store::busy() const {
 }
 
 Instant Store::next_tick() const {
-  Instant due = quiescence_.due();
+  Instant due = std::min(quiescence_.due(), trailing_.due());
   if (busy()) due = std::min(due, turn_.now + busy_tick);
   if (may_make_way()) due = std::min(due, make_way_due_);
   if (options_.has_oracle)
@@ -366,7 +368,7 @@ void Store::peer(const proto::PeerBatch& batch, Instant now) {
 }
 
 void Store::deliver(StoreId from, const proto::PeerMessage& message) {
-  Replica* replica = replicas_.find(message.range);
+  Replica* replica = replicas_.fetch(message.range);
   if (const auto* mismatch = std::get_if<proto::Mismatch>(&message.body)) {
     if (options_.has_oracle && replica != nullptr && replica->id() == message.to) removals_.learn(*replica, mismatch->descriptor);
     return;
@@ -435,7 +437,7 @@ void Store::unreachable(StoreId peer, Instant now) {
 
 void Store::request(RequestToken from, RangeId range, BytesView body, Instant now) {
   turn_.now = now;
-  Replica* replica = replicas_.find(range);
+  Replica* replica = replicas_.fetch(range);
   if (replica == nullptr) return reply(from, nowhere(body));
   if (options_.has_oracle && replica->quiesced() && replica->leads() && rest_rounds_.renew(*replica)) {  // L5
     closer_.catch_up(*replica);
@@ -516,10 +518,10 @@ std::vector<proto::PeerBatch> Store::disk_failed() {
 void Store::batch_synced(BatchNumber batch, Instant now) {
   turn_.now = now;
   health_.disk().wrote(now);
-  for (auto range = unsynced_.begin(); range != unsynced_.end();) {
-    Replica* replica = replicas_.find(*range);
+  for (const RangeId range : unsynced_) {
+    Replica* replica = replicas_.fetch(range);
     if (replica != nullptr) replica->synced(batch);
-    range = replica == nullptr || replica->gathered() <= batch ? unsynced_.erase(range) : std::next(range);
+    if (replica == nullptr || replica->gathered() <= batch) unsynced_.erase(range);
   }
   lifecycle_.synced(batch);
   outbox_.synced(batch);
@@ -641,7 +643,7 @@ void Store::look_at(Replica& replica) {
   const LogIndex before = replica.raft().applied_index();
   replica.settle();
   count_log(replica);
-  caches_.look_at(replica);
+  if (replica.leads()) caches_.look_at(replica);  // followers cache nothing
   removals_.look_at(replica);
   splits_.look_at(replica);
   merges_.look_at(replica);
@@ -649,6 +651,7 @@ void Store::look_at(Replica& replica) {
   if (replica.raft().has_effects()) replicas_.touch(replica.range());
   if (replica.raft().defers()) deferring_.insert(replica.range());
   bulk_rows_.look_at(replica);
+  trailing_.look_at(replica);
   quiescence_.note_deadline(replica);
   if (options_.has_oracle) reporter_.look_at(replica, replicas_);
   checker_.look_at(replica);
@@ -660,6 +663,8 @@ void Store::gather(Replica& replica) {
   if (replica.quiesced() && replica.leads() && replica.raft().has_effects()) quiescence_.wake(replica);
   auto gathered = replica.gather(outbox_.gathering());
   if (replica.gathered() == outbox_.gathering()) unsynced_.insert(replica.range());
+  if (write_pace_.is_frequent(turn_.now) && quiescence_.is_awake_briefly(replica.range()))
+    trailing_.hold_one(replica, gathered.now, rest_rounds_.due(), turn_.now);
   outbox_.send(replica, std::move(gathered.now));
   for (const ReplicaId to : gathered.snapshots_wanted) {
     turn_.wants_flush |= !replica.flushed_as_member(to);

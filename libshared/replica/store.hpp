@@ -28,6 +28,7 @@
 #include "replica/snapshot_receiver.hpp"
 #include "replica/store_health.hpp"
 #include "replica/store_lease.hpp"
+#include "replica/trailing_appends.hpp"
 #include "replica/version_bounds.hpp"
 #include "replica/write_pace.hpp"
 
@@ -292,9 +293,10 @@ class Store final : private ReplicaContext, private SnapshotHost {
   std::vector<proto::Locked> orphans_;
   size_t log_bytes_ = 0;        // of all replicas, in memory
   size_t truncated_to_ = 0;     // as they were when truncation was last thought of
-  std::set<RangeId> unsynced_;  // took part in batches that may not be synced yet
+  RangeSet unsynced_;  // took part in batches that may not be synced yet
+  TrailingAppends trailing_;
   WritePace write_pace_;
-  std::set<RangeId> deferring_;  // those that may have deferred entries (B5)
+  RangeSet deferring_;  // those that may have deferred entries (B5)
   std::set<RangeId> fetching_;  // those that wait for a fetch (OV6)
 
   // The life of replicas.

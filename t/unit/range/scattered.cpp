@@ -1,6 +1,9 @@
 // What requests cost when they are scattered over quiesced ranges (L5, Q4).
 #include <doctest/doctest.h>
 
+#include <array>
+#include <set>
+
 #include "unit/range/split_group.hpp"
 
 using namespace ddb;
@@ -51,6 +54,38 @@ TEST_CASE("Q4: a write to a quiesced range takes six messages and a read none") 
       }
     }
     CHECK(group.messages == 0);
+  }
+}
+
+TEST_CASE("Q8: one store trails behind scattered writes unless the quorum needs it") {
+  constexpr uint64_t ranges = 150;
+  for (const bool is_needed : {false, true}) {
+    ScatteredGroup group{ranges};
+    auto& leader = group.leader_of(RangeId{1});
+    auto followers = range::test::others(group.index_of(leader));
+    std::ranges::sort(followers);
+    std::array<std::set<Instant>, 3> appends;  // when each store got some
+    group.filter = [&](size_t, size_t to, const proto::PeerMessage& message) {
+      const auto* raft = std::get_if<proto::RaftMessage>(&message.body);
+      if (raft == nullptr || !std::holds_alternative<proto::AppendEntries>(raft->body)) return true;
+      appends[to].insert(group.now);
+      return !is_needed || to != followers[0];
+    };
+    std::vector<const replica::Replica*> written;
+    for (RangeId range{1}; range.value <= ranges; range = range.next()) {
+      if (!leader.leads(range)) continue;
+      const Timestamp ts = group.next_timestamp();
+      const env::Write write{env::WriteKind::put, group.key_in(range), "new"};
+      group.send(leader, range, proto::CommitRequest{{ts, group.next_timestamp()}, ts, {write}, {}});
+      group.settle();
+      group.now += 1ms;
+      leader.core->tick(group.now, 0);
+      group.settle();
+      written.push_back(leader.replica(range));
+      if (written.size() > 6) CHECK(written.end()[-7]->reached() == written.end()[-7]->last());
+    }
+    REQUIRE(written.size() >= 40);
+    if (!is_needed) CHECK(appends[followers[1]].size() + 10 < appends[followers[0]].size());
   }
 }
 
