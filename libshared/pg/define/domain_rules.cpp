@@ -42,7 +42,8 @@ DomainRules DomainRules::of(const sql::Schema& schema, const sql::Column& column
       if (clause.kind == "CONSTR_DEFAULT") out.default_words = words();
       if (clause.kind != "CONSTR_CHECK") continue;
       const std::string enclosed = words();
-      out.checks.push_back({clause.name, enclosed.substr(1, enclosed.rfind(')') - 1)});
+      const Tokens tokens = scan(enclosed);
+      out.checks.push_back({clause.name, std::string{tokens.cut(1, tokens.next_outside(0) - 1)}});
     }
   }
   return out;
