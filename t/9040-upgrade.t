@@ -36,9 +36,16 @@ test_expect_success 'UP3: so is what an old gateway would pass over, as long as 
 	refuses "run ddb-oracle upgrade" ddb-route -c "PRAGMA spread_tables = t"
 '
 
+# As a dump has them.
+plain_schema='CREATE TABLE "shop.item" (a); CREATE VIEW "shop." /* kind: schema */ (schema_name) AS SELECT 1'
+schema_beside_table='CREATE VIEW "log." /* kind: schema */ /* without: "log.2024" */ (schema_name) AS SELECT 1'
+test_expect_success 'UP3: a schema needs no upgrade, unless an old gateway would put a table of public into it' '
+	ddb-route -c "$plain_schema" && refuses "run ddb-oracle upgrade" ddb-route -c "$schema_beside_table"
+'
+
 test_expect_success 'once everybody is new, ddb-oracle upgrade lets the cluster use it at once' '
 	test_within 30 ddb-oracle upgrade && write_long_key && ddb-route -c "CREATE ROLE ada" && ddb-oracle upgrade 2>note && grep already note &&
-	ddb-route -c "PRAGMA spread_tables = t"
+	ddb-route -c "PRAGMA spread_tables = t" && ddb-route -c "$schema_beside_table"
 '
 
 test_expect_success 'a gateway that looks at no levels gets no place' '

@@ -266,7 +266,7 @@ class Feed {
       if (auto can = lines_->check(table); !can) return can;
       next_.followed.tables.push_back(table);
     }
-    for (const auto& [id, view] : schema.views) {
+    for (const auto& [id, view] : schema.objects()) {
       if (options_.sql && options_.tables.empty()) next_.followed.views.push_back(view);
     }
     return {};

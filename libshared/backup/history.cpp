@@ -65,7 +65,7 @@ class Comparison {
   }
 
  private:
-  bool is_there(const std::string& name) const { return is_.find_table(name) != nullptr || is_.find_view(name) != nullptr; }
+  bool is_there(const std::string& name) const { return is_.find_table(name) != nullptr || is_.find_object(name) != nullptr; }
 
   Loss& add(Loss::Kind kind, std::string object) {
     Loss& loss = losses_.emplace_back(blank_);
@@ -108,8 +108,8 @@ class Comparison {
     }
     std::erase_if(loss.objects, [&](const std::string& name) { return std::ranges::count(owned, name) > 0; });
     loss.kind = loss.objects.empty() ? Loss::Kind::view : Loss::Kind::table;
-    for (const auto& [id, view] : was_.views) {
-      if (!is_.views.contains(id) && !is_there(view.name)) loss.objects.push_back(view.name);
+    for (const auto& [id, view] : was_.objects()) {
+      if (!is_.objects().contains(id) && !is_there(view.name)) loss.objects.push_back(view.name);
     }
     if (loss.objects.empty()) return;
     loss.restore = loss.objects;
@@ -231,7 +231,7 @@ Result<std::vector<Loss>> History::losses() {
     const auto last = schema(number->second);
     if (!last) return std::unexpected(last.error());
     loss.merges = loss.kind == Loss::Kind::database || std::ranges::any_of(loss.restore, [&](const std::string& name) {
-                    return (*last)->find_table(name) != nullptr || (*last)->find_view(name) != nullptr;
+                    return (*last)->find_table(name) != nullptr || (*last)->find_object(name) != nullptr;
                   });
   }
   std::ranges::stable_sort(losses, {}, &Loss::after);

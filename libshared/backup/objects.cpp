@@ -11,6 +11,7 @@
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/old_definitions.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -34,10 +35,12 @@ Result<sql::Table> renamed_table(const sql::Schema& saved, sql::Table table, con
     if (on == 0 || on == s.tokens.size())
       return fail(Code::bad_data, "the definition of index " + index.name + " cannot be read");
     index.name = name + "_" + index.name;
+    index.identity = {index.identity.kind};
     index.sql.replace(s.tokens[on - 1].offset, s.tokens[on - 1].size, sql::quote_name(index.name));
   }
   sql::Schema alone;
   alone.next_id = saved.next_id;
+  alone.namespaces = saved.namespaces;
   alone.tables.emplace(table.id, table);
   const auto shadow = sql::ShadowCatalog::open(alone);
   if (!shadow) return std::unexpected(shadow.error());
@@ -68,7 +71,7 @@ class Closure {
 
   void add(const sql::Table& table) {
     if (!chosen_.schema.tables.emplace(table.id, table)) return;
-    need_namespace_of(table.name);
+    need_namespace_of(table.identity);
     for (const sql::Column& column : table.columns) {
       const sql::ParsedStatement type = sql::parse_statement(column.type);  // a user's type follows a word for its kind
       need(type.is_identifier(1) ? type.name(1) : column.type);
@@ -80,9 +83,10 @@ class Closure {
     for (const sql::Index& index : table.indexes) add_uses(descriptor_of(index).uses);
   }
 
-  void add(const sql::View& view) {
-    if (!chosen_.schema.views.emplace(view.id, view).second) return;
-    need_namespace_of(view.name);
+  void add(const sql::SchemaObject& view) {
+    if (chosen_.schema.objects().contains(view.id)) return;
+    chosen_.schema.put(view);
+    need_namespace_of(view.identity);
     std::visit([&](const auto& object) { this->add_uses(object); }, descriptor_of(view).object);
   }
 
@@ -103,7 +107,9 @@ class Closure {
   ChosenObjects take(const std::vector<uint64_t>& named) && {
     for (const uint64_t id : named) chosen_.needed.erase(id);
     if (!saved_.access) return std::move(chosen_);
-    const auto is_other = [&](uint64_t id) { return !chosen_.schema.tables.contains(id) && !chosen_.schema.views.contains(id); };
+    const auto is_other = [&](uint64_t id) {
+      return !chosen_.schema.tables.contains(id) && !chosen_.schema.objects().contains(id);
+    };
     sql::Access access{.grants = saved_.access->grants, .owners = saved_.access->owners, .audited = saved_.access->audited};
     std::erase_if(access.grants, [&](const sql::Grant& grant) { return is_other(grant.object); });
     std::erase_if(access.owners, [&](const sql::Owner& owner) { return is_other(owner.object); });
@@ -141,16 +147,18 @@ class Closure {
 
   void add_source(const std::string& source) {
     const std::string text = sql::to_lower(source);
-    for (const auto& [id, view] : saved_.views)
-      if (mentions(text, sql::to_lower(view.name.substr(0, view.name.find('('))))) need(view);  // a function's name has its types
+    for (const auto& [id, view] : saved_.objects())
+      if (mentions(text, sql::to_lower(is_routine(view) ? sql::without_arguments(view.name) : view.name))) need(view);
     for (const auto& [id, table] : saved_.tables)
       if (sql::Sequence::of(table) && mentions(text, sql::to_lower(table.name))) need(table);
   }
 
-  void need_namespace_of(const std::string& stored) { need(stored.substr(0, stored.find('.') + 1)); }
+  void need_namespace_of(const sql::ObjectIdentity& object) {
+    if (const sql::SchemaObject* const space = saved_.find_namespace(object.schema)) need(*space);
+  }
 
   void need(const std::string& stored) {
-    if (const sql::View* const view = saved_.find_view(stored)) need(*view);
+    if (const sql::SchemaObject* const view = saved_.find_object(stored)) need(*view);
     if (const sql::Table* const table = saved_.find_table(stored)) need(*table);
   }
 
@@ -160,8 +168,8 @@ class Closure {
     add(table);
   }
 
-  void need(const sql::View& view) {
-    if (chosen_.schema.views.contains(view.id)) return;
+  void need(const sql::SchemaObject& view) {
+    if (chosen_.schema.objects().contains(view.id)) return;
     chosen_.needed.insert(view.id);
     add(view);
     add_parts_of(view.name);
@@ -189,7 +197,7 @@ Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector
   std::vector<uint64_t> named;
   for (const std::string& name : names) {
     const sql::Table* const table = saved.find_table(name);
-    const sql::View* const view = saved.find_view(name);
+    const sql::SchemaObject* const view = saved.find_object(name);
     if (table == nullptr && view == nullptr)
       return fail(Code::not_found, fmt::format("the backup has no table {} at {}", name, when),
                   "name a moment at which it existed, with --to; ddb-backup history shows when it was dropped");
@@ -218,8 +226,7 @@ Result<FittedObjects> fit_objects(const ChosenObjects& chosen, const sql::Schema
       return fail(Code::exists, "table " + name + " exists already",
                   "add the rows that it lacks with --missing, or give the restored one another name with --as");
     std::erase_if(fitted.fresh.triggers, [&](const auto& entry) { return sql::same_name(entry.second.table, name); });
-    fitted.fresh.tables.erase(id);
-    fitted.fresh.views.erase(id);
+    fitted.fresh.erase(id);
     return {};
   };
   for (const auto& [id, table] : chosen.schema.tables) {
@@ -228,8 +235,8 @@ Result<FittedObjects> fit_objects(const ChosenObjects& chosen, const sql::Schema
     if (auto left = leave_out(id, table.name); !left) return std::unexpected(left.error());
     fitted.kept.emplace_back(table, *there);
   }
-  for (const auto& [id, view] : chosen.schema.views) {
-    if (present.find_view(view.name) == nullptr && present.find_table(view.name) == nullptr) continue;
+  for (const auto& [id, view] : chosen.schema.objects()) {
+    if (present.find_object(view.name) == nullptr && present.find_table(view.name) == nullptr) continue;
     if (auto left = leave_out(id, view.name); !left) return std::unexpected(left.error());
   }
   return fitted;

@@ -6,6 +6,7 @@
 
 #include "codec/group_key.hpp"
 #include "codec/key.hpp"
+#include "sql/access/grants.hpp"
 
 namespace ddb::backup {
 
@@ -31,10 +32,11 @@ void each_id(sql::Schema& schema, const std::function<void(uint64_t&)>& visit) {
     if (table.primary_key_index != 0) visit(table.primary_key_index);
     for (sql::Index& index : table.indexes) visit(index.id);
   });
-  for (auto& [id, view] : schema.views) visit(view.id);
+  for (const auto objects : sql::object_maps)
+    for (auto& [id, object] : schema.*objects) visit(object.id);
   for (auto& [id, trigger] : schema.triggers) visit(trigger.id);
   for (sql::OpenMigration& open : schema.open) {
-    for (sql::View& view : open.next.views) visit(view.id);
+    for (sql::SchemaObject& object : open.next.objects) visit(object.id);
     for (sql::Trigger& trigger : open.next.triggers) visit(trigger.id);
     for (uint64_t& id : open.next.gone) visit(id);
     for (sql::Passage& passage : open.passages) visit(passage.table);
@@ -50,21 +52,10 @@ void sort_by_id(Map& objects) {
 
 /// Rights on objects that were dropped go: their ids may mean others now.
 sql::Access renumbered(sql::Access access, const std::map<uint64_t, uint64_t>& ids) {
-  const auto is_fixed = [](uint64_t object) { return object == sql::the_database || object == sql::public_schema; };
-  const auto is_gone = [&](uint64_t object) { return !is_fixed(object) && !ids.contains(object); };
-  const auto renumber = [&](uint64_t& object) { object = is_fixed(object) ? object : ids.at(object); };
-  std::erase_if(access.grants, [&](const sql::Grant& grant) { return is_gone(grant.object); });
-  std::erase_if(access.owners, [&](const sql::Owner& owner) { return is_gone(owner.object); });
-  std::erase_if(access.audited, is_gone);
-  std::erase_if(access.invoker_views, is_gone);
-  std::erase_if(access.revocations, [&](const sql::Revocation& one) { return is_gone(one.object); });
-  std::erase_if(access.defaults, [&](const sql::DefaultGrant& one) { return is_gone(one.schema); });
-  for (sql::Grant& grant : access.grants) renumber(grant.object);
-  for (sql::Owner& owner : access.owners) renumber(owner.object);
-  for (uint64_t& object : access.audited) renumber(object);
-  for (uint64_t& view : access.invoker_views) renumber(view);
-  for (sql::Revocation& one : access.revocations) renumber(one.object);
-  for (sql::DefaultGrant& one : access.defaults) renumber(one.schema);
+  sql::renumber_objects(access, [&](uint64_t object) -> std::optional<uint64_t> {
+    if (object == sql::the_database || object == sql::public_schema) return object;
+    return ids.contains(object) ? std::optional{ids.at(object)} : std::nullopt;
+  });
   return access;
 }
 
@@ -93,7 +84,7 @@ sql::Schema Renumbering::objects(uint64_t version, Timestamp now) const {
   sql::Schema schema = saved_;
   each_id(schema, [&](uint64_t& id) { id = ids_.at(id); });
   sort_by_id(schema.tables);
-  sort_by_id(schema.views);
+  for (const auto map : sql::object_maps) sort_by_id(schema.*map);
   sort_by_id(schema.triggers);
   each_table(schema, [&](sql::Table& table) {
     table.version = version;

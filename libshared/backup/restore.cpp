@@ -32,6 +32,7 @@
 #include "sql/numbering/row_ids.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/group_layout.hpp"
+#include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::backup {
@@ -99,7 +100,9 @@ struct Target {
   Renumbering ids;
 };
 
-bool has_objects(const sql::Schema& schema) { return !schema.tables.empty() || !schema.views.empty() || !schema.open.empty(); }
+bool has_objects(const sql::Schema& schema) {
+  return !schema.tables.empty() || !schema.objects().empty() || !schema.open.empty();
+}
 
 std::unexpected<Error> not_empty(const std::string& database) {
   return fail(Code::exists, database.empty() ? "the cluster has tables already" : "database " + database + " has tables already",
@@ -265,8 +268,12 @@ class Restorer {
     const sql::Schema before = schema;
     rename_taken_groups(before, objects);
     for (const auto& [id, table] : objects.tables) schema.tables.emplace(id, table);
-    schema.views.merge(objects.views);
+    for (const auto& [id, object] : objects.objects()) schema.put(object);
     schema.triggers.merge(objects.triggers);
+    sql::identify_objects(schema);
+    if (const std::string name = scope_ == Scope::tables ? sql::misplaced_object(schema) : ""; !name.empty())
+      return fail(Code::exists, "the name " + name + " now belongs to another schema",
+                  "give the restored table another name with --as");
     if (scope_ != Scope::tables) schema.open = std::move(objects.open);
     if (objects.access && scope_ == Scope::everything) {
       schema.access = std::move(objects.access);

@@ -6,6 +6,7 @@
 #include "gateway/rpc_value.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema/schema_merge.hpp"
 
 namespace ddb::gateway {
 
@@ -128,11 +129,7 @@ Result<std::shared_ptr<const sql::Schema>> RemoteSession::schema() {
     if (told.type != msgpack::type::BIN) return strange();
     auto all = codec::decode<sql::SchemaChanges>(BytesView{told.via.bin.ptr, told.via.bin.size});
     if (!all) return std::unexpected(all.error());
-    sql::Schema made;
-    for (sql::Table& table : all->tables) made.tables.emplace(table.id, std::move(table));
-    for (sql::View& view : all->views) made.views.emplace(view.id, std::move(view));
-    for (sql::Trigger& trigger : all->triggers) made.triggers.emplace(trigger.id, std::move(trigger));
-    schema_ = sql::sealed(std::move(made));
+    schema_ = sql::sealed(sql::changed({}, *all));
     return {};
   });
   if (!done) return std::unexpected(done.error().error);

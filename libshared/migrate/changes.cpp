@@ -247,7 +247,9 @@ class TableComparison {
     const std::string columns = "(" + names_of(table, index.columns) + ")";
     const std::string key = columns + (index.where.empty() ? "" : " WHERE " + index.where);
     if (index.sql.empty()) add(Object::constraint, action, after_.name, "UNIQUE " + columns, work);
-    else add(Object::index, action, index.name, (index.unique ? "UNIQUE ON " : "ON ") + after_.name + " " + key, work, touched_(index.name));
+    else
+      add(Object::index, action, index.name, (index.unique ? "UNIQUE ON " : "ON ") + after_.name + " " + key, work,
+          touched_(index.name));
     if (index.unique) changes_.back().unique_key = key;
   }
 
@@ -292,9 +294,8 @@ class Meaning {
 };
 
 template <class Map>
-void compare_texts(Object kind, const Map& before, const Meaning& meant,
-                   const Map& after, const Meaning& means, const auto& table_of,
-                   const std::function<Place(const std::string&)>& touched, std::vector<Change>& changes) {
+void compare_texts(Object kind, const Map& before, const Meaning& meant, const Map& after, const Meaning& means,
+                   const auto& table_of, const std::function<Place(const std::string&)>& touched, std::vector<Change>& changes) {
   for (const auto& [id, was] : before)
     if (!after.contains(id)) changes.push_back({kind, Action::drop, table_of(was), was.name, {}, Work::share, touched(was.name)});
   for (const auto& [id, is] : after) {

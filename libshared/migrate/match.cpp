@@ -257,10 +257,11 @@ Result<Matched> match(const Schema& before, const Trace& trace) {
     table.unwritten.clear();
     for (auto& column : table.columns) column.unsure = false;
   }
-  keep_names(before.views, after.views, [](const sql::View&) { return uint64_t{0}; });
+  for (const auto objects : sql::object_maps)
+    keep_names(before.*objects, after.*objects, [](const sql::SchemaObject&) { return uint64_t{0}; });
   keep_names(before.triggers, after.triggers, [&](const sql::Trigger& trigger) {
     const Table* table = after.find_table(trigger.table);
-    const sql::View* view = after.find_view(trigger.table);
+    const sql::SchemaObject* view = after.find_object(trigger.table);
     return table != nullptr ? table->id : view != nullptr ? view->id : UINT64_MAX;
   });
   return matched;

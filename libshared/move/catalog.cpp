@@ -45,12 +45,17 @@ std::vector<Table> read_tables(Connection& postgres) {
       FROM relation r JOIN (SELECT root, sum(relpages) AS pages FROM relation GROUP BY root) size ON size.root = r.oid
         JOIN attribute ON attrelid = r.oid LEFT JOIN table_key ON indrelid = r.oid LEFT JOIN base_type ON type = atttypid
       WHERE relkind IN ('r', 'p') ORDER BY pages DESC, name, array_position(columns, attnum), attnum)")) {
-    if (by_name.emplace(row[0], tables.size()).second) tables.push_back({row[0], pg::stored_name(row[1], row[2])});
+    if (by_name.emplace(row[0], tables.size()).second) tables.push_back({row[0], sql::plain_stored_name({row[1], row[2]})});
     Table& table = tables.back();
     if (!row[7].empty()) table.generated.push_back(row[3]);
     else table.columns.push_back({row[3], row[4], uint32_t(to_number(row[5])), uint32_t(to_number(row[6]))});
     if (row[8] == "t") ++table.key_size;
   }
+  std::map<std::string_view, const Table*> by_feed_name;
+  for (const Table& table : tables)
+    if (const auto [other, is_new] = by_feed_name.emplace(table.feed_name, &table); !is_new)
+      stop(Code::refused, "tables " + other->second->name + " and " + table.name + " have one name in a feed",
+           "rename one of them");
   for (const auto& row : query_catalog(postgres, "SELECT root::regclass, oid, name FROM relation WHERE relkind = 'r'")) {
     if (const auto root = by_name.find(row[0]); root != by_name.end())
       tables[root->second].leaves.push_back({uint32_t(to_number(row[1])), row[2]});
@@ -67,7 +72,7 @@ std::vector<std::string> read_sequences(Connection& postgres) {
 std::vector<std::string> read_derived_tables(Connection& postgres) {
   std::vector<std::string> names;
   for (const auto& row : query_catalog(postgres, "SELECT nspname, relname FROM relation WHERE relkind IN ('S', 'm')"))
-    names.push_back(pg::stored_name(row[0], row[1]));
+    names.push_back(sql::plain_stored_name({row[0], row[1]}));
   return names;
 }
 

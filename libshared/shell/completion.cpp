@@ -33,7 +33,7 @@ std::vector<std::string> sql_words(const sql::Schema& schema, std::string_view b
     offers.offer(table.name);
     for (const auto& column : table.columns) offers.offer(column.name);
   }
-  for (const auto& [id, view] : schema.views) offers.offer(view.name);
+  for (const auto& [id, view] : schema.objects()) offers.offer(view.name);
   const bool lower = !begun.empty() && begun.front() >= 'a' && begun.front() <= 'z';
   for (int i = 0; i < sqlite3_keyword_count(); ++i) {
     const char* word = nullptr;

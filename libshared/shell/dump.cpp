@@ -72,13 +72,16 @@ class Dump {
     if (!sink_.keeps_rights() && !options_.left_out) return {};
     if (auto read = session_.execute("PRAGMA rights", {}, listed); !read) return std::unexpected(error_of(read.error()));
     // A loaded table is closed to other roles, but a function, a schema and the database, whose name is empty, are open to all.
-    const auto is_open = [](const auto& one) { return one.first.empty() || one.first.ends_with(')') || one.first.ends_with('.'); };
+    const auto is_open = [&](const auto& one) {
+      const sql::SchemaObject* const object = schema_->find_object(one.first);
+      return one.first.empty() || (object != nullptr && (object->kind() == sql::ObjectKind::routine || object->kind() == sql::ObjectKind::schema));
+    };
     if (std::ranges::none_of(listed.found, is_open) && (!schema_->access || schema_->access->invoker_views.empty())) return {};
     for (const auto& [name, statements] : listed.found) {
-      if (!wanted(name) || (!name.empty() && schema_->find_table(name) == nullptr && schema_->find_view(name) == nullptr)) continue;
+      if (!wanted(name) || (!name.empty() && schema_->find_table(name) == nullptr && schema_->find_object(name) == nullptr)) continue;
       if (sink_.keeps_rights()) {
         if (auto told = sink_.statement("PRAGMA rights=" + sql::quote_text(statements)); !told) return told;
-      } else if (name.ends_with(')')) {
+      } else if (schema_->find_routine(name) != nullptr) {
         options_.left_out("left out, because SQLite has no roles: the owner and rights of function " + name);
       }
     }
@@ -87,7 +90,7 @@ class Dump {
 
   /// Their stand-ins are among the views. CREATE VIRTUAL TABLE would have the module make its tables a second time.
   Result<void> module_tables() {
-    for (const auto& [id, view] : schema_->views) {
+    for (const auto& [id, view] : schema_->objects()) {
       const auto table = wanted(view.name) ? sql::module_table(view) : std::nullopt;
       if (!table) continue;
       const std::string steps[] = {"PRAGMA writable_schema=ON", sql::from_stand_in(*table), "PRAGMA writable_schema=RESET"};
@@ -121,21 +124,18 @@ class Dump {
 
   Result<void> find_all() const {
     for (const auto& name : options_.tables) {
-      if (schema_->find_table(name) == nullptr && schema_->find_view(name) == nullptr)
+      if (schema_->find_table(name) == nullptr && schema_->find_object(name) == nullptr)
         return fail(Code::not_found, "there is no table or view " + name, "SELECT name FROM sqlite_schema lists them");
     }
     return {};
   }
 
-  /// A CHECK may call a user's function. Functions, and the types and schemas that they use, are views that read nothing.
+  /// A CHECK may call a user's function. That may use types and schemas.
   std::map<uint64_t, std::string> needed_by_rows() const {
     std::map<uint64_t, std::string> found;
     if (std::ranges::none_of(schema_->tables, [](const auto& entry) { return sql::calls_routine(entry.second.sql); })) return found;
-    for (const auto& [id, view] : schema_->views) {
-      const sql::ParsedStatement s = sql::parse_statement(view.sql);
-      bool reads = false;
-      for (size_t i = 0; i < s.tokens.size(); ++i) reads = reads || s.is(i, "FROM") || s.is(i, "IN");
-      if (!reads && !sql::module_table(view) && wanted(view.name)) found[id] = view.sql;
+    for (const auto& [id, view] : schema_->objects()) {
+      if (!schema_->views.contains(id) && wanted(view.name)) found[id] = view.sql;
     }
     return found;
   }
@@ -149,7 +149,7 @@ class Dump {
       for (const sql::Index& index : (changed == portable_.end() ? table : changed->second).indexes)
         if (!index.sql.empty() && index.state == sql::IndexState::public_) found[index.id] = sql::with_key_orders_hidden(index.sql);
     }
-    for (const auto& [id, view] : schema_->views)
+    for (const auto& [id, view] : schema_->objects())
       if (wanted(view.name)) found[id] = view.sql;
     for (const auto& [id, trigger] : schema_->triggers)
       if (wanted(trigger.table)) found[id] = trigger.sql;

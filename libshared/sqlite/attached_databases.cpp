@@ -40,7 +40,7 @@ bool is_in(const sql::Schema& schema, const std::string& name) {
     return std::ranges::any_of(table.second.indexes, [&](const sql::Index& index) { return sql::same_name(index.name, name); });
   };
   const auto is_trigger = [&](const auto& trigger) { return sql::same_name(trigger.second.name, name); };
-  return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr ||
+  return schema.find_table(name) != nullptr || schema.find_object(name) != nullptr ||
          std::ranges::any_of(schema.tables, has_index) || std::ranges::any_of(schema.triggers, is_trigger);
 }
 
@@ -121,7 +121,7 @@ Result<void> show_tables(Connection& connection, ShownTables& tables, const sql:
     const bool is_own = name.starts_with(std::string{own_table_mark} + "sqlite_");
     const std::string source = is_own ? sql::quote_name(name.substr(own_table_mark.size())) : "main." + sql::quote_name(name);
     const auto is_there = [&](const sql::Schema& in) {
-      return is_own || in.find_table(name) != nullptr || in.find_view(name) != nullptr;
+      return is_own || in.find_table(name) != nullptr || in.find_object(name) != nullptr;
     };
     if (is_there(schema) || sql::owner_of_part(schema, name) != nullptr) shown = show("main", source);
     for (const std::string& database : attached_to(connection.outer())) {

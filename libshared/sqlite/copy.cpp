@@ -75,7 +75,7 @@ class Import {
   Result<void> replace() {
     const auto schema = session_.schema();
     if (!schema) return std::unexpected(schema.error());
-    for (const auto& [id, view] : (*schema)->views)
+    for (const auto& [id, view] : (*schema)->objects())
       if (auto gone = execute("DROP VIEW " + sql::quote_name(view.name)); !gone) return gone;
     for (const auto& [id, table] : (*schema)->tables)
       if (auto gone = execute("DROP TABLE " + sql::quote_name(table.name)); !gone) return gone;

@@ -20,7 +20,7 @@ bool starts_with_word(std::string_view sql, std::string_view word) {
 
 bool defines_name(const sql::Schema& schema, const std::string& name) {
   const auto is_named = [&](const auto& object) { return sql::same_name(object.name, name); };
-  return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr ||
+  return schema.find_table(name) != nullptr || schema.find_object(name) != nullptr ||
          std::ranges::any_of(schema.tables, [&](const auto& one) { return std::ranges::any_of(one.second.indexes, is_named); }) ||
          std::ranges::any_of(schema.triggers, [&](const auto& one) { return is_named(one.second); });
 }

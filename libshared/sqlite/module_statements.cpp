@@ -74,7 +74,7 @@ std::vector<std::string> columns_at_outer(const Connection& connection, const st
 }
 
 bool has_name(const sql::Schema& schema, const std::string& name) {
-  return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr;
+  return schema.find_table(name) != nullptr || schema.find_object(name) != nullptr;
 }
 
 Ran create_table(Connection& connection, const sql::Schema& schema, const sql::ParsedStatement& s) {

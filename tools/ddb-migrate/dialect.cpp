@@ -255,7 +255,7 @@ class Rewriter {
     const auto type = pg::Enumeration::find(schema(), name);
     if (!type)
       return if_exists && schema().find_object(name) == nullptr ? Result<void>{}
-                                                              : fail(Code::bad_data, "no such enumeration: " + name);
+                                                                : fail(Code::bad_data, "no such enumeration: " + name);
     for (const auto& [id, table] : schema().tables) {
       for (const sql::Column& column : table.columns) {
         const uint32_t own = pg::declared_type(column.type).oid;
@@ -268,7 +268,7 @@ class Rewriter {
 
   migrate::Trace& trace_;
   bool has_trace_failed_ = false;  // its errors name the file and line already
-  const bool again_;  // no statement takes the label of an enumeration back, so it may be there still
+  const bool again_;               // no statement takes the label of an enumeration back, so it may be there still
   migrate::Script out_;
   size_t line_ = 1;  // on which out_ ends
 };

@@ -119,7 +119,7 @@ class Adoption {
     bool is_new = false;
     if (error.code != Code::exists) return false;
     const auto there = gateway.others().find(stub_.database, is_new);
-    return there && *there && (*there)->catalog().schema()->tables.empty() && (*there)->catalog().schema()->views.empty();
+    return there && *there && (*there)->catalog().schema()->tables.empty() && (*there)->catalog().schema()->objects().empty();
   }
 
   Result<void> fill(gateway::Gateway& gateway) {

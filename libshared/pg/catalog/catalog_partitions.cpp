@@ -72,7 +72,7 @@ void pg_policies(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables) {
     for (sql::Policy one : policies_of(schema, table.name)) {
       std::ranges::sort(one.roles);
-      out.add({place_of(schema, table.name), one.name, one.permissive ? "PERMISSIVE" : "RESTRICTIVE",
+      out.add({table.identity.place(), one.name, one.permissive ? "PERMISSIVE" : "RESTRICTIVE",
                Array(one.roles.begin(), one.roles.end()), upper_letters(one.command), policy_expression(one.visible),
                policy_expression(one.check)});
     }

@@ -7,12 +7,13 @@
 
 #include "pg/catalog/information_types.hpp"
 #include "pg/catalog/values.hpp"
-#include "pg/query/signatures.hpp"
-#include "pg/query/type_rules.hpp"
+#include "pg/query/tree/signatures.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/identifier.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -33,10 +34,7 @@ uint32_t type_number(const Schema& schema, std::string_view name) {
   return own != oid::unknown ? own : type_written(schema, name.starts_with("public.") ? name.substr(7) : name).oid;
 }
 
-std::string qualified(const Schema& schema, std::string_view name) {
-  const Place place = place_of(schema, name);
-  return std::string{place.schema} + "." + shown_identifier(place.name);
-}
+std::string qualified(const Schema& schema, std::string_view name) { return shown_place(place_of(schema, name), true); }
 
 /// pg_trigger.tgtype (PostgreSQL 15, pg_trigger.h).
 int64_t trigger_bits(const TriggerCommand& trigger) {
@@ -48,7 +46,7 @@ int64_t trigger_bits(const TriggerCommand& trigger) {
 
 std::string aggregate_result(const Schema& schema, const Routine::Aggregate& aggregate) {
   const auto finals = DropFunctionCommand::Name{aggregate.final, std::nullopt}.views_in(schema);
-  if (!finals.empty()) return Routine::of(*schema.find_view(finals.front()))->returns;
+  if (!finals.empty()) return Routine::of(*schema.find_routine(finals.front()))->returns;
   const auto built_in = queries::signatures_of(aggregate.final);
   return built_in.empty() ? aggregate.state : queries::words_of(built_in.front().returns.front().second);
 }
@@ -94,11 +92,11 @@ void describe_built_in(Rows& out, const queries::Signature& signature, size_t co
 }
 
 void pg_proc(Rows& out, const Schema& schema) {
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.routines) {
     auto routine = Routine::of(view);
     if (!routine) continue;
     if (routine->aggregate) routine->body = "aggregate_dummy", routine->returns = aggregate_result(schema, *routine->aggregate);
-    add_function(out, schema, oid_of(id), place_of(schema, routine->name).name, *routine);
+    add_function(out, schema, oid_of(id), view.identity.name, *routine);
     out.set("pronamespace, proowner, proacl",
             {namespace_oid(schema, routine->name), owner_oid(schema, id), shown_function_access(out.environment, schema, id)});
     if (!routine->aggregate) out.set("prolang", {routine->language == "sql" ? sql_language : plpgsql_language});
@@ -124,7 +122,7 @@ void pg_aggregate(Rows& out, const Schema& schema) {
     const bool is_users = !DropFunctionCommand::Name{name, std::nullopt}.views_in(schema).empty();
     return name.empty() ? "-" : is_users ? qualified(schema, name) : name;
   };
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.routines) {
     const auto routine = Routine::of(view);
     if (!routine || !routine->aggregate) continue;
     const auto& [step, state, initial, final, final_extra] = *routine->aggregate;
@@ -197,12 +195,12 @@ void describe_written_type(Rows& out, const Schema& schema, const std::string& n
 }
 
 void information_routines(Rows& out, const Schema& schema) {
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.routines) {
     const auto routine = Routine::of(view);
     if (!routine) continue;
     const bool sql = routine->language == "sql";
     add_specific(out, schema, *routine, id);
-    out.set("routine_*, routine_type, routine_definition", {place_of(schema, routine->name), "FUNCTION", routine->body});
+    out.set("routine_*, routine_type, routine_definition", {view.identity.place(), "FUNCTION", routine->body});
     out.set("routine_body, external_language", {sql ? "SQL" : "EXTERNAL", sql ? "SQL" : "PLPGSQL"});
     out.set("dtd_identifier, parameter_style, sql_data_access, security_type", {"0", "GENERAL", "MODIFIES", "INVOKER"});
     out.set("is_deterministic, is_null_call, as_locator, is_udt_dependent", {false, false, false, false});
@@ -213,7 +211,7 @@ void information_routines(Rows& out, const Schema& schema) {
 }
 
 void information_parameters(Rows& out, const Schema& schema) {
-  for (const auto& [id, view] : schema.views) {
+  for (const auto& [id, view] : schema.routines) {
     const auto routine = Routine::of(view);
     if (!routine) continue;
     int64_t position = 0;
@@ -237,12 +235,11 @@ std::string trigger_condition(const Schema& schema, const sql::Trigger& trigger,
 }
 
 /// EXECUTE FUNCTION public.f('x')
-std::string trigger_action(const Schema& schema, const TriggerCommand& trigger) {
+std::string trigger_action(const Schema& schema, const TriggerCommand& trigger, bool searches_public = true) {
   std::string arguments;
   for (const std::string& argument : trigger.arguments) arguments += (arguments.empty() ? "" : ", ") + sql::quote_text(argument);
-  std::string function = qualified(schema, trigger.function);
-  if (function.starts_with("public.")) function.erase(0, 7);  // which is looked in anyway
-  return "EXECUTE FUNCTION " + function + "(" + arguments + ")";
+  const Place function = place_of(schema, trigger.function);
+  return "EXECUTE FUNCTION " + shown_place(function, function.schema != "public" || !searches_public) + "(" + arguments + ")";
 }
 
 struct KnownTrigger {
@@ -264,10 +261,11 @@ void pg_trigger(Rows& out, const Schema& schema) {
   for (const auto& [stored, said] : known_triggers(schema)) {
     const sql::Table* const table = schema.find_table(stored->table);
     const auto function = Routine::find(schema, said.function);
-    const sql::View* const view = function ? schema.find_view(function->stored_name()) : nullptr;
+    const sql::SchemaObject* const view = function ? schema.find_routine(function->stored_name()) : nullptr;
     out.add("oid, tgrelid, tgname, tgfoid",
             {oid_of(stored->id), table == nullptr ? 0 : oid_of(table->id), said.name, view == nullptr ? 0 : oid_of(view->id)});
-    out.set("tgtype, tgenabled, tgnargs, tgattr, tgargs", {trigger_bits(said), "O", said.arguments.size(), "", ""});
+    out.set("tgtype, tgenabled, tgnargs, tgattr, tgargs",
+            {trigger_bits(said), descriptor_of(*stored).is_disabled ? "D" : "O", said.arguments.size(), "", ""});
     out.set("tgoldtable, tgnewtable", {or_null(said.old_table), or_null(said.new_table)});
   }
 }
@@ -309,25 +307,24 @@ void triggered_update_columns(Rows& out, const Schema& schema) {
 }  // namespace
 
 std::optional<Routine> find_routine(const Schema& schema, int64_t oid) {
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.routines)
     if (oid_of(id) == oid) return Routine::of(view);
   return std::nullopt;
 }
 
-std::string trigger_text_of(const Schema& schema, int64_t oid, Parentheses parentheses) {
+std::string trigger_text_of(const Schema& schema, int64_t oid, Parentheses parentheses, bool searches_public) {
   const auto found = std::ranges::find_if(schema.triggers, [&](const auto& entry) { return oid_of(entry.first) == oid; });
   const auto said = found == schema.triggers.end() ? std::nullopt : trigger_command(found->second);
   if (!said) return {};
   const std::string events = fmt::format("{}", fmt::join(said->events, " OR "));
-  const bool bare = parentheses != Parentheses::all && place_of(schema, found->second.table).schema == "public";
+  const bool bare = parentheses != Parentheses::all && found->second.identity.schema == "public";
   return "CREATE TRIGGER " + shown_identifier(said->name) + " " + said->timing + " " + events + " ON " +
-         (bare ? shown_identifier(found->second.table) : qualified(schema, found->second.table)) +
-         (said->has_transitions() ? " REFERENCING" : "") +
+         shown_place(place_of(schema, found->second.table), !bare) + (said->has_transitions() ? " REFERENCING" : "") +
          (said->old_table.empty() ? "" : " OLD TABLE AS " + shown_identifier(said->old_table)) +
          (said->new_table.empty() ? "" : " NEW TABLE AS " + shown_identifier(said->new_table)) +
          (said->each_row ? " FOR EACH ROW " : " FOR EACH STATEMENT ") +
          (said->condition.empty() ? "" : "WHEN (" + trigger_condition(schema, found->second, *said, parentheses) + ") ") +
-         trigger_action(schema, *said);
+         trigger_action(schema, *said, searches_public);
 }
 
 const Catalogs routine_catalogs{

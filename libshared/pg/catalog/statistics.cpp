@@ -16,7 +16,7 @@ void counted_tables(Rows& out, const Schema& schema) {
   out.count_nothing();
   for (const auto& [id, table] : schema.tables) {
     if (view.contains("_sys_") || sql::Sequence::of(table)) continue;
-    out.add({oid_of(id), place_of(schema, table.name)});
+    out.add({oid_of(id), table.identity.place()});
     if (view.starts_with("pg_statio")) continue;
     const keeper::Space rows = out.environment.space(out.environment.database).of(id, table.rows);
     out.set("n_live_tup, n_dead_tup", {rows.rows, rows.old_versions});
@@ -29,7 +29,7 @@ void counted_indexes(Rows& out, const Schema& schema) {
   out.count_nothing();
   for (const auto& [id, table] : schema.tables)
     for (const IndexView& index : indexes_of(table))
-      out.add({oid_of(id), index.oid, place_of(schema, table.name), place_of(schema, index.name).name});
+      out.add({oid_of(id), index.oid, table.identity.place(), place_of(schema, index.name).name});
 }
 
 void counted_sequences(Rows& out, const Schema& schema) {

@@ -9,6 +9,7 @@
 #include "pg/define/retranslation.hpp"
 #include "pg/depend/change_planner.hpp"
 #include "pg/depend/earlier_definitions.hpp"
+#include "pg/translate/folding.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/extensions.hpp"
 #include "sql/parse/lexer.hpp"
@@ -29,28 +30,28 @@ std::string owner_of(const Environment& environment, const Schema& schema, uint6
 void pg_tables(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (!sql::Sequence::of(table) && find_query(schema, table.name) == nullptr)
-      out.add({place_of(schema, table.name), owner_of(out.environment, schema, id), null, !indexes_of(table).empty(), false,
+      out.add({table.identity.place(), owner_of(out.environment, schema, id), null, !indexes_of(table).empty(), false,
                !schema.triggers_of(table.name).empty(), sql::RowSecurity::of(schema, table.name).enabled});
 }
 
 void pg_views(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views)
     if (is_relation(view))
-      out.add({place_of(schema, view.name), owner_of(out.environment, schema, id),
+      out.add({view.identity.place(), owner_of(out.environment, schema, id),
                view_query(view, schema, out.environment.settings->zone())});
 }
 
 void pg_matviews(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (const sql::View* const query = find_query(schema, table.name))
-      out.add({place_of(schema, table.name), role_name(out.environment, owner_oid(schema, id)), null, !indexes_of(table).empty(),
-               true, view_query(*query, schema, out.environment.settings->zone())});
+      out.add({table.identity.place(), role_name(out.environment, owner_oid(schema, id)), null, !indexes_of(table).empty(), true,
+               view_query(*query, schema, out.environment.settings->zone())});
 }
 
 void pg_indexes(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     for (const IndexView& index : indexes_of(table))
-      out.add({place_of(schema, table.name), place_of(schema, index.name).name, null, index_text(index)});
+      out.add({table.identity.place(), sql::name_within(table, index.name), null, shown_definition(index_text(index), schema)});
 }
 
 void pg_sequences(Rows& out, const Schema& schema) {
@@ -152,7 +153,7 @@ void add_unbound(Rows& out, const Schema& schema) {
   for (const uint64_t id : earlier.outdated_views) {
     const sql::SchemaObject& view = schema.objects().at(id);
     if (!is_relation(view)) continue;
-    const Place place = place_of(schema, view.name);
+    const Place place = view.identity.place();
     out.add({shown_place(place, place.schema != "public"), "view", place.name, sql::query_of(view).query.source,
              "CREATE OR REPLACE VIEW " + shown_place(place, true) + " AS" +
                  view_query(view, schema, out.environment.settings->zone())});
@@ -163,7 +164,7 @@ void ddb_outdated_expressions(Rows& out, const Schema& schema) {
   add_damaged(out, schema);
   add_unbound(out, schema);
   for (const auto& [id, table] : schema.tables) {
-    const Place place = place_of(schema, table.name);
+    const Place place = table.identity.place();
     const std::string relation = shown_place(place, place.schema != "public");
     for (const Retranslation& one : outdated_expressions(schema, table))
       if (!one.words.empty())

@@ -13,7 +13,7 @@ namespace ddb::pg::catalog {
 int64_t namespace_oid(const Schema& schema, std::string_view stored) {
   const std::string_view name = place_of(schema, stored).schema;
   if (name == temporary_schema) return temporary_namespace;
-  const sql::View* const view = find_namespace(schema, name);
+  const sql::SchemaObject* const view = find_namespace(schema, name);
   return view == nullptr ? public_namespace : oid_of(view->id);
 }
 

@@ -7,6 +7,7 @@
 #include <array>
 #include <ranges>
 
+#include "pg/define/column_default.hpp"
 #include "pg/define/columns.hpp"
 #include "pg/define/definition_readers.hpp"
 #include "pg/define/expression_words.hpp"
@@ -16,12 +17,14 @@
 #include "pg/define/sequence.hpp"
 #include "pg/define/table_elements.hpp"
 #include "pg/define/targets.hpp"
-#include "pg/query/null_keys.hpp"
+#include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/column_conversion.hpp"
+#include "pg/type/domains.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::define {
 
@@ -70,9 +73,18 @@ void check_no_equal_nulls(const sql::Table& table, const std::string& name, bool
                   "drop the index or constraint first, and create it again afterwards");
 }
 
-void add_columns_of(const Node& expression, std::set<std::string_view>& names) {
-  if (expression.is("ColumnRef")) names.insert(expression["fields"].back().text());
-  for (const Node& child : expression) add_columns_of(child, names);
+/// What has to follow an AlterTableCmd once the table is changed.
+std::optional<Definition::Step> step_after(const Text& text, const Node& change, const sql::Table& table) {
+  const std::string_view kind = change["subtype"].text();
+  const auto is_disabled = [](const sql::Trigger* one) { return descriptor_of(*one).is_disabled; };
+  if ((kind == "AT_EnableTrigAll" || kind == "AT_EnableTrigUser") &&
+      std::ranges::any_of(text.schema().triggers_of(table.name), is_disabled))
+    return SwitchTrigger{};
+  const sql::Column* const column = kind == "AT_AlterColumnType" ? table.find_column(change["name"].text()) : nullptr;
+  if (column == nullptr) return std::nullopt;
+  const std::string domain = domain_of(text, change["def"]["typeName"]).value_or(Domain{}).name;
+  if (TypeDomains::of(text.schema(), declared_type(column->type).oid, domain).empty()) return std::nullopt;
+  return AdoptDomain{column->name, domain};
 }
 
 }  // namespace
@@ -88,10 +100,8 @@ TableChanges::TableChanges(const sql::Schema& schema, const std::string& name, b
 
 /// As PostgreSQL calls it: t_a_check, then t_a_check1.
 std::string TableChanges::check_name(const Node& expression) {
-  std::set<std::string_view> columns;
-  add_columns_of(expression, columns);
-  const std::string usual = fmt::format("{}_{}check", table.name, columns.size() == 1 ? std::string{*columns.begin()} + "_" : "");
-  return free_name(usual, [&](const std::string& name) { return !checks_.insert(name).second; });
+  return free_name(usual_check_name(table.name, expression),
+                   [&](const std::string& name) { return !checks_.insert(name).second; });
 }
 
 AlterCommand::Action& TableChanges::pass(const std::string& change) {
@@ -124,10 +134,8 @@ void TableChanges::end_retyping() {
   const Retyping all = *std::exchange(retyping_, std::nullopt);
   auto& actions = command_.actions;
   // As in PostgreSQL, what the statement drops is not in the way of a new type.
-  const auto first =
-      std::stable_partition(actions.begin() + static_cast<ptrdiff_t>(all.place), actions.end(), [](const auto& one) {
-        return !one.constraint.empty() || one.relaxes_column;
-      });
+  const auto first = std::stable_partition(actions.begin() + static_cast<ptrdiff_t>(all.place), actions.end(),
+                                           [](const auto& one) { return !one.constraint.empty() || one.relaxes_column; });
   std::vector<AlterCommand::Action> later{std::make_move_iterator(first), std::make_move_iterator(actions.end())};
   actions.erase(first, actions.end());
   const sql::Table* const stored = schema_.find_table(table.name);
@@ -142,6 +150,9 @@ void TableChanges::end_retyping() {
   for (size_t i = begin; i < actions.size(); ++i)
     for (const auto& [id, type] : all.types)
       if (const sql::Column* const column = table.column(id)) actions[i].retyped.push_back(column->name);
+  for (const auto& [id, value] : all.defaults)
+    if (const sql::Column* const column = table.column(id); column != nullptr && !column->default_sql.empty())
+      set_default(column->name, value);
   std::ranges::move(later, std::back_inserter(actions));
 }
 
@@ -160,12 +171,14 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
   else table.columns = std::move(with.columns), table.next_column_id = with.next_column_id;
   run(parts.sequences);
   for (const std::string& added : parts.columns)
-    command_.actions.push_back({.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false, .adds_column = true});
+    command_.actions.push_back(
+        {.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false, .adds_column = true});
   if (had_none) pass("DROP COLUMN " + sql::quote_name(no_columns));
   for (std::string& added : parts.constraints) {
     if ((*element.node)["skip_validation"] && schema_.find_view(table.name) == nullptr)  // no partition
       added = sql::with_validity(added, false);
-    pass((sql::begins_with_word(added, "CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " " : "ADD ") +
+    pass((sql::begins_with_word(added, "CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " "
+                                                : "ADD ") +
          added);
   }
   for (const Unique& unique : parts.uniques) add(unique);
@@ -204,6 +217,9 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
       run(SequenceOptions{{{"as", identity_sequence({}, checked_type(now->type)).bytes}}}.changes(schema_, *found));
     return;
   }
+  if (kind == "AT_DropNotNull" && domain_rules(name).not_null) return command_.actions.push_back({});
+  if (const std::string words = kind == "AT_ColumnDefault" && !given ? domain_rules(name).default_words : ""; !words.empty())
+    return change(text, "ALTER " + sql::quote_name(name) + " SET DEFAULT " + words);
   if (kind == "AT_DropNotNull") check_no_equal_nulls(table, name, true);
   if (kind == "AT_SetNotNull" || kind == "AT_DropNotNull") {
     const bool drops = kind == "AT_DropNotNull";
@@ -231,12 +247,28 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
     action.trigger_switch =
         DisableTriggers{.of_keys = kind == "AT_DisableTrigAll", .of_triggers = kind.starts_with("AT_Disable")};
   } else if (kind.ends_with("Trig")) {
-    unsupported("ALTER TABLE ... TRIGGER of one trigger", part.begin, "say ALL, or USER");
+    unsupported("ENABLE ALWAYS or REPLICA TRIGGER", part.begin);
   } else if (std::ranges::count(idle_changes, kind) == 0) {
     unsupported("ALTER TABLE ... " + text.text(part), part.begin);
   }
   node.skip();
   command_.actions.push_back(std::move(action));
+}
+
+void TableChanges::change(const Text& outer, const std::string& action) {
+  const Parsed parsed{"ALTER TABLE t " + action, outer};
+  change(parsed.text(), parsed.root()["cmds"].at(0), {0, parsed.text().end()});
+}
+
+DomainRules TableChanges::domain_rules(const std::string& column) const {
+  const sql::Column* const found = table.find_column(column);
+  return found == nullptr || (retyping_ && retyping_->types.contains(found->id)) ? DomainRules{}
+                                                                                 : DomainRules::of(schema_, table, *found);
+}
+
+void TableChanges::leave_type(const Text& text, const sql::Column& before, const std::string& declared) {
+  for (const std::string& action : DomainRules::of(schema_, table, before).changes_to({}, text, table)) change(text, action);
+  if (auto value = retyped_default(text, *table.column(before.id), declared)) retyping_->defaults[before.id] = *std::move(value);
 }
 
 /// By adding it anew, which looks at the rows.
@@ -254,8 +286,6 @@ void TableChanges::validate(const std::string& name) {
 /// TYPE type [USING (value)]: it says what the values become, unless they stay as they are.
 void TableChanges::retype(const Text& text, const Node& node, Part part) {
   const Node &type = node["def"]["typeName"], &collation = node["def"]["collClause"], &value = node["def"]["raw_default"];
-  if (Domain::find(text.schema(), text.named(type["names"])) && type["names"].at(0).text() != "pg_catalog")
-    unsupported("ALTER COLUMN to a domain", type.offset(), "name the type below it, and add its constraints");
   const std::string name{node["name"].text()}, declared = declaration(text, type, collation);
   const auto found = std::ranges::find_if(table.columns, [&](const sql::Column& one) { return sql::same_name(one.name, name); });
   sql::Column column =
@@ -270,6 +300,7 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
   if (!retyping_) retyping_.emplace(Retyping{}).place = command_.actions.size();
   if (column.id != 0 && !retyping_->types.emplace(column.id, column.type).second)
     stop("0A000", fmt::format("cannot alter type of column \"{}\" twice", name));
+  if (column.id != 0 && !counts) leave_type(text, column, declared);
   const bool sorts_alike =
       column.id == 0 || (from.oid == oid::citext ? column.collation == sql::Collation::nocase
                                                  : !from.exact || column.collation == sql::Collation::decimal);
@@ -286,7 +317,7 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
     sql::Table before = table;
     for (sql::Column& one : before.columns)
       if (retyping_->types.contains(one.id)) one.type = retyping_->types.at(one.id);
-    append(retyping_->converting, change + " USING (" + converted.for_column(before, column).sql + ")");
+    append(retyping_->converting, change + " USING (" + converted.for_column(before, column) + ")");
   } else {
     const std::string words = type_words(to.oid, to.modifier);
     stop("42804", "column \"" + name + "\" cannot be cast automatically to type " + words,
@@ -306,6 +337,7 @@ Command alter_table(const Text& text, const Node& root) {
                    .object = text.existing(relation),
                    .if_exists = root["missing_ok"] && !of_index};
   TableChanges changes{text.schema(), whole.object, whole.if_exists};
+  std::vector<Definition::Step> last_steps;
   const auto end_plain_steps = [&] {
     if (AlterCommand plain = changes.take(); !plain.actions.empty()) whole.steps.emplace_back(PlainStep{std::move(plain)});
   };
@@ -320,12 +352,14 @@ Command alter_table(const Text& text, const Node& root) {
       whole.steps.push_back(*std::move(step));
     } else if (of_table) {
       changes.change(text, change, part);
+      if (auto later = step_after(text, change, changes.table)) last_steps.push_back(*std::move(later));
     } else {
       unsupported(of_index ? "ALTER INDEX other than RENAME TO" : text.text({0, part.end}), part.begin);
     }
   }
-  if (whole.steps.empty()) return changes.take();
+  if (whole.steps.empty() && last_steps.empty()) return changes.take();
   end_plain_steps();
+  std::ranges::move(last_steps, std::back_inserter(whole.steps));
   return DefineCommand{std::make_shared<const Definition>(std::move(whole))};
 }
 

@@ -46,6 +46,8 @@ std::string existing_name(std::string_view space, std::string_view name, const R
 std::string existing_name(const Node& names, const Reading& reading);
 /// Of a list of names. 3F000.
 std::string created_name(const Node& names, const Reading& reading);
+/// The schema of a new object. `space`: what the client has written, if anything. 3F000.
+std::string schema_for_new(std::string_view space, const Reading& reading);
 std::string created_name(std::string_view space, std::string_view name, const Reading& reading);
 
 /// The stored name that a RenameStmt or an AlterObjectSchemaStmt gives to the object with this one. 3F000.

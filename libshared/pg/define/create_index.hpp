@@ -18,4 +18,9 @@ Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table)
 /// That of an index of `table`, for another table with its columns.
 Unique copied_exclusion(const sql::Table& table, const sql::Index& index, const sql::Table& other);
 
+/// What LIKE makes of an index that is no constraint. The result refers to it.
+Unique copied_index(const sql::Table& table, const sql::Index& index);
+/// The keys and the WHERE of a CREATE INDEX.
+std::string behind_table(const sql::Index& index);
+
 }  // namespace ddb::pg::define

@@ -50,7 +50,7 @@ class LongNames {
       if (with_constraints) add_constraints(table);
     }
     for (const auto& [id, view] : schema.objects()) add(view.name);
-    for (const auto& [id, trigger] : schema.triggers) add(std::string_view{trigger.name}.substr(0, trigger.name.find(" on ")));
+    for (const auto& [id, trigger] : schema.triggers) add(trigger.identity.name);
   }
 
   std::string_view meant_by(const std::string& name, bool strict) const {
@@ -105,7 +105,9 @@ std::string cut_generated_name(const sql::Schema& schema, std::string_view table
   const Place place = place_of(schema, table);
   const std::string whole = std::string{place.name} + usual.substr(table.size());
   if (whole.size() <= cut_name_max) return {};
-  const auto cut = [&](const std::string& name) { return sql::stored_name_of(schema, {place.schema, shortened_name(name, place.name)}); };
+  const auto cut = [&](const std::string& name) {
+    return sql::stored_name_of(schema, {place.schema, shortened_name(name, place.name)});
+  };
   return cut(free_name(whole, [&](const std::string& name) {
     return !sql::stored_spelling(schema, cut(name)).empty() || (is_taken && is_taken(cut(name)));
   }));

@@ -18,7 +18,7 @@ inline bool is_named(const std::vector<std::string>& names, std::string_view nam
 }
 
 inline bool has_relation(const sql::Schema& schema, std::string_view name) {
-  return schema.find_table(name) != nullptr || schema.find_view(name) != nullptr;
+  return schema.find_table(name) != nullptr || schema.find_object(name) != nullptr;
 }
 
 /// relation "t" does not exist

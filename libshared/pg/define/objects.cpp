@@ -8,6 +8,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/define/targets.hpp"
+#include "pg/translate/routine.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/schema/alter_table.hpp"
@@ -55,13 +56,14 @@ std::vector<AlterCommand::Action> fixing_names(const sql::Schema& schema, const 
   return out;
 }
 
-/// Whether the name is that of a type. 42809: it is a composite one, which is a relation too.
-bool names_type(const sql::Schema& schema, const std::string& name, const std::string& wanted) {
+/// Whether the name is that of an object that is no relation. 42809: it is a composite type, which is a relation too.
+bool names_no_relation(const sql::Schema& schema, const std::string& name, const std::string& wanted) {
   const sql::SchemaObject* const view = schema.find_object(name);
   const sql::ObjectKind kind = view == nullptr ? sql::ObjectKind::view : view->kind();
   if (kind == sql::ObjectKind::composite)
     stop("42809", fmt::format("\"{}\" is not a {}", name, sql::to_lower(wanted)), "it is a type");
-  return is_type_kind(kind);
+  if (kind == sql::ObjectKind::routine) return Routine::of(*view).has_value();  // DROP FUNCTION cannot find an unreadable one
+  return view != nullptr && !schema.views.contains(view->id);
 }
 
 /// The index of a primary key is no object to SQL. nullopt: no key has this name.
@@ -100,7 +102,7 @@ std::optional<Command> drop_relations(const Text& text, const Node& root) {
       stop(SqlState::dependent_objects_still_exist,
            fmt::format("cannot drop index {0} because constraint {0} requires it", index->identity.name),
            "use ALTER TABLE ... DROP CONSTRAINT");
-    if (!names_type(text.schema(), text.named(names), kind)) out.names.push_back(text.named(names));
+    if (!names_no_relation(text.schema(), text.named(names), kind)) out.names.push_back(text.named(names));
     else if (!out.if_exists) stop("42P01", is_missing(sql::to_lower(kind), text.named(names)));
   }
   if (kind == "MATVIEW")
@@ -115,7 +117,7 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   if (!is_relation_kind(kind) && kind != "COLUMN" && kind != "TABCONSTRAINT") return std::nullopt;
   root.skip();
   const std::string name = text.existing(root["relation"]);
-  if (names_type(text.schema(), name, "table")) stop("42P01", is_missing("relation", name));
+  if (names_no_relation(text.schema(), name, "table")) stop("42P01", is_missing("relation", name));
   const sql::View* const view = text.schema().find_view(name);
   const std::string said = kind == "COLUMN" ? object_kind(root["relationType"]) : kind;
   const std::string tag = said == "MATVIEW" ? "ALTER MATERIALIZED VIEW" : "ALTER " + said;

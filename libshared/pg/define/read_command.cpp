@@ -61,22 +61,26 @@ std::string existing_name(const Node& names, const Reading& reading) {
   return existing_name(names.at(names.size() - 2).text(), names.back().text(), reading);
 }
 
-std::string created_name(std::string_view space, std::string_view name, const Reading& reading) {
-  if (space.empty() && reading.path) return stored_name(creation_schema(*reading.path), name);
-  if (space == "public") define::check_public_name(reading.schema, name);
-  if (space.empty() || space == "public" || space == "pg_catalog") return std::string{name};
+std::string schema_for_new(std::string_view space, const Reading& reading) {
+  if (space.empty() && reading.path) return creation_schema(*reading.path);
+  if (space.empty() || space == "public" || space == "pg_catalog") return "public";
   if (space != "pg_temp" && find_namespace(reading.schema, space) == nullptr)
     stop("3F000", "schema \"" + std::string{space} + "\" does not exist");
-  return stored_name(space, name);
+  return std::string{space == "pg_temp" ? temporary_schema : space};
+}
+
+std::string created_name(std::string_view space, std::string_view name, const Reading& reading) {
+  return sql::stored_name_of(reading.schema, {schema_for_new(space, reading), name});
 }
 
 std::string changed_name(const Node& node, const std::string& stored, const Reading& reading) {
   const Place place = place_of(reading.schema, stored);
   if (place.schema == temporary_schema || node["newschema"].text().starts_with("pg_"))
     stop("0A000", "cannot move objects into or out of temporary and system schemas");
-  if (place.schema == "public") define::check_public_name(reading.schema, node["newname"].text());
-  return node["newschema"] ? created_name(node["newschema"].text(), place.name, reading)
-                           : stored_name(place.schema, node["newname"].text());
+  const std::string space = schema_for_new(node["newschema"] ? node["newschema"].text() : place.schema, reading);
+  const Place wanted{space, node["newschema"] ? place.name : node["newname"].text()};
+  return reading.schema.find_routine(stored) != nullptr ? sql::stored_name_of_routine(reading.schema, wanted)
+                                                        : sql::stored_name_of(reading.schema, wanted);
 }
 
 std::string created_name(const Node& names, const Reading& reading) {

@@ -27,6 +27,7 @@ struct Unique {
   std::string written = {};               // its columns in SQLite's words, if these say more than their names
   std::vector<std::string> options = {};  // of its storage
   std::string exclusion = {};             // all behind ON and the table, in place of the above; empty: it is a UNIQUE
+  const sql::Index* copy_of = nullptr;    // an index that LIKE copies, which is no constraint
 
   /// As PostgreSQL calls it, if that is free.
   std::string usual_name(const std::string& table) const;
@@ -47,6 +48,8 @@ struct Elements {
 /// Adds the columns to `table`, whose id tells whether it is temporary. `strict`: it is STRICT, and takes only SQLite's own types.
 Elements table_elements(const sql::Schema& schema, std::span<const Element> elements, sql::Table& table, bool strict = false);
 
+/// The stored name of a CHECK that is given none, if that is free.
+std::string usual_check_name(const std::string& table, const Node& expression);
 /// `name`, or with the lowest number behind it that no index has, nor any of `others`.
 std::string free_index_name(const sql::Schema& schema, const std::string& name, const std::vector<std::string>& others = {});
 

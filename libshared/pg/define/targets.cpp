@@ -35,6 +35,14 @@ bool is_searched(std::string_view stored, const Reading& reading) {
   return !reading.path || std::ranges::count(*reading.path, place_of(reading.schema, stored).schema) > 0;
 }
 
+/// Whether a name without a schema can be the stored one of an object with another name, as "shop.item" is.
+bool is_stored_name(std::string_view name, const sql::Schema& schema) { return place_of(schema, name).name != name; }
+
+/// To PostgreSQL there is no "shop.item", so a script that drops it IF EXISTS does not mean shop.item.
+bool is_only_stored_name(std::string_view name, const Reading& reading) {
+  return is_stored_name(name, reading.schema) && DefinitionSource{"", reading.schema, reading.path}.existing("", name) == name;
+}
+
 bool near_miss(bool if_exists, SqlState sqlstate, const std::string& kind, std::string_view name, const std::string& other) {
   if (!if_exists) stop(sqlstate, is_missing(kind, std::string{name}), fmt::format("if you mean {}, write it so", other));
   return true;
@@ -46,9 +54,8 @@ std::string nearly_named(std::string_view space, std::string_view name, const Re
   const std::string stored = DefinitionSource{"", schema, reading.path}.existing(space, name);
   const std::string actual = sql::stored_spelling(schema, stored);
   if (actual.empty() && !sql::find_sequence(schema, sql::quote_name(stored))) return {};
-  const sql::Table* const indexed = schema.find_table_of_index(stored);  // the index of a constraint may lack its table's schema
-  const bool is_found = !space.empty() || place_of(schema, name).schema != "public" || is_searched(stored, reading) ||
-                        (indexed != nullptr && is_searched(indexed->name, reading));
+  const bool is_found = !space.empty() || (!reading.strict && is_stored_name(name, schema)) ||
+                        is_searched(actual.empty() ? stored : actual, reading);
   return is_found && !has_other_case(schema, stored) ? "" : qualified_name(schema, actual.empty() ? stored : actual);
 }
 
@@ -85,10 +92,12 @@ bool skips_object(const Node& drop, const Node& object, const Reading& reading) 
   const std::string_view kind = drop["removeType"].text();
   const bool if_exists = bool{drop["missing_ok"]};
   if (object["objname"]) return skips_routine(object["objname"], if_exists, reading);
+  if (if_exists && object["names"].size() == 1 && is_only_stored_name(object["names"].back().text(), reading)) return true;
   if (object["names"]) return skips_type(object["names"], if_exists, reading);
   if (kind == "OBJECT_SCHEMA" || kind == "OBJECT_EXTENSION") return false;
   const bool is_of_table = kind == "OBJECT_TRIGGER" || kind == "OBJECT_RULE" || kind == "OBJECT_POLICY";
   const size_t last = object.size() - (is_of_table ? 2 : 1);
+  if (if_exists && last == 0 && is_only_stored_name(object.at(last).text(), reading)) return true;
   const std::string other = nearly_named(object.at(last - 1).text(), object.at(last).text(), reading);
   return !other.empty() &&
          near_miss(if_exists, kind == "OBJECT_INDEX" ? "42704" : "42P01", "relation", object.at(last).text(), other);
@@ -110,10 +119,10 @@ bool skips_change(const Node& change, const std::string& relation, const sql::Sc
     for (const auto& attribute : type.attributes) compare(attribute.name, "");
   } else if (of_constraint) {
     const sql::ParsedStatement s = sql::parse_statement(table->sql);
-    compare(place_of(schema, table->name + "_pkey").name, "");
-    for (const sql::Index& index : table->indexes) compare(place_of(schema, index.name).name, index.sql);
+    compare(table->identity.name + "_pkey", "");
+    for (const sql::Index& index : table->indexes) compare(index.identity.name, index.sql);
     for (const sql::NamedConstraint& one : sql::named_constraints(*table, sql::foreign_keys(schema, *table)))
-      compare(place_of(schema, one.name).name, table->sql);
+      compare(sql::name_within(*table, one.name), table->sql);
     for (size_t i = 0; i < s.tokens.size(); ++i) {
       if (!s.is(i, "CONSTRAINT")) continue;
       if (s.name(i + 1) == name) return false;
@@ -153,11 +162,6 @@ std::optional<Command> check_targets(const Node& root, const Reading& reading) {
   root.skip();
   const Tokens words = scan(reading.text);
   return NoCommand{upper_letters(fmt::format("{} {}{}", words.text(0), words.text(1), words.is(2, "VIEW") ? " VIEW" : ""))};
-}
-
-void check_public_name(const sql::Schema& schema, std::string_view name) {
-  if (const std::string_view space = place_of(schema, name).schema; space != "public")
-    stop("42939", fmt::format("the name \"{}\" is reserved for an object of schema {}", name, space), "take one without a point");
 }
 
 }  // namespace ddb::pg::define

@@ -26,7 +26,4 @@ bool skips_change(const Node& change, const std::string& relation, const sql::Sc
 /// Whether SQLite takes a stored name for a relation or type that PostgreSQL would tell from it.
 bool has_other_case(const sql::Schema& schema, const std::string& stored);
 
-/// 42939: an object of public with this name would count as one of another schema, and be dropped with that.
-void check_public_name(const sql::Schema& schema, std::string_view name);
-
 }  // namespace ddb::pg::define

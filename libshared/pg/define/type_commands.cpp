@@ -6,10 +6,9 @@
 #include "pg/define/command_readers.hpp"
 #include "pg/define/definition.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/targets.hpp"
-#include "pg/query/signatures.hpp"
-#include "pg/query/type_rules.hpp"
+#include "pg/query/tree/signatures.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/routine.hpp"
@@ -66,8 +65,10 @@ Command create_composite(const Node& node, const Reading& reading) {
     const std::string stored = stored_type(type["names"], reading);
     const size_t end = behind_type(text, type), behind = source_of(reading).behind_name(type.offset());
     // Readers of the stored type know no qualified names.
-    const bool qualified = text.substr(type.offset(), behind - type.offset()).contains('.') || stored.contains('.');
-    const std::string own = stored.contains('.') ? sql::quote_name(stored) : stored;
+    const bool is_users = reading.schema.find_type(stored) != nullptr || reading.schema.find_table(stored) != nullptr;
+    const bool qualified =
+        stored != type["names"].back().text() || (type["names"].size() > 1 && token_behind(text, type.offset()) < behind);
+    const std::string own = is_users ? shown_identifier(stored) : stored;
     out.attributes.push_back({text_of(attribute, "colname"), qualified ? own + text.substr(behind, end - behind)
                                                                        : text.substr(type.offset(), end - type.offset())});
   }
@@ -125,13 +126,12 @@ Command drop_domains(const Node& node, const Reading& reading) {
 /// The stored name of a type that is altered. 42704, 42809.
 std::string altered_type(const Node& names, bool is_domain, const Reading& reading) {
   std::string name = existing_name(names, reading);
-  const sql::View* const view = reading.schema.find_view(name);
+  const sql::SchemaObject* const view = reading.schema.find_object(name);
   if (!has_relation(reading.schema, name) ||
       define::skips_relation(names.at(names.size() - 2).text(), names.back().text(), true, reading))
     stop("42704", is_missing("type", name));
-  if (view == nullptr || !is_type_kind(kind_of_object(*view)))
-    stop("42809", name + " is a table's row type", "Use ALTER TABLE instead.");
-  if (is_domain && kind_of_object(*view) != ObjectKind::domain) stop("42809", name + " is not a domain");
+  if (view == nullptr || !is_type_kind(view->kind())) stop("42809", name + " is a table's row type", "Use ALTER TABLE instead.");
+  if (is_domain && view->kind() != sql::ObjectKind::domain) stop("42809", name + " is not a domain");
   return name;
 }
 
@@ -147,7 +147,7 @@ Command rename_type(const Node& node, const Reading& reading) {
 Command change_type_owner(const Node& node, const Reading& reading) {
   node.skip();
   const std::string tag = "ALTER " + object_of(node, "objectType"), owner = role_name(node["newowner"]);
-  if (reading.schema.find_view(existing_name(node["object"], reading)) == nullptr) return NoCommand{tag};
+  if (reading.schema.find_object(existing_name(node["object"], reading)) == nullptr) return NoCommand{tag};
   const std::string view = sql::quote_name(altered_type(node["object"], tag == "ALTER DOMAIN", reading));
   return AccessCommand{.sql = "ALTER VIEW " + view + " OWNER TO " + (owner.empty() ? "CURRENT_USER" : sql::quote_name(owner)),
                        .tag = tag,
@@ -199,7 +199,7 @@ void qualify_call(const Node& call, const Reading& reading, sql::Edits& edits, b
   const auto found = routines_named(names, reading.schema, reading.path);
   const bool is_built_in = !queries::signatures_of(names.back().text()).empty();
   if (is_built_in != found.empty()) return;
-  const std::string_view space = is_built_in ? "pg_catalog" : place_of(reading.schema, found.front().name).schema;
+  const std::string_view space = is_built_in ? "pg_catalog" : place_of(reading.schema, found.front().stored_name()).schema;
   if (in_condition || (!is_built_in && space != "public")) edits.insert(call.offset(), shown_identifier(space) + ".");
 }
 

@@ -73,6 +73,8 @@ class Definer {
   void run_together(const std::vector<std::string>& statements, bool alone);
   /// The same as a part of the open or the implicit transaction.
   void execute(const std::vector<std::string>& statements) { run_together(statements, false); }
+  /// Runs statements that drop an object of `before`, and the last of which creates it again. It keeps its triggers, owner and grants.
+  void replace(const sql::SchemaObject& former, const sql::Schema& before, const std::vector<std::string>& statements);
   /// The first row of a query in SQLite's words; empty: there is none.
   std::vector<codec::Value> first_row(const std::string& query);
   /// A statement of any kind, as a part of this one.

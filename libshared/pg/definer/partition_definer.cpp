@@ -10,6 +10,7 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/define/shown_default.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
@@ -46,7 +47,9 @@ bool is_referenced(const sql::Schema& schema, const sql::Table& table) {
 
 /// Rows that are inserted through a partition's name get the parent's defaults. Dumps set those of sequences last.
 bool fits_default(const sql::Schema& schema, const sql::Table& parent, const sql::Column& column, const std::string& value) {
-  return value.empty() || value.contains("nextval(") || value == default_text(schema, parent, column) ||
+  sql::Column own = column;
+  own.default_sql = value;
+  return value.empty() || !sql::drawn_by(own).empty() || value == default_text(schema, parent, column) ||
          value == column.default_sql || value == "(" + column.default_sql + ")";
 }
 
@@ -64,15 +67,13 @@ void fits_parent(const sql::Schema& schema, const sql::Table& table, const sql::
     if (wanted.not_null && !own->not_null && own->id != table.rowid_alias)
       stop("42804", "column \"" + wanted.name + "\" in child table must be marked NOT NULL");
     if (!fits_default(schema, parent, wanted, default_text(schema, table, *own)) ||
-        generation_text(table, *own) != generation_text(parent, wanted))
+        generation_text(schema, table, *own) != generation_text(schema, parent, wanted))
       not_for_partition("another DEFAULT or generated value of column \"" + wanted.name + "\"", partition);
   }
 }
 
 /// "(a, b DESC) WHERE c", and whether it is unique.
-std::string index_shape(const IndexView& index) {
-  return (index.unique ? "UNIQUE " : "") + index_body(index);
-}
+std::string index_shape(const IndexView& index) { return (index.unique ? "UNIQUE " : "") + index_body(index); }
 
 bool has_index_like(const sql::Table& table, const IndexView& index) {
   return std::ranges::any_of(indexes_of(table), [&](const IndexView& one) { return index_shape(one) == index_shape(index); });

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <ranges>
 
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
@@ -12,8 +11,8 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
-#include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::pg {
 
@@ -22,32 +21,14 @@ namespace {
 /// The statements that give a new schema and all that is in it to a role.
 std::vector<std::string> giving_statements(const sql::Schema& schema, const std::string& name, const std::string& role) {
   const std::string to = " OWNER TO " + sql::quote_name(role);
-  std::vector<std::string> out;
+  std::vector<std::string> out{"ALTER TABLE " + sql::quote_name(schema.find_namespace(name)->name) + to};
   const auto add = [&](const auto& objects) {
     for (const auto& [id, object] : objects)
-      if (place_of(schema, object.name).schema == name) out.push_back("ALTER TABLE " + sql::quote_name(object.name) + to);
+      if (object.identity.schema == name) out.push_back("ALTER TABLE " + sql::quote_name(object.name) + to);
   };
   add(schema.tables);
-  add(schema.views);
+  add(schema.objects());
   return out;
-}
-
-/// A schema is a prefix of stored names, so a new one takes the objects of public whose names begin with it. Returns one of them, or
-/// nothing. SQLite's clients may mean that, and PostgreSQL's do not: 42939 for one of their tables.
-std::string adopted_object(const sql::Schema& schema, const std::string& space) {
-  const std::string prefix = space + ".";
-  const auto is_adopted = [&](std::string_view name) { return sql::same_name(name.substr(0, prefix.size()), prefix); };
-  std::string found;
-  for (const auto& [id, view] : schema.views)
-    if (is_adopted(view.name)) found = view.name;
-  for (const auto& [id, table] : schema.tables) {
-    if (!is_adopted(table.name)) continue;
-    found = table.name;
-    if (sql::is_typed(table))
-      stop("42939", fmt::format("schema name \"{}\" conflicts with table public.{}", space, sql::quote_name(found)),
-           "rename the table first");
-  }
-  return found;
 }
 
 }  // namespace
@@ -56,22 +37,17 @@ std::string SchemaDefiner::create_schema(const SchemaCommand& command, bool alon
   const std::string& name = command.names.front();
   const auto schema = this->schema();
   const bool is_public = name == "public";
-  const bool exists = is_public
-                          ? !schema->tables.empty() || !std::ranges::all_of(schema->views | std::views::values, is_extension_note)
-                          : find_namespace(*schema, name) != nullptr;
+  const bool exists = is_public ? !schema->tables.empty() || schema->objects().size() > schema->extensions.size()
+                                : find_namespace(*schema, name) != nullptr;
   if (exists || (is_public && command.conditional)) skip(command.conditional, "42P06", exists_already("schema", name));
   if (exists || is_public) return "CREATE SCHEMA";
-  if (name.contains('.') || name.starts_with("pg_"))
+  if (sql::implied_schema(name + ".") != name || name.starts_with("pg_"))
     stop("42939", fmt::format("schema name \"{}\" is not supported", name),
          "take one without a point that does not begin with pg_");
-  if (const std::string object = adopted_object(*schema, name); !object.empty())
-    notice(Severity::warning, "01000",
-           fmt::format("objects with names like {} now belong to schema {}, and are dropped with it", sql::quote_name(object),
-                       name));
   const bool own = is_own(alone);
   const auto roles = state().roles();
   const bool gives = roles && roles->find(command.owner) != nullptr;  // scripts name owners that there are elsewhere
-  run_together({sql::NamespaceDescriptor{name}.encode()}, alone && command.elements.empty() && !gives);
+  run_together({sql::new_namespace(*schema, name)}, alone && command.elements.empty() && !gives);
   create_elements(command);
   if (gives) execute(giving_statements(*this->schema(), name, command.owner));
   if (own) commit();
@@ -92,20 +68,19 @@ std::string SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone
   bool dropped = false;
   for (const std::string& name : command.names) {
     const auto schema = this->schema();
-    const sql::View* const space = find_namespace(*schema, name);
-    if (name != "public" && (space == nullptr || namespace_of(*space) != name)) {
+    const sql::SchemaObject* const space = find_namespace(*schema, name);
+    if (name != "public" && (space == nullptr || space->identity.name != name)) {
       skip(command.conditional, "3F000", is_missing("schema", name));
       continue;
     }
     DropCommand views{.kind = "VIEW", .names = {}}, tables{.kind = "TABLE", .names = {}, .cascades = true};
-    for (const auto& [id, view] : schema->views)
-      if (namespace_of(view).empty() && (command.cascades || !is_extension_note(view)) &&
-          place_of(*schema, view.name).schema == name)
+    for (const auto& [id, view] : schema->objects())
+      if (view.identity.schema == name && (command.cascades || view.kind() != sql::ObjectKind::extension))
         (Partition::of(view) ? tables : views).names.push_back(view.name);
     for (const auto& [id, table] : schema->tables) {
       const auto sequence = sql::Sequence::of(table);
       const bool goes = sequence && sequence->owned && !sql::drawn_from(*schema, table).empty();  // with its table
-      if (place_of(*schema, table.name).schema == name && !goes) tables.names.push_back(table.name);
+      if (table.identity.schema == name && !goes) tables.names.push_back(table.name);
     }
     if (!command.cascades && (!views.names.empty() || !tables.names.empty()))
       stop("2BP01", fmt::format("cannot drop schema {} because other objects depend on it", name), "use DROP ... CASCADE");
@@ -122,8 +97,9 @@ std::string SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone
       all->is_planned = true;
     }
     PlannedChange{*this, changes}.run();
-    if (name != "public") views.names.push_back(name + ".");
-    for (const DropCommand& all : {views, tables}) {
+    DropCommand itself{.kind = "VIEW", .names = {}, .is_planned = true};
+    if (name != "public") itself.names.push_back(space->name);
+    for (const DropCommand& all : {views, tables, itself}) {
       if (!all.names.empty()) partitions_.drop(all, false);
       dropped = dropped || !all.names.empty();
     }
@@ -135,7 +111,7 @@ std::string SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone
 /// Whoever may not leave the note can use the extension all the same.
 std::string SchemaDefiner::create_extension(const std::string& name, bool alone) {
   const Extension& extension = *find_extension(name);
-  if (extension.is_language() || schema()->find_view(extension.note()) != nullptr)
+  if (extension.is_language() || schema()->find_object(extension.note()) != nullptr)
     return skip(true, "42710", exists_already("extension", name)), "CREATE EXTENSION";
   const std::string note = sql::ExtensionDescriptor{name, std::string{extension.version}}.encode();
   if (const auto made = define::caught([&] { run_together({note}, alone); }); !made && made.error().sqlstate != "42501")
@@ -152,7 +128,7 @@ std::string SchemaDefiner::drop_extensions(const ExtensionCommand& command, bool
     if (!dependents.empty() && !command.cascades)
       stop("2BP01", fmt::format("cannot drop extension {} because other objects depend on it", name), "use DROP ... CASCADE");
     perform_all(dependents);
-    if (schema()->find_view(extension.note()) != nullptr) execute_own("DROP VIEW " + sql::quote_name(extension.note()));
+    if (schema()->find_object(extension.note()) != nullptr) execute_own("DROP VIEW " + sql::quote_name(extension.note()));
   }
   if (own) commit();
   return "DROP EXTENSION";

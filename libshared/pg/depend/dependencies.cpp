@@ -11,8 +11,8 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/depend/unbound.hpp"
-#include "pg/parse/scan.hpp"
 #include "pg/translate/command_words.hpp"
+#include "pg/translate/definition_heads.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/view_source.hpp"
@@ -49,8 +49,8 @@ bool has_word(std::string_view text, std::string_view word) {
 /// The expression behind `expression_head`, over a row of the table. `column`: that stores it, or nullptr.
 WriteParts over_row(const sql::Table& table, const sql::Column* column) {
   return [&table, column](const Node& root, const queries::Context& context) {
-    queries::write_part(root["targetList"].at(0)["val"], part_size_max, context,
-                        {bound_row(table, place_of(context.schema, table.name).name, context)}, column);
+    queries::bind_part(root["targetList"].at(0)["val"], part_size_max, context,
+                       {{bound_row(table, place_of(context.schema, table.name).name, context)}, column});
     return std::string{};
   };
 }
@@ -58,8 +58,7 @@ WriteParts over_row(const sql::Table& table, const sql::Column* column) {
 /// A table whose only column, VALUE, has the type of a TypeName in `text`.
 sql::Table value_of_type(const Node& type, std::string_view text, const queries::Context& context) {
   const auto words = text.substr(type.offset(), behind_type(text, type) - type.offset());
-  const pg::Kind kind =
-      queries::is_polymorphic(words) ? pg::Kind{.type = oid::text} : queries::declared_type_of(words, context).kind;
+  const pg::Kind kind = queries::is_polymorphic(words) ? pg::Kind{.type = oid::text} : queries::declared_type_of(words, context);
   const auto made = made_type(context.schema, kind.type);
   sql::Table table;
   sql::Column& value = table.columns.emplace_back();
@@ -74,7 +73,7 @@ WriteParts typed_parts(const std::string& text) {
     const auto write = [&](const Node& value, const Node& type, bool is_default) {
       if (!value) return;
       const sql::Table row = value_of_type(type, text, context);
-      queries::write_part(value, text.size(), context, {queries::source_of(row, "")}, is_default ? row.columns.data() : nullptr);
+      queries::bind_part(value, text.size(), context, {{queries::source_of(row, "")}, is_default ? row.columns.data() : nullptr});
     };
     for (const Node& one : root["constraints"])
       write(one["raw_expr"], root["typeName"], one["contype"].text() == "CONSTR_DEFAULT");
@@ -101,12 +100,6 @@ void add_aggregate_parts(const Routine& routine, const sql::Schema& schema, sql:
     if (found.empty()) found = DropFunctionCommand::Name{name, std::nullopt}.views_in(schema);
     if (found.size() == 1) text.references.push_back(object_at(found.front(), {value.offset()}));
   }
-}
-
-/// The first token with this word outside of parentheses.
-size_t word_in(const Tokens& tokens, std::string_view word, size_t from = 0) {
-  while (from < tokens.last() && !tokens.is(from, word)) from = tokens.next_outside(from);
-  return from;
 }
 
 void add_column_types(const sql::Table& table, const sql::Schema& schema, std::vector<Dependent>& out) {
@@ -145,25 +138,6 @@ void add_foreign_keys(const sql::Table& table, const sql::Schema& schema, std::v
 }
 
 }  // namespace
-
-std::string present_definition(const TriggerCommand& command, const std::string& table, const sql::Schema& schema) {
-  const Tokens tokens = scan(command.definition);
-  sql::Edits edits{command.definition};
-  const size_t on = word_in(tokens, "ON"), when = word_in(tokens, "WHEN");
-  edits.replace(tokens[on + 1].offset, tokens[on + (tokens.is(on + 2, ".") ? 3 : 1)].end(), shown_identifier(table));
-  if (!command.condition.empty())
-    edits.replace(tokens[when + 1].end(), tokens[tokens.next_outside(when + 1) - 1].offset, command.condition);
-  for (const sql::Trigger* const sibling : schema.triggers_of(table)) {
-    const auto other = trigger_command(*sibling);
-    if (!other || other->name != command.name || !sibling->name.ends_with("update")) continue;
-    const Tokens stored = scan(sibling->sql);
-    for (size_t i = word_in(tokens, "UPDATE") + 1, k = word_in(stored, "UPDATE") + 1;
-         tokens.is_any(i, {"OF", ","}) && stored.is_any(k, {"OF", ","}); i += 2, k += 2)
-      edits.replace(tokens[i + 1].offset, tokens[i + 1].end(), shown_identifier(stored.name(k + 1)));
-    break;
-  }
-  return edits.apply();
-}
 
 const std::vector<Dependent>& Dependencies::parts_of(uint64_t id) {
   if (const auto known = parts_.find(id); known != parts_.end()) return known->second;
@@ -204,7 +178,7 @@ Dependent Dependencies::bound(Dependent part, const std::string& text, const Wri
     reading.callees = &callees;  // the others may have a copy of a body
   const auto calls_the_same = [&](const SqlResult<sql::BoundText>& one) {
     return one && std::ranges::all_of(callees, [&](const std::string& callee) {
-             return reading.callees == nullptr || is_named(callees_of(*one), callee);
+             return reading.callees == nullptr || is_named(callees_of(*one, reading.schema), callee);
            });
   };
   auto found = bound_text(reading, write, sql);
@@ -247,7 +221,9 @@ std::vector<Dependent> Dependencies::read(const sql::SchemaObject& view) const {
   switch (view.kind()) {
     case sql::ObjectKind::view:
     case sql::ObjectKind::materialized_query: out.push_back(read_query(view)); break;
-    case sql::ObjectKind::routine: out.push_back(read_routine(view)); break;
+    case sql::ObjectKind::routine:
+      if (Routine::of(view)) out.push_back(read_routine(view));
+      break;
     case sql::ObjectKind::domain: {
       const std::string text = fmt::format("{}{}", domain_head, Domain::of(view)->definition);
       out.push_back(bound({Part::domain, view.name, view.name}, text, typed_parts(text)));
@@ -259,17 +235,13 @@ std::vector<Dependent> Dependencies::read(const sql::SchemaObject& view) const {
         out.push_back(bound({Part::attribute, view.name, view.name, attribute.name}, text, typed_parts(text)));
       }
       break;
-    case sql::ObjectKind::enumeration:
-    case sql::ObjectKind::range:
-    case sql::ObjectKind::schema:
-    case sql::ObjectKind::extension:
-    case sql::ObjectKind::partition: break;
+    default: break;  // it uses nothing
   }
   return out;
 }
 
 Dependent Dependencies::read_query(const sql::View& view) const {
-  const std::string_view table = materialized_by(view.name);
+  const std::string_view table = materialized_by(view);
   Dependent out{Part::view, view.name, table.empty() ? view.name : std::string{table}};
   sql::ViewText text = sql::ViewText::decode(view.sql);
   if (text.is_bound()) {
@@ -292,8 +264,7 @@ Dependent Dependencies::read_query(const sql::View& view) const {
 Dependent Dependencies::read_routine(const sql::SchemaObject& view) const {
   const Routine routine = Routine::of(view).value();
   Dependent out = bound({Part::routine, view.name, view.name}, routine.definition, typed_parts(routine.definition));
-  const Tokens tokens = scan(out.text.source);
-  out.text.references.push_back(object_at(view.name, {tokens[tokens.is(1, "OR") ? 4 : 2].offset}));
+  out.text.references.push_back(object_at(view.name, {token_behind(out.text.source, behind_create(out.text.source))}));
   if (routine.aggregate) add_aggregate_parts(routine, schema(), out.text);
   return out;
 }
@@ -301,13 +272,13 @@ Dependent Dependencies::read_routine(const sql::SchemaObject& view) const {
 std::vector<Dependent> Dependencies::read(const sql::Trigger& trigger) const {
   if (trigger_command(trigger)) return {read_trigger(trigger)};
   if (!sql::SecurityNote::of(trigger))
-    return {{Part::rule,
-             trigger.name,
-             trigger.table,
-             trigger.name,
-             0,
-             Dependent::Form::unbound,
-             {"", suggested_references(trigger.sql, trigger.table, schema())}}};
+    return {{.kind = Part::rule,
+             .holder = trigger.name,
+             .owner = trigger.table,
+             .name = trigger.name,
+             .form = Dependent::Form::unbound,
+             .text = {"", suggested_references(trigger.sql, trigger.table, schema())},
+             .is_rule = trigger.identity.kind == sql::ObjectKind::rule}};
   std::vector<Dependent> out;
   const sql::Table* const table = schema().find_table(trigger.table);
   for (const sql::Policy& policy : sql::policies_of(stored_, trigger.table)) {
@@ -326,19 +297,17 @@ Dependent Dependencies::read_trigger(const sql::Trigger& trigger) const {
   const sql::Table* const table = schema().find_table(trigger.table);
   const auto write = [&](const Node& root, const queries::Context& context) {
     if (root["whenClause"] && table != nullptr)
-      queries::write_part(root["whenClause"], part_size_max, context,
-                          {bound_row(*table, "new", context), bound_row(*table, "old", context)});
+      queries::bind_part(root["whenClause"], part_size_max, context,
+                         {{bound_row(*table, "new", context), bound_row(*table, "old", context)}});
     return std::string{};
   };
   Dependent out = bound({Part::trigger, trigger.name, trigger.table, command.name},
                         present_definition(command, trigger.table, stored_), write);
-  const Tokens tokens = scan(out.text.source);
-  const size_t on = word_in(tokens, "ON");
+  const TriggerNames names = TriggerNames::of(out.text.source);
   std::vector<sql::Reference>& references = out.text.references;
-  references.push_back(object_at(trigger.table, {tokens[on + 1].offset}));
-  references.push_back(object_at(command.function + "()", {tokens[word_in(tokens, "EXECUTE", on + 2) + 2].offset}));
-  for (size_t i = word_in(tokens, "UPDATE") + 1; tokens.is_any(i, {"OF", ","}); i += 2)
-    references.push_back({Use::column, trigger.table, tokens.name(i + 1), tokens.name(i + 1), {tokens[i + 1].offset}});
+  references.push_back(object_at(trigger.table, {names.table}));
+  references.push_back(object_at(command.function + "()", {names.function}));
+  for (const auto& [name, offset] : names.columns) references.push_back({Use::column, trigger.table, name, name, {offset}});
   return out;
 }
 

@@ -16,9 +16,6 @@
 
 namespace ddb::pg::depend {
 
-/// The CREATE TRIGGER with the present names of its table and columns, which SQLite renames only outside of that text.
-std::string present_definition(const TriggerCommand& command, const std::string& table, const sql::Schema& schema);
-
 /// Refers to the schemas. Not thread-safe.
 class Dependencies {
  public:
@@ -34,11 +31,11 @@ class Dependencies {
 
  private:
   std::vector<Dependent> read(const sql::Table& table) const;
-  std::vector<Dependent> read(const sql::View& view) const;
+  std::vector<Dependent> read(const sql::SchemaObject& view) const;
   std::vector<Dependent> read(const sql::Trigger& trigger) const;
   Dependent read(const TableExpression& expression, const sql::Table& table) const;
   Dependent read_query(const sql::View& view) const;
-  Dependent read_routine(const sql::View& view) const;
+  Dependent read_routine(const sql::SchemaObject& view) const;
   Dependent read_trigger(const sql::Trigger& trigger) const;
   /// Gives `part` the text and its references, or makes it unbound. `sql`: its stored translation, if it has one.
   Dependent bound(Dependent part, const std::string& text, const WriteParts& write, std::string_view sql = {}) const;

@@ -6,9 +6,9 @@
 #include <map>
 #include <set>
 
-#include "pg/define/object_kind.hpp"
 #include "pg/depend/change_planner.hpp"
-#include "pg/query/signatures.hpp"
+#include "pg/query/tree/signatures.hpp"
+#include "pg/translate/definition_heads.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/view_source.hpp"
@@ -33,18 +33,14 @@ std::set<std::string> vocabulary_of(std::string_view sql) {
 class EarlierBinder {
  public:
   explicit EarlierBinder(const sql::Schema& schema) : schema_{schema} {
-    for (const auto& [id, view] : schema.views) {
-      if (kind_of_object(view) != ObjectKind::routine) continue;
-      const Place place = place_of(schema, std::string_view{view.name}.substr(0, view.name.find('(')));
-      schemas_with_[sql::to_lower(place.name)].emplace(place.schema);
-    }
+    for (const auto& [id, view] : schema.routines) schemas_with_[sql::to_lower(view.identity.name)].insert(view.identity.schema);
   }
 
   EarlierDefinitions run() && {
-    for (const auto& [id, view] : schema_.views) {
-      const ObjectKind kind = kind_of_object(view);
-      if (kind == ObjectKind::view || kind == ObjectKind::materialized_query) bind_view(view);
-      if (kind == ObjectKind::domain) bind_domain(view);
+    for (const auto& [id, view] : schema_.objects()) {
+      const sql::ObjectKind kind = view.kind();
+      if (kind == sql::ObjectKind::view || kind == sql::ObjectKind::materialized_query) bind_view(view);
+      if (kind == sql::ObjectKind::domain) bind_domain(view);
     }
     for (const auto& [id, trigger] : schema_.triggers) bind_trigger(trigger);
     return std::move(out_);
@@ -61,7 +57,7 @@ class EarlierBinder {
     else if (!lists_all_columns(text.query.source)) restate(view, bound->encode());
   }
 
-  void bind_domain(const sql::View& view) {
+  void bind_domain(const sql::SchemaObject& view) {
     const std::string text = fmt::format("{}{}", domain_head, Domain::of(view)->definition);
     const std::string bound = with_bound_calls(text, {Dependent::Kind::domain, view.name, view.name});
     if (bound != text) restate(view, Domain{view.name, bound.substr(domain_head.size())}.create_text());
@@ -73,10 +69,10 @@ class EarlierBinder {
     const std::string text = present_definition(*command, trigger.table, schema_);
     const std::string bound = with_bound_calls(text, {Dependent::Kind::trigger, trigger.name, trigger.table, command->name});
     if (bound == text) return;
-    if (const auto read = TriggerCommand::read(bound)) out_.bound.push_back({trigger.id, read->text_in_place_of(trigger.name)});
+    if (const auto read = TriggerCommand::read(bound)) out_.bound.push_back({trigger.id, read->text_in_place_of(trigger)});
   }
 
-  void restate(const sql::View& view, const std::string& text) {
+  void restate(const sql::SchemaObject& view, const std::string& text) {
     out_.bound.push_back({view.id, sql::with_object_comment(text, descriptor_of(view).comment)});
   }
 

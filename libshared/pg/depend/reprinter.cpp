@@ -4,17 +4,17 @@
 
 #include <algorithm>
 
-#include "pg/define/columns.hpp"
+#include "pg/define/column_default.hpp"
 #include "pg/define/command.hpp"
 #include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/object_kind.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/depend/unbound.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
+#include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -38,11 +38,13 @@ class Reprinter {
 
   Reprint run() {
     for (const Change& change : plan_.changes)
-      if (const sql::View* const view = before_.find_view(change.object); view != nullptr && change.verb == Change::Verb::rename)
-        rename(after_.views.at(view->id), change);
+      if (const sql::SchemaObject* const view = before_.find_object(change.object);
+          view != nullptr && change.verb == Change::Verb::rename)
+        rename(after_.edit_object(view->id), change);
+    sql::identify_objects(after_);
     each_step(&Reprinter::print);
     each_step(&Reprinter::translate);
-    collect(before_.views, after_.views);
+    collect(before_.objects(), after_.objects());
     collect(before_.tables, after_.tables);
     collect(before_.triggers, after_.triggers);
     for (const auto& [id, checks] : relaxed_) relax(after_.tables.at(id), checks);
@@ -99,7 +101,7 @@ class Reprinter {
     if (object == nullptr) define::stop("40001", "it has been dropped meanwhile");
     return object->id;
   }
-  sql::View& view_of(const Dependent& one) { return after_.views.at(id_of(before_.find_view(one.holder))); }
+  sql::SchemaObject& view_of(const Dependent& one) { return after_.edit_object(id_of(before_.find_object(one.holder))); }
   sql::Table& table_of(const Dependent& one) { return after_.tables.edit(id_of(before_.find_table(plan_.new_name(one.holder)))); }
   sql::Trigger& trigger_of(const Dependent& one) {
     const auto found = std::ranges::find_if(before_.triggers, [&](const auto& entry) { return entry.second.name == one.holder; });
@@ -123,17 +125,18 @@ class Reprinter {
     return {domain.name, edits.apply()};
   }
 
-  void rename(sql::View& view, const Change& change) const {
+  void rename(sql::SchemaObject& view, const Change& change) const {
     if (change.kind == Use::object) {
       if (const auto domain = Domain::of(view)) view.sql = with_named_checks(*domain).create_text();
       replace_part(view.sql, sql::parse_statement(view.sql).at(2), sql::quote_name(view.name = change.new_name));
+      view.identity = {view.kind()};
     } else if (auto type = Enumeration::of(view)) {
       std::ranges::replace(type->labels, change.part, change.new_name);
       view.sql = type->create_text();
     } else if (auto record = Composite::of(view)) {
       record->attributes.at(record->place(change.part).value()).name = change.new_name;
       view.sql = record->create_text();
-    } else if (kind_of_object(view) != ObjectKind::partition) {
+    } else if (view.kind() != sql::ObjectKind::partition) {
       sql::ViewText text = sql::ViewText::decode(view.sql);
       text.columns = column_names_of(view, reading_);
       std::ranges::replace(text.columns, change.part, change.new_name);
@@ -190,7 +193,7 @@ class Reprinter {
     sql::View& view = view_of(one);
     sql::ViewText text = sql::ViewText::decode(view.sql);
     text.query = {printed(one, Spelling::qualified)};
-    for (const std::string& callee : callees_of(one.text)) text.query.references.push_back({Use::object, callee, "", callee});
+    for (const std::string& callee : callees_of(one.text, *seen_)) text.query.references.push_back({Use::object, callee, "", callee});
     if (!text.is_bound()) rename_tokens(text.sql);
     view.sql = text.encode();
   }
@@ -198,7 +201,7 @@ class Reprinter {
   void translate_query(const Dependent& one) {
     sql::View& view = view_of(one);
     const sql::ViewText was = sql::ViewText::decode(view.sql);
-    const std::vector<std::string> callees = callees_of(one.text);
+    const std::vector<std::string> callees = callees_of(one.text, *seen_);
     const sql::ViewText is = must(bound_view(was, reading_of(&callees)));
     constexpr auto name = &sql::ViewText::Result::name;
     if (was.is_bound() && !std::ranges::equal(was.results, is.results, {}, name, name))
@@ -209,10 +212,10 @@ class Reprinter {
   }
 
   void print_routine(const Dependent& one) {
-    if (before_.find_view(one.holder) == nullptr) return;  // CREATE OR REPLACE has spelled its types otherwise
-    sql::View& view = view_of(one);
+    if (before_.find_routine(one.holder) == nullptr) return;  // CREATE OR REPLACE has spelled its types otherwise
+    sql::SchemaObject& view = view_of(one);
     Routine routine = must(Routine::read(printed(one, Spelling::stored)));
-    routine.definer = Routine::of(before_.views.at(view.id))->definer;  // the words alone do not give an owner's rights
+    routine.definer = Routine::of(before_.routines.at(view.id))->definer;  // the words alone do not give an owner's rights
     view.sql = routine.create_text();
   }
 
@@ -223,15 +226,15 @@ class Reprinter {
   }
 
   void print_trigger(const Dependent& one) {
-    trigger_of(one).sql = must(TriggerCommand::read(printed(one, Spelling::stored))).text_in_place_of(one.holder);
+    trigger_of(one).sql = must(TriggerCommand::read(printed(one, Spelling::stored))).text_in_place_of(trigger_of(one));
   }
 
   /// Its stored name ends in that of its relation.
   void print_rule(const Dependent& one) {
     std::string& text = trigger_of(one).sql;
     rename_tokens(text);
-    if (!one.is_named_after_owner()) return;
-    const std::string name = one.name.substr(0, one.name.size() - one.owner.size()) + plan_.new_name(one.owner);
+    if (!one.is_rule) return;
+    const std::string name = fmt::format("rule {} on {}", trigger_of(one).identity.name, plan_.new_name(one.owner));
     replace_part(text, sql::parse_statement(text).at(2), sql::quote_name(name));
   }
 
@@ -240,8 +243,7 @@ class Reprinter {
     for (sql::Policy& policy : sql::policies_of(after_, trigger.table)) {
       if (policy.id != trigger.id) continue;
       (one.number == 0 ? policy.visible : policy.check) = printed(one, Spelling::qualified, expression_head);
-      trigger.sql = policy.create_text(after_, trigger.table);
-      replace_part(trigger.sql, sql::parse_statement(trigger.sql).at(2), sql::quote_name(trigger.name));
+      trigger.sql = policy.text_in_place_of(trigger);
     }
   }
 
@@ -264,7 +266,7 @@ class Reprinter {
 
   std::string translated(const Dependent& one, const TableExpression& place, const sql::Table& table) const {
     if (one.form == Dependent::Form::sql) return printed(one, Spelling::stored, expression_head);
-    const std::vector<std::string> callees = callees_of(one.text);
+    const std::vector<std::string> callees = callees_of(one.text, *seen_);
     const Reading reading = reading_of(&callees);
     const define::Parsed parsed{printed(one, Spelling::qualified), define::Text{reading}};
     const define::Expression value = sole_expression(parsed);
@@ -272,7 +274,7 @@ class Reprinter {
     if (one.kind == Part::check) return stored_condition(value, table);
     if (one.kind == Part::generated) return stored_immutable(value, table, table.find_column(one.name));
     if (place.number >= place.index->columns.size()) return stored_immutable(value, table);
-    return queries::operand(stored_key(value, table), queries::Level::collation);
+    return queries::print(stored_key(value, table).value);
   }
 
   void translate_expression(const ChangePlan::Step& step) {

@@ -60,7 +60,8 @@ std::vector<sql::Reference> suggested_references(std::string_view sql, std::stri
   std::vector<sql::Reference> out;
   for (const auto& [name, tokens] : relations) {
     if (!has_relation(schema, name)) continue;
-    const std::string& stored = schema.find_table(name) != nullptr ? schema.find_table(name)->name : schema.find_view(name)->name;
+    const std::string& stored =
+        schema.find_table(name) != nullptr ? schema.find_table(name)->name : schema.find_object(name)->name;
     out.push_back({Use::object, stored, "", stored});
     for (const size_t token : tokens) out.back().offsets.push_back(s.tokens[token].offset);
     if (const sql::Table* const table = schema.find_table(name)) suggest_columns(s, *table, schema, out);

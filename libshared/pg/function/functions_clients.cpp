@@ -21,7 +21,7 @@ void signal_client(const Call& call, int64_t process) {
     if (one.process != process) continue;
     if (!may_signal(environment, one))
       return call.fail(SqlState::insufficient_privilege, std::string{"permission denied: must be a member of the role whose "} +
-                       (ends ? "process is being terminated" : "query is being canceled"));
+                                                             (ends ? "process is being terminated" : "query is being canceled"));
     environment.note_effect();
     return call.give(environment.signal(one.process, ends));
   }
@@ -29,7 +29,8 @@ void signal_client(const Call& call, int64_t process) {
 }
 
 void reset_statements(const Call& call) {
-  if (!is_superuser(call.environment())) return call.fail(SqlState::insufficient_privilege, "permission denied for function pg_stat_statements_reset");
+  if (!is_superuser(call.environment()))
+    return call.fail(SqlState::insufficient_privilege, "permission denied for function pg_stat_statements_reset");
   call.environment().note_effect();
   call.environment().reset_statements();
   call.give("");
@@ -73,7 +74,8 @@ void relation_size(const Call& call) {
     return call.give(what == SizeOf::total ? total : what == SizeOf::indexes ? indexes : is_main ? total - indexes : 0);
   }
   const auto is_it = [&](const auto& entry) { return oid_of(entry.first) == (oid & ~(key_oids | sequence_oids)); };
-  if (oid < first_oid || std::ranges::any_of(schema->tables, is_it) || std::ranges::any_of(schema->objects(), is_it)) call.give(0);
+  if (oid < first_oid || std::ranges::any_of(schema->tables, is_it) || std::ranges::any_of(schema->objects(), is_it))
+    call.give(0);
 }
 
 void give_size_of_all(const Call& call, const std::string& database) {

@@ -72,12 +72,14 @@ class CopyRows final : public Receiver {
 
 }  // namespace
 
-Tag copy_out(const CopyCommand& command, const Settings& settings, Planner& planner, Locking& locking,
-             sql::Session& session, Output& output, bool alone) {
+Tag copy_out(const CopyCommand& command, const Settings& settings, Planner& planner, Locking& locking, sql::Session& session,
+             Output& output, bool alone) {
   std::string names;
   for (const auto& column : command.columns) names += (names.empty() ? "" : ", ") + sql::quote_name(column);
-  const std::string all = "SELECT " + (names.empty() ? "*" : names) + " FROM " + bound_name(*session.present_schema(), command.table);
-  const auto query = define::must(command.query.empty() ? planner.read(all) : planner.inner_query(command.query, command.query_offset));
+  const std::string all =
+      "SELECT " + (names.empty() ? "*" : names) + " FROM " + bound_name(*session.present_schema(), command.table);
+  const auto query =
+      define::must(command.query.empty() ? planner.read(all) : planner.inner_query(command.query, command.query_offset));
   CopyRows rows{settings, output, command, *query};
   define::must(planner.add_functions_for(query->sql()));
   if (query->locks()) define::must(locking.run(*query, {}, rows, alone));

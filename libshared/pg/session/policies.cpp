@@ -15,38 +15,43 @@ namespace {
 std::shared_ptr<const sql::Schema> trusted_part(const sql::Schema& schema, const sql::Table& table, const sql::Access& roles) {
   const auto owner_of = [&](uint64_t object) { return schema.access ? schema.access->owner_of(object) : sql::everybody; };
   sql::Schema out = schema;
-  std::erase_if(out.views, [&](const auto& entry) {
+  const auto is_untrusted = [&](const auto& entry) {
     const uint64_t owner = owner_of(entry.first);
     const sql::Role* const role = roles.find(owner);
     const bool trusted = owner == sql::everybody || owner == owner_of(table.id) || (role != nullptr && role->superuser);
-    return !trusted && !is_relation(entry.second) && namespace_of(entry.second).empty();
-  });
+    return !trusted;
+  };
+  std::erase_if(out.types, is_untrusted);
+  std::erase_if(out.routines, is_untrusted);
   return sql::sealed(std::move(out));
 }
 
 }  // namespace
 
 std::string policy_query(const sql::Schema& schema, const std::string& table, std::string_view expression) {
-  return fmt::format("SELECT 1 FROM {} AS {} WHERE ({}\n)", bound_name(table), sql::quote_name(place_of(schema, table).name),
-                     expression);
+  return fmt::format("SELECT 1 FROM {} AS {} WHERE ({}\n)", bound_name(schema, table),
+                     sql::quote_name(place_of(schema, table).name), expression);
 }
 
 SqlResult<Policies::Condition> Policies::condition(const sql::Schema& schema, const sql::Table& table,
                                                    std::string_view expression, std::string_view prefix) {
   const auto trusted = trusted_part(schema, table, roles_of(environment_));
-  const auto query =
-      read_query({.text = policy_query(schema, table.name, expression), .schema = *trusted, .alias_prefix = prefix});
-  const std::string why = !query                       ? query.error().error.message
-                          : !query->parameters.empty() ? "it has parameters"
-                          : !query->by_tree            ? "PostgreSQL's grammar refuses it"
-                                                       : "";
-  const sql::ParsedStatement s = sql::parse_statement(query ? std::string_view{query->sql} : std::string_view{});
-  const size_t where = sql::find_word(s, {0, s.tokens.size()}, "WHERE");
-  if (!why.empty() || where == s.tokens.size() || !sql::parameter_names(s).empty())
-    return refuse("0A000", fmt::format("a policy of table \"{}\" cannot be evaluated: {}", table.name, why),
+  const std::string text = policy_query(schema, table.name, expression);
+  const auto tree = Tree::of(text);
+  Condition out;
+  const auto done =
+      Reading{.text = text, .schema = *trusted, .alias_prefix = prefix}.with_context([&](const queries::Context& context) {
+        if (!tree) queries::stop(tree.error());
+        const queries::Select query = translate_query(tree->root(), text.size(), context);
+        if (!query.where || query.from.size() != 1) queries::unsupported("this condition", std::string_view::npos);
+        out = {.sql = print(*query.where), .alias = queries::sql_name(query.from.front().id)};
+      });
+  if (!done)
+    return refuse("0A000",
+                  fmt::format("a policy of table \"{}\" cannot be evaluated: {}", table.name, done.error().error.message),
                   "it can call functions that belong to a superuser or to the table's owner");
-  will_run_(query->sql);
-  return Condition{.sql = std::string{s.cut({where + 1, s.tokens.size()})}, .alias = std::string{s.at(where - 1)}};
+  will_run_(out.sql);
+  return out;
 }
 
 SqlResult<void> Policies::admits(const std::string& table) const {

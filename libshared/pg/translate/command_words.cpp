@@ -93,7 +93,7 @@ size_t behind_type(std::string_view statement, const Node& type) {
 
 std::string spelled_name(const Node& names) {
   const std::string_view space = names.at(names.size() - 2).text();
-  return stored_name(space.empty() || space == "pg_catalog" ? "public" : space, names.back().text());
+  return sql::plain_stored_name({space.empty() || space == "pg_catalog" ? "public" : space, names.back().text()});
 }
 
 std::string setting_value(const Node& set) {
@@ -114,6 +114,25 @@ SqlResult<Tree> respelled_tree(std::string_view statement) {
   const std::string text = Respelling{statement}.text();
   if (text == statement) return refuse("42601", "syntax error");
   return Tree::of(text);
+}
+
+std::vector<std::string> dotted_names(std::string_view text) {
+  const Tokens tokens = scan(text);
+  std::vector<std::string> names;
+  for (size_t i = 0; i + 1 < tokens.size(); ++i) {
+    if (i % 2 == 0 ? !tokens.is_name(i) && tokens[i].form != Form::numbered : !tokens.is(i, ".")) return {};
+    if (i % 2 == 0) names.push_back(tokens.name(i));
+  }
+  return tokens.size() % 2 == 0 ? names : std::vector<std::string>{};
+}
+
+size_t query_of_new_table(std::string_view text) {
+  const Token verb = first_token(text);
+  if (!sql::equal_nocase(text.substr(verb.offset, verb.size), "CREATE")) return 0;
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  const size_t as = sql::find_word(s, {0, s.tokens.size()}, "AS");
+  const bool has_query = s.is(as + 1, "SELECT") || s.is(as + 1, "WITH") || s.is(as + 1, "VALUES") || s.symbol(as + 1, "(");
+  return has_query && sql::find_word(s, {0, as}, "TABLE") < as ? s.tokens[as + 1].offset : 0;
 }
 
 }  // namespace ddb::pg

@@ -5,11 +5,11 @@
 #include <algorithm>
 
 #include "pg/parse/scan.hpp"
-#include "pg/query/table_functions.hpp"
+#include "pg/query/tree/table_functions.hpp"
+#include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
-#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
 
@@ -44,8 +44,6 @@ bool is_keyword(std::string_view word) {
   return std::ranges::none_of(word, [](char c) { return c >= 'a' && c <= 'z'; }) &&
          sqlite3_keyword_check(word.data(), static_cast<int>(word.size())) != 0;
 }
-
-constexpr std::string_view plain_letters = "abcdefghijklmnopqrstuvwxyz0123456789_.";
 
 /// The name in other quotes, filled up with spaces to the same length.
 std::string requoted(std::string_view token) {
@@ -116,38 +114,35 @@ bool quote_as_names(std::string& sql) {
   return true;
 }
 
-std::string shown_definition(std::string_view sql) {
-  std::string out;
-  size_t behind = 0;
-  for (const sql::Token& token : sql::tokenize(sql)) {
-    const std::string_view text = sql.substr(token.offset, token.size);
-    if (token.kind != TokenKind::quoted) continue;
-    const bool twin = sql::is_twin(sql::unquote(text));
-    const std::string name = sql::without_twin_marks(sql::unquote(text));
-    const size_t point = name.find('.');
-    const bool in_schema =
-        point != name.npos && point > 0 && (twin || name.find_first_not_of(plain_letters) == name.npos);  // namespaces.hpp
-    if (text.front() != '`' && !in_schema && !twin) continue;
-    out += std::string{sql.substr(behind, token.offset - behind)} +
-           (in_schema ? name.substr(0, point + 1) + sql::quote_name(name.substr(point + 1)) : sql::quote_name(name));
-    behind = token.end();
+std::string shown_definition(std::string_view sql, const sql::Schema& schema) {
+  const sql::ParsedStatement s = sql::parse_statement(sql);
+  sql::Edits edits{sql};
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    if (s.tokens[i].kind != TokenKind::quoted) continue;
+    const std::string name = s.name(i);
+    const bool exists = schema.find_table(name) != nullptr || schema.find_object(name) != nullptr || s.symbol(i + 1, "(");
+    const Place place = exists && !s.symbol(i - 1, ".") ? place_of(schema, name) : Place{"public", name};
+    const bool is_found = place.schema == "public" && place_of(schema, place.name).schema == "public";
+    if (place.name != name) edits.replace(s.tokens[i].offset, s.tokens[i].end(), shown_place(place, !is_found));
+    else if (s.at(i).front() == '`') edits.replace(s.tokens[i].offset, s.tokens[i].end(), sql::quote_name(name));
   }
-  return out + std::string{sql.substr(behind)};
+  return edits.apply();
 }
 
-std::string shown_query(std::string_view view) {
+std::string shown_query(std::string_view view, const sql::Schema& schema) {
   const sql::ParsedStatement s = sql::parse_statement(view);
   const size_t as = sql::find_word(s, {0, s.tokens.size()}, "AS");
   if (as + 1 >= s.tokens.size()) return shown_definition(view);
-  const std::string body = shown_definition(s.cut({as + 1, s.tokens.size()}));
+  const std::string body = shown_definition(s.cut({as + 1, s.tokens.size()}), schema);
   if (!s.symbol(as - 1, ")")) return " " + body + ";";
   size_t open = as - 1;
   while (open > 0 && !s.symbol(open, "(")) --open;
   return " WITH named" + shown_definition(s.cut({open, as})) + " AS (" + body + ") SELECT * FROM named;";
 }
 
+static bool has_comment_mark(std::string_view part) { return part.contains("*/") || part.contains("/*"); }
+
 std::string fit_for_comment(std::string_view statement) {
-  const auto has_comment_mark = [](std::string_view part) { return part.contains("*/") || part.contains("/*"); };
   const std::string text = without_comments(statement);
   sql::Edits edits{text};
   for (const Token& token : scan(text)) {
@@ -157,6 +152,15 @@ std::string fit_for_comment(std::string_view statement) {
       escaped += c == '*' ? "\\052" : c == '\\' ? "\\\\" : std::string{c};
     edits.replace(token.offset, token.end(), escaped);
   }
+  return edits.apply();
+}
+
+std::string from_comment(std::string_view statement) {
+  sql::Edits edits{statement};
+  for (const Token& token : scan(statement))
+    if (token.kind == TokenKind::string && token.offset > 0 && statement.substr(token.offset - 1, 2) == " E")
+      if (const std::string text = literal(statement, token); has_comment_mark(text))
+        edits.replace(token.offset - 1, token.end(), sql::quote_text(text));
   return edits.apply();
 }
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "pg/parse/tree.hpp"
-#include "pg/query/callee.hpp"
+#include "pg/query/tree/callee.hpp"
 #include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -39,7 +39,7 @@ struct Routine : queries::Callee {
   /// "integer, text": the same for all spellings of its arguments' types.
   std::string signature() const;
 
-  static std::optional<Routine> of(const sql::View& view);
+  static std::optional<Routine> of(const sql::SchemaObject& view);
   /// The one of this name that takes no arguments, as a trigger's does; nullopt: there is none.
   static std::optional<Routine> find(const sql::Schema& schema, std::string_view name);
 };
@@ -95,8 +95,10 @@ struct TriggerCommand {
   static SqlResult<TriggerCommand> read(std::string definition);
   /// The trigger of SQLite's that stands for one of its events. It holds the definition, and fails if SQLite runs it (RT4).
   std::string create_text(const std::string& event, bool temporary) const;
-  /// create_text() for the event of the stored trigger with this name.
-  std::string text_in_place_of(std::string_view trigger) const;
+  /// create_text() for the event and state of this stored trigger.
+  std::string text_in_place_of(const sql::Trigger& trigger) const;
+  /// Returns the condition with this number for NEW.tableoid and OLD.tableoid, which the rows lack as variables.
+  std::string condition_with(int64_t tableoid) const;
 };
 /// DROP TRIGGER [IF EXISTS] name ON table
 struct DropTriggerCommand {

@@ -24,7 +24,7 @@ std::set<std::string> objects_in(std::string_view sql, const sql::Schema& schema
     if (s.is_identifier(i) && !s.symbol(i + 1, ".")) names.insert(sql::to_lower(s.name(i)));
   for (const std::string& name : names) {
     const sql::Table* const table = schema.find_table(name);
-    if (table != nullptr || schema.find_view(name) != nullptr) out.insert(name);
+    if (table != nullptr || schema.find_object(name) != nullptr) out.insert(name);
     for (size_t i = 0; columns && table != nullptr && i < table->columns.size(); ++i)
       if (std::string column = sql::to_lower(table->columns[i].name); names.contains(column)) out.insert(std::move(column));
   }
@@ -127,12 +127,12 @@ std::optional<std::string> present_source(const sql::ViewText& view, const sql::
 std::string view_query(const sql::View& view, const sql::Schema& schema, const Zone& zone) {
   const sql::ViewText text = sql::ViewText::decode(view.sql);
   const auto source = present_source(text, schema, zone);
-  if (!source) return shown_query(view.sql);
+  if (!source) return shown_query(view.sql, schema);
   const bool renames = !text.columns.empty() && !lists_all_columns(*source);  // so that it stays updatable
   if (const auto named = renames ? with_result_names(*source, text.columns) : std::nullopt)
-    return " " + shown_definition(*named) + ";";
+    return " " + shown_definition(*named, schema) + ";";
   const sql::ParsedStatement s = sql::parse_statement(view.sql);
-  return shown_query(std::string{s.cut({0, sql::find_word(s, {0, s.tokens.size()}, "AS") + 1})} + " " + *source);
+  return shown_query(std::string{s.cut({0, sql::find_word(s, {0, s.tokens.size()}, "AS") + 1})} + " " + *source, schema);
 }
 
 std::vector<std::string> column_names_of(const sql::View& view, const Reading& reading) {

@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/domains.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/numbers.hpp"
@@ -55,18 +56,18 @@ std::optional<RecordFields> fields_of(std::string_view text) {
   return text.empty() ? std::optional{std::move(out)} : std::nullopt;
 }
 
-std::optional<Composite> Composite::of(const sql::View& view) {
+std::optional<Composite> Composite::of(const sql::SchemaObject& view) {
   const auto* const stored = sql::object_as<sql::CompositeDescriptor>(view);
   return stored == nullptr ? std::nullopt : std::optional{Composite{view.name, stored->attributes}};
 }
 
 std::optional<Composite> Composite::find(const sql::Schema& schema, std::string_view name) {
-  const sql::View* const view = schema.find_view(name);
+  const sql::SchemaObject* const view = schema.find_type(name);
   return view == nullptr ? std::nullopt : of(*view);
 }
 
 std::optional<Composite> Composite::find(const sql::Schema& schema, uint32_t type) {
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.types)
     if (type_of_composite(view.name) == type) return of(view);
   for (const auto& [id, table] : schema.tables)
     if (type_of_composite(table.name) == type) return of(table, schema);
@@ -140,9 +141,17 @@ std::string made_declaration(const sql::Schema& schema, std::string_view name, b
   return range ? words(range_word, range_array_word, range->name) + "(" + std::to_string(range->element) + ")" : "";
 }
 
-DeclaredType type_written(const sql::Schema& schema, std::string_view written) {
+DeclaredType type_written(const sql::Schema& schema, std::string_view written, size_t depth) {
+  if (!take_prefix(written, "public.")) take_prefix(written, "pg_catalog.");
   const size_t bracket = written.find('[');
   const std::string one = sql::unquote(trimmed(written.substr(0, bracket)));
+  const sql::SchemaObject* const object = depth < domain_depth_max ? schema.find_type(one) : nullptr;
+  if (const auto* const domain = object == nullptr ? nullptr : sql::object_as<sql::DomainDescriptor>(*object)) {
+    DeclaredType base = type_written(schema, domain->base_type(), depth + 1);
+    if (bracket != written.npos) base.oid = array_type_of(base.oid).oid;
+    base.domain = object->name;
+    return base;
+  }
   const auto made = made_type(schema, one);
   // In SQLite's words these have 64 bits.
   const std::string own = sql::equal_nocase(one, "integer") ? "int"

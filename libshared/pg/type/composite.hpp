@@ -30,7 +30,7 @@ struct Composite {
   std::vector<Attribute> attributes;
 
   /// nullopt: the object is of another kind.
-  static std::optional<Composite> of(const sql::View& view);
+  static std::optional<Composite> of(const sql::SchemaObject& view);
   static std::optional<Composite> find(const sql::Schema& schema, std::string_view name);
   /// Also that of a table's rows, which has the table's name.
   static std::optional<Composite> find(const sql::Schema& schema, uint32_t type);
@@ -57,6 +57,7 @@ std::optional<MadeType> made_type(const sql::Schema& schema, std::string_view na
 std::string made_declaration(const sql::Schema& schema, std::string_view name, bool array);
 
 /// A type as a definition writes it, which may be one of these; oid::unknown: there is none of this name.
-DeclaredType type_written(const sql::Schema& schema, std::string_view written);
+/// A domain gives the type below it. `depth`: of domains above this type.
+DeclaredType type_written(const sql::Schema& schema, std::string_view written, size_t depth = 0);
 
 }  // namespace ddb::pg

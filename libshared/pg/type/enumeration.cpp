@@ -36,7 +36,8 @@ std::optional<size_t> Enumeration::place(std::string_view label) const {
 
 SqlResult<std::string> Enumeration::value(const std::string& label) const {
   if (place(label)) return label;
-  return refuse(Error{SqlState::invalid_text_representation, "invalid input value for enum " + name + ": \"" + label + "\""}.with(Cause::no_such_label, {.name = label}));
+  return refuse(Error{SqlState::invalid_text_representation, "invalid input value for enum " + name + ": \"" + label + "\""}.with(
+      Cause::no_such_label, {.name = label}));
 }
 
 /// SQLite makes numbers of such texts in a column with this word in its type.

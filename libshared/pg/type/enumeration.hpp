@@ -17,7 +17,7 @@ struct Enumeration {
   std::vector<std::string> labels;  // in their order
 
   /// nullopt: the object is of another kind.
-  static std::optional<Enumeration> of(const sql::View& view);
+  static std::optional<Enumeration> of(const sql::SchemaObject& view);
   static std::optional<Enumeration> find(const sql::Schema& schema, std::string_view name);
   static std::optional<Enumeration> find(const sql::Schema& schema, uint32_t type);
 

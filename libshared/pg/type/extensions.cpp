@@ -35,7 +35,8 @@ constexpr std::array built_in_extensions{
 std::string Extension::note() const { return sql::ExtensionDescriptor{std::string{name}}.stored_name(); }
 
 bool Extension::is_installed(const sql::Schema& schema) const {
-  return is_language() || schema.find_view(note()) != nullptr || !dropping_dependents(schema).empty();
+  const auto is_own = [&](const auto& entry) { return entry.second.identity.name == name; };
+  return is_language() || std::ranges::any_of(schema.extensions, is_own) || !dropping_dependents(schema).empty();
 }
 
 std::vector<std::string> Extension::dropping_dependents(const sql::Schema& schema) const {
@@ -45,13 +46,13 @@ std::vector<std::string> Extension::dropping_dependents(const sql::Schema& schem
     for (const sql::Column& column : table.columns) {
       const uint32_t type = checked_type(column.type), element = type_of(type).element;
       if (extension_of(element == oid::unknown ? type : element) == this)
-        out.push_back(fmt::format("ALTER TABLE {} DROP COLUMN {} CASCADE", shown_place(place_of(schema, table.name), true),
+        out.push_back(fmt::format("ALTER TABLE {} DROP COLUMN {} CASCADE", shown_place(table.identity.place(), true),
                                   sql::quote_name(column.name)));
     }
     const auto has_trigrams = [](const sql::IndexWords::Column& key) { return key.operator_class.ends_with("_trgm_ops"); };
     for (const sql::Index& index : table.indexes)
       if (name == "pg_trgm" && std::ranges::any_of(descriptor_of(index).words.columns, has_trigrams))
-        out.push_back("DROP INDEX " + shown_place(place_of(schema, index.name), true));
+        out.push_back("DROP INDEX " + shown_place(index.identity.place(), true));
   }
   return out;
 }
@@ -64,7 +65,5 @@ const Extension* find_extension(std::string_view name) {
 }
 
 const Extension* extension_of(uint32_t type) { return find_extension(type == oid::lquery ? "ltree" : type_of(type).name); }
-
-bool is_extension_note(const sql::View& view) { return sql::object_as<sql::ExtensionDescriptor>(view) != nullptr; }
 
 }  // namespace ddb::pg

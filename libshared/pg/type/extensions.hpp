@@ -35,6 +35,5 @@ std::span<const Extension> extensions();
 const Extension* find_extension(std::string_view name);
 /// That has a type; nullptr: none has.
 const Extension* extension_of(uint32_t type);
-bool is_extension_note(const sql::View& view);
 
 }  // namespace ddb::pg

@@ -11,19 +11,23 @@
 namespace ddb::pg {
 
 std::string NameResolver::relation(std::string_view space, std::string_view name) const {
-  if (is_temporary_space(schema_, space)) return stored_name(temporary_schema, name);
+  if (is_temporary_space(schema_, space)) return temporary_name(name);
   if (space == "main" && find_namespace(schema_, space) == nullptr) return std::string{name};
-  if (!space.empty()) return sql::twin_or_same(schema_, stored_name(space, name));
+  if (!space.empty()) return sql::stored_name_of(schema_, {space, name});
   std::string in_other_case;
   for (const std::string& one : path_) {
     if (one == "pg_catalog" && find_system_relation(name) != nullptr) break;
-    std::string found = sql::twin_or_same(schema_, stored_name(one, name));
+    std::string found = sql::stored_name_of(schema_, {one, name});
     if (one.starts_with("pg_") && !has_temporary(schema_, found)) continue;
     const std::string spelling = sql::stored_spelling(schema_, found);
     if (spelling == found || (spelling.empty() && sql::find_sequence(schema_, sql::quote_name(found)))) return found;
     if (!spelling.empty() && in_other_case.empty()) in_other_case = std::move(found);
   }
-  return in_other_case.empty() ? sql::twin_or_same(schema_, std::string{name}) : in_other_case;
+  if (!in_other_case.empty()) return in_other_case;
+  if (std::string stored = sql::stored_spelling(schema_, name); stored == name) return stored;
+  if (std::string found = sql::stored_name_of(schema_, {"public", name}); sql::stored_spelling(schema_, found) == found)
+    return found;
+  return sql::twin_or_same(schema_, std::string{name});
 }
 
 std::string NameResolver::type(std::string_view space, std::string_view name) const {
@@ -35,12 +39,12 @@ std::string NameResolver::type(std::string_view space, std::string_view name) co
 std::string NameResolver::routine(std::string_view name) const {
   for (const std::string& space : path_) {
     if (space.starts_with("pg_")) continue;  // a temporary function is only found with its schema
-    std::string stored = stored_name(space, name);
-    const std::string begin = stored + "(";
-    if (std::ranges::any_of(schema_.views, [&](const auto& entry) { return entry.second.name.starts_with(begin); }))
-      return stored;
+    for (const auto& [id, one] : schema_.routines)
+      if (one.identity.place() == Place{space, name}) return std::string{sql::without_arguments(one.name)};
   }
-  return std::string{name};
+  const auto is_stored_so = [&](const auto& entry) { return sql::without_arguments(entry.second.name) == name; };
+  if (std::ranges::any_of(schema_.routines, is_stored_so)) return std::string{name};
+  return sql::stored_name_of_routine(schema_, sql::implied_place(schema_, name));
 }
 
 }  // namespace ddb::pg

@@ -1,5 +1,6 @@
 // Resolves the names that clients write to stored names (namespaces.hpp). It is lenient: it also looks in public when the path
-// lacks that, and takes a name in another case. ../define/exact_names.hpp and ../define/targets.hpp refuse such finds.
+// lacks that, and takes a name in another case, or at last a stored name, as stored definitions have them.
+// ../define/exact_names.hpp and ../define/targets.hpp refuse such finds.
 #pragma once
 
 #include <optional>

@@ -29,6 +29,13 @@ std::string bound_name(const sql::Schema& schema, std::string_view stored) {
   return sql::quote_name(place.schema) + "." + sql::quote_name(place.name);
 }
 
+std::string with_type_bound(const sql::Schema& schema, std::string_view words) {
+  if (!has_namespaces(schema)) return std::string{words};
+  const WrittenName type = WrittenName::of(words);
+  const bool is_stored_name = type.schema.empty() && place_of(schema, type.name).name != type.name;
+  return is_stored_name ? bound_name(schema, type.name) + type.rest : std::string{words};
+}
+
 bool has_temporary(const sql::Schema& schema, std::string_view stored) {
   const sql::Table* table = schema.find_table(stored);
   if (table == nullptr) table = schema.find_table_of_index(stored);
@@ -53,8 +60,7 @@ std::string shown_name(const sql::Schema& schema, std::string_view stored, const
   };
   const auto found = std::ranges::find(path, place.schema);
   const bool is_first = found != path.end() ? std::none_of(path.begin(), found, hides) : place.schema == "public";
-  const bool visible =
-      place.schema == temporary_schema || (is_first && !has_temporary(schema, temporary_name(place.name)));
+  const bool visible = place.schema == temporary_schema || (is_first && !has_temporary(schema, temporary_name(place.name)));
   return visible ? std::string{place.name} : std::string{place.schema} + "." + std::string{place.name};
 }
 

@@ -1,5 +1,4 @@
-// Schemas beside public. What is in one has its name before its own, with a point between them: shop.item is the table "shop.item" to
-// everybody else. The schema itself is an object that SQL has anyway, as a type is (enumeration.hpp): a view called "shop.".
+// Search paths, and the names that PostgreSQL's clients see. sql/schema/twin_names.hpp translates between these and stored names.
 #pragma once
 
 #include <string>
@@ -7,29 +6,33 @@
 #include <vector>
 
 #include "sql/parse/schema.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
 
-/// The session's own, where its temporary tables are. To them alone the catalogs' copy of the schema gives ids from `temporary_ids` on.
-constexpr std::string_view temporary_schema = "pg_temp_1";
-constexpr uint64_t temporary_ids = UINT64_MAX - 1'000'000;
-/// Begins the stored name of each temporary relation and function, so that SQLite never takes one for a relation of public.
-constexpr std::string_view temporary_prefix = "pg_temp.";
+using Place = sql::ObjectPlace;
+using sql::place_of, sql::temporary_ids, sql::temporary_prefix, sql::temporary_schema;
 
-/// Where an object is, and what it is called there.
-struct Place {
-  std::string_view schema;  // "public", one that was created, or that of temporary tables
-  std::string_view name;
+/// In place of a schema, this says that the stored name of a routine follows, which no search path may give another meaning.
+constexpr std::string_view stored_routines = "pg_stored";
+
+/// A name in a text, as regclass and regtype take it: [[database.]schema.]name. Parts without quotes are in lower case.
+struct WrittenName {
+  std::string schema = {};  // empty: it has none
+  std::string name = {};
+  std::string rest = {};  // what follows, such as []
+
+  static WrittenName of(std::string_view text);
 };
 
-/// Of what the database calls `stored`; refers to it.
-Place place_of(const sql::Schema& schema, std::string_view stored);
 /// In quotes where SQL needs them: "Order", or public."Order".
 std::string shown_place(const Place& place, bool with_schema);
-/// The other way.
-std::string stored_name(std::string_view schema, std::string_view name);
-/// A stored name for a statement in PostgreSQL's dialect, which no search path gives another meaning.
-std::string bound_name(std::string_view stored);
+/// The stored name of a temporary object.
+std::string temporary_name(std::string_view name);
+/// The name of an object for a statement in PostgreSQL's dialect, which no search path gives another meaning.
+std::string bound_name(const sql::Schema& schema, std::string_view stored);
+/// A stored text that begins with a type, with bound_name() in place of a stored name such as "shop.mood".
+std::string with_type_bound(const sql::Schema& schema, std::string_view words);
 /// Whether the stored name is that of a temporary table, view or index of the session.
 bool has_temporary(const sql::Schema& schema, std::string_view stored);
 /// Whether a client's name of a schema means the temporary one. SQLite calls that temp.
@@ -39,12 +42,12 @@ std::string without_temporary_prefixes(std::string message);
 /// As regclass shows it to who looks for names in `path`.
 std::string shown_name(const sql::Schema& schema, std::string_view stored, const std::vector<std::string>& path);
 
-/// The view that stands for a schema; nullptr: there is none of that name, or it is public.
-const sql::View* find_namespace(const sql::Schema& schema, std::string_view name);
-/// Its name; empty: the view is another.
-std::string_view namespace_of(const sql::View& view);
+/// nullptr: there is no schema of that name, or it is public.
+inline const sql::SchemaObject* find_namespace(const sql::Schema& schema, std::string_view name) {
+  return schema.find_namespace(name);
+}
 /// Whether there is a schema beside public.
-bool has_namespaces(const sql::Schema& schema);
+inline bool has_namespaces(const sql::Schema& schema) { return !schema.namespaces.empty(); }
 
 /// The schemas in which names without one are looked for, of those that there are; `setting`: search_path.
 std::vector<std::string> path_of(std::string_view setting, std::string_view user, const sql::Schema& schema);

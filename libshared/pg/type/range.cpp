@@ -65,18 +65,18 @@ bool meet(uint32_t type, const Range::End& upper, const Range::End& lower) {
 
 }  // namespace
 
-std::optional<RangeType> RangeType::of(const sql::View& view) {
+std::optional<RangeType> RangeType::of(const sql::SchemaObject& view) {
   const auto* const stored = sql::object_as<sql::RangeTypeDescriptor>(view);
   return stored == nullptr ? std::nullopt : std::optional{RangeType{view.name, stored->element}};
 }
 
 std::optional<RangeType> RangeType::find(const sql::Schema& schema, std::string_view name) {
-  const sql::View* const view = schema.find_view(name);
+  const sql::SchemaObject* const view = schema.find_type(name);
   return view == nullptr ? std::nullopt : of(*view);
 }
 
 std::optional<RangeType> RangeType::find(const sql::Schema& schema, uint32_t type) {
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.types)
     if (type_of_made_range(view.name, element_of_range(type)) == type) return of(view);
   return std::nullopt;
 }

@@ -56,7 +56,7 @@ struct RangeType {
   uint32_t element = oid::unknown;  // one of ranged_types
 
   /// nullopt: the object is of another kind.
-  static std::optional<RangeType> of(const sql::View& view);
+  static std::optional<RangeType> of(const sql::SchemaObject& view);
   static std::optional<RangeType> find(const sql::Schema& schema, std::string_view name);
   static std::optional<RangeType> find(const sql::Schema& schema, uint32_t type);
 

@@ -3,7 +3,7 @@
 //   metadata key             value
 //   schema/version           SchemaHead: version, next object id            compare-and-set on it orders all DDL
 //   schema/table/<id>        Table, indexes included
-//   schema/view/<id>         View
+//   schema/view/<id>         SchemaObject
 //   schema/trigger/<id>      Trigger
 //   schema/migration/<name>  OpenMigration
 //   clients/<gateway>        the migrations that its clients have named, under its lease
@@ -116,6 +116,9 @@ struct MigrationOrder;
 /// read without its definitions.
 using CommitRows = std::function<Result<void>(env::Write marker)>;
 
+/// Adds owners and grants to the version that a definition is about to publish. It may be called again.
+using CompleteDefinition = std::function<Result<void>(const Schema& before, Schema& after)>;
+
 /// One transaction's hold on a schema version. Released by destruction. Not thread-safe.
 class SchemaPin final : public env::Lease {
  public:
@@ -179,7 +182,7 @@ class Catalog {
   /// Runs one CREATE, DROP or ALTER to its end: backfills, waits for the other gateways.
   /// The caller holds no pin: within a transaction, draft() is for that.
   /// failed: SQLite's message. A UNIQUE violation in a backfill names the values, and leaves no index.
-  Result<void> execute(std::string_view ddl);
+  Result<void> execute(std::string_view ddl, const CompleteDefinition& complete = {});
   /// Finishes the table's indexes, move or new primary key for a gateway that has left them (JB3). A change that the rows do not allow is
   /// undone, with the error of execute(); after other errors it stays unfinished.
   Result<void> finish_change(uint64_t table);
@@ -250,6 +253,9 @@ class Catalog {
   /// enough, until it calls `wake`, once.
   bool rest(std::function<void()> wake);
 
+  /// Of the database; zero: it is the main one, whose meta() is the cluster's.
+  uint64_t number() const;
+  env::Meta& meta() const;
   JobClaims& job_claims();
   RowIds& row_ids();
   RowidFloors& rowid_floors();

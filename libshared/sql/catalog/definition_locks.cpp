@@ -21,7 +21,7 @@ std::string name_at(const ParsedStatement& s, size_t token) {
 
 uint64_t id_of_relation(const Schema& schema, const std::string& name) {
   if (const Table* const table = schema.find_table(name)) return table->id;
-  const View* const view = schema.find_view(name);
+  const SchemaObject* const view = schema.find_object(name);
   return view == nullptr ? 0 : view->id;
 }
 
@@ -61,7 +61,8 @@ uint64_t object_changed_by(const ParsedStatement& s, const Schema& schema) {
 bool is_redefined(uint64_t object, const Schema& before, const Schema& now) {
   const auto was = before.tables.find(object);
   if (was == before.tables.end())
-    return before.views.contains(object) && (!now.views.contains(object) || now.views.at(object) != before.views.at(object));
+    return before.objects().contains(object) &&
+           (!now.objects().contains(object) || now.objects().at(object) != before.objects().at(object));
   const auto is = now.tables.find(object);
   const auto same = [](const Trigger* a, const Trigger* b) { return *a == *b; };
   return is == now.tables.end() || is->second.version != was->second.version ||

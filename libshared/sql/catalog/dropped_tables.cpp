@@ -53,7 +53,7 @@ Result<std::shared_ptr<const Schema>> DroppedTables::add_to(env::Meta& cluster, 
   for (const Dropped& one : dropped_) {
     const std::string& name = one.table.name;
     if (one.at <= at || !is_readable(&one.table) || !may_read(one.table.id)) continue;
-    const bool is_taken = is_readable(present->find_table(name)) || present->find_view(name) != nullptr ||
+    const bool is_taken = is_readable(present->find_table(name)) || present->find_object(name) != nullptr ||
                           std::ranges::any_of(chosen, [&](const Dropped* other) { return same_name(other->table.name, name); });
     if (is_taken) continue;
     chosen.push_back(&one);

@@ -84,7 +84,7 @@ class JobFinder {
     const bool has_changes =
         std::ranges::any_of(schema.tables, [](const auto& one) { return has_unfinished_change(one.second); });
     if (auto read = has_changes || !entries_.empty() ? read_gateways(stored.revision) : Result<void>{}; !read) return read;
-    list_.databases.push_back({number, schema.version, database_.name, schema.views.empty() && schema.triggers.empty()});
+    list_.databases.push_back({number, schema.version, database_.name, schema.objects().empty() && schema.triggers.empty()});
     for (const auto& [id, table] : schema.tables) {
       const bool is_migrating = !schema.open.empty() && std::ranges::count(schema.open.front().next.tables, id, &Table::id) > 0;
       if (!is_migrating) add_changes(table);
@@ -194,7 +194,8 @@ Result<JobList> list_jobs(env::Meta& meta, JobSearch search, uint64_t unix_milli
 
 Result<StoredSchema> JobLister::load(uint64_t database) {
   auto stored = large_.try_emplace(database, meta_, database).first->second.store.load();
-  const size_t objects = stored ? stored->schema.tables.size() + stored->schema.views.size() + stored->schema.triggers.size() : 0;
+  const size_t objects =
+      stored ? stored->schema.tables.size() + stored->schema.objects().size() + stored->schema.triggers.size() : 0;
   if (database != 0 && objects < kept_schema_objects_min) large_.erase(database);
   return stored;
 }

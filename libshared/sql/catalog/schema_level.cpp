@@ -10,6 +10,7 @@
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -75,10 +76,11 @@ bool records_newer_sqlite(const auto& tables, const auto& views, const auto& tri
 
 bool needs_newer_sqlite(const Schema& schema) {
   using std::views::values;
+  const AllObjects objects = schema.objects();
   const auto opens = [](const OpenMigration& open) {
-    return records_newer_sqlite(open.next.tables, open.next.views, open.next.triggers);
+    return records_newer_sqlite(open.next.tables, open.next.objects, open.next.triggers);
   };
-  return records_newer_sqlite(values(schema.tables), values(schema.views), values(schema.triggers)) ||
+  return records_newer_sqlite(values(schema.tables), values(objects), values(schema.triggers)) ||
          std::ranges::any_of(schema.open, opens);
 }
 
@@ -109,7 +111,11 @@ bool takes_level_13(const Table& table) {
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
-  if (schema.access && schema.access->size_limit != 0) return {14, "0.5.0"};
+  if (std::ranges::any_of(schema.triggers, [](const auto& entry) { return descriptor_of(entry.second).is_disabled; }))
+    return {14, "0.5.0"};
+  if (std::ranges::any_of(schema.objects(), [](const auto& entry) { return misleads_earlier_releases(entry.second); }))
+    return {14, "0.5.0"};
+  if (schema.access && (schema.access->size_limit != 0 || schema.access->restricts_owners())) return {14, "0.5.0"};
   if (schema.access && schema.access->needs_scopes()) return {13, "0.4.0"};
   const auto any = [&](const auto& says) {
     return std::ranges::any_of(schema.tables, [&](const auto& entry) { return says(entry.second); });
@@ -126,7 +132,7 @@ SchemaLevel level_of(const Schema& schema) {
   if (any(takes_level_9) || std::ranges::any_of(schema.open, opens_level_9)) return {9, "0.3.0"};
   const auto opens_level_8 = [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, takes_level_8); };
   if (any(takes_level_8) || std::ranges::any_of(schema.open, opens_level_8) ||
-      std::ranges::any_of(schema.views, [](const auto& entry) { return is_twin(entry.second.name); }))
+      std::ranges::any_of(schema.objects(), [](const auto& entry) { return is_twin(entry.second.name); }))
     return {8, "0.2.0"};
   if (has_security_notes(schema) || any(stores_hash) || std::ranges::any_of(schema.open, opens_level_7)) return {7, "0.2.0"};
   const bool opens_tokens = std::ranges::any_of(

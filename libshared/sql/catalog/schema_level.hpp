@@ -41,7 +41,8 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///  13  a column has a collation of an application, or a key the order of a type: an earlier program would compare its bytes.
 ///      Or Access::needs_scopes(): an earlier program would ignore a REVOKE or security_invoker, and lose it
 ///  14  roles and rights have a key each (stored_access.hpp). That depends on the stored form, so SchemaStore adds it.
-///      Or the database has a size limit: an earlier program would ignore it, and lose it
+///      Or the database has a size limit, or Access::restricts_owners(): an earlier program would ignore it, and lose it
+///      Or a schema leaves names in public, or a name implies another kind (old_definitions.hpp): an earlier program would infer wrongly
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

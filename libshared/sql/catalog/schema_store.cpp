@@ -15,6 +15,7 @@
 #include "sql/catalog/rowid_floors.hpp"
 #include "sql/numbering/row_ids.hpp"
 #include "sql/catalog/stored_access.hpp"
+#include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -28,7 +29,7 @@ using proto::SchemaHead;
 
 constexpr std::string_view schema_prefix = "schema/";
 constexpr std::string_view table_prefix = "schema/table/";
-constexpr std::string_view view_prefix = "schema/view/";
+constexpr std::string_view view_prefix = "schema/view/";  // of every SchemaObject: earlier releases look there
 constexpr std::string_view trigger_prefix = "schema/trigger/";
 constexpr std::string_view migration_prefix = "schema/migration/";
 
@@ -42,12 +43,14 @@ std::unexpected<Error> damaged(const Bytes& key) {
   return fail(Code::bad_data, "metadata key " + key + " does not hold what it should");
 }
 
-template <class Map>
-Result<void> read_object(const env::MetaEntry& entry, Map& objects) {
-  auto object = codec::decode<typename Map::mapped_type>(entry.value);
+template <class Object>
+Result<void> read_object(const env::MetaEntry& entry, Schema& schema) {
+  auto object = codec::decode<Object>(entry.value);
   if (!object) return damaged(entry.key);
   descriptor_of(*object);  // now, so that all copies of the schema share it
-  objects.insert_or_assign(object->id, std::move(*object));
+  if constexpr (std::is_same_v<Object, Table>) schema.tables.insert_or_assign(object->id, std::move(*object));
+  else if constexpr (std::is_same_v<Object, Trigger>) schema.triggers.insert_or_assign(object->id, std::move(*object));
+  else schema.put(std::move(*object));
   return {};
 }
 
@@ -72,9 +75,9 @@ Result<void> read_entry(const env::MetaEntry& entry, StoredSchema& stored) {
     if (!version) return damaged(entry.key);
     stored.doubted_since = *version;
   }
-  if (entry.key.starts_with(table_prefix)) return read_object(entry, stored.schema.tables);
-  if (entry.key.starts_with(view_prefix)) return read_object(entry, stored.schema.views);
-  if (entry.key.starts_with(trigger_prefix)) return read_object(entry, stored.schema.triggers);
+  if (entry.key.starts_with(table_prefix)) return read_object<Table>(entry, stored.schema);
+  if (entry.key.starts_with(view_prefix)) return read_object<SchemaObject>(entry, stored.schema);
+  if (entry.key.starts_with(trigger_prefix)) return read_object<Trigger>(entry, stored.schema);
   if (entry.key.starts_with(migration_prefix)) {
     auto open = codec::decode<OpenMigration>(entry.value);
     if (!open) return damaged(entry.key);
@@ -97,12 +100,8 @@ void write_difference(std::string_view prefix, const Map& before, const Map& aft
 Bytes migration_key(const OpenMigration& open) { return Bytes{migration_prefix} + open.name; }
 
 void drop_entry(const Bytes& key, StoredSchema& stored) {
-  const auto drop_object = [&](std::string_view prefix, auto& objects) {
-    if (key.starts_with(prefix)) objects.erase(std::strtoull(key.c_str() + prefix.size(), nullptr, 10));
-  };
-  drop_object(table_prefix, stored.schema.tables);
-  drop_object(view_prefix, stored.schema.views);
-  drop_object(trigger_prefix, stored.schema.triggers);
+  for (const std::string_view prefix : {table_prefix, view_prefix, trigger_prefix})
+    if (key.starts_with(prefix)) stored.schema.erase(std::strtoull(key.c_str() + prefix.size(), nullptr, 10));
   std::erase_if(stored.schema.open, [&](const OpenMigration& open) { return migration_key(open) == key; });
   if (key == proto::schema_doubt_key) stored.doubted_since.reset();
 }
@@ -111,6 +110,7 @@ Result<StoredSchema> with_changes(StoredSchema stored, const std::vector<env::Me
   const auto head = std::ranges::find(written, SchemaStore::version_key, &env::MetaEntry::key);
   if (head != written.end())  // what else there is may be beyond this program
     if (auto done = read_entry(*head, stored); !done) return std::unexpected(done.error());
+  const ObjectMap namespaces_before = stored.schema.namespaces;
   std::vector<env::MetaOp> access_keys;
   for (const Bytes& key : deleted) {
     if (is_access_key(key)) access_keys.push_back(erase(key));
@@ -120,6 +120,7 @@ Result<StoredSchema> with_changes(StoredSchema stored, const std::vector<env::Me
     if (is_access_key(entry.key)) access_keys.push_back(put(entry.key, entry.value));
     else if (auto done = read_entry(entry, stored); !done) return std::unexpected(done.error());
   }
+  identify_objects(stored.schema, namespaces_before);
   const auto access = changed_access({stored.schema.access, stored.has_split_access}, access_keys);
   if (!access) return std::unexpected(access.error());
   stored.schema.access = access->access;

@@ -9,6 +9,8 @@
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/identities.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -20,22 +22,27 @@ Result<void> check_name_is_free(const Schema& schema, const std::string& was, co
     return fail(SqlState::reserved_name, "object name reserved for internal use: " + name);
   if (schema.find_table(name) == nullptr && schema.find_object(name) == nullptr && schema.find_table_of_index(name) == nullptr)
     return {};
-  return std::unexpected(Error{SqlState::duplicate_table, "table " + name + " already exists"}.with(Cause::duplicate_table, {.name = name}));
+  return std::unexpected(
+      Error{SqlState::duplicate_table, "table " + name + " already exists"}.with(Cause::duplicate_table, {.name = name}));
 }
 
 /// Sets texts and names, and adds the ids of the tables that change to `tables`.
 Result<void> put_restatement(const Restatement& one, Schema& schema, std::set<uint64_t>& tables) {
   const ParsedStatement s = parse_statement(one.sql);
-  if (s.head.object.empty() || !is_blank(s.text.substr(s.tail))) return fail(SqlState::syntax_error, "this is no definition: " + one.sql);
+  if (s.head.object.empty() || !is_blank(s.text.substr(s.tail)))
+    return fail(SqlState::syntax_error, "this is no definition: " + one.sql);
   const std::string& name = s.head.object.back();
   if (const auto view = schema.objects().find(one.id); view != schema.objects().end()) {
     if (auto free = check_name_is_free(schema, view->second.name, name); !free) return free;
-    view->second = {one.id, name, one.sql, oldest_sqlite_for(one.sql)};
+    const SchemaObject& was = view->second;
+    schema.put({one.id, name, was.kind() == ObjectKind::view ? as_ordinary_view(one.sql) : one.sql, oldest_sqlite_for(one.sql),
+                name == was.name ? was.identity : ObjectIdentity{}});
     return {};
   }
   if (const auto trigger = schema.triggers.find(one.id); trigger != schema.triggers.end()) {
     const auto has_name = [&](const auto& other) { return other.first != one.id && same_name(other.second.name, name); };
-    if (std::ranges::any_of(schema.triggers, has_name)) return fail(SqlState::duplicate_table, "trigger " + name + " already exists");
+    if (std::ranges::any_of(schema.triggers, has_name))
+      return fail(SqlState::duplicate_table, "trigger " + name + " already exists");
     const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
     trigger->second = {one.id, name, s.name(on + (s.symbol(on + 2, ".") ? 3 : 1)), one.sql, oldest_sqlite_for(one.sql)};
     return {};
@@ -48,7 +55,7 @@ Result<void> put_restatement(const Restatement& one, Schema& schema, std::set<ui
   if (table.id == one.id) return table.sql = one.sql, Result<void>{};
   Index& index = *std::ranges::find(table.indexes, one.id, &Index::id);
   if (auto free = check_name_is_free(schema, index.name, name); !free) return free;
-  index.name = name, index.sql = one.sql;
+  index.name = name, index.sql = one.sql, index.identity = {index.identity.kind};
   return {};
 }
 
@@ -86,6 +93,7 @@ Result<Schema> restated_schema(const Schema& schema, std::span<const Restatement
   std::set<uint64_t> tables;
   for (const Restatement& one : restatements)
     if (auto put = put_restatement(one, after, tables); !put) return std::unexpected(put.error());
+  identify_objects(after, schema.namespaces);
   for (const uint64_t id : tables) {
     auto table = described_again(after.tables.at(id), schema);
     if (!table) return std::unexpected(table.error());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <stdexcept>
 #include <typeindex>
 #include <utility>
 
@@ -18,7 +19,69 @@ auto find_named(const Map& objects, std::string_view name) -> const typename Map
   return nullptr;
 }
 
+ObjectMap Schema::* map_for(ObjectKind kind) {
+  if (is_type_kind(kind)) return &Schema::types;
+  if (kind == ObjectKind::routine) return &Schema::routines;
+  if (kind == ObjectKind::schema) return &Schema::namespaces;
+  return kind == ObjectKind::extension ? &Schema::extensions : &Schema::views;
+}
+
+const SchemaObject* if_among(ObjectMap Schema::* map, const SchemaObject* object) {
+  return object != nullptr && map_for(object->kind()) == map ? object : nullptr;
+}
+
 }  // namespace
+
+AllObjects::Iterator AllObjects::Iterator::operator++(int) {
+  const Iterator before = *this;
+  ++*this;
+  return before;
+}
+
+AllObjects::Iterator AllObjects::lower_bound(uint64_t id) const {
+  Iterator lowest = end();
+  for (const auto map : object_maps) {
+    const auto found = (schema_->*map).lower_bound(id);
+    if (found != (schema_->*map).end() && (lowest == end() || found->first < lowest->first)) lowest.entry = &*found;
+  }
+  return lowest;
+}
+
+AllObjects::Iterator AllObjects::find(uint64_t id) const {
+  const Iterator found = lower_bound(id);
+  return found != end() && found->first == id ? found : end();
+}
+
+const SchemaObject& AllObjects::at(uint64_t id) const {
+  const Iterator found = find(id);
+  if (found == end()) throw std::out_of_range{"Schema: no such object"};
+  return found->second;
+}
+
+size_t AllObjects::size() const {
+  size_t count = 0;
+  for (const auto map : object_maps) count += (schema_->*map).size();
+  return count;
+}
+
+bool AllObjects::operator==(const AllObjects& other) const {
+  return std::ranges::all_of(object_maps, [&](const auto map) { return schema_->*map == other.schema_->*map; });
+}
+
+void Schema::put(SchemaObject object) {
+  const uint64_t id = object.id;
+  for (const auto map : object_maps) (this->*map).erase(id);
+  ObjectMap& own = this->*map_for(object.kind());
+  own.emplace(id, std::move(object));
+}
+
+SchemaObject& Schema::edit_object(uint64_t id) { return (this->*map_for(objects().at(id).kind())).at(id); }
+
+void Schema::erase(uint64_t id) {
+  tables.erase(id);
+  triggers.erase(id);
+  for (const auto map : object_maps) (this->*map).erase(id);
+}
 
 bool same_name(std::string_view a, std::string_view b) {
   return std::ranges::equal(a, b, [](char x, char y) { return lower(x) == lower(y); });
@@ -96,7 +159,7 @@ size_t SchemaNames::Hash::operator()(std::string_view name) const {
 bool SchemaNames::Same::operator()(std::string_view a, std::string_view b) const { return same_name(a, b); }
 
 void SchemaNames::read(const Schema& schema) {
-  for (const auto& [id, view] : schema.views) views.emplace(view.name, &view);
+  for (const auto& [id, object] : schema.objects()) objects.emplace(object.name, &object);
   for (const auto& [id, table] : schema.tables) tables.emplace(table.name, &table);
   known = true;
 }
@@ -137,7 +200,29 @@ auto looked_up(const Map& objects, std::string_view name) -> typename Map::mappe
 }  // namespace
 
 const Table* Schema::find_table(std::string_view name) const { return names.known ? looked_up(names.tables, name) : find_named(tables, name); }
-const View* Schema::find_view(std::string_view name) const { return names.known ? looked_up(names.views, name) : find_named(views, name); }
+const View* Schema::find_view(std::string_view name) const { return views.empty() ? nullptr : if_among(&Schema::views, find_object(name)); }
+const SchemaObject* Schema::find_type(std::string_view name) const { return if_among(&Schema::types, find_object(name)); }
+const SchemaObject* Schema::find_routine(std::string_view name) const { return if_among(&Schema::routines, find_object(name)); }
+
+const SchemaObject* Schema::find_object(std::string_view name) const {
+  if (names.known) return looked_up(names.objects, name);
+  for (const auto map : object_maps)
+    if (const SchemaObject* const found = find_named(this->*map, name)) return found;
+  return nullptr;
+}
+
+const SchemaObject* Schema::find_namespace(std::string_view name) const {
+  if (namespaces.empty()) return nullptr;
+  const std::string stored = std::string{name} + ".";
+  return names.known ? if_among(&Schema::namespaces, find_object(stored)) : find_named(namespaces, stored);
+}
+
+const Index* Schema::find_index(std::string_view name) const {
+  const Table* const table = find_table_of_index(name);
+  if (table == nullptr) return nullptr;
+  const auto found = std::ranges::find_if(table->indexes, [&](const Index& index) { return same_name(index.name, name); });
+  return found == table->indexes.end() ? nullptr : &*found;
+}
 
 const OpenMigration* Schema::find_open(std::string_view migration) const {
   const auto at = std::ranges::find(open, migration, &OpenMigration::name);
@@ -185,7 +270,7 @@ std::vector<SchemaRow> schema_rows(const Schema& schema) {
                         index.sql.empty() ? std::nullopt : std::optional{index.sql}};
     if (const Index* const hidden = table.key_index()) rows.erase(hidden->id);
   }
-  for (const auto& [id, view] : schema.views) rows[id] = {"view", view.name, view.name, 0, view.sql};
+  for (const auto& [id, object] : schema.objects()) rows[id] = {"view", object.name, object.name, 0, object.sql};
   for (const auto& [id, trigger] : schema.triggers) rows[id] = {"trigger", trigger.name, trigger.table, 0, trigger.sql};
   std::vector<SchemaRow> ordered;
   for (auto& [id, row] : rows) ordered.push_back(std::move(row));

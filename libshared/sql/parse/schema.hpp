@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <optional>
@@ -35,6 +36,56 @@ struct IndexDescriptor;
 struct ObjectDescriptor;
 struct TableDescriptor;
 struct TriggerDescriptor;
+
+/// Numbers are stored: never reuse.
+enum class ObjectKind : uint8_t {
+  unstated = 0,  // not identified yet, as in a record of 0.4.0 (schema_text/old_definitions.hpp)
+  table = 1,
+  sequence = 2,
+  index = 3,
+  constraint = 4,  // UNIQUE or EXCLUDE, with the index that enforces it
+  view = 5,
+  materialized_query = 6,
+  partition = 7,
+  module_table = 8,
+  enumeration = 9,
+  composite = 10,
+  range = 11,
+  domain = 12,
+  routine = 13,
+  schema = 14,
+  extension = 15,
+  trigger = 16,
+  rule = 17,
+  policy = 18,  // or another note on row-level security
+};
+constexpr bool is_type_kind(ObjectKind kind) { return kind >= ObjectKind::enumeration && kind <= ObjectKind::domain; }
+
+/// The schema of a PostgreSQL session's temporary objects. To them alone its copy of the Schema gives ids from `temporary_ids` on.
+constexpr std::string_view temporary_schema = "pg_temp_1";
+constexpr uint64_t temporary_ids = UINT64_MAX - 1'000'000;
+/// Begins their stored names, so that SQLite never takes one for a relation of public.
+constexpr std::string_view temporary_prefix = "pg_temp.";
+
+/// The schema of an object, and its name there. It refers to both.
+struct ObjectPlace {
+  std::string_view schema;  // "public", one that was created, or that of temporary objects
+  std::string_view name;
+
+  bool operator==(const ObjectPlace&) const = default;
+};
+
+/// What an object is, and where. The object's own field `name` is its *stored name*: the one word by which SQLite and its clients know
+/// it, such as "shop.item" (schema/twin_names.hpp). That word is only a key, and is never taken apart.
+struct ObjectIdentity {
+  ObjectKind kind = ObjectKind::unstated;
+  std::string schema{};  // of an index or a trigger: its table's; of a schema: empty
+  std::string name{};    // of a routine: without the types of its arguments
+
+  ObjectPlace place() const { return {schema, name}; }
+  bool operator==(const ObjectIdentity&) const = default;
+  static constexpr auto fields() { return FieldList<&ObjectIdentity::kind, &ObjectIdentity::schema, &ObjectIdentity::name>{}; }
+};
 
 /// SQLite's column affinities. Numbers are stored: never reuse.
 enum class Affinity : uint8_t { blob = 0, text = 1, numeric = 2, integer = 3, real = 4 };
@@ -132,6 +183,7 @@ struct Index {
   bool knows_generated = false;
   Tokens tokens = Tokens::none;   // other than none: a row has an entry for each of its tokens
   SqliteVersion oldest_sqlite = 0;
+  ObjectIdentity identity{};
   Decoded<IndexDescriptor> decoded{};
 
   bool has_expressions() const;   // in its columns or in WHERE
@@ -140,7 +192,8 @@ struct Index {
   bool operator==(const Index&) const = default;
   static constexpr auto fields() {
     return FieldList<&Index::id, &Index::name, &Index::sql, &Index::unique, &Index::origin, &Index::state, &Index::columns,
-                     &Index::where, &Index::readable, &Index::moved, &Index::knows_generated, &Index::tokens, &Index::oldest_sqlite>{};
+                     &Index::where, &Index::readable, &Index::moved, &Index::knows_generated, &Index::tokens, &Index::oldest_sqlite,
+                     &Index::identity>{};
   }
 };
 
@@ -258,6 +311,7 @@ struct Table {
   std::optional<TextOptions> text{};  // of a full-text table, whose only index is its token index
   SqliteVersion oldest_sqlite = 0;    // of `sql`; each index has its own
   std::optional<TableGroup> group{};
+  ObjectIdentity identity{};
   Decoded<TableDescriptor> decoded{};
 
   bool has_rowid() const { return clustering != Clustering::without_rowid; }
@@ -284,20 +338,28 @@ struct Table {
                      &Table::clustering, &Table::primary_key, &Table::rowid_alias, &Table::primary_key_index,
                      &Table::primary_key_index_name, &Table::autoincrement, &Table::strict, &Table::indexes, &Table::stage_sql,
                      &Table::since, &Table::rows, &Table::second, &Table::second_state, &Table::hidden, &Table::unwritten,
-                     &Table::readable, &Table::text, &Table::oldest_sqlite, &Table::group>{};
+                     &Table::readable, &Table::text, &Table::oldest_sqlite, &Table::group, &Table::identity>{};
   }
 };
 
-/// Any object without rows, as it is stored: a view, a type, a routine or a schema (schema_text/object_descriptor.hpp).
-struct View {
+/// The record of a view, a type, a routine, a schema or an extension. schema_text/object_descriptor.hpp has the fields of each kind.
+struct SchemaObject {
   uint64_t id = 0;
   std::string name;
   std::string sql;
   SqliteVersion oldest_sqlite = 0;
+  ObjectIdentity identity{};
   Decoded<ObjectDescriptor> decoded{};
-  bool operator==(const View&) const = default;
-  static constexpr auto fields() { return FieldList<&View::id, &View::name, &View::sql, &View::oldest_sqlite>{}; }
+
+  ObjectKind kind() const { return identity.kind; }
+  bool operator==(const SchemaObject&) const = default;
+  static constexpr auto fields() {
+    return FieldList<&SchemaObject::id, &SchemaObject::name, &SchemaObject::sql, &SchemaObject::oldest_sqlite, &SchemaObject::identity>{};
+  }
 };
+/// One of Schema::views.
+using View = SchemaObject;
+using ObjectMap = std::map<uint64_t, SchemaObject>;
 
 struct Trigger {
   uint64_t id = 0;
@@ -305,22 +367,23 @@ struct Trigger {
   std::string table;  // or view
   std::string sql;
   SqliteVersion oldest_sqlite = 0;
+  ObjectIdentity identity{};
   Decoded<TriggerDescriptor> decoded{};
   bool operator==(const Trigger&) const = default;
-  static constexpr auto fields() { return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql, &Trigger::oldest_sqlite>{}; }
+  static constexpr auto fields() { return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql, &Trigger::oldest_sqlite, &Trigger::identity>{}; }
 };
 
 /// What one schema has that another has not, object by object.
 struct SchemaChanges {
   std::vector<Table> tables;  // as they are now, new ones included
-  std::vector<View> views;
+  std::vector<SchemaObject> objects;
   std::vector<Trigger> triggers;
   std::vector<uint64_t> gone;  // ids of all three kinds
 
-  bool empty() const { return tables.empty() && views.empty() && triggers.empty() && gone.empty(); }
+  bool empty() const { return tables.empty() && objects.empty() && triggers.empty() && gone.empty(); }
   bool operator==(const SchemaChanges&) const = default;
   static constexpr auto fields() {
-    return FieldList<&SchemaChanges::tables, &SchemaChanges::views, &SchemaChanges::triggers, &SchemaChanges::gone>{};
+    return FieldList<&SchemaChanges::tables, &SchemaChanges::objects, &SchemaChanges::triggers, &SchemaChanges::gone>{};
   }
 };
 
@@ -380,13 +443,52 @@ struct OpenMigration {
 
 struct Schema;
 
+/// The views, types, routines, schemas and extensions of a Schema, which it refers to. It reads as one const map by id.
+class AllObjects {
+ public:
+  using mapped_type = SchemaObject;
+  struct Iterator {
+    using iterator_category = std::forward_iterator_tag;
+    using value_type = ObjectMap::value_type;
+    using difference_type = std::ptrdiff_t;
+    using pointer = const value_type*;
+    using reference = const value_type&;
+
+    reference operator*() const { return *entry; }
+    pointer operator->() const { return entry; }
+    Iterator& operator++() { return *this = AllObjects{*schema}.lower_bound(entry->first + 1); }
+    Iterator operator++(int);
+    bool operator==(const Iterator&) const = default;
+
+    const Schema* schema = nullptr;
+    pointer entry = nullptr;
+  };
+
+  explicit AllObjects(const Schema& schema) : schema_{&schema} {}
+
+  Iterator begin() const { return lower_bound(0); }
+  Iterator end() const { return {schema_, nullptr}; }
+  Iterator find(uint64_t id) const;
+  bool contains(uint64_t id) const { return find(id) != end(); }
+  /// Throws std::out_of_range.
+  const SchemaObject& at(uint64_t id) const;
+  size_t size() const;
+  bool empty() const { return size() == 0; }
+  bool operator==(const AllObjects& other) const;
+
+ private:
+  Iterator lower_bound(uint64_t id) const;
+
+  const Schema* schema_;
+};
+
 /// Where objects are by their names, in a schema that does not change any more: among hundreds of tables each name of a statement would
 /// be compared with them all. A copy knows nothing.
 class SchemaNames {
  public:
   SchemaNames() = default;
   SchemaNames(const SchemaNames&) {}
-  SchemaNames& operator=(const SchemaNames&) { return tables = {}, views = {}, known = false, *this; }
+  SchemaNames& operator=(const SchemaNames&) { return tables = {}, objects = {}, known = false, *this; }
   ~SchemaNames() = default;
 
   void read(const Schema& schema);
@@ -400,7 +502,7 @@ class SchemaNames {
   template <class Object>
   using Map = std::unordered_map<std::string_view, const Object*, Hash, Same>;
   Map<Table> tables;
-  Map<View> views;
+  Map<SchemaObject> objects;
   bool known = false;
 };
 
@@ -425,14 +527,19 @@ struct Schema {
   uint64_t version = 0;  // rises by one with every change
   uint64_t next_id = 1;  // of objects
   SharedMap<Table> tables;
-  std::map<uint64_t, View> views;
+  ObjectMap views;  // also materialized queries, partitions and the tables of modules
   std::map<uint64_t, Trigger> triggers;
+  ObjectMap types{};
+  ObjectMap routines{};
+  ObjectMap namespaces{};  // the schemas beside public
+  ObjectMap extensions{};
   std::vector<OpenMigration> open{};  // at most one; none in what a session sees
   std::shared_ptr<const Access> access{};  // who may do what; nullptr: nobody was granted anything
   bool migrated = false;            // not stored: it is that after an open migration
   /// Not stored: tables as the other schema of an open migration has them, between which are foreign keys that this one lacks, and that
   /// whoever writes it keeps (SC10). nullptr: there are none.
   std::shared_ptr<const Schema> beyond{};
+  ObjectMap temporary_views{};      // not stored: those of one session, by the ids of the tables that stand for them
   SchemaNames names{};
   DerivedValues derived_values{};
 
@@ -444,16 +551,33 @@ struct Schema {
         derived_values.of(typeid(T), [&] { return std::make_shared<const T>(*this, arguments...); }));
   }
 
-  /// By name, ASCII case-insensitive; nullptr: none.
+  AllObjects objects() const { return AllObjects{*this}; }
+  /// Adds an object to the map of its kind, in place of any with its id.
+  void put(SchemaObject object);
+  /// Returns an object for a change that keeps its kind. Throws std::out_of_range.
+  SchemaObject& edit_object(uint64_t id);
+  /// Removes the table, trigger or other object with this id, if there is one.
+  void erase(uint64_t id);
+
+  /// By stored name, ASCII case-insensitive; nullptr: none.
   const Table* find_table(std::string_view name) const;
   const View* find_view(std::string_view name) const;
+  const SchemaObject* find_type(std::string_view name) const;
+  const SchemaObject* find_routine(std::string_view name) const;  // "shop.price(integer)"
+  const SchemaObject* find_object(std::string_view name) const;   // any of objects()
   const Table* find_table_of_index(std::string_view index_name) const;
+  const Index* find_index(std::string_view name) const;
+  /// By the schema's own name; nullptr: there is none, or it is public.
+  const SchemaObject* find_namespace(std::string_view name) const;
   /// The migration of this name, if it is open; else nullptr.
   const OpenMigration* find_open(std::string_view name) const;
   OpenMigration* find_open(std::string_view name);
   /// Triggers of a table or view, in order of creation.
   std::vector<const Trigger*> triggers_of(std::string_view table) const;
 };
+
+/// The parts of Schema::objects().
+constexpr ObjectMap Schema::* object_maps[]{&Schema::views, &Schema::types, &Schema::routines, &Schema::namespaces, &Schema::extensions};
 
 /// It does not change any more.
 std::shared_ptr<const Schema> sealed(Schema schema);

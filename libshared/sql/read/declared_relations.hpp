@@ -45,7 +45,7 @@ class DeclaredRelations {
   void remove_module(const std::string& name) const;
   void remove_tables(const Schema& schema);
   Result<void> remove_views();
-  std::string text_of(const View& view) const;
+  std::string text_of(const SchemaObject& view) const;
 
   ReadContext& context_;
   Provide provide_;

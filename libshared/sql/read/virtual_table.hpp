@@ -12,7 +12,7 @@
 namespace ddb::sql {
 
 struct Schema;
-struct View;
+struct SchemaObject;
 
 /// sqlite_stat1 and its like, which ANALYZE fills.
 bool is_statistics_table(std::string_view name);
@@ -23,7 +23,7 @@ std::optional<Error> virtual_table(const ParsedStatement& create);
 std::optional<Error> written_virtual_table(const ParsedStatement& insert);
 
 /// nullopt: the view is no stand-in.
-std::optional<ModuleTable> module_table(const View& view);
+std::optional<ModuleTable> module_table(const SchemaObject& view);
 std::optional<ModuleTable> find_module_table(const Schema& schema, std::string_view name);
 
 }  // namespace ddb::sql

@@ -38,6 +38,7 @@ void enter_group(Table& table, TableGroup group, uint64_t& next_id) {
               .columns = table.primary_key,
               .where = {},
               .knows_generated = true};
+  index.identity = {ObjectKind::index, table.identity.schema, index.name};
   const auto place = std::ranges::lower_bound(table.indexes, index.id, {}, &Index::id);
   table.indexes.insert(place, std::move(index));
 }

@@ -47,8 +47,8 @@ InDoubtSchema::InDoubtSchema(Bytes draft, const SchemaChanges& changes, const Sc
       note(table.name);
       for (const Index& index : table.indexes) note(index.name);
     }
-    for (const auto& [id, view] : schema.views)
-      if (is_meant(changes.views, id)) note(view.name);
+    for (const auto& [id, view] : schema.objects())
+      if (is_meant(changes.objects, id)) note(view.name);
     for (const auto& [id, trigger] : schema.triggers)
       if (is_meant(changes.triggers, id)) note(trigger.table);
   };
@@ -70,7 +70,7 @@ void InDoubtSchema::spread(const Schema& schema) {
   const auto meant = [&](std::string_view text) {
     return any_word(text, [&](std::string_view word) { return words_.contains(word); });
   };
-  for (const auto& [id, view] : schema.views)
+  for (const auto& [id, view] : schema.objects())
     if (meant(view.sql)) note(view.name);
   for (const auto& [id, trigger] : schema.triggers)
     if (meant(trigger.sql)) note(trigger.table);

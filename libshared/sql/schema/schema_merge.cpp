@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/identities.hpp"
 
 namespace ddb::sql {
 
@@ -50,11 +51,9 @@ void take_progress(Table& changed, const Table& now) {
     index.moved = is->moved;
   }
 }
-template <class Object>
-void take_progress(Object&, const Object&) {}
 
 template <class Map, class Object>
-Result<void> take(const Map& base, const SchemaChanges& changes, const std::vector<Object>& changed, Map& now) {
+Result<void> check_untouched(const Map& base, const SchemaChanges& changes, const std::vector<Object>& changed, const Map& now) {
   const auto untouched = [&](uint64_t id, const std::string& name) -> Result<void> {
     const auto was = base.find(id);
     const auto is = now.find(id);
@@ -66,13 +65,9 @@ Result<void> take(const Map& base, const SchemaChanges& changes, const std::vect
     const auto was = base.find(id);
     if (was == base.end()) continue;  // of another kind
     if (auto may = untouched(id, was->second.name); !may) return may;
-    now.erase(id);
   }
   for (const Object& object : changed) {
     if (auto may = untouched(object.id, object.name); !may) return may;
-    Object taken = object;
-    if (const auto is = now.find(object.id); is != now.end()) take_progress(taken, is->second);
-    now.insert_or_assign(object.id, std::move(taken));
   }
   return {};
 }
@@ -82,16 +77,18 @@ Result<void> take(const Map& base, const SchemaChanges& changes, const std::vect
 SchemaChanges difference(const Schema& before, const Schema& after) {
   SchemaChanges changes;
   compare(before.tables, after.tables, changes.tables, changes.gone);
-  compare(before.views, after.views, changes.views, changes.gone);
+  compare(before.objects(), after.objects(), changes.objects, changes.gone);
   compare(before.triggers, after.triggers, changes.triggers, changes.gone);
   return changes;
 }
 
 Schema changed(Schema schema, const SchemaChanges& changes) {
-  for (const uint64_t id : changes.gone) schema.tables.erase(id), schema.views.erase(id), schema.triggers.erase(id);
+  ObjectMap namespaces_before;
+  for (const uint64_t id : changes.gone) namespaces_before.insert(schema.namespaces.extract(id)), schema.erase(id);
   for (const Table& table : changes.tables) schema.tables.insert_or_assign(table.id, table);
-  for (const View& view : changes.views) schema.views.insert_or_assign(view.id, view);
+  for (const SchemaObject& object : changes.objects) schema.put(object);
   for (const Trigger& trigger : changes.triggers) schema.triggers.insert_or_assign(trigger.id, trigger);
+  identify_objects(schema, namespaces_before);
   return schema;
 }
 
@@ -128,12 +125,20 @@ std::set<uint64_t> changed_for_users(const Schema& before, const Schema& after) 
 }
 
 Result<Schema> merge(const Schema& base, const SchemaChanges& changes, const Schema& now) {
-  Schema merged = now;
+  auto may = check_untouched(base.tables, changes, changes.tables, now.tables);
+  if (may) may = check_untouched(base.objects(), changes, changes.objects, now.objects());
+  if (may) may = check_untouched(base.triggers, changes, changes.triggers, now.triggers);
+  if (!may) return std::unexpected(may.error());
+  Schema merged = changed(now, changes);
+  const bool may_misplace = now.version != base.version && merged.namespaces != base.namespaces;
+  if (const std::string name = may_misplace ? misplaced_object(merged) : ""; !name.empty())
+    return fail(Code::conflict, "the schema of " + name + " has changed", "restart the transaction");
   ++merged.version;
-  if (auto done = take(base.tables, changes, changes.tables, merged.tables); !done) return std::unexpected(done.error());
-  if (auto done = take(base.views, changes, changes.views, merged.views); !done) return std::unexpected(done.error());
-  if (auto done = take(base.triggers, changes, changes.triggers, merged.triggers); !done) return std::unexpected(done.error());
-  for (const Table& table : changes.tables) merged.tables.edit(table.id).version = merged.version;
+  for (const Table& table : changes.tables) {
+    Table& taken = merged.tables.edit(table.id);
+    if (now.tables.contains(table.id)) take_progress(taken, now.tables.at(table.id));
+    taken.version = merged.version;
+  }
   return merged;
 }
 

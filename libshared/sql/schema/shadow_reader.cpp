@@ -455,10 +455,11 @@ Result<void> read_plain(sqlite3* db, std::string_view type, const Map& before, S
     if (is_placeholder) object.sql = old[i]->sql;
     object.oldest_sqlite = old[i] != nullptr && old[i]->sql == object.sql ? old[i]->oldest_sqlite : oldest_sqlite_for(object.sql);
     if (reserved(object.name)) return fail(SqlState::reserved_name, "object name reserved for internal use: " + object.name);
+    if (old[i] != nullptr && old[i]->name == object.name) object.identity = old[i]->identity;
     if constexpr (requires { object.table; }) {
+      if (old[i] != nullptr && old[i]->table != object.table) object.identity.schema.clear();
       after.triggers.emplace(object.id, std::move(object));
     } else {
-      if (old[i] != nullptr && old[i]->name == object.name) object.identity = old[i]->identity;
       after.put(std::move(object));
     }
   }

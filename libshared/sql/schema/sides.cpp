@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema/schema_merge.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 
 namespace ddb::sql {
@@ -29,11 +30,6 @@ const Passage& passage_of(const OpenMigration& open, uint64_t table) {
   return at == open.passages.end() ? shared : *at;
 }
 
-template <class Object>
-void take(const std::vector<Object>& changed, auto& objects) {
-  for (const Object& object : changed) objects.insert_or_assign(object.id, object);
-}
-
 /// SC10: what who writes `own` has to read of the other side.
 void keep_keys(Schema& own, const Schema& other) {
   Schema beyond;
@@ -57,12 +53,7 @@ std::unexpected<Error> in_migration(const std::string& name, const OpenMigration
 Schema migrated(const Schema& schema) {
   Schema after = schema;
   after.open.clear();
-  for (const OpenMigration& open : schema.open) {
-    take(open.next.tables, after.tables);
-    take(open.next.views, after.views);
-    take(open.next.triggers, after.triggers);
-    for (const uint64_t id : open.next.gone) after.tables.erase(id), after.views.erase(id), after.triggers.erase(id);
-  }
+  for (const OpenMigration& open : schema.open) after = changed(std::move(after), open.next);
   return after;
 }
 
@@ -128,14 +119,14 @@ Result<void> leaves_migration_alone(const Schema& before, const Schema& after) {
   };
   std::vector<uint64_t> ids = open.next.gone;
   for (const Table& table : open.next.tables) ids.push_back(table.id);
-  for (const View& view : open.next.views) ids.push_back(view.id);
+  for (const SchemaObject& object : open.next.objects) ids.push_back(object.id);
   for (const Trigger& trigger : open.next.triggers) ids.push_back(trigger.id);
   const Schema next = migrated(before);
   for (const auto& keys : {keys_beyond(before, next), keys_beyond(next, before)})
     for (const ForeignKey& key : keys) ids.push_back(key.parent->id);
   for (const uint64_t id : ids) {
     if (auto done = kept(before.tables, after.tables, id); !done) return done;
-    if (auto done = kept(before.views, after.views, id); !done) return done;
+    if (auto done = kept(before.objects(), after.objects(), id); !done) return done;
     if (auto done = kept(before.triggers, after.triggers, id); !done) return done;
   }
   if (const auto both = ShadowCatalog::open(migrated(after)); !both)

@@ -91,7 +91,7 @@ void StandIns::read(std::string_view sql, const Schema& schema) {
     const bool aggregates = s.is(behind, "OVER") || s.is(behind, "FILTER") || s.is(i + 2, "DISTINCT") ||
                             (behind > i + 2 && find_word(s, {i + 2, behind - 1}, "ORDER") < behind - 1);
     if (behind > i + 1) functions_[name] |= aggregates;
-    if (!is_of_sessions(name) || schema.find_table(name) != nullptr || schema.find_view(name) != nullptr) continue;
+    if (!is_of_sessions(name) || schema.find_table(name) != nullptr || schema.find_object(name) != nullptr) continue;
     tables_.try_emplace(name);
     aliases.emplace(s.is(behind, "AS") ? to_lower(s.name(behind + 1)) : name, name);
   }

@@ -39,9 +39,12 @@ constexpr std::string_view key_order_begin = "/* key order: ";  // only outside 
 // Of partitions.
 constexpr std::string_view partition_condition_mark = "/* partition */", partition_key_mark = "/* foreign key */";
 
-// Of views, routines and triggers.
+// Of views, types, routines, schemas and triggers.
+constexpr std::string_view kind_begin = "/* kind: ";
+constexpr std::string_view names_outside_begin = "/* without: ";
 constexpr std::string_view view_source_begin = "/* query: ", view_binding_begin = "/* bound: ";
 constexpr std::string_view definer_mark = "/* as owner */";
+constexpr std::string_view trigger_state_begin = "/* trigger ";
 constexpr std::string_view trigger_source_begin = "/* ";
 
 /// The block comments of SQL, or of a part of it that begins outside of a token. What literals, names and line comments hold is none.

@@ -8,20 +8,33 @@
 
 #include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/marks.hpp"
+#include "sql/schema_text/old_definitions.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
-// The columns that a view lists tell its kind.
-constexpr std::string_view enum_columns = "enum_label", composite_columns = "attribute_name, attribute_type",
-                           range_columns = "range_subtype", domain_columns = "domain_definition",
-                           routine_columns = "function_text", extension_columns = "version";
+/// How a kind is written. Earlier releases go by the columns.
+struct KindText {
+  ObjectKind kind;
+  std::string_view word;
+  std::string_view columns = {};
+};
+constexpr KindText kind_texts[]{{ObjectKind::view, "view"},
+                                {ObjectKind::enumeration, "enumeration", "enum_label"},
+                                {ObjectKind::composite, "composite", "attribute_name, attribute_type"},
+                                {ObjectKind::range, "range", "range_subtype"},
+                                {ObjectKind::domain, "domain", "domain_definition"},
+                                {ObjectKind::routine, "routine", "function_text"},
+                                {ObjectKind::schema, "schema", "schema_name"},
+                                {ObjectKind::extension, "extension", "version"}};
 constexpr std::string_view extension_suffix = "$extension";
 constexpr std::string_view no_labels = "SELECT NULL WHERE 0", no_attributes = "SELECT NULL, NULL WHERE 0";
 
-std::string stored_view(std::string_view name, std::string_view columns, std::string_view query) {
-  return fmt::format("CREATE VIEW {} ({}) AS {}", quote_name(name), columns, query);
+std::string stored_view(std::string_view name, ObjectKind kind, std::string_view query) {
+  const KindText& text = *std::ranges::find(kind_texts, kind, &KindText::kind);
+  return fmt::format("CREATE VIEW {}{} {}{}{} ({}) AS {}", kind == ObjectKind::extension ? "IF NOT EXISTS " : "",
+                     quote_name(name), kind_begin, text.word, mark_end, text.columns, query);
 }
 
 void append_row(std::string& values, const std::string& row) { values += (values.empty() ? "VALUES (" : ", (") + row + ")"; }
@@ -38,27 +51,27 @@ std::optional<std::vector<std::string>> listed_texts(const ParsedStatement& quer
   return texts;
 }
 
-std::optional<ObjectDescriptor> decode_listed(std::string_view columns, const ParsedStatement& query) {
-  auto texts = listed_texts(query, columns == enum_columns ? no_labels : no_attributes);
+std::optional<ObjectDescriptor> decode_listed(ObjectKind kind, const ParsedStatement& query) {
+  auto texts = listed_texts(query, kind == ObjectKind::enumeration ? no_labels : no_attributes);
   if (!texts) return std::nullopt;
-  if (columns == enum_columns) return ObjectDescriptor{EnumDescriptor{*std::move(texts)}};
+  if (kind == ObjectKind::enumeration) return ObjectDescriptor{EnumDescriptor{*std::move(texts)}};
   CompositeDescriptor type;
   for (size_t i = 0; i + 1 < texts->size(); i += 2) type.attributes.push_back({(*texts)[i], (*texts)[i + 1]});
   return ObjectDescriptor{std::move(type)};
 }
 
 /// Of SELECT with one literal.
-std::optional<ObjectDescriptor> decode_literal(std::string_view name, std::string_view columns, const ParsedStatement& query) {
+std::optional<ObjectDescriptor> decode_literal(ObjectKind kind, std::string_view name, const ParsedStatement& query) {
   if (query.tokens.size() != 2) return std::nullopt;
   const std::string_view literal = query.at(1);
   if (RangeTypeDescriptor type;
-      columns == range_columns && std::from_chars(literal.begin(), literal.end(), type.element).ptr == literal.end())
+      kind == ObjectKind::range && std::from_chars(literal.begin(), literal.end(), type.element).ptr == literal.end())
     return ObjectDescriptor{type};
   if (query.tokens[1].kind != TokenKind::string) return std::nullopt;
-  if (columns == domain_columns) return ObjectDescriptor{DomainDescriptor{query.name(1)}};
-  if (columns == routine_columns && name.ends_with(')'))
+  if (kind == ObjectKind::domain) return ObjectDescriptor{DomainDescriptor{query.name(1)}};
+  if (kind == ObjectKind::routine && name.ends_with(')'))
     return ObjectDescriptor{RoutineDescriptor{query.name(1), has_mark(gap_behind(query, 0), definer_mark)}};
-  if (columns != extension_columns || !name.ends_with(extension_suffix)) return std::nullopt;
+  if (kind != ObjectKind::extension || !name.ends_with(extension_suffix)) return std::nullopt;
   name.remove_suffix(extension_suffix.size());
   return ObjectDescriptor{ExtensionDescriptor{std::string{name}, query.name(1)}};
 }
@@ -71,29 +84,43 @@ std::optional<ObjectDescriptor> decode_partition(const ParsedStatement& query) {
   return ObjectDescriptor{PartitionDescriptor{query.name(10), query.name(5), std::string{condition}}};
 }
 
-std::optional<ObjectDescriptor> decode_by_form(std::string_view name, const ViewText& view) {
-  const ParsedStatement query = parse_statement(view.sql);
-  std::string columns;
-  for (const std::string& column : view.columns) columns += (columns.empty() ? "" : ", ") + column;
-  if (columns == enum_columns || columns == composite_columns) return decode_listed(columns, query);
-  if (!columns.empty()) return decode_literal(name, columns, query);
-  if (auto table = decode_stand_in(query); table && table->name == name) return ObjectDescriptor{*std::move(table)};
-  return decode_partition(query);
-}
-
-ObjectDescriptor decode_object(std::string_view name, std::string_view create) {
+/// nullopt: it is an ordinary view, or does not fit the kind.
+std::optional<ObjectDescriptor> decode_as(ObjectKind kind, std::string_view name, const ViewText& view) {
   const auto before = [&](std::string_view suffix) {
     return std::string{name.substr(0, name.ends_with(suffix) ? name.size() - suffix.size() : 0)};
   };
-  if (std::string space = before("."); !space.empty()) return {NamespaceDescriptor{std::move(space)}};
-  ViewText view = ViewText::decode(create);
-  if (std::string table = before(materialized_query_suffix); !table.empty())
-    return {MaterializedQuery{std::move(table), std::move(view)}};
-  auto other = decode_by_form(name, view);
-  return other ? *std::move(other) : ObjectDescriptor{std::move(view)};
+  switch (kind) {
+    case ObjectKind::enumeration:
+    case ObjectKind::composite: return decode_listed(kind, parse_statement(view.sql));
+    case ObjectKind::range:
+    case ObjectKind::domain:
+    case ObjectKind::routine:
+    case ObjectKind::extension: return decode_literal(kind, name, parse_statement(view.sql));
+    case ObjectKind::partition: return decode_partition(parse_statement(view.sql));
+    case ObjectKind::schema:
+      if (std::string space = before("."); !space.empty()) return ObjectDescriptor{NamespaceDescriptor{std::move(space)}};
+      return std::nullopt;
+    case ObjectKind::materialized_query:
+      if (std::string table = before(materialized_query_suffix); !table.empty())
+        return ObjectDescriptor{MaterializedQuery{std::move(table), view}};
+      return std::nullopt;
+    case ObjectKind::module_table:
+      if (auto table = decode_stand_in(parse_statement(view.sql)); table && table->name == name)
+        return ObjectDescriptor{*std::move(table)};
+      return std::nullopt;
+    default: return std::nullopt;
+  }
 }
 
 size_t token_before_query(const ParsedStatement& create) { return find_word(create, {0, create.tokens.size()}, "AS") - 1; }
+
+ObjectKind stated_kind(const ParsedStatement& create) {
+  const size_t as = token_before_query(create) + 1;
+  if (as >= create.tokens.size()) return ObjectKind::unstated;
+  const auto* const found =
+      std::ranges::find(kind_texts, mark_text(create.cut({0, as + 1}), kind_begin).value_or(""), &KindText::word);
+  return found == std::end(kind_texts) ? ObjectKind::unstated : found->kind;
+}
 
 }  // namespace
 
@@ -105,41 +132,63 @@ std::string PartitionDescriptor::encode(std::string_view name) const {
 std::string EnumDescriptor::encode(std::string_view name) const {
   std::string values;
   for (const std::string& label : labels) append_row(values, quote_text(label));
-  return stored_view(name, enum_columns, labels.empty() ? no_labels : values);
+  return stored_view(name, ObjectKind::enumeration, labels.empty() ? no_labels : values);
 }
 
 std::string CompositeDescriptor::encode(std::string_view name) const {
   std::string values;
   for (const Attribute& one : attributes) append_row(values, quote_text(one.name) + ", " + quote_text(one.type));
-  return stored_view(name, composite_columns, attributes.empty() ? no_attributes : values);
+  return stored_view(name, ObjectKind::composite, attributes.empty() ? no_attributes : values);
 }
 
 std::string RangeTypeDescriptor::encode(std::string_view name) const {
-  return stored_view(name, range_columns, fmt::format("SELECT {}", element));
+  return stored_view(name, ObjectKind::range, fmt::format("SELECT {}", element));
+}
+
+std::string_view DomainDescriptor::base_type() const {
+  const ParsedStatement s = parse_statement(source);
+  size_t end = s.tokens.size();
+  for (const std::string_view clause : {"CHECK", "COLLATE", "CONSTRAINT", "DEFAULT", "NOT", "NULL"})
+    end = find_word(s, {0, end}, clause);
+  return std::string_view{source}.substr(0, end == 0 ? 0 : s.tokens[end - 1].end());
 }
 
 std::string DomainDescriptor::encode(std::string_view name) const {
-  return stored_view(name, domain_columns, "SELECT " + quote_text(source));
+  return stored_view(name, ObjectKind::domain, "SELECT " + quote_text(source));
 }
 
 std::string RoutineDescriptor::encode(std::string_view name) const {
-  return stored_view(name, routine_columns, (definer ? fmt::format("SELECT {} ", definer_mark) : "SELECT ") + quote_text(source));
+  return stored_view(name, ObjectKind::routine,
+                     (definer ? fmt::format("SELECT {} ", definer_mark) : "SELECT ") + quote_text(source));
 }
 
-std::string NamespaceDescriptor::encode() const { return stored_view(name + ".", "schema_name", "SELECT " + quote_text(name)); }
+std::string NamespaceDescriptor::encode() const {
+  return stored_view(name + ".", ObjectKind::schema, "SELECT " + quote_text(name));
+}
 
 std::string ExtensionDescriptor::stored_name() const { return fmt::format("{}{}", name, extension_suffix); }
 
 std::string ExtensionDescriptor::encode() const {
-  return fmt::format("CREATE VIEW IF NOT EXISTS {} ({}) AS SELECT {}", quote_name(stored_name()), extension_columns,
-                     quote_text(version));
+  return stored_view(stored_name(), ObjectKind::extension, "SELECT " + quote_text(version));
 }
 
-ObjectDescriptor ObjectDescriptor::decode(std::string_view name, std::string_view create) {
-  ObjectDescriptor out = decode_object(name, create);
+ObjectDescriptor ObjectDescriptor::decode(std::string_view name, std::string_view create, ObjectKind kind) {
   const ParsedStatement s = parse_statement(create);
+  ViewText view = ViewText::decode(create);
+  if (kind == ObjectKind::unstated) kind = stated_kind(s);
+  if (kind == ObjectKind::unstated) kind = implied_kind(create, view);
+  auto other = decode_as(kind, name, view);
+  if (other) other->kind = kind;
+  ObjectDescriptor out = other ? *std::move(other) : ObjectDescriptor{std::move(view)};
   out.comment = comment_behind(s, token_before_query(s));
   return out;
+}
+
+std::string as_ordinary_view(std::string_view create) {
+  const ParsedStatement s = parse_statement(create);
+  if (s.head.object.empty() || ObjectDescriptor::decode(s.head.object.back(), create).kind == ObjectKind::view)
+    return std::string{create};
+  return with_mark_behind(s, token_before_query(s), kind_begin, "view");
 }
 
 std::string with_object_comment(std::string_view create, std::string_view comment) {
@@ -147,12 +196,12 @@ std::string with_object_comment(std::string_view create, std::string_view commen
   return with_comment_behind(s, token_before_query(s), comment);
 }
 
-const ObjectDescriptor& descriptor_of(const View& view) {
-  return view.decoded.of(view.sql, [&] { return ObjectDescriptor::decode(view.name, view.sql); });
+const ObjectDescriptor& descriptor_of(const SchemaObject& object) {
+  return object.decoded.of(object.sql, [&] { return ObjectDescriptor::decode(object.name, object.sql, object.kind()); });
 }
 
-bool runs_as_owner(const View& view) {
-  const auto* const routine = object_as<RoutineDescriptor>(view);
+bool runs_as_owner(const SchemaObject& object) {
+  const auto* const routine = object_as<RoutineDescriptor>(object);
   return routine != nullptr && routine->definer;
 }
 

@@ -1,5 +1,6 @@
-// The objects without rows: views, types, routines, schemas and so on. SQLite knows only views, so each is stored as one (sql::View), which
-// gives it an id, a name and an owner, and takes it through dumps, backups and earlier releases.
+// The fields of each kind of SchemaObject. In dumps, in SQLite's files and to earlier releases, each object is a view that states its kind:
+//
+//   CREATE VIEW "shop.mood" /* kind: enumeration */ (enum_label) AS VALUES ('glad'), ('sad')
 //
 // Each encode() returns that CREATE VIEW, for the object's stored name.
 #pragma once
@@ -63,6 +64,8 @@ struct RangeTypeDescriptor {
 struct DomainDescriptor {
   std::string source;  // integer DEFAULT 1 CHECK (VALUE > 0)
 
+  /// Returns the beginning of `source`, which names the type below.
+  std::string_view base_type() const;
   std::string encode(std::string_view name) const;
   bool operator==(const DomainDescriptor&) const = default;
 };
@@ -101,35 +104,39 @@ struct ObjectDescriptor {
   std::variant<ViewText, MaterializedQuery, PartitionDescriptor, EnumDescriptor, CompositeDescriptor, RangeTypeDescriptor,
                DomainDescriptor, RoutineDescriptor, NamespaceDescriptor, ExtensionDescriptor, ModuleTable>
       object;
+  ObjectKind kind = ObjectKind::view;
   std::string comment = {};  // of COMMENT ON
 
-  /// Of any CREATE VIEW. What no encode() can have written is an ordinary view.
-  static ObjectDescriptor decode(std::string_view name, std::string_view create);
+  /// Of any CREATE VIEW, as `kind`, or else as the kind that it states or implies. One that does not fit is an ordinary view.
+  static ObjectDescriptor decode(std::string_view name, std::string_view create, ObjectKind kind = ObjectKind::unstated);
 };
+
+/// The CREATE VIEW of an ordinary view, which states its kind if it would imply another.
+std::string as_ordinary_view(std::string_view create);
 
 /// The CREATE VIEW of any object with another comment, or with none if that is empty. No encode() writes one.
 std::string with_object_comment(std::string_view create, std::string_view comment);
 
-/// Valid until the view changes or ends, as are the results below.
-const ObjectDescriptor& descriptor_of(const View& view);
+/// Valid until the object changes or ends, as are the results below.
+const ObjectDescriptor& descriptor_of(const SchemaObject& object);
 
 /// nullptr: it is of another kind.
 template <class Descriptor>
-const Descriptor* object_as(const View& view) {
-  return std::get_if<Descriptor>(&descriptor_of(view).object);
+const Descriptor* object_as(const SchemaObject& object) {
+  return std::get_if<Descriptor>(&descriptor_of(object).object);
 }
-inline bool is_routine(const View& view) { return object_as<RoutineDescriptor>(view) != nullptr; }
+inline bool is_routine(const SchemaObject& object) { return object.kind() == ObjectKind::routine; }
 /// Whether it is a routine that runs with its owner's rights.
-bool runs_as_owner(const View& view);
+bool runs_as_owner(const SchemaObject& object);
 /// Of an ordinary or a materialized view; empty for other objects.
 const ViewText& query_of(const View& view);
 
 /// All of one kind, in order of creation.
 template <class Descriptor>
-std::vector<std::pair<const View&, const Descriptor&>> objects_of(const Schema& schema) {
-  std::vector<std::pair<const View&, const Descriptor&>> out;
-  for (const auto& [id, view] : schema.views)
-    if (const auto* const one = object_as<Descriptor>(view)) out.emplace_back(view, *one);
+std::vector<std::pair<const SchemaObject&, const Descriptor&>> objects_of(const Schema& schema) {
+  std::vector<std::pair<const SchemaObject&, const Descriptor&>> out;
+  for (const auto& [id, object] : schema.objects())
+    if (const auto* const one = object_as<Descriptor>(object)) out.emplace_back(object, *one);
   return out;
 }
 

@@ -39,6 +39,7 @@ std::array<std::string, attribute_names.size()> attribute_texts(const Sequence& 
 }  // namespace
 
 std::optional<Sequence> Sequence::of(const Table& table) {
+  if (table.identity.kind == ObjectKind::table) return std::nullopt;
   if (!table.autoincrement || table.columns.size() != attribute_names.size() + 1) return std::nullopt;
   std::array<std::string_view, attribute_names.size()> texts{};
   for (size_t i = 0; i < texts.size(); ++i) {

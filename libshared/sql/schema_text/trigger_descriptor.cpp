@@ -47,9 +47,13 @@ std::string FunctionTrigger::encode() const {
 TriggerDescriptor TriggerDescriptor::decode(std::string_view create) {
   const ParsedStatement s = parse_statement(create);
   TriggerDescriptor out{.function = decode_function(s), .note = decode_note(s)};
+  out.is_disabled = out.function && mark_text(gap_behind(s, s.tokens.size() - 2), trigger_state_begin) == "disabled";
   const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
   for (const std::string_view event : {"INSERT", "UPDATE", "DELETE"})
     if (find_word(s, {0, on}, event) < on) out.event = event;
+  // SQLite has no such event, so it is written as DELETE, and in the name.
+  if (out.function && out.event == "DELETE" && !s.head.object.empty() && s.head.object.back().ends_with(", truncate"))
+    out.event = "TRUNCATE";
   out.uses = ExpressionUses::decode(s, on);
   return out;
 }
@@ -58,6 +62,11 @@ std::string TriggerDescriptor::encode_note(std::string_view name, std::string_vi
   std::string list;
   for (const std::string& text : texts) list += (list.empty() ? "" : ", ") + quote_text(text);
   return fmt::format("CREATE TRIGGER {} {} {} BEGIN SELECT {}; END", quote_name(name), note_event, quote_name(table), list);
+}
+
+std::string with_trigger_state(std::string_view create, bool is_disabled) {
+  const ParsedStatement s = parse_statement(create);
+  return with_mark_behind(s, s.tokens.size() - 2, trigger_state_begin, is_disabled ? "disabled" : "");
 }
 
 const TriggerDescriptor& descriptor_of(const Trigger& trigger) {

@@ -31,17 +31,21 @@ struct FunctionTrigger {
 };
 
 struct TriggerDescriptor {
-  std::string_view event = {};  // INSERT, UPDATE or DELETE
+  std::string_view event = {};  // INSERT, UPDATE, DELETE or TRUNCATE
   std::optional<FunctionTrigger> function =
       {};                              // only if PostgreSQL's grammar takes its source: any body may begin with a comment
   std::vector<std::string> note = {};  // the texts of a note; empty: it is none
-  ExpressionUses uses = {};  // of its condition and its body
+  bool is_disabled = false;            // by ALTER TABLE; only one that calls a function can be
+  ExpressionUses uses = {};            // of its condition and its body
 
   /// Of any text.
   static TriggerDescriptor decode(std::string_view create);
   /// The whole CREATE TRIGGER of a note with at least one text.
   static std::string encode_note(std::string_view name, std::string_view table, const std::vector<std::string>& texts);
 };
+
+/// The CREATE TRIGGER with this TriggerDescriptor::is_disabled.
+std::string with_trigger_state(std::string_view create, bool is_disabled);
 
 /// Valid until the trigger changes or ends.
 const TriggerDescriptor& descriptor_of(const Trigger& trigger);

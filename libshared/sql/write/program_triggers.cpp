@@ -10,6 +10,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/spill_queue.hpp"
 #include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/old_definitions.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -133,6 +134,7 @@ void ProgramTriggers::use_schema(const Schema& schema, bool has_temporary, bool 
   std::vector<Trigger> own;
   while (rows && rows->next().value_or(false))
     own.push_back({first_temporary_trigger + own.size(), rows->text(0), rows->text(1), rows->text(2)});
+  for (Trigger& one : own) one.identity = implied_identity(one);
   if (!own.empty() || !known_->with_bodies.empty()) known_ = std::make_shared<const Known>(schema, *routines_, db_, own);
 }
 
@@ -147,7 +149,8 @@ ProgramTriggers::Known::Known(const Schema& schema, Routines& routines, sqlite3*
     set->is_partitioned = descriptor_of(*table).partition_key.has_value();
   }
   for (const Trigger& trigger : own)
-    if (!add_program(trigger, routines, temporary) && descriptor_of(trigger).uses.functions.contains("pg_fires")) bodies.push_back(&trigger);
+    if (!add_program(trigger, routines, temporary) && descriptor_of(trigger).uses.functions.contains("pg_fires"))
+      bodies.push_back(&trigger);
   add_bodies(schema, bodies, db);
 }
 

@@ -11,8 +11,8 @@
 #include "sql/row/function_library.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
-#include "sql/write/typed_values.hpp"
 #include "sql/write/pieces.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::sql {
 
@@ -199,7 +199,8 @@ Result<void> StageSet::create_triggers(const std::string& table_or_view, std::ve
     VolatileCalls calls{db_, *schema_, s};
     const RewrittenTrigger rewritten = rewrite_trigger(s, *schema_, [&](const DmlHead& one) {
       LoadedOnce once = calls.loaded_once(one);
-      if (const Table* const changed = schema_->find_table(one.table)) once.rows |= may_choose_otherwise(s, one, {*changed, *schema_}, false);
+      if (const Table* const changed = schema_->find_table(one.table))
+        once.rows |= may_choose_otherwise(s, one, {*changed, *schema_}, false);
       return once;
     });
     for (const uint64_t id : rewritten.writes) {

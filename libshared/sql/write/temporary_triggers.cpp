@@ -157,6 +157,7 @@ Result<void> TemporaryTriggers::fit(const std::shared_ptr<const Schema>& schema)
   for (uint64_t id = first_trigger_id; const Definition& one : fitted_) {
     const std::string name = "$$" + one.name;
     all.triggers[id] = {id, name, one.host_name, renamed_trigger(parse_statement(one.sql), name, one.host_name)};
+    all.triggers[id].identity = {ObjectKind::trigger, std::string{temporary_schema}, one.name};
     if (one.host == 0) temporary_hosts_.push_back(one.host_name);
     ++id;
   }

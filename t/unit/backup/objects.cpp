@@ -20,6 +20,6 @@ TEST_CASE("a restored table brings what it uses, and nothing that only a comment
   const auto chosen = backup::choose_objects((*shadow)->schema(), {"t"}, "", "now");
   REQUIRE(chosen);
   std::string names;
-  for (const auto& [id, view] : chosen->schema.views) names += view.name + " ";
+  for (const auto& [id, view] : chosen->schema.objects()) names += view.name + " ";
   CHECK(names == "shop. shop.mood pair years twice(int) ");
 }

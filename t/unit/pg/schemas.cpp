@@ -105,15 +105,19 @@ TEST_CASE("a label's new name is in arrays, too, and a rule finds its table") {
   CHECK(rows(talk, "SELECT count(*) FROM e") == "2");
 }
 
-TEST_CASE("a schema does not silently take an object of public whose name has a point") {
+TEST_CASE("SQLite's clients reach each object by its stored name") {
   Talk talk;
-  REQUIRE(does(talk, R"(CREATE TABLE "audit.2024" (n int); CREATE SCHEMA shop; CREATE TYPE mood AS ENUM ('ok'))"));
-  for (const char* const statement : {"CREATE SCHEMA audit", "ALTER SCHEMA shop RENAME TO audit",
-                                      R"(CREATE TABLE public."shop.a" (n int))", R"(CREATE TYPE public."shop.a" AS ENUM ('a'))",
-                                      R"(ALTER TABLE "audit.2024" RENAME TO "shop.a")", R"(ALTER TYPE mood RENAME TO "shop.a")"})
-    CHECK_MESSAGE(talk.sql(statement).contains("E 42939"), std::string{statement});
-  CHECK(does(talk, R"(DROP SCHEMA shop CASCADE; ALTER TABLE "audit.2024" RENAME TO old; CREATE SCHEMA audit)"));
-  REQUIRE(ddb::sql::Session::open(talk.memory.kv, *talk.memory.catalog).value()->execute(R"(CREATE TABLE "shop.item" (n))"));
-  CHECK(talk.sql("CREATE SCHEMA shop").contains("now belong to schema shop"));
-  CHECK(rows(talk, "SELECT count(*) FROM shop.item") == "0");
+  const auto other = ddb::sql::Session::open(talk.memory.kv, *talk.memory.catalog).value();
+  REQUIRE(other->execute(R"(CREATE TABLE "shop.old" (n))"));
+  REQUIRE(other->execute("CREATE VIEW choices (enum_label) AS VALUES ('a')"));
+  REQUIRE(does(talk, R"(CREATE SCHEMA shop; CREATE TYPE shop.mood AS ENUM ('ok'); CREATE TABLE "shop.new" (n int))"));
+  REQUIRE(other->execute(R"(CREATE TABLE "shop.item" AS SELECT * FROM "shop.mood")"));
+  REQUIRE(other->execute(R"(INSERT INTO "~2~shop.new" VALUES (7))"));
+  CHECK(rows(talk, R"(SELECT * FROM shop.item a, "shop.item" b, "shop.new")") == "ok|ok|7");
+  CHECK(does(talk, R"(CREATE TABLE IF NOT EXISTS "shop.item" (n int))"));
+  CHECK(rows(talk, "SELECT schemaname, tablename FROM pg_tables WHERE schemaname IN ('public', 'shop') ORDER BY 2") ==
+        "shop|item public|shop.new public|shop.old");
+  const auto schema = talk.memory.catalog->schema();
+  CHECK(schema->views.size() == 1);
+  CHECK(schema->find_type("shop.mood")->identity == ddb::sql::ObjectIdentity{ddb::sql::ObjectKind::enumeration, "shop", "mood"});
 }
