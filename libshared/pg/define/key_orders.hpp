@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "pg/query/type_rules.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg::define {

@@ -5,7 +5,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "pg/query/refusal.hpp"
+#include "pg/query/tree/refusal.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg::define {

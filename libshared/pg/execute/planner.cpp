@@ -159,7 +159,9 @@ SqlResult<void> Planner::may_run(const Statement& statement) const {
                      std::holds_alternative<PrepareCommand>(statement.command);
   if (statement.written.minds_locks && !plans)
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
-  if (state_.settings.parsed().read_only && writes(statement)) {
+  // As in PostgreSQL, a query fails only when it comes to a sequence.
+  const bool is_query = statement.is_sql() && statement.kind == StatementKind::select && !statement.has_modifying_ctes();
+  if (state_.settings.parsed().read_only && !is_query && writes(statement)) {
     return refuse("25006", "cannot execute this statement in a read-only transaction");
   }
   if (statement.written.locked.empty()) return {};

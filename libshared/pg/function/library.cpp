@@ -1,7 +1,7 @@
 #include "pg/function/library.hpp"
 
 #include "pg/function/call.hpp"
-#include "pg/query/signatures.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "sql/row/sql_clock.hpp"
 #include "sql/row/sqlite_features.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "codec/archive.hpp"
 #include "pg/define/refusals.hpp"
-#include "pg/query/table_functions.hpp"
+#include "pg/query/tree/table_functions.hpp"
 #include "pg/session/sql_connection.hpp"
 #include "pg/type/canonical_text.hpp"
 #include "pg/type/defaults.hpp"

@@ -6,8 +6,9 @@
 #include <array>
 #include <utility>
 
+#include "gateway/session_defaults.hpp"
 #include "pg/catalog/catalog.hpp"
-#include "pg/query/conversions.hpp"
+#include "pg/query/parts.hpp"
 #include "pg/type/defaults.hpp"
 #include "sql/parse/sql_error.hpp"
 
@@ -48,12 +49,15 @@ SqlResult<void> SqlConnection::open() {
   options.table_text = with_typed_defaults;
   options.assign_cascaded = queries::assigned_column;
   options.routines = routines_;
+  options.in_read_only_transaction = [this] { return state_.settings.parsed().read_only; };
   options.tells_decimals = true;
   options.converts_values = true;
   options.temporary_keys = true;
   options.tells_deadlocks = true;
   options.statement_snapshots = true;
   options.awaits_writers = false;
+  if (env::Meta* const cluster = state_.environment.cluster)
+    options.rename_role = std::bind_front(gateway::rename_defaults, std::ref(*cluster));
   options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
     std::function<bool()> has_present_schema;
     if (!std::exchange(*begun, true)) {  // the session's own connection is the first

@@ -11,7 +11,7 @@
 
 #include "pg/define/command.hpp"
 #include "pg/function/fragment_context.hpp"
-#include "pg/query/table_functions.hpp"
+#include "pg/query/tree/table_functions.hpp"
 #include "pg/session/policies.hpp"
 #include "pg/session/state.hpp"
 #include "pg/session/wanted_rows.hpp"

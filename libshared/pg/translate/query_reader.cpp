@@ -280,7 +280,7 @@ class QueryReader {
     if (const auto known = views_.find(view.id); known != views_.end()) return known->second;
     views_[view.id] = {};                                        // it may read itself
     const sql::ViewText text = sql::ViewText::decode(view.sql);  // also of a type, whose stored view can be read
-    const std::vector<std::string> callees = text.is_bound() ? callees_of(text.query) : callees_in(text.sql);
+    const std::vector<std::string> callees = text.is_bound() ? callees_of(text.query, reading.schema) : callees_in(text.sql);
     const auto typed = [&](std::string_view query) {
       if (query.empty() || depth_ == depth_max) return std::vector<NamedKind>{};
       ++depth_;

@@ -11,7 +11,7 @@
 
 #include "base/cause.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/query/marks.hpp"
+#include "pg/query/bind/marks.hpp"
 #include "pg/translate/folding.hpp"
 
 namespace ddb::pg {

@@ -64,6 +64,8 @@ struct SessionOptions {
   bool temporary_keys = false;
   /// Only temporary objects can be changed, whatever PRAGMA query_only says.
   bool read_only = false;
+  /// True while the client's transaction is READ ONLY, so that nextval() and setval() fail wherever they are called.
+  std::function<bool()> in_read_only_transaction = {};
   /// Statements say themselves how decimal numbers compare; else see parse/decimal_results.hpp.
   bool tells_decimals = false;
   /// Statements convert the values that they store themselves; else see write/typed_values.hpp.
@@ -82,6 +84,8 @@ struct SessionOptions {
   std::function<Result<Catalog*>()> open_roles = {};
   /// Opens a database by its name, for GRANT ... ON DATABASE. May suspend the caller. nullptr: every name means this one.
   std::function<Result<std::shared_ptr<Catalog>>(const std::string& name)> open_database = {};
+  /// Called after a commit has renamed a role, or has dropped it if `to` is empty, for what is kept by its name. May suspend the caller.
+  std::function<Result<void>(const std::string& from, const std::string& to)> rename_role = {};
   /// The database was a SQLite file, so PRAGMA foreign_keys needs no rights (SE17).
   bool is_adopted = false;
   RowWatcher* watcher = nullptr;     // outlives the session

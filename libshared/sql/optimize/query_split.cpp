@@ -192,21 +192,20 @@ class SelectSplit {
       return std::unexpected("a column hides the rowid");
     const Block& owner = *driver.source->block;
     const TokenSpan last_clause = owner.where.empty() ? owner.from : owner.where;
-    const char hole = '\0';  // no statement has one
-    Edits edits{s_.text};
-    edits.replace(
-        s_.tokens[last_clause.first].offset, s_.tokens[last_clause.last - 1].end(),
-        fmt::format(fmt::runtime(owner.where.empty() ? "{1} WHERE {0} " : " {0} AND ({1}) "), hole, s_.cut(last_clause)));
-    const auto text = [&](TokenSpan span) { return edits.apply(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end()); };
-    const std::string sql = fmt::format("{} SELECT {} {} {}", parts_.size() > 1 ? text(with_->span) : "", clauses.results,
-                                        text(block_.rows()), clauses.tail);
-    if (std::ranges::count(sql, hole) != 1 || without_drawn(sql) != sql)
+    const TokenSpan with = parts_.size() > 1 ? with_->span : TokenSpan{}, rows = block_.rows();
+    const std::string head = fmt::format("{} SELECT {} ", with.empty() ? "" : s_.cut(with), clauses.results);
+    const std::string sql = fmt::format("{}{} {}", head, s_.cut(rows), clauses.tail);
+    const auto has_clause = [&](TokenSpan span) { return span.first <= last_clause.first && last_clause.last <= span.last; };
+    if (has_clause(with) == has_clause(rows) || without_drawn(sql) != sql)
       return std::unexpected("its text has no meaning elsewhere");
+    const auto offset_in = [&](TokenSpan span) { return s_.tokens[last_clause.first].offset - s_.tokens[span.first].offset; };
+    const size_t at = has_clause(with) ? offset_in(with) : head.size() + offset_in(rows);
+    const std::string clause{s_.cut(last_clause)};
     const auto bound = [&](TokenSpan span) { return rewrite_.resolver.is_constant(span) ? s_.cut(span) : "NULL"; };
     return SplitSelect{
         .reduction = clauses.reduction,
-        .before = sql.substr(0, sql.find('\0')),
-        .after = sql.substr(sql.find('\0') + 1),
+        .before = sql.substr(0, at) + (owner.where.empty() ? clause + " WHERE " : " "),
+        .after = (owner.where.empty() ? " " : " AND (" + clause + ") ") + sql.substr(at + clause.size()),
         .reference = quote_name(driver.source->label) + "." + (column != nullptr ? quote_name(column->name) : "_rowid_"),
         .column = driver.column,
         .bounds = fmt::format("SELECT {}, {}", bound(driver.range.lower), bound(driver.range.upper)),

@@ -8,7 +8,7 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/function/call.hpp"
-#include "pg/query/signatures.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "sql/row/functions.hpp"
 
 using namespace ddb;

@@ -21,10 +21,12 @@ Upsert upsert_by(const sql::Table& table, const sql::Index& index) {
   return out;
 }
 
-Upsert upsert_by_constraint(const sql::Table& table, std::string_view name, size_t offset) {
+Upsert upsert_by_constraint(const sql::Table& table, std::string_view name, size_t offset, bool strict) {
   const auto is_it = [&](const std::string& stored) { return sql::same_name(sql::name_within(table, stored), name); };
-  for (const sql::Index& index : table.indexes)
+  for (const sql::Index& index : table.indexes) {
+    if (strict && index.identity.kind != sql::ObjectKind::constraint) continue;
     if (sql::same_name(index.identity.name, name) || is_it(index.name)) return upsert_by(table, index);
+  }
   if (is_it(table.name + "_pkey") || is_it(table.primary_key_index_name) || is_it(descriptor_of(table).primary_key().name))
     return {.keys = key_values(table, table.declared_key())};
   stop("42704", fmt::format("constraint \"{}\" for table \"{}\" does not exist", name, table.name), offset);
@@ -62,7 +64,7 @@ Upsert bind_upsert(Binder& binder, const Node& clause, const sql::Table& table, 
   if (scope.sources.front().is_view && (target || clause["targetList"]))
     unsupported("this ON CONFLICT of a view", clause.offset(), "insert into its table");
   Upsert out = !target             ? Upsert{}
-               : target["conname"] ? upsert_by_constraint(table, target["conname"].text(), target.offset())
+               : target["conname"] ? upsert_by_constraint(table, target["conname"].text(), target.offset(), binder.context.strict)
                                    : upsert_by_keys(table, target, scope);
   if (clause["action"].text() == "ONCONFLICT_NOTHING") return out;
   Source& excluded = scope.sources.emplace_back(source_of(table, excluded_source));

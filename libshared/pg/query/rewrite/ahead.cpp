@@ -72,7 +72,7 @@ From with_functions_ahead(From from, const Value& gate, bool& calls) {
 void put_sources_ahead(Select& select) {
   std::vector<Value> parts = select.where ? conjuncts(*select.where) : std::vector<Value>{}, gates;
   for (Value& part : parts)
-    if (!part.varies() && !is_correlated(part)) gates.push_back(std::exchange(part, ahead_of_statement(part)));
+    if (!part.varies() && !is_correlated(part)) part = ahead_of_statement(part), gates.push_back(part);
   bool calls = false;
   for (From& from : select.from) from = with_functions_ahead(std::move(from), conjunction(gates), calls);
   if (calls && !gates.empty()) select.where = conjunction(std::move(parts));

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "pg/define/statement.hpp"
-#include "pg/query/signatures.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "sql/parse/rewriter.hpp"
