@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdio>
+#include <optional>
 #include <set>
 
 #include "codec/archive.hpp"
@@ -12,7 +13,10 @@
 #include "sim-sql/texts.hpp"
 #include "sim/guest.hpp"
 #include "sql/catalog/catalog.hpp"
+#include "sql/catalog/databases.hpp"
+#include "sql/catalog/find_database.hpp"
 #include "sql/catalog/open_writers.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/session.hpp"
 
 namespace sim {
@@ -69,6 +73,7 @@ class Gateway {
     if (fibers_) fibers_->stop();
     catalog_.reset();
     other_thread_.reset();
+    shop_.reset();
     kv_.reset();
     fibers_.reset();
   }
@@ -112,7 +117,37 @@ class Gateway {
     for (int i = 0; i < 2; ++i) fibers_->spawn([this] { work(); });
     if (!options_.alone) fibers_->spawn([this] { join(); });
     if (restarted_ != nullptr) fibers_->spawn([this, options] { serve_other_thread(options); });
+    if (creates_roles_) fibers_->spawn([this, options] { serve_shop(options); });
     keep_up(*catalog_);
+  }
+
+  void serve_shop(const ddb::sql::CatalogOptions& options) {
+    (void)ddb::sql::Databases{*kv_}.create("shop");
+    const auto number = ddb::sql::find_database_number(*kv_, "shop");
+    if (!number) return;
+    shop_ = ddb::sql::Catalog::open(shop_meta_.emplace(*kv_, *number), *kv_, options).value_or(nullptr);
+    if (!shop_) return;
+    fibers_->spawn([this] { create_roles(); });
+    for (; !fibers_->stopping(); pause(100ms)) (void)shop_->tick();
+  }
+
+  /// SC23: a role in the main database and a row in another come in one transaction, so whoever has seen one finds the other.
+  void create_roles() {
+    const auto session = ddb::sql::Session::open(*kv_, *shop_, {.roles = catalog_.get()}).value();
+    const auto roles = [](const ddb::sql::Schema& main) { return ddb::sql::access_of(main)->roles.size(); };
+    for (; !fibers_->stopping() && !ended_; pause(world_.between(10ms, 1s))) {
+      const std::string id = std::to_string(world_.fresh_id());
+      (void)(does(*session, "CREATE TABLE IF NOT EXISTS staff (id INTEGER PRIMARY KEY)") && does(*session, "BEGIN") &&
+             does(*session, "CREATE ROLE r" + id) && does(*session, "INSERT INTO staff VALUES (" + id + ")") &&
+             does(*session, "COMMIT"));
+      session->rollback();
+      const size_t before = roles(*catalog_->schema());
+      Text rows;
+      if (!session->execute("SELECT count(*) FROM staff", {}, rows)) continue;
+      const auto after = catalog_->newest_schema();
+      require(before <= std::stoul(rows.text), "SC23: a role has committed without its row");
+      require(!after || std::stoul(rows.text) <= roles(**after), "SC23: a row has committed without its role");
+    }
   }
 
   void serve_other_thread(const ddb::sql::CatalogOptions& options) {
@@ -291,7 +326,9 @@ class Gateway {
   std::vector<std::unique_ptr<Client>> idle_;
   std::unique_ptr<Fibers> fibers_;
   std::unique_ptr<FiberKv> kv_;
-  std::unique_ptr<ddb::sql::Catalog> catalog_, other_thread_;
+  std::optional<ddb::sql::DatabaseMeta> shop_meta_;
+  std::unique_ptr<ddb::sql::Catalog> catalog_, other_thread_, shop_;
+  const bool creates_roles_ = !options_.alone && world_.chance(0.25);
   const bool regroups_ = world_.chance(0.3);  // some runs stay without, for a table on the move refuses other changes
   bool ended_ = false;
   bool looked_at_the_end_ = false;

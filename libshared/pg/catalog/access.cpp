@@ -7,10 +7,12 @@
 #include <tuple>
 
 #include "pg/catalog/values.hpp"
+#include "pg/type/name_resolver.hpp"
+#include "pg/type/namespaces.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/access/scopes.hpp"
-#include "sql/access/statement.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -37,8 +39,9 @@ std::string item(std::string_view who, std::string_view may, std::string_view ow
 
 /// In quotes where its name would be read as something else.
 std::string quoted_role(const std::string& name) {
-  const bool plain = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string::npos;
-  return plain ? name : "\"" + name + "\"";
+  const bool plain =
+      name.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == std::string::npos;
+  return plain ? name : sql::quote_name(name);
 }
 
 void acl_default(sqlite3_context* context, int, sqlite3_value** arguments) {
@@ -48,8 +51,9 @@ void acl_default(sqlite3_context* context, int, sqlite3_value** arguments) {
   for (const Access& access : accesses) {
     if (access.kind != *kind) continue;
     const std::string user = quoted_role(role_name(*environment, sqlite3_value_int64(arguments[1])));
-    const std::string all = item("", access.all, user), owner = item(user, access.owner, user);
-    const std::string text = fmt::format("{{{}{}{}}}", all, all.empty() || owner.empty() ? "" : ",", owner);
+    Array items{item("", access.all, user), item(user, access.owner, user)};
+    std::erase(items, "");
+    const std::string text = array_text(items);
     return sqlite3_result_text(context, text.c_str(), static_cast<int>(text.size()), SQLITE_TRANSIENT);
   }
   sql::set_error(context, {SqlState::internal_error, "unrecognized object type abbreviation: " + std::string{kind}});
@@ -77,7 +81,9 @@ std::string named(const Environment& environment, uint64_t role) {
 
 /// Of has_..._privilege(). `named`: its first argument is one.
 uint64_t role_asked_about(const Environment& environment, bool named, sqlite3_value* first) {
+  constexpr uint64_t stranger = UINT64_MAX;  // has only the rights of PUBLIC
   if (!named) return environment.role;
+  if (sql::view_of(first) == sql::ValueView{std::string_view{"public"}}) return stranger;
   const sql::Access& roles = roles_of(environment);
   const auto* const name =
       sqlite3_value_type(first) == SQLITE_TEXT ? reinterpret_cast<const char*>(sqlite3_value_text(first)) : nullptr;
@@ -93,8 +99,8 @@ void has_function_privilege(sqlite3_context* context, int count, sqlite3_value**
   const auto schema = environment.whole_schema();
   const sql::SchemaObject* view = nullptr;
   if (sqlite3_value_type(arguments[count - 2]) == SQLITE_INTEGER) {
-    const auto found = schema->routines.find(static_cast<uint64_t>(sqlite3_value_int64(arguments[count - 2]) - first_oid));
-    if (found != schema->routines.end()) view = &found->second;
+    for (const auto& [id, routine] : schema->routines)
+      if (oid_of(id) == sqlite3_value_int64(arguments[count - 2])) view = &routine;
   } else {
     const std::string said = reinterpret_cast<const char*>(sqlite3_value_text(arguments[count - 2]));
     const auto named = Routine::read("CREATE FUNCTION " + said + " RETURNS void LANGUAGE sql AS 'none'");
@@ -103,59 +109,59 @@ void has_function_privilege(sqlite3_context* context, int count, sqlite3_value**
     if (!found.empty()) view = schema->find_routine(found.front());
   }
   if (view == nullptr || !schema->access || !sql::is_restricted(*schema->access, view->id)) return sqlite3_result_int(context, 1);
-  if (count > 2 && sql::view_of(arguments[0]) == sql::ValueView{std::string_view{"public"}})
-    return sqlite3_result_int(context, 0);
-  const uint64_t role = role_asked_about(environment, count > 2, arguments[0]);
-  const auto rights = role == sql::everybody ? sql::Rights{} : sql::Rights::of(roles_of(environment), schema->access, role);
-  sqlite3_result_int(context, rights && rights->may_execute(view->id) ? 1 : 0);
-}
-
-/// has_table_privilege([user,] table, right), and the same with a column before the right.
-template <bool of_column>
-void has_privilege(sqlite3_context* context, int count, sqlite3_value** arguments) {
-  const auto& environment = *static_cast<const Environment*>(sqlite3_user_data(context));
-  const int least = of_column ? 3 : 2;
-  if (count < least) return sqlite3_result_int(context, 1);
-  const auto text = [&](int at) {
-    const auto* const found = reinterpret_cast<const char*>(sqlite3_value_text(arguments[at]));
-    return std::string{found == nullptr ? "" : found};
-  };
-  const uint64_t role = role_asked_about(environment, count > least, arguments[0]);
-  const auto schema = environment.whole_schema();
-  const int at = count - least;
-  std::string name = sqlite3_value_type(arguments[at]) == SQLITE_INTEGER
-                         ? relation_name(*schema, sqlite3_value_int64(arguments[at])).value_or("")
-                         : text(at);
-  if (name.starts_with("public.")) name.erase(0, 7);
-  const sql::Table* const table = schema->find_table(sql::unquote(name));
-  const sql::SchemaObject* const view = schema->find_object(sql::unquote(name));
-  if (role == sql::everybody || (table == nullptr && view == nullptr)) return sqlite3_result_int(context, 1);
-  const auto rights =
-      sql::Rights::of(roles_of(environment), schema->access ? schema->access : std::make_shared<const sql::Access>(), role);
-  bool may = false;
-  const std::string wanted = sql::to_lower(text(count - 1));
-  for (const auto& [right, letter] : std::span{shown_rights}.first(table_rights + 1)) {  // and USAGE
-    if (!rights || !wanted.contains(sql::to_lower(to_string(right)))) continue;
-    const uint64_t id = table != nullptr ? table->id : view->id;
-    const sql::Column* const column = of_column && table != nullptr ? table->find_column(text(count - 2)) : nullptr;
-    may = may || (column != nullptr ? rights->may(right, id, column->id) : rights->may(right, id));
-  }
-  sqlite3_result_int(context, may ? 1 : 0);
+  const sql::Rights rights = rights_in(environment, *schema, role_asked_about(environment, count > 2, arguments[0]));
+  sqlite3_result_int(context, rights.may_execute(view->id) ? 1 : 0);
 }
 
 std::string asked_text(sqlite3_value* value) { return reinterpret_cast<const char*>(sqlite3_value_text(value)); }
 
-/// Whether the rights include one in a list such as 'CREATE, USAGE WITH GRANT OPTION'.
-bool holds_listed(const sql::Rights& rights, uint64_t scope, const std::string& list) {
+/// Whether `holds` for a right in a list such as 'CREATE, USAGE WITH GRANT OPTION'. Its second argument: the option is asked for.
+bool holds_listed(const std::string& list, const std::function<bool(sql::Right, bool)>& holds) {
   const sql::ParsedStatement s = sql::parse_statement(list);
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    for (const auto& [right, letter] : std::span{shown_rights}.subspan(table_rights)) {
-      if (!s.is(i, to_string(right)) && (right != sql::Right::temporary || !s.is(i, "TEMP"))) continue;
-      if (s.is(i + 1, "WITH") ? rights.may_grant(static_cast<sql::Rightset>(right), scope) : rights.holds(right, scope))
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    for (const auto& [right, letter] : shown_rights)
+      if ((s.is(i, to_string(right)) || (right == sql::Right::temporary && s.is(i, "TEMP"))) && holds(right, s.is(i + 1, "WITH")))
         return true;
-    }
-  }
   return false;
+}
+
+/// The stored name of the relation with this name or oid.
+std::string relation_asked_about(const Environment& environment, const Schema& schema, sqlite3_value* value) {
+  if (sqlite3_value_type(value) == SQLITE_INTEGER) return relation_name(schema, sqlite3_value_int64(value)).value_or("");
+  const std::string text = asked_text(value);
+  const auto [space, name, rest] = WrittenName::of(text);
+  const std::optional path =
+      path_with_temporaries(environment.settings->get("search_path").value_or("public"), environment.user, schema);
+  return rest.empty() ? NameResolver{schema, path}.relation(space, name) : text;
+}
+
+enum class AskedPart : uint8_t { whole, column, any_column };
+
+/// has_table_privilege([user,] table, rights), and the same with a column before the rights.
+template <AskedPart asked>
+void has_privilege(sqlite3_context* context, int count, sqlite3_value** arguments) {
+  const auto& environment = *static_cast<const Environment*>(sqlite3_user_data(context));
+  const int at = count - (asked == AskedPart::column ? 3 : 2);
+  if (at < 0 || std::ranges::count(arguments, arguments + count, SQLITE_NULL, sqlite3_value_type) > 0) return;
+  const auto schema = environment.whole_schema();
+  const sql::Rights rights = rights_in(environment, *schema, role_asked_about(environment, at > 0, arguments[0]));
+  if (rights.everything()) return sqlite3_result_int(context, 1);
+  const std::string name = relation_asked_about(environment, *schema, arguments[at]);
+  const sql::View* const view = schema->find_view(name);
+  const sql::Table* table = schema->find_table(name);
+  uint32_t part = sql::all_columns;
+  if (table == nullptr && view == nullptr) {
+    const auto sequence = sql::find_sequence(*schema, sql::quote_name(name));
+    if (!sequence) return sqlite3_result_int(context, 1);
+    table = sequence->table, part = sql::key_sequence_column;
+  } else if (asked == AskedPart::column && table != nullptr) {
+    if (const sql::Column* const column = table->find_column(asked_text(arguments[at + 1]))) part = column->id;
+  }
+  const uint64_t id = table != nullptr ? table->id : view->id;
+  sqlite3_result_int(context, holds_listed(asked_text(arguments[count - 1]), [&](sql::Right right, bool option) {
+                       if (option) return rights.may_grant(static_cast<sql::Rightset>(right), id, part);
+                       return asked == AskedPart::any_column ? rights.may_some(right, id) : rights.may(right, id, part);
+                     }));
 }
 
 /// The schema with this name or oid; nullopt: one of PostgreSQL's own, or none.
@@ -163,8 +169,8 @@ std::optional<uint64_t> scope_asked_about(const Schema& schema, sqlite3_value* v
   if (sqlite3_value_type(value) != SQLITE_INTEGER) return sql::find_scope(schema, asked_text(value));
   const int64_t oid = sqlite3_value_int64(value);
   if (oid == public_namespace) return sql::public_schema;
-  const auto found = std::ranges::find_if(schema.objects(), [&](const auto& entry) { return oid_of(entry.first) == oid; });
-  return found == schema.objects().end() ? std::nullopt : std::optional{found->first};
+  const auto found = std::ranges::find_if(schema.namespaces, [&](const auto& entry) { return oid_of(entry.first) == oid; });
+  return found == schema.namespaces.end() ? std::nullopt : std::optional{found->first};
 }
 
 /// The schema of the database with this name or oid; nullptr: it cannot be opened.
@@ -180,18 +186,18 @@ std::shared_ptr<const Schema> database_asked_about(const Environment& environmen
 /// has_schema_privilege([user,] schema, rights) and has_database_privilege([user,] database, rights).
 template <bool of_database>
 void has_scope_privilege(sqlite3_context* context, int count, sqlite3_value** arguments) {
-  constexpr uint64_t stranger = UINT64_MAX;  // has only the rights of PUBLIC
   const auto& environment = *static_cast<const Environment*>(sqlite3_user_data(context));
   if (count < 2 || std::ranges::count(arguments, arguments + count, SQLITE_NULL, sqlite3_value_type) > 0) return;
-  const bool is_public = count > 2 && sql::view_of(arguments[0]) == sql::ValueView{std::string_view{"public"}};
-  const uint64_t role = is_public ? stranger : role_asked_about(environment, count > 2, arguments[0]);
+  const uint64_t role = role_asked_about(environment, count > 2, arguments[0]);
   if (role == environment.role && is_superuser(environment)) return sqlite3_result_int(context, 1);
   const auto schema = of_database ? database_asked_about(environment, arguments[count - 2]) : environment.whole_schema();
   if (schema == nullptr) return;
   const auto scope = of_database ? sql::the_database : scope_asked_about(*schema, arguments[count - 2]);
-  const std::string wanted = asked_text(arguments[count - 1]);
-  sqlite3_result_int(context, scope ? holds_listed(rights_in(environment, *schema, role), *scope, wanted)
-                                    : sql::to_lower(wanted).contains("usage"));
+  const sql::Rights rights = rights_in(environment, *schema, role);
+  sqlite3_result_int(context, holds_listed(asked_text(arguments[count - 1]), [&](sql::Right right, bool option) {
+                       if (!scope) return right == sql::Right::usage;
+                       return option ? rights.may_grant(static_cast<sql::Rightset>(right), *scope) : rights.holds(right, *scope);
+                     }));
 }
 
 /// A row for the whole database also has the rights that its owner and PUBLIC have anyway.
@@ -209,7 +215,8 @@ void pg_default_acl(Rows& out, const Schema& schema) {
     if (scope == sql::the_database) items = {item("", usual.all, maker), item(maker, usual.owner, maker)};
     for (const sql::DefaultGrant& one : grants) {
       if (has(one.rights, sql::Right::restricted)) items.at(0) = "";
-      items.emplace_back(item(named(out.environment, one.role), letters_of(one.rights, one.grantable), maker));
+      if (one.revoked != 0) items.at(1) = item(maker, letters_of(sql::rights_of_kind(one.kind()) & ~one.revoked, 0), maker);
+      else items.emplace_back(item(named(out.environment, one.role), letters_of(one.rights, one.grantable), maker));
     }
     std::erase(items, "");
     const int64_t space = scope == sql::the_database ? 0 : scope == sql::public_schema ? public_namespace : oid_of(scope);
@@ -220,17 +227,16 @@ void pg_default_acl(Rows& out, const Schema& schema) {
 /// Rows for what the owner of a relation has given, who may do everything himself. `column`: nullptr for the whole.
 /// Rights on the whole are rights on each column, too. The views whose names begin with role_ lack those of PUBLIC.
 void add_grants(Rows& out, const Schema& schema, uint64_t object, std::string_view name, const sql::Column* column) {
-  constexpr sql::Rightset of_columns = sql::Right::insert | sql::Right::select | sql::Right::update | sql::Right::references;
   const std::string grantor = role_name(out.environment, owner_oid(schema, object));
   const auto add = [&](const std::string& grantee, sql::Rightset rights, sql::Rightset grantable) {
     if (grantee == "PUBLIC" && out.relation.name.starts_with("role_")) return;
     for (const auto& [right, letter] : std::span{shown_rights}.first(table_rights))
-      if (has(column == nullptr ? rights : rights & of_columns, right))
+      if (has(column == nullptr ? rights : rights & sql::column_rights, right))
         out.add("grantor, grantee, table_*, column_name, privilege_type, is_grantable, with_hierarchy",
                 {grantor, grantee, place_of(schema, name), column == nullptr ? "" : column->name, to_string(right),
                  has(grantable, right), right == sql::Right::select});
   };
-  add(grantor, ~sql::Rightset{0}, ~sql::Rightset{0});
+  add(grantor, ~sql::access_of(schema)->revoked_from_owner(object), ~sql::Rightset{0});
   for (const sql::Grant& grant : schema.access ? std::span{schema.access->grants} : std::span<const sql::Grant>{})
     if (grant.object == object && (grant.column == sql::all_columns || (column != nullptr && grant.column == column->id)))
       add(grant.role == sql::everybody ? "PUBLIC" : role_name(out.environment, role_oid(grant.role)), grant.rights,
@@ -248,6 +254,25 @@ void column_privileges(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (!sql::Sequence::of(table))
       for (const sql::Column& column : table.columns) add_grants(out, schema, id, table.name, &column);
+}
+
+/// The access list of an object with these grants, in which the owner's come first. `at_first`: what it has without any.
+std::string access_list(const Environment& environment, const sql::Access& access, uint64_t object, sql::Rightset at_first,
+                        const std::vector<sql::Grant>& grants) {
+  const bool is_public = object == sql::public_schema;
+  const uint64_t role = is_public ? access.owner_of(object) : sql::effective_owner(access, object);
+  const std::string grantor =
+      quoted_role(role_name(environment, is_public && role == sql::everybody ? database_owner : role_oid(role)));
+  Array items{""};
+  for (const sql::Grant& one : grants) {
+    if (one.role == role && role != sql::everybody) at_first |= one.rights;
+    else items.emplace_back(item(named(environment, one.role), letters_of(one.rights, one.grantable), grantor));
+  }
+  items.front() = item(grantor, letters_of(at_first, 0), grantor);
+  if (!grants.empty() && grants.front().role == sql::everybody && grants.front().rights == sql::routine_rights)
+    std::swap(items[0], items[1]);
+  std::erase(items, "");
+  return array_text(items);
 }
 
 }  // namespace
@@ -274,61 +299,43 @@ std::string role_name(const Environment& environment, int64_t oid) {
 }
 
 codec::Value shown_access(const Environment& environment, const sql::Schema& schema, uint64_t object, uint32_t column) {
-  if (!schema.access) return {};
-  const std::string owner = quoted_role(role_name(environment, owner_oid(schema, object)));
-  std::string text;
-  for (const sql::Grant& grant : schema.access->grants)
-    if (grant.object == object && grant.column == column && object != sql::the_database)
-      text += (text.empty() ? "" : ",") + named(environment, grant.role) + "=" + letters_of(grant.rights, grant.grantable) + "/" +
-              owner;
-  if (text.empty()) return {};
-  const bool whole = column == sql::all_columns;
-  const bool is_sequence = schema.tables.contains(object) && sql::Sequence::of(schema.tables.at(object));
-  return "{" + (whole ? item(owner, is_sequence ? "rwU" : "arwdDxt", owner) + "," : "") + text + "}";
+  const sql::Access& access = *sql::access_of(schema);
+  std::vector<sql::Grant> grants;
+  for (const sql::Grant& one : access.grants)
+    if (one.object == object && one.column == column && object != sql::the_database) grants.push_back(one);
+  const bool is_whole = column == sql::all_columns;
+  const sql::Rightset revoked = is_whole ? access.revoked_from_owner(object) : 0;
+  if (grants.empty() && revoked == 0) return {};
+  const bool is_sequence =
+      column == sql::key_sequence_column || (schema.tables.contains(object) && sql::Sequence::of(schema.tables.at(object)));
+  const sql::Rightset all = is_sequence ? sql::sequence_rights : is_whole ? sql::relation_rights : 0;
+  return access_list(environment, access, object, all & ~revoked, grants);
 }
 
 codec::Value shown_function_access(const Environment& environment, const sql::Schema& schema, uint64_t function) {
-  if (!schema.access) return {};
-  const std::string owner = quoted_role(role_name(environment, owner_oid(schema, function)));
-  std::string others;
-  for (const sql::Grant& grant : schema.access->grants)
-    if (grant.object == function && has(grant.rights, sql::Right::execute))
-      others += "," + item(named(environment, grant.role), has(grant.grantable, sql::Right::execute) ? "X*" : "X", owner);
-  const bool restricted = sql::is_restricted(*schema.access, function);
-  if (others.empty() && !restricted) return {};
-  return fmt::format("{{{}{}{}}}", restricted ? "" : item("", "X", owner) + ",", item(owner, "X", owner), others);
+  const sql::Access& access = *sql::access_of(schema);
+  const sql::Rightset own = sql::routine_rights & ~access.revoked_from_owner(function);
+  std::vector<sql::Grant> grants{{.rights = sql::is_restricted(access, function) ? 0 : sql::routine_rights}};
+  for (const sql::Grant& one : access.grants)
+    if (one.object == function && has(one.rights, sql::Right::execute))
+      grants.push_back({.role = one.role, .rights = sql::routine_rights, .grantable = one.grantable});
+  if (grants.size() == 1 && grants.front().rights != 0 && own != 0) return {};
+  return access_list(environment, access, function, own, grants);
 }
 
 codec::Value shown_scope_access(const Environment& environment, const sql::Schema& schema, uint64_t scope) {
-  static const sql::Access none;
-  const sql::Access& access = schema.access ? *schema.access : none;
-  const bool is_public = scope == sql::public_schema;
-  const sql::Rightset implicit = sql::implicit_rights(access, scope);
+  const sql::Access& access = *sql::access_of(schema);
+  const sql::Rightset implicit = sql::implicit_rights(access, scope), revoked = access.revoked_from_owner(scope);
   std::vector<sql::Grant> grants = sql::grants_on_scope(access, scope);
-  if (!is_public && grants.empty() && implicit == sql::implicit_rights(none, scope)) return {};
+  if (scope != sql::public_schema && grants.empty() && revoked == 0 && implicit == sql::implicit_rights({}, scope)) return {};
   if (std::ranges::count(grants, sql::everybody, &sql::Grant::role) == 0) grants.emplace(grants.begin());
-  const uint64_t role = is_public ? access.owner_of(scope) : sql::effective_owner(access, scope);
-  const std::string grantor =
-      quoted_role(role_name(environment, is_public && role == sql::everybody ? database_owner : role_oid(role)));
-  Array items{item(grantor, scope == sql::the_database ? "CTc" : "UC", grantor)};
-  for (const sql::Grant& one : grants) {
-    const sql::Rightset rights = one.role == sql::everybody ? one.rights | implicit : one.role == role ? 0 : one.rights;
-    if (rights != 0) items.emplace_back(item(named(environment, one.role), letters_of(rights, one.grantable), grantor));
-  }
-  return array_text(items);
+  std::ranges::find(grants, sql::everybody, &sql::Grant::role)->rights |= implicit;
+  return access_list(environment, access, scope,
+                     (scope == sql::the_database ? sql::database_rights : sql::schema_rights) & ~revoked, grants);
 }
 
 sql::Rights rights_in(const Environment& environment, const sql::Schema& schema, uint64_t role) {
-  sql::Rights rights = sql::Rights::of_session(&roles_of(environment), schema.access, role);
-  const auto committed = rights.everything() || role != environment.role || !environment.committed_schema
-                             ? nullptr
-                             : environment.committed_schema({});
-  if (committed == nullptr || committed.get() == &schema) return rights;
-  std::set<uint64_t> own;
-  for (const auto& [id, view] : schema.namespaces)
-    if (!namespace_of(view).empty() && !committed->namespaces.contains(id)) own.insert(id);
-  rights.add_own(std::move(own));
-  return rights;
+  return sql::Rights::of_session(&roles_of(environment), schema.access, role);
 }
 
 std::vector<std::string> usable_part(std::vector<std::string> path, const Environment& environment, const sql::Schema& schema) {
@@ -351,12 +358,13 @@ Result<void> add_access_functions(sqlite3* db, Environment* environment) {
   const auto add = [&](const char* name, int arguments, auto* function) {
     return sqlite3_create_function(db, name, arguments, SQLITE_UTF8, environment, function, nullptr, nullptr);
   };
-  int rc = add("acldefault", 2, acl_default) | add("has_column_privilege", -1, has_privilege<true>) |
+  int rc = add("acldefault", 2, acl_default) | add("has_column_privilege", -1, has_privilege<AskedPart::column>) |
+           add("has_any_column_privilege", -1, has_privilege<AskedPart::any_column>) |
            add("has_function_privilege", -1, has_function_privilege) |
            add("has_schema_privilege", -1, has_scope_privilege<false>) |
            add("has_database_privilege", -1, has_scope_privilege<true>);
-  for (const char* const name : {"has_table_privilege", "has_sequence_privilege", "has_any_column_privilege"})
-    rc |= add(name, -1, has_privilege<false>);
+  for (const char* const name : {"has_table_privilege", "has_sequence_privilege"})
+    rc |= add(name, -1, has_privilege<AskedPart::whole>);
   return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sql::sqlite_error(db));
 }
 

@@ -25,7 +25,7 @@ Value of_database(Result<Value> result) {
 }  // namespace
 
 std::string ClusterDefiner::define_database(const DatabaseCommand& command, bool alone) {
-  if (command.alters) return give_database(command);
+  if (command.alters) return give_database(command, alone);
   std::string tag = command.creates ? "CREATE DATABASE" : "DROP DATABASE";
   if (!state().surroundings.databases.connect) stop("0A000", tag + " is not supported here");
   if (!is_own(alone)) stop("25001", tag + " cannot run inside a transaction block");
@@ -67,7 +67,10 @@ void ClusterDefiner::drop_database(const DatabaseCommand& command) {
     if (!command.if_exists || done.error().code != Code::not_found) stop(database_error(done.error()));
     return skip(true, "3D000", is_missing("database", command.name));
   }
-  forget_defaults({}, [&](const SessionDefaults& one) { return one.database == command.name; });
+  const auto forget = [&](std::vector<SessionDefaults>& known) {
+    std::erase_if(known, [&](const SessionDefaults& one) { return one.database == command.name; });
+  };
+  if (state().environment.cluster != nullptr) must(gateway::change_defaults(*state().environment.cluster, {}, forget));
 }
 
 bool ClusterDefiner::exists(const std::string& database) const {
@@ -101,14 +104,16 @@ void ClusterDefiner::check_may_give(const sql::Role* owner) const {
   if (owner != nullptr && !acts_as(owner->id)) stop("42501", "must be member of role \"" + owner->name + "\"");
 }
 
-std::string ClusterDefiner::give_database(const DatabaseCommand& command) {
+std::string ClusterDefiner::give_database(const DatabaseCommand& command, bool alone) {
   check_exists(command.name);
   check_owns(command.name);
   const auto access = state().roles();
   const sql::Role* const owner = !access ? nullptr : command.owner.empty() ? present_role(access) : access->find(command.owner);
   if (owner == nullptr || !state().surroundings.databases.connect) return "ALTER DATABASE";
   if (owner->id != state().environment.role) check_may_give(owner);
-  own_database(command.name, owner->id);
+  if (!alone) begin();
+  if (transaction().is_open()) must(session().give_database(owner->id, command.name));
+  else own_database(command.name, owner->id);
   return "ALTER DATABASE";
 }
 
@@ -121,38 +126,24 @@ void ClusterDefiner::own_database(const std::string& name, uint64_t role) {
   must(session->give_database(role));
 }
 
-std::string ClusterDefiner::change_access(const AccessCommand& command) {
+std::string ClusterDefiner::change_access(const AccessCommand& command, bool alone) {
   const auto access = state().roles();
   // Dumps name the owners that there were elsewhere; where there are none of them it is whoever loads it.
   if (!command.owner.empty() && (!access || access->find(command.owner) == nullptr)) return command.tag;
-  for (const std::string& database : sql::databases_named(sql::parse_statement(command.sql)))
-    if (state().settings.parsed().strict) check_exists(database);
+  if (state().settings.parsed().strict)
+    for (const std::string& database : sql::databases_named(must(sql::parse_access(sql::parse_statement(command.sql)))))
+      if (!database.empty()) check_exists(database);
+  if (!alone) begin();
   must(session().execute(command.sql));
   const sql::Role* const renamed = access ? access->find(command.renamed) : nullptr;
   if (renamed != nullptr && sql::is_md5_verifier(renamed->verifier)) notice("MD5 password cleared because of role rename");
-  const auto after = state().roles();
-  if (const sql::Role* const now = renamed != nullptr ? after->find(renamed->id) : nullptr;
-      now != nullptr && state().environment.cluster != nullptr)
-    edit_defaults({renamed->name, now->name}, [&](std::vector<SessionDefaults>& known) {
-      for (SessionDefaults& one : known)
-        if (one.role == renamed->name) one.role = now->name;
-    });
   if (command.hashed)
     notice(Severity::warning, "01P01",
            "setting an MD5-encrypted password: whoever has read it can log in by it, so set the password itself soon");
-  if (command.dropped.empty()) return command.tag;
-  const auto forget = [this, dropped = command.dropped] {
-    const auto left = state().roles();
-    forget_defaults(dropped, [&](const SessionDefaults& one) {
-      return !one.role.empty() && std::ranges::count(dropped, one.role) > 0 && (!left || left->find(one.role) == nullptr);
-    });
-  };
-  forget();
-  if (transaction().is_open()) after_commit([forget] { (void)define::caught(forget); });  // a role may go only then
   return command.tag;
 }
 
-std::string ClusterDefiner::define_defaults(DefaultsCommand command) {
+std::string ClusterDefiner::define_defaults(DefaultsCommand command, bool alone) {
   if (command.own_role) command.role = state().environment.user;
   if (state().environment.cluster == nullptr) stop("0A000", command.tag + " ... SET is not supported here");
   may_define_defaults(command);
@@ -162,7 +153,7 @@ std::string ClusterDefiner::define_defaults(DefaultsCommand command) {
                         [&](const ShowCommand& current) { name = current.name, value = state().settings.get(name); },
                         [&](const ResetCommand& reset) { name = reset.name; }},
              command.setting);
-  if (sql::same_name(name, "ddb.size_limit")) return limit_size(command, value);
+  if (sql::same_name(name, "ddb.size_limit")) return limit_size(command, value, alone);
   const bool all = sql::equal_nocase(name, "all") && std::holds_alternative<ResetCommand>(command.setting);
   if (value && sql::same_name(name, "session_replication_role") && !is_superuser())
     stop("42501", "permission denied to set parameter \"session_replication_role\"");
@@ -171,34 +162,42 @@ std::string ClusterDefiner::define_defaults(DefaultsCommand command) {
     must(value ? tried.begin_with(name, *value) : tried.reset(name));
     if (value) value = tried.get(name);
   }
-  edit_defaults({command.role}, [&](std::vector<SessionDefaults>& known) {
-    SessionDefaults& mine = defaults_for(known, command.database, command.role);
-    if (all) mine.settings.clear();
-    else mine.set(name, value);
-  });
+  edit_defaults(command, [=](SessionDefaults& mine) { all ? mine.settings.clear() : mine.set(name, value); }, alone);
   return command.tag;
 }
 
 /// The limit is kept with the database's rights, not with the defaults of sessions.
-std::string ClusterDefiner::limit_size(const DefaultsCommand& command, const std::optional<std::string>& size) {
+std::string ClusterDefiner::limit_size(const DefaultsCommand& command, const std::optional<std::string>& size, bool alone) {
   if (!command.role.empty() || command.database.empty()) stop("0A000", "only a database has a size limit", "use ALTER DATABASE");
   const bool is_here = command.database == state().environment.database;
   return change_access({.sql = fmt::format("ALTER DATABASE {} SET ddb.size_limit = {}",
                                            is_here ? "CURRENT_CATALOG" : sql::quote_name(command.database),
                                            size ? sql::quote_text(*size) : "DEFAULT"),
-                        .tag = command.tag});
+                        .tag = command.tag},
+                       alone);
 }
 
-void ClusterDefiner::edit_defaults(const std::vector<std::string>& roles,
-                                   const std::function<void(std::vector<SessionDefaults>&)>& change) {
-  must(change_defaults(*state().environment.cluster, roles, change));
-}
-
-/// Of a database or a role that is no more: another of that name begins without.
-void ClusterDefiner::forget_defaults(const std::vector<std::string>& roles,
-                                     const std::function<bool(const SessionDefaults&)>& gone) {
-  if (state().environment.cluster != nullptr)
-    edit_defaults(roles, [&](std::vector<SessionDefaults>& known) { std::erase_if(known, gone); });
+/// Settings are kept by the role's name, so a transaction stores them after its commit, under the name that the role has then.
+void ClusterDefiner::edit_defaults(const DefaultsCommand& command, const std::function<void(SessionDefaults&)>& change,
+                                   bool alone) {
+  const auto roles = state().roles();
+  const sql::Role* const named = roles ? roles->find(command.role) : nullptr;
+  const auto store = [this, command, change, id = named != nullptr ? named->id : sql::everybody]() -> Result<void> {
+    const auto now = state().roles();
+    const sql::Role* const role = now ? now->find(id) : nullptr;
+    if (role == nullptr && id != sql::everybody) return {};
+    const std::string& name = role != nullptr ? role->name : command.role;
+    return gateway::change_defaults(*state().environment.cluster, {name}, [&](std::vector<SessionDefaults>& known) {
+      change(defaults_for(known, command.database, name));
+    });
+  };
+  if (is_own(alone)) return must(store());
+  begin();
+  after_commit([this, store] {
+    if (const auto stored = store(); !stored)
+      notice(Severity::warning, SqlState::warning,
+             "the transaction was committed, but not its settings: " + stored.error().message);
+  });
 }
 
 /// As PostgreSQL 15: a database's settings are its owner's; a role's are its own, or for CREATEROLE unless it is a superuser.

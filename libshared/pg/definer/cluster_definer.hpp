@@ -14,9 +14,9 @@ class ClusterDefiner : public Definer {
   explicit ClusterDefiner(const Definer& base) : Definer{base} {}
 
   std::string define_database(const DatabaseCommand& command, bool alone);
-  std::string change_access(const AccessCommand& command);
+  std::string change_access(const AccessCommand& command, bool alone);
   /// ALTER DATABASE and ALTER ROLE ... SET.
-  std::string define_defaults(DefaultsCommand command);
+  std::string define_defaults(DefaultsCommand command, bool alone);
 
  private:
   using SessionDefaults = gateway::SessionDefaults;
@@ -24,7 +24,7 @@ class ClusterDefiner : public Definer {
   void create_database(const DatabaseCommand& command);
   void copy_database(const DatabaseCommand& command);
   void drop_database(const DatabaseCommand& command);
-  std::string give_database(const DatabaseCommand& command);
+  std::string give_database(const DatabaseCommand& command, bool alone);
   void check_exists(const std::string& database) const;
   bool exists(const std::string& database) const;
   /// 42501: the present role does not own the database, which has to exist.
@@ -33,9 +33,8 @@ class ClusterDefiner : public Definer {
   void check_may_give(const sql::Role* owner) const;
   bool acts_as(uint64_t role) const;
   void own_database(const std::string& name, uint64_t role);
-  std::string limit_size(const DefaultsCommand& command, const std::optional<std::string>& size);
-  void edit_defaults(const std::vector<std::string>& roles, const std::function<void(std::vector<SessionDefaults>&)>& change);
-  void forget_defaults(const std::vector<std::string>& roles, const std::function<bool(const SessionDefaults&)>& gone);
+  std::string limit_size(const DefaultsCommand& command, const std::optional<std::string>& size, bool alone);
+  void edit_defaults(const DefaultsCommand& command, const std::function<void(SessionDefaults&)>& change, bool alone);
   void may_define_defaults(const DefaultsCommand& command) const;
 };
 

@@ -15,7 +15,8 @@ namespace ddb::pg {
 
 void Definer::skip(bool conditional, SqlState sqlstate, const std::string& message) {
   if (!conditional) stop(sqlstate, message);
-  const bool is_duplicate = sqlstate == SqlState::duplicate_schema || sqlstate == SqlState::duplicate_table || sqlstate == SqlState::duplicate_column || sqlstate == SqlState::duplicate_object;
+  const bool is_duplicate = sqlstate == SqlState::duplicate_schema || sqlstate == SqlState::duplicate_table ||
+                            sqlstate == SqlState::duplicate_column || sqlstate == SqlState::duplicate_object;
   notice(Severity::notice, std::string{is_duplicate ? sqlstate.text() : SqlState::successful_completion},
          without_temporary_prefixes(message) + ", skipping");
 }
@@ -47,6 +48,15 @@ void Definer::run_together(const std::vector<std::string>& statements, bool alon
   if (!own || statements.size() > 1) begin();
   for (const auto& statement : statements) execute_own(statement);
   if (own) commit();
+}
+
+void Definer::replace(const sql::SchemaObject& former, const sql::Schema& before, const std::vector<std::string>& statements) {
+  execute(statements);
+  const auto after = schema();
+  const sql::SchemaObject* const made = after->find_object(sql::parse_statement(statements.back()).head.object.back());
+  if (made == nullptr || made->id == former.id) return;
+  must(connection_->inherit_rights(former.id, made->id));
+  for (const sql::Trigger* const trigger : before.triggers_of(former.name)) execute_own(trigger->sql);
 }
 
 std::vector<codec::Value> Definer::first_row(const std::string& query) {
@@ -88,7 +98,16 @@ void Definer::move_rows(const std::string& sql, bool checks_keys) {
   const DisableTriggers before = switches_.told();
   const bool has_triggers = std::ranges::any_of(with_temporaries()->triggers, fires);
   must(switches_.tell_session({.of_keys = !checks_keys, .of_triggers = has_triggers || before.of_triggers}));
-  const auto done = executor_.execute_own(sql), restored = switches_.tell_session(before);
+  const auto stored = schema();
+  const sql::Table* const table = stored->find_table(sql::parse_statement(sql).head.dml.table);
+  const auto done = define::caught([&] {
+    // The owner needs no rights for what a definition does to its rows.
+    const bool is_restricted = table != nullptr && stored->access && stored->access->revoked_from_owner(table->id) != 0;
+    if (is_restricted && !is_superuser() && must(connection_->rights())->owns(table->id))
+      as_owner(*table, [&] { execute_own(sql); });
+    else execute_own(sql);
+  });
+  const auto restored = switches_.tell_session(before);
   must(done), must(restored);
 }
 
@@ -100,11 +119,11 @@ void Definer::after_commit(std::function<void()> action) {
 void Definer::check_owner(const sql::SchemaObject& view) {
   if (must(connection_->rights())->owns(view.id)) return;
   const sql::ObjectKind kind = view.kind();
-  if (kind == sql::ObjectKind::schema) stop("42501", "must be owner of schema " + std::string{namespace_of(view)});
+  if (kind == sql::ObjectKind::schema) stop("42501", "must be owner of schema " + view.identity.name);
   stop("42501", std::string{"must be owner of "} +
-                    (is_type_kind(kind)            ? "type "
+                    (is_type_kind(kind)                 ? "type "
                      : kind == sql::ObjectKind::routine ? "function "
-                                                   : "view ") +
+                                                        : "view ") +
                     view.name);
 }
 
@@ -149,8 +168,9 @@ void Definer::store_constraint_names(const std::string& name, std::string_view c
   sql::Edits edits{table->sql};
   bool changes = false;
   for (const auto& [constraint, span] : sql::named_constraints(*table, sql::foreign_keys(*stored, *table))) {
-    if (s.is(span.first, "CONSTRAINT")) continue;
-    edits.insert(s.tokens[span.first].offset, "CONSTRAINT " + sql::quote_name(constraint) + " ");
+    const bool is_named = s.is(span.first, "CONSTRAINT");  // two columns of a domain have the same names
+    if (is_named && s.name(span.first + 1) == constraint) continue;
+    edits.replace(s.tokens[span.first].offset, s.tokens[span.first + (is_named ? 2 : 0)].offset, "CONSTRAINT " + sql::quote_name(constraint) + " ");
     changes = changes || sql::is_digit(constraint.back()) ||
               (!column.empty() && sql::to_lower(constraint).contains(sql::to_lower(column)));
   }

@@ -12,7 +12,6 @@
 #include "sql/access/read_columns.hpp"
 #include "sql/access/replacements.hpp"
 #include "sql/access/scopes.hpp"
-#include "sql/access/statement.hpp"
 #include "sql/constraint/foreign_key_index.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
@@ -36,23 +35,10 @@ constexpr int helpings_max = 64;                // placeholders for missing func
 constexpr size_t declared_max = 256;            // tables and views; beyond it, the next check begins with none
 constexpr std::string_view every_column = "*";  // requires the right to the whole table
 
-constexpr std::string_view restricted_words =
-    ": row-level security applies to this role, and its policies cannot be evaluated here";
-
 void nothing(sqlite3_context*, int, sqlite3_value**) {}
 void nothing_yet(sqlite3_context*) {}
 
-/// Returns the rest of `message` after `begin`, such as x in "no such function: x"; empty if it does not match.
-std::string named_by(std::string_view message, std::string_view begin) {
-  return message.starts_with(begin) ? std::string{message.substr(begin.size())} : std::string{};
-}
-
-bool says_replace(std::string_view sql) {
-  const ParsedStatement s = parse_statement(to_lower(sql).contains("replace") ? sql : std::string_view{});
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is(i, "REPLACE") && !s.symbol(i + 1, "(")) return true;
-  return false;
-}
+bool is_replace(const Head& step) { return step.dml.on_conflict == OnConflict::replace; }
 
 /// The text after AS in CREATE VIEW.
 std::string executed_query_of(const View& view) {
@@ -65,7 +51,7 @@ std::string executed_query_of(const View& view) {
 std::string content_query_of(const Table* table, const Schema& schema) {
   if (table == nullptr || !table->text || table->text->content != Content::external) return {};
   const std::string& from = table->text->content_table;
-  if (schema.find_table(from) == nullptr && schema.find_view(from) == nullptr) return {};
+  if (schema.find_table(from) == nullptr && schema.find_object(from) == nullptr) return {};
   std::string query = "SELECT content." + quote_name(table->text->content_rowid);
   for (const Column& column : table->columns) query += ", content." + quote_name(column.name);
   return query + " FROM main." + quote_name(from) + " AS content";
@@ -147,28 +133,23 @@ struct Authorizer::Impl final : Examiner {
   /// Registers a placeholder for what `error` reports as missing: preparing only needs it to exist. Returns false for other
   /// errors.
   static bool help(sqlite3* db, const Error& error) {
-    const std::string_view said = error.message;
-    if (const std::string name = named_by(said, "no such function: "); !name.empty())
-      return sqlite3_create_function_v2(db, name.c_str(), -1, SQLITE_UTF8, nullptr, nothing, nullptr, nullptr, nullptr) ==
-             SQLITE_OK;
-    if (const std::string name = named_by(said, "no such collation sequence: "); !name.empty())
-      return sqlite3_create_collation_v2(
-                 db, name.c_str(), SQLITE_UTF8, nullptr, [](void*, int, const void*, int, const void*) { return 0; }, nullptr) ==
-             SQLITE_OK;
-    for (const char* words : {"wrong number of arguments to function ", "unknown function: "}) {  // the second: in a DEFAULT
-      if (const std::string name = named_by(said, words); name.size() > 2)
-        return sqlite3_create_function_v2(db, name.substr(0, name.size() - 2).c_str(), -1, SQLITE_UTF8, nullptr, nothing, nullptr,
-                                          nullptr, nullptr) == SQLITE_OK;
+    const char* const name = error.about().name.c_str();
+    const auto equal = [](void*, int, const void*, int, const void*) { return 0; };
+    switch (error.cause) {
+      case Cause::no_such_function:
+      case Cause::wrong_argument_count:
+        return sqlite3_create_function_v2(db, name, -1, SQLITE_UTF8, nullptr, nothing, nullptr, nullptr, nullptr) == SQLITE_OK;
+      case Cause::no_window_function:
+        return sqlite3_create_window_function(db, name, -1, SQLITE_UTF8, nullptr, nothing, nothing_yet, nothing_yet, nothing,
+                                              nullptr) == SQLITE_OK;
+      case Cause::no_such_collation:
+        return sqlite3_create_collation_v2(db, name, SQLITE_UTF8, nullptr, equal, nullptr) == SQLITE_OK;
+      default: return false;
     }
-    if (const size_t end = said.find("() may not be used as a window function"); end != said.npos)
-      return sqlite3_create_window_function(db, std::string{said.substr(0, end)}.c_str(), -1, SQLITE_UTF8, nullptr, nothing,
-                                            nothing_yet, nothing_yet, nothing, nullptr) == SQLITE_OK;
-    return false;
   }
 
   Result<Query> prepare(sqlite3* on, const std::string& sql) {
     if (extend_for) extend_for(on, sql);
-    replaces = replaces || says_replace(sql);
     for (int helped = 0;; ++helped) {
       touched.clear();
       auto query = Query::prepare(on, sql);
@@ -181,6 +162,7 @@ struct Authorizer::Impl final : Examiner {
     if (!query) return std::unexpected(query.error());
     std::set<Touch> all = std::exchange(touched, {});
     const ParsedStatement s = parse_statement(sql);
+    replaces = replaces || is_replace(explained_head(s));
     if (joins_by_names(s)) add_joined(s, all);
     return all;
   }
@@ -253,9 +235,9 @@ struct Authorizer::Impl final : Examiner {
       const Table* const table =
           same_name(name, "sqlite_sequence") ? table_with_autoincrement(*schema) : schema->find_table(name);
       if (table != nullptr && declared.try_emplace(table->id, table->name).second) part.tables.share(schema->tables, table->id);
-      const View* const view = schema->find_view(name);
+      const View* const view = schema->find_object(name);
       if (view == nullptr || !declared.try_emplace(view->id, view->name).second) return;
-      part.views.emplace(view->id, *view);
+      part.put(*view);
       texts.emplace_back(view->sql);
     };
     for (size_t next = 0; next < texts.size();) for_each_name(texts[next++], add);
@@ -275,7 +257,8 @@ struct Authorizer::Impl final : Examiner {
   Result<void> make_table_of(const SchemaRow& view) {
     if (auto made = db->run(*view.sql); !made) return made;
     const auto query = prepare(db->get(), "SELECT * FROM " + quote_name(view.name));
-    if (!query && is_version_error(query.error())) return {};  // it stays a view, and gives that error to whoever names it
+    if (!query && query.error().cause == Cause::needs_other_sqlite)
+      return {};  // it stays a view, and gives that error to whoever names it
     std::string columns;
     for (int i = 0; query && i < query->columns(); ++i)
       columns += (i == 0 ? "" : ", ") + quote_name(sqlite3_column_name(query->get(), i));
@@ -285,7 +268,7 @@ struct Authorizer::Impl final : Examiner {
   }
 
   static std::unexpected<SqlError> deny(std::string_view kind, const std::string& name, Right right) {
-    return std::unexpected(SqlError{denied(kind, name, right), "42501", std::nullopt});
+    return refuse(denied(kind, name, right));
   }
 
   static bool may(const Touch& touch, const Table* table, uint64_t id, const Rights& rights) {
@@ -295,12 +278,11 @@ struct Authorizer::Impl final : Examiner {
   }
 
   SqlResult<void> allowed(const std::set<Touch>& all, const Access& roles, const Rights& rights, int depth) {
-    if (depth > nesting_max)
-      return std::unexpected(to_sql_error({Code::failed, "views and triggers use each other too deeply", {}, {}}));
+    if (depth > nesting_max) return refuse(SqlState::statement_too_complex, "views and triggers use each other too deeply");
     std::set<std::pair<Right, std::string>> seen;
     for (const Touch& touch : all) {
       const Table* const table = schema->find_table(touch.object);
-      const View* const view = table == nullptr ? schema->find_view(touch.object) : nullptr;
+      const View* const view = table == nullptr ? schema->find_object(touch.object) : nullptr;
       if (table == nullptr && view == nullptr) continue;  // a catalog or a temporary object
       const uint64_t id = table != nullptr ? table->id : view->id;
       const std::string& name = table != nullptr ? table->name : view->name;
@@ -323,7 +305,7 @@ struct Authorizer::Impl final : Examiner {
     const auto index = schema->derived<ForeignKeyIndex>();
     for (size_t i = 0; i < out.size() && !index->keys.empty(); ++i) {
       const auto [right, table] = out[i];
-      if (replaces || says_replace(table->sql)) add(Right::erase, table);
+      if (replaces || has_replacing_key(*table)) add(Right::erase, table);
       for (const auto& [id, key] : index->keys) {
         if (const auto next = key.parent == table && !key.beyond ? caused_in_child(key, right) : std::nullopt)
           add(*next, key.child);
@@ -344,7 +326,7 @@ struct Authorizer::Impl final : Examiner {
   bool reads_view(const std::string& query) const {
     const ParsedStatement s = parse_statement(query);
     return std::ranges::any_of(sources_of(s),
-                               [&](const SourceName& one) { return schema->find_view(s.name(one.name)) != nullptr; });
+                               [&](const SourceName& one) { return schema->find_object(s.name(one.name)) != nullptr; });
   }
 
   /// Checks the view or the triggers that this access runs, with the owner's rights. An object without an owner was created with
@@ -359,12 +341,9 @@ struct Authorizer::Impl final : Examiner {
     if (rights && rights->everything() && !may_read_invoker_view(query)) return {};
     if (!rights && view == nullptr && query.empty() && schema->triggers_of(name).empty()) return {};
     if (!rights)
-      return std::unexpected(SqlError{{Code::refused,
-                                       "permission denied for " + name + ": the role that owned it does not exist any more",
-                                       "a superuser can give it another owner: ALTER TABLE, or VIEW, " + name + " OWNER TO",
-                                       {}},
-                                      "42501",
-                                      std::nullopt});
+      return refuse(access_error(SqlState::insufficient_privilege,
+                                 "permission denied for " + name + ": the role that owned it does not exist any more",
+                                 "a superuser can give it another owner: ALTER TABLE, or VIEW, " + name + " OWNER TO"));
     if (!query.empty()) {
       const auto inside = touched_by(query);
       return inside ? allowed(*inside, roles, *rights, depth) : std::unexpected(to_sql_error(inside.error()));
@@ -382,13 +361,13 @@ struct Authorizer::Impl final : Examiner {
   }
 
   static std::unexpected<SqlError> deny_waiver(const std::string& table, const char* checks, const char* remedy) {
-    return std::unexpected(SqlError{
-        {Code::refused, "must be owner of table " + table + " to skip its " + checks, remedy, {}}, "42501", std::nullopt});
+    return refuse(
+        access_error(SqlState::insufficient_privilege, "must be owner of table " + table + " to skip its " + checks, remedy));
   }
 
   /// A foreign key belongs to its child table. Appends the changes that REPLACE and the keys' actions cause.
   SqlResult<void> waive_keys(Right right, const Table& table, const Rights* by, std::vector<Touch>& caused) const {
-    if (replaces || says_replace(table.sql)) caused.push_back({Right::erase, table.name, {}});
+    if (replaces || has_replacing_key(table)) caused.push_back({Right::erase, table.name, {}});
     const auto index = schema->derived<ForeignKeyIndex>();
     for (const auto& [id, key] : index->keys) {
       if (key.beyond) continue;
@@ -425,17 +404,16 @@ struct Authorizer::Impl final : Examiner {
     for (const Touch& touch : all) {
       if (!visits.emplace(rights.role(), touch.right, to_lower(touch.object)).second) continue;
       const Table* const table = schema->find_table(touch.object);
-      const View* const view = table == nullptr ? schema->find_view(touch.object) : nullptr;
+      const View* const view = table == nullptr ? schema->find_object(touch.object) : nullptr;
       if (table == nullptr && view == nullptr) continue;
       if (table != nullptr && !rights.bypasses_policies() &&
           RowSecurity::of(*schema, table->name).applies(rights.owns(table->id)))
-        return std::unexpected(
-            SqlError{{Code::refused,
-                      "permission denied for table " + table->name + std::string{restricted_words},
-                      "they are for queries and changes of PostgreSQL clients, outside of triggers and temporary views",
-                      {}},
-                     "42501",
-                     std::nullopt});
+        return refuse(
+            access_error(SqlState::insufficient_privilege,
+                         "permission denied for table " + table->name +
+                             ": row-level security applies to this role, and its policies cannot be evaluated here",
+                         "they are for queries and changes of PostgreSQL clients, outside of triggers and temporary views")
+                .with(Cause::lacks_policies));
       auto inner = touch.right != Right::select ? triggers_free_of_policies(touch, roles, rights, visits)
                    : view != nullptr            ? query_free_of_policies(executed_query_of(*view), view->id, roles, visits)
                                      : query_free_of_policies(content_query_of(table, *schema), table->id, roles, visits);
@@ -491,7 +469,6 @@ struct Authorizer::Impl final : Examiner {
     return grants->is_invoker_view(view) ? *self : rights_of_owner(view);
   }
   std::optional<Rights> rights_of_owner(uint64_t object) const {
-    if (self->has_made(object)) return *self;
     const uint64_t owner = grants->owner_of(object);
     return owner == everybody ? Rights{} : Rights::of(*all_roles, grants, owner);
   }
@@ -525,7 +502,7 @@ struct Authorizer::Impl final : Examiner {
     const std::string create = edits.apply(s.tokens.front().offset, s.tokens.back().end());
     const auto first = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(table));
     const std::string column = first && first->columns() > 0 ? sqlite3_column_name(first->get(), 0) : "";
-    replaces = replaces || says_replace(create);
+    replaces = replaces || std::ranges::any_of(trigger_steps(s), is_replace);
     if (auto made = db->run(create); !made) return std::unexpected(made.error());
     of_trigger_alone = true;
     auto inside = touched_by(event_of(head, table, column));
@@ -540,7 +517,6 @@ struct Authorizer::Impl final : Examiner {
 
   /// As add_replacements(). `all` also has the accesses of the session's temporary triggers, which may fire each other.
   void add_deletions(const std::vector<Head>& steps, bool inherited, std::set<Touch>& all) const {
-    const auto is_replace = [](const Head& step) { return step.dml.on_conflict == OnConflict::replace; };
     add_replacements(steps, inherited, *schema, all);
     inherited = inherited || std::ranges::any_of(steps, is_replace) || std::ranges::any_of(own_steps, is_replace);
     add_replacements(own_steps, inherited, *schema, all);
@@ -573,7 +549,7 @@ std::vector<std::string> Authorizer::used(const ParsedStatement& s, const std::s
     texts.pop_back();
     for (const Touch& touch : touched.value_or(std::set<Touch>{})) {
       const Table* const table = schema->find_table(touch.object);
-      const View* const view = schema->find_view(touch.object);
+      const View* const view = schema->find_object(touch.object);
       if ((table == nullptr && view == nullptr) || !seen.insert(touch.object).second) continue;
       if (std::ranges::find(of, table != nullptr ? table->id : view->id) != of.end())
         found.push_back(table != nullptr ? table->name : view->name);
@@ -602,7 +578,7 @@ SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_
   impl_->add_deletions({s.head}, false, *touched);
   Impl::complete(s, *schema, *touched);
   for (const Touch& touch : *touched) {
-    if (schema->find_table(touch.object) == nullptr && schema->find_view(touch.object) == nullptr) continue;
+    if (schema->find_table(touch.object) == nullptr && schema->find_object(touch.object) == nullptr) continue;
     if (auto may = check_scope(rights, *schema, touch.object, Right::usage); !may) return may;
   }
   if (auto may = check_scopes_of_calls(rights, *schema, s); !may) return may;
@@ -614,7 +590,7 @@ SqlResult<Secured> Authorizer::secured(const ParsedStatement& s, PolicyReader& r
   const auto schema = impl_->schema;
   if (schema == nullptr || impl_->is_incomplete)
     return std::unexpected(to_sql_error({Code::try_again, "cannot determine what the statement reads", {}, {}}));
-  return impl_->without_stand_ins(with_policies(s, *schema, *impl_->all_roles, *impl_->self, *impl_, reader));
+  return impl_->without_stand_ins(with_policies(s, *schema, *impl_->all_roles, *impl_->grants, *impl_->self, *impl_, reader));
 }
 
 SqlResult<void> Authorizer::permits_waivers(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema,
@@ -628,7 +604,7 @@ SqlResult<void> Authorizer::permits_waivers(const ParsedStatement& s, const std:
     const Touch change = std::move(left.back());
     left.pop_back();
     const Table* const table = schema->find_table(change.object);
-    const View* const view = table == nullptr ? schema->find_view(change.object) : nullptr;
+    const View* const view = table == nullptr ? schema->find_object(change.object) : nullptr;
     if (change.right == Right::select || (table == nullptr && view == nullptr)) continue;
     const uint64_t object = table != nullptr ? table->id : view->id;
     if (!seen.emplace(change.right, object, impl_->replaces).second) continue;
@@ -639,8 +615,6 @@ SqlResult<void> Authorizer::permits_waivers(const ParsedStatement& s, const std:
   return {};
 }
 
-bool lacks_policies(const SqlError& error) {
-  return error.sqlstate == "42501" && error.error.message.ends_with(restricted_words);
-}
+bool lacks_policies(const SqlError& error) { return error.error.cause == Cause::lacks_policies; }
 
 }  // namespace ddb::sql

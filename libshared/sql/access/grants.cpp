@@ -50,7 +50,7 @@ class RootedOptions {
     if (grantor == GrantSource::owner || grantor == GrantSource::unknown || grantor == owner_) return ~Rightset{0};
     Rightset all = 0;
     for (const uint64_t role : {grantor, everybody})
-      for (const uint32_t part : {column, all_columns}) all |= held_[{role, part}];
+      for (const uint32_t part : {column, column == key_sequence_column ? column : all_columns}) all |= held_[{role, part}];
     return all;
   }
 
@@ -78,31 +78,30 @@ void add_grant(Access& access, const Grant& wanted, uint64_t grantor) {
   set_sources(*grant, std::move(sources));
 }
 
-void add_grant(Access& access, const Grant& wanted, const Rights& by) {
-  if (by.owns(wanted.object)) return add_grant(access, wanted, GrantSource::owner);
+std::vector<GrantSource> grantors_for(const Access& access, const Grant& wanted, const Rights& by) {
+  std::vector<GrantSource> parts;
   std::map<uint64_t, Rightset> options;  // by the role that holds them
   for (const Grant& held : access.grants)
-    if (held.object == wanted.object && by.acts_as(held.role) && (held.column == all_columns || held.column == wanted.column))
+    if (held.object == wanted.object && by.acts_as(held.role) && held.covers(wanted.column))
       options[held.role == everybody ? by.role() : held.role] |= held.grantable;
   Rightset left = wanted.rights;
   const auto give_as = [&](uint64_t grantor) {
     const Rightset part = left & options[grantor];
-    if (part != 0) add_grant(access, {wanted.object, wanted.column, wanted.role, part, wanted.grantable & part}, grantor);
+    if (part != 0) parts.push_back({grantor, part, wanted.grantable & part});
     left &= ~part;
   };
   give_as(by.role());
   for (const uint64_t group : options | std::views::keys) give_as(group);
+  return parts;
 }
 
-void revoke_grant(Access& access, const Grant& unwanted, const Rights& by) {
-  const bool owns = by.owns(unwanted.object);
+void revoke_grant(Access& access, const Grant& unwanted, const std::optional<std::set<uint64_t>>& grantors) {
   for (Grant& grant : access.grants) {
-    if (grant.object != unwanted.object || grant.role != unwanted.role) continue;
-    if (unwanted.column != all_columns && grant.column != unwanted.column) continue;
+    if (grant.object != unwanted.object || grant.role != unwanted.role || !unwanted.covers(grant.column)) continue;
     std::vector<GrantSource> sources = grantors_of(grant);
     for (GrantSource& source : sources) {
-      const bool gave = source.grantor != GrantSource::owner && by.acts_as(source.grantor);
-      if (!owns && !gave && source.grantor != GrantSource::unknown) continue;
+      const bool gave = !grantors || (source.grantor != GrantSource::owner && grantors->contains(source.grantor));
+      if (!gave && source.grantor != GrantSource::unknown) continue;
       source.rights &= ~unwanted.rights;
       source.grantable &= source.rights & ~unwanted.grantable;
     }
@@ -130,9 +129,8 @@ bool revoke_abandoned(Access& access, uint64_t object) {
 
 uint64_t database_owner(const Access& grants) {
   if (const uint64_t owner = grants.owner_of(the_database); owner != everybody) return owner;
-  constexpr Rightset all = Right::create | Right::connect | Right::temporary;
   const auto gives_all = [](const GrantSource& one) {
-    return one.grantor == GrantSource::unknown && (one.grantable & all) == all;
+    return one.grantor == GrantSource::unknown && (one.grantable & database_rights) == database_rights;
   };
   for (const Grant& grant : grants.grants | std::views::reverse)  // former owners have kept their grants
     if (grant.object == the_database && std::ranges::any_of(grantors_of(grant), gives_all)) return grant.role;
@@ -157,8 +155,7 @@ Rightset rights_on_all_schemas(const Grant& grant) {
 }
 
 std::vector<Grant> grants_on_scope(const Access& grants, uint64_t scope) {
-  const Rightset possible =
-      scope == the_database ? Right::create | Right::connect | Right::temporary : Right::create | Right::usage;
+  const Rightset possible = scope == the_database ? database_rights : schema_rights;
   Access merged;
   for (const Grant& grant : grants.grants) {
     if (grant.object == scope) {
@@ -182,9 +179,18 @@ void note_revocation(Access& access, Revocation revoked) {
   else if (revoked.rights != 0) access.revocations.push_back(revoked);
 }
 
-void set_owner(Access& access, uint64_t object, uint64_t role) {
-  std::erase_if(access.owners, [&](const Owner& one) { return one.object == object; });
-  if (role != everybody) access.owners.push_back({object, role});
+void renumber_objects(Access& access, const std::function<std::optional<uint64_t>(uint64_t)>& new_id) {
+  const auto renumber = [&](auto& entries, auto id) {
+    std::erase_if(entries, [&](const auto& entry) { return !new_id(std::invoke(id, entry)); });
+    for (auto& entry : entries) std::invoke(id, entry) = *new_id(std::invoke(id, entry));
+  };
+  renumber(access.grants, &Grant::object);
+  renumber(access.owners, &Owner::object);
+  renumber(access.defaults, &DefaultGrant::schema);
+  renumber(access.revocations, &Revocation::object);
+  renumber(access.policies, &PolicyRoles::policy);
+  renumber(access.audited, std::identity{});
+  renumber(access.invoker_views, std::identity{});
 }
 
 }  // namespace ddb::sql

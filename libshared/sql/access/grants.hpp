@@ -2,6 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
 #include <vector>
 
 #include "sql/access/rights.hpp"
@@ -13,12 +16,12 @@ std::vector<GrantSource> grantors_of(const Grant& grant);
 
 /// Adds the rights of `wanted` as given by `grantor`.
 void add_grant(Access& access, const Grant& wanted, uint64_t grantor);
-/// Adds the rights of `wanted` in the name of the roles whose grant options `by` uses. Rights::may_grant() must hold.
-void add_grant(Access& access, const Grant& wanted, const Rights& by);
+/// Divides `wanted` among the roles whose grant options `by` uses. Rights::may_grant() must hold.
+std::vector<GrantSource> grantors_for(const Access& access, const Grant& wanted, const Rights& by);
 
-/// Removes the rights and grant options of `unwanted`; those of a whole table also from its columns. An owner removes them whoever
-/// gave them; other roles remove only what they gave, or what has an unknown grantor.
-void revoke_grant(Access& access, const Grant& unwanted, const Rights& by);
+/// Removes the rights and grant options of `unwanted`; those of a whole table also from its columns. With `grantors` it removes
+/// only what these gave, or what has an unknown grantor.
+void revoke_grant(Access& access, const Grant& unwanted, const std::optional<std::set<uint64_t>>& grantors);
 
 /// Removes the rights on an object that no chain of grant options leads to from its owner. Returns whether there were any.
 bool revoke_abandoned(Access& access, uint64_t object);
@@ -39,7 +42,7 @@ std::vector<Grant> grants_on_scope(const Access& grants, uint64_t scope);
 /// Records a REVOKE on a schema or the database, unless removing the grant is enough (SE18).
 void note_revocation(Access& access, Revocation revoked);
 
-/// everybody: only superusers own the object.
-void set_owner(Access& access, uint64_t object, uint64_t role);
+/// Gives each object the id that `new_id` returns, or forgets all about it for nullopt. Public and the database are objects too.
+void renumber_objects(Access& access, const std::function<std::optional<uint64_t>(uint64_t)>& new_id);
 
 }  // namespace ddb::sql

@@ -125,7 +125,8 @@ bool HarmlessConditions::takes_operand(const SyntaxNode& node, Comparison& out) 
   }
   if (!node.is(NodeKind::call)) return is_given(node);
   out.casts.push_back(node.span);
-  return node.children.size() == 1 && is_given(node[0]) && is_cast_(s_.at(node.token));
+  return !node.children.empty() && std::ranges::all_of(node.children, [&](const SyntaxNode* one) { return is_given(*one); }) &&
+         is_cast_(s_.at(node.token));
 }
 
 }  // namespace ddb::sql

@@ -3,25 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "base/size_text.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/access/scopes.hpp"
-#include "sql/access/statement.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::sql {
 
 namespace {
-
-std::vector<Right> each_right(Rightset rights) {
-  std::vector<Right> all;
-  for (Rightset one = 1; one <= static_cast<Rightset>(Right::execute); one <<= 1)
-    if ((rights & one) != 0) all.push_back(static_cast<Right>(one));
-  return all;
-}
 
 /// "SELECT (a), UPDATE (a)"
 std::string rights_text(Rightset rights, const Column* column = nullptr) {
@@ -34,9 +26,9 @@ std::string rights_text(Rightset rights, const Column* column = nullptr) {
 
 /// Empty: the object was dropped.
 std::string granted_object(const Schema& schema, uint64_t object) {
-  if (const auto table = schema.tables.find(object); table != schema.tables.end()) return table->second.name;
-  if (const auto view = schema.views.find(object); view != schema.views.end()) return view->second.name;
-  return object == the_database ? "(database)" : object == public_schema ? "(public)" : "";
+  return object == the_database    ? "(database)"
+         : object == public_schema ? "(public)"
+                                   : std::string{stored_name_of_object(schema, object)};
 }
 
 /// nullptr: the grant is on a whole object, or its column was dropped.
@@ -69,20 +61,14 @@ void append_restrictions(const Schema& schema, const Access& roles, uint64_t obj
       out.push_back(fmt::format("REVOKE {} ON {} FROM {}", rights_text(one.rights), scope_text(schema, object), role));
 }
 
-/// An object that replaces another must not get by default what was revoked from that.
-void append_undone_defaults(const Schema& schema, const Access& roles, uint64_t object, std::vector<std::string>& out) {
-  const std::string name = quote_name(granted_object(schema, object)), scope = scope_text(schema, object);
-  std::set<std::string> statements;
-  for (const DefaultGrant& one : schema.access->defaults) {
-    for (const Grant& grant : default_grants(*schema.access, schema, object, one.maker)) {
-      const std::string role = grantee_text(roles, grant.role);
-      if (has(grant.rights, Right::restricted)) statements.insert("GRANT EXECUTE ON FUNCTION " + name + " TO PUBLIC");
-      else if (!role.empty())
-        statements.insert(fmt::format("REVOKE ALL ON {}{} FROM {}", has(grant.rights, Right::execute) ? "FUNCTION " : "",
-                                      scope.empty() ? name : scope, role));
-    }
-  }
-  out.insert(out.end(), statements.begin(), statements.end());
+/// Appends the REVOKE of what the owner lacks.
+void append_revoked(const Schema& schema, const Access& roles, uint64_t object, std::vector<std::string>& out) {
+  const bool is_routine = schema.routines.contains(object);
+  const Rightset revoked = schema.access->revoked_from_owner(object) & (is_routine ? routine_rights : ~Rightset{0});
+  if (revoked == 0) return;
+  const std::string scope = scope_text(schema, object), name = scope.empty() ? quote_name(granted_object(schema, object)) : scope;
+  out.push_back(fmt::format("REVOKE {} ON {}{} FROM {}", rights_text(revoked), is_routine ? "FUNCTION " : "", name,
+                            grantee_text(roles, schema.access->owner_of(object))));
 }
 
 void append_default(const Schema& schema, const Access& roles, const DefaultGrant& grant, std::vector<std::string>& out) {
@@ -92,6 +78,8 @@ void append_default(const Schema& schema, const Access& roles, const DefaultGran
   const std::string head = fmt::format("ALTER DEFAULT PRIVILEGES{}{}", grant.maker == everybody ? "" : " FOR ROLE " + maker,
                                        grant.schema == the_database ? "" : " IN " + scope);
   if (has(grant.rights, Right::restricted)) return out.push_back(head + " REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC");
+  if (grant.revoked != 0)
+    out.push_back(fmt::format("{} REVOKE {} ON {} FROM {}", head, rights_text(grant.revoked), to_string(grant.kind()), role));
   for (const bool option : {false, true})
     if (const Rightset rights = option ? grant.grantable : grant.rights & ~grant.grantable; rights != 0)
       out.push_back(fmt::format("{} GRANT {} ON {} TO {}{}", head, rights_text(rights), to_string(grant.kind()), role,
@@ -106,12 +94,15 @@ void append_grants(const Schema& schema, const Access& roles, uint64_t object, s
     if (grant.object != object) continue;
     const Role* const role = roles.find(grant.role);
     const Column* const column = granted_column(schema, grant);
-    if ((role == nullptr && grant.role != everybody) || (column == nullptr && grant.column != all_columns)) continue;
+    const bool on_sequence = grant.column == key_sequence_column && has_key_sequence(schema.tables.at(object));
+    if (role == nullptr && grant.role != everybody) continue;
+    if (column == nullptr && grant.column != all_columns && !on_sequence) continue;
+    const std::string target = on_sequence ? quote_name(key_sequence_name(schema, schema.tables.at(object))) : name;
     for (const GrantSource& source : grantors_of(grant)) {
       const Role* const grantor = roles.find(source.grantor);
       const auto append = [&](Rightset rights, std::string_view option) {
         if (const std::string words = rights_text(rights, column); !words.empty())
-          out.push_back(fmt::format("GRANT {} ON {}{} TO {}{}{}", words, rights == execute ? "FUNCTION " : "", name,
+          out.push_back(fmt::format("GRANT {} ON {}{} TO {}{}{}", words, rights == execute ? "FUNCTION " : "", target,
                                     role == nullptr ? "PUBLIC" : quote_name(role->name), option,
                                     grantor == nullptr ? "" : " GRANTED BY " + quote_name(grantor->name)));
       };
@@ -125,23 +116,13 @@ void append_grants(const Schema& schema, const Access& roles, uint64_t object, s
 
 }  // namespace
 
-std::vector<std::string> granting_statements(const Schema& schema, const Access& roles, uint64_t object) {
-  std::vector<std::string> out;
-  if (!schema.access) return out;
-  append_undone_defaults(schema, roles, object, out);
-  append_restrictions(schema, roles, object, out);
-  append_grants(schema, roles, object, out);
-  return out;
-}
-
 std::vector<std::string> restoring_statements(const Schema& schema, const Access& roles, uint64_t object) {
   std::vector<std::string> out;
   if (!schema.access) return out;
   const std::string name = quote_name(granted_object(schema, object));
   const uint64_t owner = schema.access->owner_of(object);
-  const auto view = schema.views.find(object);
-  const bool is_view = view != schema.views.end(), restricted = is_restricted(*schema.access, object);
-  const bool lends_rights = owner != everybody && is_view && runs_as_owner(view->second);
+  const bool is_view = schema.objects().contains(object), restricted = is_restricted(*schema.access, object);
+  const bool lends_rights = owner != everybody && is_view && runs_as_owner(schema.objects().at(object));
   const std::string scope = scope_text(schema, object);
   const std::string alter = "ALTER " + (scope.empty() ? (is_view ? "VIEW " : "TABLE ") + name : scope);
   append_restrictions(schema, roles, object, out);
@@ -149,6 +130,7 @@ std::vector<std::string> restoring_statements(const Schema& schema, const Access
   if (const Role* const role = roles.find(owner)) out.push_back(alter + " OWNER TO " + quote_name(role->name));
   else if (owner != everybody) return out;  // the owner was dropped
   if (lends_rights && !restricted) out.push_back("GRANT EXECUTE ON FUNCTION " + name + " TO PUBLIC");
+  append_revoked(schema, roles, object, out);
   append_grants(schema, roles, object, out);
   if (std::ranges::count(schema.access->audited, object) > 0) out.push_back(alter + " SET (audit = true)");
   return out;

@@ -1,4 +1,4 @@
-// Owners and grants as text: for dumps, for objects that are created again, and for reports.
+// Owners and grants as text: for dumps and reports.
 #pragma once
 
 #include <cstdint>
@@ -9,11 +9,8 @@
 
 namespace ddb::sql {
 
-/// The statements that give a new table, view or function the grants of `object`, which the schema must have. `roles`: of the main
-/// database.
-std::vector<std::string> granting_statements(const Schema& schema, const Access& roles, uint64_t object);
-
-/// The same with the object's owner and audit. A function that runs as its owner is closed to others until it has that owner, so
+/// The statements that give a loaded object the owner, grants and audit of `object`, which the schema must have. `roles`: of the
+/// main database. A function that runs as its owner is closed to others until it has that owner, so
 /// the statements may stop at any point without giving a role more than it had.
 std::vector<std::string> restoring_statements(const Schema& schema, const Access& roles, uint64_t object);
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sql/access/harmless_conditions.hpp"
+#include "sql/access/policy_roles.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -67,9 +68,8 @@ std::string all_met(const RowTests& tests) {
 std::string violations(const RowTests& tests, const Table& table, std::string_view which = {}) {
   std::string out;
   for (const RowTest& test : tests) {
-    const std::string message =
-        fmt::format("new row violates row-level security policy{}{} for table \"{}\"",
-                    test.policy.empty() ? "" : " \"" + test.policy + "\"", which, table.name.substr(table.name.find('.') + 1));
+    const std::string message = fmt::format("new row violates row-level security policy{}{} for table \"{}\"",
+                                            test.policy.empty() ? "" : " \"" + test.policy + "\"", which, table.identity.name);
     out += fmt::format(" WHEN NOT coalesce({}, 0) THEN raise_error({}, '42501')", test.sql, quote_text(message));
   }
   return out;
@@ -78,8 +78,8 @@ std::string violations(const RowTests& tests, const Table& table, std::string_vi
 /// For one statement. After the first error, what it returns means nothing.
 class Securer {
  public:
-  Securer(const Schema& schema, const Access& roles, Examiner& examiner, PolicyReader& reader)
-      : schema_{schema}, roles_{roles}, examiner_{examiner}, reader_{reader} {}
+  Securer(const Schema& schema, const Access& roles, const Access& grants, Examiner& examiner, PolicyReader& reader)
+      : schema_{schema}, roles_{roles}, grants_{grants}, examiner_{examiner}, reader_{reader} {}
 
   SqlResult<Secured> statement(const ParsedStatement& said, const Rights& rights) {
     // Conditions are copied, and a parameter without a number would become another one.
@@ -103,18 +103,21 @@ class Securer {
     bool stored = false;  // its sources have "main." before them
   };
 
-  void fail(const char* sqlstate, std::string message, std::string hint = {}) {
-    if (!error_) error_ = SqlError{{Code::refused, std::move(message), std::move(hint), {}}, sqlstate, std::nullopt};
+  void fail(SqlState state, std::string message, std::string hint = {}) {
+    if (!error_) error_ = to_sql_error(access_error(state, std::move(message), std::move(hint)));
   }
   void cannot(const std::string& object, std::string_view why) {
-    fail("42501", fmt::format("permission denied for {}: row-level security applies to this role, and {}", object, why));
+    fail(SqlState::insufficient_privilege,
+         fmt::format("permission denied for {}: row-level security applies to this role, and {}", object, why));
   }
   void require(SqlResult<void> done) {
     if (!done && !error_) error_ = std::move(done.error());
   }
   template <class Found>
   Found found(Result<Found> result) {
-    if (!result) fail("42501", "permission denied: cannot determine where policies belong: " + result.error().message);
+    if (!result)
+      fail(SqlState::insufficient_privilege,
+           "permission denied: cannot determine where policies belong: " + result.error().message);
     return std::move(result).value_or(Found{});
   }
 
@@ -233,17 +236,19 @@ class Securer {
 
   bool takes_step() {
     constexpr size_t steps_max = 200;  // policies that read tables with policies multiply
-    if (++steps_ > steps_max) fail("54001", "the statement needs too many policies within each other");
+    if (++steps_ > steps_max) fail(SqlState::statement_too_complex, "the statement needs too many policies within each other");
     return !error_;
   }
 
   bool is_for(const Policy& policy, const Table& table, const Rights& rights) {
-    return std::ranges::any_of(policy.roles, [&](const std::string& name) {
-      const Role* const role = roles_.find(name);
-      if (role == nullptr && name != "public")
-        cannot("table " + table.name, fmt::format("policy {} is for role {}, which does not exist", policy.name, name));
-      return role == nullptr || rights.acts_as(role->id);
-    });
+    const auto ids = role_ids_of(policy, grants_, roles_);
+    for (size_t i = 0; i < ids.size(); ++i) {
+      if (!ids[i])
+        cannot("table " + table.name,
+               fmt::format("policy {} is for role {}, which does not exist", policy.name, policy.roles[i]));
+      if (!ids[i] || rights.acts_as(*ids[i])) return true;
+    }
+    return false;
   }
 
   /// The permissive policies as one, and then each restrictive one. `is_new`: the row is, and WITH CHECK counts.
@@ -251,7 +256,8 @@ class Securer {
     if (out_.table.empty()) out_.table = table.name;
     const std::pair reading{table.id, rights.role()};
     if (command == "select" && !reading_.insert(reading).second)
-      fail("42P17", fmt::format("infinite recursion detected in policy for relation \"{}\"", table.name));
+      fail(SqlState::invalid_object_definition,
+           fmt::format("infinite recursion detected in policy for relation \"{}\"", table.name));
     RowTests out(1);
     for (const Policy& policy : policies_of(schema_, table.name)) {
       const std::string& expression = is_new && !policy.check.empty() ? policy.check : policy.visible;
@@ -380,6 +386,7 @@ class Securer {
 
   const Schema& schema_;
   const Access& roles_;
+  const Access& grants_;
   Examiner& examiner_;
   PolicyReader& reader_;
   Secured out_;
@@ -392,9 +399,9 @@ class Securer {
 
 }  // namespace
 
-SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema, const Access& roles, const Rights& rights,
-                                 Examiner& examiner, PolicyReader& reader) {
-  return Securer{schema, roles, examiner, reader}.statement(s, rights);
+SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema, const Access& roles, const Access& grants,
+                                 const Rights& rights, Examiner& examiner, PolicyReader& reader) {
+  return Securer{schema, roles, grants, examiner, reader}.statement(s, rights);
 }
 
 std::string in_main(std::string_view query) {

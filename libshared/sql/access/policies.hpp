@@ -59,8 +59,8 @@ class Examiner {
 
 /// Of a query or a change whose rights have been checked. 42501: it touches a restricted table where no policies can be put; 42P17: they need
 /// each other; 54001: they are too many.
-SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema, const Access& roles, const Rights& rights,
-                                 Examiner& examiner, PolicyReader& reader);
+SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema, const Access& roles, const Access& grants,
+                                 const Rights& rights, Examiner& examiner, PolicyReader& reader);
 
 /// A stored query, with "main." before its tables and views: no temporary table and no part of a WITH around it can take their place.
 std::string in_main(std::string_view query);

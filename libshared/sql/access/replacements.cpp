@@ -37,6 +37,8 @@ bool writes_replacing_key(const Touch& write, const Table& table) {
 
 }  // namespace
 
+bool has_replacing_key(const Table& table) { return std::ranges::any_of(descriptor_of(table).keys, replaces_on_conflict); }
+
 std::vector<Head> trigger_steps(const ParsedStatement& trigger) {
   std::vector<Head> steps;
   const TriggerHead head = parse_trigger(trigger);

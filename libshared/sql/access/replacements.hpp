@@ -10,6 +10,9 @@
 
 namespace ddb::sql {
 
+/// Whether the table has a key with ON CONFLICT REPLACE.
+bool has_replacing_key(const Table& table);
+
 /// The heads of the statements in the body of a CREATE TRIGGER.
 std::vector<Head> trigger_steps(const ParsedStatement& trigger);
 

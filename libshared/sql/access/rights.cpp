@@ -1,12 +1,56 @@
 #include "sql/access/rights.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <utility>
 #include <vector>
 
 #include "sql/access/grants.hpp"
 
 namespace ddb::sql {
+
+std::vector<Right> each_right(Rightset rights) {
+  std::vector<Right> all;
+  for (Rightset one = 1; one <= static_cast<Rightset>(Right::execute); one <<= 1)
+    if ((rights & one) != 0) all.push_back(static_cast<Right>(one));
+  return all;
+}
+
+std::string_view to_string(Right right) {
+  constexpr std::array by_bit{"SELECT",  "INSERT", "UPDATE", "DELETE",  "TRUNCATE",  "REFERENCES",
+                              "TRIGGER", "CREATE", "USAGE",  "CONNECT", "TEMPORARY", "EXECUTE"};
+  return by_bit.at(static_cast<size_t>(std::countr_zero(static_cast<Rightset>(right))));
+}
+
+std::string_view to_string(DefaultsOn kind) {
+  return std::array{"", "TABLES", "SEQUENCES", "FUNCTIONS", "SCHEMAS"}.at(static_cast<size_t>(kind));
+}
+
+Rightset rights_of_kind(DefaultsOn kind) {
+  if (kind == DefaultsOn::tables) return relation_rights;
+  if (kind == DefaultsOn::sequences) return sequence_rights;
+  return kind == DefaultsOn::functions ? routine_rights : schema_rights;
+}
+
+Error access_error(SqlState state, std::string message, std::string hint) {
+  return Error{Code::refused, std::move(message), std::move(hint)}.with(state);
+}
+
+Error denied(std::string_view kind, std::string_view name, Right right) {
+  return access_error(SqlState::insufficient_privilege, fmt::format("permission denied for {} {}", kind, name),
+                      fmt::format("its owner can GRANT {} ON {}", to_string(right), name));
+}
+
+Error no_such_role(const std::string& name) {
+  return access_error(SqlState::undefined_object, "role \"" + name + "\" does not exist");
+}
+
+Error duplicate_role(const std::string& name) {
+  return access_error(SqlState::duplicate_object, "role \"" + name + "\" already exists");
+}
 
 std::optional<Rights> Rights::of(const Access& roles, std::shared_ptr<const Access> grants, uint64_t role) {
   const Role* const self = roles.find(role);
@@ -38,7 +82,7 @@ Rights Rights::of_session(const Access* roles, std::shared_ptr<const Access> gra
 }
 
 bool Rights::owns(uint64_t object) const {
-  if (everything() || own_.contains(object)) return true;
+  if (everything()) return true;
   const uint64_t owner = effective_owner(*grants_, object);
   return owner != everybody && acts_as_.contains(owner);
 }
@@ -76,9 +120,10 @@ bool Rights::may_in(Right right, uint64_t scope) const {
 }
 
 bool Rights::may(Right right, uint64_t object, uint32_t column) const {
-  return owns(object) || has_on_all_data(right) || granted(object, [&](const Grant& grant) {
-           return has(grant.rights, right) && (grant.column == all_columns || grant.column == column);
-         });
+  if (everything()) return true;
+  if (owns(object) && (column == key_sequence_column || !has(grants_->revoked_from_owner(object), right))) return true;
+  return has_on_all_data(right) ||
+         granted(object, [&](const Grant& grant) { return has(grant.rights, right) && grant.covers(column); });
 }
 
 bool is_restricted(const Access& grants, uint64_t function) {
@@ -91,21 +136,21 @@ bool Rights::may_execute(uint64_t function) const {
 }
 
 bool Rights::may_some(Right right, uint64_t object) const {
-  return owns(object) || has_on_all_data(right) || granted(object, [&](const Grant& grant) { return has(grant.rights, right); });
+  return may(right, object) ||
+         granted(object, [&](const Grant& grant) { return has(grant.rights, right) && grant.column != key_sequence_column; });
 }
 
 bool Rights::sees(uint64_t object) const {
   if (acts_as(predefined::read_all_data) || acts_as(predefined::write_all_data) || acts_as(predefined::read_all_stats))
     return true;
-  return owns(object) || granted(object, [](const Grant& grant) { return grant.rights != 0; });
+  return owns(object) || granted(object, [](const Grant& grant) { return grant.column != key_sequence_column; });
 }
 
 bool Rights::may_grant(Rightset rights, uint64_t object, uint32_t column) const {
   if (owns(object)) return true;
   Rightset left = rights;
   for (const Grant& grant : grants_->grants)
-    if (grant.object == object && acts_as_.contains(grant.role) && (grant.column == all_columns || grant.column == column))
-      left &= ~grant.grantable;
+    if (grant.object == object && acts_as_.contains(grant.role) && grant.covers(column)) left &= ~grant.grantable;
   return left == 0;
 }
 

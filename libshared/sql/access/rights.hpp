@@ -4,10 +4,30 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
+#include <string_view>
+#include <vector>
 
+#include "base/result.hpp"
 #include "sql/parse/access.hpp"
 
 namespace ddb::sql {
+
+/// The rights in a set that statements can name.
+std::vector<Right> each_right(Rightset rights);
+/// "SELECT", for a result of each_right().
+std::string_view to_string(Right right);
+/// "TABLES", for the kind() of a DefaultGrant.
+std::string_view to_string(DefaultsOn kind);
+/// All rights that such objects can have.
+Rightset rights_of_kind(DefaultsOn kind);
+
+/// Code::refused, with this state.
+Error access_error(SqlState state, std::string message, std::string hint = {});
+/// "permission denied for table t", and what is missing.
+Error denied(std::string_view kind, std::string_view name, Right right);
+Error no_such_role(const std::string& name);
+Error duplicate_role(const std::string& name);
 
 /// Not everybody may call this function.
 bool is_restricted(const Access& grants, uint64_t function);
@@ -31,16 +51,15 @@ class Rights {
   /// Of somebody who may do everything.
   Rights() = default;
   bool operator==(const Rights&) const = default;
-  /// It has made these itself, and nobody else knows of them yet.
-  void add_own(std::set<uint64_t> objects) { own_.merge(objects); }
-
-  bool has_made(uint64_t object) const { return own_.contains(object); }
 
   bool everything() const { return grants_ == nullptr; }
   bool bypasses_policies() const { return everything() || bypasses_policies_; }
   uint64_t role() const { return role_; }
   /// It is that role, or a member of it that has its rights.
   bool acts_as(uint64_t role) const { return everything() || acts_as_.contains(role); }
+  /// The roles that acts_as() holds for, unless it may do everything.
+  const std::set<uint64_t>& groups() const { return acts_as_; }
+  /// It may alter and drop the object, and grant all rights on it. It has these itself, unless they were revoked.
   bool owns(uint64_t object) const;
   /// `column`: all_columns asks for the whole object.
   bool may(Right right, uint64_t object, uint32_t column = all_columns) const;
@@ -67,7 +86,6 @@ class Rights {
   uint64_t role_ = everybody;
   bool bypasses_policies_ = false;
   std::set<uint64_t> acts_as_;
-  std::set<uint64_t> own_;
 };
 
 }  // namespace ddb::sql

@@ -4,10 +4,11 @@
 
 #include <algorithm>
 
-#include "sql/access/statement.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::sql {
@@ -15,7 +16,7 @@ namespace ddb::sql {
 namespace {
 
 /// Everybody may call a new function, so leniency would open one that runs as its owner to all roles.
-SqlResult<void> check_scope_of_function(const Rights& rights, const Schema& schema, const View& function) {
+SqlResult<void> check_scope_of_function(const Rights& rights, const Schema& schema, const SchemaObject& function) {
   const uint64_t scope = scope_of(schema, function.name);
   const bool is_exact = runs_as_owner(function) && !rights.may(Right::execute, function.id);
   if (is_exact ? rights.holds(Right::usage, scope) : rights.may_in(Right::usage, scope)) return {};
@@ -25,31 +26,24 @@ SqlResult<void> check_scope_of_function(const Rights& rights, const Schema& sche
 /// `name`: nullopt if the statement computes it, so that it may be any function.
 SqlResult<void> check_scope_of_call(const Rights& rights, const Schema& schema, const std::optional<std::string>& name) {
   if (name) {
-    const View* const function = schema.find_view(*name);
+    const SchemaObject* const function = schema.find_routine(*name);
     return function == nullptr ? SqlResult<void>{} : check_scope_of_function(rights, schema, *function);
   }
-  for (const auto& [view, routine] : objects_of<RoutineDescriptor>(schema)) {
-    if (auto may = check_scope_of_function(rights, schema, view); !may) return may;
+  for (const auto& [id, routine] : schema.routines) {
+    if (auto may = check_scope_of_function(rights, schema, routine); !may) return may;
   }
   return {};
 }
 
-bool owns_table(const Rights& rights, const Schema& schema, std::string_view stored) {
-  const Table* const table = schema.find_table(stored);
-  return table != nullptr && rights.owns(table->id);
-}
-
-/// Stored names; some may be those of other things. A name outside public is recognized anywhere, by its point.
+/// Stored names; some may be those of other things. A name outside public is recognized anywhere.
 std::vector<std::string> relations_in_definition(const Schema& schema, const ParsedStatement& s) {
   std::vector<std::string> names;
   for (const SourceName& source : sources_of(s)) names.push_back(s.name(source.name));
   for (size_t i = 1; i < s.tokens.size(); ++i) {
     const bool is_target = s.is(i - 1, "INTO") || s.is(i - 1, "UPDATE") || s.is(i - 1, "REFERENCES");
-    if (is_target || (s.is_identifier(i) && s.at(i).contains('.'))) names.push_back(s.name(i));
+    if (is_target || (s.is_identifier(i) && scope_of(schema, s.name(i)) != public_schema)) names.push_back(s.name(i));
   }
-  const uint64_t changed = object_changed_by(s, schema);
-  if (schema.tables.contains(changed)) names.push_back(schema.tables.at(changed).name);
-  if (schema.views.contains(changed)) names.push_back(schema.views.at(changed).name);
+  names.emplace_back(stored_name_of_object(schema, object_changed_by(s, schema)));
   return names;
 }
 
@@ -57,24 +51,34 @@ std::vector<std::string> relations_in_definition(const Schema& schema, const Par
 
 std::optional<uint64_t> find_scope(const Schema& schema, std::string_view name) {
   if (name == "public") return public_schema;
-  const View* const view = schema.find_view(std::string{name} + ".");
-  if (view != nullptr) return view->id;
+  if (const SchemaObject* const found = schema.find_namespace(name)) return found->id;
   return name == "main" ? std::optional{public_schema} : std::nullopt;
 }
 
 uint64_t scope_of(const Schema& schema, std::string_view stored) {
-  const size_t point = stored.find('.');
-  if (point == std::string_view::npos || point == 0) return public_schema;
-  if (point + 1 == stored.size()) return schema.find_table(stored) == nullptr ? the_database : public_schema;
-  const View* const view = schema.find_view(stored.substr(0, point + 1));
-  return view == nullptr ? public_schema : view->id;
+  const ObjectPlace place = place_of(schema, stored);
+  return place.schema.empty() ? the_database : find_scope(schema, place.schema).value_or(public_schema);
 }
 
 std::string_view scope_name(const Schema& schema, uint64_t id) {
   if (id == public_schema) return "public";
-  const auto view = schema.views.find(id);
-  if (view == schema.views.end() || scope_of(schema, view->second.name) != the_database) return {};
-  return std::string_view{view->second.name}.substr(0, view->second.name.size() - 1);
+  return schema.namespaces.contains(id) ? schema.namespaces.at(id).identity.name : std::string_view{};
+}
+
+std::string_view stored_name_of_object(const Schema& schema, uint64_t id) {
+  if (schema.tables.contains(id)) return schema.tables.at(id).name;
+  return schema.objects().contains(id) ? schema.objects().at(id).name : std::string_view{};
+}
+
+std::string describe_object(const Schema& schema, uint64_t id) {
+  if (id == the_database) return "the database";
+  if (const std::string_view scope = scope_name(schema, id); !scope.empty()) return fmt::format("schema {}", scope);
+  const std::string name{stored_name_of_object(schema, id)};
+  if (schema.tables.contains(id)) return "table " + name;
+  if (schema.views.contains(id)) return "view " + name;
+  if (schema.routines.contains(id)) return "function " + name;
+  if (schema.types.contains(id)) return "type " + name;
+  return name.empty() ? "" : "extension " + name;
 }
 
 bool is_closed(const Access& grants, uint64_t scope) {
@@ -84,18 +88,13 @@ bool is_closed(const Access& grants, uint64_t scope) {
 
 SqlError denied_in(const Schema& schema, uint64_t scope, Right right) {
   const std::string name{scope_name(schema, scope)};
-  return {{Code::refused,
-           "permission denied for " + (name.empty() ? "database" : "schema " + name),
-           fmt::format("its owner can GRANT {} ON {}", to_string(right), name.empty() ? "DATABASE" : "SCHEMA " + name),
-           {}},
-          "42501",
-          std::nullopt};
+  return to_sql_error(
+      access_error(SqlState::insufficient_privilege, "permission denied for " + (name.empty() ? "database" : "schema " + name),
+                   fmt::format("its owner can GRANT {} ON {}", to_string(right), name.empty() ? "DATABASE" : "SCHEMA " + name)));
 }
 
 SqlResult<void> check_scope(const Rights& rights, const Schema& schema, std::string_view stored, Right right) {
   const uint64_t scope = scope_of(schema, stored);
-  // DROP SCHEMA ... CASCADE drops the schema before its tables, which then seem to be in public.
-  if (right == Right::usage && scope == public_schema && stored.contains('.') && owns_table(rights, schema, stored)) return {};
   return rights.may_in(right, scope) ? SqlResult<void>{} : std::unexpected(denied_in(schema, scope, right));
 }
 
@@ -118,7 +117,7 @@ SqlResult<void> check_scopes_of_calls(const Rights& rights, const Schema& schema
 SqlResult<void> check_scopes_of_definition(const Rights& rights, const Schema& schema, const ParsedStatement& s,
                                            bool is_temporary) {
   for (const std::string& name : relations_in_definition(schema, s)) {
-    if (schema.find_table(name) == nullptr && schema.find_view(name) == nullptr) continue;
+    if (schema.find_table(name) == nullptr && schema.find_object(name) == nullptr) continue;
     if (auto may = check_scope(rights, schema, name, Right::usage); !may) return may;
   }
   if (auto may = check_scopes_of_calls(rights, schema, s); !may) return may;
@@ -132,6 +131,12 @@ SqlResult<void> check_scopes_of_definition(const Rights& rights, const Schema& s
   const size_t last = s.tokens.size() - 1;
   const bool moves = s.is(last - 2, "RENAME") && s.is(last - 1, "TO") && scope_of(schema, s.name(last)) != scope_of(schema, name);
   return moves ? check_scope(rights, schema, s.name(last), Right::create) : SqlResult<void>{};
+}
+
+SqlResult<void> may_call(const Rights& rights, const Schema& schema, std::string_view function) {
+  const SchemaObject* const routine = rights.everything() ? nullptr : schema.find_routine(function);
+  if (routine == nullptr || rights.may_execute(routine->id)) return {};
+  return refuse(denied("function", function, Right::execute));
 }
 
 SqlResult<void> check_connect(const Rights& rights, std::string_view database) {

@@ -19,6 +19,10 @@ std::optional<uint64_t> find_scope(const Schema& schema, std::string_view name);
 uint64_t scope_of(const Schema& schema, std::string_view stored);
 /// The name of the schema with this id; empty: the id is not that of a schema.
 std::string_view scope_name(const Schema& schema, uint64_t id);
+/// The stored name of a table, or of one of Schema::objects(); empty: there is none.
+std::string_view stored_name_of_object(const Schema& schema, uint64_t id);
+/// "table item" or "schema shop", for messages; empty: the object was dropped.
+std::string describe_object(const Schema& schema, uint64_t id);
 
 /// Whether USAGE of the schema was ever revoked from a role.
 bool is_closed(const Access& grants, uint64_t scope);
@@ -33,6 +37,8 @@ SqlResult<void> check_scopes_of_calls(const Rights& rights, const Schema& schema
 /// Checks USAGE for all that a definition names, and CREATE for the table or view that it creates or moves.
 SqlResult<void> check_scopes_of_definition(const Rights& rights, const Schema& schema, const ParsedStatement& s,
                                            bool is_temporary);
+/// Checks EXECUTE. `function`: its stored name.
+SqlResult<void> may_call(const Rights& rights, const Schema& schema, std::string_view function);
 /// Checks CONNECT. `database`: its name, for the message.
 SqlResult<void> check_connect(const Rights& rights, std::string_view database);
 

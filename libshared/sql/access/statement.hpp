@@ -1,14 +1,15 @@
-// CREATE ROLE, GRANT and what goes with them, in PostgreSQL's words: what they make of a database's Access.
+// Parses CREATE ROLE, GRANT and their like, which have PostgreSQL's syntax in every client. It looks no name up.
 #pragma once
 
 #include <optional>
 #include <string>
+#include <utility>
+#include <variant>
+#include <vector>
 
 #include "base/result.hpp"
-#include "sql/access/rights.hpp"
-#include "sql/parse/answer.hpp"
+#include "sql/parse/access.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
 
@@ -21,39 +22,96 @@ struct AccessStatement {
 /// nullopt: it is none of these.
 std::optional<AccessStatement> access_statement(const ParsedStatement& s);
 
-/// The names in ALTER DATABASE, or in GRANT or REVOKE ... ON DATABASE; an empty one for CURRENT_CATALOG.
-/// apply() acts on the database that it is given.
-std::vector<std::string> databases_named(const ParsedStatement& s);
+/// An empty name stands for CURRENT_USER or CURRENT_CATALOG.
+namespace request {
 
-struct AccessRoom {
-  const Schema& schema;  // of the database that it is run in
-  const Access& roles;   // of the main one
-  const Rights& rights;  // of whoever runs it
-  Bytes salt;            // 16 drawn bytes, for a password
+using Names = std::vector<std::string>;
+
+struct Object {
+  std::string name{};
+  std::string schema{};  // empty: `name` is the stored name
 };
 
-/// Changes `access`, of the roles or of the grants as access_statement() says. On an error it is to be thrown away.
-/// Errors have PostgreSQL's words; `sqlstate` is the one that goes with them.
-Result<void> apply(const ParsedStatement& s, const AccessRoom& room, Access& access, std::string& sqlstate);
+/// CREATE ROLE, or ALTER ROLE.
+struct DefineRole {
+  std::string name{};
+  bool creates = false;
+  std::string new_name{};
+  std::vector<std::pair<bool Role::*, bool>> flags{};
+  std::optional<std::string> password{};  // empty: NULL
+  std::optional<int64_t> valid_until{};
+  std::optional<int64_t> connections_max{};
+  Names groups{};
+  size_t options = 0;  // how many it has
+};
 
-/// Of SET ROLE name, SET ROLE NONE and RESET ROLE, of a session that logged in as `self`.
-Result<uint64_t> role_to_be(const ParsedStatement& s, const Access& roles, uint64_t self, std::string& sqlstate);
+struct DropRoles {
+  Names names{};
+  bool if_exists = false;
+};
 
-/// Who has made them owns these objects, and what is granted by default on such is.
-void own(Access& access, const Schema& schema, const std::vector<uint64_t>& objects, uint64_t maker);
-/// The grants that the object would get by default if `maker` created it now.
-std::vector<Grant> default_grants(const Access& access, const Schema& schema, uint64_t object, uint64_t maker);
-/// "TABLES", for the kind() of a DefaultGrant.
-std::string_view to_string(DefaultsOn kind);
+struct GrantRoles {
+  bool gives = true;
+  bool option = false;  // WITH ADMIN OPTION, or ADMIN OPTION FOR
+  Names groups{};
+  Names members{};
+};
 
-/// A name as PostgreSQL takes it: without quotes in lower case.
-std::string folded_name(const ParsedStatement& s, size_t token);
+enum class On : uint8_t { relations, routines, schemas, databases, all_tables, all_sequences, future_objects };
 
-/// "permission denied for table t", and what is missing.
-Error denied(std::string_view kind, std::string_view name, Right right);
-std::string_view to_string(Right right);
+/// GRANT or REVOKE, also within ALTER DEFAULT PRIVILEGES.
+struct GrantRights {
+  bool gives = true;
+  bool option = false;  // WITH GRANT OPTION, or GRANT OPTION FOR
+  bool cascades = false;
+  bool all = false;
+  Rightset rights = 0;
+  std::vector<std::pair<Rightset, std::string>> columns{};
+  On on = On::relations;
+  std::vector<Object> objects{};  // for the last three kinds: their schemas
+  Names grantees{};
+  std::string grantor{};                       // empty: none is named
+  Names makers{};                              // of future objects
+  DefaultsOn future = DefaultsOn::unrecorded;  // unrecorded: types, which everybody may use
+};
 
-/// 42501. `function`: its stored name.
-SqlResult<void> may_call(const Rights& rights, const Schema& schema, std::string_view function);
+struct AlterObject {
+  enum class Sets : uint8_t { owner, audit, security_invoker };
+  Object object{};
+  bool is_schema = false;
+  bool if_exists = false;
+  Sets sets = Sets::owner;
+  std::string owner{};
+  bool value = false;
+};
+
+/// DROP OWNED, or with an heir REASSIGN OWNED.
+struct OwnedBy {
+  Names roles{};
+  std::optional<std::string> heir{};
+};
+
+struct LimitSize {
+  std::string database{};
+  uint64_t bytes = 0;  // zero: no limit
+};
+
+struct SetRole {
+  std::string name{};  // empty: the one that has logged in
+};
+
+}  // namespace request
+
+using AccessRequest = std::variant<request::DefineRole, request::DropRoles, request::GrantRoles, request::GrantRights,
+                                   request::AlterObject, request::OwnedBy, request::LimitSize, request::SetRole>;
+
+/// Parses a statement that access_statement() has recognized. No error shows a password.
+Result<AccessRequest> parse_access(const ParsedStatement& s);
+
+/// The names in ALTER DATABASE, or in GRANT or REVOKE ... ON DATABASE.
+request::Names databases_named(const AccessRequest& parsed);
+
+/// The name that the audit log shows for a definition or a grant (SE12), even a malformed one. Never a password.
+std::string audited_name(const ParsedStatement& s);
 
 }  // namespace ddb::sql

@@ -27,7 +27,7 @@ constexpr size_t converted_access_parts_max = 12'000;  // must fit one transacti
 
 using AccessParts = std::map<Bytes, Access>;  // by metadata key
 
-static_assert(Access::fields().size == 10, "split_access() and joined_access() must handle a new field");
+static_assert(Access::fields().size == 11, "split_access() and joined_access() must handle a new field");
 
 AccessParts split_access(const Access& all) {
   std::map<std::pair<uint64_t, uint64_t>, Access> pages;
@@ -36,6 +36,7 @@ AccessParts split_access(const Access& all) {
   for (const Owner& one : all.owners) page(one.role, one.object).owners.push_back(one);
   for (const DefaultGrant& one : all.defaults) page(one.role, one.schema).defaults.push_back(one);
   for (const Revocation& one : all.revocations) page(one.role, one.object).revocations.push_back(one);
+  for (const PolicyRoles& one : all.policies) page(everybody, one.policy).policies.push_back(one);
 
   AccessParts parts;
   parts[common_access_key] = {.next_role = all.next_role,
@@ -56,7 +57,7 @@ std::shared_ptr<const Access> joined_access(AccessParts parts) {
     all.next_role = std::max(all.next_role, part.next_role);
     all.size_limit = std::max(all.size_limit, part.size_limit);
     append(&Access::secret, &Access::roles, &Access::grants, &Access::owners, &Access::defaults, &Access::audited,
-           &Access::revocations, &Access::invoker_views);
+           &Access::revocations, &Access::invoker_views, &Access::policies);
   }
   return std::make_shared<const Access>(std::move(all));
 }
@@ -67,6 +68,17 @@ AccessParts access_parts(const StoredAccess& stored) {
 }
 
 }  // namespace
+
+const std::shared_ptr<const Access>& access_of(const Schema& schema) {
+  static const auto none = std::make_shared<const Access>();
+  return schema.access ? schema.access : none;
+}
+
+bool set_access(Schema& schema, Access access) {
+  if (access == *access_of(schema)) return false;
+  schema.access = std::make_shared<const Access>(std::move(access));
+  return true;
+}
 
 bool is_access_key(BytesView key) { return key == whole_access_key || key.starts_with(split_access_prefix); }
 

@@ -30,6 +30,11 @@ struct StoredAccess {
   bool is_split = false;
 };
 
+/// The schema's roles and rights, which may be empty. Never nullptr.
+const std::shared_ptr<const Access>& access_of(const Schema& schema);
+/// Keeps the pointer if nothing changes, and returns whether something does.
+bool set_access(Schema& schema, Access access);
+
 bool is_access_key(BytesView key);
 /// If this holds for the main database, no gateway of an earlier release can log anybody in. Errors: of env::Meta.
 Result<bool> is_access_split(env::Meta& meta);

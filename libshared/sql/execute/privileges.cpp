@@ -7,7 +7,7 @@
 
 #include "base/assert.hpp"
 #include "sql/access/policies.hpp"
-#include "sql/access/statement.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/parse/schema_memo.hpp"
 #include "sql/read/generate_series.hpp"
 #include "sql/schema_text/row_security.hpp"
@@ -39,20 +39,39 @@ void Privileges::set_role(uint64_t role) {
 }
 
 SqlResult<void> Privileges::as_owner(uint64_t object, const std::function<void(uint64_t)>& body) {
-  const auto grants = catalog_.access();
+  const auto grants = draft_.of(catalog_);
   if (!grants) return std::unexpected(to_sql_error(grants.error()));
-  // An object that is not committed has no owner yet, which would mean all rights.
-  const auto shared = catalog_.schema(settings_.migration);
-  const uint64_t owner = shared->views.contains(object) || shared->tables.contains(object) ? (*grants)->owner_of(object) : role_;
-  if (owner == role_) return body(owner), SqlResult<void>{};
+  // No owner means all rights, but a temporary object has none either, nor has one that a rebuild has replaced.
+  const bool is_stored =
+      txn_.has_created(object) || !stored_name_of_object(*catalog_.schema(settings_.migration), object).empty();
+  const uint64_t recorded = (*grants)->owner_of(object), owner = recorded != everybody || is_stored ? recorded : role_;
+  const auto run = [&] {
+    if (txn_.present_schema()->tables.contains(object)) while_defining(object, [&] { body(owner); });
+    else body(owner);
+  };
+  if (owner == role_) return run(), SqlResult<void>{};
   const uint64_t caller = role_;
   const Restore unwatched{watched_, {}};
   become(owner);
   const auto known = rights();
-  if (known) body(owner);
+  if (known) run();
   become(caller);
   const auto back = rights();
   return known && back ? SqlResult<void>{} : std::unexpected(to_sql_error((known ? back : known).error()));
+}
+
+void Privileges::while_defining(uint64_t table, const std::function<void()>& body) {
+  if (role_ == everybody || !grants_ || !grants_->restricts_owners()) return body();
+  const auto define = [this](std::optional<uint64_t> next) {
+    defined_ = next;
+    rights_schema_.reset();
+    work_.forget_checked_plans();
+    (void)rights();  // the next statement meets an error itself
+  };
+  const auto outer = defined_;
+  define(table);
+  body();
+  define(outer);
 }
 
 Result<Catalog*> Privileges::role_catalog() {
@@ -61,33 +80,49 @@ Result<Catalog*> Privileges::role_catalog() {
   return options.open_roles ? options.open_roles() : &catalog_;
 }
 
-Result<std::shared_ptr<const Access>> Privileges::roles() {
-  const auto main = role_catalog();
-  return main ? (*main)->access() : std::unexpected(main.error());
+Result<void> Privileges::add(std::shared_ptr<Catalog> database, AccessChange change) {
+  if (auto added = draft_.add(std::move(database), std::move(change)); !added) return added;
+  (void)rights();  // for the rest of a running statement; the next one meets an error itself
+  return {};
+}
+
+void Privileges::undo_to(size_t mark) {
+  draft_.undo_to(mark);
+  if (role_ != everybody) work_.forget_checked_plans();  // the next plan reads the rights again
+}
+
+Result<void> Privileges::own_new_objects(const Schema& before, const Schema& after) {
+  const auto grants = draft_.of(catalog_);
+  auto change = grants ? draft_.implied_by(before, after, **grants, role_) : std::unexpected(grants.error());
+  if (!change) return std::unexpected(change.error());
+  return change->edits.empty() ? Result<void>{} : add(borrowed(catalog_), *std::move(change));
+}
+
+Result<void> Privileges::inherit(std::vector<Successor> all) {
+  AccessChange change;
+  for (Successor& one : all) change.edits.emplace_back(std::move(one));
+  return add(borrowed(catalog_), std::move(change));
 }
 
 Result<Rights> Privileges::rights_of(uint64_t role) {
   if (role == everybody) return Rights{};
   const auto all = roles();
-  const auto grants = all ? catalog_.access() : all;
+  auto grants = all ? draft_.of(catalog_) : all;
   if (!grants) return std::unexpected(grants.error());
+  if (defined_) {
+    Access whole = **grants;
+    for (Owner& owner : whole.owners)
+      if (owner.object == *defined_ || txn_.has_created(owner.object)) owner.revoked = 0;
+    grants = std::make_shared<const Access>(std::move(whole));
+  }
   auto found = Rights::of(**all, *grants, role);
   if (!found) return fail(Code::refused, "this session's role does not exist any more", "log in as another");
-  if (txn_.draft() != nullptr) {
-    std::set<uint64_t> created;
-    const auto schema = txn_.present_schema(), shared = catalog_.schema(settings_.migration);
-    for (const auto& [id, table] : schema->tables)
-      if (!shared->tables.contains(id)) created.insert(id);
-    for (const auto& [id, view] : schema->views)
-      if (!shared->views.contains(id)) created.insert(id);
-    found->add_own(std::move(created));
-  }
   return *std::move(found);
 }
 
 Result<const Rights*> Privileges::rights() {
   if (role_ == everybody) return &rights_;
-  auto grants = catalog_.access();
+  auto grants = draft_.of(catalog_);
   if (!grants) return std::unexpected(grants.error());
   auto all = settings_.options.roles != nullptr || settings_.options.open_roles ? roles() : grants;
   if (!all) return std::unexpected(all.error());
@@ -134,7 +169,7 @@ std::shared_ptr<const std::set<std::string>> Privileges::hidden() {
       names.insert(to_lower(table.primary_key_index_name));
       for (const Index& index : table.indexes) names.insert(to_lower(index.name));
     }
-    for (const auto& [id, view] : schema->views)
+    for (const auto& [id, view] : schema->objects())
       if (hides(id)) names.insert(to_lower(view.name));
     return std::make_shared<const std::set<std::string>>(std::move(names));
   };
@@ -168,11 +203,18 @@ Result<void> Privileges::check_watched() {
 
 Result<void> Privileges::check_sequence(const Table& sequence, SequenceFunctions::Use use) {
   if (settings_.is_read_only()) return std::unexpected(read_only_session().error);
+  if (const auto& only_reads = settings_.options.in_read_only_transaction; only_reads && only_reads())
+    return fail("25006", "cannot change a sequence in a read-only transaction");
   if (use == SequenceFunctions::Use::draw_owned) return {};
   if (const auto known = rights(); !known) return std::unexpected(known.error());
   const bool draws = use == SequenceFunctions::Use::draw;
-  if (may(Right::update, sequence.id) || (draws && may(Right::usage, sequence.id))) return {};
-  return std::unexpected(denied("sequence", sequence.name, draws ? Right::usage : Right::update));
+  const bool of_key = sequence.identity.kind != ObjectKind::sequence;
+  const auto holds = [&](Right right) {
+    return may(right, sequence.id) || (of_key && rights_.may(right, sequence.id, key_sequence_column));
+  };
+  if (holds(Right::update) || (draws && holds(Right::usage))) return {};
+  return std::unexpected(denied("sequence", of_key ? key_sequence_name(*work_.schema(), sequence) : sequence.name,
+                                draws ? Right::usage : Right::update));
 }
 
 SqlResult<void> Privileges::check_waivers(Plan& plan, std::string_view sql) {
@@ -201,8 +243,7 @@ SqlResult<void> Privileges::check_row_locks(const std::string& relation, const R
   if (!rights.may_some(Right::update, table != nullptr ? table->id : view->id))
     return permission_error(denied(table != nullptr ? "table" : "view", relation, Right::update));
   if (view == nullptr) return {};
-  const auto owner =
-      rights_of(rights.has_made(view->id) || grants_->is_invoker_view(view->id) ? role_ : grants_->owner_of(view->id));
+  const auto owner = rights_of(grants_->is_invoker_view(view->id) ? role_ : grants_->owner_of(view->id));
   if (!owner) return std::unexpected(to_sql_error(owner.error()));
   const ParsedStatement s = parse_statement(view->sql);
   for (const SourceName& source : sources_of(s))

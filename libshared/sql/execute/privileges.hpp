@@ -4,11 +4,13 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "sql/access/access_draft.hpp"
 #include "sql/access/authorizer.hpp"
 #include "sql/execute/current_transaction.hpp"
 #include "sql/execute/restore.hpp"
@@ -35,6 +37,9 @@ class Privileges {
   void set_role(uint64_t role);
   /// Runs `body` as the owner of a table or view, and passes that role to it. refused: the role is gone.
   SqlResult<void> as_owner(uint64_t object, const std::function<void(uint64_t)>& body);
+  /// Runs the statements that carry out a definition. Owners then also have the rights that were revoked from them, on this table
+  /// and on those that the transaction has created. as_owner() implies it for a table.
+  void while_defining(uint64_t table, const std::function<void()>& body);
 
   /// Returns the role's rights of this moment, whatever schema the transaction sees. If they have changed, it discards the plans.
   /// The pointer is valid for the session. refused: the role is gone.
@@ -44,8 +49,18 @@ class Privileges {
   const Rights& known_rights() const { return rights_; }
   /// Returns the catalog of the main database, which has the roles.
   Result<Catalog*> role_catalog();
-  /// Returns the cluster's roles of this moment.
-  Result<std::shared_ptr<const Access>> roles();
+  /// Returns the cluster's roles of this moment, with the transaction's changes.
+  Result<std::shared_ptr<const Access>> roles() { return draft_.roles(); }
+
+  /// What the open transaction has changed of roles and rights. Change it only by the calls below, which see to the plans.
+  AccessDraft& draft() { return draft_; }
+  /// As AccessDraft's.
+  Result<void> add(std::shared_ptr<Catalog> database, AccessChange change);
+  void undo_to(size_t mark);
+  /// After a definition of the open transaction: adds AccessDraft::implied_by().
+  Result<void> own_new_objects(const Schema& before, const Schema& after);
+  /// Passes owners, grants and the roles of policies on to objects that the open transaction has made in place of others.
+  Result<void> inherit(std::vector<Successor> all);
 
   /// By known_rights().
   bool may(Right right, uint64_t table) const { return role_ == everybody || rights_.may(right, table); }
@@ -84,7 +99,9 @@ class Privileges {
   SessionSettings& settings_;
   Workspace& work_;
   const CurrentTransaction& txn_;
+  AccessDraft draft_{catalog_, [this] { return role_catalog(); }};
   uint64_t role_ = everybody;
+  std::optional<uint64_t> defined_;  // of while_defining()
   Rights rights_;
   uint64_t version_ = 0;  // counts the changes of roles and grants
   // What rights_ was computed from.
@@ -97,7 +114,7 @@ class Privileges {
 
 /// Gives an error the SQLSTATE of a missing privilege.
 inline std::unexpected<SqlError> permission_error(Error error) {
-  return std::unexpected(SqlError{std::move(error), "42501", std::nullopt});
+  return refuse(std::move(error).with(SqlState::insufficient_privilege));
 }
 
 }  // namespace ddb::sql

@@ -42,6 +42,28 @@ bool Access::needs_scopes() const {
   return !revocations.empty() || !invoker_views.empty() || std::ranges::any_of(defaults, is_new);
 }
 
+bool Access::restricts_owners() const {
+  const auto restricts = [](const auto& one) { return one.revoked != 0; };
+  return std::ranges::any_of(owners, restricts) || std::ranges::any_of(defaults, restricts);
+}
+
+Rightset Access::revoked_from_owner(uint64_t object) const {
+  const auto found = std::ranges::find(owners, object, &Owner::object);
+  return found == owners.end() ? 0 : found->revoked;
+}
+
+bool Access::is_member(uint64_t member, uint64_t group) const {
+  std::vector<uint64_t> reached{member};
+  for (size_t i = 0; i < reached.size(); ++i) {
+    if (reached[i] == group) return true;
+    const Role* const role = find(reached[i]);
+    if (role == nullptr) continue;
+    for (const Membership& one : role->member_of)
+      if (std::ranges::count(reached, one.role) == 0) reached.push_back(one.role);
+  }
+  return false;
+}
+
 uint64_t Access::owner_of(uint64_t object) const {
   const auto found = std::ranges::find(owners, object, &Owner::object);
   return found == owners.end() ? everybody : found->role;

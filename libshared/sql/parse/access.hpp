@@ -25,7 +25,7 @@ enum class Right : uint32_t {
   usage = 256,   // of a sequence or schema
   connect = 512,
   temporary = 1024,
-  execute = 2048,     // of the view that holds a function
+  execute = 2048,     // of a routine
   restricted = 4096,  // as a grant to everybody: the right to execute, which everybody has at first, is revoked
 };
 using Rightset = uint32_t;
@@ -33,10 +33,20 @@ constexpr Rightset operator|(Right a, Right b) { return static_cast<Rightset>(a)
 constexpr Rightset operator|(Rightset a, Right b) { return a | static_cast<Rightset>(b); }
 constexpr bool has(Rightset all, Right one) { return (all & static_cast<Rightset>(one)) != 0; }
 
+// All rights that an object of each kind can have.
+constexpr Rightset column_rights = Right::select | Right::insert | Right::update | Right::references;
+constexpr Rightset relation_rights = column_rights | Right::erase | Right::truncate | Right::trigger;
+constexpr Rightset sequence_rights = Right::select | Right::update | Right::usage;
+constexpr Rightset routine_rights = static_cast<Rightset>(Right::execute);
+constexpr Rightset schema_rights = Right::create | Right::usage;
+constexpr Rightset database_rights = Right::create | Right::connect | Right::temporary;
+
 constexpr uint64_t everybody = 0;     // as a role: PUBLIC; as an owner: nobody but superusers
 constexpr uint64_t the_database = 0;  // as an object
 constexpr uint32_t all_columns = 0;
-/// As an object. Any other schema has the id of the view that stands for it.
+/// As a column: the sequence of a serial key. It lives and moves with its table, but rights on the table do not cover it.
+constexpr uint32_t key_sequence_column = UINT32_MAX;
+/// As an object. Any other schema has the id of its record.
 constexpr uint64_t public_schema = UINT64_MAX;
 
 /// The ids of PostgreSQL's predefined roles. They are stored in memberships: never reuse.
@@ -107,6 +117,7 @@ struct Grant {
   Rightset grantable = 0;              // those of them that the role may grant to others
   std::vector<GrantSource> sources{};  // add up to `rights` and `grantable`; empty: the grantor is unknown
 
+  bool covers(uint32_t part) const { return column == part || (column == all_columns && part != key_sequence_column); }
   bool operator==(const Grant&) const = default;
   static constexpr auto fields() {
     return FieldList<&Grant::object, &Grant::column, &Grant::role, &Grant::rights, &Grant::grantable, &Grant::sources>{};
@@ -116,9 +127,10 @@ struct Grant {
 struct Owner {
   uint64_t object = the_database;
   uint64_t role = everybody;
+  Rightset revoked = 0;  // from the owner, which can still grant them, also to itself
 
   bool operator==(const Owner&) const = default;
-  static constexpr auto fields() { return FieldList<&Owner::object, &Owner::role>{}; }
+  static constexpr auto fields() { return FieldList<&Owner::object, &Owner::role, &Owner::revoked>{}; }
 };
 
 /// Numbers are stored: never reuse.
@@ -133,12 +145,13 @@ struct DefaultGrant {
   Rightset grantable = 0;
   DefaultsOn on = DefaultsOn::unrecorded;  // those releases record no schema either, though one may have been named
   uint64_t schema = the_database;          // the_database: any
+  Rightset revoked = 0;                    // if `role` is the maker: becomes Owner::revoked
 
   DefaultsOn kind() const { return on != DefaultsOn::unrecorded ? on : sequences ? DefaultsOn::sequences : DefaultsOn::tables; }
   bool operator==(const DefaultGrant&) const = default;
   static constexpr auto fields() {
     return FieldList<&DefaultGrant::maker, &DefaultGrant::sequences, &DefaultGrant::role, &DefaultGrant::rights,
-                     &DefaultGrant::grantable, &DefaultGrant::on, &DefaultGrant::schema>{};
+                     &DefaultGrant::grantable, &DefaultGrant::on, &DefaultGrant::schema, &DefaultGrant::revoked>{};
   }
 };
 
@@ -150,6 +163,15 @@ struct Revocation {
 
   bool operator==(const Revocation&) const = default;
   static constexpr auto fields() { return FieldList<&Revocation::object, &Revocation::role, &Revocation::rights>{}; }
+};
+
+/// The roles that a policy is for (access/policy_roles.hpp).
+struct PolicyRoles {
+  uint64_t policy = 0;
+  std::vector<uint64_t> roles{};  // one for each name in the policy's text; everybody: that name is not bound
+
+  bool operator==(const PolicyRoles&) const = default;
+  static constexpr auto fields() { return FieldList<&PolicyRoles::policy, &PolicyRoles::roles>{}; }
 };
 
 /// Of one database; roles are all kept with the main one.
@@ -164,19 +186,25 @@ struct Access {
   std::vector<Revocation> revocations{};
   std::vector<uint64_t> invoker_views{};  // with security_invoker: their queries run with the caller's rights
   uint64_t size_limit = 0;                // of the database, in bytes (DB3); zero: none
+  std::vector<PolicyRoles> policies{};
 
   /// Finds predefined roles too. nullptr: none.
   const Role* find(std::string_view name) const;
   const Role* find(uint64_t id) const;
   uint64_t owner_of(uint64_t object) const;
+  Rightset revoked_from_owner(uint64_t object) const;
+  /// Whether `member` is that role, or belongs to it directly or through others.
+  bool is_member(uint64_t member, uint64_t group) const;
   bool is_invoker_view(uint64_t view) const;
   /// True if a release before 0.4.0 would allow more than this does, because it ignores some fields.
   bool needs_scopes() const;
+  /// The same for releases before 0.5.0: a right was revoked from an owner.
+  bool restricts_owners() const;
 
   bool operator==(const Access&) const = default;
   static constexpr auto fields() {
     return FieldList<&Access::next_role, &Access::secret, &Access::roles, &Access::grants, &Access::owners, &Access::defaults,
-                     &Access::audited, &Access::revocations, &Access::invoker_views, &Access::size_limit>{};
+                     &Access::audited, &Access::revocations, &Access::invoker_views, &Access::size_limit, &Access::policies>{};
   }
 };
 

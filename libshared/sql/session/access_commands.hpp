@@ -1,41 +1,46 @@
-// Runs CREATE ROLE, GRANT, SET ROLE and their like (SE9, SE10).
+// Runs CREATE ROLE, GRANT, SET ROLE and their like (SE9, SE10, SE19).
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "sql/session/transaction_block.hpp"
+#include "sql/access/statement.hpp"
+#include "sql/session/transaction_commands.hpp"
 
 namespace ddb::sql {
 
 class AccessCommands : private SessionContext {
  public:
-  AccessCommands(const SessionContext& context, TransactionBlock& block) : SessionContext{context}, block_{block} {}
+  AccessCommands(const SessionContext& context, TransactionBlock& block, TransactionCommands& commands)
+      : SessionContext{context}, block_{block}, commands_{commands} {}
 
-  /// In a transaction block most take effect with the commit, but their errors come now.
   Executed run(const ParsedStatement& s, const AccessStatement& statement);
-  /// After a commit: runs those that change another database, such as the main one with the roles. Returns the errors' messages.
-  std::vector<std::string> run_in_other_databases(const std::vector<AccessChange>& changes);
-  /// After a CREATE outside of a block: gives the table or view to the role, unless `before` has it already.
-  SqlResult<void> own_new_object(const Schema& before, const std::string& name);
-  /// Sets SessionOptions::roles, if another database has the roles.
-  SqlResult<void> find_roles();
+  /// As Session::give_database().
+  Result<void> give_database(uint64_t role, const std::string& name);
   /// SE12: reports the statement's kind and object, and never its text, which may have passwords or values.
   void audit(std::string_view tag, const ParsedStatement& s, const Executed& done) const;
 
  private:
-  SqlResult<void> change(const ParsedStatement& s, AccessKind kind);
-  SqlResult<void> set_role(const ParsedStatement& s);
-  SqlResult<bool> grant_on_other_databases(const ParsedStatement& s);
-  SqlResult<void> change_other_database(const AccessChange& change, bool only_checks);
-  SqlResult<bool> postpone(const ParsedStatement& s, AccessKind kind);
-  SqlResult<void> change_now(const AccessChange& change);
-  void add_pending(AccessChange change);
-  /// nullptr: this database has the roles.
-  Catalog* role_catalog() const { return settings_.options.roles; }
+  using Database = std::shared_ptr<Catalog>;
+
+  Result<void> set_role(const request::SetRole& wanted);
+  SqlResult<void> change(const AccessRequest& parsed, AccessKind kind);
+  Result<Database> open_database(const std::string& name);
+  Result<std::vector<Database>> databases_of(const AccessRequest& parsed, AccessKind kind);
+  std::shared_ptr<const Schema> schema_of(const Catalog& database) const;
+  Result<AccessChange> bind(const AccessRequest& parsed, const Catalog& database, const Schema& schema,
+                            const std::shared_ptr<const Access>& grants);
+  Result<void> change_at_once(const AccessRequest& parsed, Catalog& database);
+  SqlResult<void> change_in_transaction(const AccessRequest& parsed, const std::vector<Database>& databases);
+  Result<void> add_to_draft(const AccessRequest& parsed, const Database& database);
+  Result<void> prepare_to_lose_name(const Role& role, bool is_dropped, const Database& main);
+  Result<void> leave_policies(uint64_t role);
 
   TransactionBlock& block_;
+  TransactionCommands& commands_;
+  AccessDraft& draft_ = privileges_.draft();
 };
 
 }  // namespace ddb::sql

@@ -31,13 +31,10 @@ Executed answer_of(const ParsedStatement& s, const SqlResult<void>& done) {
 
 Executed DefinitionRunner::run(const ParsedStatement& s) {
   const auto may = check_privileges(s);
-  const auto committed = catalog_.schema(), drafted = txn_.present_schema();
-  auto defined = may ? define(s) : std::unexpected(may.error());
-  if (defined && block_.is_open()) block_.access().note_definition(s, *drafted, committed);
+  Executed defined = answer_of(s, may);
+  if (may) privileges_.while_defining(object_changed_by(s, *txn_.present_schema()), [&] { defined = define(s); });
   access_.audit(s.head.tag, s, defined);
-  if (!defined || block_.is_open() || s.head.kind != StatementKind::create || s.head.object.empty()) return defined;
-  const auto owned = access_.own_new_object(*committed, s.head.object.back());
-  return owned ? defined : std::unexpected(owned.error());
+  return defined;
 }
 
 SqlResult<void> DefinitionRunner::check_privileges(const ParsedStatement& s) {
@@ -56,8 +53,8 @@ SqlResult<void> DefinitionRunner::check_privileges(const ParsedStatement& s) {
     const uint64_t target = object_changed_by(s, *schema);
     if (target == 0 && s.is(0, "REINDEX")) return privileges_.check_superuser("REINDEX of all tables");
     if (target != 0 && !rights.owns(target)) {
-      const std::string name =
-          schema->tables.contains(target) ? "table " + schema->tables.at(target).name : "view " + schema->objects().at(target).name;
+      const std::string name = schema->tables.contains(target) ? "table " + schema->tables.at(target).name
+                                                               : "view " + schema->objects().at(target).name;
       return permission_error({Code::refused, "must be owner of " + name, {}, {}});
     }
   }
@@ -133,10 +130,9 @@ SqlResult<void> DefinitionRunner::check_form(const ParsedStatement& s) const {
   const Table* const dropped = target_of("DROP TABLE", s, *schema);
   if (const std::string column = dropped != nullptr && Sequence::of(*dropped) ? drawn_from(*schema, *dropped) : "";
       !column.empty())
-    return std::unexpected(
-        to_sql_error({SqlState::dependent_objects_still_exist,
-                      fmt::format("cannot drop sequence {}: the DEFAULT of {} draws from it", dropped->name, column),
-                      "drop that first"}));
+    return std::unexpected(to_sql_error(
+        {SqlState::dependent_objects_still_exist,
+         fmt::format("cannot drop sequence {}: the DEFAULT of {} draws from it", dropped->name, column), "drop that first"}));
   // ALTER has forms that SQLite does not know.
   auto wrong = block_.is_open() && s.head.kind != StatementKind::alter ? parse_error(work_.db(), s.text) : std::nullopt;
   return wrong ? std::unexpected(*std::move(wrong)) : SqlResult<void>{};
@@ -234,11 +230,9 @@ SqlResult<void> DefinitionRunner::restate(std::span<const Restatement> restateme
   if (ready) ready = block_.begin_statement();
   if (!ready) return ready;
   block_.log().give_up();
-  const auto before = txn_.present_schema();
   if (auto done = editor_.restate(restatements); !done) return done;
   for (const auto& [id, text] : restatements) {
     const ParsedStatement s = parse_statement(text);
-    if (before->objects().contains(id)) block_.access().note_rename(before->objects().at(id).name, s.head.object.back());
     access_.audit("ALTER" + s.head.tag.substr(s.head.tag.find(' ')), s, StatementResult{});
   }
   return {};

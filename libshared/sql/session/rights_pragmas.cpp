@@ -11,7 +11,7 @@ namespace ddb::sql {
 
 SqlResult<Outcome> RightsPragmas::list(const ParsedStatement& s) {
   Outcome outcome{result_of(s), {{"name", ""}, {"statements", ""}}};
-  const auto schema = txn_.present_schema();
+  const auto schema = privileges_.draft().shown(txn_.present_schema());
   if (!schema->access) return outcome;
   const auto roles = privileges_.roles();
   if (!roles) return std::unexpected(to_sql_error(roles.error()));
@@ -24,7 +24,7 @@ SqlResult<Outcome> RightsPragmas::list(const ParsedStatement& s) {
       if (!hidden || !hidden->contains(to_lower(object.name))) add(object.name, restoring_statements(*schema, **roles, id));
   };
   add_all(schema->tables);
-  add_all(schema->views);
+  add_all(schema->objects());
   add("", database_statements(*schema, **roles));
   return outcome;
 }
@@ -37,7 +37,7 @@ Executed RightsPragmas::restore(const ParsedStatement& s) {
     ParsedStatement step = parse_statement(rest);
     auto what = access_statement(step);
     if (!what || what->kind != AccessKind::grants)
-      return refuse("PRAGMA rights takes only GRANT, REVOKE and OWNER TO", Code::usage);
+      return refuse({Code::usage, "PRAGMA rights takes only GRANT, REVOKE and OWNER TO"});
     steps.emplace_back(std::move(step), *std::move(what));
   }
   return commands_.atomically([&]() -> Executed {
@@ -45,10 +45,11 @@ Executed RightsPragmas::restore(const ParsedStatement& s) {
     for (const auto& [step, what] : steps) {
       auto done = access_.run(step, what);
       if (done) continue;
-      if (done.error().sqlstate != "42704" && done.error().sqlstate != "42501") return done;
+      if (done.error().sqlstate != SqlState::undefined_object && done.error().sqlstate != SqlState::insufficient_privilege)
+        return done;
       const std::string warning = "some owners and rights are not restored: " + done.error().error.message;
       if (warned_.insert(warning).second) result.warnings.push_back(warning);
-      const bool lacks_role = step.is(0, "REVOKE") && done.error().sqlstate == "42704";
+      const bool lacks_role = step.is(0, "REVOKE") && done.error().sqlstate == SqlState::undefined_object;
       if (!step.is(0, "GRANT") && !step.is(1, "DEFAULT") && !step.is(1, "DATABASE") && !lacks_role) break;
     }
     return result;
@@ -56,14 +57,14 @@ Executed RightsPragmas::restore(const ParsedStatement& s) {
 }
 
 SqlResult<Outcome> RightsPragmas::stray_roles(const ParsedStatement& s) {
-  auto ready = privileges_.check_superuser("PRAGMA stray_roles");
-  if (ready) ready = access_.find_roles();
-  if (!ready) return std::unexpected(ready.error());
-  const bool is_main = settings_.options.roles == nullptr || settings_.options.roles == &catalog_;
+  if (auto may = privileges_.check_superuser("PRAGMA stray_roles"); !may) return std::unexpected(may.error());
+  const auto main = privileges_.role_catalog();
+  if (!main) return refuse(main.error());
+  const bool is_main = *main == &catalog_;
   if (s.head.pragma.assigns) {
-    if (!same_name(s.head.pragma.value, "forget")) return refuse("stray_roles takes only the value forget", Code::usage);
+    if (!same_name(s.head.pragma.value, "forget")) return refuse({Code::usage, "stray_roles takes only the value forget"});
     if (settings_.is_read_only()) return std::unexpected(read_only_session());
-    if (block_.is_open()) return refuse("PRAGMA stray_roles = forget cannot run in a transaction", Code::refused);
+    if (block_.is_open()) return refuse({Code::refused, "PRAGMA stray_roles = forget cannot run in a transaction"});
     const auto forget = [](const Schema&, Access& access) { return access.roles.clear(), Result<void>{}; };
     if (const auto done = is_main ? Result<void>{} : catalog_.change_access(forget); !done)
       return std::unexpected(to_sql_error(done.error()));

@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "sql/session/transaction_commands.hpp"
+#include "sql/session/access_commands.hpp"
 
 namespace ddb::sql {
 

@@ -1,0 +1,180 @@
+#include "sql/access/access_draft.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "sql/access/binder.hpp"
+#include "sql/access/grants.hpp"
+#include "sql/access/policy_roles.hpp"
+#include "sql/access/scopes.hpp"
+#include "sql/catalog/draft.hpp"
+#include "sql/catalog/stored_access.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+bool has_record(const Schema& schema, uint64_t id) {
+  return schema.tables.contains(id) || schema.objects().contains(id) || schema.triggers.contains(id);
+}
+
+bool has_column_of(const Grant& grant, const Schema& schema) {
+  return grant.column != all_columns && schema.tables.contains(grant.object) &&
+         schema.tables.at(grant.object).column(grant.column) != nullptr;
+}
+
+/// A rebuilt table has another id, so a REVOKE on the former one would be lost.
+Result<void> check_not_replaced(const AccessChange& change, const Draft& draft, const Schema& after) {
+  for (const auto& [id, name] : change.objects) {
+    const bool is_dropped_here = draft.owns(id) || (has_record(draft.base(), id) && !has_record(*draft.schema(), id));
+    if (has_record(after, id) || is_dropped_here) continue;
+    if (const Table* const table = after.find_table(name); table != nullptr || after.find_object(name) != nullptr)
+      return fail(Code::conflict, "another transaction has replaced " + (table != nullptr ? "table " + name : name),
+                  "restart the transaction");
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const Access>> AccessDraft::roles() {
+  const auto main = open_main_();
+  if (!main) return std::unexpected(main.error());
+  main_ = *main;
+  return of(*main_);
+}
+
+Result<std::shared_ptr<const Access>> AccessDraft::renewed(Catalog& database) {
+  const auto committed = database.access();
+  return committed ? on_top_of(database, *committed) : committed;
+}
+
+Result<std::shared_ptr<const Access>> AccessDraft::on_top_of(Catalog& database, const std::shared_ptr<const Access>& base) {
+  Overlay<Access>& overlay = overlays_[&database];
+  if (overlay.base == base) return overlay.changed;
+  std::shared_ptr<Access> changed;
+  for (const Step& step : steps_) {
+    if (step.database.get() != &database) continue;
+    if (!changed) changed = std::make_shared<Access>(*base);
+    if (auto done = apply_change(step.change, *changed); !done) return std::unexpected(done.error());
+  }
+  overlay = {base, changed ? changed : base};
+  return overlay.changed;
+}
+
+/// After a conflict the transaction cannot commit, and hears so when it next needs a right.
+std::shared_ptr<const Access> AccessDraft::changed_roles() {
+  return steps_.empty() || main_ == nullptr ? nullptr : on_top_of(*main_, access_of(*main_->schema())).value_or(nullptr);
+}
+
+std::shared_ptr<const Schema> AccessDraft::shown(std::shared_ptr<const Schema> schema) {
+  if (steps_.empty()) return schema;
+  if (shown_.base == schema) return shown_.changed;
+  Schema own = *schema;
+  const auto grants = on_top_of(home_, access_of(*home_.schema())).value_or(access_of(own));
+  if (own.access || *grants != Access{}) own.access = grants;
+  if (const auto renamed = grants->policies.empty() ? nullptr : changed_roles()) print_policy_roles(own, *grants, *renamed);
+  shown_ = {std::move(schema), sealed(std::move(own))};
+  return shown_.changed;
+}
+
+Result<void> AccessDraft::add(std::shared_ptr<Catalog> database, AccessChange change) {
+  const auto before = renewed(*database);
+  if (!before) return std::unexpected(before.error());
+  auto after = std::make_shared<Access>(**before);
+  if (auto done = apply_change(change, *after); !done) return overlays_.clear(), done;
+  overlays_.at(database.get()).changed = std::move(after);
+  shown_ = {};
+  steps_.push_back({std::move(database), std::move(change)});
+  return {};
+}
+
+void AccessDraft::undo_to(size_t mark) {
+  if (mark >= steps_.size()) return;
+  steps_.resize(mark);
+  overlays_.clear();
+  shown_ = {};
+}
+
+/// Most programs in another database name no role, and so never open the main one.
+Result<AccessChange> AccessDraft::implied_by(const Schema& before, const Schema& after, const Access& grants, uint64_t maker) {
+  AccessChange change = bind_new_objects(before, after, grants, maker);
+  for (const Grant& grant : grants.grants)
+    if (has_column_of(grant, before) && after.tables.contains(grant.object) && !has_column_of(grant, after))
+      change.edits.emplace_back(access_edit::Take{grant});
+  const bool may_bind = after.triggers.size() > before.triggers.size() && !policies_for_roles(after).empty();
+  if (maker == everybody && !may_bind) return change;
+  const auto all = roles();
+  if (!all) return std::unexpected(all.error());
+  if (const Role* const owner = (*all)->find(maker)) change.roles.emplace(maker, owner->name);
+  if (may_bind) bind_policies(after, grants, **all, change);
+  return change;
+}
+
+std::vector<std::shared_ptr<Catalog>> AccessDraft::other_databases() const {
+  std::vector<std::shared_ptr<Catalog>> all;
+  for (const Step& step : steps_)
+    if (step.database.get() != &home_ && std::ranges::count(all, step.database) == 0) all.push_back(step.database);
+  return all;
+}
+
+std::vector<access_edit::ReplaceRole> AccessDraft::former_names() const {
+  std::vector<access_edit::ReplaceRole> all;
+  for (const Step& step : steps_) {
+    for (const access_edit::Edit& edit : step.change.edits) {
+      const auto* const role = std::get_if<access_edit::ReplaceRole>(&edit);
+      if (role != nullptr && role->ends_name()) all.push_back(*role);
+    }
+  }
+  return all;
+}
+
+Result<std::vector<RoleDependents>> AccessDraft::dependents_elsewhere(const Role& role) {
+  DDB_ASSERT(main_ != nullptr);
+  std::set<uint64_t> skipped{home_.number()};
+  for (const auto& database : other_databases()) skipped.insert(database->number());
+  return stored_dependents_of(role, main_->meta(), skipped);
+}
+
+Result<void> AccessDraft::check_roles(Catalog& database, const Schema& after, const Access& grants, const Access& all_roles) {
+  std::set<uint64_t> dropped;
+  for (const access_edit::ReplaceRole& role : former_names()) {
+    if (role.after) continue;
+    dropped.insert(role.before->id);
+    // The other databases take long to read, and nobody waits for the session's own at this point.
+    auto found = &database == &home_ ? dependents_elsewhere(*role.before) : std::vector<RoleDependents>{};
+    if (!found) return std::unexpected(found.error());
+    found->push_back(dependents_of(*role.before, after, grants));
+    if (auto unused = check_unused(*role.before, found->front()); !unused) return unused;
+  }
+  for (const Step& step : steps_)
+    for (const auto& [id, name] : step.change.roles)
+      if (all_roles.find(id) == nullptr && !dropped.contains(id)) return std::unexpected(no_such_role(name));
+  return {};
+}
+
+Result<void> AccessDraft::complete(Catalog& database, const Draft& draft, Schema& after) {
+  for (const Step& step : steps_)
+    if (auto same = step.database.get() == &database ? check_not_replaced(step.change, draft, after) : Result<void>{}; !same)
+      return same;
+  const auto changed = on_top_of(database, access_of(after));
+  if (!changed) return std::unexpected(changed.error());
+  Access grants = **changed;
+  renumber_objects(grants,
+                   [&](uint64_t id) { return draft.owns(id) && !has_record(after, id) ? std::nullopt : std::optional{id}; });
+  std::erase_if(grants.policies, [&](const PolicyRoles& one) { return !after.triggers.contains(one.policy); });
+  if (main_ != nullptr) {
+    const auto newest = main_ == &database ? nullptr : main_->newest_schema();
+    if (!newest) return std::unexpected(newest.error());
+    const auto all = *newest ? on_top_of(*main_, access_of(**newest)) : changed;
+    if (!all) return std::unexpected(all.error());
+    if (auto valid = check_roles(database, after, grants, **all); !valid) return valid;
+    print_policy_roles(after, grants, **all);
+  }
+  set_access(after, std::move(grants));
+  return {};
+}
+
+}  // namespace ddb::sql
