@@ -13,7 +13,7 @@ std::optional<uint64_t> RoleMap::present_id(uint64_t saved) {
 
 void RoleMap::copy_rights(const sql::Access& from, sql::Access& to) {
   for (const sql::Owner& owner : from.owners) {
-    if (const auto role = present_id(owner.role)) to.owners.push_back({owner.object, *role});
+    if (const auto role = present_id(owner.role)) to.owners.push_back({owner.object, *role, owner.revoked});
   }
   for (const sql::Grant& grant : from.grants) {
     const auto role = present_id(grant.role);
@@ -29,7 +29,8 @@ void RoleMap::copy_rights(const sql::Access& from, sql::Access& to) {
   for (const sql::DefaultGrant& grant : from.defaults) {
     const auto maker = present_id(grant.maker), role = present_id(grant.role);
     if (maker && role)
-      to.defaults.push_back({*maker, grant.sequences, *role, grant.rights, grant.grantable, grant.on, grant.schema});
+      to.defaults.push_back(
+          {*maker, grant.sequences, *role, grant.rights, grant.grantable, grant.on, grant.schema, grant.revoked});
   }
   for (const sql::Revocation& one : from.revocations) {
     if (const auto role = present_id(one.role)) to.revocations.push_back({one.object, *role, one.rights});

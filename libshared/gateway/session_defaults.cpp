@@ -97,6 +97,14 @@ Result<void> change_defaults(env::Meta& meta, const std::vector<std::string>& ro
   }
 }
 
+Result<void> rename_defaults(env::Meta& meta, const std::string& from, const std::string& to) {
+  return change_defaults(meta, to.empty() ? std::vector{from} : std::vector{from, to}, [&](std::vector<SessionDefaults>& known) {
+    if (to.empty()) std::erase_if(known, [&](const SessionDefaults& one) { return one.role == from; });
+    for (SessionDefaults& one : known)
+      if (one.role == from) one.role = to;
+  });
+}
+
 SessionDefaults& defaults_for(std::vector<SessionDefaults>& all, const std::string& database, const std::string& role) {
   const auto found =
       std::ranges::find_if(all, [&](const SessionDefaults& one) { return one.database == database && one.role == role; });

@@ -49,6 +49,8 @@ Result<std::vector<SessionDefaults>> read_defaults(env::Meta& meta, const std::s
 /// `roles`, and those for any role; an empty list allows all.
 Result<void> change_defaults(env::Meta& meta, const std::vector<std::string>& roles,
                              const std::function<void(std::vector<SessionDefaults>&)>& change);
+/// Moves the settings of a role to its new name, or forgets them if that is empty.
+Result<void> rename_defaults(env::Meta& meta, const std::string& from, const std::string& to);
 
 /// Those for this database and role, which is there already or made.
 SessionDefaults& defaults_for(std::vector<SessionDefaults>& all, const std::string& database, const std::string& role);

@@ -26,6 +26,10 @@ Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std
   environment.settings = &parts.state.settings;
   environment.unix_microseconds = given.unix_microseconds;
   environment.process = given.process;
+  parts.state.surroundings.access = [&parts, committed = given.access] {
+    auto changed = parts.connection.is_open() ? parts.connection->changed_roles() : nullptr;
+    return changed || !committed ? std::move(changed) : committed();
+  };
   environment.access = given.access;
   environment.databases = given.databases.names;
   environment.committed_schema = [&given, main = given.schema](const std::string& database) -> std::shared_ptr<const sql::Schema> {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sql/access/grants.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/session/dispatcher.hpp"
@@ -117,7 +116,7 @@ uint64_t Session::rows_examined() const { return impl_ ? impl_->settings().lock_
 Result<std::shared_ptr<const Schema>> Session::schema() {
   if (auto begun = impl_->block().is_open() ? impl_->block().begin_statement() : SqlResult<void>{}; !begun)
     return std::unexpected(begun.error().error);
-  return impl_->txn().present_schema();
+  return Session::present_schema();
 }
 
 /// What is wrong with the time is told when the statement runs.
@@ -133,9 +132,20 @@ std::shared_ptr<const Schema> Session::past_schema(std::string_view statement) {
   return then && *then != present ? *then : nullptr;
 }
 
-Result<void> Session::look_for(std::string_view statement) { return impl_ ? impl_->catalog.look_for(statement) : Result<void>{}; }
-std::shared_ptr<const Schema> Session::present_schema() const { return impl_->txn().present_schema(); }
-bool Session::has_present_schema() const { return impl_->executor.workspace().schema() == present_schema(); }
+/// A transaction in doubt may have changed the roles, too (SC23).
+Result<void> Session::look_for(std::string_view statement) {
+  if (!impl_) return {};
+  if (Catalog* const main = impl_->settings().options.roles)
+    if (auto known = main->look_for(statement); !known) return known;
+  return impl_->catalog.look_for(statement);
+}
+
+std::shared_ptr<const Schema> Session::present_schema() const {
+  AccessDraft& access = impl_->executor.privileges().draft();
+  return access.empty() ? impl_->txn().present_schema() : access.shown(impl_->txn().present_schema());
+}
+
+bool Session::has_present_schema() const { return impl_->executor.workspace().schema() == impl_->txn().present_schema(); }
 
 Result<void> Session::migration(const std::string& name) {
   if (auto settled = impl_->dispatcher.settle(); !settled) return std::unexpected(settled.error().error);
@@ -155,6 +165,8 @@ SqlResult<void> Session::restate(std::span<const Restatement> restatements) {
 
 void Session::empty_at_commit() { impl_->temporary().empty_at_commit(); }
 std::string Session::temporary_text(std::string_view table) const { return impl_->temporary().text_of(table); }
+
+std::string Session::temporary_view_text(std::string_view view) const { return impl_->temporary().text_of_view(view); }
 
 std::vector<std::string> Session::shadowed_relations(std::string_view sql) const {
   if (!impl_->temporary().used()) return {};
@@ -284,11 +296,8 @@ SqlResult<void> Session::may_lock_rows(std::span<const std::string> relations) {
   return {};
 }
 
-Result<void> Session::give_database(uint64_t role) {
-  return impl_->catalog.change_access([role](const Schema&, Access& access) {
-    set_owner(access, the_database, role);
-    return Result<void>{};
-  });
-}
+Result<void> Session::give_database(uint64_t role, const std::string& name) { return impl_->dispatcher.access().give_database(role, name); }
+Result<void> Session::inherit_rights(uint64_t dropped, uint64_t created) { return impl_->executor.privileges().inherit({{.of = dropped, .id = created, .leaves_copy = true}}); }
+std::shared_ptr<const Access> Session::changed_roles() const { return impl_->executor.privileges().draft().changed_roles(); }
 
 }  // namespace ddb::sql

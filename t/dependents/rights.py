@@ -69,7 +69,7 @@ STEPS = [
     "ALTER SCHEMA {made_schema} OWNER TO {role}",
     "DROP SCHEMA {made_schema} CASCADE",
     NEW_TABLE,
-    "SET ROLE {role}; " + NEW_TABLE + "; RESET ROLE",
+    "SET LOCAL ROLE {role}; " + NEW_TABLE + "; RESET ROLE",
     "ALTER TABLE {table} RENAME TO {new}",
     "ALTER TABLE {table} SET SCHEMA {schema}",
     "ALTER TABLE {table} ALTER pad TYPE bigint USING n + 1",

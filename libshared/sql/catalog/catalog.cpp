@@ -16,6 +16,7 @@
 #include "sql/catalog/rowid_floors.hpp"
 #include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_use.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/numbering/database_numbers.hpp"
 #include "sql/statistics/statistics.hpp"
 
@@ -23,7 +24,8 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr Duration sweep_interval = std::chrono::seconds{30};  // for what gateways that are gone have left
+constexpr Duration sweep_interval = std::chrono::seconds{30};       // for what gateways that are gone have left
+constexpr Duration doubt_sweep_interval = std::chrono::seconds{2};  // while a transaction is in doubt
 
 }  // namespace
 
@@ -173,7 +175,10 @@ Result<void> Catalog::check_migration(const std::string& name) {
   const bool is_open = !open.empty() && std::ranges::find(open.front().files, name) != open.front().files.end();
   const auto done = is_open ? Result<bool>{true} : impl_->gateway.store().has_migration(name);
   if (!done) return std::unexpected(done.error());
-  if (!*done) return std::unexpected(Error{Code::not_found, "no such migration: " + name, "ddb-migrate list shows those that there are"}.with(Cause::no_such_object));
+  if (!*done)
+    return std::unexpected(
+        Error{Code::not_found, "no such migration: " + name, "ddb-migrate list shows those that there are"}.with(
+            Cause::no_such_object));
   const auto side = side_for(schema->schema, name, {}, impl_->ahead);
   return side ? Result<void>{} : std::unexpected(side.error());
 }
@@ -223,9 +228,9 @@ Result<void> Catalog::look_for(std::string_view statement) {
 }
 
 std::string Catalog::gateway_name() const { return impl_->gateway.name(); }
-Result<void> Catalog::execute(std::string_view ddl) {
+Result<void> Catalog::execute(std::string_view ddl, const CompleteDefinition& complete) {
   const JobClaims::Scope scope{job_claims()};
-  return impl_->changer.execute(ddl);
+  return impl_->changer.execute(ddl, complete);
 }
 Result<void> Catalog::finish_change(uint64_t table) {
   const JobClaims::Scope scope{job_claims()};
@@ -237,10 +242,8 @@ Result<void> Catalog::change_access(const std::function<Result<void>(const Schem
   return impl_->changer.change_access(edit);
 }
 Result<std::shared_ptr<const Access>> Catalog::access() {
-  static const auto none = std::make_shared<const Access>();
   if (auto held = impl_->gateway.ensure_lease(); !held) return std::unexpected(held.error());
-  const auto schema = impl_->gateway.schema();
-  return schema->access ? schema->access : none;
+  return access_of(*impl_->gateway.schema());
 }
 RowIds& Catalog::row_ids() { return impl_->row_ids; }
 Statistics& Catalog::statistics() { return impl_->statistics; }
@@ -271,9 +274,9 @@ void Catalog::discard(Draft& draft, bool placed) {
 RowidFloors& Catalog::rowid_floors() { return impl_->rowid_floors; }
 OpenWriters& Catalog::open_writers() { return impl_->open_writers; }
 
-DatabaseNumbers Catalog::numbers() {
-  return {impl_->metadata, impl_->key_space, impl_->gateway.schema()->next_id >> proto::object_ids_log2};
-}
+uint64_t Catalog::number() const { return impl_->gateway.schema()->next_id >> proto::object_ids_log2; }
+env::Meta& Catalog::meta() const { return impl_->metadata; }
+DatabaseNumbers Catalog::numbers() { return {impl_->metadata, impl_->key_space, number()}; }
 
 Result<void> Catalog::with_shadow(const Schema& seen, const std::function<Result<void>(sqlite3*)>& use) {
   return impl_->changer.with_shadow(seen, use);
@@ -300,7 +303,8 @@ Result<void> Catalog::tick() {
   if (done) done = impl_->open_writers.tick();
   impl_->is_migrating = !impl_->gateway.schema()->open.empty();
   if (done && impl_->is_migrating) done = impl_->use.tell(impl_->gateway.name(), impl_->gateway.lease(), impl_->options.now());
-  if (const Instant now = impl_->options.now(); done && now - impl_->swept >= sweep_interval) {
+  const Duration interval = impl_->gateway.committing().empty() ? sweep_interval : doubt_sweep_interval;
+  if (const Instant now = impl_->options.now(); done && now - impl_->swept >= interval) {
     impl_->swept = now;
     done = impl_->drafts.sweep();
   }

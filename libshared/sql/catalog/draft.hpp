@@ -57,7 +57,7 @@ class Draft {
   Result<void> with_shadow(const std::function<Result<void>(sqlite3*)>& use);
 
   /// Changes roles' rights with the commit. `edit` may be called more than once; an error of it ends the transaction.
-  using EditAccess = std::function<Result<void>(const Schema& after, Access& access)>;
+  using EditAccess = std::function<Result<void>(const Draft& draft, Schema& after)>;
   Result<void> edit_access(EditAccess edit) {
     edit_access_ = std::move(edit);
     return ensure_ids(1);  // a transaction without definitions has no ticket yet

@@ -118,11 +118,8 @@ Result<bool> SchemaChanger::try_commit(Draft& draft, const CommitRows& rows, boo
   if (rows) ++now.version;  // SC12: the announcement takes a version
   auto after = merge(draft.base(), difference(draft.base(), *draft.schema()), now);
   if (!after) return std::unexpected(after.error());
-  if (draft.access_edit()) {
-    Access access = after->access ? *after->access : Access{};
-    if (auto edited = draft.access_edit()(*after, access); !edited) return std::unexpected(edited.error());
-    if (access != (after->access ? *after->access : Access{})) after->access = std::make_shared<const Access>(std::move(access));
-  }
+  if (auto edited = draft.access_edit() ? draft.access_edit()(draft, *after) : Result<void>{}; !edited)
+    return std::unexpected(edited.error());
   if (auto free = none_is_moving(before->schema, *after); !free) return std::unexpected(free.error());
   if (auto alone = leaves_migration_alone(before->schema, *after); !alone) return std::unexpected(alone.error());
   if (!same_definitions(before->schema, draft.base()) ||

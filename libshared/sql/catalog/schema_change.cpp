@@ -6,6 +6,7 @@
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/journal.hpp"
 #include "sql/catalog/past.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/change/backfill.hpp"
 #include "sql/change/work_notice.hpp"
 #include "sql/numbering/given_numbers.hpp"
@@ -89,13 +90,13 @@ Result<void> SchemaChanger::with_shadow(const Schema& seen, const std::function<
   return (*shadow)->with_connection(use);
 }
 
-Result<void> SchemaChanger::execute(std::string_view ddl) {
+Result<void> SchemaChanger::execute(std::string_view ddl, const CompleteDefinition& complete) {
   const Turn turn{changing_, options_};
   if (const auto key = parse_add_primary_key(ddl)) return add_primary_key(*key);
   if (const auto column = parse_alter_table(ddl)) return alter_table(*column);
   if (const auto index = find_unfinished(ddl)) return build(*index);
   if (const ParsedStatement s = parse_statement(ddl); s.is(0, "REINDEX")) return reindex(s.tokens.size() > 1 ? s.name(s.tokens.size() - 1) : "");
-  const auto done = run(ddl);
+  const auto done = run(ddl, complete);
   if (!done) return std::unexpected(done.error());
   for (const uint64_t table : done->dropped_tables) {
     row_ids_.forget(table);
@@ -111,11 +112,9 @@ Result<void> SchemaChanger::change_access(const std::function<Result<void>(const
   const Turn turn{changing_, options_};
   if (auto held = gateway_.ensure_lease(); !held) return held;
   return publish([&](const Schema& before, Schema& after, Beside&) -> Result<bool> {
-    Access next = before.access ? *before.access : Access{};
+    Access next = *access_of(before);
     if (auto edited = edit(before, next); !edited) return std::unexpected(edited.error());
-    if (next == (before.access ? *before.access : Access{})) return false;
-    after.access = std::make_shared<const Access>(std::move(next));
-    return true;
+    return set_access(after, std::move(next));
   });
 }
 
@@ -164,12 +163,12 @@ SchemaChanger::Place SchemaChanger::queue_after(int attempts) {
 
 // A statement on the shadow.
 
-Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl, std::optional<IndexRef> retired) {
+Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl, const CompleteDefinition& complete, std::optional<IndexRef> retired) {
   if (auto held = gateway_.ensure_lease(); !held) return std::unexpected(held.error());
   Place place;
   return with_attempts(change_attempts_max, [&](int attempts) -> Attempted<Attempt> {
     place = queue_after(attempts);
-    auto attempt = try_run(ddl, retired);
+    auto attempt = try_run(ddl, complete, retired);
     if (!attempt) return std::unexpected(attempt.error());
     if (*attempt) return std::move(**attempt);
     return schema_keeps_changing();
@@ -177,14 +176,14 @@ Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl, std::opt
 }
 
 /// nullopt: it has to be tried again.
-Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::try_run(std::string_view ddl, std::optional<IndexRef> retired) {
+Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::try_run(std::string_view ddl, const CompleteDefinition& complete, std::optional<IndexRef> retired) {
   auto before = drafts_.settled();
   if (!before) return std::unexpected(before.error());
   if (retired) {
     const Index* const index = find(before->schema, *retired);
     if (index == nullptr || index->state != IndexState::delete_only) return std::optional{Attempt{}};
   }
-  auto attempt = run_on_shadow(ddl, std::move(*before));
+  auto attempt = run_on_shadow(ddl, complete, std::move(*before));
   if (!attempt || !*attempt) return attempt;
   const auto doubted = doubt_dropped((*attempt)->before.schema, (*attempt)->after);
   if (!doubted) return std::unexpected(doubted.error());
@@ -199,13 +198,14 @@ Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::try_run(std::string
 }
 
 /// Publishes what the statement does, unless indexes must be retired first. nullopt: another change came in between.
-Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::run_on_shadow(std::string_view ddl, StoredSchema before) {
+Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::run_on_shadow(std::string_view ddl, const CompleteDefinition& complete, StoredSchema before) {
   const Turn turn{shadow_busy_, options_};
   auto attempt = try_on_shadow(ddl, std::move(before));
   if (!attempt) return std::unexpected(attempt.error());
   if (!attempt->changes()) return std::optional{std::move(*attempt)};
   auto free = none_is_moving(attempt->before.schema, attempt->after);
   if (free) free = leaves_migration_alone(attempt->before.schema, attempt->after);
+  if (free && complete) free = complete(attempt->before.schema, attempt->after);
   if (!free) {
     if (auto done = shadow_->undo(); !done) return std::unexpected(done.error());
     return std::unexpected(free.error());
@@ -549,7 +549,7 @@ Result<void> SchemaChanger::give_up(IndexRef ref, Error error) {
   const Index* index = find(*schema, ref);
   if (index == nullptr) return std::unexpected(std::move(error));
   if (index->state == IndexState::public_) return {};
-  const auto dropped = run("DROP INDEX main." + quote_name(index->name), ref);
+  const auto dropped = run("DROP INDEX main." + quote_name(index->name), {}, ref);
   return std::unexpected(dropped ? error : dropped.error());
 }
 

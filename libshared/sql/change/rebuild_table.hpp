@@ -36,6 +36,7 @@ struct Successor {
   uint64_t id = 0;
   std::map<uint32_t, uint32_t> columns = {};  // of a table: the new ids, by the old ones
   uint64_t key_sequence = 0;                  // has taken over from a key that numbered the rows; zero: none
+  bool leaves_copy = false;                   // the former object keeps its rights too, for transactions that still use it
 };
 
 /// Of the objects that `before` a rebuild has, and `after` it has not.

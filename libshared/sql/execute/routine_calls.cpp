@@ -6,7 +6,7 @@
 #include <charconv>
 #include <utility>
 
-#include "sql/access/statement.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
 
@@ -55,7 +55,8 @@ bool RoutineCalls::skips_triggers(std::span<sqlite3_value*> values) const {
 }
 
 void RoutineCalls::call_from_sql(sqlite3_context* context, std::span<sqlite3_value*> values, bool is_stable) {
-  if (!stack_.is_running()) return set_error(context, {SqlState::feature_not_supported, "a stored function cannot be called here"});
+  if (!stack_.is_running())
+    return set_error(context, {SqlState::feature_not_supported, "a stored function cannot be called here"});
   std::vector<ValueView> arguments;
   arguments.reserve(values.size());
   for (sqlite3_value* const value : values) arguments.push_back(view_of(value));

@@ -1,6 +1,7 @@
 #include "sql/execute/schema_editor.hpp"
 
 #include "sql/catalog/definition_locks.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/change/rebuild_table.hpp"
 #include "sql/execute/draft_indexes.hpp"
 #include "sql/row/index_entries.hpp"
@@ -86,7 +87,14 @@ Result<void> SchemaEditor::adopt_newest_schema() {
 SqlResult<void> SchemaEditor::define(std::string_view ddl) {
   if (txn_)
     return edit([&](Draft& draft) { return draft.execute(ddl, [&](const Table& table) { return any_row(*txn_, table); }); });
-  const auto done = catalog_.execute(ddl);
+  const auto done = catalog_.execute(ddl, [this](const Schema& before, Schema& after) -> Result<void> {
+    const auto change = privileges_.draft().implied_by(before, after, *access_of(before), privileges_.role());
+    if (!change || change->edits.empty()) return change ? Result<void>{} : std::unexpected(change.error());
+    Access access = *access_of(before);
+    auto applied = apply_change(*change, access);
+    set_access(after, std::move(access));
+    return applied;
+  });
   return done ? SqlResult<void>{} : std::unexpected(to_sql_error(done.error()));
 }
 
@@ -107,6 +115,7 @@ SqlResult<void> SchemaEditor::edit(const std::function<Result<void>(Draft& draft
   if (auto changed = change(draft); !changed) return std::unexpected(to_sql_error(changed.error()));
   auto done = with_sqlstate(work_.install(draft.schema()));
   if (done) done = DraftIndexes{*this}.add_new(*before);
+  if (done) done = with_sqlstate(privileges_.own_new_objects(*before, *draft.schema()));
   if (done) return done;
   const auto undone = control_.undo_definitions(mark);
   return undone ? done : with_sqlstate(undone);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sql/catalog/frozen_tables.hpp"
+#include "sql/catalog/joint_commit.hpp"
 #include "sql/catalog/named_txn.hpp"
 #include "sql/execute/draft_indexes.hpp"
 #include "sql/row/index_entries.hpp"
@@ -42,7 +43,7 @@ bool TransactionControl::is_concerned_by(const InDoubtSchema& doubt) const {
   return reads_on || stack_.is_nested() || calls_routine(sql) || work_.triggers().any() || doubt.concerns(sql);
 }
 
-SqlResult<void> TransactionControl::commit(const Draft::EditAccess& edit) {
+SqlResult<void> TransactionControl::commit() {
   if (!txn_) return {};
   if (const auto checked = timing_.check_deferred(); !checked) {
     const auto read_error = work_.tables().take_error();
@@ -51,10 +52,12 @@ SqlResult<void> TransactionControl::commit(const Draft::EditAccess& edit) {
   }
   const auto abort = [this](const Error& why) { return end(false), errors_.of_store(why); };
   if (const auto emptied = work_.temporary().empty_tables(); !emptied) return abort(emptied.error());
-  if (const auto edited = edit ? txn_.open_draft().edit_access(edit) : Result<void>{}; !edited) return abort(edited.error());
+  const bool edits_access = !privileges_.draft().empty();
+  if (edits_access)
+    if (const auto edited = txn_.open_draft().edit_access(access_edit_for(catalog_)); !edited) return abort(edited.error());
   if (txn_.draft() != nullptr)
     if (const auto forgotten = txn_->forget_rows_without_table(*work_.schema()); !forgotten) return abort(forgotten.error());
-  const bool defines = txn_.draft() != nullptr && (txn_.draft()->changes() || edit);
+  const bool defines = txn_.draft() != nullptr && (txn_.draft()->changes() || edits_access);
   if (auto unique = defines ? DraftIndexes{*this}.check_unfilled() : SqlResult<void>{}; !unique) return unique;
   if (const auto unique = work_.stages().used_rowids().certify(*txn_, *work_.schema(), kv_); !unique)
     return abort(unique.error());
@@ -66,40 +69,55 @@ SqlResult<void> TransactionControl::commit(const Draft::EditAccess& edit) {
   return {};
 }
 
+Draft::EditAccess TransactionControl::access_edit_for(Catalog& database) {
+  return [this, &database](const Draft& draft, Schema& after) { return privileges_.draft().complete(database, draft, after); };
+}
+
 SqlResult<void> TransactionControl::commit_with_definitions() {
+  const auto others = privileges_.draft().other_databases();
   Draft& draft = *txn_.draft();
   const bool freezes = needs_freeze(draft.base(), *draft.schema(), txn_->used());  // SC15
-  const bool needs_marker = txn_->writes_shared() || txn_.depends_on_reads() || freezes || txn_.is_named();
+  const bool needs_marker = txn_->writes_shared() || txn_.depends_on_reads() || freezes || txn_.is_named() || !others.empty();
   // A11: DROP TABLE does not erase its rows, though its foreign keys may write others. Erasing a marker that never exists says that it makes room.
   const auto is_dropped = [&](const auto& table) { return !draft.schema()->tables.contains(table.first); };
   if (txn_->writes_shared() && std::ranges::any_of(draft.base().tables, is_dropped))
     txn_->buffer().erase(committed_marker(draft.ticket().name() + "/drop", {}).key);
   draft.set_scanned(txn_->scanned());
   auto done = needs_marker && !txn_->has_placed() ? Result<void>{} : txn_->place_own(true);  // few rows go with the others
+  JointCommit joint{catalog_, draft};
+  for (const auto& other : others)
+    if (done) done = joint.add(other, access_edit_for(*other));
   if (done) done = txn_->renew();
-  if (done && needs_marker) done = txn_->watch(draft.ticket().name());
+  for (const std::string& name : joint.names())
+    if (done && needs_marker) done = txn_->watch(name);
   if (done) txn_->leave_schema();  // dropping an index waits for all who may read it
-  CommitRows rows;
-  if (needs_marker) rows = [this](env::Write marker) { return commit_rows_with(std::move(marker)); };
-  if (done) done = catalog_.commit(draft, rows, txn_->has_placed());
+  JointCommit::Rows rows;
+  if (needs_marker) rows = std::bind_front(&TransactionControl::commit_rows_with, this);
+  if (done) done = joint.commit(rows, txn_->has_placed());
   if (!done) {
     auto failure = errors_.of_store(done.error());
     if (done.error().code == Code::unknown_outcome) (void)txn_.release_draft();  // the next definition finds out
     end(false);
+    joint.discard();
     return failure;
   }
   const auto committed = txn_.release_draft();
+  const auto renamed = privileges_.draft().former_names();
   end(true);
-  if (const auto followed = catalog_.follow(*committed); !followed) unfinished_ = followed.error().message;
+  const auto& rename = settings_.options.rename_role;
+  for (const auto& role : renamed)
+    if (const auto moved = rename ? rename(role.before->name, role.after ? role.after->name : "") : Result<void>{}; !moved)
+      unfinished_ = moved.error().message;
+  if (const auto followed = joint.follow(); !followed) unfinished_ = followed.error().message;
   return {};
 }
 
-Result<void> TransactionControl::commit_rows_with(env::Write marker) {
+Result<void> TransactionControl::commit_rows_with(std::vector<env::Write> markers) {
   auto pin = catalog_.pin(settings_.migration);
   if (!pin) return std::unexpected(pin.error());
   auto done = txn_->renew(*std::move(pin));
   if (done) done = timing_.check_postponed();
-  if (done) done = txn_->commit(std::move(marker));
+  if (done) done = txn_->commit(std::move(markers));
   if (!done) txn_->leave_schema();  // or opening its dropped indexes again would wait for its own version
   return done;
 }
@@ -128,6 +146,7 @@ void TransactionControl::end(bool committed) {
   if (triggers.statement().parts != nullptr || triggers.parts(true) != nullptr)
     triggers.statement() = {};  // they refer to the buffer
   privileges_.watched() = {};
+  if (!privileges_.draft().empty()) privileges_.undo_to(0);
   if (queries_.is_suspended()) {
     const SqlError gone = to_sql_error({SqlState::invalid_cursor_state, "the transaction of the query has ended"});
     queries_.close_cursor(&gone);
@@ -152,7 +171,7 @@ Result<bool> TransactionControl::change_savepoints(StatementKind kind, const std
       const bool undoes_reads = definition_mark() == 0 && !work_.foreign_keys().has_postponed();
       txn_->add_savepoint(name, definition_mark(), undoes_reads);
       savepoints_.set(name, {timing_.modes(), work_.triggers().deferred().mark(), work_.temporary().uses(),
-                             undoes_reads && !txn_.depends_on_reads()});
+                             undoes_reads && !txn_.depends_on_reads(), privileges_.draft().mark()});
     }
     if (stack_.is_writing()) return true;  // RT2: no temporary table changes before the savepoint ends
     stack_.leave_stage();
@@ -166,6 +185,7 @@ Result<void> TransactionControl::roll_back_to(const std::string& name) {
   work_.triggers().parts(true).reset();
   if (!stack_.is_running()) work_.triggers().parts(false).reset();
   if (then != nullptr) timing_.set_modes(then->modes), work_.triggers().deferred().undo_to(then->deferred_triggers);
+  if (then != nullptr && then->access < privileges_.draft().mark()) privileges_.undo_to(then->access);
   if (then != nullptr && then->ends_validation) txn_.end_validation_of_all();
   if (stack_.is_writing()) return {};
   stack_.leave_stage();

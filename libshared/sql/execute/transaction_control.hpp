@@ -23,8 +23,8 @@ class TransactionControl : private ExecutionContext {
   /// Call it before each statement. It begins a transaction on the newest schema, or lets the open one catch up with that.
   /// `as_of`: it only reads, at that time. `one_statement`: it commits after one statement.
   Result<void> begin(const env::Past& as_of = {}, bool one_statement = false);
-  /// Commits. The transaction ends even on failure, unless a deferred constraint is violated. `edit`: its changes of privileges.
-  SqlResult<void> commit(const Draft::EditAccess& edit = {});
+  /// Commits. The transaction ends even on failure, unless a deferred constraint is violated.
+  SqlResult<void> commit();
   /// Returns why the last commit's schema changes are not complete, although it has succeeded; empty: they are.
   std::string take_unfinished() { return std::exchange(unfinished_, {}); }
   /// K5, after a commit has failed with `error`. If a unique value was taken, waits for a transaction that is about to free it, and
@@ -33,7 +33,7 @@ class TransactionControl : private ExecutionContext {
   /// Rolls back. Within a running statement it only marks the transaction as lost, because that statement refers to it.
   void rollback();
 
-  /// SAVEPOINT, RELEASE or ROLLBACK TO: for rows, temporary objects, deferred work and definitions. False: there is no such savepoint.
+  /// SAVEPOINT, RELEASE or ROLLBACK TO: for rows, temporary objects, deferred work, definitions and rights. False: there is no such savepoint.
   Result<bool> change_savepoints(StatementKind kind, const std::string& name);
   /// A point in the transaction's definitions.
   Draft::Mark definition_mark() const { return txn_.draft() != nullptr ? txn_.draft()->mark() : 0; }
@@ -52,11 +52,13 @@ class TransactionControl : private ExecutionContext {
     DeferredTriggers::Mark deferred_triggers = {};
     uint64_t temporary_uses = 0;
     bool ends_validation = false;  // nothing before the savepoint needs CurrentTransaction::validate_all_reads()
+    size_t access = 0;             // AccessDraft::mark()
   };
 
   bool is_concerned_by(const InDoubtSchema& doubt) const;
   SqlResult<void> commit_with_definitions();
-  Result<void> commit_rows_with(env::Write marker);
+  Result<void> commit_rows_with(std::vector<env::Write> markers);
+  Draft::EditAccess access_edit_for(Catalog& database);
   void end(bool committed);
   Result<void> roll_back_to(const std::string& name);
   Result<void> roll_back_temporary(std::string_view name);

@@ -13,6 +13,19 @@ namespace {
 /// By Kind. They are stored.
 constexpr std::array<std::string_view, 3> note_kinds{"enabled", "forced", "policy"};
 
+std::string note_text(SecurityNote note, std::string_view name, std::string_view table) {
+  note.texts.emplace(note.texts.begin(), note_kinds.at(static_cast<size_t>(note.kind)));
+  return TriggerDescriptor::encode_note(name, table, note.texts);
+}
+
+SecurityNote note_of(const Policy& policy) {
+  SecurityNote note{
+      SecurityNote::Kind::policy,
+      {policy.name, policy.command, policy.permissive ? "permissive" : "restrictive", policy.visible, policy.check}};
+  note.texts.insert(note.texts.end(), policy.roles.begin(), policy.roles.end());
+  return note;
+}
+
 }  // namespace
 
 std::optional<SecurityNote> SecurityNote::of(const Trigger& trigger) {
@@ -28,9 +41,7 @@ std::string SecurityNote::create_text(const Schema& schema, std::string_view tab
   std::string name = base;
   const auto is_taken = [&](const auto& entry) { return same_name(entry.second.name, name); };
   for (int number = 2; std::ranges::any_of(schema.triggers, is_taken); ++number) name = base + " " + std::to_string(number);
-  std::vector<std::string> all = texts;
-  all.emplace(all.begin(), note_kinds.at(static_cast<size_t>(kind)));
-  return TriggerDescriptor::encode_note(name, table, all);
+  return note_text(*this, name, table);
 }
 
 std::vector<SecurityNote> security_notes(const Schema& schema, std::string_view table, SecurityNote::Kind kind) {
@@ -44,25 +55,25 @@ bool has_security_notes(const Schema& schema) {
   return std::ranges::any_of(schema.triggers, [](const auto& entry) { return SecurityNote::of(entry.second).has_value(); });
 }
 
-std::string Policy::create_text(const Schema& schema, std::string_view table) const {
-  SecurityNote note{SecurityNote::Kind::policy, {name, command, permissive ? "permissive" : "restrictive", visible, check}};
-  note.texts.insert(note.texts.end(), roles.begin(), roles.end());
-  return note.create_text(schema, table);
+std::optional<Policy> Policy::of(const Trigger& stored) {
+  constexpr ptrdiff_t first_role = 5;
+  const auto note = SecurityNote::of(stored);
+  if (!note || note->kind != SecurityNote::Kind::policy || std::ssize(note->texts) <= first_role) return std::nullopt;
+  const std::vector<std::string>& texts = note->texts;
+  return Policy{texts[0],    texts[1], texts[2] == "permissive", texts[3], texts[4], {texts.begin() + first_role, texts.end()},
+                stored.name, stored.id};
 }
 
+std::string Policy::create_text(const Schema& schema, std::string_view table) const {
+  return note_of(*this).create_text(schema, table);
+}
+
+std::string Policy::text_in_place_of(const Trigger& stored) const { return note_text(note_of(*this), stored.name, stored.table); }
+
 std::vector<Policy> policies_of(const Schema& schema, std::string_view table) {
-  constexpr ptrdiff_t first_role = 5;
   std::vector<Policy> out;
-  for (const auto& [kind, texts, trigger, id] : security_notes(schema, table, SecurityNote::Kind::policy))
-    if (std::ssize(texts) > first_role)
-      out.push_back({texts[0],
-                     texts[1],
-                     texts[2] == "permissive",
-                     texts[3],
-                     texts[4],
-                     {texts.begin() + first_role, texts.end()},
-                     trigger,
-                     id});
+  for (const Trigger* const trigger : schema.triggers_of(table))
+    if (auto policy = Policy::of(*trigger)) out.push_back(*std::move(policy));
   return out;
 }
 

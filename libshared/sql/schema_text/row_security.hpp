@@ -38,11 +38,15 @@ struct Policy {
   bool permissive = true;               // else restrictive
   std::string visible = {};             // USING: an expression in PostgreSQL's words; empty: none
   std::string check = {};               // WITH CHECK, the same
-  std::vector<std::string> roles = {};  // "public": all
+  std::vector<std::string> roles = {};  // "public": all; role_ids_of() tells whom they mean
   std::string trigger = {};             // the name of the trigger that stores it
   uint64_t id = 0;                      // and its id
 
+  /// nullopt: the trigger stores something else.
+  static std::optional<Policy> of(const Trigger& stored);
   std::string create_text(const Schema& schema, std::string_view table) const;
+  /// The same with the name and the table of that trigger.
+  std::string text_in_place_of(const Trigger& stored) const;
 };
 
 /// In order of creation.

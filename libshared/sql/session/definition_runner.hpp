@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 
+#include "sql/session/access_commands.hpp"
 #include "sql/session/table_copier.hpp"
 #include "sql/session/transaction_commands.hpp"
 
@@ -23,7 +24,7 @@ class DefinitionRunner : private SessionContext {
         commands_{commands},
         copier_{context, block, runner, checker} {}
 
-  /// Checks the privileges, runs the statement, audits it, and gives a new object its owner.
+  /// Checks the privileges, runs the statement, and audits it.
   Executed run(const ParsedStatement& s);
   /// Only runs it: for one that run() has postponed.
   Executed define(const ParsedStatement& s);

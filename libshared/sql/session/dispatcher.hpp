@@ -40,6 +40,7 @@ class Dispatcher : private SessionContext {
   TransactionBlock& block() { return block_; }
   TurnTaker& turns() { return turns_; }
   StatementRunner& runner() { return runner_; }
+  AccessCommands& access() { return access_; }
   DefinitionRunner& definitions() { return definitions_; }
   TruncateRunner& truncations() { return truncations_; }
   PragmaRunner& pragmas() { return pragmas_; }
@@ -60,9 +61,8 @@ class Dispatcher : private SessionContext {
   TurnTaker turns_{*this, block_};
   StatementRunner runner_{*this, time_, block_, turns_};
   RowChecker checker_{*this, time_, block_, runner_};
-  AccessCommands access_{*this, block_};
-  TransactionCommands commands_{
-      *this, time_, block_, runner_, checker_, access_, std::bind_front(&Dispatcher::run_postponed, this)};
+  TransactionCommands commands_{*this, time_, block_, runner_, checker_, std::bind_front(&Dispatcher::run_postponed, this)};
+  AccessCommands access_{*this, block_, commands_};
   DefinitionRunner definitions_{*this, block_, turns_, runner_, checker_, access_, commands_};
   TruncateRunner truncations_{*this, block_, turns_, runner_, commands_};
   SystemTables system_tables_{*this, block_, runner_};

@@ -23,7 +23,6 @@ void TransactionBlock::close() {
   log_.clear();
   work_.sequences().drawn().record(false);
   postponed_.clear();
-  access_.clear();
 }
 
 SqlResult<void> TransactionBlock::check_writable() const {
@@ -34,7 +33,6 @@ SqlResult<void> TransactionBlock::check_writable() const {
 SqlResult<void> TransactionBlock::change_savepoints(StatementKind kind, const std::string& name) {
   const auto changed = control_.change_savepoints(kind, name);
   if (changed && !*changed) return refuse(no_such_savepoint(name));
-  access_.change_savepoints(kind, name);
   return changed ? SqlResult<void>{} : std::unexpected(to_sql_error(changed.error()));
 }
 

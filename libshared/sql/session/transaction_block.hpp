@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sql/schema/alter_table.hpp"
-#include "sql/session/pending_access.hpp"
 #include "sql/session/read_time.hpp"
 #include "sql/session/replay_log.hpp"
 
@@ -30,7 +29,7 @@ class TransactionBlock : private SessionContext {
   };
 
   TransactionBlock(const SessionContext& context, const ReadTime& time)
-      : SessionContext{context}, time_{time}, unique_check_{settings_.options.unique_check}, access_{context} {}
+      : SessionContext{context}, time_{time}, unique_check_{settings_.options.unique_check} {}
 
   /// `as_of`: it only reads, at that time.
   void open(Origin origin, const env::Past& as_of = {});
@@ -54,7 +53,6 @@ class TransactionBlock : private SessionContext {
   void set_unique_check(UniqueCheck when);
 
   ReplayLog& log() { return log_; }
-  PendingAccess& access() { return access_; }
   std::vector<PostponedWork>& postponed() { return postponed_; }
 
  private:
@@ -66,7 +64,6 @@ class TransactionBlock : private SessionContext {
   std::optional<Origin> origin_;
   env::Past as_of_{};
   ReplayLog log_;
-  PendingAccess access_;
   std::vector<PostponedWork> postponed_;
 };
 

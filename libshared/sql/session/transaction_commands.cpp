@@ -96,15 +96,8 @@ Executed TransactionCommands::commit(const ParsedStatement& s) {
   if (!block_.is_open()) return refuse(SqlState::no_active_sql_transaction, "cannot commit - no transaction is active");
   if (auto fired = fire_deferred_triggers(); !fired) return std::unexpected(fired.error());
   if (auto checked = check_postponed_constraints(); !checked) return std::unexpected(checked.error());
-  std::string sqlstate;  // of a GRANT that fails
-  Draft::EditAccess edit;
-  if (block_.access().has_work()) {
-    edit = [&](const Schema& after, Access& access) { return block_.access().apply_to(after, access, sqlstate); };
-    if (auto begun = block_.begin_statement(); !begun) return std::unexpected(begun.error());
-  }
-  for (auto committed = control_.commit(edit); !committed; committed = control_.commit(edit)) {
+  for (auto committed = control_.commit(); !committed; committed = control_.commit()) {
     SqlError& error = committed.error();
-    if (!sqlstate.empty()) error.sqlstate = sqlstate;
     if (txn_) return std::unexpected(error);  // the client may mend a deferred constraint
     // Statements have looked up all their new keys, except those with a generated rowid.
     const bool rowid_is_taken = error.error.code == Code::exists && settings_.options.unique_check == UniqueCheck::at_statement;
@@ -134,13 +127,11 @@ SqlResult<void> TransactionCommands::check_postponed_constraints() {
 std::vector<std::string> TransactionCommands::finish_commit() {
   executor_.sequence_table().end_transaction(true);
   const std::vector<PostponedWork> postponed = std::exchange(block_.postponed(), {});
-  const std::vector<AccessChange> grants = block_.access().take_changes();
   const std::string unfinished = control_.take_unfinished();
   block_.close();
   std::vector<std::string> warnings;
   for (const PostponedWork& work : postponed)
     if (const auto done = finish(work); !done) warnings.push_back(done.error().error.message);
-  std::ranges::move(access_.run_in_other_databases(grants), std::back_inserter(warnings));
   if (!unfinished.empty()) warnings.push_back(unfinished);
   for (std::string& warning : warnings) warning.insert(0, "the transaction was committed, but not completely: ");
   return warnings;

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/session/access_commands.hpp"
 #include "sql/session/row_checker.hpp"
 
 namespace ddb::sql {
@@ -21,13 +20,12 @@ class TransactionCommands : private SessionContext {
   using RunPostponed = std::function<Executed(const ParsedStatement&)>;
 
   TransactionCommands(const SessionContext& context, ReadTime& time, TransactionBlock& block, StatementRunner& runner,
-                      RowChecker& checker, AccessCommands& access, RunPostponed run_postponed)
+                      RowChecker& checker, RunPostponed run_postponed)
       : SessionContext{context},
         time_{time},
         block_{block},
         runner_{runner},
         checker_{checker},
-        access_{access},
         run_postponed_{std::move(run_postponed)} {}
 
   /// A COMMIT that fails has committed nothing. What fails after the commit is a warning of the result.
@@ -50,7 +48,6 @@ class TransactionCommands : private SessionContext {
   TransactionBlock& block_;
   StatementRunner& runner_;
   RowChecker& checker_;
-  AccessCommands& access_;
   const RunPostponed run_postponed_;
 };
 

@@ -468,8 +468,8 @@ Result<void> Transaction::enter_commit() {
   }
 }
 
-Result<void> Transaction::commit(std::optional<env::Write> marker) {
-  if (buffer_.empty() && !marker && !reader_.keeps_rows()) {
+Result<void> Transaction::commit(std::vector<env::Write> markers) {
+  if (buffer_.empty() && markers.empty() && !reader_.keeps_rows()) {
     if (!txn_.begun()) return {};
     const auto ended = txn_.commit({});
     committed_ = ended.value_or(committed_);
@@ -485,7 +485,7 @@ Result<void> Transaction::commit(std::optional<env::Write> marker) {
   if (auto read = buffer_.status(); !read) return read;
   if (buffer_.has_spilled()) buffer_.clear();
   else writes->first = buffer_.take([](BytesView) { return true; });
-  if (marker) writes->first.push_back(*std::move(marker));
+  for (env::Write& marker : markers) writes->first.push_back(std::move(marker));
   const auto committed = commit_writes(txn_, *std::move(writes));
   if (committed) committed_ = *committed;
   if (!committed && committed.error().code == Code::unknown_outcome) committed_ = unknown_commit;

@@ -234,7 +234,7 @@ class Transaction {
   Result<bool> check_together(std::vector<Bytes> parent_rows, std::vector<Bytes> parent_entries, std::vector<Bytes> inserted);
 
   /// Over, either way. Code::exists: a key that an INSERT believed absent is there; detail = key. `marker`: is written with the rest.
-  Result<void> commit(std::optional<env::Write> marker = {});
+  Result<void> commit(std::vector<env::Write> markers = {});
 
   /// `definitions`: of the draft (Draft::mark). `undoes_reads`: as env::LockMark's.
   void add_savepoint(std::string name, size_t definitions, bool undoes_reads) {

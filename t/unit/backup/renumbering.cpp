@@ -58,5 +58,5 @@ TEST_CASE("J13: whoever adds a field to a descriptor has to say whether it holds
   CHECK(sql::TableGroup::fields().size == 4);
   CHECK(sql::Index::fields().size == 13);
   CHECK(sql::OpenMigration::fields().size == 10);
-  CHECK(sql::Access::fields().size == 10);
+  CHECK(sql::Access::fields().size == 11);
 }

@@ -269,7 +269,7 @@ TEST_CASE("interpreter: a SECURITY DEFINER function of an earlier release keeps 
                "CREATE FUNCTION f() RETURNS bigint SECURITY DEFINER LANGUAGE sql AS 'SELECT count(*) FROM secret'"));
   CHECK(rows(talk, "SET ROLE visitor; SELECT f(); RESET ROLE") == "0");
   std::string stored = talk.memory.catalog->schema()->find_routine("f()")->sql;
-  while (stored.contains("/*")) stored.erase(stored.find("/*"), stored.find("*/") + 2 - stored.find("/*"));
+  while (stored.contains("/*")) stored.erase(stored.find("/*"), stored.find("*/ ") + 3 - stored.find("/*"));
   REQUIRE(does(talk, "DROP FUNCTION f"));
   REQUIRE(talk.memory.session()->execute(stored));
   CHECK(rows(talk, "SET ROLE visitor; SELECT f()").starts_with("E 42501"));

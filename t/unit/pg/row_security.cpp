@@ -97,7 +97,7 @@ TEST_CASE("SE13: a policy is not guessed at") {
   Notes notes;
   REQUIRE(does(notes, "RESET ROLE; CREATE POLICY never ON note AS RESTRICTIVE TO ada USING (false)"));
   REQUIRE(does(notes, "ALTER ROLE ada RENAME TO eve"));
-  CHECK(notes.refuses("SET ROLE eve; SELECT * FROM note"));
+  CHECK(rows(notes, "SET ROLE eve; SELECT count(*) FROM note") == "0");
   REQUIRE(does(notes, "RESET ROLE; DROP POLICY never ON note; CREATE TABLE ban (who text); GRANT SELECT ON ban TO eve"));
   REQUIRE(does(notes,
                "ALTER TABLE ban ENABLE ROW LEVEL SECURITY;"
