@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "pg/define/alter_table.hpp"
 #include "pg/define/column_default.hpp"
 #include "pg/define/names.hpp"
@@ -104,7 +106,14 @@ sql::Identity identity_in(const Node& constraint) {
 }
 
 std::string free_sequence_name(const sql::Schema& schema, const std::string& table, const std::string& column) {
-  return free_name(sequence_name(table, column), [&](const std::string& name) { return schema.find_table(name) != nullptr; });
+  return free_name(sequence_name(table, column), [&](const std::string& name) {
+    const auto has_it = [&](const auto& entry) {  // a_b.c and a.b_c
+      const sql::Table& other = entry.second;
+      return other.rowid_alias != 0 && other.name != table && name.starts_with(other.name) &&
+             name == sequence_name(other.name, other.column(other.rowid_alias)->name);
+    };
+    return schema.find_table(name) != nullptr || std::ranges::any_of(schema.tables, has_it);
+  });
 }
 
 }  // namespace ddb::pg::define

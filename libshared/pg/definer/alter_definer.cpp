@@ -11,8 +11,8 @@
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
-#include "pg/define/text.hpp"
 #include "pg/define/sequence.hpp"
+#include "pg/define/text.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/defaults.hpp"
@@ -41,6 +41,18 @@ std::vector<std::string> drops_of_sequence(const sql::Schema& schema, const sql:
       !is_named(sql::sequences_of(schema, table), found->table->name))
     return {};
   return {"DROP TABLE " + sql::quote_name(found->table->name)};
+}
+
+/// Those that it may restart. Only setval() makes an action a query.
+std::vector<std::string> sequences_set_by(const AlterCommand& command, const sql::Schema& schema) {
+  const sql::Table* const table = schema.find_table(command.table);
+  const auto is_query = [](const auto& action) {
+    return sql::parse_statement(action.sql).head.kind == sql::StatementKind::select;
+  };
+  if (table == nullptr || std::ranges::none_of(command.actions, is_query)) return {};
+  std::vector<std::string> names = sql::sequences_of(schema, *table);
+  if (sql::has_key_sequence(*table)) names.push_back(sql::key_sequence_name(schema, *table));
+  return names;
 }
 
 /// What an action means for the dependents of its table.
@@ -97,8 +109,8 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
   if (command.if_exists && with_temporaries()->find_table(command.table) == nullptr)
     return skip(true, "42P01", is_missing("relation", command.table)), "ALTER TABLE";
   // A key's sequence and index are called as their table is: when that was renamed, they were.
-  const bool followed = command.actions.size() == 1 && command.actions[0].renamed.empty() && !command.actions[0].renamed_to.empty() &&
-                        !relation_number(*schema(), command.table) &&
+  const bool followed = command.actions.size() == 1 && command.actions[0].renamed.empty() &&
+                        !command.actions[0].renamed_to.empty() && !relation_number(*schema(), command.table) &&
                         relation_number(*schema(), command.actions[0].renamed_to);
   if (followed) return "ALTER TABLE";
   const bool own = is_own(alone);
@@ -106,6 +118,8 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
   const bool depends = std::ranges::any_of(command.actions, [](const auto& action) { return !action.column.empty(); });
   lock(command.table, own && !depends && command.actions.size() <= 1);
   may_alter(command);
+  for (const std::string& sequence : own ? std::vector<std::string>{} : sequences_set_by(command, *schema()))
+    must(transaction().effects().restarts().note(sql::quote_name(sequence)));
   const auto triggers = routines_.take_triggers(command);
   for (std::span rest{command.actions}; !rest.empty();) {
     size_t count = 1;  // the statements that change types are one change
@@ -145,7 +159,8 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
                                 : beside;
   const auto has_index_for = [&](const std::string& name) {
     const sql::Index* const found = schema->find_table_of_index(name) == table ? schema->find_index(name) : nullptr;
-    return found != nullptr && (found->identity.kind == sql::ObjectKind::constraint || sql::may_be_old_constraint(*table, *found));
+    return found != nullptr &&
+           (found->identity.kind == sql::ObjectKind::constraint || sql::may_be_old_constraint(*table, *found));
   };
   const auto has_constraint = [&](const std::string& name) {
     if (table == nullptr || table->sql.empty() || name.empty()) return false;
@@ -156,7 +171,8 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
   const bool is_given = called == whole || has_constraint(called);
   if (!called.empty() && !is_given) {
     constraint = whole;
-    sql = fmt::format("ALTER TABLE {} {} CONSTRAINT {}", sql::quote_name(command.table), new_name.empty() ? "DROP" : "RENAME", sql::quote_name(whole));
+    sql = fmt::format("ALTER TABLE {} {} CONSTRAINT {}", sql::quote_name(command.table), new_name.empty() ? "DROP" : "RENAME",
+                      sql::quote_name(whole));
     if (!new_name.empty()) sql += " TO " + define::plain_name(new_name);
   }
   const bool index = !constraint.empty() && table != nullptr && has_index_for(constraint);

@@ -71,6 +71,26 @@ bool is_unique_in(const sql::Table& parent, const std::vector<std::string>& colu
   });
 }
 
+/// Statements that drop the DEFAULTs of other tables that draw from the keys of these. 2BP01: it does not cascade.
+std::vector<std::string> drops_of_drawing_defaults(const DropCommand& command, const sql::Schema& schema) {
+  const auto is_dropped = [&](const sql::Table& table) { return std::ranges::count(command.names, table.name) > 0; };
+  std::vector<std::string> out;
+  for (const auto& [id, table] : schema.tables) {
+    for (const sql::Column& column : table.columns) {
+      const std::string drawn = sql::drawn_by(column);
+      const auto found = drawn.empty() ? std::nullopt : sql::find_sequence(schema, drawn);
+      if (!found || !found->of_key() || !is_dropped(*found->table) || is_dropped(table)) continue;
+      if (!command.cascades)
+        stop(SqlState::dependent_objects_still_exist,
+             "cannot drop table " + found->table->name + " because other objects depend on it",
+             fmt::format("the DEFAULT of {}.{} draws from its sequence: use DROP ... CASCADE", table.name, column.name));
+      out.push_back(
+          fmt::format("ALTER TABLE {} ALTER COLUMN {} DROP DEFAULT", sql::quote_name(table.name), sql::quote_name(column.name)));
+    }
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone) {
@@ -84,7 +104,8 @@ std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone
   if (comments && Partition::find(*schema(), sql::parse_statement(command.statements.front()).name(2))) return command.tag;
   const auto before = schema();
   const sql::Head head = command.tag == "CREATE VIEW" ? sql::parse_statement(command.statements.back()).head : sql::Head{};
-  const sql::SchemaObject* const replaced = head.temporary || head.object.empty() ? nullptr : before->find_object(head.object.back());
+  const sql::SchemaObject* const replaced =
+      head.temporary || head.object.empty() ? nullptr : before->find_object(head.object.back());
   const bool own = is_own(alone);
   if (replaced == nullptr) return run_together(command.statements, alone), command.tag;
   check_replaceable(*replaced, command.statements.back(), state().settings.get("ddb.strict") == "on");
@@ -212,11 +233,13 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
     const sql::Table& keyed = *sql::find_sequence(*schema, sql::quote_name(name))->table;
     DropCommand rest = command;
     std::ranges::replace(rest.names, name, sql::key_sequence_name(*schema, keyed));
-    return atomically(alone, [&] { return execute(define::without_key_sequence(*schema, keyed, command.cascades)), drop(rest, false); });
+    return atomically(alone,
+                      [&] { return execute(define::without_key_sequence(*schema, keyed, command.cascades)), drop(rest, false); });
   }
   const std::string kind = command.kind == "SEQUENCE" ? "TABLE" : command.kind;
   std::vector<std::string> statements;
   if (command.kind == "TABLE") {
+    if (command.cascades || state().settings.get("ddb.strict") == "on") statements = drops_of_drawing_defaults(command, *schema);
     for (const auto& name : command.names)
       if (find_query(*schema, name) != nullptr)
         stop("42809", "\"" + name + "\" is not a table", "Use DROP MATERIALIZED VIEW to remove a materialized view.");
@@ -253,15 +276,15 @@ bool RelationDefiner::numbers_a_column(std::string_view sequence) {
 
 std::string RelationDefiner::define_sequence(const SequenceCommand& command, bool alone) {
   const std::string& name = command.sequence;
-  if (command.restarts && !is_own(alone))
-    must(transaction().effects().restarts().note(sql::quote_name(name)));
+  if (command.restarts && !is_own(alone)) must(transaction().effects().restarts().note(sql::quote_name(name)));
   if (!numbers_a_column(name)) {
     const auto schema = this->schema();
     if (!command.creates && command.conditional && schema->find_table(name) == nullptr)
       return skip(true, "42P01", is_missing("relation", name)), command.script.tag;
     // It is called as its table is: when that was renamed, it was.
     const bool is_there = sql::find_sequence(*schema, sql::quote_name(name)).has_value();
-    if (!command.new_name.empty() && schema->find_table(name) == nullptr && numbers_a_column(command.new_name)) return command.script.tag;
+    if (!command.new_name.empty() && schema->find_table(name) == nullptr && numbers_a_column(command.new_name))
+      return command.script.tag;
     if (command.new_name.empty() || !is_there) return run_script(command.script, alone);
     PlannedChange{*this, {depend::Change::renaming(name, command.new_name)}}.run(command.script.statements, alone);
     return command.script.tag;
@@ -300,7 +323,8 @@ std::string RelationDefiner::rename_index(const RenameIndexCommand& command, boo
   std::string text = with_index_name(index->sql, command.name);
   using Role = sql::Uniqueness::Role;
   const bool is_constraint = index->identity.kind == sql::ObjectKind::constraint;
-  if (index->unique && descriptor_of(*index).uniqueness.role == Role::unstated && (is_constraint || command.name.ends_with("_key")))
+  if (index->unique && descriptor_of(*index).uniqueness.role == Role::unstated &&
+      (is_constraint || sql::may_imply_constraint(command.name)))
     text = sql::with_role(text, is_constraint ? Role::constraint : Role::index);  // for dumps, where the name would decide
   check_owner(*table, "table");
   if (table->id < temporary_ids) {

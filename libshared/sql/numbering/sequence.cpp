@@ -236,7 +236,7 @@ Result<std::optional<int64_t>> SequenceFunctions::given(std::string_view name) {
   if (!found) return no_sequence(name);
   const auto last = ids_.last(found->table->id);
   if (!last) return std::unexpected(last.error());
-  if (!*last) return std::nullopt;
+  if (!*last || (**last == 0 && course_of(found->sequence).first == 1)) return std::nullopt;  // also after RESTART
   const auto step = static_cast<int64_t>(course_of(found->sequence).step);
   return found->sequence.value(std::max(**last + 1 - step, int64_t{1}));
 }
