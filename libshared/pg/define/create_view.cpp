@@ -7,6 +7,7 @@
 #include <array>
 
 #include "pg/define/create_table.hpp"
+#include "pg/define/domain_rules.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/respelling.hpp"
@@ -14,7 +15,10 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/domains.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/typed_table.hpp"
 #include "sql/write/typed_values.hpp"
 
@@ -29,7 +33,7 @@ std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
     return words.empty() ? "text" : keeping_zeros(words);
   }
   if (kind.type == oid::name || kind.type == oid::record) return "text";
-  if (kind.type == oid::numeric) return with_order(numeric_declaration(kind.modifier));
+  if (kind.type == oid::numeric) return numeric_declaration(kind.modifier);
   if (is_bits(kind.type)) return bits_declaration(kind.type, kind.modifier);
   const Type& type = type_of(kind.type);
   if (has_numeric_ends(kind.type)) return keeping_zeros(std::string{type.name});
@@ -37,7 +41,19 @@ std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
   std::string declared = as_declared(type_words(kind.type, kind.modifier));
   if (const std::string language = language_collation(kind.collation); !language.empty())
     declared.insert(std::min(declared.find('('), declared.size()), std::string{collation_word} + sql::quote_name(language));
-  return with_order(std::move(declared));
+  return declared;
+}
+
+std::string result_column(const Text& text, const std::string& name, const Kind& kind, bool keeps_domains) {
+  const std::string type = result_declaration(kind, text.schema());
+  if (!keeps_domains || TypeDomains::of(text.schema(), kind.type, kind.domain).empty())
+    return sql::quote_name(name) + " " + with_order(type);
+  sql::Table table;
+  table.columns.push_back({.id = 1, .name = name, .type = type, .default_sql = {}, .missing = {}});
+  DomainRules rules = DomainRules::of(text.schema(), table.columns.front(), kind.domain);
+  rules.not_null = rules.not_null && !(kind.nullable && kind.table != 0);  // an outer join makes NULLs of any domain
+  return fmt::format("{} {}{}{}", sql::quote_name(name), kind.domain.empty() ? "" : sql::domain_clause(kind.domain),
+                     with_order(type), rules.clauses(text, table));
 }
 
 std::string column_list(const Node& names) { return names ? " (" + name_list(names_of(names)) + ")" : ""; }
@@ -66,7 +82,8 @@ std::vector<std::string> option_statements(const Node& options, const std::strin
 }
 
 /// Of an IntoClause: a table of the query's types, and an INSERT.
-CreateAsCommand table_of_query(const Text& text, const Node& into, const std::string& query, bool conditional = false) {
+CreateAsCommand table_of_query(const Text& text, const Node& into, const std::string& query, bool conditional = false,
+                               bool keeps_domains = true) {
   const Node &relation = into["rel"], &names = into["colNames"];
   const bool temporary = text.is_temporary(relation);
   into["options"].skip();
@@ -86,7 +103,7 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
   std::string columns;
   for (size_t i = 0; const NamedKind& column : stored.columns) {
     const Node& name = names.at(i++);
-    append(columns, sql::quote_name(name ? name.text() : column.name) + " " + result_declaration(column.kind, text.schema()));
+    append(columns, result_column(text, std::string{name ? name.text() : column.name}, column.kind, keeps_domains));
   }
   out.definition += " (" + columns + ")";
   // A copy of other tables must be able to hold all their values.
@@ -94,7 +111,7 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
     out.definition = sql::with_typed_mark(std::move(out.definition));
   if (out.fills)
     out.insertion =
-        "INSERT INTO " + bound_name(out.table) + " " +
+        "INSERT INTO " + bound_name(text.schema(), out.table) + " " +
         with_relation_bound(query, relation["relname"].text(), text.schema(), text.existing("", relation["relname"].text()));
   return out;
 }
@@ -125,10 +142,10 @@ Command create_view(const Text& text, const Node& root) {
   if (temporary && !text.is_temporary(relation) && relation["schemaname"])
     stop("42P16", "cannot create temporary relation in non-temporary schema");
   std::string name = text.new_name(relation, bool{root["replace"]});
-  if (temporary) name = stored_name(temporary_schema, relation["relname"].text());
+  if (temporary) name = temporary_name(relation["relname"].text());
   if (root["replace"] && has_other_case(text.schema(), name)) name = unused_spelling(text.schema(), name);
   const std::string head = (temporary ? "CREATE TEMP VIEW " : "CREATE VIEW ") + plain_name(name) + column_list(root["aliases"]);
-  std::string sql = head + body;
+  std::string sql = sql::as_ordinary_view(head + body);
   std::vector<std::string> after = option_statements(root["options"], name, text.schema());
   if (temporary) after.clear();  // it always runs with the caller's rights
   if (!root["replace"]) return CreateCommand{.sql = std::move(sql), .after = std::move(after)};
@@ -147,8 +164,9 @@ Command create_as(const Text& text, const Node& root) {
   const size_t end = text.token_at(query.end), with = end - (into["skipData"] ? 3 : 2);
   if (text.word(text.tokens()[with].offset) == "with" && text.word(text.tokens()[end - 1].offset) == "data")
     query.end = text.tokens()[with].offset;
-  CreateAsCommand table = table_of_query(text, into, text.words(query), bool{root["if_not_exists"]});
-  if (root["objtype"].text() != "OBJECT_MATVIEW") return table;
+  const bool is_table = root["objtype"].text() != "OBJECT_MATVIEW";
+  CreateAsCommand table = table_of_query(text, into, text.words(query), bool{root["if_not_exists"]}, is_table);
+  if (is_table) return table;
   const std::string head = "CREATE VIEW " + sql::quote_name(query_name(table.table)) + column_list(into["colNames"]);
   const std::string view = view_text(text, head, query);
   if (names_temporary(view, text.schema())) stop("0A000", "materialized views must not use temporary tables or views");

@@ -8,7 +8,7 @@
 #include "pg/define/refusals.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/query/signatures.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
@@ -69,8 +69,9 @@ class ExactNames {
     }
     if (const Node& names = node.peek("funcname"); names && &names != &created_) {
       require(sql::Right::usage, schema_in(names));
-      const std::string_view name = names.back().text();  // with a point it is a stored one
-      if (!name.contains('.') && queries::signatures_of(name).empty()) define::skips_routine(names, false, reading_);
+      const std::string_view name = names.back().text();
+      const bool is_stored_name = place_of(reading_.schema, name).name != name;
+      if (!is_stored_name && !queries::is_built_in(name)) define::skips_routine(names, false, reading_);
     }
     if (reading_.strict && (node.is("InsertStmt") || node.is("UpdateStmt"))) check_assigned(node);
     const size_t visible = own_names_.size();
@@ -86,7 +87,7 @@ class ExactNames {
     if (space.empty() &&
         (std::ranges::count(own_names_, name) > 0 || (reading_.variables != nullptr && reading_.variables->table(name))))
       return;
-    require(sql::Right::usage, space == "public" ? place_of(reading_.schema, name).schema : space);  // see bound_name()
+    require(sql::Right::usage, space);
     define::skips_relation(space, name, may_be_missing(), reading_);
   }
 

@@ -1,4 +1,5 @@
 // The orders of values that are stored as texts, as collations of SQLite.
+#include <algorithm>
 #include <memory>
 
 #include "pg/function/call.hpp"
@@ -37,6 +38,19 @@ class LabelOrder {
   Enumeration labels_;
 };
 
+/// Compares arrays of texts by the order of a language. Its name is that of the language's, and "[]".
+struct LanguageArrayOrder {
+  std::unique_ptr<LanguageOrder> elements;
+
+  std::strong_ordering compare(std::string_view a, std::string_view b) const {
+    const Array left = leaves_of(a), right = leaves_of(b);
+    const auto order = std::lexicographical_compare_three_way(
+        left.begin(), left.end(), right.begin(), right.end(),
+        [&](const auto& x, const auto& y) { return x && y ? elements->compare(*x, *y) : y.has_value() <=> x.has_value(); });
+    return order != 0 ? order : a <=> b;
+  }
+};
+
 template <class Order>
 void add_owned_order(sqlite3* db, const char* name, std::unique_ptr<Order> order) {
   const auto forget = [](void* one) { delete static_cast<Order*>(one); };
@@ -49,7 +63,7 @@ void add_needed_order(void* environment, sqlite3* db, int, const char* name) {
   auto* const session = static_cast<Environment*>(environment);
   const bool may_have_labels = std::string_view{name}.starts_with("pg_record") || std::string_view{name}.starts_with("pg_enum_");
   if (may_have_labels && session != nullptr) add_owned_order(db, name, std::make_unique<TypeOrder>(name, LabelOrder{*session}));
-  else if (std::string_view{name}.starts_with("pg_record") || !language_collation(name).empty()) add_named_order(db, name);
+  else add_named_order(db, name);
 }
 
 }  // namespace
@@ -68,7 +82,12 @@ Equality equality_of(std::string_view order) {
 
 void add_named_order(sqlite3* db, const char* name) try {
   if (std::string_view{name}.starts_with("pg_record")) return add_owned_order(db, name, std::make_unique<TypeOrder>(name));
-  add_owned_order(db, name, LanguageOrder::open(language_collation(name)));
+  std::string_view language = name;
+  const bool of_arrays = language.ends_with("[]");
+  language.remove_suffix(of_arrays ? 2 : 0);
+  auto order = language_collation(language).empty() ? nullptr : LanguageOrder::open(language_collation(language));
+  if (order && of_arrays) add_owned_order(db, name, std::make_unique<LanguageArrayOrder>(LanguageArrayOrder{std::move(order)}));
+  else add_owned_order(db, name, std::move(order));
 } catch (const sql::MissingLibrary&) {
   return;  // SQLite says that there is no such collation
 }

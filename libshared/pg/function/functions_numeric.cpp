@@ -211,7 +211,8 @@ void to_number(const Call& call) {
 
 /// A number that compares with those of this scale as the numeric does. The nearest one would not: 0.99999999999999999999 is below 1.
 void to_number_beside(const Call& call) {
-  const auto exact = call.type(0) == SQLITE_TEXT ? Decimal::of(call.bytes(0)) : std::nullopt;
+  constexpr size_t digits_max = 15;  // that a double tells apart
+  const auto exact = call.type(0) == SQLITE_TEXT && call.bytes(0).size() > digits_max ? Decimal::of(call.bytes(0)) : std::nullopt;
   const int scale = static_cast<int>(call.integer(1));
   if (!exact) return to_number(call);
   const Decimal cut = exact->cut(scale);
@@ -553,7 +554,7 @@ constinit const FunctionList numeric_functions{
     Function{"pg_cents", 1, strict<cents_of_argument>},
     Function{"pg_of_cents", 1, strict<rounded_money>},
     Function{"pg_number", 1, entry<to_number>}.steadily(),
-    Function{"pg_number_beside", 2, entry<to_number_beside>},
+    Function{"pg_number_beside", 2, entry<to_number_beside>}.steadily(),
     Function{"pg_numeric_order", 1, entry<numeric_order>},
     Function{"pg_stored", 3, entry<to_stored>},
     Function{"pg_numeric_packed", -1, entry<packed_numeric>},

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "pg/parse/scan.hpp"
-#include "pg/query/signatures.hpp"
-#include "pg/query/type_rules.hpp"
+#include "pg/query/tree/signatures.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/folding.hpp"
@@ -90,7 +90,7 @@ void read_parameters(const StoredText& stored, const Node& parameters, Routine& 
                       : said == "FUNC_PARAM_OUT"      ? 'o'
                       : said == "FUNC_PARAM_VARIADIC" ? 'v'
                       : said == "FUNC_PARAM_TABLE"    ? 't'
-                                                   : 'i';
+                                                      : 'i';
     const Node& type = parameter["argType"];
     Routine::Column one{std::string{parameter["name"].text()}, written_type(type, stored.text)};
     if (parameter["defexpr"])
@@ -264,6 +264,7 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
 
 std::string routine_name(const Node& names, const sql::Schema& schema, const std::optional<std::vector<std::string>>& path) {
   const std::string_view space = names.at(names.size() - 2).text(), name = names.back().text();
+  if (space == stored_routines) return std::string{name};
   if (space.empty()) return NameResolver{schema, path}.routine(name);
   return sql::stored_name_of_routine(schema, {space == "pg_catalog" ? "public" : space, name});
 }
@@ -308,7 +309,7 @@ std::vector<queries::Callee> routines_named(const Node& names, const sql::Schema
   if (schema.routines.empty() || names.at(0).text() == "pg_catalog") return out;
   const std::string name = routine_name(names, schema, path);
   // A function of public is found outside the path too, but must not hide a built-in one then.
-  if (names.size() == 1 && path && std::ranges::count(*path, "public") == 0 && !queries::signatures_of(name).empty()) return out;
+  if (names.size() == 1 && path && std::ranges::count(*path, "public") == 0 && queries::is_built_in(name)) return out;
   for (const auto& [id, view] : schema.routines) {
     if (!sql::same_name(sql::without_arguments(view.name), name)) continue;
     auto found = Routine::of(view);
@@ -356,7 +357,7 @@ std::string TriggerCommand::condition_with(int64_t tableoid) const {
 }
 
 std::string TriggerCommand::text_in_place_of(const sql::Trigger& trigger) const {
-  const auto is_it = [&](const std::string& event) { return trigger.name.ends_with(sql::to_lower(event.substr(0, event.find(' ')))); };
+  const auto is_it = [&](const std::string& event) { return event.starts_with(descriptor_of(trigger).event); };
   const auto event = std::ranges::find_if(events, is_it);
   return sql::with_trigger_state(create_text(event == events.end() ? events.front() : *event, false),
                                  descriptor_of(trigger).is_disabled);

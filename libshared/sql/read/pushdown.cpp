@@ -59,9 +59,11 @@ class ConditionReader {
                                [&](const SyntaxNode* one) { return read(*one) && (one == node.children.front() || add(op)); });
   }
 
-  /// A literal or a parameter, with signs. A numeric parameter of PostgreSQL's clients is pg_number(?1).
+  /// A literal or a parameter, with signs. A numeric parameter of PostgreSQL's clients stands in a call.
   bool is_constant(const SyntaxNode& node) const {
-    if (node.is(NodeKind::call)) return s_.is(node.token, "pg_number") && node.children.size() == 1 && is_constant(node[0]);
+    if (node.is(NodeKind::call))
+      return s_.is_any(node.token, {"pg_number", "pg_number_beside"}) &&
+             std::ranges::all_of(node.children, [&](const SyntaxNode* one) { return is_constant(*one); });
     if (node.is(NodeKind::unary)) return s_.is_any(node.token, {"-", "+"}) && is_constant(node[0]);
     return node.is(NodeKind::literal) && (!s_.is_identifier(node.token) || s_.is(node.token, "NULL"));
   }

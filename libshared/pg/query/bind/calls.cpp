@@ -72,8 +72,8 @@ std::optional<Value> json_call(Binder& binder, std::string_view name, const std:
 /// A function with the name of a type makes a range, or casts.
 std::optional<Value> constructor_call(Binder& binder, std::string_view name, std::vector<Value>& given) {
   const auto made = made_type(binder.context.schema, name);
-  const bool is_built_in = std::ranges::count(types(), name, &Type::name) > 0;
-  const uint32_t type = made ? made->type : is_built_in ? type_of_cast(name) : oid::unknown;
+  const bool is_listed = std::ranges::count(types(), name, &Type::name) > 0;
+  const uint32_t type = made ? made->type : is_listed ? type_of_cast(name) : oid::unknown;
   if (is_range(type) && (given.size() == 2 || given.size() == 3)) {
     for (size_t i = 0; i < given.size(); ++i)
       given[i] = convert(binder, std::move(given[i]), i < 2 ? element_of_range(type) : oid::text);

@@ -93,7 +93,16 @@ void compare(Binder& binder, Value& left, Value& right, bool equality) {
 }
 
 std::optional<Value> compare_each(Binder& binder, const Value& left, std::vector<Value>& others, bool equality) {
-  return shared_left(left, others, [&](Value& own, Value& other) { compare(binder, own, other, equality); });
+  if (auto shared = shared_left(left, others, [&](Value& own, Value& other) { compare(binder, own, other, equality); }))
+    return shared;
+  // TY3: SQLite compares some of them. It can take those too for which it has PostgreSQL's answer, so a long list stays one.
+  const auto is_alike = [](const Value& one) {
+    return is_integer(one.type()) || ((one.type() == oid::text || one.type() == oid::varchar) && one.kind.collation.empty());
+  };
+  return shared_left(left, others, [&](Value& own, Value& other) {
+    compare(binder, own, other, equality);
+    if (is_alike(own) && is_alike(other)) own = convert(binder, own, dynamic), other = convert(binder, other, dynamic);
+  });
 }
 
 Kind common(Binder& binder, std::span<const Value> values, bool strictly) {

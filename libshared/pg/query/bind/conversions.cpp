@@ -60,7 +60,7 @@ bool is_binary_coercible(uint32_t from, uint32_t to) {
 
 Value conversion(const Value& value, Kind kind, Coercion coercion = Coercion::implicit) {
   kind.nullable = value.kind.nullable || is_json(value.type());
-  if (is_string(kind.type)) derive_collation(kind, value.kind);
+  if (is_collatable(kind.type)) derive_collation(kind, value.kind);
   if (kind.type == value.type() && !kind.fields) kind.fields = value.kind.fields;
   const bool keeps_form = (value.form == Form::column || value.form == Form::parameter) && kind.modifier < 0 &&
                           is_binary_coercible(value.type(), kind.type);

@@ -21,7 +21,8 @@ namespace ddb::pg::queries {
 namespace {
 
 Value predicate(Op op, Operator symbol, Operands operands) {
-  const bool nullable = symbol != Operator::is && symbol != Operator::is_not;
+  const bool nullable = symbol != Operator::is && symbol != Operator::is_not &&
+                        std::ranges::any_of(operands, [](const Value& one) { return one.kind.nullable || one.is_row(); });
   return completed(
       {.op = op, .symbol = symbol, .kind = {.type = oid::boolean, .nullable = nullable}, .operands = std::move(operands)});
 }
@@ -117,6 +118,7 @@ Value null_if(Binder& binder, const Value& first, const Value& second) {
   compare(binder, left, right, true);
   Kind kind = first.kind;
   kind.nullable = true, kind.table = 0, kind.domain.clear();
+  if (is_collatable(kind.type)) derive_collation(kind, second.kind);
   if (same(left, first)) return node(Op::null_if, kind, {first, right});
   if (!first.varies()) return node(Op::null_if, kind, {first, left, right});
   return once(binder, first, [&](const Value& held) { return null_if(binder, held, second); });

@@ -172,6 +172,9 @@ Value function_node(Binder& binder, const Fit& fit, std::vector<Value> arguments
   for (size_t i = 0; i < arguments.size(); ++i)
     arguments[i] = argument_for(binder, std::move(arguments[i]), signature.wanted_at(i), fit);
   Kind kind = returned_kind(signature, arguments);
+  const std::string_view name = signature.name;
+  if (name == "||" || (is_integer(kind.type) && (name == "+" || name == "-" || name == "*")))
+    kind.nullable = std::ranges::any_of(arguments, [](const Value& one) { return one.kind.nullable; });
   return completed({.op = Op::function,
                     .kind = std::move(kind),
                     .operands = std::move(arguments),

@@ -209,6 +209,23 @@ void note_call(Binder& binder, const Node& call, const Callee& callee, std::span
   }
 }
 
+/// pg_catalog is searched first, so its function also hides a user's that takes the same types. `fit`: of fit_of().
+bool is_built_in_better(Binder& binder, std::string_view name, const Callee& callee, int fit, std::span<const Value> given) {
+  // Earlier releases lack these, so a function of such a name that a user has defined must go on being called.
+  static constexpr std::array<std::string_view, 4> of_pgcrypto{"crypt", "gen_random_bytes", "gen_salt", "hmac"};
+  if (std::ranges::count(of_pgcrypto, name) > 0) return false;
+  const auto declared = [&](const Callee::Column& one) {
+    return is_polymorphic(one.type) ? oid::unknown : declared_kind(binder, with_type_bound(binder.context.schema, one.type)).type;
+  };
+  return fit < -1 ||
+         std::ranges::any_of(
+             signatures_of(name),
+             [&](const Signature& one) {
+               return std::ranges::equal(one.takes, given, {}, {}, &Value::type) ||
+                      (one.takes.size() == given.size() && std::ranges::equal(one.takes, callee.arguments, {}, {}, declared));
+             });
+}
+
 /// nullopt: no function of a user's has this name, or one of PostgreSQL's fits better.
 std::optional<Choice> choose(Binder& binder, const Node& node, Scope& scope, bool procedure) {
   const Node& names = node["funcname"];
@@ -236,13 +253,9 @@ std::optional<Choice> choose(Binder& binder, const Node& node, Scope& scope, boo
     ties = best != nullptr && *fit == best_fit;
     best = &callee, best_fit = *fit, polymorphs = std::move(own);
   }
-  const auto builtin = names.size() == 1 && !procedure ? signatures_of(names.back().text()) : std::span<const Signature>{};
-  const auto is_exact = [&](const Signature& one) { return std::ranges::equal(one.takes, given, {}, {}, &Value::type); };
-  // Earlier releases lack these, so a function of such a name that a user has defined must go on being called.
-  static constexpr std::array<std::string_view, 4> of_pgcrypto{"crypt", "gen_random_bytes", "gen_salt", "hmac"};
-  const bool builtin_fits_better =
-      std::ranges::count(of_pgcrypto, names.back().text()) == 0 && (best_fit < -1 || std::ranges::any_of(builtin, is_exact));
-  if (!builtin.empty() && (best == nullptr || builtin_fits_better)) return std::nullopt;
+  const bool has_builtin = names.size() == 1 && !procedure && is_built_in(names.back().text());
+  if (has_builtin && (best == nullptr || is_built_in_better(binder, names.back().text(), *best, best_fit, given)))
+    return std::nullopt;
   const std::string called = fmt::format("{}({})", candidates.front().name, types);
   if (best == nullptr)
     stop("42883", fmt::format("{} {} does not exist", procedure ? "procedure" : "function", called), node.offset());
@@ -283,8 +296,9 @@ UserCall user_aggregate(Binder& binder, const Node& call, Choice choice) {
   const Node& step = tree->root()["targetList"].at(0)["val"]["funcname"];
   const auto steps = step ? binder.context.routines(step) : std::vector<Callee>{};
   const auto is_strict = [&](const Callee& one) { return one.strict && one.arguments.size() == arguments.size() + 1; };
-  const bool takes_nulls =
-      aggregate.step.starts_with("array_") || aggregate.step.starts_with("concat") || aggregate.step == "format";
+  static constexpr std::array lenient{"array_append", "array_prepend", "array_cat", "array_remove",
+                                      "array_replace", "concat", "concat_ws", "format"};
+  const bool takes_nulls = std::ranges::count(lenient, aggregate.step) > 0;
   callee.strict = steps.empty() ? !takes_nulls : std::ranges::any_of(steps, is_strict);
   arguments.push_back(aggregate.initial ? assigned(binder, untyped_constant(*aggregate.initial), state) : null_value());
   return call_node(std::move(callee), state, told_kinds(polymorphs), std::move(arguments), call.offset());
@@ -304,7 +318,7 @@ UserCall user_function(Binder& binder, const Node& node, Choice choice, const No
   if (defined) columns->skip(), result.fields = std::make_shared<const std::vector<NamedKind>>(told);
   std::vector<Value> given = arguments_for(binder, choice, node);
   for (const Value& argument : given)
-    if (is_string(result.type)) derive_collation(result, argument.kind);
+    if (is_collatable(result.type)) derive_collation(result, argument.kind);
   if (auto value = inlined(binder, callee, given, result, node.offset()))
     return {std::make_shared<const Callee>(std::move(callee)), *std::move(value)};
   if (callee.volatility != 'i') note_mutable(binder, node.offset());

@@ -67,7 +67,7 @@ void compare_numbers(const Rewriter& rewriter, Value& left, Value& right, bool e
     return;
   }
   for (const auto& [column, other] : {std::pair{&left, &right}, std::pair{&right, &left}}) {
-    const bool is_computed = other->kind.exact && (other->form == Form::computed || other->form == Form::column);
+    const bool is_computed = other->kind.exact && other->form != Form::constant && other->form != Form::null;
     if (!is_computed || is_real(column->type()) || !wants_number(*column, *other)) continue;
     const int scale = column->type() == oid::numeric ? std::max(column->kind.modifier - 4, 0) & 0x7ff : 0;
     if (column->type() == oid::numeric && column->kind.modifier < 4) continue;

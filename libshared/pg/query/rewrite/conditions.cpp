@@ -21,6 +21,12 @@ bool needs_guard(const Value& value) {
   return value.query != nullptr || (value.op == Op::call && !value.clauses && std::ranges::count(harmless, value.name) == 0);
 }
 
+/// A definition that has only SQLite's own functions stays as SQLite's clients can read it, and as releases have stored it.
+bool takes_guards(const Destination& destination, std::span<const Value> operands) {
+  const auto is_portable = [](const Value& one) { return !one.varies() && postgres_function_in(one).empty(); };
+  return !destination.is_stored() || (!destination.is_loose() && !std::ranges::all_of(operands, is_portable));
+}
+
 /// SQLite computes the items of a list of two in turn, stops at the one that it looks for, and gives NULL as AND and OR do:
 ///
 ///   a AND b    1 NOT IN (NOT a, NOT b)
@@ -65,12 +71,7 @@ Value rewrite_logic(Rewriter& rewriter, const Value& bound, bool tested) {
   if (bound.symbol == Operator::logical_not) return negated(operands.front());
   if (bound.symbol == Operator::is || bound.symbol == Operator::is_not) return infix(operands[0], bound.symbol, operands[1]);
   const bool needs_all = bound.symbol == Operator::logical_and;
-  // A definition that has only SQLite's own functions stays as SQLite's clients can read it, and as releases have stored it.
-  const auto is_portable = [&](const Value& one) {
-    return rewriter.context.is_stored() && !one.varies() && postgres_function_in(one).empty();
-  };
-  if (!tested && !rewriter.context.is_loose() && !std::ranges::all_of(operands, is_portable))
-    return short_circuited(operands, needs_all);
+  if (!tested && takes_guards(rewriter.context, operands)) return short_circuited(operands, needs_all);
   return needs_all ? conjunction(std::move(operands)) : disjunction(std::move(operands));
 }
 
@@ -84,11 +85,14 @@ Value rewrite_null_test(const Value& value, bool negate) {
   return null_test(checked(value), negate);
 }
 
-Value rewrite_between(Rewriter& rewriter, const Value& value, std::vector<Value> bounds) {
-  if (const auto left = compare_each(rewriter, value, bounds, false)) return between(*left, bounds[0], bounds[1]);
+Value rewrite_between(Rewriter& rewriter, const Value& value, std::vector<Value> bounds, bool tested) {
+  const bool guards = !tested && any_node(bounds[1], needs_guard) && takes_guards(rewriter.context, bounds);
+  if (const auto left = guards ? std::nullopt : compare_each(rewriter, value, bounds, false))
+    return between(*left, bounds[0], bounds[1]);
   return once(rewriter, value, [&](const Value& held) {
-    return conjunction({compared(rewriter, held, Operator::greater_equal, bounds[0]),
-                        compared(rewriter, held, Operator::less_equal, bounds[1])});
+    const std::vector both{compared(rewriter, held, Operator::greater_equal, bounds[0]),
+                           compared(rewriter, held, Operator::less_equal, bounds[1])};
+    return guards ? short_circuited(both, true) : conjunction(both);
   });
 }
 

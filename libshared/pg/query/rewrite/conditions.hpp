@@ -16,7 +16,7 @@ Value rewrite_logic(Rewriter& rewriter, const Value& bound, bool tested);
 
 /// A row is null if all its fields are, and not null if none is.
 Value rewrite_null_test(const Value& value, bool negate);
-Value rewrite_between(Rewriter& rewriter, const Value& value, std::vector<Value> bounds);
+Value rewrite_between(Rewriter& rewriter, const Value& value, std::vector<Value> bounds, bool tested);
 Value rewrite_among(Rewriter& rewriter, const Value& value, std::vector<Value> items, bool negate);
 
 }  // namespace ddb::pg::queries

@@ -148,7 +148,7 @@ Value of_string(const Rewriter& rewriter, const Value& value, uint32_t type) {
   if (type == oid::regtype_array) return called("pg_regtype", value, type);
   if (has_object_numbers(type)) return called("pg_object_numbers", value, type, {type_of(type).element});
   if (is_array(type)) {
-    const bool needs_braces = is_string(value.type()) && std::ranges::find(types(), type, &Type::oid) != types().end();
+    const bool needs_braces = is_string(value.type()) && !is_enumeration_array(type);
     const std::string function = fmt::format("pg_{}", type_of(type).name);
     return needs_braces ? called(function, value, type, {type, 1}) : called(function, value, type, {type});
   }

@@ -98,7 +98,8 @@ Value rewrite_comparison(const Rewriter& rewriter, Operator symbol, Value& left,
 }
 
 /// Its large frame is not on the stack while the operands are rewritten.
-[[gnu::noinline]] Value with_operands_rewritten(Rewriter& rewriter, const Value& bound, std::vector<Value> operands) {
+[[gnu::noinline]] Value with_operands_rewritten(Rewriter& rewriter, const Value& bound, std::vector<Value> operands,
+                                                bool tested) {
   const auto others = [&] {
     return std::vector<Value>(std::move_iterator{operands.begin() + 1}, std::move_iterator{operands.end()});
   };
@@ -110,8 +111,8 @@ Value rewrite_comparison(const Rewriter& rewriter, Operator symbol, Value& left,
       return rewrite_conversion(rewriter, bound, std::move(operands[0]));
     case Op::comparison: return rewrite_comparison(rewriter, bound.symbol, operands[0], operands[1]);
     case Op::within:
-      if (bound.symbol == Operator::logical_not) return negated(rewrite_between(rewriter, operands[0], others()));
-      return rewrite_between(rewriter, operands[0], others());
+      if (bound.symbol == Operator::logical_not) return negated(rewrite_between(rewriter, operands[0], others(), tested));
+      return rewrite_between(rewriter, operands[0], others(), tested);
     case Op::among: return rewrite_among(rewriter, operands[0], others(), bound.symbol == Operator::not_in);
     case Op::is_null: return rewrite_null_test(operands[0], bound.symbol == Operator::is_not);
     case Op::pick: return rewrite_pick(rewriter, bound, std::move(operands));
@@ -135,7 +136,7 @@ Value rewrite_comparison(const Rewriter& rewriter, Operator symbol, Value& left,
 /// Passes on what only the binder knows.
 void keep_meaning(Value& value, const Value& bound) {
   if (bound.kind.fields) value.kind.fields = bound.kind.fields;
-  if (is_string(bound.type()))
+  if (is_collatable(bound.type()))
     value.kind.collation = bound.kind.collation, value.kind.explicit_collation = bound.kind.explicit_collation;
   value.kind.domain = bound.kind.domain;
   value.own.traits |= bound.own.traits, value.effects.traits |= bound.own.traits;
@@ -146,7 +147,7 @@ Value rewrite_inner_node(Rewriter& rewriter, const Value& bound, bool tested) {
   Value out = is_logic(bound)          ? rewrite_logic(rewriter, bound, tested)
               : bound.op == Op::choice ? rewrite_case(rewriter, bound)
               : bound.op == Op::let    ? rewrite_let(rewriter, bound)
-                                       : with_operands_rewritten(rewriter, bound, rewritten_operands(rewriter, bound));
+                                       : with_operands_rewritten(rewriter, bound, rewritten_operands(rewriter, bound), tested);
   keep_meaning(out, bound);
   return out;
 }

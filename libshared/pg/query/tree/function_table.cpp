@@ -554,9 +554,9 @@ constexpr std::string_view scalar_lines[]{
     "pg_statistics_obj_is_visible(oid) bool = pg_ts_config_is_visible",
     "pg_describe_object(oid, oid, int4) text = raise_error('pg_describe_object() is not supported', '0A000')",
     "pg_relation_is_updatable(regclass, bool) int4",
-    // Of rows of pg_attribute and pg_type. A column has the type below its domain already.
-    "_pg_truetypid(shown, any) oid = pg_int8(pg_field($1, 2))",
-    "_pg_truetypmod(shown, any) int4 = pg_int4(pg_field($1, 8))",
+    // Of rows of pg_attribute and pg_type.
+    "_pg_truetypid(shown, any) oid = pg_int8(iif(pg_field($2, 6) = 'd', pg_field($2, 25), pg_field($1, 2)))",
+    "_pg_truetypmod(shown, any) int4 = pg_int4(iif(pg_field($2, 6) = 'd', pg_field($2, 26), pg_field($1, 8)))",
     "_pg_char_max_length _pg_char_octet_length _pg_numeric_precision _pg_numeric_precision_radix(oid, int4) int4",
     "_pg_numeric_scale _pg_datetime_precision(oid, int4) int4",
     "pg_last_xact_replay_timestamp() timestamptz",
@@ -705,6 +705,11 @@ constexpr std::string_view implied_lines[]{
     "with_pair(hstore, text, text) hstore = pg_hstore_set",
     "to_json(tojson) json = nullif($1, 'null')",
     "json_build_object(any?...) json = pg_json_object",
+    // For the fields of json_to_record() and its like.
+    "json_member(any, text) text = pg_json_get",
+    "json_member_document(any, text) text = nullif(pg_json_get($*), 'null')",
+    "json_member_array(any, text) text = pg_json_array_text(pg_json_get($*))",
+    "json_member_words(any, text) text = pg_json_words(pg_json_get($*))",
     // The value is still computed: it may fail, or be an aggregate.
     "pg_typeof(any, anyvalue) anyvalue = iif($1 IS NULL, $2, $2)",
     // The first argument has the names of the fields.

@@ -31,7 +31,7 @@ Kind returned_kind(const Signature& signature, std::span<const Value> arguments,
     kind = {.type = element.type, .exact = element.type == oid::numeric, .fields = element.fields, .domain = element.domain};
   if (type == pseudo::value) kind = element, kind.nullable = true, kind.table = 0, kind.domain.clear();
   for (const Value& argument : arguments)
-    if (is_string(kind.type)) derive_collation(kind, argument.kind);
+    if (is_collatable(kind.type)) derive_collation(kind, argument.kind);
   return kind;
 }
 

@@ -103,6 +103,13 @@ std::vector<Signature> read_table(std::span<const TablePart> table, std::deque<s
 
 bool is_operator(std::string_view name) { return name.front() < 'a' || name.front() > 'z' ? name.front() != '_' : false; }
 
+bool is_built_in(std::string_view name) {
+  static constexpr auto others = std::to_array<std::string_view>(
+      {"array_to_json", "daterange", "enum_first", "enum_last", "enum_range", "int4range", "int8range", "json_build_object",
+       "jsonb_build_object", "numrange", "pg_typeof", "row_to_json", "to_json", "to_jsonb", "tsrange", "tstzrange"});
+  return !signatures_of(name).empty() || std::ranges::count(others, name) > 0;
+}
+
 std::span<const Signature> signatures() {
   static std::deque<std::string> lines;
   static const std::vector<Signature> all = read_table(function_table(), lines);

@@ -36,6 +36,8 @@ struct Signature {
 };
 
 bool is_operator(std::string_view name);
+/// True if a function of PostgreSQL's has this name, in the table or with rules of its own.
+bool is_built_in(std::string_view name);
 
 /// Sorted by name, otherwise in the table's order. Made once; any thread.
 std::span<const Signature> signatures();

@@ -94,7 +94,7 @@ bool is_convertible(uint32_t from, uint32_t to) {
 }
 
 std::string collation_of(const Kind& kind) {
-  if (!kind.collation.empty()) return kind.collation;
+  if (!kind.collation.empty()) return queries::is_array(kind.type) ? kind.collation + "[]" : kind.collation;
   const uint32_t type = kind.type;
   if (type == oid::interval) return "pg_interval";
   if (type == oid::timetz) return "pg_timetz";
@@ -123,11 +123,18 @@ bool has_object_numbers(uint32_t type) { return is_object_number(type) || is_obj
 /// An array of anonymous records is one of texts that knows their fields.
 Kind element_kind(const Kind& array) {
   const uint32_t type = array.fields && array.type == oid::text_array ? oid::record : type_of(array.type).element;
-  return {.type = type, .exact = type == oid::numeric, .fields = array.fields, .domain = array.domain};
+  return {.type = type,
+          .exact = type == oid::numeric,
+          .collation = array.collation,
+          .explicit_collation = array.explicit_collation,
+          .fields = array.fields,
+          .domain = array.domain};
 }
 
 Kind array_kind(const Kind& element) {
   return {.type = is_array(element.type) ? element.type : array_type_in_expression(element.type).oid,
+          .collation = element.collation,
+          .explicit_collation = element.explicit_collation,
           .fields = element.fields,
           .domain = element.domain};
 }
@@ -215,6 +222,10 @@ std::optional<uint32_t> shared_type(uint32_t a, uint32_t b) {
 }
 
 bool is_read_by_cast(uint32_t type) { return has_object_numbers(type) || is_bits(type) || type == jsonpath || type == regproc; }
+
+bool is_collatable(uint32_t type) {
+  return is_string(type) || (!is_number(type) && type != oid::boolean && is_string(type_of(type).element));
+}
 
 void derive_collation(Kind& result, const Kind& operand) {
   if (result.explicit_collation || (!operand.explicit_collation && !result.collation.empty())) return;

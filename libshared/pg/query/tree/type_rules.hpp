@@ -129,6 +129,8 @@ constexpr bool is_made(uint32_t type) { return is_enumeration(type) || is_compos
 /// True if clients send its values as texts, which a cast then reads.
 bool is_read_by_cast(uint32_t type);
 
+/// True for strings and their arrays.
+bool is_collatable(uint32_t type);
 /// Gives `result` the collation of one more of its operands: an explicit one comes before an implicit one, and that before the
 /// default (PostgreSQL 15, section 24.2.1). Of two with the same rank the first stays.
 void derive_collation(Kind& result, const Kind& operand);

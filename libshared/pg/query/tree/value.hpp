@@ -216,7 +216,7 @@ struct Value {
   bool unchecked = false;  // a sum or product of integers, which may have left its type
   int32_t number = 0;
   Kind kind = {};
-  std::string name = {};  // unquoted
+  std::string name = {};     // unquoted
   std::string literal = {};  // the text of a literal
   SourceId source = {};
   Operands operands = {};
