@@ -47,7 +47,7 @@ struct Dependent {
   sql::BoundText text = {};
   std::string damage = {};   // why it is unbound, if that is not its dialect
   bool is_stored_so = true;  // false: binding has rewritten names, which a new column might make ambiguous
-  bool is_rule = false;  // of Kind::rule: false for a trigger in SQLite's dialect
+  bool is_rule = false;      // of Kind::rule: false for a trigger in SQLite's dialect
 };
 
 }  // namespace ddb::pg::depend

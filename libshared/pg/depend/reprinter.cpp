@@ -193,7 +193,8 @@ class Reprinter {
     sql::View& view = view_of(one);
     sql::ViewText text = sql::ViewText::decode(view.sql);
     text.query = {printed(one, Spelling::qualified)};
-    for (const std::string& callee : callees_of(one.text, *seen_)) text.query.references.push_back({Use::object, callee, "", callee});
+    for (const std::string& callee : callees_of(one.text, *seen_))
+      text.query.references.push_back({Use::object, callee, "", callee});
     if (!text.is_bound()) rename_tokens(text.sql);
     view.sql = text.encode();
   }

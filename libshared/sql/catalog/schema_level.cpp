@@ -95,6 +95,14 @@ bool takes_level_12(const Table& table) {
                              [](const auto& key) { return key.name.ends_with(partial_key_suffix); });
 }
 
+/// For public."shop.item", release 0.4.0 would take shop.item.
+bool has_twin_of_other_schema(const auto& objects) {
+  return std::ranges::any_of(objects, [](const auto& entry) {
+    const ObjectIdentity& identity = entry.second.identity;
+    return identity.schema == "public" && !implied_schema(identity.name).empty() && is_twin(entry.second.name);
+  });
+}
+
 bool takes_level_13(const Table& table) {
   const auto has_type_order = [](const std::vector<KeyColumn>& key) {
     return std::ranges::count(key, Collation::of_type, &KeyColumn::collation) > 0;
@@ -111,6 +119,7 @@ bool takes_level_13(const Table& table) {
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
+  if (has_twin_of_other_schema(schema.tables) || has_twin_of_other_schema(schema.objects())) return {14, "0.5.0"};
   if (std::ranges::any_of(schema.triggers, [](const auto& entry) { return descriptor_of(entry.second).is_disabled; }))
     return {14, "0.5.0"};
   if (std::ranges::any_of(schema.objects(), [](const auto& entry) { return misleads_earlier_releases(entry.second); }))

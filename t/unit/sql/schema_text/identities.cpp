@@ -28,6 +28,7 @@ TEST_CASE("identities: a dump of 0.4.0 and its records give the same ones, at no
   CHECK(loaded.find_index("shop.item_a_key")->identity == ObjectIdentity{ObjectKind::constraint, "shop", "item_a_key"});
   CHECK(loaded.views.empty());
   CHECK(level_of(loaded).number == 0);
+  CHECK(level_of(after_definitions(loaded, {R"(CREATE TABLE "~2~shop.item" (a))"})).number == 14);
 
   std::vector<env::MetaEntry> records;
   const auto add = [&](const std::string& prefix, auto object) {
