@@ -151,7 +151,10 @@ class History:
 
     def compare(self, statement):
         """Returns whether it has succeeded."""
-        got, wanted = (database.ask(statement) for database in self.both)
+        wanted = self.both[1].ask(statement)
+        if wanted == "42P07" and "_pkey" in self.both[1].message:  # in ddb a primary key needs no name of its own
+            return False
+        got = self.both[0].ask(statement)
         if isinstance(got, set) and isinstance(wanted, set):
             got, wanted = got - wanted, wanted - got
         if got != wanted:
