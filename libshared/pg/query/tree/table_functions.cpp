@@ -1,7 +1,6 @@
-#include "pg/query/table_functions.hpp"
+#include "pg/query/tree/table_functions.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cinttypes>
 #include <cstdio>
 #include <cstring>
@@ -12,6 +11,7 @@
 #include "pg/type/array.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/long_call.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -20,7 +20,7 @@ namespace ddb::pg {
 
 namespace {
 
-struct NamedTable : sqlite3_vtab {
+struct NamedTable : sql::FallibleTable {
   static std::unique_ptr<NamedTable> connect(void*, const char* name, std::string& declaration) {
     auto table = std::make_unique<NamedTable>();
     if (std::sscanf(name, "pg_unnest_%d_%d_%" SCNu64, &table->arguments, &table->columns, &table->texts) < 2 &&
@@ -159,7 +159,8 @@ class LentCursor : public sqlite3_vtab_cursor {
  public:
   int filter(int, std::span<sqlite3_value*> values) {
     const auto list = lent_lists.find(sqlite3_value_int64(values[0]));
-    if (list == lent_lists.end()) return failed("a transition table can only be read by its trigger");
+    if (list == lent_lists.end())
+      return failed({SqlState::object_not_in_prerequisite_state, "a transition table can only be read by its trigger"});
     reader_.emplace(*list->second);
     size_ = list->second->size();
     return move_to(0);
@@ -177,12 +178,9 @@ class LentCursor : public sqlite3_vtab_cursor {
     if (at_end()) return SQLITE_OK;
     const auto packed = reader_->at(at_);
     const auto opened = packed ? row_.open(*packed) : std::unexpected(packed.error());
-    return opened ? SQLITE_OK : failed(opened.error().message);
+    return opened ? SQLITE_OK : failed(opened.error());
   }
-  int failed(const std::string& message) {
-    pVtab->zErrMsg = sqlite3_mprintf("%s", message.c_str());
-    return SQLITE_ERROR;
-  }
+  int failed(Error error) { return static_cast<NamedTable*>(pVtab)->report(std::move(error)); }
 
   std::optional<sql::SpillList::Reader> reader_;
   mutable codec::RowReader row_;
@@ -197,13 +195,13 @@ std::string unnest_function(size_t arrays, const std::vector<std::string>& colum
                      (texts == 0 ? "" : "_" + std::to_string(texts)) + "(";
   for (const std::string& column : columns) name += sql::quote_name(column) + ", ";
   for (size_t i = 0; i < arrays; ++i) name += (i == 0 ? "pg_array" : ", pg_array") + std::to_string(i) + " HIDDEN";
-  return sql::quote_name(name + ")");
+  return name + ")";
 }
 
 std::string lateral_function(const std::vector<std::string>& columns) {
   std::string name = "pg_lateral_" + std::to_string(columns.size()) + "(";
   for (const std::string& column : columns) name += sql::quote_name(column) + ", ";
-  return sql::quote_name(name + "pg_rows HIDDEN)");
+  return name + "pg_rows HIDDEN)";
 }
 
 int add_rows_aggregate(sqlite3* db) {
@@ -212,7 +210,7 @@ int add_rows_aggregate(sqlite3* db) {
 }
 
 std::string lent_function(const std::vector<std::string>& columns) {
-  return lateral_function(columns).replace(0, lateral_prefix.size(), lent_prefix);
+  return lateral_function(columns).replace(0, lateral_prefix.size() - 1, lent_prefix.substr(1));
 }
 
 LentRows::LentRows(const sql::SpillList& rows) {
@@ -222,24 +220,25 @@ LentRows::LentRows(const sql::SpillList& rows) {
 
 LentRows::~LentRows() { lent_lists.erase(handle_); }
 
-bool TableFunctions::any_in(std::string_view sql) { return sql.contains(unnest_prefix) || sql.contains(lateral_prefix); }
+bool TableFunctions::any_in(std::string_view sql) {
+  return sql::may_name(sql, unnest_prefix.substr(1)) || sql::may_name(sql, lateral_prefix.substr(1));
+}
 
 bool TableFunctions::add_for(std::string_view sql) {
-  const std::array kinds{std::pair{unnest_prefix, &sql::table_module<NamedTable, UnnestCursor>},
-                         std::pair{lent_prefix, &sql::table_module<NamedTable, LentCursor>},
-                         std::pair{lateral_prefix, &sql::table_module<NamedTable, LateralCursor>}};
-  for (const auto& [prefix, module] : kinds) {
-    for (size_t at = sql.find(prefix); at != sql.npos; at = sql.find(prefix, at + 1)) {
-      size_t end = at + 1;
-      while (end < sql.size() && (sql[end] != '"' || sql.substr(end, 2) == "\"\"")) end += sql[end] == '"' ? 2 : 1;
-      const std::string name = sql::unquote(sql.substr(at, std::min(end + 1, sql.size()) - at));
-      if (known_.contains(name)) continue;
-      if (known_.size() >= functions_max) return false;
-      if (sqlite3_create_module_v2(db_, name.c_str(), module, nullptr, nullptr) != SQLITE_OK) return false;
-      known_.insert(name);
-    }
-  }
-  return true;
+  bool added = true;
+  const auto add = [&](std::string_view name) {
+    const sqlite3_module* const module = name.starts_with(unnest_prefix.substr(1)) ? &sql::table_module<NamedTable, UnnestCursor>
+                                         : name.starts_with(lent_prefix.substr(1)) ? &sql::table_module<NamedTable, LentCursor>
+                                         : name.starts_with(lateral_prefix.substr(1))
+                                             ? &sql::table_module<NamedTable, LateralCursor>
+                                             : nullptr;
+    if (module == nullptr || known_.contains(name)) return;
+    added = added && known_.size() < functions_max &&
+            sqlite3_create_module_v2(db_, std::string{name}.c_str(), module, nullptr, nullptr) == SQLITE_OK;
+    if (added) known_.emplace(name);
+  };
+  if (any_in(sql)) sql::for_each_name(sql, add);
+  return added;
 }
 
 }  // namespace ddb::pg

@@ -1,0 +1,12 @@
+// References to columns and to whole rows.
+#pragma once
+
+#include "pg/query/bind/binder.hpp"
+#include "pg/query/bind/scope.hpp"
+
+namespace ddb::pg::queries {
+
+/// Binds a ColumnRef. As in SQLite, it may also name a hidden column, or a result in WHERE and HAVING. 42703, 42P01.
+Value bind_column(Binder& binder, const Node& node, Scope& scope);
+
+}  // namespace ddb::pg::queries

@@ -1,0 +1,204 @@
+#include "pg/query/bind/row_functions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "pg/query/bind/calls.hpp"
+#include "pg/query/bind/comparisons.hpp"
+#include "pg/query/bind/containers.hpp"
+#include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/declared_types.hpp"
+#include "pg/query/bind/overloads.hpp"
+#include "pg/query/bind/resolutions.hpp"
+#include "pg/query/bind/result_name.hpp"
+#include "pg/query/tree/build.hpp"
+#include "pg/query/tree/functions.hpp"
+#include "pg/query/tree/walk.hpp"
+#include "pg/type/composite.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+/// Bound calls that advance side by side, and the columns that they return. One that a function does not name has no name.
+struct RowCalls {
+  std::vector<Value> calls;
+  std::vector<NamedKind> columns;
+};
+
+RowCalls built_in_rows(Binder& binder, std::string_view name, std::vector<Value> given, size_t offset) {
+  RowCalls out;
+  if (name == "unnest" && given.size() > 1) {
+    for (const Value& array : given)
+      out.columns.push_back({"unnest", out.calls.emplace_back(resolve(binder, name, {array}, offset)).kind});
+    return out;
+  }
+  const Value& function = out.calls.emplace_back(resolve(binder, name, std::move(given), offset));
+  for (const auto& [column, type] : function.signature->returns)
+    out.columns.push_back({std::string{column}, returned_kind(*function.signature, function.operands, out.columns.size())});
+  return out;
+}
+
+RowCalls user_rows(const UserCall& function) {
+  const auto& named = function.callee->columns;
+  return {{function.value}, {{named.size() == 1 ? named.front().name : "", function.value.kind}}};
+}
+
+Value row_call_of(RowCalls rows, const Scope& scope, size_t offset) {
+  if (!scope.takes_rows) stop("0A000", "set-returning functions are not allowed here", offset);
+  Value out{.op = Op::row_call,
+            .kind = rows.columns.size() == 1 ? rows.columns.front().kind : record_kind(rows.columns, false),
+            .operands = std::move(rows.calls)};
+  out.own |= Trait::row_call;
+  out = completed(std::move(out));
+  if (out.has(Trait::window))
+    unsupported("a window function within a function that returns rows", offset, "compute it in a subquery");
+  return out;
+}
+
+/// Binds a RangeFunction.
+class FunctionSource {
+ public:
+  FunctionSource(Binder& binder, const Node& range, Scope& scope, Source& source)
+      : binder_{binder}, range_{range}, scope_{scope}, source_{source} {}
+
+  From bind() && {
+    (void)range_["lateral"], (void)range_["is_rowsfrom"];
+    source_.name = range_["alias"] ? range_["alias"]["aliasname"].text()
+                                   : result_name(range_["functions"].at(0).at(0), &binder_.context.schema);
+    from_.id = source_.id = binder_.aliases.add(source_.name);
+    for (const Node& item : range_["functions"]) add_call(item.at(0), range_["coldeflist"] ? range_["coldeflist"] : item.at(1));
+    if (from_.ordinality) source_.add("ordinality", {.type = oid::int8, .nullable = false});
+    return std::move(from_);
+  }
+
+ private:
+  bool is_alone() const { return range_["functions"].size() == 1; }
+
+  void add_call(const Node& given, const Node& definitions) {
+    if (const auto own = given.is("FuncCall") ? bind_user_call(binder_, given, scope_, &definitions) : std::nullopt) {
+      if (own->callee->aggregate) stop("42803", "aggregate functions are not allowed here", given.offset());
+      return add_rows(user_rows(*own), given);
+    }
+    const std::string_view name = given.is("FuncCall") ? function_name(given) : "";
+    if (is_alone() && !from_.ordinality && add_json_records(name, given, definitions)) return;
+    if (range_["coldeflist"])
+      stop("42601", "a column definition list is only allowed for functions returning \"record\"", given.offset());
+    const auto known = signatures_of(name);
+    if (!name.empty() && known.empty() && describe(name, given)) return pass_to_sqlite(bind_arguments(binder_, given, scope_));
+    if (known.empty() || known.front().role != Role::rows) {
+      const Value value = resolved(binder_, binder_.expression(given, scope_));
+      return add_rows({{value}, {{"", value.kind}}}, given);
+    }
+    std::vector<Value> arguments = bind_arguments(binder_, given, scope_);
+    const uint32_t type = arguments.size() == 1 ? arguments.front().type() : oid::text;
+    const bool takes_json = binder_.context.is_stored() ? type == oid::json : is_implicit(type, oid::json);
+    if (name == "json_each" && !takes_json && describe(name, given)) return pass_to_sqlite(std::move(arguments));
+    add_rows(built_in_rows(binder_, name, std::move(arguments), given.offset()), given);
+  }
+
+  /// A record gives a column for each of its fields.
+  void add_rows(const RowCalls& rows, const Node& given) {
+    const Context& context = binder_.context;
+    from_.arguments.insert(from_.arguments.end(), rows.calls.begin(), rows.calls.end());
+    const auto add = [&](const std::string& name, Kind kind) {
+      kind.nullable = true, kind.table = 0;
+      source_.add(name, std::move(kind));
+    };
+    for (const auto& [name, kind] : rows.columns) {
+      const auto fields = is_record(kind.type) ? record_fields(context.schema, kind) : nullptr;
+      const auto type = context.resolutions != nullptr ? made_type(context.schema, kind.type) : std::nullopt;
+      if (type) context.resolutions->types.insert(kind.type);
+      for (const NamedKind& field : fields ? std::span{*fields} : std::span<const NamedKind>{}) {
+        if (type) context.resolutions->origins[{source_.id, field.name}] = {&range_, type->name, field.name};
+        add(field.name, field.kind);
+      }
+      if (!fields) add(!name.empty() ? name : is_alone() ? source_.name : result_name(given, &context.schema), kind);
+      source_.scalar = !fields && !from_.ordinality && source_.columns.size() == 1;
+    }
+  }
+
+  /// Asks SQLite for the columns of json_each() of a text, pragma_table_info(), or a search in a table of FTS5. False: it has none.
+  bool describe(std::string_view name, const Node& given) {
+    const From probe{.shape = From::Shape::function,
+                     .name = std::string{name},
+                     .arguments = std::vector(given["args"].size(), text_constant(""))};
+    if (is_alone()) from_.columns = binder_.context.described(probe);
+    if (!from_.columns.empty()) from_.shape = probe.shape, from_.name = probe.name;
+    return !from_.columns.empty();
+  }
+
+  void pass_to_sqlite(std::vector<Value> arguments) {
+    for (Value& value : arguments) from_.arguments.push_back(convert(binder_, std::move(value), dynamic));
+    for (const auto& [name, kind] : from_.columns) source_.add(name, kind);
+    source_.stars = {source_.id};
+    source_.has_hidden = true;
+  }
+
+  /// Binds json_to_recordset(x) AS t(a int), json_populate_record(NULL::t, x) and their like. False: it is another function.
+  bool add_json_records(std::string_view name, const Node& given, const Node& definitions) {
+    struct Variant {
+      uint32_t type;
+      bool populates;
+      bool is_set;
+    };
+    static constexpr std::pair<std::string_view, Variant> variants[]{
+        {"json_to_record", {oid::json, false, false}},        {"jsonb_to_record", {oid::jsonb, false, false}},
+        {"json_to_recordset", {oid::json, false, true}},      {"jsonb_to_recordset", {oid::jsonb, false, true}},
+        {"json_populate_record", {oid::json, true, false}},   {"jsonb_populate_record", {oid::jsonb, true, false}},
+        {"json_populate_recordset", {oid::json, true, true}}, {"jsonb_populate_recordset", {oid::jsonb, true, true}}};
+    const auto variant = look_up(variants, name);
+    if (!variant) return false;
+    const std::vector<Value> arguments = bind_arguments(binder_, given, scope_);
+    const Value* const base = variant->populates && !arguments.empty() ? &arguments.front() : nullptr;
+    std::vector<NamedKind> fields;
+    for (const Node& column : definitions)
+      fields.push_back({std::string{column["colname"].text()}, declared_kind(binder_, column["typeName"])}), column.skip();
+    if (const auto of_type = base != nullptr ? record_fields(binder_.context.schema, base->kind) : nullptr) fields = *of_type;
+    if (arguments.size() != (variant->populates ? 2 : 1) || fields.empty())
+      stop("42601", "a column definition list is required for functions returning \"record\"", given.offset());
+    const Value json = convert(binder_, convert(binder_, arguments.back(), variant->type), oid::json);
+    from_.arguments.push_back(variant->is_set ? resolve(binder_, "json_array_elements", {json}, given.offset()) : json);
+    for (const NamedKind& field : fields) source_.columns.push_back({field.name, json_member(field, base)});
+    return true;
+  }
+
+  /// `base`: the record that has the fields which an object lacks; nullptr: there is none.
+  Value json_member(const NamedKind& field, const Value* base) {
+    const auto& [name, kind] = field;
+    const Value object = column_value(source_.id, "value", {.type = oid::json}, 0);
+    const char* const reader = is_json(kind.type)    ? "json_member_document"
+                               : is_array(kind.type) ? "json_member_array"
+                                                     : "json_member_words";
+    Value value = cast(binder_, resolve_implied(binder_, reader, {object, name}), {.type = kind.type, .modifier = kind.modifier});
+    if (base == nullptr || base->form == Form::null) return constrained(binder_, value, kind, value.offset);
+    std::array both{constrained(binder_, value, kind, value.offset), record_field(binder_.context.schema, *base, name)};
+    const Kind shared_kind = unify(binder_, both);
+    return node(Op::choice, shared_kind, {null_test(resolve_implied(binder_, "json_member", {object, name})), both[1], both[0]});
+  }
+
+  Binder& binder_;
+  const Node& range_;
+  Scope& scope_;
+  Source& source_;
+  From from_{.shape = From::Shape::calls, .ordinality = bool{range_["ordinality"]}};
+};
+
+}  // namespace
+
+Value bind_row_call(Binder& binder, const Node& node, Scope& scope) {
+  std::vector<Value> given = bind_arguments(binder, node, scope);
+  return row_call_of(built_in_rows(binder, function_name(node), std::move(given), node.offset()), scope, node.offset());
+}
+
+Value bind_row_call(Binder&, const Node& node, Scope& scope, const UserCall& call) {
+  return row_call_of(user_rows(call), scope, node.offset());
+}
+
+From bind_function_source(Binder& binder, const Node& node, Scope& scope, Source& source) {
+  return FunctionSource{binder, node, scope, source}.bind();
+}
+
+}  // namespace ddb::pg::queries
