@@ -101,7 +101,8 @@ class ReturningRewrite {
       const auto part = std::ranges::find(rewriter_.commons, from.name, &Common::id);
       if (rewriter_.has_changing_parts || part == rewriter_.commons.end()) return false;
       const auto [known, is_new] = parts_.try_emplace(from.name, false);
-      return is_new ? known->second = reads_changed_rows(*part->query) : known->second;
+      if (is_new) known->second = reads_changed_rows(*part->query);
+      return known->second;
     }
     if (from.shape != From::Shape::relation) return false;
     if (from.view == nullptr) return is_changed(from.table);

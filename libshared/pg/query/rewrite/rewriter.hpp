@@ -45,7 +45,7 @@ class Rewriter {
  protected:
   /// `taken`: the binder's aliases. `size`: of the statement's text, in bytes.
   Rewriter(Destination destination, Aliases taken, size_t size, LockPlan& plan)
-      : context{std::move(destination)}, limits{size}, aliases{std::move(taken)}, locks{plan} {}
+      : context{destination}, limits{size}, aliases{std::move(taken)}, locks{plan} {}
   ~Rewriter() = default;
 };
 

@@ -11,8 +11,7 @@ namespace ddb::pg::queries {
 class StatementRewriter final : private LockPlan, public Rewriter {
  public:
   /// `taken`: the binder's aliases. `size`: of the text, in bytes.
-  StatementRewriter(Destination destination, Aliases taken, size_t size)
-      : Rewriter{std::move(destination), std::move(taken), size, *this} {}
+  StatementRewriter(Destination destination, Aliases taken, size_t size) : Rewriter{destination, std::move(taken), size, *this} {}
 
   /// Rewrites a query or a change whose results go to a client, or are those of a view. `rows_max`: that are wanted; zero: all.
   Select statement(const Select& bound, size_t rows_max);
