@@ -457,7 +457,9 @@ void list_columns(const BugSite& at, Edits& edits) {
   std::string list;
   for (const Column& column : at.table(*at.node.parent->parent->child(NodeKind::target))->columns) {
     const std::string name = quote_name(column.name);
-    list += (list.empty() ? " " : ", ") + (column.affinity == Affinity::real ? name : "ifnull(" + name + ", NULL) AS " + name);
+    list += list.empty() ? " " : ", ";
+    if (column.affinity != Affinity::real) list.append("ifnull(").append(name).append(", NULL) AS ");
+    list += name;
   }
   edits.replace(at.s.tokens[at.node.span.last - 1].offset, at.s.tokens[at.node.span.last - 1].end(), list);
 }
