@@ -170,7 +170,8 @@ void Definer::store_constraint_names(const std::string& name, std::string_view c
   for (const auto& [constraint, span] : sql::named_constraints(*table, sql::foreign_keys(*stored, *table))) {
     const bool is_named = s.is(span.first, "CONSTRAINT");  // two columns of a domain have the same names
     if (is_named && s.name(span.first + 1) == constraint) continue;
-    edits.replace(s.tokens[span.first].offset, s.tokens[span.first + (is_named ? 2 : 0)].offset, "CONSTRAINT " + sql::quote_name(constraint) + " ");
+    edits.replace(s.tokens[span.first].offset, s.tokens[span.first + (is_named ? 2 : 0)].offset,
+                  "CONSTRAINT " + sql::quote_name(constraint) + " ");
     changes = changes || sql::is_digit(constraint.back()) ||
               (!column.empty() && sql::to_lower(constraint).contains(sql::to_lower(column)));
   }

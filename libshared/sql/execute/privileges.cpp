@@ -202,7 +202,8 @@ Result<void> Privileges::check_watched() {
 }
 
 Result<void> Privileges::check_sequence(const Table& sequence, SequenceFunctions::Use use) {
-  if (settings_.is_read_only()) return std::unexpected(read_only_session().error);
+  if (settings_.is_read_only())  // clients of RPC and HTTP expect this state
+    return std::unexpected(read_only_session().error.with(SqlState::insufficient_privilege));
   if (const auto& only_reads = settings_.options.in_read_only_transaction; only_reads && only_reads())
     return fail("25006", "cannot change a sequence in a read-only transaction");
   if (use == SequenceFunctions::Use::draw_owned) return {};
