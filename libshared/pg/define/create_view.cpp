@@ -37,8 +37,8 @@ std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
   if (is_bits(kind.type)) return bits_declaration(kind.type, kind.modifier);
   const Type& type = type_of(kind.type);
   if (has_numeric_ends(kind.type)) return keeping_zeros(std::string{type.name});
-  if (is_integer(kind.type) || is_real(kind.type) || type.category == 'A' || type.category == 'D') return std::string{type.name};
-  std::string declared = as_declared(type_words(kind.type, kind.modifier));
+  if (is_integer(kind.type) || is_real(kind.type) || type.category == 'D') return std::string{type.name};
+  std::string declared = type.category == 'A' ? std::string{type.name} : as_declared(type_words(kind.type, kind.modifier));
   if (const std::string language = language_collation(kind.collation); !language.empty())
     declared.insert(std::min(declared.find('('), declared.size()), std::string{collation_word} + sql::quote_name(language));
   return declared;

@@ -144,6 +144,37 @@ bool is_broken_array(std::string_view text) {
   return depth != 0 || quoted;
 }
 
+/// True if its inner arrays differ in length, or stand beside elements.
+bool is_ragged(std::string_view text) {
+  std::vector<size_t> open, first;  // by depth: the commas of the open array, and those of the first one that has ended
+  size_t element_depth = 0;
+  bool quoted = false;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const char c = quoted ? '"' : text[i];
+    if (text[i] == '"') quoted = !quoted;
+    if (text[i] == '\\') ++i;
+    if (c == '{') open.push_back(0), first.resize(std::max(first.size(), open.size()), SIZE_MAX);
+    if (open.empty() || c == '{' || static_cast<unsigned char>(c) <= ' ') continue;
+    if (c == ',') {
+      ++open.back();
+    } else if (c == '}') {
+      size_t& commas = first[open.size() - 1];
+      if (commas != SIZE_MAX && commas != open.back()) return true;
+      commas = open.back();
+      open.pop_back();
+    } else {
+      if (element_depth != 0 && element_depth != open.size()) return true;
+      element_depth = open.size();
+    }
+  }
+  return false;
+}
+
+bool lacks_braces(std::string_view text, uint32_t type) {
+  return type_of(type).element != oid::unknown && type != oid::int2vector && type != oid::oidvector &&
+         !trimmed(without_bounds(text)).starts_with('{');
+}
+
 /// With each element as a value of its type is written.
 SqlResult<Value> array_of_type(std::string_view text, uint32_t element, const Zone& zone) {
   const std::string_view bare = without_bounds(text);
@@ -217,7 +248,8 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     default: break;
   }
   if (is_range(type)) return written_by([](const Range& range) { return range.text(); }, Range::of(text, type, zone));
-  if (auto checked = check_braces(text, type); !checked) return std::unexpected(checked.error());
+  // Releases have stored ragged arrays, whose rows and dumps must stay readable.
+  if (lacks_braces(text, type)) return std::unexpected(check_braces(text, type).error());
   return type_of(type).element == oid::unknown ? std::string{text} : array_of_type(text, type_of(type).element, zone);
 } catch (const sql::MissingLibrary& error) {  // for the letters of an ltree
   return refuse(error.error());
@@ -467,8 +499,7 @@ SqlResult<Value> take_value(BytesView bytes, uint32_t type, Format format, const
 }
 
 SqlResult<void> check_braces(std::string_view text, uint32_t type) {
-  if (type_of(type).element == oid::unknown || type == oid::int2vector || type == oid::oidvector) return {};
-  if (trimmed(without_bounds(text)).starts_with('{')) return {};
+  if (type_of(type).element == oid::unknown || (!lacks_braces(text, type) && (type == oid::box_array || !is_ragged(text)))) return {};
   return refuse("22P02", fmt::format("malformed array literal: \"{}\"", text));
 }
 

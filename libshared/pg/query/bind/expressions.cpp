@@ -72,7 +72,7 @@ Value bind_collation(Binder& binder, const Node& node, Scope& scope) {
   if (!by_bytes && (kind.collation.empty() || !LanguageOrder::open(kind.collation)))
     stop("42704", fmt::format("collation \"{}\" for encoding \"UTF8\" does not exist", name), node.offset());
   const Form form = value.form == Form::column ? Form::column : Form::computed;
-  return completed({.op = Op::collation, .form = form, .kind = std::move(kind), .operands = {value}});
+  return completed({.op = Op::collation, .form = form, .kind = std::move(kind), .name = std::string{name}, .operands = {value}});
 }
 
 Value bind_case(Binder& binder, const Node& node, Scope& scope) {

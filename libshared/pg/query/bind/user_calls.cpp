@@ -296,8 +296,8 @@ UserCall user_aggregate(Binder& binder, const Node& call, Choice choice) {
   const Node& step = tree->root()["targetList"].at(0)["val"]["funcname"];
   const auto steps = step ? binder.context.routines(step) : std::vector<Callee>{};
   const auto is_strict = [&](const Callee& one) { return one.strict && one.arguments.size() == arguments.size() + 1; };
-  static constexpr std::array lenient{"array_append", "array_prepend", "array_cat", "array_remove",
-                                      "array_replace", "concat", "concat_ws", "format"};
+  static constexpr std::array lenient{"array_append",  "array_prepend", "array_cat", "array_remove",
+                                      "array_replace", "concat",        "concat_ws", "format"};
   const bool takes_nulls = std::ranges::count(lenient, aggregate.step) > 0;
   callee.strict = steps.empty() ? !takes_nulls : std::ranges::any_of(steps, is_strict);
   arguments.push_back(aggregate.initial ? assigned(binder, untyped_constant(*aggregate.initial), state) : null_value());

@@ -127,9 +127,10 @@ Value in_one_form(const Rewriter& rewriter, Value value) {
   if (column_of(rewriter, value) == nullptr || !has_canonical_text(type) || type == oid::interval || type == oid::jsonb)
     return value;
   if (type == oid::timestamptz_array) return of_string(rewriter, value, type);
-  return is_indexed(rewriter, value) || (value.kind.fields && has_several_texts(value.kind))
-             ? value
-             : called("pg_formed", value, type, {type});
+  if (is_indexed(rewriter, value) || (value.kind.fields && has_several_texts(value.kind))) return value;
+  Value formed = called("pg_formed", value, type, {type});
+  derive_collation(formed.kind, value.kind);
+  return formed;
 }
 
 void compare(const Rewriter& rewriter, Value& left, Value& right, bool equality) {
