@@ -123,8 +123,7 @@ class ChangePlanner {
       case Part::trigger:
       case Part::generated: return of_column && strict_ ? Fate::refuse : Fate::keep;
       case Part::default_value:
-      case Part::check:
-        return of_routine && one.form == Dependent::Form::source ? Fate::refresh : Fate::keep;
+      case Part::check: return of_routine && one.form == Dependent::Form::source ? Fate::refresh : Fate::keep;
       case Part::index:  // ../define/retranslation.hpp writes a table's own expressions within the same copy of its rows
       case Part::routine:
       case Part::attribute:
