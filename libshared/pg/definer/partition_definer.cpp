@@ -66,7 +66,8 @@ void fits_parent(const sql::Schema& schema, const sql::Table& table, const sql::
       stop("42804", fmt::format("child table \"{}\" has different type for column \"{}\"", table.name, wanted.name));
     if (wanted.not_null && !own->not_null && own->id != table.rowid_alias)
       stop("42804", "column \"" + wanted.name + "\" in child table must be marked NOT NULL");
-    if (!fits_default(schema, parent, wanted, default_text(schema, table, *own)) ||
+    const bool draws = own->id == table.rowid_alias || !sql::drawn_by(*own).empty();
+    if ((!draws && !fits_default(schema, parent, wanted, default_text(schema, table, *own))) ||
         generation_text(schema, table, *own) != generation_text(schema, parent, wanted))
       not_for_partition("another DEFAULT or generated value of column \"" + wanted.name + "\"", partition);
   }
