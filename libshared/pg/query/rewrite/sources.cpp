@@ -157,6 +157,7 @@ From rewrite_join(Rewriter& rewriter, From join, bool before_right_join) {
 
 /// `before_right_join`: it is on the left of a RIGHT or FULL JOIN.
 From rewrite_source(Rewriter& rewriter, const From& bound, bool before_right_join) {
+  rewriter.limits.check_stack();
   if (bound.shape == From::Shape::join) return rewrite_join(rewriter, bound, before_right_join);
   From out = read_leaf(rewriter, bound);
   add_witness(rewriter, bound);
