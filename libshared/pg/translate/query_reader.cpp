@@ -8,6 +8,7 @@
 #include "base/cause.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/query/tree/complexity.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/binding.hpp"
 #include "pg/translate/printing.hpp"
@@ -276,13 +277,13 @@ class QueryReader {
 
   /// By the words of its maker, if they were kept and still fit the schema; else by those that SQLite runs. Empty: they are not known.
   std::vector<NamedKind> columns_of(const sql::View& view, const Reading& reading) {
-    constexpr size_t depth_max = 16;
+    constexpr size_t depth_max = 16, stack_bytes_max = 512 << 10;
     if (const auto known = views_.find(view.id); known != views_.end()) return known->second;
     views_[view.id] = {};                                        // it may read itself
     const sql::ViewText text = sql::ViewText::decode(view.sql);  // also of a type, whose stored view can be read
     const std::vector<std::string> callees = text.is_bound() ? callees_of(text.query, reading.schema) : callees_in(text.sql);
     const auto typed = [&](std::string_view query) {
-      if (query.empty() || depth_ == depth_max) return std::vector<NamedKind>{};
+      if (query.empty() || depth_ == depth_max || stack_.exceeds(stack_bytes_max)) return std::vector<NamedKind>{};
       ++depth_;
       auto written =
           read({.text = query, .schema = reading.schema, .zone = reading.zone, .describe = reading.describe, .callees = &callees},
@@ -320,6 +321,7 @@ class QueryReader {
   std::map<uint64_t, std::vector<NamedKind>> views_;
   std::map<uint64_t, sql::StatementEffects> effects_;
   size_t depth_ = 0;  // of views
+  queries::StackGauge stack_;
 };
 
 }  // namespace

@@ -39,6 +39,7 @@ Select StatementRewriter::statement(const Select& bound, size_t rows_max) {
 }
 
 Value StatementRewriter::expression(const Value& bound, bool tested) {
+  limits.check_stack();
   if (bound.op == Op::ahead) return rewrite_ahead(*this, bound);
   if (bound.op == Op::column_default) return rewrite_default(*this, bound);
   std::optional<Value> out = rewrite_in_query(*this, bound);

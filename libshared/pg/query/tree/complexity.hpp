@@ -2,11 +2,28 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdlib>
 
 #include "pg/query/tree/refusal.hpp"
 #include "pg/query/tree/value.hpp"
 
 namespace ddb::pg::queries {
+
+/// Measures the stack from where it was made. A level of a query takes many times as much as one of an expression.
+class StackGauge {
+ public:
+  bool exceeds(size_t bytes) const { return static_cast<size_t>(std::abs(base_ - here())) > bytes * scale; }
+
+ private:
+#ifdef __SANITIZE_ADDRESS__
+  static constexpr size_t scale = 8;  // its frames have red zones
+#else
+  static constexpr size_t scale = 1;
+#endif
+  static const char* here() { return static_cast<const char*>(__builtin_frame_address(0)); }
+
+  const char* base_ = here();
+};
 
 class ComplexityLimits {
  public:
@@ -15,6 +32,10 @@ class ComplexityLimits {
 
   /// True while the clauses of the statement itself are read, and not those of a query within it.
   bool is_at_top() const { return depth_ <= 1; }
+  void check_stack() const {
+    constexpr size_t bytes_max = 850 << 10;  // of a session's 2 MB, half of which nested functions may take
+    if (stack_.exceeds(bytes_max)) exceeded("it has too many expressions, joins or queries within each other");
+  }
   void check_size(const Effects& tree) const {
     if (tree.size > bytes_max_) exceeded("it has too many queries within each other");
   }
@@ -25,6 +46,7 @@ class ComplexityLimits {
 
   [[noreturn]] static void exceeded(const char* why) { stop(refuse("54001", "statement is too complex", why).error()); }
 
+  StackGauge stack_;
   size_t depth_ = 0;
   size_t steps_left_;  // some nodes are read twice, and nested ones would take for ever
   size_t bytes_max_;
@@ -36,6 +58,7 @@ class Descent {
   explicit Descent(ComplexityLimits& limits) : limits_{limits} {
     if (limits.depth_ == ComplexityLimits::depth_max || limits.steps_left_ == 0)
       ComplexityLimits::exceeded("it has too many expressions or queries within each other");
+    limits.check_stack();
     ++limits.depth_, --limits.steps_left_;
   }
   Descent(const Descent&) = delete;
