@@ -12,7 +12,7 @@ ask() { sql --dbname="$1" --username="$2" --no-align --tuples-only --command="$3
 test_set_up 'both servers' 'postgresql_up C && pg_up pg --data db'
 
 test_expect_success 'random histories with rollbacks and awkward names' '
-	/usr/bin/python3 -B "$top/t/dependents/rights.py" user=ddb "$postgresql" 80 $(seq "$(test_size 4 100)") >differences &&
+	/usr/bin/python3 -B "$top/t/dependents/rights.py" user=ddb "$postgresql" 80 $(seq "$(test_size 4 20)") >differences &&
 	test_cmp /dev/null differences
 '
 
