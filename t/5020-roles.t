@@ -131,7 +131,8 @@ test_expect_success 'many roles get a key each; they log in with their settings,
 
 test_expect_success 'a role that owns something stays, and says what' '
 	sql boss boss -c "GRANT CREATE ON SCHEMA public TO ada" && sql ada hidden -c "CREATE TABLE hers (a int)" && test_expect_code 1 sql boss boss -c "DROP ROLE ada" 2>err && cat err && grep "owner of table hers" err &&
-	sql boss boss -c "DROP TABLE hers" -c "DROP OWNED BY ada" -c "DROP ROLE ada" && test_expect_code 2 sql ada hidden -c "SELECT 1" && test_stop gate
+	sql boss boss -c "DROP TABLE hers" -c "DROP OWNED BY ada" && test_expect_code 1 sql boss boss -c "DROP ROLE ada" 2>err && grep "in database own" err &&
+	ddb-route --database own -c "REASSIGN OWNED BY ada TO boss; DROP OWNED BY ada" && sql boss boss -c "DROP ROLE ada" && test_expect_code 2 sql ada hidden -c "SELECT 1" && test_stop gate
 '
 
 test_expect_success 'SE7: nobody is trusted from afar by mistake' '

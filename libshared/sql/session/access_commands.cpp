@@ -139,11 +139,10 @@ Result<void> AccessCommands::prepare_to_lose_name(const Role& role, bool is_drop
   const auto elsewhere = roles ? draft_.dependents_elsewhere(role) : std::unexpected(roles.error());
   if (!elsewhere) return std::unexpected(elsewhere.error());
   std::vector<Database> databases = draft_.other_databases();
-  for (const Database& one : {main, borrowed(catalog_)})
+  for (const Database& one : {borrowed(catalog_), main})
     if (std::ranges::count(databases, one) == 0) databases.push_back(one);
   for (const RoleDependents& found : *elsewhere) {
-    if (is_dropped) return check_unused(role, found);
-    const auto opened = found.has_policies ? open_database(found.database) : nullptr;
+    const auto opened = found.has_policies && !is_dropped ? open_database(found.database) : nullptr;
     if (!opened) return std::unexpected(opened.error());
     if (*opened) databases.push_back(*opened);
   }
@@ -157,7 +156,7 @@ Result<void> AccessCommands::prepare_to_lose_name(const Role& role, bool is_drop
         is_dropped ? check_unused(role, dependents_of(role, *schema, **grants)) : privileges_.add(database, std::move(binding));
     if (!done) return done;
   }
-  return {};
+  return is_dropped && !elsewhere->empty() ? check_unused(role, elsewhere->front()) : Result<void>{};
 }
 
 /// DROP OWNED takes the role out of all policies, and drops those that have no other. Unlike in PostgreSQL, only the table's owner
