@@ -105,13 +105,15 @@ void table_constraints(Rows& out, const Schema& schema) {
              one.deferred, true, only_if(one.kind == 'u', true)});
 }
 
+/// The CHECK of a domain is listed for each column that has it.
 void check_constraints(Rows& out, const Schema& schema) {
-  for (const Constraint& one : standard_constraints(schema)) {
-    if (one.kind != 'c') continue;
-    const bool is_declared = one.oid != 0;  // otherwise it stands for a NOT NULL
-    const std::string clause = is_declared ? "(" + one.expression + (one.valid ? ")" : ") NOT VALID") : one.expression;
+  const auto add = [&](const ConstraintView& one, const std::string& clause) {
     out.add({place_beside(*one.table, one.name), shown_definition(clause, schema)});
-  }
+  };
+  for (const ConstraintView& one : constraints_of(schema))
+    if (one.is_check()) add(one, "(" + one.expression + (one.valid ? ")" : ") NOT VALID"));
+  for (const Constraint& one : standard_constraints(schema))
+    if (one.kind == 'c' && one.oid == 0) add(one, one.expression);  // it stands for a NOT NULL
 }
 
 void domain_constraints(Rows& out, const Schema& schema) {

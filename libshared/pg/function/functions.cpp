@@ -243,7 +243,8 @@ std::string numbers_of_types(const sql::Schema& schema, std::string_view names) 
 /// and the operands of stored expressions, whose rows must stay readable.
 void to_array(const Call& call, std::string_view text) {
   if (call.count() == 2 && !check_braces(text, oid::text_array)) return call.give_value(call.view(0));
-  if (const auto formed = call.count() == 3 ? check_braces(text, static_cast<uint32_t>(call.integer(1))) : SqlResult<void>{}; !formed)
+  if (const auto formed = call.count() == 3 ? check_braces(text, static_cast<uint32_t>(call.integer(1))) : SqlResult<void>{};
+      !formed)
     return call.fail(formed.error());
   call.count() <= 1 ? call.give(plain_array(text)) : cast(call, static_cast<uint32_t>(call.integer(1)));
 }
