@@ -11,6 +11,7 @@
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/translate/folding.hpp"
+#include "sql/parse/effects.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
@@ -18,6 +19,17 @@
 namespace ddb::pg {
 
 using sql::StatementKind;
+
+namespace {
+
+/// Such a query may never come to a sequence, so a read-only transaction refuses it only then.
+bool writes_only_by_views(const Statement& statement) {
+  if (!statement.is_sql() || statement.kind != StatementKind::select || statement.has_modifying_ctes()) return false;
+  const sql::ParsedStatement s = sql::parse_statement(statement.sql());
+  return !sql::effects_of(s, s.all()).writes;
+}
+
+}  // namespace
 
 Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, std::span<const uint32_t> parameter_types) {
   const bool strict = state_.settings.parsed().strict;
@@ -159,9 +171,7 @@ SqlResult<void> Planner::may_run(const Statement& statement) const {
                      std::holds_alternative<PrepareCommand>(statement.command);
   if (statement.written.minds_locks && !plans)
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
-  // As in PostgreSQL, a query fails only when it comes to a sequence.
-  const bool is_query = statement.is_sql() && statement.kind == StatementKind::select && !statement.has_modifying_ctes();
-  if (state_.settings.parsed().read_only && !is_query && writes(statement)) {
+  if (state_.settings.parsed().read_only && writes(statement) && !writes_only_by_views(statement)) {
     return refuse("25006", "cannot execute this statement in a read-only transaction");
   }
   if (statement.written.locked.empty()) return {};
