@@ -8,7 +8,10 @@ test_ci_only=yes
 first=763055b
 # Of the first release too, but git no longer finds them similar.
 older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp :!libshared/sql/schema/alter_table.cpp :!libshared/pg/type/types.cpp
-	:!libshared/sql/catalog/schema_store.cpp :!libshared/sql/catalog/schema_store.hpp'
+	:!libshared/sql/catalog/schema_store.cpp :!libshared/sql/catalog/schema_store.hpp :!libshared/pg/type/json.cpp
+	:!libshared/replica/snapshot_sender.cpp :!libshared/sql/read/read_table.cpp :!libshared/pg/parse/scan.hpp :!libshared/pg/protocol/rows.cpp
+	:!libshared/sql/catalog/schema_change.hpp :!libshared/sql/execute/plan.hpp :!libshared/sql/numbering/row_ids.cpp
+	:!libshared/sql/parse/schema.hpp :!libshared/sql/parse/sql_error.cpp :!libshared/sql/parse/sql_error.hpp'
 last=9988946f
 git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 clang_tidy=$(command -v clang-tidy-19) || test_skip_all 'no clang-tidy 19, the first that knows std::expected'

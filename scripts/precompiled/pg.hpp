@@ -2,8 +2,6 @@
 #include "base.hpp"
 #include "pg/catalog/environment.hpp"
 #include "pg/define/command.hpp"
-#include "pg/query/conversions.hpp"
-#include "pg/translate/reading.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/session.hpp"
