@@ -115,15 +115,15 @@ class Deployment:
         """Repeats statements in SQLite's dialect until they succeed, in a process of their own."""
         return self.run("ddb-route", "--no-header", "-c", text)
 
-    def session(self) -> closing[PgSession]:
-        return closing(PgSession(self._harness, self.pg[next(self._numbers) % len(self.pg)]))
+    def session(self, database: str = "ddb") -> closing[PgSession]:
+        return closing(PgSession(self._harness, self.pg[next(self._numbers) % len(self.pg)], database))
 
-    def pg_sql(self, text: str) -> Answer:
+    def pg_sql(self, text: str, database: str = "ddb") -> Answer:
         """Repeats a statement in PostgreSQL's dialect until it succeeds, at gateways that may be killed meanwhile."""
 
         def attempt() -> Answer:
             self._harness.note(text)
-            with self.session() as session:
+            with self.session(database) as session:
                 return session.run(text)
 
         return self._harness.retry(attempt)

@@ -323,6 +323,34 @@ def limit_tenants(world: World, random: Random) -> None:
         cluster.pg_sql(f"DROP DATABASE IF EXISTS {name}")
 
 
+def change_roles(world: World, random: Random) -> None:
+    """The roles are in the main database, and their tables in another."""
+    cluster, database = world.cluster, world.cluster.new_name("roles")
+    with cluster.session() as session:
+        session.run(f"CREATE DATABASE {database}")
+    names = [f"{database}_{number}" for number in range(4)]
+    for name in names:
+        ending, possible = random.choice(["COMMIT", "COMMIT", "ROLLBACK"]), {False, True}
+        with suppress(SqlError), cluster.session(database) as session:
+            session.run(f"BEGIN; CREATE ROLE new_{name}; CREATE TABLE {name} (n int); GRANT SELECT ON {name} TO new_{name}")
+            session.run(f"CREATE POLICY p ON {name} TO new_{name} USING (true); ALTER ROLE new_{name} RENAME TO {name}")
+            world.harness.sleep(random.random())
+            session.run(ending)
+            possible = {ending == "COMMIT"}
+        # A change of both databases settles a commit whose gateway was killed.
+        cluster.pg_sql(f"DROP ROLE IF EXISTS {database}; CREATE ROLE {database}", database)
+        found = cluster.pg_sql(
+            f"SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = '{name}'), "
+            f"EXISTS (SELECT FROM pg_policies WHERE '{name}' = ANY (roles)), "
+            f"EXISTS (SELECT FROM information_schema.table_privileges WHERE grantee = '{name}')",
+            database,
+        )
+        if not any(found == [(exists,) * 3] for exists in possible):
+            raise Fault(f"after {ending}, the role {name}, its policy and its grant exist: {found}")
+    cluster.pg_sql(f"DROP DATABASE IF EXISTS {database}")
+    cluster.pg_sql(f"DROP ROLE IF EXISTS {database}, {', '.join(names)}")
+
+
 def rehearse(world: World, random: Random) -> None:
     run_offline(world.harness, "ddb-backup", "rehearse", "followed")
 
@@ -392,6 +420,7 @@ OPERATIONS = {
     "beside": Operation(restore_beside, "restore the database into the cluster under another name, and drop it"),
     "copy": Operation(copy_database, "copy the database by TEMPLATE, and drop the copy"),
     "tenants": Operation(limit_tenants, "migrate two new databases at once, and fill one to its size limit"),
+    "roles": Operation(change_roles, "create and rename roles in transactions, with tables and policies in another database"),
     "rehearse": Operation(rehearse, "have ddb-backup rehearse a restore from the files of follow"),
     "dump": Operation(dump, "take a dump, and load it"),
     "feeds": Operation(resume_feeds, "kill the feeds and follow, and resume them later"),

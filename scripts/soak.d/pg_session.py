@@ -16,9 +16,9 @@ class SqlError(TryAgain):
 class PgSession:
     """Connects when it is first used, and again after close(). For one thread."""
 
-    def __init__(self, harness: Harness, address: str) -> None:
+    def __init__(self, harness: Harness, address: str, database: str = "ddb") -> None:
         self._harness = harness
-        self._url = f"postgresql://soak@{address}/ddb?sslmode=disable&gssencmode=disable"
+        self._url = f"postgresql://soak@{address}/{database}?sslmode=disable&gssencmode=disable"
         self._connection: psycopg2.extensions.connection = None
 
     def run(self, statement: str) -> Answer:
