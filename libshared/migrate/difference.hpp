@@ -40,10 +40,10 @@ struct Change {
   std::string name;    // person, person.last, an index; as the new side calls it, or the old one if it is dropped
   std::string detail;  // "was surname", "type TEXT, was INTEGER", "NOT NULL"; may be empty
   Work work = Work::share;
-  Place place;           // of the statement that made it so
-  bool loosens = false;  // the new side takes rows that the old one does not
-  bool refers = false;   // it is about a foreign key
-  bool fills = false;  // the migration says what the values of an old column become
+  Place place;                  // of the statement that made it so
+  bool loosens = false;         // the new side takes rows that the old one does not
+  bool refers = false;          // it is about a foreign key
+  bool fills = false;           // the migration says what the values of an old column become
   std::string unique_key = {};  // of a unique index or constraint: "(a, b) WHERE c"
 };
 

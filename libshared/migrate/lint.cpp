@@ -81,11 +81,9 @@ class Linter {
     if (table == before_.tables.end() || !difference_.after.tables.contains(change.table)) return;
     if (change.work == Work::entries && !change.unique_key.empty())
       add(change.place, "unique",
-          fmt::format("rows of {} that are there may be alike in {}: look before", table->second.name,
-                      change.unique_key));
-    const bool filled = std::ranges::any_of(difference_.changes, [&](const Change& other) {
-      return other.name == change.name && other.fills;
-    });
+          fmt::format("rows of {} that are there may be alike in {}: look before", table->second.name, change.unique_key));
+    const bool filled =
+        std::ranges::any_of(difference_.changes, [&](const Change& other) { return other.name == change.name && other.fills; });
     if (change.object == Object::column && change.detail == "NOT NULL" && !filled)
       add(change.place, "not-null",
           fmt::format("rows with NULL in {} do not fit: have the file say what they become, or look before", change.name));

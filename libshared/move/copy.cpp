@@ -55,7 +55,8 @@ void store_plan(Move& move) {
 bool says_exists(const Error& error) {
   static constexpr std::array states{"42P06", "42P07", "42P16", "42710", "42723", "42809", "55000"};
   // Gateways up to 0.4.0 have no SQLSTATE for a second primary key.
-  return std::ranges::count(states, error.detail) > 0 || (error.detail == SqlState::general_error && sql::is_second_primary_key(error));
+  return std::ranges::count(states, error.detail) > 0 ||
+         (error.detail == SqlState::general_error && sql::is_second_primary_key(error));
 }
 
 /// Not every definition can share a transaction with the removal of its step, so one that was interrupted may have taken effect.

@@ -120,8 +120,8 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
                                    : definers.namespaces.drop_extensions(command, alone);
           },
           [&](const DatabaseCommand& command) { return definers.cluster.define_database(command, alone); },
-          [&](const DefaultsCommand& command) { return definers.cluster.define_defaults(command); },
-          [&](const AccessCommand& command) { return definers.cluster.change_access(command); },
+          [&](const DefaultsCommand& command) { return definers.cluster.define_defaults(command, alone); },
+          [&](const AccessCommand& command) { return definers.cluster.change_access(command, alone); },
       },
       statement.command);
 } catch (queries::Refusal& refusal) {

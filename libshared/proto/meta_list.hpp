@@ -104,6 +104,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"lock_wait/", nothing, database, left_out, little, ignores},
       MetaKey{"migrating/", nothing, database, left_out, little, ignores},
       MetaKey{"migration/", nothing, database, saved, little, ignores},
+      MetaKey{"next_role", nothing, cluster, left_out, little, ignores},
       MetaKey{"node/", nothing, cluster, left_out, vital, knows},
       MetaKey{"pg/defaults", nothing, database, saved, little, ignores},
       MetaKey{"pg/defaults/", nothing, database, saved, little, harms},

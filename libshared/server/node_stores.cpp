@@ -132,8 +132,7 @@ Result<std::unique_ptr<NodeStores>> NodeStores::open(net::Loop& loop, const Node
 Result<bool> NodeStores::mend(const NodeStoresOptions& options, const Events& events, const Error& failure) {
   bool any = false;
   for (size_t place = 0; place < options.directories.size(); ++place) {
-    if (!failure.about().name.empty() && failure.about().name != options.directories[place])
-      continue;  // mending copies it all
+    if (!failure.about().name.empty() && failure.about().name != options.directories[place]) continue;  // mending copies it all
     const auto one = options_of_store(options, place);
     if (!one) return std::unexpected(one.error());
     const auto mended = NodeServer::mend(*one, events_of_store(events, options, place));

@@ -159,7 +159,7 @@ Result<void> TableExpiry::check_form() {
   if (!done) return std::unexpected(done.error().error);
   if (!has_other_form) return {};
   return fail(SqlState::object_not_in_prerequisite_state,
-"no row expires, because column " + rule_.column + " has its times in another form than the rule says",
+              "no row expires, because column " + rule_.column + " has its times in another form than the rule says",
               "set the rule again, with the right unit after IN UNIX, or without that for dates");
 }
 

@@ -29,10 +29,11 @@ Handles<sqlite3_stmt, Statement>& statements() {
 
 bool is_primary_key(const sql::Schema& schema, const ErrorFacts& key) {
   const sql::Table* const table = schema.find_table(key.table);
-  return table != nullptr && std::ranges::equal(table->primary_key, key.columns, [&](const sql::KeyColumn& part, const std::string& name) {
-    const sql::Column* const column = table->column(part.column);
-    return column != nullptr && column->name == name;
-  });
+  return table != nullptr &&
+         std::ranges::equal(table->primary_key, key.columns, [&](const sql::KeyColumn& part, const std::string& name) {
+           const sql::Column* const column = table->column(part.column);
+           return column != nullptr && column->name == name;
+         });
 }
 
 bool is_temporary_primary_key(sqlite3* inner, const ErrorFacts& key) {
@@ -207,7 +208,8 @@ Trouble Connection::trouble(const sql::SqlError& error) {
   const ErrorFacts& key = error.error.about();
   if (found.code != SQLITE_CONSTRAINT_UNIQUE || key.columns.empty()) return found;
   (void)with_inner([&](sqlite3* inner) {
-    if (is_temporary_primary_key(inner, key) || is_primary_key(*seat_.session->present_schema(), key)) found.code = SQLITE_CONSTRAINT_PRIMARYKEY;
+    if (is_temporary_primary_key(inner, key) || is_primary_key(*seat_.session->present_schema(), key))
+      found.code = SQLITE_CONSTRAINT_PRIMARYKEY;
   });
   return found;
 }

@@ -61,8 +61,7 @@ void CounterMarks::go_back() {
 }
 
 bool changes_counters(std::string_view sql) {
-  return sql::may_name(sql, "_sequence") &&
-         sql::same_name(sql::parse_statement(sql).head.dml.table, "sqlite_sequence");
+  return sql::may_name(sql, "_sequence") && sql::same_name(sql::parse_statement(sql).head.dml.table, "sqlite_sequence");
 }
 
 }  // namespace ddb::sqlite

@@ -36,8 +36,10 @@ Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
     if (held->second.lease == *lease) return hold(name, held->second, until_commit), true;
     if (!held->second.by_transaction) held_.erase(held);  // otherwise the commit has to fail, even if this error is caught
     find_oldest();
-    Error lost{Code::conflict, "advisory lock " + name + " was lost: the gateway was out of touch for too long", "restart the transaction"};
-    return std::unexpected(std::move(lost).with(SqlState::object_not_in_prerequisite_state));  // after 40001, a retry would hide the loss
+    Error lost{Code::conflict, "advisory lock " + name + " was lost: the gateway was out of touch for too long",
+               "restart the transaction"};
+    return std::unexpected(
+        std::move(lost).with(SqlState::object_not_in_prerequisite_state));  // after 40001, a retry would hide the loss
   }
   const std::string holder = room_.gateway() + "/" + std::to_string(owner_);
   const auto put =

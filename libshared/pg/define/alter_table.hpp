@@ -61,10 +61,10 @@ class TableChanges {
   std::set<std::string> checks_;      // their names
   /// All USINGs of a statement read the old row, so its changes of types are made together, where the first of them stands.
   struct Retyping {
-    size_t place = 0;                            // among the actions
-    std::map<uint32_t, std::string> types = {};  // that the columns had, by their ids
-    std::vector<std::string> keeping = {};       // statements that leave the values as they are
-    std::string converting = {};                 // the other changes, with commas between them
+    size_t place = 0;                               // among the actions
+    std::map<uint32_t, std::string> types = {};     // that the columns had, by their ids
+    std::vector<std::string> keeping = {};          // statements that leave the values as they are
+    std::string converting = {};                    // the other changes, with commas between them
     std::map<uint32_t, std::string> defaults = {};  // for the new types, by the columns' ids
   };
   std::optional<Retyping> retyping_;

@@ -214,10 +214,9 @@ struct NotifyCommand {
 struct AccessCommand {
   std::string sql;  // with the stored names of relations
   std::string tag = {};
-  std::string owner = {};                 // of ALTER ... OWNER TO
-  std::string renamed = {};               // a role
-  std::vector<std::string> dropped = {};  // roles
-  bool hashed = false;                    // it sets a password that is an MD5 verifier
+  std::string owner = {};    // of ALTER ... OWNER TO
+  std::string renamed = {};  // a role
+  bool hashed = false;       // it sets a password that is an MD5 verifier
 };
 /// REINDEX of a table, of the table of an index, or, if both are empty, of all tables.
 struct ReindexCommand {
@@ -236,7 +235,7 @@ struct CopyCommand {
   bool from = true;   // the client
   std::string table;  // empty: query
   std::vector<std::string> columns;
-  std::string query;  // of COPY (query) TO; PostgreSQL's
+  std::string query;        // of COPY (query) TO; PostgreSQL's
   size_t query_offset = 0;  // in the statement
   bool csv = false;
   bool binary = false;

@@ -145,8 +145,6 @@ Command roles_or_rights(const Node& node, const Reading& reading) {
   const auto kind = sql::access_statement(sql::parse_statement(out.sql));
   if (!kind) unsupported("this change of rights");
   out.tag = kind->tag;
-  if (node.is("DropRoleStmt"))
-    for (const Node& role : node["roles"]) out.dropped.push_back(role_name(role));
   for (const Node& option : node["options"])
     out.hashed = out.hashed || (option_name(option) == "password" && sql::is_md5_verifier(option["arg"].text()));
   return out;

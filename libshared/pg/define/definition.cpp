@@ -133,6 +133,8 @@ std::optional<Definition::Step> own_step(const Text& text, const Node& root, con
     return AdoptIndex{std::string{given["indexname"].text()}, name, given["contype"].text() == "CONSTR_PRIMARY", deferrable,
                       deferred};
   }
+  if (kind == "AT_EnableTrig" || kind == "AT_DisableTrig")
+    return change.skip(), SwitchTrigger{std::string{change["name"].text()}, kind == "AT_DisableTrig"};
   if (object != "OBJECT_TYPE" && !kind.ends_with("RowSecurity") && !kind.ends_with("tachPartition")) return std::nullopt;
   change.skip();
   if (object == "OBJECT_TYPE") return changed_attribute(change, part, text);

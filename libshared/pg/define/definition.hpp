@@ -112,6 +112,16 @@ struct ChangeDomain {
   bool if_exists = false;
 };
 
+/// After ALTER COLUMN TYPE to a domain, or to a type with domains within: the column gets their rules.
+struct AdoptDomain {
+  std::string column;
+  std::string domain;  // empty: only its fields have one
+};
+/// ENABLE or DISABLE TRIGGER, for all sessions.
+struct SwitchTrigger {
+  std::string name;  // empty: all of the table
+  bool disables = false;
+};
 /// COMMENT ON a view, a type, a routine or a schema.
 struct SetComment {
   std::string text;  // empty: none
@@ -120,7 +130,7 @@ struct SetComment {
 struct Definition {
   using Step = std::variant<PlainStep, PartitionBy, AddPartition, DetachPartition, AttachIndex, SwitchRowSecurity, ChangePolicy,
                             ChangeAttribute, RenameObject, RenameField, RenameTrigger, MoveParts, RenameSchema, AlterRoutine,
-                            DeferForeignKey, AdoptIndex, ChangeDomain, SetComment>;
+                            DeferForeignKey, AdoptIndex, ChangeDomain, AdoptDomain, SwitchTrigger, SetComment>;
   std::string tag;
   std::string object;  // the table or type that the steps are about
   std::vector<Step> steps = {};

@@ -27,6 +27,7 @@ std::string Definers::run_steps(const Definition& definition) {
                         [&](const SwitchRowSecurity& change) { policies.step(definition.object, change); },
                         [&](const ChangePolicy& change) { policies.step(definition.object, change); },
                         [&](const ChangeDomain& change) { domains.step(definition.object, change); },
+                        [&](const AdoptDomain& change) { domains.step(definition.object, change); },
                         [&](const auto& change) {
                           if constexpr (requires(ObjectDefiner& one, const std::string& name) { one.step(name, change); })
                             objects.step(definition.object, change);

@@ -16,6 +16,7 @@ class ObjectDefiner : public Definer {
   void step(const std::string& object, const RenameObject& change);
   void step(const std::string& object, const RenameField& change);
   void step(const std::string& table, const RenameTrigger& change);
+  void step(const std::string& table, const SwitchTrigger& change);
   void step(const std::string& table, const MoveParts& change);
   void step(const std::string& space, const RenameSchema& change);
   void step(const std::string& routine, const AlterRoutine& change);

@@ -11,15 +11,11 @@ namespace {
 
 void add_index_expressions(const sql::Index& index, std::vector<TableExpression>& out) {
   if (!index.has_expressions() || index.sql.empty()) return;
-  const sql::ParsedStatement s = sql::parse_statement(index.sql);
-  sql::IndexDescriptor parts = descriptor_of(index);
-  if (!parts.where.empty()) parts.columns.push_back(parts.where);
-  size_t at = s.tokens[sql::find_word(s, {0, s.tokens.size()}, "ON") + 2].offset;
-  for (size_t i = 0; i < parts.columns.size(); at += parts.columns[i++].size()) {
-    at = index.sql.find(parts.columns[i], at);
-    if (at == std::string::npos) return;
+  const sql::IndexDescriptor& parts = descriptor_of(index);
+  for (size_t i = 0; i < parts.offsets.size(); ++i) {
+    const size_t size = (i < parts.columns.size() ? parts.columns[i] : parts.where).size();
     if (i >= index.columns.size() || !index.columns[i].expression.empty())
-      out.push_back({Dependent::Kind::index, index.name, s.text.substr(at, parts.columns[i].size()), &index, i});
+      out.push_back({Dependent::Kind::index, index.name, std::string_view{index.sql}.substr(parts.offsets[i], size), &index, i});
   }
 }
 

@@ -46,7 +46,8 @@ struct AffectedRows::Function {
     if (found != all.end()) sql::set_result(context, codec::to_view(found->second));
     else if (count > 2) sqlite3_result_value(context, values[2]);
     else if (!self(context).is_dry_pass_)
-      sql::set_error(context, {SqlState::feature_not_supported, "RETURNING of another table's column is not supported for this change"});
+      sql::set_error(context,
+                     {SqlState::feature_not_supported, "RETURNING of another table's column is not supported for this change"});
   }
 };
 

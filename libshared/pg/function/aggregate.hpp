@@ -20,7 +20,8 @@ struct Aggregate {
 template <class State>
 class AggregateOf {
   static void keeps_all_rows(State&, const Call& call) {
-    call.fail(SqlState::feature_not_supported, "this aggregate is not supported in a frame whose start moves: begin it with UNBOUNDED PRECEDING");
+    call.fail(SqlState::feature_not_supported,
+              "this aggregate is not supported in a frame whose start moves: begin it with UNBOUNDED PRECEDING");
   }
 
  public:

@@ -23,7 +23,9 @@ static bool read_argument(const Call& call, int i, Bytea& out) {
 }
 static bool read_argument(const Call& call, int i, Encoding& out) {
   const auto named = Encoding::named(call.bytes(i));
-  return call.take(named ? SqlResult<Encoding>{*named} : refuse(SqlState::invalid_parameter_value, "invalid encoding name \"" + call.text(i) + "\""), out);
+  return call.take(named ? SqlResult<Encoding>{*named}
+                         : refuse(SqlState::invalid_parameter_value, "invalid encoding name \"" + call.text(i) + "\""),
+                   out);
 }
 
 namespace {
@@ -81,7 +83,8 @@ SqlResult<codec::Blob> decode_bytes(const std::string& text, std::string_view na
 codec::Blob join_bytes(const Bytea& a, const Bytea& b) { return {a + b}; }
 
 std::unexpected<SqlError> beyond_bytes(size_t at, size_t size) {
-  return refuse(SqlState::array_subscript_error, fmt::format("index {} out of valid range, 0..{}", static_cast<int64_t>(at), static_cast<int64_t>(size) - 1));
+  return refuse(SqlState::array_subscript_error,
+                fmt::format("index {} out of valid range, 0..{}", static_cast<int64_t>(at), static_cast<int64_t>(size) - 1));
 }
 SqlResult<int> get_byte(const Bytea& bytes, size_t at) {
   if (at >= bytes.size()) return beyond_bytes(at, bytes.size());
@@ -183,7 +186,8 @@ void bits_as_number(const Call& call, std::string_view bits) {
 
 /// `size`: how many bits the integer has.
 SqlResult<int64_t> number_of_bits(const std::string& bits, int64_t size) {
-  if (std::ssize(bits) > size) return refuse(SqlState::numeric_value_out_of_range, size == 64 ? "bigint out of range" : "integer out of range");
+  if (std::ssize(bits) > size)
+    return refuse(SqlState::numeric_value_out_of_range, size == 64 ? "bigint out of range" : "integer out of range");
   const uint64_t number = std::strtoull(bits.c_str(), nullptr, 2);
   return size == 64 ? static_cast<int64_t>(number) : int64_t{static_cast<int32_t>(number)};
 }

@@ -53,8 +53,10 @@ void give_has_role(const Call& call) {
   const std::string user = call.count() > 2 ? name(0) : environment.user, group = name(call.count() - 2);
   const std::string right = sql::to_lower(call.text(call.count() - 1));
   for (const std::string& one : {user, group})
-    if (!one.starts_with("pg_") && !role_number(environment, one)) return call.fail(SqlState::undefined_object, "role \"" + one + "\" does not exist");
-  if (right.contains("option")) return call.fail(SqlState::feature_not_supported, "pg_has_role() is not supported with ADMIN OPTION");
+    if (!one.starts_with("pg_") && !role_number(environment, one))
+      return call.fail(SqlState::undefined_object, "role \"" + one + "\" does not exist");
+  if (right.contains("option"))
+    return call.fail(SqlState::feature_not_supported, "pg_has_role() is not supported with ADMIN OPTION");
   const bool has_all = user == environment.user && is_superuser(environment);
   const sql::Access& all = roles_of(environment);
   const sql::Role* const role = all.find(user);
@@ -75,7 +77,8 @@ void acl_parts(const Call& call, const std::string& items, int64_t column) {
     const std::string item = element.value_or("");
     const size_t equals = item.find('=', item.starts_with('"') ? sql::Lexer{item}.next().end() : 0),
                  slash = item.find('/', equals);
-    if (slash == std::string::npos) return call.fail(SqlState::invalid_text_representation, "invalid input syntax for type aclitem: \"" + item + "\"");
+    if (slash == std::string::npos)
+      return call.fail(SqlState::invalid_text_representation, "invalid input syntax for type aclitem: \"" + item + "\"");
     for (size_t i = equals + 1; i < slash; ++i) {
       if (!letters.contains(item[i])) continue;
       if (column < 2) out.emplace_back(number(column == 0 ? item.substr(slash + 1) : item.substr(0, equals)));
@@ -94,7 +97,8 @@ void relation_changes(const Call& call) {
 
 /// Monitoring names these in queries of views that have no rows here.
 void log_position(const Call& call) {
-  call.fail(SqlState::feature_not_supported, "positions in the write-ahead log are not supported: each range has a log of its own");
+  call.fail(SqlState::feature_not_supported,
+            "positions in the write-ahead log are not supported: each range has a log of its own");
 }
 
 }  // namespace

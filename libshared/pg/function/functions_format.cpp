@@ -37,11 +37,13 @@ void format(const Call& call, std::string_view pattern) {
     if (pattern.starts_with('*')) return call.fail(refuse("0A000", "a width of * is not supported"));
     const auto width = static_cast<size_t>(number(pattern));
     const char type = pattern.empty() ? '\0' : pattern.front();
-    if (!take_one_of(pattern, "sIL")) return call.fail(SqlState::invalid_parameter_value, "unrecognized format() type specifier: %s, %I and %L are known");
+    if (!take_one_of(pattern, "sIL"))
+      return call.fail(SqlState::invalid_parameter_value, "unrecognized format() type specifier: %s, %I and %L are known");
     const int at = placed ? place : next;
     if (at >= call.count()) return call.fail(SqlState::invalid_parameter_value, "too few arguments for format()");
     next = at + 1;
-    if (type == 'I' && call.null(at)) return call.fail(SqlState::null_value_not_allowed, "null values cannot be formatted as an SQL identifier");
+    if (type == 'I' && call.null(at))
+      return call.fail(SqlState::null_value_not_allowed, "null values cannot be formatted as an SQL identifier");
     const std::string value = call.text(at);
     const std::string text = type == 'L'   ? (call.null(at) ? "NULL" : shown_literal(value))
                              : type == 'I' ? shown_identifier(value)
@@ -58,7 +60,8 @@ SqlResult<std::string> number_text(const Call& call, std::string_view text, std:
   const bool scientific = sql::to_lower(format).contains("eeee");  // where integers count as float8
   const auto number = Decimal::of(text);
   const bool binary = call.type(0) == SQLITE_FLOAT || (call.type(0) == SQLITE_INTEGER && scientific);
-  if (binary ? !std::isfinite(call.real(0)) : !number) return refuse(SqlState::feature_not_supported, "to_char() of NaN and infinities is not supported");
+  if (binary ? !std::isfinite(call.real(0)) : !number)
+    return refuse(SqlState::feature_not_supported, "to_char() of NaN and infinities is not supported");
   return binary ? number_by_pattern(call.real(0), format, call.count() > 2 ? 6 : 15) : number_by_pattern(*number, format);
 }
 
@@ -71,7 +74,8 @@ SqlResult<std::string> read_moment(const Call& call, std::string_view text, std:
   const auto read = read_time_by_pattern(text, format);
   if (!read) return std::unexpected(read.error());
   const int64_t moment = read->ahead ? read->wall - int64_t{*read->ahead} * 1'000'000 : call.zone().to_moment(read->wall);
-  return or_refusal(date ? date_text(day_of(read->wall)) : timestamp_text(moment, true), SqlState::datetime_field_overflow, "timestamp out of range");
+  return or_refusal(date ? date_text(day_of(read->wall)) : timestamp_text(moment, true), SqlState::datetime_field_overflow,
+                    "timestamp out of range");
 }
 
 }  // namespace

@@ -21,7 +21,8 @@ void made_json(const Call& call) {
 void object(const Call& call, std::string_view colon, std::string_view comma) {
   std::string out = "{";
   for (int i = 0; i + 1 < call.count(); i += 2) {
-    if (call.null(i)) return call.fail(SqlState::invalid_parameter_value, "argument " + std::to_string(i + 1) + " cannot be null: it is a key");
+    if (call.null(i))
+      return call.fail(SqlState::invalid_parameter_value, "argument " + std::to_string(i + 1) + " cannot be null: it is a key");
     if (i > 0) out += comma;
     (out += codec::json_string(call.text(i))) += colon;
     out += call.text(i + 1);
@@ -29,7 +30,8 @@ void object(const Call& call, std::string_view colon, std::string_view comma) {
   call.give(out + "}");
 }
 void built_object(const Call& call) {
-  if (call.count() % 2 == 1) return call.fail(SqlState::invalid_parameter_value, "argument list must have even number of elements");
+  if (call.count() % 2 == 1)
+    return call.fail(SqlState::invalid_parameter_value, "argument list must have even number of elements");
   object(call, " : ", ", ");
 }
 void row(const Call& call) { object(call, ":", ","); }
@@ -60,7 +62,8 @@ template <Piece piece, bool object>
 SqlResult<Array> pieces(std::string_view json) {
   const auto items = json_items(json);
   if (!items || (json.find('{') < json.find('[')) != object)
-    return refuse(SqlState::invalid_parameter_value, object ? "cannot call this function on a non-object" : "cannot extract elements from what is no array");
+    return refuse(SqlState::invalid_parameter_value,
+                  object ? "cannot call this function on a non-object" : "cannot extract elements from what is no array");
   Array out;
   for (const auto& [name, value] : *items) {
     sql::spend(value.size());

@@ -77,7 +77,8 @@ void give_words(const Call& call, Slice found) {
 void give_text(const Call& call, Slice found) { call.give(found ? text_of_json(*found) : std::nullopt); }
 
 void fail_as_no_json(const Call& call, int i) {
-  call.fail(SqlState::invalid_text_representation, "invalid input syntax for type json, or nested too deeply: \"" + call.text(i).substr(0, 100) + "\"");
+  call.fail(SqlState::invalid_text_representation,
+            "invalid input syntax for type json, or nested too deeply: \"" + call.text(i).substr(0, 100) + "\"");
 }
 
 using Give = void (*)(const Call&, Slice);
@@ -173,7 +174,8 @@ SqlResult<Json> json_without(const Call& call, Json json) {
 /// SQLite's says 0 of what is no array.
 SqlResult<size_t> json_length(const Json& json) {
   if (json.kind == JsonKind::array) return json.items.size();
-  return refuse(SqlState::invalid_parameter_value, json.is_scalar() ? "cannot get array length of a scalar" : "cannot get array length of a non-array");
+  return refuse(SqlState::invalid_parameter_value,
+                json.is_scalar() ? "cannot get array length of a scalar" : "cannot get array length of a non-array");
 }
 
 /// json_array_length(json, path), which is SQLite's.

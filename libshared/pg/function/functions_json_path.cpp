@@ -27,7 +27,8 @@ template <PathResult result, bool is_operator = false>
 void follow_path(const Call& call, const Json& json, std::string_view text, const std::optional<Json>& variables) {
   const auto path = JsonPath::parse(text);
   if (!path) return call.fail(path.error());
-  if (variables && variables->kind != JsonKind::object) return call.fail(SqlState::invalid_parameter_value, "\"vars\" argument is not an object");
+  if (variables && variables->kind != JsonKind::object)
+    return call.fail(SqlState::invalid_parameter_value, "\"vars\" argument is not an object");
   const bool silent = is_operator || (call.count() > 3 && is_true(call, 3));
   const auto matches = std::bind_front(matches_pattern, call);
   auto [items, error] =
@@ -40,7 +41,9 @@ void follow_path(const Call& call, const Json& json, std::string_view text, cons
     case PathResult::array: return call.give(Json{.kind = JsonKind::array, .items = std::move(items)});
     case PathResult::match:
       if (is_single(JsonKind::truth)) return call.give(items.front().number != 0);
-      return silent || is_single(JsonKind::null) ? void() : call.fail(SqlState::singleton_sql_json_item_required, "single boolean result is expected");
+      return silent || is_single(JsonKind::null)
+                 ? void()
+                 : call.fail(SqlState::singleton_sql_json_item_required, "single boolean result is expected");
     case PathResult::rows: break;
   }
   Array rows;  // of jsonb, for unnest()
@@ -59,7 +62,8 @@ SqlResult<void> change_json(Json& json, std::span<const Array::value_type> path,
   if (json.is_scalar() && change == Change::provide)
     return refuse(SqlState::invalid_parameter_value, "cannot replace existing key: the path leads through a scalar");
   if (json.is_scalar()) return {};
-  if (!path[level]) return refuse(SqlState::null_value_not_allowed, fmt::format("path element at position {} is null", level + 1));
+  if (!path[level])
+    return refuse(SqlState::null_value_not_allowed, fmt::format("path element at position {} is null", level + 1));
   const std::string& key = *path[level];
   std::vector<Json>& items = json.items;
   const bool object = json.kind == JsonKind::object;
@@ -70,7 +74,8 @@ SqlResult<void> change_json(Json& json, std::span<const Array::value_type> path,
   } else if (const auto number = number_in<int32_t>(std::string_view{key}.substr(key.starts_with('+') ? 1 : 0))) {
     place = *number < 0 ? *number + size : *number;
   } else {
-    return refuse(SqlState::invalid_text_representation, fmt::format("path element at position {} is not an integer: \"{}\"", level + 1, key));
+    return refuse(SqlState::invalid_text_representation,
+                  fmt::format("path element at position {} is not an integer: \"{}\"", level + 1, key));
   }
   const bool there = place >= 0 && place < size && (!object || items[place - 1].text == key);
   if (level + 1 < path.size()) return there ? change_json(items[place], path, change, value, level + 1) : SqlResult<void>{};
@@ -93,7 +98,9 @@ SqlResult<void> change_json(Json& json, std::span<const Array::value_type> path,
 }
 
 SqlResult<Json> changed_at(Json json, const Array& path, Change change, const Json& value) {
-  if (json.is_scalar()) return refuse(SqlState::invalid_parameter_value, change == Change::remove ? "cannot delete path in scalar" : "cannot set path in scalar");
+  if (json.is_scalar())
+    return refuse(SqlState::invalid_parameter_value,
+                  change == Change::remove ? "cannot delete path in scalar" : "cannot set path in scalar");
   if (path.empty() || (change == Change::remove && json.items.empty())) return json;
   if (auto done = change_json(json, path, change, value); !done) return std::unexpected(done.error());
   return json;
@@ -125,8 +132,10 @@ void object_of_texts(const Call& call) {
     return call.fail(SqlState::array_subscript_error, "array must have even number of elements in one dimension, or two columns");
   const Array first = leaves_of(call.text(0));
   const Array second = call.count() > 1 ? array_of(call.text(1)) : Array{};
-  if (call.count() > 1 && first.size() != second.size()) return call.fail(SqlState::array_subscript_error, "mismatched array dimensions");
-  if (call.count() == 1 && first.size() % 2 == 1) return call.fail(SqlState::array_subscript_error, "array must have even number of elements");
+  if (call.count() > 1 && first.size() != second.size())
+    return call.fail(SqlState::array_subscript_error, "mismatched array dimensions");
+  if (call.count() == 1 && first.size() % 2 == 1)
+    return call.fail(SqlState::array_subscript_error, "array must have even number of elements");
   std::string out;
   for (size_t i = 0; i < first.size(); i += call.count() > 1 ? 1 : 2) {
     const auto& value = call.count() > 1 ? second[i] : first[i + 1];

@@ -75,7 +75,8 @@ Likeness matches(std::string_view text, std::string_view pattern, std::string_vi
 
 SqlResult<bool> like_case(std::string_view text, std::string_view pattern, std::optional<std::string_view> given) {
   const std::string_view escape = given.value_or("\\");
-  if (characters_in(escape) > 1) return refuse(SqlState::invalid_escape_sequence, "invalid escape string: it must be empty or one character");
+  if (characters_in(escape) > 1)
+    return refuse(SqlState::invalid_escape_sequence, "invalid escape string: it must be empty or one character");
   size_t escapes = 0;
   for (std::string_view rest = pattern; !escape.empty() && rest.ends_with(escape); rest.remove_suffix(escape.size())) ++escapes;
   if (escapes % 2 == 1) return refuse(SqlState::invalid_escape_sequence, "LIKE pattern must not end with escape character");

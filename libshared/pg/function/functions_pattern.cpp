@@ -26,12 +26,15 @@ std::optional<RegExp> compiled(const Call& call, int slot, const std::string& pa
   RegExp::Options options{.postgres = true};
   for (const char flag : flags) {
     if (flag == 'g' || options.set(flag)) continue;
-    return call.fail(SqlState::feature_not_supported, "the option \"" + std::string{flag} + "\" of regular expressions is not supported"), std::nullopt;
+    return call.fail(SqlState::feature_not_supported,
+                     "the option \"" + std::string{flag} + "\" of regular expressions is not supported"),
+           std::nullopt;
   }
   const auto made = RegExp::compile(pattern, options);
   if (!made) {
     const Error& error = made.error();
-    call.fail(error.state, (error.state == SqlState::feature_not_supported ? "" : "invalid regular expression: ") + error.message);
+    call.fail(error.state,
+              (error.state == SqlState::feature_not_supported ? "" : "invalid regular expression: ") + error.message);
     return std::nullopt;
   }
   sqlite3_set_auxdata(call.context(), slot, new Kept{pattern, flags, *made}, [](void* old) { delete static_cast<Kept*>(old); });
@@ -89,7 +92,8 @@ void replace(const Call& call, const std::string& text, std::string_view, const 
     return flags.contains('g') && out.size() <= result_bytes_max;
   };
   if (!each_match(call, text, flags, put)) return;
-  out.size() > result_bytes_max ? call.fail(SqlState::program_limit_exceeded, "the result is too large") : call.give(out.append(text, behind));
+  out.size() > result_bytes_max ? call.fail(SqlState::program_limit_exceeded, "the result is too large")
+                                : call.give(out.append(text, behind));
 }
 
 /// An array of what the parentheses of a match hold, or of all of it if there are none.
@@ -127,7 +131,9 @@ void split_by_pattern(const Call& call, const std::string& text) {
 std::optional<int64_t> quantity(const Call& call, int i, const char* name, int64_t least, int64_t most = INT64_MAX) {
   const int64_t value = call.count() > i ? call.integer(i) : least;
   if (value >= least && value <= most) return value;
-  return call.fail(SqlState::invalid_parameter_value, "invalid value for parameter \"" + std::string{name} + "\": " + std::to_string(value)), std::nullopt;
+  return call.fail(SqlState::invalid_parameter_value,
+                   "invalid value for parameter \"" + std::string{name} + "\": " + std::to_string(value)),
+         std::nullopt;
 }
 
 /// regexp_count(text, pattern [, start [, flags]])
@@ -168,7 +174,8 @@ auto part_of_match(const Call& call, const std::string& text) {
 std::optional<std::string> similar_pattern(const Call& call, int i) {
   static constexpr std::array<std::string_view, 2> marks{"){1,1}?(", "){1,1}(?:"};
   const std::string escape = call.count() > i + 1 ? call.text(i + 1) : "\\";
-  if (escape.size() > 1) return call.fail(SqlState::invalid_escape_sequence, "invalid escape string: it must be empty or one byte"), std::nullopt;
+  if (escape.size() > 1)
+    return call.fail(SqlState::invalid_escape_sequence, "invalid escape string: it must be empty or one byte"), std::nullopt;
   std::string out = "^(?:";
   bool escaped = false, inside = false;  // brackets
   size_t marked = 0;
@@ -176,7 +183,10 @@ std::optional<std::string> similar_pattern(const Call& call, int i) {
     if (std::exchange(escaped, !escaped && escape.contains(c))) {
       if (c != '"' || inside) (out += '\\') += c;
       else if (marked < marks.size()) out += marks.at(marked++);
-      else return call.fail(SqlState::invalid_regular_expression, "invalid regular expression: it has more than two escaped double quotes"), std::nullopt;
+      else
+        return call.fail(SqlState::invalid_regular_expression,
+                         "invalid regular expression: it has more than two escaped double quotes"),
+               std::nullopt;
     } else if (!escaped) {
       if (c == '\\' || (!inside && (c == '.' || c == '^' || c == '$'))) out += '\\';
       if (!inside && (c == '%' || c == '_' || c == '(')) out += c == '%' ? ".*" : c == '_' ? "." : "(?:";

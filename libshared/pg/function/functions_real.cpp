@@ -17,9 +17,11 @@ void of_reals(const Call& call, double left, double right) {
   constexpr bool divides = std::is_same_v<Operator, std::divides<double>>;
   if (divides && right == 0 && !std::isnan(left)) return call.fail(SqlState::division_by_zero, "division by zero");
   const double value = Operator{}(left, right);
-  if (std::isinf(value) && !std::isinf(left) && !std::isinf(right)) return call.fail(SqlState::numeric_value_out_of_range, "value out of range: overflow");
+  if (std::isinf(value) && !std::isinf(left) && !std::isinf(right))
+    return call.fail(SqlState::numeric_value_out_of_range, "value out of range: overflow");
   constexpr bool scales = divides || std::is_same_v<Operator, std::multiplies<double>>;
-  if (scales && value == 0 && left != 0 && right != 0 && !std::isinf(right)) return call.fail(SqlState::numeric_value_out_of_range, "value out of range: underflow");
+  if (scales && value == 0 && left != 0 && right != 0 && !std::isinf(right))
+    return call.fail(SqlState::numeric_value_out_of_range, "value out of range: underflow");
   call.give(value);
 }
 
@@ -28,7 +30,8 @@ template <double (*function)(double), bool endless = true>
 SqlResult<double> of_one(double value) {
   const double out = function(value);
   if (std::isnan(out) && !std::isnan(value)) return refuse(SqlState::numeric_value_out_of_range, "input is out of range");
-  if (!endless && std::isinf(out) && !std::isinf(value)) return refuse(SqlState::numeric_value_out_of_range, "value out of range: overflow");
+  if (!endless && std::isinf(out) && !std::isinf(value))
+    return refuse(SqlState::numeric_value_out_of_range, "value out of range: overflow");
   return out;
 }
 
@@ -41,7 +44,8 @@ double negate(double value) { return -value; }
 double arc_of_two(double y, double x) { return std::atan2(y, x); }
 
 SqlResult<double> real_root(double value) {
-  return value < 0 ? refuse(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number") : of_one<std::sqrt>(value);
+  return value < 0 ? refuse(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number")
+                   : of_one<std::sqrt>(value);
 }
 
 /// log(b, x) is to that base.
@@ -53,9 +57,11 @@ SqlResult<double> logarithm(double value, std::optional<double> second) {
 }
 
 SqlResult<double> power(double base, double exponent) {
-  if (base == 0 && exponent < 0) return refuse(SqlState::invalid_argument_for_power_function, "zero raised to a negative power is undefined");
+  if (base == 0 && exponent < 0)
+    return refuse(SqlState::invalid_argument_for_power_function, "zero raised to a negative power is undefined");
   if (base < 0 && exponent != std::trunc(exponent) && !std::isnan(exponent))
-    return refuse(SqlState::invalid_argument_for_power_function, "a negative number raised to a non-integer power yields a complex result");
+    return refuse(SqlState::invalid_argument_for_power_function,
+                  "a negative number raised to a non-integer power yields a complex result");
   const double out = std::pow(base, exponent);
   const bool ends = std::isfinite(base) && std::isfinite(exponent);
   if (std::isinf(out) && ends) return refuse(SqlState::numeric_value_out_of_range, "value out of range: overflow");

@@ -64,7 +64,8 @@ std::string_view right(std::string_view text, int64_t wanted) {
 }
 
 SqlResult<std::string> repeat(std::string_view text, int64_t times) {
-  if (!text.empty() && std::cmp_greater(times, result_bytes_max / text.size())) return refuse(SqlState::program_limit_exceeded, "requested length too large");
+  if (!text.empty() && std::cmp_greater(times, result_bytes_max / text.size()))
+    return refuse(SqlState::program_limit_exceeded, "requested length too large");
   const size_t size = text.size() * static_cast<size_t>(std::max<int64_t>(times, 0));
   std::string out{text.substr(0, size)};
   out.reserve(size);
@@ -79,7 +80,8 @@ SqlResult<std::string> pad(const std::string& text, int64_t wanted, std::optiona
   const std::string_view filling = given.value_or(" ");
   const int64_t missing = std::max<int64_t>(wanted, 0) - characters_in(text), each = characters_in(filling);
   if (missing <= 0 || each == 0) return std::string{first_characters(text, wanted)};
-  if (wanted > static_cast<int64_t>(result_bytes_max) / 4) return refuse(SqlState::program_limit_exceeded, "requested length too large");
+  if (wanted > static_cast<int64_t>(result_bytes_max) / 4)
+    return refuse(SqlState::program_limit_exceeded, "requested length too large");
   std::string fill;
   for (int64_t have = 0; have < missing; have += each) sql::spend(), fill += first_characters(filling, missing - have);
   return before ? fill + text : text + fill;
@@ -167,7 +169,9 @@ std::string translate(std::string_view text, std::string_view from, std::string_
 /// parse_ident('"A".b'): the names that points part. A second argument that is false allows anything behind them.
 SqlResult<Array> parse_identifier(std::string_view text, std::optional<bool> alone) {
   const auto belongs = [](char c) { return (c & 0x80) != 0 || c == '_' || c == '$' || is_ascii_letter(c) || sql::is_digit(c); };
-  const auto refused = [&] { return refuse(SqlState::invalid_parameter_value, fmt::format("string is not a valid identifier: \"{}\"", text)); };
+  const auto refused = [&] {
+    return refuse(SqlState::invalid_parameter_value, fmt::format("string is not a valid identifier: \"{}\"", text));
+  };
   constexpr std::string_view spaces = " \t\n\r\f";
   std::string_view rest = text;
   Array out;

@@ -28,10 +28,13 @@ std::optional<int64_t> wall_time(const Call& call, std::string_view text) {
 }
 
 SqlResult<std::string> moment_text(std::optional<int64_t> moment, bool zone) {
-  return or_refusal(moment ? timestamp_text(*moment, zone) : std::nullopt, SqlState::datetime_field_overflow, "timestamp out of range");
+  return or_refusal(moment ? timestamp_text(*moment, zone) : std::nullopt, SqlState::datetime_field_overflow,
+                    "timestamp out of range");
 }
 
-std::unexpected<SqlError> unknown_zone(const std::string& name) { return refuse(SqlState::invalid_parameter_value, "time zone \"" + name + "\" not recognized"); }
+std::unexpected<SqlError> unknown_zone(const std::string& name) {
+  return refuse(SqlState::invalid_parameter_value, "time zone \"" + name + "\" not recognized");
+}
 
 bool is_infinite(std::string_view moment) { return moment.ends_with("infinity"); }
 
@@ -99,7 +102,8 @@ void date_part(const Call& call, std::string_view word, const std::string& text)
                              static_cast<double>(parts.time) / day_microseconds);
     return call.give((date_number(text) ? day : day.plus(Decimal{parts.time}.divided_by(Decimal{day_microseconds}))).text());
   }
-  if (!moment && !interval) return call.fail(SqlState::invalid_datetime_format, "neither a time nor an interval: \"" + text + "\"");
+  if (!moment && !interval)
+    return call.fail(SqlState::invalid_datetime_format, "neither a time nor an interval: \"" + text + "\"");
   const auto found = moment ? part(field, *moment) : part(field, *interval);
   if (!found) return call.fail(SqlState::invalid_parameter_value, "unit \"" + field + "\" not recognized for this type");
   *found == std::trunc(*found) ? call.give(static_cast<int64_t>(*found)) : call.give(*found);
@@ -152,7 +156,9 @@ std::optional<std::string> truncated_as_text(std::string_view unit, std::string_
 SqlResult<std::string> date_trunc(const Call& call, const std::string& word, const std::string& text) {
   if (auto cut = call.count() == 2 ? truncated_as_text(word, text) : std::nullopt) return *std::move(cut);
   const std::string field = field_named(word);
-  const auto no_unit = [&](const char* type) { return refuse(SqlState::invalid_parameter_value, "unit \"" + word + "\" not recognized for type " + type); };
+  const auto no_unit = [&](const char* type) {
+    return refuse(SqlState::invalid_parameter_value, "unit \"" + word + "\" not recognized for type " + type);
+  };
   if (is_infinite(text)) return text;
   if (const auto time = time_number(text)) {
     const auto cut = truncated(field, *time);
@@ -180,7 +186,9 @@ SqlResult<std::string> date_bin(const Interval& length, std::string_view text, s
   const auto moment = timestamp_number(text), origin = timestamp_number(first);
   if (!moment || !origin) return invalid_input("timestamp", moment ? first : text);
   const int64_t step = length.days * day_microseconds + length.microseconds;
-  if (length.months != 0) return refuse(SqlState::feature_not_supported, "timestamps cannot be binned into intervals containing months or years: not supported");
+  if (length.months != 0)
+    return refuse(SqlState::feature_not_supported,
+                  "timestamps cannot be binned into intervals containing months or years: not supported");
   if (step <= 0) return refuse(SqlState::datetime_field_overflow, "stride must be greater than zero: out of range");
   int64_t apart = 0;
   if (__builtin_sub_overflow(*moment, *origin, &apart)) return refuse(SqlState::datetime_field_overflow, "interval out of range");
@@ -214,7 +222,8 @@ void to_char(const Call& call, std::string_view text, std::string_view format) {
   if (format.empty()) return;
   const auto written = timestamp_number(text);
   if (const auto interval = written ? std::nullopt : interval_of(text)) return call.give(interval_by_pattern(*interval, format));
-  if (!written) return call.fail(SqlState::feature_not_supported, "to_char() of what is neither a number nor a time is not supported");
+  if (!written)
+    return call.fail(SqlState::feature_not_supported, "to_char() of what is neither a number nor a time is not supported");
   const bool date = date_number(text).has_value();
   if (!date && !has_zone(text)) return call.give(time_by_pattern({.wall = *written}, format));
   const Zone& zone = call.zone();
@@ -257,7 +266,8 @@ void moment_sum(const Call& call) {
   if (b.interval && minus) b.interval = times(*b.interval, -1);
   if (a.date && b.number) {
     const int64_t days = std::clamp<int64_t>(*b.number, -INT32_MAX, INT32_MAX) * (minus ? -1 : 1);
-    return call.give(or_refusal(date_text(*a.moment / day_microseconds + days), SqlState::datetime_field_overflow, "date out of range"));
+    return call.give(
+        or_refusal(date_text(*a.moment / day_microseconds + days), SqlState::datetime_field_overflow, "date out of range"));
   }
   if (a.moment && b.interval && !has_zone(a.text)) return call.give(moment_text(moved(*a.moment, *b.interval), false));
   if (a.moment && b.interval) {  // days and months are the session's: one may have 23 hours
@@ -272,22 +282,27 @@ void moment_sum(const Call& call) {
       return has_zone(other.text) && !has_zone(one.text) ? call.zone().to_moment(*one.moment) : *one.moment;
     };
     int64_t length = 0;
-    if (__builtin_sub_overflow(absolute(a, b), absolute(b, a), &length)) return call.fail(SqlState::datetime_field_overflow, "interval out of range");
+    if (__builtin_sub_overflow(absolute(a, b), absolute(b, a), &length))
+      return call.fail(SqlState::datetime_field_overflow, "interval out of range");
     return call.give(Interval{0, length / day_microseconds, length % day_microseconds});
   }
-  if (a.interval && b.interval) return call.give(or_refusal(plus(*a.interval, *b.interval), SqlState::datetime_field_overflow, "interval out of range"));
-  call.fail(SqlState::invalid_parameter_value, fmt::format("cannot {} \"{}\" and \"{}\"", minus ? "subtract" : "add", call.text(0), call.text(1)));
+  if (a.interval && b.interval)
+    return call.give(or_refusal(plus(*a.interval, *b.interval), SqlState::datetime_field_overflow, "interval out of range"));
+  call.fail(SqlState::invalid_parameter_value,
+            fmt::format("cannot {} \"{}\" and \"{}\"", minus ? "subtract" : "add", call.text(0), call.text(1)));
 }
 
 /// 3 * interval '1 day', either way round.
 SqlResult<Interval> interval_times(const Call& call) {
   const int text = call.type(0) == SQLITE_TEXT && interval_of(call.text(0)) ? 0 : 1;
   const auto interval = interval_of(call.text(text));
-  return or_refusal(interval ? times(*interval, call.real_or_nan(1 - text)) : std::nullopt, SqlState::datetime_field_overflow, "interval out of range");
+  return or_refusal(interval ? times(*interval, call.real_or_nan(1 - text)) : std::nullopt, SqlState::datetime_field_overflow,
+                    "interval out of range");
 }
 
 SqlResult<Interval> interval_quotient(const Interval& interval, double divisor) {
-  return divisor == 0 ? refuse(SqlState::division_by_zero, "division by zero") : or_refusal(divided(interval, divisor), SqlState::datetime_field_overflow, "interval out of range");
+  return divisor == 0 ? refuse(SqlState::division_by_zero, "division by zero")
+                      : or_refusal(divided(interval, divisor), SqlState::datetime_field_overflow, "interval out of range");
 }
 
 /// age(a, b): years, months and days as a calendar counts them, from the earlier one on.
@@ -335,7 +350,8 @@ int64_t time_made_of(uint64_t hour, uint64_t minute, double seconds) {
 
 SqlResult<std::string> make_date(int64_t year, int64_t month, int64_t day) {
   const auto number = day_made_of(year, month, day);
-  return or_refusal(number ? date_text(*number) : std::nullopt, SqlState::datetime_field_overflow, "date field value out of range");
+  return or_refusal(number ? date_text(*number) : std::nullopt, SqlState::datetime_field_overflow,
+                    "date field value out of range");
 }
 SqlResult<std::string> make_time(uint64_t hour, uint64_t minute, double seconds) {
   if (hour > (minute == 0 && seconds == 0 ? 24 : 23) || minute > 59 || !(seconds >= 0 && seconds <= 60))
@@ -353,7 +369,8 @@ template <bool zoned>
 SqlResult<std::string> make_timestamp(const Call& call, int64_t year, int64_t month, int64_t day, uint64_t hour, uint64_t minute,
                                       double seconds) {
   const auto number = day_made_of(year, month, day);
-  if (!number || hour > 23 || minute > 59 || !(seconds >= 0 && seconds < 60)) return refuse(SqlState::datetime_field_overflow, "date/time field value out of range");
+  if (!number || hour > 23 || minute > 59 || !(seconds >= 0 && seconds < 60))
+    return refuse(SqlState::datetime_field_overflow, "date/time field value out of range");
   const int64_t wall = *number * day_microseconds + time_made_of(hour, minute, seconds);
   const auto zone = call.count() > 6 ? zone_as_in_literals(call.text(6)) : call.zone();
   return zone ? moment_text(zoned ? zone->to_moment(wall) : wall, zoned) : unknown_zone(call.text(6));
@@ -405,7 +422,8 @@ SqlResult<std::string> cast_moment(const Call& call, std::string_view text) {
   if (type == oid::timestamptz) return moment_text(absolute ? *moment : zone.to_moment(*moment), true);
   const int64_t wall = absolute ? zone.to_wall(*moment) : *moment;
   if (type == oid::time) return time_text(clock_at(wall));
-  return or_refusal(type == oid::date ? date_text(day_of(wall)) : timestamp_text(wall, false), SqlState::datetime_field_overflow, "timestamp out of range");
+  return or_refusal(type == oid::date ? date_text(day_of(wall)) : timestamp_text(wall, false), SqlState::datetime_field_overflow,
+                    "timestamp out of range");
 }
 
 /// pg_moment(x, other): x as the type that both have, of which dates are moments with a zone.

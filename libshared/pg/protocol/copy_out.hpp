@@ -8,7 +8,7 @@
 namespace ddb::pg {
 
 /// May suspend the caller. Errors are thrown (define/refusals.hpp). `alone`: as for Executor.
-Tag copy_out(const CopyCommand& command, const Settings& settings, Planner& planner, Locking& locking,
-             sql::Session& session, Output& output, bool alone);
+Tag copy_out(const CopyCommand& command, const Settings& settings, Planner& planner, Locking& locking, sql::Session& session,
+             Output& output, bool alone);
 
 }  // namespace ddb::pg

@@ -21,7 +21,9 @@ Result<void> PortalRows::columns(std::span<const sql::ColumnInfo> columns) {
     return a.name == b.name && a.declared_type == b.declared_type;
   };
   const bool was_told = told && !told->empty();
-  if (was_told && !std::ranges::equal(*told, columns, same)) return stop(sql::to_sql_error(Error{SqlState::feature_not_supported, "cached plan must not change result type"}.with(Cause::stale_plan)));
+  if (was_told && !std::ranges::equal(*told, columns, same))
+    return stop(sql::to_sql_error(
+        Error{SqlState::feature_not_supported, "cached plan must not change result type"}.with(Cause::stale_plan)));
   settles_ = true;
   if (was_told && portal_.statement->is_sql()) columns_.reset();
   else columns_.emplace(columns.begin(), columns.end());

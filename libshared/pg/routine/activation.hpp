@@ -38,7 +38,7 @@ class Activation {
   std::optional<std::string> text_of(const std::string& expression);
   bool holds(const std::string& condition);
 
-  size_t declare(std::string name, std::string_view label, Declared type);
+  size_t declare(std::string name, std::string_view label, Kind type);
   void declare(const Block::Variable& variable, std::string_view label);
   void declare_rows(const Cache::Trigger& trigger, const sql::Firing& firing);
   void assign(Slot slot, Datum datum);

@@ -50,9 +50,7 @@ class Host {
   /// A notice or a warning. `always`: whatever client_min_messages says.
   virtual void tell(Report /*report*/, bool /*always*/) {}
   /// The error that stands for this report, and back.
-  virtual SqlError error_of(Report report) {
-    return report.error();
-  }
+  virtual SqlError error_of(Report report) { return report.error(); }
   virtual Report report_of(const SqlError& error) {
     return {.sqlstate = error.sqlstate,
             .message = error.error.message,

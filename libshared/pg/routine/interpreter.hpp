@@ -20,7 +20,7 @@ struct Function {
   std::string space;  // its schema
   std::string label;  // its name without that
   std::shared_ptr<const Block> block;
-  std::vector<Declared> types;  // as queries::signature_of()
+  std::vector<Kind> types;  // as queries::signature_of()
 };
 
 /// What has been read for one version of the schema and of the settings. Calls that run keep theirs alive.

@@ -10,7 +10,8 @@ Result<void> WantedRows::add_to(sqlite3* db) {
   const auto record = [](sqlite3_context* context, int count, sqlite3_value** values) {
     constexpr size_t keys_max = 100'000;
     std::vector<Key>& keys = static_cast<WantedRows*>(sqlite3_user_data(context))->keys_;
-    if (keys.size() == keys_max) return sql::set_error(context, {SqlState::program_limit_exceeded, "a subquery locks too many rows; add a LIMIT"});
+    if (keys.size() == keys_max)
+      return sql::set_error(context, {SqlState::program_limit_exceeded, "a subquery locks too many rows; add a LIMIT"});
     Key& key = keys.emplace_back();
     for (int i = 0; i < count; ++i) key.push_back(codec::to_owned(sql::view_of(values[i])));
     sqlite3_result_int(context, 1);

@@ -17,6 +17,10 @@ size_t token_behind(std::string_view statement, size_t offset, size_t count = 1)
 size_t behind_type(std::string_view statement, const Node& type);
 /// The stored name (namespaces.hpp) that a list of names spells out, whatever the search path is.
 std::string spelled_name(const Node& names);
+/// Returns a, b and c of a.b.c; none if the text is more than that.
+std::vector<std::string> dotted_names(std::string_view text);
+/// Where the query begins in CREATE TABLE ... AS; zero: it is another statement.
+size_t query_of_new_table(std::string_view text);
 
 /// What a VariableSetStmt with values sets, as SHOW would have it: "$user", public.
 std::string setting_value(const Node& set);

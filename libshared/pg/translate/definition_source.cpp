@@ -1,6 +1,6 @@
 #include "pg/translate/definition_source.hpp"
 
-#include "pg/query/context.hpp"
+#include "pg/type/name_resolver.hpp"
 
 namespace ddb::pg {
 
@@ -36,7 +36,7 @@ size_t DefinitionSource::find(size_t offset, std::string_view word) const {
 }
 
 std::string DefinitionSource::existing(std::string_view schema, std::string_view name) const {
-  return queries::Context{.schema = schema_, .path = path_ ? *path_ : std::span<const std::string>{}}.stored_name(schema, name);
+  return NameResolver{schema_, path_}.relation(schema, name);
 }
 
 }  // namespace ddb::pg

@@ -56,9 +56,11 @@ int weight_of_logarithm(const Decimal& number, const WideNumber& logarithm) {
 Result<Decimal> decimal_power(const Decimal& base, const Decimal& exponent) {
   constexpr int64_t multiplied_max = 1000;
   const bool whole = exponent.cut(0) == exponent;
-  if (base.is_zero() && exponent.is_negative()) return fail(SqlState::invalid_argument_for_power_function, "zero raised to a negative power is undefined");
+  if (base.is_zero() && exponent.is_negative())
+    return fail(SqlState::invalid_argument_for_power_function, "zero raised to a negative power is undefined");
   if (base.is_negative() && !whole)
-    return fail(SqlState::invalid_argument_for_power_function, "a negative number raised to a non-integer power yields a complex result");
+    return fail(SqlState::invalid_argument_for_power_function,
+                "a negative number raised to a non-integer power yields a complex result");
   if (base.is_zero()) return Decimal{exponent.is_zero() ? 1 : 0}.rounded(significant_digits);
   if (whole && !exponent.is_negative() && exponent <= Decimal{multiplied_max}) {
     Decimal out{1};

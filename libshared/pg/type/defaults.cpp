@@ -21,6 +21,8 @@ std::string own_moment(const sql::Column& column) {
   const std::string type = sql::to_lower(column.type);
   if (!type.starts_with("timestamp") && type != "date") return {};
   const DeclaredType declared = declared_type(type);
+  if (sql::equal_nocase(column.default_sql, "CURRENT_DATE") && declared.oid != oid::date && is_moment(declared.oid))
+    return "(pg_" + std::string{type_of(declared.oid).name} + "(pg_current_date()))";
   const std::string places = declared.modifier < 0 ? "" : ", " + std::to_string(declared.modifier) + ")";  // timestamp(3) rounds
   const std::string open = places.empty() ? "(" : "(pg_places(";
   switch (declared.oid) {

@@ -139,34 +139,4 @@ SqlResult<codec::Value> take_fitted(BytesView bytes, const DeclaredType& type, F
   return value ? fitted(*std::move(value), type) : value;
 }
 
-SqlResult<std::string> stored_value(std::string_view written, std::string_view declared) {
-  const DeclaredType type = declared_type(declared);
-  const auto number = Decimal::of(written);
-  if (!number || checked_type(declared) == oid::unknown) return std::string{written};
-  if (is_integer(type.oid)) {
-    const std::string rounded = number->rounded(0).text();
-    const auto value = take_value(rounded, type.oid, Format::text);
-    if (!value) return too_large(type.oid);
-    return number->scale() == 0 ? std::string{written} : rounded;
-  }
-  if (type.oid == oid::text || type.oid == oid::varchar || type.oid == oid::bpchar) {
-    auto value = fitted(std::string{written}, type);
-    if (!value) return std::unexpected(value.error());
-    return sql::quote_text(std::get<std::string>(*value));
-  }
-  if (type.oid == oid::money) return number->rounded(2).text();
-  if (type.oid == oid::float4) {  // whose nearest number is another one than a double's
-    const std::string nearest =
-        text_of_value(oid::float8, static_cast<double>(std::strtof(std::string{written}.c_str(), nullptr)));
-    return std::isfinite(std::strtod(nearest.c_str(), nullptr)) && Decimal::of(nearest) != number ? nearest
-                                                                                                  : std::string{written};
-  }
-  if (type.oid != oid::numeric) return std::string{written};
-  const auto value = fitted(std::string{written}, type);
-  if (!value) return std::unexpected(value.error());
-  if (type.exact) return sql::quote_text(std::get<std::string>(*value));
-  const std::string text = text_of_value(oid::numeric, codec::to_view(*value));
-  return Decimal::of(text) == number ? std::string{written} : text;
-}
-
 }  // namespace ddb::pg

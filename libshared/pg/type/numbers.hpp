@@ -36,7 +36,4 @@ SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type);
 /// The same of a value as take_value() reads it.
 SqlResult<codec::Value> take_fitted(BytesView bytes, const DeclaredType& type, Format format, const Zone& zone = {});
 
-/// The same for a number as it is written in a statement, and so given back.
-SqlResult<std::string> stored_value(std::string_view written, std::string_view declared);
-
 }  // namespace ddb::pg

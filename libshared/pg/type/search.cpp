@@ -20,9 +20,7 @@ constexpr int weight_shift = 14;
 constexpr char lexeme_node = 1, operator_node = 2;
 constexpr std::array operators_from_one{ts::Op::negation, ts::Op::both, ts::Op::either, ts::Op::phrase};
 
-std::unexpected<SqlError> search_error(const Error& error) {
-  return refuse(sql::sqlstate(error), error.message, error.hint);
-}
+std::unexpected<SqlError> search_error(const Error& error) { return refuse(sql::sqlstate(error), error.message, error.hint); }
 
 Bytes bytes_of_vector(const ts::Vector& vector) {
   Bytes out;

@@ -116,7 +116,8 @@ Result<void> DeferredUnique::check_excluded(const Known& known, const std::vecto
   if (told) {
     facts.values = shown_keys(0);
     facts.other_values = shown_keys(keys.size());
-    error.hint = fmt::format("a row with ({}) conflicts with one with ({})", fmt::join(facts.values, ", "), fmt::join(facts.other_values, ", "));
+    error.hint = fmt::format("a row with ({}) conflicts with one with ({})", fmt::join(facts.values, ", "),
+                             fmt::join(facts.other_values, ", "));
   }
   return std::unexpected(std::move(error).with(Cause::excluded_key, std::move(facts)));
 }

@@ -102,12 +102,14 @@ std::unexpected<Error> violated_key(const ForeignKey& key, Cause cause, std::str
   for (size_t i = 0; key.parent != nullptr && !key.mismatch && i < key.parent_columns.size(); ++i)
     facts.parent_columns.push_back(key.parent->columns[key.parent_columns[i]].name);
   for (const Value& value : values) facts.values.push_back(shown(value));
-  return std::unexpected(Error{SqlState::foreign_key_violation, "FOREIGN KEY constraint failed", std::move(hint)}.with(cause, std::move(facts)));
+  return std::unexpected(
+      Error{SqlState::foreign_key_violation, "FOREIGN KEY constraint failed", std::move(hint)}.with(cause, std::move(facts)));
 }
 
 std::unexpected<Error> restricts(const ForeignKey& key) {
-  return violated_key(key, Cause::restricted_parent,
-                      "table " + key.child->name + " refers to a row of " + key.parent_name + ", which it keeps as it is (RESTRICT)");
+  return violated_key(
+      key, Cause::restricted_parent,
+      "table " + key.child->name + " refers to a row of " + key.parent_name + ", which it keeps as it is (RESTRICT)");
 }
 
 std::unexpected<Error> half_null(const ForeignKey& key) {
@@ -174,7 +176,8 @@ std::unexpected<Error> ForeignKeyChecks::lacks_parent(const ForeignKey& key, con
   const std::string_view more =
       key.beyond ? " in the other schema of the migration that is open" : " (PRAGMA foreign_keys=OFF loads rows in any order)";
   return violated_key(key, Cause::no_parent_row,
-                      "table " + key.parent->name + " has no row with " + wanted + ", which " + key.child->name + " refers to" + std::string{more},
+                      "table " + key.parent->name + " has no row with " + wanted + ", which " + key.child->name + " refers to" +
+                          std::string{more},
                       std::span{values}.first(told ? values.size() : 0));
 }
 

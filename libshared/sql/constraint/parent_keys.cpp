@@ -47,8 +47,10 @@ Result<std::unique_ptr<ParentKeys>> ParentKeys::open(const ForeignKey& key) {
   std::unique_ptr<ParentKeys> keys{new ParentKeys{key}};
   std::tie(keys->prefix_, keys->parts_) = path_to(key);
   if (keys->parts_.empty())
-    return std::unexpected(Error{SqlState::general_error, "foreign key mismatch - \"" + key.child->name + "\" referencing \"" + key.parent_name + "\"",
-                "the columns that it refers to need a PRIMARY KEY or a UNIQUE index of their own"}.with(Cause::no_parent_key));
+    return std::unexpected(Error{SqlState::general_error,
+                                 "foreign key mismatch - \"" + key.child->name + "\" referencing \"" + key.parent_name + "\"",
+                                 "the columns that it refers to need a PRIMARY KEY or a UNIQUE index of their own"}
+                               .with(Cause::no_parent_key));
   bool converts = false;
   Table& columns = keys->columns_;
   columns.name = "key";

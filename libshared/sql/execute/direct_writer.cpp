@@ -95,7 +95,8 @@ SqlResult<void> DirectWriter::assign_rowid(const Table& table, Row& row) {
   const auto* const real = std::get_if<double>(&rowid);
   if (real != nullptr && *real == -0x1p63 && sqlite3_libversion_number() >= 3'054'000) rowid = int64_t{INT64_MIN};  // BK1
   const auto* const number = std::get_if<int64_t>(&rowid);
-  if (number == nullptr) return refuse(Error{SqlState::invalid_character_value_for_cast, "datatype mismatch"}.with(Cause::rowid_not_integer));
+  if (number == nullptr)
+    return refuse(Error{SqlState::invalid_character_value_for_cast, "datatype mismatch"}.with(Cause::rowid_not_integer));
   row.rowid = *number;
   return {};
 }

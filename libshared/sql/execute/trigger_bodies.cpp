@@ -28,7 +28,8 @@ SqlResult<bool> TriggerBodies::fire(Timing timing) {
   for (const TriggerSet::One& one : change_.triggers->bodies) {
     if (!one.is_for(timing, change_.event, change_.assigned) || (!goes_on && !one.body->is_rule)) continue;
     if (std::ranges::count(stack_.frame().bodies, one.trigger.id) > 0 && !allows_recursion(work_.db())) continue;
-    if (stack_.frame().bodies.size() == depth_max) return refuse(SqlState::statement_too_complex, "too many levels of trigger recursion");
+    if (stack_.frame().bodies.size() == depth_max)
+      return refuse(SqlState::statement_too_complex, "too many levels of trigger recursion");
     const Restore now{stack_.frame(),
                       {.check_unique = stack_.frame().check_unique,
                        .is_nested = true,

@@ -7,8 +7,8 @@
 #include "sql/optimize/rewrite.hpp"
 #include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/row_lists.hpp"
-#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/row/sqlite_versions.hpp"
 
 namespace ddb::sql::optimize {

@@ -13,12 +13,11 @@ namespace ddb::sql {
 
 inline std::unexpected<Error> size_limit_error(uint64_t limit) {
   return std::unexpected(Error{Code::store_full, "the database would exceed its size limit of " + size_text(limit),
- "delete rows, or have a superuser raise ddb.size_limit"}.with(Cause::size_limit));
+                               "delete rows, or have a superuser raise ddb.size_limit"}
+                             .with(Cause::size_limit));
 }
 
 /// False for a full disk, which has the same code.
-inline bool is_size_limit_error(const Error& error) {
-  return error.cause == Cause::size_limit;
-}
+inline bool is_size_limit_error(const Error& error) { return error.cause == Cause::size_limit; }
 
 }  // namespace ddb::sql

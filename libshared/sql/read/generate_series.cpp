@@ -44,7 +44,8 @@ class SeriesCursor : public sqlite3_vtab_cursor {
     step_ = values.size() > 2 ? sqlite3_value_int64(values[2]) : 1;
     bool null = false;
     for (sqlite3_value* value : values) null = null || sqlite3_value_type(value) == SQLITE_NULL;
-    if (step_ == 0 && !null) return static_cast<FallibleTable*>(pVtab)->report({SqlState::invalid_parameter_value, "step size cannot equal zero"});
+    if (step_ == 0 && !null)
+      return static_cast<FallibleTable*>(pVtab)->report({SqlState::invalid_parameter_value, "step size cannot equal zero"});
     done_ = null || past();
     return SQLITE_OK;
   }

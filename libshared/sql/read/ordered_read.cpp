@@ -12,7 +12,8 @@ Result<void> OrderedRead::start(std::span<sqlite3_value*> arguments) {
   const ValueView bound = order().bound >= 0 ? view_of(arguments[static_cast<size_t>(order().bound)]) : ValueView{};
   if (const auto* blob = std::get_if<codec::BlobView>(&bound)) bound_ = blob->bytes;
   for (size_t i = 0; order().nulls_apart && i < arguments.size(); ++i)
-    if (arguments_.emplace_back(sqlite3_value_dup(arguments[i])) == nullptr) return fail(SqlState::out_of_memory, "out of memory");
+    if (arguments_.emplace_back(sqlite3_value_dup(arguments[i])) == nullptr)
+      return fail(SqlState::out_of_memory, "out of memory");
   const auto read = order().nulls_apart ? read_part(order().descending) : cursor_.filter(plan_, arguments);
   return read ? find_row() : read;
 }

@@ -145,7 +145,8 @@ void add_functions(sqlite3* db) {
         db, name, -1, SQLITE_UTF8 | SQLITE_INNOCUOUS, nullptr,
         [](sqlite3_context* context, int count, sqlite3_value** arguments) {
           const std::string function = count > 0 ? std::string{text_of(arguments[0])} : std::string{};
-          set_error(context, {SqlState::feature_not_supported, "function " + function + " needs a session, and cannot be called here"});
+          set_error(context,
+                    {SqlState::feature_not_supported, "function " + function + " needs a session, and cannot be called here"});
         },
         nullptr, nullptr, nullptr);
   for (const char* name : {"pg_fires", "pg_fire"})
@@ -153,7 +154,9 @@ void add_functions(sqlite3* db) {
         db, name, -1, SQLITE_UTF8 | SQLITE_INNOCUOUS, nullptr,
         [](sqlite3_context* context, int count, sqlite3_value** arguments) {
           const std::string trigger = count > 0 ? std::string{text_of(arguments[0])} : std::string{};
-          set_error(context, {SqlState::feature_not_supported, "trigger " + trigger + " runs PL/pgSQL, which sessions of PostgreSQL's clients do: connect by --pg"});
+          set_error(context,
+                    {SqlState::feature_not_supported,
+                     "trigger " + trigger + " runs PL/pgSQL, which sessions of PostgreSQL's clients do: connect by --pg"});
         },
         nullptr, nullptr, nullptr);
   add("unistr_quote", 1, nullptr,

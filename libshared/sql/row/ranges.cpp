@@ -81,7 +81,9 @@ Result<StoredRange> stored_range(std::string_view type, std::string_view text) {
   const bool dates = type == "daterange", counted = dates || type == "int4range" || type == "int8range";
   StoredRange out{.numbers = counted || type == "numrange"};
   if (equal_nocase(text, "empty")) return out;
-  const auto malformed = [&] { return fail(SqlState::invalid_text_representation, "malformed range literal: \"" + std::string{text} + "\""); };
+  const auto malformed = [&] {
+    return fail(SqlState::invalid_text_representation, "malformed range literal: \"" + std::string{text} + "\"");
+  };
   size_t at = 1;
   out.lower.value = written_end(text, at, ",");
   out.upper.value = written_end(text, ++at, ")]");
@@ -115,8 +117,7 @@ void give_range_of(sqlite3_context* context, int, sqlite3_value** arguments) {
   const std::string bounds = range_argument(arguments[3]);
   if (bounds.size() != 2) return set_error(context, {SqlState::syntax_error, "invalid range bound flags"});
   const std::string text = bounds[0] + end(arguments[1]) + "," + end(arguments[2]) + bounds[1];
-  if (const auto range = stored_range(range_argument(arguments[0]), text); !range)
-    return set_error(context, range.error());
+  if (const auto range = stored_range(range_argument(arguments[0]), text); !range) return set_error(context, range.error());
   set_result(context, std::string_view{text});
 }
 

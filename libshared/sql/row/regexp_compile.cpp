@@ -103,7 +103,8 @@ class PatternReader {
 
   Part group(int depth) {
     const bool counts = options_.postgres && !accept("?:");
-    if (counts && peek() == '?' && std::string_view{"=!<"}.contains(peek(1))) fail("lookahead and lookbehind are not supported", SqlState::feature_not_supported);
+    if (counts && peek() == '?' && std::string_view{"=!<"}.contains(peek(1)))
+      fail("lookahead and lookbehind are not supported", SqlState::feature_not_supported);
     Part out{.kind = Kind::group, .group = counts ? ++into_.groups : 0, .captures = counts};
     add(out, choice(depth + 1));
     if (!accept(")")) fail(options_.postgres ? "parentheses () not balanced" : "unmatched '('");
@@ -210,7 +211,8 @@ class PatternReader {
     if (const size_t name = names.find(c); name != std::string_view::npos) return ++at_, static_cast<char32_t>(values[name]);
     const bool word = is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'z');
     if (!done() && (options_.postgres ? !word : std::string_view{"\\()*.+?[$^{|}]"}.contains(c))) return take(pattern_, at_);
-    if (options_.postgres && is_digit(c)) fail("back references and octal escapes are not supported", SqlState::feature_not_supported);
+    if (options_.postgres && is_digit(c))
+      fail("back references and octal escapes are not supported", SqlState::feature_not_supported);
     else fail(options_.postgres ? "invalid escape \\ sequence" : "unknown \\ escape");
     return 0;
   }

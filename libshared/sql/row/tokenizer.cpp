@@ -32,7 +32,8 @@ Tokenizer::~Tokenizer() { impl_->methods.xDelete(impl_->instance); }
 Result<std::unique_ptr<Tokenizer>> Tokenizer::open(std::span<const std::string> words) {
   auto impl = std::make_unique<Impl>();
   fts5_api* const api = fts5_of(impl->db.get());
-  if (api == nullptr) return fail(SqlState::feature_not_supported, "no such module: fts5", "use a SQLite library that was built with it");
+  if (api == nullptr)
+    return fail(SqlState::feature_not_supported, "no such module: fts5", "use a SQLite library that was built with it");
   void* data = nullptr;
   if (words.empty() || api->xFindTokenizer(api, words.front().c_str(), &data, &impl->methods) != SQLITE_OK)
     return std::unexpected(no_such_object(SqlState::undefined_object, "tokenizer", (words.empty() ? "" : words.front())));

@@ -33,7 +33,11 @@ std::optional<std::string> source_of_default(std::string_view sql) {
 
 bool is_translated(std::string_view sql) { return has_mark(sql, expression_source_begin) || has_mark(sql, view_source_begin); }
 
-std::string ordered_labels(std::string_view list) { return fmt::format("{} {}", label_order_mark, list); }
+std::string ordered_labels(std::span<const std::string> labels) {
+  std::string list;
+  for (const std::string& label : labels) list += (list.empty() ? "" : ", ") + quote_text(label);
+  return fmt::format("{} {}", label_order_mark, labels.empty() ? "''" : list);
+}
 
 ExpressionUses ExpressionUses::decode(const ParsedStatement& create, size_t first) {
   ExpressionUses out;

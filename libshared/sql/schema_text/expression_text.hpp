@@ -6,6 +6,7 @@
 
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,7 +29,8 @@ std::optional<std::string> source_of_default(std::string_view sql);
 bool is_translated(std::string_view sql);
 
 /// A list of an enumeration's labels that holds all those up to some place in their order.
-std::string ordered_labels(std::string_view list);
+/// Without labels it has an empty text.
+std::string ordered_labels(std::span<const std::string> labels);
 
 /// Of all expressions of a table or an index together.
 struct ExpressionUses {

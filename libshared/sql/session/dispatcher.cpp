@@ -72,8 +72,7 @@ Executed Dispatcher::execute_with_newest_schema(const Request& request, Delivery
   const bool was_open = block_.is_open();
   const AttemptScope scope{was_open ? nullptr : runner_.watcher()};
   auto answer = execute_in_turn(request, delivery);
-  if (answer || was_open || block_.is_open() || delivery.has_started() || !is_unknown_name(answer.error().error))
-    return answer;
+  if (answer || was_open || block_.is_open() || delivery.has_started() || !is_unknown_name(answer.error().error)) return answer;
   const auto before = catalog_.schema();
   if (catalog_.newest_schema() && catalog_.schema() != before && scope.undo()) answer = execute_in_turn(request, delivery);
   return answer;

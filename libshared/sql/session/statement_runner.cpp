@@ -58,11 +58,12 @@ Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, 
     const bool retries =
         ((is_retryable(why) && !*at) || rowid_is_taken) && !delivery.has_started() && budget.allows_retry() && scope.undo();
     // Scans lock in the order of the keys. With a lock from the middle, two of them would deadlock. Gates come before rows.
-    const bool keeps_locks = why.code != Code::deadlock && txn_ && budget.attempt() != attempts_without_scan_locks &&
-                             (had_gates || gates.empty());
+    const bool keeps_locks =
+        why.code != Code::deadlock && txn_ && budget.attempt() != attempts_without_scan_locks && (had_gates || gates.empty());
     locks.reset();
     if (retries && budget.attempt() >= attempts_without_locks) locks = keeps_locks ? txn_->pass_locks() : env::HeldLocks{};
-    if (!had_gates || why.code != Code::conflict || --passers < 0) budget.count_failure(locks && locks_scans ? locks->keys.size() : 0);
+    if (!had_gates || why.code != Code::conflict || --passers < 0)
+      budget.count_failure(locks && locks_scans ? locks->keys.size() : 0);
     control_.rollback();
     // After a change of a column's type, which is rare, the locks are left to expire.
     if (!retries || !means_the_same(request.sql, work_.schema())) return std::unexpected(outcome.error());
@@ -79,7 +80,8 @@ Result<void> StatementRunner::close_gates(const std::set<uint64_t>& tables) {
 /// After a failure the caller rolls back. It takes `locks`; nullopt: it does not lock the rows that it finds.
 /// It closes the `gates` of these tables, and adds those that it changes.
 SqlResult<Outcome> StatementRunner::run_and_commit(const Request& request, Delivery& delivery, const env::Past& at,
-                                                   std::optional<env::HeldLocks>& locks, bool locks_scans, std::set<uint64_t>* gates) {
+                                                   std::optional<env::HeldLocks>& locks, bool locks_scans,
+                                                   std::set<uint64_t>* gates) {
   work_.sequences().begin_statement();
   auto begun = control_.begin(at, !locks);
   if (begun && locks && locks->id) begun = txn_->take_locks(*std::exchange(locks, std::nullopt));

@@ -21,7 +21,8 @@ class NumberRows final : public RowSink {
   Result<void> row(std::span<const ValueView> values) override {
     const auto* name = name_ < values.size() ? std::get_if<std::string_view>(&values[name_]) : nullptr;
     const auto* last = seq_ < values.size() ? std::get_if<int64_t>(&values[seq_]) : nullptr;
-    if (name == nullptr || last == nullptr) return fail(SqlState::invalid_parameter_value, "sqlite_sequence takes a name and an integer");
+    if (name == nullptr || last == nullptr)
+      return fail(SqlState::invalid_parameter_value, "sqlite_sequence takes a name and an integer");
     found.emplace_back(*name, *last);
     return {};
   }

@@ -125,7 +125,8 @@ SqlResult<OwnedRows> TypeCommands::repair_all(const Tables& tables) {
   if (!after) return std::unexpected(after.error());
   for (const auto& [child, count] : *after)
     if (count > before->at(child))
-      return refuse(SqlState::foreign_key_violation, fmt::format("FOREIGN KEY constraint failed in table {}: name it and its parents in one type_repair", child));
+      return refuse(SqlState::foreign_key_violation,
+                    fmt::format("FOREIGN KEY constraint failed in table {}: name it and its parents in one type_repair", child));
   if (auto committed = run("COMMIT"); !committed) return std::unexpected(committed.error());
   return rows;
 }

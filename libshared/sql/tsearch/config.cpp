@@ -49,7 +49,9 @@ Result<Config> config_named(std::string_view name) {
   if (bare.starts_with(schema)) bare.erase(0, schema.size());
   for (const Config& config : configs)
     if (bare == config.name || name == std::to_string(config.oid)) return config;
-  return std::unexpected(Error{Code::not_found, "text search configuration \"" + bare + "\" does not exist", "pg_ts_config lists them"}.with(SqlState::undefined_object));
+  return std::unexpected(
+      Error{Code::not_found, "text search configuration \"" + bare + "\" does not exist", "pg_ts_config lists them"}.with(
+          SqlState::undefined_object));
 }
 
 Result<void> read_words(const Config& config, std::string_view text, const std::function<Result<void>(Word&)>& take) {

@@ -78,7 +78,8 @@ Result<Vector> with_entries_changed(std::string_view text, Change change) {
 Result<Vector> set_weight(const Arguments& arguments) {
   const std::string_view letter = arguments.text(1);
   const auto weight = letter.empty() ? std::nullopt : weight_named(letter.front());
-  if (!weight) return fail(SqlState::invalid_parameter_value, "unrecognized weight: \"" + std::string{letter} + "\"", "use A, B, C or D");
+  if (!weight)
+    return fail(SqlState::invalid_parameter_value, "unrecognized weight: \"" + std::string{letter} + "\"", "use A, B, C or D");
   return with_entries_changed(arguments.text(0), [to = *weight](Entry& entry) {
     for (Position& position : entry.positions) position.weight = to;
   });

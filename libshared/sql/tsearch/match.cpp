@@ -126,7 +126,9 @@ void Stretch::add(size_t node, int position) {
 Result<bool> Stretch::matches() {
   constexpr size_t steps_max = 100'000'000, positions_a_step = 16;
   steps_ += query_.nodes.size() + size_ / positions_a_step;
-  if (steps_ > steps_max) return std::unexpected(Error{Code::too_long, "text is too complex for text search with this query", "use fewer words"}.with(SqlState::statement_too_complex));
+  if (steps_ > steps_max)
+    return std::unexpected(Error{Code::too_long, "text is too complex for text search with this query", "use fewer words"}.with(
+        SqlState::statement_too_complex));
   return tsearch::matches(query_, [this](size_t node) { return Hits{positions_[node]}; });
 }
 

@@ -265,7 +265,8 @@ Result<void> cut(std::string_view text, const std::function<Result<void>(const P
     const std::vector<Piece>& pieces = cutter.next();
     if (cutter.gave_up())
       return std::unexpected(Error{Code::too_long, "text is too complex for text search",
-                  "break up its long runs of words and punctuation with spaces"}.with(SqlState::statement_too_complex));
+                                   "break up its long runs of words and punctuation with spaces"}
+                                 .with(SqlState::statement_too_complex));
     for (const Piece& piece : pieces)
       if (auto taken = take(piece); !taken) return taken;
   }

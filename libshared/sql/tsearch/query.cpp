@@ -35,7 +35,8 @@ std::unexpected<Error> query_too_large() {
 }
 
 std::unexpected<Error> bad_distance() {
-  return fail(SqlState::invalid_parameter_value, "distance in phrase operator must be an integer value between zero and 16384 inclusive");
+  return fail(SqlState::invalid_parameter_value,
+              "distance in phrase operator must be an integer value between zero and 16384 inclusive");
 }
 
 std::string Query::text() const {

@@ -26,7 +26,9 @@ enum Normalization : uint8_t {
 };
 
 std::unexpected<Error> too_much_to_rank() {
-  return std::unexpected(Error{Code::too_long, "text is too complex for text search with this query", "use fewer words, or longer prefixes"}.with(SqlState::statement_too_complex));
+  return std::unexpected(
+      Error{Code::too_long, "text is too complex for text search with this query", "use fewer words, or longer prefixes"}.with(
+          SqlState::statement_too_complex));
 }
 
 double length_of(const Vector& vector) {

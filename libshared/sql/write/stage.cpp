@@ -134,8 +134,8 @@ struct Stages::Hooks {
     if (key_bytes == nullptr || row_bytes == nullptr) return;  // an outer join's empty row
     if (const auto* const snapshot = self(context).loaded_as_of_;
         snapshot != nullptr && snapshot->is_outdated(key_bytes->bytes)) {
-      failed(context,
-             fail(SqlState::triggered_data_change_violation, "a row was already modified by another part of this WITH", "change each row in one part"));
+      failed(context, fail(SqlState::triggered_data_change_violation, "a row was already modified by another part of this WITH",
+                           "change each row in one part"));
       return;
     }
     if (self(context).rows_left_ != SIZE_MAX && self(context).paged_bytes_ > piece_bytes) self(context).rows_left_ = 0;
@@ -536,7 +536,8 @@ Result<void> Stages::check_rowid(Stage& stage, const RowView* before, const RowV
   const auto holder = is_known ? Result<std::optional<env::KeyValue>>{} : rowids_.used().holder(*reader_, table, after.rowid);
   if (!holder) return std::unexpected(holder.error());
   if (*holder)
-    return std::unexpected(duplicate_key_error({.table = table.name, .columns = {"rowid"}}, "another row has " + std::to_string(after.rowid)));
+    return std::unexpected(
+        duplicate_key_error({.table = table.name, .columns = {"rowid"}}, "another row has " + std::to_string(after.rowid)));
   if (before != nullptr) rowids_.used().add(table, after.rowid);  // StageRowids::note_row() does it for new rows
   return {};
 }

@@ -40,7 +40,8 @@ Result<std::vector<Made>> temporary_objects(sqlite3* db, std::string_view type) 
 std::vector<Made> concerned(std::vector<Made> tables) {
   std::set<std::string> related;
   for (const Made& table : tables)
-    for (const auto& key : TableDescriptor::decode(table.sql).foreign_keys) related.insert({to_lower(table.name), to_lower(key.parent)});
+    for (const auto& key : TableDescriptor::decode(table.sql).foreign_keys)
+      related.insert({to_lower(table.name), to_lower(key.parent)});
   std::erase_if(tables, [&](const Made& table) { return !related.contains(to_lower(table.name)); });
   return tables;
 }
@@ -91,7 +92,8 @@ SqlResult<void> TemporaryKeys::check_new(const Schema& main) {
       return refuse(SqlState::invalid_table_definition, "constraints on temporary tables may reference only temporary tables");
     if (key.parent == nullptr) return refuse(SqlState::undefined_table, "relation \"" + key.parent_name + "\" does not exist");
     if (key.mismatch)
-      return refuse(SqlState::invalid_foreign_key, "there is no unique constraint matching given keys for referenced table \"" + key.parent_name + "\"");
+      return refuse(SqlState::invalid_foreign_key,
+                    "there is no unique constraint matching given keys for referenced table \"" + key.parent_name + "\"");
   }
   return {};
 }

@@ -128,7 +128,8 @@ Result<RowTokens> TextWriter::remembered_tokens(int64_t rowid, BytesView stored)
   if (!row) return std::unexpected(row.error());
   const auto* const list = std::get_if<codec::Blob>(&row->values.front());
   if (list == nullptr)
-    return fail(SqlState::object_not_in_prerequisite_state, fmt::format("row {} of {} was stored without the list of its tokens", rowid, table_.name),
+    return fail(SqlState::object_not_in_prerequisite_state,
+                fmt::format("row {} of {} was stored without the list of its tokens", rowid, table_.name),
                 "run 'delete-all', and insert the documents again");
   BytesView rest = list->bytes;
   RowTokens tokens{.entries = {}, .length = static_cast<uint32_t>(take_varint(rest))};
@@ -228,7 +229,8 @@ Result<void> TextWriter::clear(const Target& to) {
 }
 
 Result<void> TextWriter::rebuild(const Target& to) {
-  if (table_.text->content == Content::none) return fail(SqlState::feature_not_supported, "'rebuild' may not be used with a contentless fts5 table");
+  if (table_.text->content == Content::none)
+    return fail(SqlState::feature_not_supported, "'rebuild' may not be used with a contentless fts5 table");
   if (auto cleared = clear(to); !cleared) return cleared;
   return each_document([&](const RowView& row) -> Result<void> {
     if (!owns_content()) return write(to, nullptr, &row);

@@ -184,7 +184,9 @@ Result<void> UsedRowids::check_newest(env::Kv& kv, const WriteBuffer& own, const
     const auto row = decode_stored(table, key, entry.value);
     if (!row) read = std::unexpected(row.error());
     else if (others.has(row->rowid))
-      read = std::unexpected(Error{Code::conflict, "another transaction has used the same rowid in table " + table.name, "restart the transaction"}.with(Cause::rowid_clash));
+      read = std::unexpected(
+          Error{Code::conflict, "another transaction has used the same rowid in table " + table.name, "restart the transaction"}
+              .with(Cause::rowid_clash));
     return read.has_value();
   });
   return read;

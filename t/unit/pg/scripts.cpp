@@ -54,12 +54,14 @@ TEST_CASE("script: effects in an upsert happen once") { run_script("effects"); }
 TEST_CASE("script: an error has its SQLSTATE and fields, whatever its message quotes") { run_script("errors"); }
 TEST_CASE("script: arrays of regclass and its like") { run_script("object-arrays"); }
 TEST_CASE("script: a row that changes its partition fires the triggers of DELETE and INSERT") { run_script("moved-rows"); }
+TEST_CASE("script: roles and rights in transactions, and what an owner lacks (SE19)") { run_script("roles"); }
 TEST_CASE("script: CREATE AGGREGATE") { run_script("aggregates"); }
 TEST_CASE("script: GRANT and REVOKE of EXECUTE") { run_script("execute"); }
 TEST_CASE("script: what depends on functions, domains, row types, sequences and partitions") { run_script("dependents"); }
 TEST_CASE("script: a new overload takes no call from the definitions before it") { run_script("overloads"); }
 TEST_CASE("script: objects keep their comments through every change") { run_script("object-comments"); }
 TEST_CASE("script: names and texts that look like the marks of definitions are none") { run_script("descriptors"); }
+TEST_CASE("script: no name changes the kind or the schema of an object") { run_script("object-identities"); }
 TEST_CASE("script: the sequence of a key keeps its name through renames") { run_script("key-sequences"); }
 TEST_CASE("script: a TRUNCATE in a function needs that privilege, and no other") { run_script("nested-truncate"); }
 TEST_CASE("script: keys compare values, and rows keep their texts") { run_script("typed-keys"); }
@@ -85,6 +87,9 @@ TEST_CASE("script: infinite numerics") { run_script("infinity"); }
 TEST_CASE("script: records without named columns") { run_script("records"); }
 TEST_CASE("script: passwords, keyed hashes and random bytes") { run_script("crypto"); }
 TEST_CASE("script: parameters beside columns without affinity") { run_script("affinities"); }
+TEST_CASE("script: guards, collations and repeated operands") { run_script("operands"); }
+TEST_CASE("script: effects, locks and parts of WITH come from the tree") { run_script("statement-effects"); }
+TEST_CASE("script: a query means the same in a view, and its clauses agree on their values") { run_script("clauses"); }
 TEST_CASE("script: ctid") { run_script("ctid"); }
 TEST_CASE("script: ltree") { run_script("ltree"); }
 TEST_CASE("script: money") { run_script("money"); }
@@ -178,3 +183,6 @@ TEST_CASE("date_trunc() gives the same whether it cuts the text or asks the cale
              "FROM generate_series(timestamp '0999-01-01', '1002-01-01', '25 hours 0.25 seconds') t, "
              "unnest('{day,month,year}'::text[]) u") == "3156|0");
 }
+TEST_CASE("script: a domain holds wherever its type stands") { run_script("domains"); }
+TEST_CASE("script: a DEFAULT means what it does in an INSERT") { run_script("defaults"); }
+TEST_CASE("script: DISABLE TRIGGER of one trigger") { run_script("disabled-triggers"); }
