@@ -1,8 +1,8 @@
-"""Runs random definitions, roles, grants and policies in ddb and in PostgreSQL, and prints each history up to its first difference.
+"""Runs random definitions, roles, grants and policies in ddb and PostgreSQL, and prints histories up to their first difference.
 
 rights.py DDB POSTGRESQL STEPS SEED...
 
-Names are awkward and few, so that new objects take those of renamed and dropped ones. Most steps are in transactions, with savepoints.
+Names are awkward and few, so new objects take those of renamed and dropped ones. Most steps are in transactions.
 """
 
 import random
@@ -100,7 +100,8 @@ STEPS = [
     "ALTER DEFAULT PRIVILEGES IN SCHEMA {schema} GRANT {right} ON TABLES TO {role}",
     "ALTER DEFAULT PRIVILEGES FOR ROLE {other} GRANT {right} ON TABLES TO {role}",
     "ALTER DEFAULT PRIVILEGES FOR ROLE {other} REVOKE {right} ON TABLES FROM {role}",
-    "ALTER TABLE {table} ENABLE ROW LEVEL SECURITY; GRANT SELECT ON {table} TO PUBLIC; CREATE POLICY {new} ON {table} USING (true)",
+    "ALTER TABLE {table} ENABLE ROW LEVEL SECURITY; GRANT SELECT ON {table} TO PUBLIC; "
+    "CREATE POLICY {new} ON {table} USING (true)",
     "ALTER TABLE {table} ENABLE ROW LEVEL SECURITY; CREATE POLICY {new} ON {table} TO {role}, {other} USING (n = {number})",
     "CREATE POLICY {new} ON {table} AS RESTRICTIVE TO {role} USING (n <> {number})",
     "ALTER POLICY {policy} TO {role}",
