@@ -29,7 +29,7 @@ namespace {
 
 /// Of one session: what the deepest statements that the limits of SQL allow take, and as much again. The kernel gives memory
 /// only to what was used.
-constexpr size_t stack_bytes = 2 << 20;
+constexpr size_t stack_bytes = 3 << 20;
 constexpr Duration poll = std::chrono::milliseconds{1};
 constexpr Duration clear_up_max = std::chrono::seconds{1};
 /// Between looks for a schema change that a watch has missed. A server may have hundreds of such programs, most of them idle.

@@ -52,7 +52,7 @@ struct Cache {
 /// Of one session. Not thread-safe; calls may suspend the caller.
 class Interpreter final : public sql::Routines {
  public:
-  /// `stack_bytes`: how much of the stack nested calls may take (54001). A gateway's fibers have twice the default.
+  /// `stack_bytes`: how much of the stack nested calls may take (54001). A gateway's fibers have three times the default.
   explicit Interpreter(Host& host, size_t stack_bytes = size_t{1} << 20) : host_{host}, stack_bytes_{stack_bytes} {}
 
   std::optional<Traits> traits_of(const sql::Trigger& trigger) override;

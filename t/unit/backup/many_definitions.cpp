@@ -21,6 +21,7 @@ sql::Schema with_tables(sql::Schema schema, int count) {
     table.id = schema.next_id++;
     table.name = "t" + std::to_string(table.id);
     table.sql = "CREATE TABLE " + table.name + " (a)";
+    table.identity = {sql::ObjectKind::table, "public", table.name};
     schema.tables.emplace(table.id, table);
   }
   return schema;

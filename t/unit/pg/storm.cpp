@@ -24,7 +24,7 @@ constexpr size_t steps_each = 400;
 #ifdef __SANITIZE_ADDRESS__
 constexpr size_t stack_bytes = 32 << 20;  // its frames have red zones, and their variables share no slots
 #else
-constexpr size_t stack_bytes = 2 << 20;  // as a gateway's sessions have
+constexpr size_t stack_bytes = 3 << 20;  // as a gateway's sessions have
 #endif
 
 /// Some statements have no end: their client cancels them.

@@ -94,7 +94,9 @@ Value typed_literal(const Binder& binder, Value value, uint32_t type) {
   }
   if (const auto number = type == oid::numeric ? Decimal::of(trimmed(value.literal)) : std::nullopt)
     return placed(number_constant(number->text(), type));
-  if (!check_braces(value.literal, type)) stop("22P02", fmt::format("malformed array literal: \"{}\"", value.literal), offset);
+  // Dumps of earlier releases may have ragged arrays.
+  if ((binder.context.strict || !value.literal.starts_with('{')) && !check_braces(value.literal, type))
+    stop("22P02", fmt::format("malformed array literal: \"{}\"", value.literal), offset);
   const uint32_t inner = is_array(type) ? type_of(type).element : type;
   // 'now' is another moment at each run, and so is the zone of a time that names none.
   const bool depends = (inner == oid::timetz && !names_zone(value.literal)) ||

@@ -214,16 +214,20 @@ bool is_built_in_better(Binder& binder, std::string_view name, const Callee& cal
   // Earlier releases lack these, so a function of such a name that a user has defined must go on being called.
   static constexpr std::array<std::string_view, 4> of_pgcrypto{"crypt", "gen_random_bytes", "gen_salt", "hmac"};
   if (std::ranges::count(of_pgcrypto, name) > 0) return false;
+  // PostgreSQL has these only in extensions, so a user's namesake stands in for them.
+  static constexpr auto of_extensions = std::to_array<std::string_view>(
+      {"digest", "hstore", "show_trgm", "similarity", "unaccent", "uuid_generate_v1", "uuid_generate_v4"});
+  const bool hides = std::ranges::count(of_extensions, name) == 0;
   const auto declared = [&](const Callee::Column& one) {
     return is_polymorphic(one.type) ? oid::unknown : declared_kind(binder, with_type_bound(binder.context.schema, one.type)).type;
   };
-  return fit < -1 ||
-         std::ranges::any_of(
-             signatures_of(name),
-             [&](const Signature& one) {
-               return std::ranges::equal(one.takes, given, {}, {}, &Value::type) ||
-                      (one.takes.size() == given.size() && std::ranges::equal(one.takes, callee.arguments, {}, {}, declared));
-             });
+  return fit < -1 || std::ranges::any_of(
+                         signatures_of(name),
+                         [&](const Signature& one) {
+                           return std::ranges::equal(one.takes, given, {}, {}, &Value::type) ||
+                                  (hides && one.takes.size() == given.size() &&
+                                   std::ranges::equal(one.takes, callee.arguments, {}, {}, declared));
+                         });
 }
 
 /// nullopt: no function of a user's has this name, or one of PostgreSQL's fits better.

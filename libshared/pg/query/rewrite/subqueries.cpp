@@ -38,13 +38,12 @@ bool can_aggregate_result(const Select& select) {
   return std::ranges::any_of(leaves_of(select.from), [&](const From* source) { return read.contains(source->id); });
 }
 
-/// SQLite takes the first of several rows, where PostgreSQL fails. That stays so if ORDER BY says which is the first.
+/// SQLite takes the first of several rows, where PostgreSQL fails.
 Value sole_value(Rewriter& rewriter, const Select& bound, Select select) {
   edit(rewriter, select, [&](Value value, size_t) { return resolved(rewriter, std::move(value)); });
   Kind kind = select.targets.front().value.kind;
   kind.nullable = true, kind.table = 0, kind.explicit_collation = false;
-  const bool takes_first = rewriter.context.is_stored() || (!bound.order.empty() && !bound.limit && !bound.offset);
-  if (!bound.single && !takes_first && !select.is_open()) {
+  if (!bound.single && !rewriter.context.is_stored() && !select.is_open()) {
     if (!can_aggregate_result(select)) select = wrapped(rewriter, std::move(select));
     select.targets.front().value = aggregate_over("pg_sole", kind, {select.targets.front().value});
     select.aggregates = true;

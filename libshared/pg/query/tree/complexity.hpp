@@ -33,7 +33,7 @@ class ComplexityLimits {
   /// True while the clauses of the statement itself are read, and not those of a query within it.
   bool is_at_top() const { return depth_ <= 1; }
   void check_stack() const {
-    constexpr size_t bytes_max = 850 << 10;  // of a session's 2 MB, half of which nested functions may take
+    constexpr size_t bytes_max = 1600 << 10;  // of a session's 3 MB, a third of which nested functions may take
     if (stack_.exceeds(bytes_max)) exceeded("it has too many expressions, joins or queries within each other");
   }
   void check_size(const Effects& tree) const {
