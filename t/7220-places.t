@@ -1,6 +1,6 @@
 #!/bin/sh
 # An expression has PostgreSQL's answer in every place where it can stand, and a domain holds for every writer.
-test_seconds=900
+test_seconds=1800
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"

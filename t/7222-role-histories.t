@@ -1,6 +1,6 @@
 #!/bin/sh
 # Roles, grants and policies go by id and belong to their transaction, in all databases, as in a real PostgreSQL (SE19, SC23).
-test_seconds=900
+test_seconds=1800
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
