@@ -6,6 +6,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {

@@ -1,6 +1,7 @@
 // From a pattern to its parts, and from these to steps (Thompson's construction).
 #include <algorithm>
 #include <charconv>
+#include <optional>
 
 #include "sql/parse/lexer.hpp"
 #include "sql/row/regexp_program.hpp"
