@@ -75,6 +75,7 @@ test_expect_success 'every query has the answer of PostgreSQL and SQLite, and no
 	"$speed" --queries --scale 0.01 --rounds 1 >table &&
 	test "$(grep -cw equal table)" = "$(grep -c "^-- name" "$top/scripts/speed.d/queries/helpdesk-queries.sql")" &&
 	"$speed" --tpch --scale 0.001 >>table && "$speed" --tpch --sqlite --scale 0.001 --only "^q[37]" >>table &&
+	"$speed" --reports --scale 0.01 --rounds 2 --writes 20 --only "product|join" >written && test "$(grep -cw equal written)" = 3 &&
 	test "$(grep -c "^q[0-9]*.equal" table)" = 24 && ! grep -w error table && test -z "$(ls "$TMPDIR")"
 '
 

@@ -14,7 +14,7 @@ compare_queries() { # WORKLOAD
 	[ -z "$replicated" ] || servers=$(cat "$work"/ddb.cluster/*/pid)
 	# shellcheck disable=SC2086  # words on purpose
 	set -- "$python" -B "$here/queries/compare.py" "$1" --scale="$scale" --rounds="$rounds" --seconds="$seconds" --only="$only" \
-		--ddb-port="$port_ddb" --ddb-pids $servers ${tsv:+--tsv}
+		--writes="${writes:-0}" --ddb-port="$port_ddb" --ddb-pids $servers ${tsv:+--tsv}
 	[ -z "$other" ] || set -- "$@" --postgresql-port="$port_postgresql" --sqlite-file="$work/sqlite.db"
 	if [ -n "$sqlite" ]; then
 		"$python" -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).execute("VACUUM")' "$work/adopted.db"

@@ -62,8 +62,11 @@ class Run:
         """Sets the threshold for splits by the present load. Returns the busiest node's share of the requests."""
         requests = values(self.cluster.count_for(min(20, self.options.settle / 2)), "node", "requests")
         threshold = sum(requests) / min(self.options.scale, self.load.parts_max) / PART_LOAD
-        self.cluster.run("ddb-oracle", "put", "config/split_requests", str(max(1, round(threshold))))
+        self.cluster.run("ddb-oracle", "put", "--timeout=90s", "config/split_requests", str(max(1, round(threshold))))
         return max(requests) / sum(requests) if any(requests) else 1
+
+    def count_ranges(self) -> int:
+        return len(self.cluster.run("ddb-split", "list", "--timeout=90s"))
 
     def settle(self) -> None:
         """Upkeep arranges the ranges under a light load, with a threshold that is lower in proportion."""
@@ -74,11 +77,11 @@ class Run:
             self.cluster.check()
             time.sleep(0.5)
         while time.monotonic() < end + self.options.overtime:
-            if self.calibrate() < SPREAD_SHARE_MAX and len(self.cluster.run("ddb-split", "list")) >= self.cluster.nodes:
+            if self.calibrate() < SPREAD_SHARE_MAX and self.count_ranges() >= self.cluster.nodes:
                 break
         self.cluster.stop("upkeep")
         self.stop_clients()
-        self.ranges = len(self.cluster.run("ddb-split", "list"))
+        self.ranges = self.count_ranges()
 
     def at_full_speed(self) -> tuple[Counters, float]:
         """Counters and transactions per second, once the clients have connected and prepared their statements."""

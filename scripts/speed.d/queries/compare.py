@@ -10,7 +10,7 @@ import re
 import statistics
 import sys
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from itertools import islice
@@ -19,14 +19,15 @@ from pathlib import Path
 import helpdesk
 import reports
 import tpch
-from engines import DATABASE_ERRORS, Engine, PgEngine, Row, SqliteEngine, connect_postgresql
+from engines import DATABASE_ERRORS, DUCKDB, DuckdbEngine, Engine, PgEngine, Row, Run, SqliteEngine, connect_postgresql
 from sqlfile import Statement, read_statements
 
 WORKLOADS = {"helpdesk": helpdesk.generate, "reports": reports.generate, "tpch": tpch.generate}
 LOAD_BATCH_ROWS = 20_000
 PEERS = ("pg", "sqlite")
 COUNTS = ("rows", "examined", "requests", "trips")
-COLUMNS = (*("query", "answer", "ddb_ms", "pg_ms", "sqlite_ms", "times_pg", "times_sqlite"), *COUNTS, "gateway_mb")
+TIMES = ("ddb_ms", "pg_ms", "sqlite_ms", "times_pg", "times_sqlite")
+COLUMNS = ("query", "answer", *TIMES, *COUNTS, "gateway_mb", "first_ms", "duckdb_ms")
 
 
 @dataclass
@@ -94,26 +95,39 @@ def judge(name: str, answers: Mapping[str, list[Row]]) -> str:
     return "equal" if len(answers) > 1 else "unchecked"
 
 
-def measure(engines: Mapping[str, Engine], query: Statement, rounds: int, limit: float) -> Outcome:
+def write(engines: Iterable[Engine], changes: Sequence[str]) -> None:
+    for engine in engines if changes else ():
+        for sql in ("BEGIN", *changes, "COMMIT"):
+            engine.cursor.execute(sql)
+
+
+def measure(
+    engines: Mapping[str, Engine], query: Statement, rounds: int, limit: float, next_changes: Callable[[], list[str]] = list
+) -> Outcome:
+    """The sides take turns. Between two rounds, all get the same changes."""
     outcome = Outcome(cells={"query": query.name})
-    answers = {}
-    for side, engine in engines.items():
-        if not engine.supports(query):
-            continue
-        try:
-            runs = [engine.run(query, limit) for _ in range(rounds)]
-            if side == "ddb":
-                outcome.cells.update(engine.counts(query, 2 * limit))
-        except TimeoutError:
-            outcome.cells[f"{side}_ms"] = "timeout"
-        except DATABASE_ERRORS as error:
-            complain(f"{query.name} failed on {side}: {error}")
-            outcome.cells[f"{side}_ms"] = "error"
-        else:
-            answers[side] = runs[-1].rows
-            median = statistics.median(run.milliseconds for run in runs)
-            outcome.cells[f"{side}_ms"] = outcome.milliseconds[side] = median
-    outcome.cells["answer"] = judge(query.name, answers) if "ddb" in answers else "none"
+    runs: dict[str, list[Run]] = {side: [] for side, engine in engines.items() if engine.supports(query)}
+    for number in range(rounds):
+        if number > 0:
+            write(engines.values(), next_changes())
+        for side in list(runs):
+            try:
+                runs[side].append(engines[side].run(query, limit))
+                if side == "ddb" and number == rounds - 1:
+                    outcome.cells.update(engines[side].counts(query, 2 * limit))
+                continue
+            except TimeoutError:
+                outcome.cells[f"{side}_ms"] = "timeout"
+            except DATABASE_ERRORS as error:
+                complain(f"{query.name} failed on {side}: {error}")
+                outcome.cells[f"{side}_ms"] = "error"
+            del runs[side]
+    for side, done in runs.items():
+        outcome.cells[f"{side}_ms"] = outcome.milliseconds[side] = statistics.median(run.milliseconds for run in done)
+    outcome.cells["answer"] = "none"
+    if "ddb" in runs:
+        outcome.cells["first_ms"] = outcome.milliseconds["first"] = runs["ddb"][0].milliseconds
+        outcome.cells["answer"] = judge(query.name, {side: done[-1].rows for side, done in runs.items() if side != "duckdb"})
     for peer in PEERS:
         for ours, theirs in paired_times([outcome], peer):
             outcome.cells[f"times_{peer}"] = ours / theirs
@@ -130,7 +144,7 @@ def summarize(outcomes: Sequence[Outcome]) -> list[dict[str, object]]:
     """Returns the lines `sum` and `median`."""
     total: dict[str, object] = {"query": "sum"}
     median: dict[str, object] = {"query": "median"}
-    for side in ("ddb", *PEERS):
+    for side in ("ddb", *PEERS, "first", "duckdb"):
         if pairs := paired_times(outcomes, side):
             ours, theirs = zip(*pairs)
             total[f"{side}_ms"] = sum(theirs)
@@ -164,6 +178,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--scale", type=float, required=True)
     add("--rounds", type=int, required=True)
     add("--seconds", type=float, required=True, help="the limit for each run")
+    add("--writes", type=int, default=0, help="rows that change between two rounds of a report")
     add("--only", default="", help="a regular expression for names of queries")
     add("--ddb-port", type=int, required=True)
     add("--ddb-file", help="a file that ddb-sqlite has adopted, instead of the port")
@@ -185,6 +200,8 @@ def connect(arguments: argparse.Namespace) -> dict[str, Engine]:
         engines["pg"] = connect_postgresql(arguments.postgresql_port)
     if arguments.sqlite_file:
         engines["sqlite"] = SqliteEngine(arguments.sqlite_file)
+    if DUCKDB and arguments.postgresql_port and arguments.workload != "helpdesk":
+        engines["duckdb"] = DuckdbEngine()
     return engines
 
 
@@ -204,8 +221,9 @@ def main(arguments: argparse.Namespace) -> int:
 
     print_line(dict(zip(COLUMNS, COLUMNS)), arguments.tsv)
     outcomes = []
+    changes = reports.changes(arguments.scale)
     for query in queries:
-        outcome = measure(engines, query, arguments.rounds, arguments.seconds)
+        outcome = measure(engines, query, arguments.rounds, arguments.seconds, lambda: list(islice(changes, arguments.writes)))
         if arguments.gateway_pid:
             outcome.cells["gateway_mb"] = take_peak_megabytes(arguments.gateway_pid)
         print_line(outcome.cells, arguments.tsv)

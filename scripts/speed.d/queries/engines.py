@@ -1,8 +1,11 @@
 """The databases under test, behind one interface."""
 
 import csv
+import importlib
+import importlib.util
 import io
 import sqlite3
+import tempfile
 import threading
 import time
 from abc import ABC, abstractmethod
@@ -16,7 +19,8 @@ import psycopg2  # type: ignore
 from sqlfile import Statement
 
 Row = tuple[object, ...]
-DATABASE_ERRORS = (psycopg2.Error, sqlite3.Error)
+DUCKDB: Any = importlib.import_module("duckdb") if importlib.util.find_spec("duckdb") else None
+DATABASE_ERRORS = (psycopg2.Error, sqlite3.Error, DUCKDB.Error if DUCKDB else sqlite3.Error)
 
 
 @dataclass(frozen=True)
@@ -170,3 +174,28 @@ class SqliteEngine(Engine):
 
     def roll_back(self) -> None:
         self.connection.rollback()
+
+
+class DuckdbEngine(Engine):
+    """DuckDB in this process's memory, on one thread. Only its time counts: some of its expressions mean something else."""
+
+    def __init__(self) -> None:
+        super().__init__(DUCKDB.connect(config={"threads": 1}), [0])
+
+    def supports(self, statement: Statement) -> bool:
+        return True
+
+    def load(self, table: str, rows: Sequence[Row]) -> None:
+        with tempfile.NamedTemporaryFile("w") as file:
+            csv.writer(file, lineterminator="\n").writerows(rows)
+            file.flush()
+            self.cursor.execute(f"COPY {table} FROM '{file.name}' (FORMAT csv, AUTO_DETECT false)")
+
+    def execute(self, statement: Statement, prefix: str = "") -> None:
+        self.cursor.execute(prefix + statement.sql, statement.parameters)
+
+    def cancel(self) -> None:
+        self.cursor.interrupt()
+
+    def roll_back(self) -> None:
+        self.cursor.rollback()
