@@ -41,6 +41,10 @@ test_expect_success 'nor where feeds pass the locks of large commits' '
 	"$test_build/sim" --feeds --seeds "$(seeds 20)"
 '
 
+test_expect_success 'cached columns equal their rows (CC1 to CC7)' '
+	"$test_build/sim" --columns --seeds "$(seeds 16)" && "$test_build/sim" --columns --slow-reads --ahead --seeds "$(seeds 8)"
+'
+
 test_expect_success 'K21: of two transactions with conflicting locks the later has seen the earlier, however locks get lost' '
 	"$test_build/sim" --locks --seeds "$(seeds 24)" && "$test_build/sim" --locks --clocks --slow-reads --seeds "$(seeds 8)" &&
 	"$test_build/sim" --locks --ahead --feeds --seeds "$(seeds 8)"

@@ -36,7 +36,7 @@ class BucketMerge {
  public:
   BucketMerge(env::KvTxn& txn, const env::ScanRequest& request) : txn_{txn}, request_{request}, share_{request} {
     const auto selection = request.select.empty() ? Result<Selection>{} : decode<Selection>(request.select);
-    can_batch_ = selection.has_value();  // a scan for changes has no selection
+    can_batch_ = selection.has_value();  // scans for changes and with programs have no selection
     has_rows_ = selection && selection->totals.empty();
     share_.ahead = 0;
     // A little more than the mean, because the bucket that fills its share first ends the page.
@@ -102,11 +102,12 @@ class BucketMerge {
     return {};
   }
 
-  /// Totals and changes cannot be cut afterwards. So the first bucket decides where the page ends, and the others are read up to there.
+  /// Totals, changes and columns cannot be cut afterwards. So the first bucket decides where the page ends, and the others are read up to there.
   Result<void> read_summaries(const env::KeySpan& span) {
     const auto first = scan_bucket(stored_bucket(span, 0));
     if (!first) return std::unexpected(first.error());
     page_.rest = logical_rest(span, request_.reverse, *first);
+    if (!page_.rows.empty() && page_.rows.back().value.empty()) return {};  // a program has declined, so nothing bounds the others
     const auto rests = read_buckets(env::covered(span, request_.reverse, page_.rest), 1);
     if (!rests) return std::unexpected(rests.error());
     for (const auto& stored : *rests) {

@@ -15,6 +15,12 @@ class KeySampler {
   /// If false, callers need not decode keys.
   bool keeps_keys() const { return chance_ != nullptr; }
   void note(const Bytes& key) { counts() ? draw(key) : reach(key); }
+  /// The key stands for `count` neighbours, at least 1.
+  void note(const Bytes& key, uint64_t count) {
+    note(key);
+    count_ += count - 1;
+    if (chance_ != nullptr && count_ >= next_drawn_) draw(key);
+  }
 
   // note() in separate steps, for scans that do not decode every key. These call reach() only for their last key.
   /// Counts one key. If it returns true, the caller must call draw().

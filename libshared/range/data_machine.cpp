@@ -165,6 +165,7 @@ void DataMachine::loaded() {
   clock_ = &host_.regional_clock();
   state_.load(host_.state(), host_.descriptor().id);
   changes_.loaded(host_);
+  if (DDB_KEEPS("CC4.snapshot")) columns_.drop({});
   growth_ = {};
 }
 
@@ -189,6 +190,7 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   const auto taken = change_state({index, term}, *command, out);
   if (!taken) return host_.postpone_entry();
   const bool done = *taken;
+  columns_.invalidate(out);
   if (done) note_growth(*command);
   if (done) changes_.applied(command->body, host_);
   if (done) reshape(command->body);
@@ -224,6 +226,7 @@ void DataMachine::note_growth(const DataCommand& command) {
 void DataMachine::reshape(const CommandBody& done) {
   std::visit(Overloaded{[&](const SplitCommand& c) {
                           host_.split(c.left, c.right);
+                          if (DDB_KEEPS("CC4")) columns_.drop(mvcc::stored_span(c.right.span));
                           growth_ = {};
                           split_lately_ = true;
                         },
@@ -600,7 +603,7 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
       Overloaded{[&](const proto::ReadRequest& r) -> Verdict {
                    if (!r.spans.empty())
                      return evaluate_batch({host_.state(), record(), host_.descriptor().span, read_limits(r), passed, recent_.tombstones(), &floor_, &latches_}, r);
-                   return evaluate_read(host_.state(), r, record(), read_limits(r), task.fresh, floor_, passed, &recent_);
+                   return evaluate_read(host_.state(), r, record(), read_limits(r), task.fresh, floor_, {passed, &recent_, columns_});
                  },
                  [&](const proto::CommitRequest& r) { return evaluate_commit(context, r); },
                  [&](const proto::SettleRequest& r) { return evaluate_settle(context, r); },

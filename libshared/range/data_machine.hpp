@@ -79,6 +79,7 @@ struct DataOptions {
   CollectOptions collect;
   TentativeOptions tentative;
   std::shared_ptr<UpkeepAdmission> upkeep;  // null: no limit
+  std::shared_ptr<mvcc::ColumnCache> columns = std::make_shared<mvcc::ColumnCache>(mvcc::ColumnCache::Options{});  // of the store
   // Hears, before it is in the log, that a program has to know this level to read the store (UP1). May be empty.
   std::function<void(uint32_t level)> needs;
   // R1 refuses timestamps above any that the oracle is known to have given. At zero a request with a newer one
@@ -316,6 +317,7 @@ class DataMachine : public replica::Machine {
   const DataOptions options_;
   const regional::Clock* clock_ = nullptr;  // the host's, from loaded() on
   DataState state_;
+  mvcc::RangeColumns columns_{options_.columns};
   ChangeTracker changes_;
   Growth growth_;
   HeldReadLease held_;

@@ -1,5 +1,6 @@
 // Reads of what is closed: any replica answers them at once, by its own state (F13, F14, F15).
 #include "base/rule.hpp"
+#include "batch/scan_program.hpp"
 #include "codec/archive.hpp"
 #include "range/data_machine.hpp"
 #include "range/evaluate_batch.hpp"
@@ -24,6 +25,7 @@ bool DataMachine::close(Timestamp ts) {
 /// F15. The request has waited for the latches of its whole span (R1), so all that may commit there at or below read_ts is applied.
 void DataMachine::share_rest(const proto::ReadRequest& request, proto::ReadReply& reply) {
   if (request.parts == 0 || !reply.rest) return;
+  if (batch::is_scan_program(request.select) && reply.cuts.empty()) return;  // X6: it stays with this replica's cache
   if (DDB_KEEPS("F15.floor")) floor_.raise(*reply.rest, request.read_ts);
   reply.index = proto::ReadIndex{host_.descriptor().id, host_.reached()};
   host_.hurry_followers();
@@ -92,7 +94,7 @@ proto::RangeReply DataMachine::read_past(const proto::RangeRequestBody& body, co
   mvcc::KeySampler* passed = tally_.begin();
   Verdict verdict =
       read.spans.empty()
-          ? evaluate_closed_read(host_.state(), read, record(), read_limits(read), passed, &recent_)
+          ? evaluate_closed_read(host_.state(), read, record(), read_limits(read), {passed, &recent_, columns_})
           : evaluate_batch({host_.state(), record(), host_.descriptor().span, read_limits(read), passed, recent_.tombstones()},
                            read);
   if (host_.state().misses() == 0) tally_.end(body, verdict);

@@ -5,12 +5,14 @@
 #include <algorithm>
 
 #include "base/rule.hpp"
+#include "batch/scan_program.hpp"
 #include "env/span.hpp"
 #include "mvcc/cuts.hpp"
 #include "mvcc/lock.hpp"
 #include "mvcc/reader.hpp"
 #include "proto/changes.hpp"
 #include "range/changes.hpp"
+#include "range/program_scan.hpp"
 #include "range/unblocked_span.hpp"
 
 namespace ddb::range {
@@ -138,10 +140,20 @@ Result<void> read_changes(std::unique_ptr<env::Cursor> versions, const proto::Re
   return take_page(scan_changes(std::move(versions), recent, *request.scan, since, request.read_ts, bounds_of(request, limits)), request, floor, reply);
 }
 
+/// X6: other replicas get parts of the rest only if this one cannot cache it. Otherwise each would decode and keep the same rows.
+Result<void> read_columns(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
+                          mvcc::TimestampCache* floor, const ReadAids& aids, proto::ReadReply& reply) {
+  auto read = scan_by_program(state, record.tentatives, aids.columns, request, bounds_of(request, limits), aids.passed);
+  if (!read) return std::unexpected(std::move(read.error()));
+  if (read->page.rest && !read->is_cached) reply.cuts = mvcc::estimate_cuts(state, *read->page.rest, request.parts);
+  return take_page(std::move(read->page), request, floor, reply);
+}
+
 /// `floor`: null where it is closed.
 proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                          mvcc::TimestampCache* floor, mvcc::KeySampler* passed, mvcc::RecentWrites* recent) {
+                          mvcc::TimestampCache* floor, const ReadAids& aids) {
   proto::ReadReply reply;
+  const bool has_program = batch::is_scan_program(request.select);
   const auto changes = proto::changes_wanted(request.select);
   std::optional<proto::ReadRequest> part;  // J3: up to where table `lock` has nothing in its way
   const auto later = later_attempts(request);
@@ -151,9 +163,10 @@ proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, 
     if (*clear) part.emplace(request).scan = *clear;
   }
   const proto::ReadRequest& what = part ? *part : request;
-  mvcc::TombstoneRuns* const tombstones = recent != nullptr ? recent->tombstones() : nullptr;
-  const auto done = changes ? read_changes(record.tentatives.cursor(state, std::min(changes->since, what.read_ts)), what, changes->since, limits, floor, recent, reply)
-                            : read_rows(reader_of(state, record, what.read_ts, what.select.empty() ? nullptr : passed).skipping(tombstones), what, limits, floor, reply);
+  mvcc::TombstoneRuns* const tombstones = aids.recent != nullptr ? aids.recent->tombstones() : nullptr;
+  const auto done = changes ? read_changes(record.tentatives.cursor(state, std::min(changes->since, what.read_ts)), what, changes->since, limits, floor, aids.recent, reply)
+              : has_program ? read_columns(state, what, record, limits, floor, aids, reply)
+                            : read_rows(reader_of(state, record, what.read_ts, what.select.empty() ? nullptr : aids.passed).skipping(tombstones), what, limits, floor, reply);
   if (!done) return done.error();
   if (record.may_have_locks() && DDB_KEEPS("R2")) {
     auto locked = locked_below({state, record.locks > 0 && !part, record.tentatives}, what, reply.rest, later);
@@ -161,7 +174,7 @@ proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, 
     if (*locked) return **std::move(locked);
   }
   if (what.scan != request.scan) reply.rest = env::KeySpan{reply.rest ? reply.rest->start : what.scan->end, request.scan->end};
-  if (reply.rest && !request.reverse) reply.cuts = mvcc::estimate_cuts(state, *reply.rest, request.parts);
+  if (reply.rest && !request.reverse && !has_program) reply.cuts = mvcc::estimate_cuts(state, *reply.rest, request.parts);
   return reply;
 }
 
@@ -205,16 +218,16 @@ std::optional<Error> too_old(const proto::ReadRequest& request, const replica::D
 }
 
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::KeySampler* passed, mvcc::RecentWrites* recent) {
+                      Timestamp fresh, mvcc::TimestampCache& floor, const ReadAids& aids) {
   if (!request.read_ts) return read_now(state, request.keys.front(), record, floor);
   const bool may_be_stale = request.wants_newest && !fresh && DDB_KEEPS("P16");
   if (auto error = too_old(request, record)) return may_be_stale ? Verdict{NeedsTimestamp{}} : Verdict{*std::move(error)};
-  proto::RangeReply reply = read_at(state, request, record, limits, &floor, passed, recent);
+  proto::RangeReply reply = read_at(state, request, record, limits, &floor, aids);
   auto* read = std::get_if<proto::ReadReply>(&reply);
   if (read != nullptr) read->read_ts = request.newest ? request.read_ts : fresh;
   if ((!reads_newest(request) && !may_be_stale) || read == nullptr) return reply;
   mvcc::Reader reader = reader_of(state, record, request.read_ts);
-  auto changed = fresh ? Result<bool>{false} : changed_since(reader, recent, request);
+  auto changed = fresh ? Result<bool>{false} : changed_since(reader, aids.recent, request);
   if (may_be_stale && changed == false && record.may_have_locks() && DDB_KEEPS("P16.lock"))
     changed = any_locked(locks_of(state, record), request.keys);
   if (!changed) return changed.error();
@@ -223,9 +236,9 @@ Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, cons
 }
 
 proto::RangeReply evaluate_closed_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record,
-                                       const ReadLimits& limits, mvcc::KeySampler* passed, mvcc::RecentWrites* recent) {
+                                       const ReadLimits& limits, const ReadAids& aids) {
   if (auto error = too_old(request, record)) return *std::move(error);
-  return read_at(state, request, record, limits, nullptr, passed, recent);
+  return read_at(state, request, record, limits, nullptr, aids);
 }
 
 }  // namespace ddb::range

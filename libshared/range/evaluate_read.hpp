@@ -2,6 +2,7 @@
 #pragma once
 
 #include "env/state.hpp"
+#include "mvcc/column_cache.hpp"
 #include "mvcc/key_sampler.hpp"
 #include "mvcc/timestamp_cache.hpp"
 #include "proto/range.hpp"
@@ -18,6 +19,13 @@ struct ReadLimits {
   uint32_t selected_max = 1 << 15;   // the same of a scan that selects: many more keys than rows, all in one step of the store
 };
 
+/// What a replica keeps in memory for its reads.
+struct ReadAids {
+  mvcc::KeySampler* passed;    // gets the keys that a scan which selects comes by; may be null
+  mvcc::RecentWrites* recent;  // spares a scan for changes the walk over all rows (J4); may be null
+  mvcc::RangeColumns& columns;
+};
+
 /// R5: the error of a read below the threshold.
 std::optional<Error> too_old(const proto::ReadRequest& request, const replica::DataRecord& record);
 
@@ -27,16 +35,12 @@ std::optional<Error> too_old(const proto::ReadRequest& request, const replica::D
 /// K6, a read that locks rows: any lock of another's is in the way, since it would be one at commit; and where the key has
 /// changed since read_ts, it wants a later timestamp, unless read_ts is a `fresh` one (zero: it is not). So does a read without a
 /// timestamp that meets a lock.
-///
-/// `passed` gets the keys that a scan which selects comes by; null: nobody wants them. `recent`: spares a scan for changes the
-/// walk over all rows (J4); may be null.
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
-                      Timestamp fresh, mvcc::TimestampCache& floor, mvcc::KeySampler* passed = nullptr,
-                      mvcc::RecentWrites* recent = nullptr);
+                      Timestamp fresh, mvcc::TimestampCache& floor, const ReadAids& aids);
 
 /// The same at a time that is closed, on any replica: nobody can commit below it any more, so no floor has to rise (F13). Not for an
 /// update, nor as of now.
 proto::RangeReply evaluate_closed_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record,
-                                       const ReadLimits& limits, mvcc::KeySampler* passed = nullptr, mvcc::RecentWrites* recent = nullptr);
+                                       const ReadLimits& limits, const ReadAids& aids);
 
 }  // namespace ddb::range

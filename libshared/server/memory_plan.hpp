@@ -36,7 +36,8 @@ struct MemoryPlan {
       : flush_bytes{std::clamp<size_t>(memory_bytes / 40, 1 << 20, 64 << 20)},
         overlay_bytes_max{std::clamp(memory_bytes / 5, 8 * flush_bytes, 32 * flush_bytes)},
         row_lock_bytes{memory_bytes / 16},
-        range_cache_bytes{memory_bytes / 16} {}
+        range_cache_bytes{memory_bytes / 16},
+        column_cache_bytes{memory_bytes / 4} {}
 
   /// Large writes stop early, so that small ones have room until a slow flush ends.
   Brake large_writes() const { return {3 * flush_bytes, 4 * flush_bytes, std::chrono::milliseconds{200}}; }
@@ -51,8 +52,9 @@ struct MemoryPlan {
 
   size_t flush_bytes;  // of overlay: flush at once
   size_t overlay_bytes_max;
-  size_t row_lock_bytes;     // K20
-  size_t range_cache_bytes;  // OV13
+  size_t row_lock_bytes;      // K20
+  size_t range_cache_bytes;   // OV13
+  size_t column_cache_bytes;  // CC6
 };
 
 }  // namespace ddb::server

@@ -312,6 +312,7 @@ Result<void> NodeServer::serve_metrics() {
     out.counter("ddb_writes_delayed_total", "Writes that waited because flushes or followers lagged.", host_ ? small_writes_->delayed() + large_writes_->delayed() : 0);
     out.gauge("ddb_writes_waiting", "Writes that wait because flushes or followers lag.", host_ ? small_writes_->waiting() + large_writes_->waiting() : 0);
     add_node_metrics(out, host_.get(), options_.directory);
+    if (host_) add_column_metrics(out, *columns_);
   };
   auto server = net::MetricsServer::open(
       loop_, options_.metrics, options_.insecure,
@@ -404,6 +405,8 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   data.needs = [needs](uint32_t level) { *needs = std::max(*needs, level); };
   data.timestamp_slack = regional::timestamp_slack;
   data.row_locks.memory->set_limit(2 * options.memory.row_lock_bytes);  // half of a limit can be reserved
+  data.columns = columns_ = std::make_shared<mvcc::ColumnCache>(
+      mvcc::ColumnCache::Options{.bytes_max = options.memory.column_cache_bytes, .now = &net::Loop::now});
   data.collect.pace = std::make_shared<range::SweepPace>(sweep_bytes_per_second);
   lmdb::Engine& engine = *store_;
   data.upkeep = std::make_shared<UpkeepThrottle>(

@@ -33,6 +33,10 @@ struct OracleCall;
 struct RequestToken;
 }  // namespace ddb::replica
 
+namespace ddb::mvcc {
+class ColumnCache;
+}
+
 namespace ddb::server {
 
 class EventHistory;
@@ -140,6 +144,7 @@ class NodeServer {
   std::unique_ptr<WriteThrottle> large_writes_;  // the same
   std::unique_ptr<CutSampler> cut_sampler_;    // the same
   std::unique_ptr<SpaceMeter> space_meter_;    // the same
+  std::shared_ptr<mvcc::ColumnCache> columns_;  // the same
   uint64_t expired_reads_ = 0;
   std::unique_ptr<FirstWrites> first_writes_;  // from the first request on, if it is embedded
   net::Identity to_oracle_;          // names no cluster: the oracle says whether it goes on from the store's

@@ -101,6 +101,16 @@ void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::st
   out.counter("ddb_clock_waits_total", "Answers that waited until their timestamp was past.", host->core().commit_waits());
 }
 
+void add_column_metrics(net::Exposition& out, const mvcc::ColumnCache& cache) {
+  const mvcc::ColumnCache::Counts& counts = cache.counts();
+  out.gauge("ddb_column_cache_bytes", "Memory of the decoded columns that are kept for reports.", cache.bytes());
+  out.gauge("ddb_column_cache_limit_bytes", "The most memory that decoded columns may take.", cache.options().bytes_max);
+  out.counter("ddb_column_cache_hit_rows_total", "Rows that reports have found in the cache.", counts.cached_rows);
+  out.counter("ddb_column_cache_missed_rows_total", "Rows that reports had to decode.", counts.decoded_rows);
+  out.counter("ddb_column_cache_patched_rows_total", "Cached rows that were read again after a write.", counts.patched_keys);
+  out.counter("ddb_column_cache_evictions_total", "Segments of rows that were dropped for lack of memory.", counts.evictions);
+}
+
 void add_oracle_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory, const OracleFacts& facts) {
   if (host == nullptr) return;
   const proto::NodeStatusReply status = host->core().status();

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "mvcc/column_cache.hpp"
 #include "net/metrics.hpp"
 #include "policy/copies.hpp"
 #include "proto/backup_report.hpp"
@@ -16,6 +17,7 @@ class StoreHost;
 
 /// Each looks at every replica once. `host`: nullptr while the server is starting; then nothing is added.
 void add_node_metrics(net::Exposition& out, const StoreHost* host, const std::string& directory);
+void add_column_metrics(net::Exposition& out, const mvcc::ColumnCache& cache);
 
 /// What a member of the oracle has last heard from the leader.
 struct OracleFacts {

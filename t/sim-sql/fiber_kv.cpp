@@ -4,6 +4,7 @@
 #include <map>
 
 #include "codec/grouped_txn.hpp"
+#include "batch/scan_program.hpp"
 #include "codec/selector.hpp"
 
 namespace sim {
@@ -86,13 +87,14 @@ class FiberKv::Txn : public ddb::env::KvTxn {
   /// A whole span at once: tables are small here.
   ddb::Result<ddb::env::ScanPage> scan(const ddb::env::ScanRequest& request) override {
     using Answer = ddb::Result<std::vector<ddb::env::KeyValue>>;
-    auto rows = kv_.fibers_.await<Answer>([&](const std::function<void(Answer)>& done) { client_->scan(request.span, done); });
+    const ddb::Bytes program = ddb::batch::is_scan_program(request.select) ? request.select : ddb::Bytes{};
+    auto rows = kv_.fibers_.await<Answer>([&](const std::function<void(Answer)>& done) { client_->scan(request.span, done, program); });
     if (!rows) return std::unexpected(the_program_ends());
     if (!*rows) return std::unexpected(rows->error());
     ddb::env::ScanPage page;
     page.rows = std::move(**rows);
     if (request.reverse) std::ranges::reverse(page.rows);
-    if (request.select.empty()) return page;
+    if (request.select.empty() || !program.empty()) return page;
     auto selector = ddb::codec::Selector::open(request.select);
     if (!selector) return std::unexpected(selector.error());
     std::vector<ddb::env::KeyValue> wanted;

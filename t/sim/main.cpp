@@ -30,7 +30,8 @@ int mutate(sim::SeedsOptions options, const std::string& rule) {
   ddb::drop_rule(rule.c_str());
   options.until_found = true;
   options.run.ahead |= rule.starts_with('E') || rule == "RC4.promise";
-  options.run.slow_reads |= rule.starts_with("OV");
+  options.run.slow_reads |= rule.starts_with("OV") || rule == "CC5";
+  options.run.columns |= rule.starts_with("CC");
   options.run.locks |= rule.starts_with("K21") || rule.starts_with("K22") || rule == "K23";
   options.run.clocks |= rule.starts_with("RC");
   options.run.false_clocks |= rule == "RC1.ceiling" || rule.starts_with("RC2") || rule.starts_with("RC6") || rule == "RC10";
@@ -62,6 +63,7 @@ int main(int argc, char** argv) {
   app.add_flag("--slow-reads", one.slow_reads, "some rows of nodes are not in memory, and take their time");
   app.add_flag("--ahead", one.ahead, "replicas tell the present by promises ahead of time, now and then");
   app.add_flag("--feeds", one.feeds, "feeds read while large commits take their time");
+  app.add_flag("--columns", one.columns, "clients scan through small column caches, and compare with the rows");
   app.add_flag("--ruled", one.ruled, "nodes stand in regions, and rules for where ranges are come and go");
   app.add_flag("--alone", one.alone, "the oracle loses most of its members now and then, and the last one goes on alone");
   app.add_flag("--busy", one.busy, "rows are read so often that upkeep splits for load, and moves the parts");

@@ -125,6 +125,7 @@ class Run {
     add_clients();
     misfortune_ = std::make_unique<Misfortune>(world_, network_, directory_, processes_, options_.bad_disk, options_.trace);
     splitter_ = std::make_unique<Splitter>(world_, network_, next_endpoint_++, processes_);
+    if (options_.columns) splitter_->cut_within("cccb");
     changer_ = std::make_unique<MemberChanger>(world_, network_, next_endpoint_++, directory_, processes_, options_.trace);
     mover_ = std::make_unique<Mover>(world_, network_, next_endpoint_++, processes_);
     Router::asks_anybody = options_.ahead;
@@ -233,6 +234,11 @@ class Run {
     data.latched_many = 1 + world_.random().below(4);
     if (data.latched_many == 1) options.core.cache_bytes_max = 8 << 10;  // OV13
     if (world_.chance(0.3)) data.recent_writes_max = 1 + world_.random().below(20);
+    if (options_.columns) {
+      data.columns = std::make_shared<ddb::mvcc::ColumnCache>(ddb::mvcc::ColumnCache::Options{
+          .bytes_max = size_t{2048} << world_.random().below(6), .segment_work = 8U << world_.random().below(5)});
+      data.read.selected_max = 16U << world_.random().below(4);
+    }
     options.machine = [data](ddb::replica::MachineHost& host) { return std::make_unique<ddb::range::DataMachine>(host, data); };
     options.layout = [this] { return std::vector(layout_.begin() + !layout_.empty(), layout_.end()); };
     return options;
@@ -330,6 +336,7 @@ class Run {
     for (int i = 0; i < 2; ++i) transactions_.push_back(make_block_client(make_client(), habits));
     if (options_.alone) return add_clients_without_metadata(habits);
     if (options_.feeds) add_feeds(habits);
+    for (int i = 0; options_.columns && i < 4; ++i) transactions_.push_back(make_column_client(make_client(), habits));
     for (size_t i = 0; options_.locks && !options_.ahead && !options_.false_clocks && i < lock_pair_clients; ++i) {
       auto first = make_client();
       transactions_.push_back(make_lock_pair_client(std::move(first), make_client(), i, next_lock_pair_));

@@ -14,6 +14,7 @@ struct RunOptions {
   bool restful = false;  // upkeep has to come to rest, and to stay so at steady load: with so little load, chance decides now and then
   bool ahead = false;  // ranges promise ahead of time now and then (E1)
   bool feeds = false;  // feeds read while large commits take their time (J3)
+  bool columns = false;  // clients scan through small column caches
   bool ruled = false;  // nodes stand in regions, and rules for ranges come and go
   bool alone = false;  // the oracle loses most of its members now and then, and the last one goes on alone
   bool busy = false;  // several rows are read so often that upkeep splits for load, and moves the parts (GR3)

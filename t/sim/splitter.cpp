@@ -12,8 +12,7 @@ namespace {
 constexpr uint64_t ranges_max = 130;  // of which a run begins with some
 
 /// Within the keys of some workload.
-ddb::Bytes draw_key(World& world) {
-  static constexpr std::string_view letters = "abklrs";
+ddb::Bytes draw_key(World& world, std::string_view letters) {
   const char letter = letters[world.random().below(letters.size())];
   return ddb::Bytes{letter} + static_cast<char>((letter == 'b' ? 'a' : '0') + world.random().below(10));
 }
@@ -24,7 +23,7 @@ void Splitter::begin() {
   if (ended_) return;
   world_.after(world_.between(100ms, 4s), [this] {
     if (ended_ || last_range_ >= ranges_max) return;
-    split(draw_key(world_));
+    split(draw_key(world_, letters_));
     begin();
   });
 }

@@ -16,6 +16,9 @@ class Splitter {
   /// Splits there, also after each merge, until end().
   void keep_split(const ddb::Bytes& key);
 
+  /// Cuts only within the workloads whose keys begin with these letters.
+  void cut_within(std::string letters) { letters_ = std::move(letters); }
+
  private:
   void split(const ddb::Bytes& key);
 
@@ -26,6 +29,7 @@ class Splitter {
   bool ended_ = false;
   uint64_t last_range_ = 100;  // above those that a run begins with
   uint64_t requests_ = 0;
+  std::string letters_ = "abklrs";
 };
 
 }  // namespace sim

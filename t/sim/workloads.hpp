@@ -47,6 +47,9 @@ std::unique_ptr<Workload> make_old_reader(std::unique_ptr<Client> client, const 
 /// Reads the past on any replica, and some time later again, elsewhere: the same rows (F5-F14).
 std::unique_ptr<Workload> make_past_reader(std::unique_ptr<Client> client, const Habits& habits);
 
+/// Scans through the column caches return what scans of rows do, on any replica (CC1 to CC7).
+std::unique_ptr<Workload> make_column_client(std::unique_ptr<Client> client, const Habits& habits);
+
 /// Keeps a copy of a span by its changes: none is missed, whatever commits meanwhile (J1, J3).
 std::unique_ptr<Workload> make_feed_reader(std::unique_ptr<Client> client, const Habits& habits, ddb::env::KeySpan span);
 

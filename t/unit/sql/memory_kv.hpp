@@ -14,6 +14,7 @@
 
 #include "codec/grouped_txn.hpp"
 #include "codec/index_entry.hpp"
+#include "batch/scan_answer.hpp"
 #include "codec/selector.hpp"
 #include "env/kv.hpp"
 #include "env/span.hpp"
@@ -202,13 +203,18 @@ class MemoryKv final : public env::Kv {
       ++kv_.counters_.scans;
       kv_.counters_.ahead += request.ahead;
       Given given{request};
-      if (!request.select.empty()) {
+      auto program = batch::ScanAnswer::open(request.select);
+      if (!request.select.empty() && !program) {
         auto selector = codec::Selector::open(request.select);
         if (!selector) return fail(Code::usage, selector.error().message);
         given.selector = *std::move(selector);
       }
       request.reverse ? kv_.scan_down(request, read_ts_, given) : kv_.scan_up(request, read_ts_, given);
       env::ScanPage page = given.take();
+      if (program) {
+        program->add(page.rows);
+        page.rows = program->take();
+      }
       kv_.counters_.rows += page.rows.size();
       if (is_validated()) read_spans_.push_back({env::covered(request.span, request.reverse, page.rest), read_ts_});
       count(request.span.start, page.rows.size(), given.examined);

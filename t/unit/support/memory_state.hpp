@@ -24,6 +24,10 @@ class MemoryState final : public env::State {
     return std::make_unique<RowCursor>((*this)[table], end, extent_rows > 0);
   }
   void apply(const env::WriteBatch& batch) override {
+    for (const env::TableSpan& span : batch.erased_spans()) {
+      Rows& rows = (*this)[span.table];
+      rows.erase(rows.lower_bound(span.start), span.end.empty() ? rows.end() : rows.lower_bound(span.end));
+    }
     for (const env::StateOp& op : batch.ops()) {
       DDB_ASSERT(op.key.size() <= env::table_key_bytes_max);
       if (op.value) {
@@ -43,6 +47,9 @@ class MemoryState final : public env::State {
     return extent;
   }
 
+  bool has_runs(env::Table table) const override { return erases_spans && table == env::Table::data; }
+
+  bool erases_spans = false;
   uint64_t extent_rows = 0;  // above zero, it measures spans and skips old versions, as a store with runs does
 
   Rows& operator[](env::Table table) { return tables_[static_cast<size_t>(table)]; }
