@@ -1,0 +1,182 @@
+// Seeded tables and queries of both dialects, whose answers and errors must be the same with batches forced and off.
+// DDB_SEED is the first seed, and DDB_BATCH_SEEDS their number.
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cstdlib>
+#include <fstream>
+#include <map>
+
+#include "env/random.hpp"
+#include "unit/pg/talk.hpp"
+#include "unit/support/setting.hpp"
+
+namespace ddb::pg::batch_tests {
+
+std::vector<std::string> pieces(const std::string& text, const std::string& separator) {
+  std::vector<std::string> all;
+  for (size_t at = 0; at <= text.size(); at += all.back().size() + separator.size())
+    all.push_back(text.substr(at, text.find(separator, at) - at));
+  return all;
+}
+
+/// batches/common.txt explains the notation.
+class Grammar {
+ public:
+  Grammar(const std::string& dialect, uint64_t seed) : random_{seed} {
+    for (const std::string& name : {std::string{"common"}, dialect}) {
+      std::ifstream file{"t/unit/pg/batches/" + name + ".txt"};
+      REQUIRE(file.is_open());
+      for (std::string line; std::getline(file, line);) {
+        if (line.empty() || line.starts_with("--") || (line.starts_with('!') && seed % 3 != 0)) continue;
+        const size_t start = line.starts_with('!') ? 1 : 0, colon = line.find(": ");
+        for (const std::string& choice : pieces(line.substr(colon + 2), " | "))
+          rules_[line.substr(start, colon - start)].push_back(choice == "-" ? "" : choice);
+      }
+    }
+  }
+
+  std::string expand(const std::string& pattern, const std::string& alias = "x", int number = 0, int depth = 0) {
+    std::string out;
+    for (size_t at = 0; at < pattern.size(); ++at) {
+      if (pattern[at] != '{') {
+        out += pattern[at] == '@' ? alias : pattern[at] == '#' ? std::to_string(number) : pattern.substr(at, 1);
+        continue;
+      }
+      const size_t mark = pattern.find_first_of(":*}", at), end = pattern.find('}', at);
+      const std::vector<std::string>& choices = rules_.at(pattern.substr(at + 1, mark - at - 1));
+      const std::string argument = pattern.substr(mark + 1, end - mark - 1);
+      const bool repeats = pattern[mark] == '*';
+      for (int i = 1; i <= (repeats ? std::stoi(argument) : 1); ++i) {
+        const std::string& choice = choices[random_.below(choices.size())];
+        const bool ends_recursion = depth > depth_max && choice.contains('{');
+        out += (i > 1 ? ", " : "") + expand(ends_recursion ? choices[0] : choice, pattern[mark] == ':' ? argument : alias,
+                                            repeats ? i : number, depth + 1);
+      }
+      at = end;
+    }
+    return out;
+  }
+
+ private:
+  static constexpr int depth_max = 5;
+
+  Random random_;
+  std::map<std::string, std::vector<std::string>> rules_;
+};
+
+/// Hides what depends on the order in which rows are read: their order, the last digits of floats, and which of equal values is shown.
+std::string without_order(const std::string& answer) {
+  std::vector<std::string> lines = pieces(answer, "\n");
+  for (std::string& line : lines) {
+    if (!line.starts_with("D ")) continue;
+    for (std::string& value : pieces(std::exchange(line, "D ").substr(2), "|")) {
+      value.erase(value.find_last_not_of(' ') + 1);
+      for (char& c : value) c = static_cast<char>(std::tolower(static_cast<uint8_t>(c)));
+      char* end = nullptr;
+      const double number = std::strtod(value.c_str(), &end);
+      line += (!value.empty() && *end == '\0' ? fmt::format("{:.9g}", number + 1e-3 / 7) : value) + "|";
+    }
+  }
+  std::sort(lines.begin(), lines.end());
+  std::string out;
+  for (const std::string& line : lines) out += line + "\n";
+  return out;
+}
+
+/// Answers as Talk does.
+class SqliteClient final : public sql::RowSink {
+ public:
+  explicit SqliteClient(test::MemoryGateway& gateway) : session_{gateway.session()} {}
+
+  std::string ask(const std::string& statement) {
+    said_.clear();
+    const auto done = session_->execute(statement, {}, *this);
+    return done ? said_ : said_ + "E " + done.error().error.message;
+  }
+
+ private:
+  Result<void> columns(std::span<const sql::ColumnInfo> all) override {
+    for (const sql::ColumnInfo& column : all) said_ += "T " + column.name + "\n";
+    return {};
+  }
+  Result<void> row(std::span<const codec::ValueView> values) override {
+    said_ += "D ";
+    for (const codec::ValueView& value : values) {
+      if (const auto* integer = std::get_if<int64_t>(&value)) said_ += std::to_string(*integer);
+      if (const auto* real = std::get_if<double>(&value)) said_ += fmt::format("{:#}", *real);
+      if (const auto* text = std::get_if<std::string_view>(&value)) said_ += fmt::format("text|{}", *text);
+      if (const auto* blob = std::get_if<codec::BlobView>(&value)) said_ += "x" + to_hex(blob->bytes);
+      said_ += "|";
+    }
+    said_ += "\n";
+    return {};
+  }
+
+  std::unique_ptr<sql::Session> session_;
+  std::string said_;
+};
+
+/// Returns how many of the queries have finished in batches.
+uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t queries) {
+  sql::BatchCounts counts;
+  const auto gateway = std::make_shared<test::MemoryGateway>();
+  sql::CatalogOptions options;
+  options.now = [&] { return gateway->meta.now(); };
+  options.sleep = [&](Duration time) { gateway->meta.advance(time); };
+  options.batch_counts = &counts;
+  gateway->catalog.reset();
+  gateway->catalog = sql::Catalog::open(gateway->meta, gateway->kv, options).value();
+  Talk postgres{gateway, 7, true};
+  SqliteClient sqlite{*gateway};
+  const auto ask = [&](const std::string& statement) {
+    const std::string said = "\n" + (dialect == "sqlite" ? sqlite.ask(statement) : postgres.sql(statement));
+    return said.contains("\nE ") ? said.substr(said.find("\nE ") + 1) : said;  // without the rows before an error
+  };
+  Grammar grammar{dialect, seed};
+  const auto run = [&](const std::string& pattern) {
+    for (const std::string& statement : pieces(grammar.expand(pattern), "; ")) {
+      const std::string said = statement.empty() ? "" : ask(statement);
+      REQUIRE_MESSAGE(!said.starts_with("E "), "seed " << seed << ": " << statement << ": " << said);
+    }
+  };
+
+  run("{schema}");
+  uint64_t finished = 0;
+  for (uint64_t i = 0; i < queries; ++i) {
+    if (i % 10 == 9) run("{change}");
+    if (i == queries * 3 / 4) {
+      for (const std::string& statement : pieces(grammar.expand("{policies}"), "; ")) REQUIRE(does(postgres, statement));
+      run("SET ROLE clerk");
+    }
+    const bool is_exact = i % 2 == 0;
+    const std::string query = grammar.expand(is_exact ? "{exact}" : "{loose}");
+    const std::string own_write = grammar.expand(i % 15 == 14 ? "BEGIN; {change}" : "");
+    const auto answer = [&](const std::string& mode) {
+      run("{setting} = " + mode + "; " + own_write);
+      const std::string said = ask(query);
+      if (!own_write.empty()) run("ROLLBACK");
+      return is_exact ? said : without_order(said);
+    };
+    const std::string by_rows = answer("off");
+    const uint64_t before = counts.finished;
+    CHECK_MESSAGE(answer("force") == by_rows, "seed " << seed << ": " << query);
+    finished += counts.finished > before ? 1 : 0;
+  }
+  return finished;
+}
+
+void compare_dialect(const std::string& dialect) {
+  constexpr uint64_t queries = 120;
+  const uint64_t first = test::setting("DDB_SEED", 1), seeds = test::setting("DDB_BATCH_SEEDS", test::test_size(6, 100));
+  uint64_t finished = 0;
+  for (uint64_t seed = first; seed < first + seeds; ++seed) finished += compare_answers(dialect, seed, queries);
+  CHECK(finished > seeds * queries * 2 / 3);
+}
+
+TEST_CASE("batches: seeded queries of SQLite answer as without them (BT1, BT2)") { compare_dialect("sqlite"); }
+TEST_CASE("batches: seeded queries of PostgreSQL answer as without them (BT1, BT2)") { compare_dialect("postgresql"); }
+
+}  // namespace ddb::pg::batch_tests
