@@ -54,7 +54,7 @@ test_expect_success 'of the PostgreSQL layer, only the protocol sees wire messag
 # The exceptions write comments into statements that are run or shown, and never stored.
 test_expect_success 'only one file spells the marks of stored definitions' '
 	(cd "$top/libshared" && grep -rlE --include="*pp" "^[^\"/]*(\"[^\"]*\"[^\"/]*)*\"[^\"]*/[*] " .) | LC_ALL=C sort >found &&
-	printf "./%s\n" shell/commands_database.cpp sql/schema/legacy_alter.hpp sql/schema_text/row_security.hpp \
+	printf "./%s\n" shell/commands_database.cpp sql/schema/legacy_alter.hpp \
 		sql/schema_text/marks.hpp sql/row/sqlite_versions.cpp | LC_ALL=C sort >wanted &&
 	test_cmp wanted found
 '
@@ -145,6 +145,52 @@ test_expect_success 'what binds, plans or runs a statement runs no lexer' '
 
 test_expect_success 'a loop over tokens is noticed' '
 	is_noticed runs_of_lexers pg/execute/x.cpp "for (auto token : scan(text))" "sql::Lexer lexer{text};" "sql::tokenize(text)"
+'
+
+# In the PostgreSQL layer and in the checks of rights, each file that walks over tokens is listed, under its reason.
+walks_over_tokens() {
+	reads_no_tree='pg/translate/(command_words|definition_heads|folding|query_reader|respelling|temporary_names)'
+	reads_no_tree="$reads_no_tree|pg/define/(query_commands|read_command|read_definition|routine_options|statement|targets)|sql/access/statement"
+	reads_values='pg/type/(defaults|json_path_parse|namespaces|types)|pg/function/functions_(catalog|text)|pg/catalog/access'
+	edits_source='pg/translate/(binding|definition_source|domain|expression_words|printing|routine|view_source)'
+	edits_source="$edits_source|pg/define/(long_names|names|stored_expression|text)|pg/depend/reprinter"
+	reads_stored='pg/define/(checked_change|partition_table|retranslation|table_elements)|pg/catalog/catalog_routines'
+	reads_stored="$reads_stored|pg/definer/(object|policy|relation|routine)_definer|pg/depend/(earlier_definitions|table_expressions|unbound)"
+	guards='sql/access/(authorizer|harmless_conditions|policies|replacements)'
+	loop='(for|while) \(.*(tokens(\(\)|_)?\.(size|last)\(\)|: ([a-z_.]*tokens(\(\))?\)|scan\())'
+	lines_outside "$1" "$loop|\\<(find_word|Lexer|tokenize)\\>|[.]contains\\([a-z_]*[.]all\\(" \
+		"$parsers|($reads_no_tree|$reads_values|$edits_source|$reads_stored|$guards)[.]" | sed -En '\,^libshared/(pg|sql/access)/,p'
+}
+
+test_expect_success 'no further file walks over tokens' '
+	walks_over_tokens "$top" >found &&
+	test_cmp /dev/null found
+'
+
+test_expect_success 'a walk is noticed, also in a reader of definitions and over a parsed statement' '
+	for place in pg/define/x.cpp sql/access/x.cpp; do
+		is_noticed walks_over_tokens $place "for (size_t i = 1; i < s.tokens.size(); ++i)" "for (const Token& token : tokens) {" \
+			"sql::Lexer{sql}.next()" "find_word(s, span, word)" "s.contains(s.all(), word)" || return 1
+	done
+'
+
+# The listed files only pass by texts that need no closer look.
+guesses_from_text() {
+	filters='pg/(catalog/constraints|define/partition_table|definer/(routine|type)_definer|depend/dependencies|query/tree/table_functions)[.]'
+	{
+		lines_outside "$1" '\<may_(have_)?name\(' "$parsers|$filters"
+		lines_outside "$1" "${search}[a-z_:]*_mark\\)|default_sql$search|quote_text\\((sql::)?unquote\\(.*\\) ==|[!=]= \"CHECK \\(" "$parsers"
+	} | sed -En '\,^libshared/(pg|sql/access)/,p'
+}
+
+test_expect_success 'no fact is guessed from a word, a mark or the shape of a text' '
+	guesses_from_text "$top" >found &&
+	test_cmp /dev/null found
+'
+
+test_expect_success 'such a guess is noticed' '
+	is_noticed guesses_from_text pg/routine/x.cpp "asks = sql::may_name(body, word);" "rest.starts_with(locked_mark)" \
+		"column.default_sql.starts_with(quote)" "sql::quote_text(sql::unquote(x)) == x" "one.text != \"CHECK (\" + shown"
 '
 
 # The messages of SCRAM are no errors, and a node only avoids naming a directory twice.

@@ -164,6 +164,3 @@ PLACES = {
     "binary parameter": Place("$1", UPSERT + "{e} RETURNING r"),
     "fragments": Place("x", "SELECT r FROM (SELECT {e} AS r, count(*) FROM t GROUP BY 1) AS g"),
 }
-
-# By the type of x and the place. ddb refuses these with 0A000.
-UNSUPPORTED = {("pair", "binary parameter")}

@@ -83,7 +83,7 @@ def cross(connection, line, volatility):
     print(f"{line} => {usual}")
     words["answer"] = f"'{0 if usual.startswith('error') else usual.split(' | ')[0]}'::{result}"
     for name, place in cases.PLACES.items():
-        if volatility in place.volatilities and (declared, name) not in cases.UNSUPPORTED:
+        if volatility in place.volatilities:
             if (answer := outcome(connection, name, expression, words, volatility == "volatile")) != usual:
                 print(f"  {name} => {answer}")
     connection.run("DROP TABLE t")

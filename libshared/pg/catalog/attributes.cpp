@@ -20,8 +20,7 @@ namespace {
 
 DeclaredType shown_type(std::string_view declared) {
   DeclaredType type = declared_type(declared);
-  for (const char* const name : {"C", "POSIX"})  // which only the catalogs tell from the default
-    if (declared.contains(std::string{collation_word} + sql::quote_name(name))) type.collation = name;
+  if (!type.ascii_collation.empty()) type.collation = type.ascii_collation;
   return type.oid == oid::unknown ? DeclaredType{oid::text, -1} : type;
 }
 

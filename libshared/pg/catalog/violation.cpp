@@ -10,8 +10,12 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/define/stored_expression.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/row/sqlite_values.hpp"
+#include "sql/schema/alter_table.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
@@ -22,8 +26,7 @@ std::string list_of(const std::vector<std::string>& names) { return fmt::format(
 
 /// "(a, b)=(1, x)" for the literals 1 and 'x'.
 std::string key_with_values(const std::vector<std::string>& columns, std::vector<std::string> values) {
-  for (std::string& value : values)
-    if (value.starts_with('\'')) value = value.substr(1, value.size() - 2);  // sql::shown() doubles no quotes
+  for (std::string& value : values) value = sql::shown_without_quotes(value);
   return "(" + list_of(columns) + ")=(" + list_of(values) + ")";
 }
 
@@ -62,6 +65,21 @@ std::optional<Violation> unique(const ErrorFacts& key, const sql::Schema& schema
   return std::nullopt;
 }
 
+/// Returns the name of the CHECK that SQLite has reported by its name or else by its expression; empty: the table has none such.
+std::string failed_check_of(const sql::Table& table, std::string_view what) {
+  const auto& checks = descriptor_of(table).checks;
+  if (checks.empty()) return {};
+  const auto named = sql::named_constraints(table, {});
+  const auto source = kept_words(what, table);  // the SQL that runs may differ from the stored one
+  for (size_t i = 0; i < checks.size(); ++i) {
+    const std::string& stored = checks[i].expression;
+    const bool is_it = sql::same_name(named[i].name, partition_check_name(what)) ||
+                       (source ? source == kept_words(stored, table) : define::is_same_sql(stored, what));
+    if (is_it && !checks[i].serves_partitions) return named[i].name;
+  }
+  return {};
+}
+
 std::optional<Violation> check(std::string_view what, const sql::Schema& schema, std::string_view changed) {
   if (what == PartitionKey{}.constraint() || what == PartitionKey{{.list = true}}.constraint()) {
     const sql::Table* const table = schema.find_table(changed);
@@ -72,15 +90,10 @@ std::optional<Violation> check(std::string_view what, const sql::Schema& schema,
     return Violation{"no partition" + relation + " found for row", name};
   }
   std::optional<Violation> out;
-  for (const ConstraintView& one : constraints_of(schema)) {
-    if (!one.is_check()) continue;
-    if (!sql::same_name(one.name, partition_check_name(what)) && one.text != "CHECK (" + shown_expression(what, *one.table) + ")")
-      continue;
-    const bool here = sql::same_name(one.table->name, changed);
-    if (out && !here) continue;  // a trigger's table is another
-    out = of_constraint("new row for relation " + relation_in_quotes(schema, one.table->name) + " violates check", *one.table,
-                        one.name);
-    if (here) break;
+  for (const auto& [id, table] : schema.tables) {
+    const bool here = sql::same_name(table.name, changed);  // a trigger's table is another
+    if (const std::string name = here || !out ? failed_check_of(table, what) : ""; !name.empty())
+      out = of_constraint("new row for relation " + relation_in_quotes(schema, table.name) + " violates check", table, name);
   }
   return out;
 }

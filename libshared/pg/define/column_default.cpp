@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "pg/define/expression_words.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/sqlite_forms.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/column_conversion.hpp"
 #include "pg/type/datetime.hpp"
@@ -15,6 +15,7 @@
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_features.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::pg::define {
@@ -141,12 +142,9 @@ class DefaultWriter {
   const Kind kind_;
 };
 
-bool is_quoted_text(const std::string& sql) { return sql::quote_text(sql::unquote(sql)) == sql; }
-
 /// Of a DEFAULT that is a text to SQLite.
-std::string typed_literal(const sql::Column& column) {
+std::string typed_literal(const sql::Column& column, const std::string& said) {
   const uint32_t type = declared_type(column.type).oid;
-  std::string said = sql::unquote(column.default_sql);
   if (type == oid::numeric && Decimal::of(said) && !said.starts_with('-')) return said;
   const std::string text = sql::quote_text(is_moment(type) ? without_rank(said) : said), made = made_name(column.type);
   // Without a length, "character" and "bit" would cut it to one.
@@ -167,7 +165,8 @@ std::optional<std::string> retyped_default(const Text& text, const sql::Column& 
   if (words.empty() || sql::identity_of(column) != sql::Identity::none || !sql::drawn_by(column).empty()) return std::nullopt;
   const DeclaredType from = declared_type(column.type), to = declared_type(declared);
   if (keeps_values(from, to) && !sql::source_of_default(column.default_sql)) return std::nullopt;
-  if (is_quoted_text(column.default_sql) && (!is_assignable(from.oid, to.oid) || is_enumeration(to.oid))) {
+  const bool is_text_literal = sql::DefaultLiteral::decode(column.default_sql).kind == sql::DefaultLiteral::Kind::text;
+  if (is_text_literal && (!is_assignable(from.oid, to.oid) || is_enumeration(to.oid))) {
     if (text.reading().strict && from.oid != to.oid)
       stop("42804", "default for column \"" + column.name + "\" cannot be cast automatically to type " + type_words(to.oid, -1));
     words = column.default_sql;  // releases have read it as a value of the new type
@@ -175,26 +174,21 @@ std::optional<std::string> retyped_default(const Text& text, const sql::Column& 
   const Parsed parsed{"SELECT " + words, text};
   if (!parsed) return std::nullopt;  // it is in SQLite's dialect
   const std::string sql = must(unplaced(caught([&] { return default_value(sole_expression(parsed), declared); })));
-  return sql == column.default_sql || sql == "(" + column.default_sql + ")" ? std::nullopt : std::optional{sql};
+  return sql == column.default_sql || sql::recorded_default(sql) == column.default_sql ? std::nullopt : std::optional{sql};
 }
 
 std::string default_words(const sql::Column& column) {
-  static constexpr std::pair<std::string_view, std::string_view> words[]{{"null", ""},
-                                                                         {"true", "true"},
-                                                                         {"false", "false"},
-                                                                         {"current_timestamp", "CURRENT_TIMESTAMP"},
-                                                                         {"current_date", "CURRENT_DATE"}};
+  using Literal = sql::DefaultLiteral::Kind;
   const std::string& sql = column.default_sql;
   if (const auto source = sql::source_of_default(sql)) return from_comment(*source);
   if (sql == uuid_default) return "gen_random_uuid()";
   if (sql == now_default) return "now()";
-  if (const auto word = look_up(words, sql::to_lower(sql))) return std::string{*word};
-  if (is_quoted_text(sql)) return typed_literal(column);
-  if (const sql::Token first = sql::Lexer{sql}.next(); first.kind == sql::TokenKind::blob && first.size == sql.size())
-    return "'\\x" + sql.substr(2) + "::bytea";
-  if (sql != "Infinity" && sql != "9e999" && sql != "-9e999") return sql;
+  const auto [kind, text] = sql::DefaultLiteral::decode(sql);
+  if (kind == Literal::text) return typed_literal(column, text);
+  if (kind == Literal::blob) return "'\\x" + text + "'::bytea";
+  if (kind != Literal::infinity) return kind == Literal::other ? sql : text;
   const uint32_t type = declared_type(column.type).oid;
-  return !is_real(type) ? sql : (sql == "-9e999" ? "'-Infinity'::" : "'Infinity'::") + type_words(type, -1);
+  return is_real(type) ? sql::quote_text(text) + "::" + type_words(type, -1) : sql;
 }
 
 std::optional<std::string> constant_value(const std::string& sql) {

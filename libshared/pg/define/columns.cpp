@@ -95,8 +95,9 @@ std::string declaration(const Text& text, const Node& type, const Node& collatio
     if (depth == domain_depth_max) stop("42P17", "domain " + domain->name + " is based on itself, or on too many others");
     const Parsed below{"CREATE DOMAIN d AS " + (type["arrayBounds"] ? domain->as_array() : domain->definition), text};
     const Node& root = below.root();
-    if (type["arrayBounds"] && root["typeName"]["arrayBounds"].size() > 1) unsupported("an array of a domain over an array");
     type.skip();
+    const uint32_t base = type_written(text.schema(), sql::quote_name(domain->name)).oid;
+    if (type["arrayBounds"] && queries::is_array(base)) return std::string{type_of(domain_array_type(base)).name};
     return declaration(below.text(), root["typeName"], collation || type["arrayBounds"] ? collation : root["collClause"],
                        depth + 1);
   }

@@ -7,7 +7,6 @@
 #include <array>
 
 #include "pg/define/columns.hpp"
-#include "pg/define/expression_words.hpp"
 #include "pg/define/key_orders.hpp"
 #include "pg/define/long_names.hpp"
 #include "pg/define/names.hpp"
@@ -18,6 +17,7 @@
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/null_keys.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -25,6 +25,7 @@
 #include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/index_words.hpp"
+#include "sql/schema_text/old_definitions.hpp"
 
 namespace ddb::pg::define {
 

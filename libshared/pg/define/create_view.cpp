@@ -39,7 +39,8 @@ std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
   if (has_numeric_ends(kind.type)) return keeping_zeros(std::string{type.name});
   if (is_integer(kind.type) || is_real(kind.type) || type.category == 'D') return std::string{type.name};
   std::string declared = type.category == 'A' ? std::string{type.name} : as_declared(type_words(kind.type, kind.modifier));
-  if (const std::string language = language_collation(kind.collation); !language.empty())
+  if (const std::string language = kind.ascii_case && is_text(kind.type) ? "C" : language_collation(kind.collation);
+      !language.empty())
     declared.insert(std::min(declared.find('('), declared.size()), std::string{collation_word} + sql::quote_name(language));
   return declared;
 }
@@ -51,7 +52,7 @@ std::string result_column(const Text& text, const std::string& name, const Kind&
   sql::Table table;
   table.columns.push_back({.id = 1, .name = name, .type = type, .default_sql = {}, .missing = {}});
   DomainRules rules = DomainRules::of(text.schema(), table.columns.front(), kind.domain);
-  rules.not_null = rules.not_null && !(kind.nullable && kind.table != 0);  // an outer join makes NULLs of any domain
+  if (kind.nullable) rules.admit_null();  // outer joins and empty subqueries make NULLs of any domain
   return fmt::format("{} {}{}{}", sql::quote_name(name), kind.domain.empty() ? "" : sql::domain_clause(kind.domain),
                      with_order(type), rules.clauses(text, table));
 }

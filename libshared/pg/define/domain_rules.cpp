@@ -26,6 +26,12 @@ std::string stored_default_of(const DomainRules& rules, const Text& text, const 
   return default_value(sole_expression({"SELECT " + rules.default_words, text}), table.find_column(rules.column)->type);
 }
 
+/// True if the condition has a part that makes something else of a NULL.
+bool looks_at_null(const Node& node) {
+  return node.is("NullTest") || node.is("BooleanTest") || node.is("CoalesceExpr") || node.is("CaseExpr") ||
+         node["kind"].text() == "AEXPR_DISTINCT" || std::ranges::any_of(node, looks_at_null);
+}
+
 }  // namespace
 
 DomainRules DomainRules::of(const sql::Schema& schema, const sql::Column& column, const std::string& domain) {
@@ -51,6 +57,13 @@ DomainRules DomainRules::of(const sql::Schema& schema, const sql::Column& column
 
 DomainRules DomainRules::of(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
   return of(schema, column, descriptor_of(table).column(column.name).domain);
+}
+
+void DomainRules::admit_null() {
+  not_null = false;
+  for (Check& check : checks)
+    if (const auto tree = Tree::of("SELECT " + check.condition); tree && looks_at_null(tree->root()))
+      check.condition = fmt::format("{} IS NOT DISTINCT FROM NULL OR ({})", sql::quote_name(column), check.condition);
 }
 
 std::string DomainRules::clauses(const Text& text, const sql::Table& table) const {

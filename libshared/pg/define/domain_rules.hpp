@@ -24,6 +24,9 @@ struct DomainRules {
   /// The same with the domain that the table has stored.
   static DomainRules of(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
 
+  /// Lifts NOT NULL, and lets a NULL pass the checks.
+  void admit_null();
+
   /// Returns them as they follow the type in the column's definition, in SQLite's words.
   std::string clauses(const Text& text, const sql::Table& table) const;
   /// Returns the names that the checks have in a table that has these rules.

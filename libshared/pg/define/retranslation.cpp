@@ -6,7 +6,6 @@
 #include <functional>
 
 #include "pg/define/column_default.hpp"
-#include "pg/define/expression_words.hpp"
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
@@ -15,6 +14,7 @@
 #include "pg/define/stored_expression.hpp"
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/binding.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/type/list_text.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"

@@ -5,6 +5,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
 
 namespace ddb::pg {
 
@@ -21,8 +22,9 @@ std::string sequence_literal(const sql::Schema& schema, const sql::Table& table)
 std::string with_sequences_shown(const std::string& text, const sql::Schema& schema) {
   const sql::ParsedStatement s = sql::parse_statement(text);
   sql::Edits edits{text};
-  for (size_t i = 2; i < s.tokens.size(); ++i) {
-    if (!s.is(i - 2, "nextval") || s.tokens[i].kind != sql::TokenKind::string || !s.symbol(i + 1, ")")) continue;
+  for (const sql::NamingCall& call : sql::naming_calls(s)) {
+    if (call.function != "nextval" || !call.name) continue;
+    const size_t i = *call.name;
     const auto found = sql::find_sequence(schema, s.name(i));
     edits.replace(s.tokens[i].offset, s.tokens[i].end(),
                   found ? sequence_literal(schema, *found->table) : std::string{s.at(i)} + "::regclass");

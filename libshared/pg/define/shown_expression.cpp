@@ -7,25 +7,21 @@
 #include <optional>
 #include <vector>
 
-#include "pg/define/expression_words.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
-#include "sql/parse/head.hpp"
 
 namespace ddb::pg {
 
 namespace {
-
-/// SQLite's || binds more strongly than a product, as this operator of PostgreSQL's does.
-constexpr std::string_view sqlite_concatenation = "^";
 
 /// An expression's last operation, by its strength.
 enum class Strength : uint8_t { either, both, negation, comparison, sum, product, sign, none };
@@ -37,34 +33,6 @@ struct Shown {
   bool is_text = false;          // a literal
   std::string made = {};         // the name of an enumeration
 };
-
-/// LIKE's pattern for what GLOB's matches; nullopt: it has a set of characters.
-std::optional<std::string> like_pattern(std::string_view glob) {
-  std::string out;
-  for (size_t i = 0; i < glob.size(); ++i) {
-    const bool single = glob[i] == '[' && i + 2 < glob.size() && glob[i + 2] == ']' && glob[i + 1] != '^';
-    if (glob[i] == '[' && !single) return std::nullopt;
-    if (single) ++i;
-    if (!single && (glob[i] == '*' || glob[i] == '?')) {
-      out += glob[i] == '*' ? '%' : '_';
-      continue;
-    }
-    if (glob[i] == '%' || glob[i] == '_' || glob[i] == '\\') out += '\\';
-    out += glob[i];
-    if (single) ++i;
-  }
-  return out;
-}
-
-constexpr size_t json_renamings = 5;  // the calls of replace() in queries::json_type_name()
-
-/// If that form begins at this token, returns the token behind its json_type(...); else zero.
-size_t end_of_json_type_name(const sql::ParsedStatement& s, size_t token) {
-  for (size_t i = 0; i < json_renamings; ++i, token += 2)
-    if (!s.is(token, "replace") || !s.symbol(token + 1, "(")) return 0;
-  const size_t end = s.is(token, "json_type") ? sql::skip_parentheses(s, token + 1, s.tokens.size()) : 0;
-  return s.at(end + 1) == "'text'" && s.at(end + 3) == "'string'" ? end : 0;
-}
 
 class ShownExpression {
  public:
@@ -82,8 +50,8 @@ class ShownExpression {
   Shown unknown() { return ok_ = false, Shown{}; }
   /// In lower case: the word with which a node begins, which its members may not tell.
   std::string word_of(const Node& node) const {
-    const sql::Token token = sql::Lexer{query_, node.offset()}.next();
-    return sql::to_lower(sql::unquote(query_.substr(token.offset, token.size)));
+    const std::string_view rest = query_.substr(std::min(node.offset(), query_.size()));
+    return sql::to_lower(sql::unquote(rest.substr(0, first_token(rest).size)));
   }
 
   Shown shown(const Node& node) {
@@ -280,56 +248,34 @@ class ShownExpression {
   bool ok_ = true;
 };
 
-}  // namespace
-
-std::string in_postgres_words(std::string_view expression) {
-  const sql::ParsedStatement s = sql::parse_statement(expression);
-  sql::Edits edits{expression};
-  const auto replace = [&](size_t i, std::string text) { edits.replace(s.tokens[i].offset, s.tokens[i].end(), std::move(text)); };
-  for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
-    const size_t pattern = s.is(i + 1, "CAST") ? i + 3 : i + 1;
-    const bool literal = pattern < s.tokens.size() && s.tokens[pattern].kind == sql::TokenKind::string;
-    if (const size_t close = end_of_json_type_name(s, i); close != 0) {
-      edits.replace(s.tokens[i].offset, s.tokens[i + 2 * json_renamings].end(), "jsonb_typeof");
-      edits.replace(s.tokens[close - 1].end(), s.tokens[sql::skip_parentheses(s, i + 1, s.tokens.size()) - 1].end(), "");
-    }
-    if (s.is(i, "LIKE")) replace(i, "ILIKE");
-    if (s.is(i, "REGEXP")) {
-      if (s.is(i - 1, "NOT")) replace(i - 1, "!~"), replace(i, "");
-      else replace(i, "~");
-    }
-    const auto like = s.is(i, "GLOB") && literal ? like_pattern(sql::unquote(s.at(pattern))) : std::nullopt;
-    if (like) replace(i, "LIKE"), replace(pattern, sql::quote_text(*like));
-  }
-  return shown_definition(edits.apply());
+void remove_idle_schemas(const Node& node, std::string_view query, sql::Edits& edits) {
+  for (const Node& child : node) remove_idle_schemas(child, query, edits);
+  const Node& names = node["funcname"];
+  const std::string_view name = names.back().text();
+  if (names.size() != 2 || name == "extract" || name == "position") return;
+  // The grammar gives some calls a schema that their text lacks.
+  const bool is_written = query.substr(token_behind(query, node.offset()), 1) == ".";
+  if (is_written && names.at(0).text() == (queries::signatures_of(name).empty() ? "public" : "pg_catalog"))
+    edits.replace(node.offset(), token_behind(query, node.offset(), 2), "");
 }
 
+}  // namespace
+
 std::string with_bare_calls(std::string_view expression) {
-  const Tokens tokens = scan(expression);
-  sql::Edits edits{expression};
-  for (size_t i = 0; i + 3 < tokens.last(); ++i) {
-    if (!tokens.is(i + 1, ".") || !tokens.is(i + 3, "(") || tokens.is(i - 1, "::") || tokens.is(i - 1, "AS")) continue;
-    const bool is_built_in = !queries::signatures_of(tokens.name(i + 2)).empty();
-    const bool has_syntax = tokens.is_any(i + 2, {"extract", "position"});
-    if (tokens.is(i, is_built_in ? "pg_catalog" : "public") && !has_syntax)
-      edits.replace(tokens[i].offset, tokens[i + 2].offset, "");
-  }
-  return edits.apply();
+  constexpr std::string_view select = "SELECT ";
+  const std::string query = std::string{select}.append(expression);
+  sql::Edits edits{query};
+  if (const auto tree = Tree::of(query)) remove_idle_schemas(tree->root(), query, edits);
+  return edits.apply(select.size(), query.size());
 }
 
 std::string shown_expression(std::string_view sql, const sql::Table& table, Parentheses parentheses) {
   const auto kept = kept_words(sql, table);
   std::string words = kept ? with_bare_calls(*kept) : in_postgres_words(sql);
-  const std::string query = "SELECT (" + words + "\n)";
-  const Tokens tokens = scan(query);
-  sql::Edits edits{query};
-  for (size_t i = 0; !kept && i < tokens.last(); ++i)
-    if (tokens.is(i, "||")) edits.replace(tokens[i].offset, tokens[i].end(), fmt::format(" {} ", sqlite_concatenation));
-    else if (tokens.is_any(i, {"char", "time"}) && tokens.is(i + 1, "(") && !tokens.is(i - 1, "AS"))  // functions of SQLite's
-      edits.replace(tokens[i].offset, tokens[i].end(), sql::quote_name(tokens.text(i)));
+  const std::string query = "SELECT (" + (kept ? words : in_postgres_words(sql, true)) + "\n)";
   static const sql::Schema none;
   Draft draft{query};
-  if (draft.edit(std::move(edits)); !kept) draft.edit(respelled_tokens(draft.text(), none));
+  if (!kept) draft.edit(respelled_tokens(draft.text(), none));
   const auto tree = draft.parsed(none);
   if (!tree) return words;
   return ShownExpression{draft.text(), table, parentheses, kept.has_value()}

@@ -8,9 +8,6 @@
 
 namespace ddb::pg {
 
-/// An expression as PostgreSQL spells it: LIKE for GLOB, ILIKE for LIKE, ~ for REGEXP. GLOBs with sets of characters stay.
-std::string in_postgres_words(std::string_view expression);
-
 /// (a > 0), with parentheses around every operation, or only around those that need them, and with the types of texts that stand beside
 /// columns of `table`. What is beyond this, as CASE, stays as in_postgres_words() has it.
 enum class Parentheses : uint8_t { all, needed };

@@ -7,7 +7,6 @@
 
 #include "base/cause.hpp"
 #include "pg/define/columns.hpp"
-#include "pg/define/expression_words.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/query/tree/build.hpp"
@@ -15,6 +14,7 @@
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/sqlite_forms.hpp"
 #include "pg/query/tree/walk.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"

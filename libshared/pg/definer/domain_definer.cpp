@@ -46,6 +46,8 @@ bool has_domain(const sql::Schema& schema, const DeclaredType& type, const sql::
   const TypeDomains domains = TypeDomains::of(schema, type.oid, type.domain);
   if (std::ranges::count(domains.own, &domain) > 0) return true;
   if (domains.container.empty()) return false;
+  if (const auto* const inner = domains.inner_arrays)
+    return has_domain(schema, type_written(schema, sql::quote_name(inner->name)), domain);
   if (const uint32_t element = type_of(type.oid).element; element != oid::unknown)
     return has_domain(schema, {.oid = element, .domain = type.domain}, domain);
   return std::ranges::any_of(Composite::find(schema, type.oid).value().attributes, [&](const Composite::Attribute& one) {

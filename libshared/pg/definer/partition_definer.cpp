@@ -103,12 +103,10 @@ std::vector<std::string> own_definitions(const sql::Table& table, const sql::Tab
         column.not_null && !above.not_null && above.id != parent.rowid_alias)
       out.push_back(add + sql::quote_name(column.name + "_not_null") + " CHECK (" + sql::quote_name(column.name) +
                     " IS NOT NULL)");
-  const sql::ParsedStatement create = sql::parse_statement(table.sql);
-  const auto inherited = sql::named_constraints(parent, {});
-  for (const auto& [name, text] : sql::named_constraints(table, {}))
-    if (std::ranges::count(inherited, name, &sql::NamedConstraint::name) == 0)
-      out.push_back(add + sql::quote_name(name) + " " +
-                    std::string{create.cut({sql::find_word(create, text, "CHECK"), text.last})});
+  const auto inherited = sql::named_constraints(parent, {}), own = sql::named_constraints(table, {});
+  for (size_t i = 0; i < own.size(); ++i)
+    if (std::ranges::count(inherited, own[i].name, &sql::NamedConstraint::name) == 0)
+      out.push_back(add + sql::quote_name(own[i].name) + " " + descriptor_of(table).checks[i].sql);
   return out;
 }
 

@@ -16,6 +16,7 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
 #include "sql/schema/schema_part.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -51,7 +52,7 @@ bool gives_rows(std::string_view statement) {
   const sql::ParsedStatement s = sql::parse_statement(statement);
   if (s.head.kind == sql::StatementKind::select) return true;
   const bool changes = s.head.kind >= sql::StatementKind::insert && s.head.kind <= sql::StatementKind::erase;
-  return changes && sql::find_word(s, {0, s.tokens.size()}, "RETURNING") < s.tokens.size();
+  return changes && !s.head.dml.returning.empty();
 }
 
 bool returns_value(const std::vector<BlockStep>& steps) {
@@ -129,12 +130,12 @@ void check_columns(const TriggerCommand& command, const sql::Table& table) {
     stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", column, table.name));
   };
   const sql::ParsedStatement s = sql::parse_statement(command.condition);
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if ((!s.is(i, "OLD") && !s.is(i, "NEW")) || !s.symbol(i + 1, ".")) continue;
+  for (const sql::RowReference& row : sql::row_references(s, s.all())) {
     if (!command.each_row) stop("42P17", "statement trigger's WHEN condition cannot reference column values");
-    if (const std::string event = s.is(i, "OLD") ? "INSERT" : "DELETE"; std::ranges::count(command.events, event) > 0)
-      stop("42P17", fmt::format("{} trigger's WHEN condition cannot reference {} values", event, s.is(i, "OLD") ? "OLD" : "NEW"));
-    if (!s.symbol(i + 2, "*") && !s.is(i + 2, "TABLEOID") && table.find_column(s.name(i + 2)) == nullptr) absent(s.name(i + 2));
+    if (const std::string event = row.is_new ? "DELETE" : "INSERT"; std::ranges::count(command.events, event) > 0)
+      stop("42P17", fmt::format("{} trigger's WHEN condition cannot reference {} values", event, row.is_new ? "NEW" : "OLD"));
+    if (row.column != "*" && !sql::same_name(row.column, "tableoid") && table.find_column(row.column) == nullptr)
+      absent(row.column);
   }
   for (const std::string& event : command.events) {
     const sql::ParsedStatement update = sql::parse_statement(event);

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/cause.hpp"
-#include "pg/define/expression_words.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
@@ -14,11 +13,13 @@
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/definition_heads.hpp"
 #include "pg/translate/domain.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -34,16 +35,6 @@ constexpr size_t part_size_max = size_t{1} << 16;  // bounds the work on one exp
 
 sql::Reference object_at(const std::string& name, std::vector<size_t> offsets = {}) {
   return {Use::object, name, "", name, std::move(offsets)};
-}
-
-bool is_of_word(char c) { return (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') || sql::is_digit(c) || c == '_'; }
-
-/// Anywhere, also in a comment or a literal. No quoting changes such a word.
-bool has_word(std::string_view text, std::string_view word) {
-  for (size_t at = text.find(word); at != text.npos && !word.empty(); at = text.find(word, at + 1))
-    if ((at == 0 || !is_of_word(text[at - 1])) && (at + word.size() == text.size() || !is_of_word(text[at + word.size()])))
-      return true;
-  return word.empty();
 }
 
 /// The expression behind `expression_head`, over a row of the table. `column`: that stores it, or nullptr.
@@ -148,8 +139,7 @@ const std::vector<Dependent>& Dependencies::parts_of(uint64_t id) {
 
 std::vector<const Dependent*> Dependencies::dependents(const std::string& object, bool in_tables) {
   const std::string_view name = place_of(schema(), object).name;
-  const std::string word = sql::to_lower(std::string_view{name.begin(), std::ranges::find_if_not(name, is_of_word)});
-  const auto may_name = [&](const std::string& text) { return has_word(sql::to_lower(text), word); };
+  const auto may_name = [&](const std::string& text) { return sql::may_have_name(text, name); };
   // A text that has no binding uses a type by any column or function that has it.
   const bool is_type =
       stored_.find_type(object) != nullptr && stored_.find_table(object) == nullptr && made_type(stored_, object);

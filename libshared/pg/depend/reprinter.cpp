@@ -6,11 +6,11 @@
 
 #include "pg/define/column_default.hpp"
 #include "pg/define/command.hpp"
-#include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/depend/unbound.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"

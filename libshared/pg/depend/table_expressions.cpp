@@ -1,7 +1,7 @@
 #include "pg/depend/table_expressions.hpp"
 
-#include "pg/define/expression_words.hpp"
 #include "pg/define/names.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 

@@ -85,7 +85,10 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
       broken = described.error();
     return std::unexpected(described.error());
   };
+  std::map<std::string, std::string> stated;
+  reading.stated_schemas = &stated;
   auto made = read_statement(reading);
+  if (made && !stated.empty()) (*made)->stated_schemas = std::move(stated);
   if (broken) return std::unexpected(*std::move(broken));
   if (!made && transaction_.has_failed() && made.error().sqlstate != "42601") return aborted();
   return made;
@@ -174,9 +177,12 @@ SqlResult<void> Planner::may_run(const Statement& statement) const {
   if (state_.settings.parsed().read_only && writes(statement) && !writes_only_by_views(statement)) {
     return refuse("25006", "cannot execute this statement in a read-only transaction");
   }
-  if (statement.written.locked.empty()) return {};
+  if (!statement.written.effects.locks_rows) return {};
+  const bool only_by_views = statement.written.locked.empty();
+  if (only_by_views && !state_.settings.parsed().strict) return {};  // releases have read them
   if (state_.settings.parsed().read_only && statement.kind != StatementKind::explain)
     return refuse("25006", "cannot lock rows in a read-only transaction");
+  if (only_by_views) return {};
   if (auto opened = connection_.open(); !opened) return opened;
   return connection_->may_lock_rows(statement.written.locked);
 }

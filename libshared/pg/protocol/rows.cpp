@@ -35,10 +35,22 @@ bool put_plain_field(Bytes& out, const Field& field, const sql::ValueView& value
 
 /// The zeros of a numeric(10,2) and the spaces of a char(5) are not stored, but the binary forms have them too.
 SqlResult<void> put_binary_field(Bytes& out, const Field& field, const sql::ValueView& value, const Settings& settings) {
-  if (field.modifier < 0 || (field.type != oid::numeric && field.type != oid::bpchar)) return put_binary(out, field.type, value);
+  if (field.modifier < 0 || (field.type != oid::numeric && field.type != oid::bpchar))
+    return put_binary(out, field.type, value, field.parts);
   Bytes padded;
   put_field(padded, field, value, settings);
   return put_binary(out, field.type, std::string_view{padded});
+}
+
+/// For Field::parts. A field whose type clients do not know is sent as a text.
+std::vector<Field> record_parts(const Kind& kind) {
+  std::vector<Field> out;
+  if (!kind.fields) return out;
+  for (const auto& [name, part] : *kind.fields) {
+    const bool keeps_type = queries::is_made(part.type) || part.type == oid::record;
+    out.push_back({.name = name, .type = keeps_type ? part.type : type_of(part.type).oid, .parts = record_parts(part)});
+  }
+  return out;
 }
 
 }  // namespace
@@ -101,6 +113,7 @@ std::vector<Field> fields_of(const Statement& statement, std::span<const sql::Co
       field.place = typed[i].kind.place;
     }
     if (!formats.empty()) field.format = formats.size() == 1 ? formats[0] : i < formats.size() ? formats[i] : Format::text;
+    if (field.format == Format::binary && read) field.parts = record_parts(typed[i].kind);
     fields.push_back(std::move(field));
   }
   return fields;

@@ -50,7 +50,8 @@ sql::StatementEffects statement_effects(const Effects& effects, const Survey& su
           .calls_routine = effects.has(Trait::volatile_call),
           .calls_volatile_routine = effects.has(Trait::volatile_call),
           .routines_use_rows =
-              !survey.calls || survey.view_calls || bodies.is_opaque || bodies.uses_sequence || !bodies.relations.empty()};
+              !survey.calls || survey.view_calls || bodies.is_opaque || bodies.uses_sequence || !bodies.relations.empty(),
+          .locks_rows = effects.has(Trait::view_lock)};
 }
 
 /// Returns the temporary tables that the statement reads and its functions may write.
@@ -91,6 +92,7 @@ Written translated(const Node& node, size_t size, const Context& context) {
   const bool has_columns = !out.is_call || !tree.from.empty();
 
   if (survey.locks) tree = with_locked_relations(tree, context.schema, out.locked);
+  out.effects.locks_rows |= !out.locked.empty();
   if (!out.is_call && (survey.bodies.defines || survey.bodies.is_opaque))
     tree = with_marked_calls(tree, [&](const Callee& callee) { return body_effects(context, callee).defines; });
   if (!out.is_call && survey.calls) tree = with_values_ahead(std::move(tree));
@@ -107,13 +109,21 @@ Written translated(const Node& node, size_t size, const Context& context) {
   print_into(out, tree, {}, context.view);
   for (size_t i = 0; has_columns && i < tree.targets.size(); ++i) {
     out.columns.push_back({tree.targets[i].name, tree.targets[i].value.kind});
-    if (out.columns.back().kind.type == dynamic) out.columns.back().kind.type = oid::unknown;
+    Kind& kind = out.columns.back().kind;
+    if (kind.type == dynamic) kind.type = oid::unknown;
+    kind.fields = record_fields(context.schema, kind);
   }
-  if (!out.locking.empty()) out.tree = shared(std::move(tree));
+  if (!out.locking.empty() || context.keeps_tree) out.tree = shared(std::move(tree));
   return out;
 }
 
 }  // namespace
+
+void Written::print_again() {
+  parts.clear();
+  print_into(*this, *tree, {}, false);
+  sql += as_of, rest += as_of;
+}
 
 Written Written::with_slots(const Slots& slots) const {
   Written out{.sql = {},

@@ -48,12 +48,15 @@ struct Written {
   bool minds_locks = false;                       // it says SKIP LOCKED or NOWAIT
   std::vector<std::string> locked = {};           // the stored tables and views that those apply to
   std::vector<LockingQuery> locking = {};         // those whose rows can be chosen first, inner ones before outer ones
-  std::shared_ptr<const Select> tree = {};        // as rewritten, if there are any
+  std::shared_ptr<const Select> tree = {};        // as rewritten, if there are any or Context::keeps_tree
 
   std::vector<WithPart> modifying_ctes = {};  // empty: no part of its WITH changes rows
   std::vector<PrintedPart> parts = {};        // one for each of them
   std::string rest = {};                      // the statement behind those
+  std::string as_of = {};                     // a space and the AS OF SYSTEM TIME that `sql` and `rest` end with
 
+  /// Makes `sql`, `parts` and `rest` those of a changed `tree`.
+  void print_again();
   /// Returns the statement that runs once the rows of `locking` are chosen.
   Written with_slots(const Slots& slots) const;
 };

@@ -217,7 +217,7 @@ void Activation::declare(const Block::Variable& variable, std::string_view label
   if (value.is_null() && variable.not_null)
     stop("22004", "null value cannot be assigned to variable \"" + variable.name + "\" declared NOT NULL");
   if (!variable.value.empty() || !scope_[slot].type.domain.empty())
-    assign({slot}, variable.value.empty() ? scope_[slot].datum : std::move(value));
+    assign({slot}, variable.value.empty() ? Datum{{.type = oid::text}} : std::move(value));
   scope_[slot].declaration = &variable;
 }
 

@@ -9,6 +9,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/query/bind/bodies.hpp"
 #include "pg/query/tree/built_in_routines.hpp"
 #include "pg/routine/activation.hpp"
 #include "pg/type/array.hpp"
@@ -53,10 +54,10 @@ Value call_built_in(Values& values, std::string_view routine, std::span<const co
 
 /// To the function of a trigger for rows, the table is the row's partition.
 void add_partitions(Cache::Trigger& trigger, const sql::Schema& schema, const sql::Table& table) {
-  const std::string& body = trigger.function->routine.body;
   const auto key = PartitionKey::of(table);
   if (!key || !trigger.command.each_row) return;
-  trigger.asks_for_partition = sql::may_name(body, "tg_table_") || sql::may_name(body, "tg_rel");
+  for (const char* const name : {"tg_table_name", "tg_table_schema", "tg_relname", "tg_relid"})
+    trigger.asks_for_partition |= queries::may_read_variable(trigger.function->routine, name);
   std::string cases = "WHEN 0 THEN 0", columns;
   for (const Partition& one : partitions_of(schema, table.name)) {
     cases += fmt::format(" WHEN {} THEN {}", one.condition, trigger.variables.size());

@@ -7,6 +7,7 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/domains.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -150,6 +151,7 @@ Datum Values::converted(Datum datum, const Kind& type) {
 }
 
 Value Values::converted(Value value, const Kind& from, const Kind& type) {
+  if (codec::is_null(value) && from.domain == type.domain) return value;  // an outer join makes NULLs of any domain
   if (type.domain.empty()) {
     if (codec::is_null(value) || (from.type == type.type && from.modifier == type.modifier && from.exact == type.exact))
       return value;
@@ -167,11 +169,16 @@ void Values::check_parts(const Value& value, const Kind& type) {
   if (text == nullptr) return;
   const auto check = [&](Value part, const Kind& kind) {
     if (kind.domain.empty()) check_parts(part, kind);
-    else converted(std::move(part), kind, kind);
+    else
+      converted(std::move(part), {.type = kind.type, .modifier = kind.modifier, .exact = kind.exact, .fields = kind.fields},
+                kind);
   };
   if (is_composite(type.type)) {
     Datum row = unpacked(value, type);
     for (size_t i = 0; i < row.fields.size(); ++i) check(std::move(row.fields[i]), (*row.kind.fields)[i].kind);
+  } else if (const auto* const inner = TypeDomains::of(*schema_, type.type, type.domain).inner_arrays) {
+    const Kind element = declared(bound_name(*schema_, inner->name), {});
+    for (const auto& leaf : leaves_of(*text)) converted(leaf ? Value{*leaf} : Value{}, {.type = oid::text}, element);
   } else if (queries::is_array(type.type)) {
     Kind element = queries::element_kind(type);
     element.domain = type.domain;

@@ -320,10 +320,8 @@ queries::Source bound_row(const sql::Table& table, std::string_view name, const 
 std::vector<std::string> callees_in(std::string_view sql) {
   const sql::ParsedStatement s = sql::parse_statement(sql);
   std::vector<std::string> out;
-  for (size_t i = 2; i < s.tokens.size(); ++i) {
-    const bool is_call = s.at(i - 2).starts_with("pg_call") || s.at(i - 2) == queries::immutable_call_function;
-    if (is_call && s.tokens[i].kind == sql::TokenKind::string && !is_built_in_routine(s.name(i))) out.push_back(s.name(i));
-  }
+  for (const sql::NamingCall& call : sql::naming_calls(s))
+    if (!call.names_sequence && call.name && !is_built_in_routine(s.name(*call.name))) out.push_back(s.name(*call.name));
   return out;
 }
 

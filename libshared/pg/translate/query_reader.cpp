@@ -11,6 +11,8 @@
 #include "pg/query/tree/complexity.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/binding.hpp"
+#include "pg/translate/expression_words.hpp"
+#include "pg/translate/long_list.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
@@ -18,6 +20,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/effects.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/write/typed_values.hpp"
@@ -69,8 +72,8 @@ SqlResult<Tree> tree_of(const sql::View& view, const Reading& reading) {
   const sql::ViewText& text = sql::query_of(view);
   if (const auto source = present_source(text, reading.schema, reading.zone)) return Draft{*source}.parsed(reading.schema);
   const sql::ParsedStatement s = sql::parse_statement(text.sql);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is(i, "LIKE")) return refuse("0A000", "the view has SQLite's LIKE");
+  for (const sql::SyntaxNode& node : s.tree().nodes())
+    if (s.is(node.token, "LIKE")) return refuse("0A000", "the view has SQLite's LIKE");
   return Draft{text.sql}.parsed(reading.schema);
 }
 
@@ -101,12 +104,18 @@ class QueryReader {
             .view = view,
             .awaits_tables = reading.awaits_tables,
             .strict = reading.strict,
+            .keeps_tree = keeps_trees_,
             .stored = stored,
             .path = reading.path ? *reading.path : std::span<const std::string>{},
             .alias_prefix = reading.alias_prefix,
             .columns_of_view = [this, &reading](const sql::View& one) { return columns_of(one, reading); },
             .query_of_view = [&reading](const sql::View& one) { return tree_of(one, reading); },
             .effects_of_view = [this, &reading](const sql::View& one) { return effects_of(one, reading.schema); },
+            .query_of_expression =
+                [&reading](std::string_view expression, const sql::Table& table) {
+                  const auto kept = kept_words(expression, table);
+                  return Draft{"SELECT " + (kept ? *kept : in_postgres_words(expression))}.parsed(reading.schema);
+                },
             .describe =
                 [&reading](const queries::Select& query) {
                   const std::vector<sql::ColumnInfo> none;
@@ -151,8 +160,11 @@ class QueryReader {
       parsed = parsed || tree;
       const bool tells_more = tree.has_value() || draft.is_edited();
       auto written = write(reading, draft, std::move(tree), view);
-      if (written && past) (written->sql += ' ') += reading.text.substr(past->offset, past->size);
-      if (written && past) written->locking.clear(), written->rest.append(" ").append(reading.text, past->offset, past->size);
+      if (written && past) {
+        written->as_of = fmt::format(" {}", reading.text.substr(past->offset, past->size));
+        written->sql += written->as_of, written->rest += written->as_of;
+        written->locking.clear();
+      }
       if (written) return written;
       if (tells_more) error = std::move(written.error());
     }
@@ -232,7 +244,9 @@ class QueryReader {
       if (!tree && tree.error().sqlstate == "54001") return std::unexpected(error);
       return read(part, std::move(tree), false);
     };
-    return write_long_list(reading.text, write_part).value_or(std::unexpected(error));
+    keeps_trees_ = true;
+    auto written = write_long_list(reading.text, write_part).value_or(std::unexpected(error));
+    return written && !written->by_tree ? as_it_is(reading, error, false, false) : written;
   }
 
   /// An INSERT with more rows than one tree may have. `error`: as above.
@@ -321,6 +335,7 @@ class QueryReader {
   std::map<uint64_t, std::vector<NamedKind>> views_;
   std::map<uint64_t, sql::StatementEffects> effects_;
   size_t depth_ = 0;  // of views
+  bool keeps_trees_ = false;
   queries::StackGauge stack_;
 };
 

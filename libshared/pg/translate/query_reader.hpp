@@ -5,8 +5,6 @@
 //   3. As it is, if PostgreSQL would refuse its syntax or its names, and SQLite takes it.
 #pragma once
 
-#include <functional>
-#include <optional>
 #include <string_view>
 
 #include "pg/parse/tree.hpp"
@@ -21,11 +19,5 @@ bool is_query(std::string_view statement);
 /// Of reading.text. `tree`: what Tree::of() has made of that. `view`: it is stored, and other clients may run it.
 SqlResult<queries::Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view = false);
 SqlResult<queries::Written> read_query(const Reading& reading);
-
-/// For a statement that is too long for one tree because of its lists: of IN, of ARRAY or of VALUES (long_list.cpp).
-/// Has `write` translate the statement several times, each with the first and last item of each long list and a part of the others, and
-/// joins the parts. nullopt: the translations differ in more than their lists, as when the parts have different types.
-std::optional<SqlResult<queries::Written>> write_long_list(
-    std::string_view statement, const std::function<SqlResult<queries::Written>(std::string_view)>& write);
 
 }  // namespace ddb::pg

@@ -1,8 +1,9 @@
 // Arrays in binary: dimensions, whether there are NULLs, the elements' type, and for each dimension its size and first index, from 1;
-// then the elements, each behind its length.
+// then the elements, each behind its length. Records: the number of fields, then the type, length and bytes of each.
 #include <algorithm>
 
 #include "pg/type/array.hpp"
+#include "pg/type/composite.hpp"
 #include "pg/type/cut.hpp"
 #include "pg/type/values.hpp"
 #include "pg/type/field.hpp"
@@ -34,9 +35,36 @@ std::string unflatten(std::span<const std::optional<std::string>> elements, std:
   return nested_array_text(parts);
 }
 
+/// Appends an element or a field behind its length.
+SqlResult<void> put_member(Bytes& out, uint32_t type, const std::optional<std::string>& text, std::span<const Field> parts) {
+  if (!text) return put_big_endian(out, null_length), SqlResult<void>{};
+  const auto value = type == oid::numeric ? take_digits(*text, Format::text) : take_value(*text, type, Format::text);
+  if (!value) return std::unexpected(value.error());
+  Bytes bytes;
+  if (auto put = put_binary(bytes, type, codec::to_view(*value), parts); !put) return put;
+  put_big_endian(out, static_cast<uint32_t>(bytes.size()));
+  out += bytes;
+  return {};
+}
+
+/// Appends the text of the next element or field. If its bytes are missing, only `in` tells so.
+SqlResult<void> take_member(Cut& in, uint32_t type, size_t depth, Array& out) {
+  const uint32_t length = in.number();
+  if (length == null_length) return out.emplace_back(), SqlResult<void>{};
+  const BytesView bytes = in.take(length);
+  if (!in.good()) return {};
+  const auto value = is_composite(type)                      ? take_record(bytes, depth)
+                     : type_of(type).element != oid::unknown ? take_array(bytes, type_of(type), depth)
+                     : type == oid::numeric && depth > 0     ? take_digits(bytes, Format::binary)
+                                                             : take_value(bytes, type, Format::binary);
+  if (!value) return std::unexpected(value.error());
+  out.emplace_back(text_of_value(type, codec::to_view(*value)));
+  return {};
+}
+
 }  // namespace
 
-SqlResult<void> put_array(Bytes& out, const Type& type, std::string_view text) {
+SqlResult<void> put_array(Bytes& out, const Type& type, std::string_view text, std::span<const Field> parts) {
   Array elements;
   std::vector<uint32_t> sizes;
   flatten(without_bounds(text), 0, elements, sizes);
@@ -48,22 +76,12 @@ SqlResult<void> put_array(Bytes& out, const Type& type, std::string_view text) {
     put_big_endian(out, sizes[i]);
     put_big_endian(out, is_vector ? 0 : static_cast<uint32_t>(text.starts_with('[') ? first_place(text, i + 1) : 1));
   }
-  for (const auto& element : elements) {
-    if (!element) {
-      put_big_endian(out, null_length);
-      continue;
-    }
-    const auto value = take_value(*element, type.element, Format::text);
-    if (!value) return std::unexpected(value.error());
-    Bytes bytes;
-    if (auto put = put_binary(bytes, type.element, codec::to_view(*value)); !put) return put;
-    put_big_endian(out, static_cast<uint32_t>(bytes.size()));
-    out += bytes;
-  }
+  for (const auto& element : elements)
+    if (auto put = put_member(out, type.element, element, parts); !put) return put;
   return {};
 }
 
-SqlResult<codec::Value> take_array(BytesView bytes, const Type& type) {
+SqlResult<codec::Value> take_array(BytesView bytes, const Type& type, size_t depth) {
   constexpr uint32_t dimensions_max = 6;  // PostgreSQL's
   const auto wrong = [&] { return refuse("22P03", "incorrect binary data format: no " + std::string{type.words}); };
   Cut in{bytes};
@@ -81,19 +99,37 @@ SqlResult<codec::Value> take_array(BytesView bytes, const Type& type) {
     if (sizes.back() == 0 || count > bytes.size()) return wrong();  // each element has its length
   }
   Array elements;
-  for (uint64_t i = 0; i < count && in.good(); ++i) {
-    const uint32_t length = in.number();
-    if (length == null_length) {
-      elements.emplace_back();
-      continue;
-    }
-    const auto value = take_value(in.take(length), element_type, Format::binary);
-    if (!in.good()) break;
-    if (!value) return std::unexpected(value.error());
-    put_text(elements.emplace_back(Bytes{}).value(), element_type, codec::to_view(*value));
-  }
+  for (uint64_t i = 0; i < count && in.good(); ++i)
+    if (auto taken = take_member(in, element_type, depth, elements); !taken) return std::unexpected(taken.error());
   if (!in.done()) return wrong();
   return unflatten(elements, sizes);
+}
+
+SqlResult<void> put_record(Bytes& out, std::string_view text, std::span<const Field> parts) {
+  const auto fields = fields_of(text);
+  if (!fields || (fields->size() != parts.size() && !(parts.empty() && text == "()")))
+    return refuse("22P03", "the record \"" + std::string{text} + "\" has no binary form", "ask for the text format");
+  put_big_endian(out, parts.size());
+  for (size_t i = 0; i < parts.size(); ++i) {
+    put_big_endian(out, parts[i].type);
+    if (auto put = put_member(out, parts[i].type, (*fields)[i], parts[i].parts); !put) return put;
+  }
+  return {};
+}
+
+SqlResult<codec::Value> take_record(BytesView bytes, size_t depth) {
+  constexpr size_t depth_max = 5;  // each level doubles the quotes within it
+  if (depth == depth_max) return refuse("54000", "the binary record is nested too deeply", "send text");
+  Cut in{bytes};
+  RecordFields fields;
+  for (const uint32_t count = in.number(); in.good() && fields.size() < count;) {
+    const uint32_t type = in.number();
+    if (in.good() && type_of(type).oid == oid::text && type != oid::text)
+      return refuse("0A000", "a binary record with a field of type " + std::to_string(type) + " is not supported", "send text");
+    if (auto taken = take_member(in, type, depth + 1, fields); !taken) return std::unexpected(taken.error());
+  }
+  if (!in.done()) return refuse("22P03", "incorrect binary data format: no record");
+  return record_text(fields);
 }
 
 }  // namespace ddb::pg

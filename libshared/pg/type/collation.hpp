@@ -17,6 +17,8 @@ constexpr std::string_view language_suffix = "-x-icu";
 
 /// "EN-us-x-icu" is "en-US-x-icu". Empty: it is no such name.
 std::string language_collation(std::string_view name);
+/// True for the collations in which only the letters of ASCII have a case.
+constexpr bool has_ascii_case(std::string_view name) { return name == "C" || name == "POSIX" || name == "ucs_basic"; }
 /// All that there are, in an order that stays.
 const std::vector<std::string>& language_collations();
 

@@ -8,6 +8,11 @@
 
 namespace ddb::pg {
 
+uint32_t domain_array_type(uint32_t base) {
+  if (type_of(base).element == oid::unknown) return array_type_of(base).oid;
+  return base == oid::text_array || is_composite_array(base) ? oid::varchar_array : oid::text_array;
+}
+
 TypeDomains TypeDomains::of(const sql::Schema& schema, uint32_t type, std::string domain) {
   TypeDomains out;
   if (domain.empty() && !is_composite(type) && !is_composite_array(type)) return out;
@@ -16,7 +21,9 @@ TypeDomains TypeDomains::of(const sql::Schema& schema, uint32_t type, std::strin
     const sql::SchemaObject* const found = schema.find_type(domain);
     if (found == nullptr || found->kind() != sql::ObjectKind::domain) break;
     DeclaredType base = type_written(schema, sql::object_as<sql::DomainDescriptor>(*found)->base_type());
-    if (has_elements(type) && !has_elements(base.oid)) return out.container = bound_name(schema, found->name) + "[]", out;
+    if (has_elements(base.oid) && type == domain_array_type(base.oid)) out.inner_arrays = found;
+    if (out.inner_arrays != nullptr || (has_elements(type) && !has_elements(base.oid)))
+      return out.container = bound_name(schema, found->name) + "[]", out;
     if (has_elements(type) == has_elements(base.oid)) out.own.insert(out.own.begin(), found);  // else the value is an element
     domain = std::move(base.domain);
   }

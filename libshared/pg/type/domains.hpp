@@ -12,6 +12,10 @@ namespace ddb::pg {
 /// Of domains over each other.
 constexpr size_t domain_depth_max = 16;
 
+/// Returns the type below an array of a domain over `base`. No type has arrays as elements, so an array of strings holds their texts.
+/// That is never `base` itself, and so tells the array from one of its elements.
+uint32_t domain_array_type(uint32_t base);
+
 struct TypeDomains {
   /// `type`: below all domains. `domain`: as DeclaredType has it.
   static TypeDomains of(const sql::Schema& schema, uint32_t type, std::string domain);
@@ -21,6 +25,8 @@ struct TypeDomains {
   std::vector<const sql::SchemaObject*> own = {};
   /// The array or composite type whose parts have domains, as a cast spells it; empty: there is none.
   std::string container = {};
+  /// The domain of its elements if these are arrays themselves; else nullptr.
+  const sql::SchemaObject* inner_arrays = nullptr;
 };
 
 }  // namespace ddb::pg

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace ddb::pg {
 
@@ -15,8 +16,9 @@ struct Field {
   int16_t type_size = -1;  // of varying length: -1
   int32_t modifier = -1;
   Format format = Format::text;
-  uint32_t relation = 0;  // whose column it is; zero: of none
-  int16_t place = 0;      // there, from 1
+  uint32_t relation = 0;          // whose column it is; zero: of none
+  int16_t place = 0;              // there, from 1
+  std::vector<Field> parts = {};  // in binary format: of a record, or of those in an array
 };
 
 }  // namespace ddb::pg

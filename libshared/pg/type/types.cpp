@@ -153,6 +153,7 @@ struct Words {
   std::string name;
   std::vector<int32_t> numbers;
   std::string collation = {};
+  std::string_view ascii_collation = {};
   std::string fields = {};  // of an interval
 };
 
@@ -165,7 +166,9 @@ Words words_of(std::string_view declared) {
     if (token.kind == sql::TokenKind::end) {
       const size_t collated = out.name.find(collation_word);
       if (collated == out.name.npos) return out;
-      out.collation = language_collation(std::string_view{out.name}.substr(collated + collation_word.size()));
+      const std::string_view collation = std::string_view{out.name}.substr(collated + collation_word.size());
+      out.collation = language_collation(collation);
+      out.ascii_collation = collation == "c" ? "C" : collation == "posix" ? "POSIX" : "";
       out.name.resize(collated);
       return out;
     }
@@ -303,7 +306,7 @@ DeclaredType declared_type(std::string_view declared) {
   const uint32_t known = range != oid::unknown ? range : named(words.name);
   const uint32_t type = known != oid::unknown ? known : by_affinity(words.name);
   const bool drops_zeros = words.fields.empty() && (is_composite(type) || is_composite_array(type) || has_numeric_ends(type));
-  return {type, modifier_of(type, words), words.name == long_numeric, words.collation, drops_zeros};
+  return {type, modifier_of(type, words), words.name == long_numeric, words.collation, drops_zeros, {}, words.ascii_collation};
 }
 
 bool has_numeric_ends(uint32_t type) {

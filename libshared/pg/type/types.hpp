@@ -112,6 +112,7 @@ struct DeclaredType {
   std::string collation = {};  // by which a text sorts, see collation.hpp; empty: by its bytes
   bool drops_zeros = false;    // see keeping_zeros()
   std::string domain = {};     // the stored name of its domain, or of that of its elements; only type_written() sets it
+  std::string_view ascii_collation = {};  // "C" or "POSIX" if it is declared so; they sort as the default does
 };
 
 /// numeric, numeric(20,2) and numeric(38,18) are declared so: SQLite's numbers would lose digits of some values, or the zeros at their end,

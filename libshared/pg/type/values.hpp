@@ -1,6 +1,7 @@
 // Values on the wire: PostgreSQL's text and binary forms of SQLite's values.
 #pragma once
 
+#include <span>
 #include <string_view>
 
 #include "base/bytes.hpp"
@@ -17,8 +18,8 @@ void put_text(Bytes& out, uint32_t type, const codec::ValueView& value, const Zo
 std::string text_of_value(uint32_t type, const codec::ValueView& value, const Zone& zone = {});
 
 /// Appends the binary form, of the types that Format::binary is bridged for; of all others the text.
-/// 22003: the number does not fit; 22P03: the value is none of this type.
-SqlResult<void> put_binary(Bytes& out, uint32_t type, const codec::ValueView& value);
+/// 22003: the number does not fit; 22P03: the value is none of this type. `parts`: as Field has them.
+SqlResult<void> put_binary(Bytes& out, uint32_t type, const codec::ValueView& value, std::span<const Field> parts = {});
 
 /// The value of a parameter, a literal or a field of COPY; `type` unknown: text, as it is. A timestamptz in text without a zone is
 /// what clocks show in this one. 22P02, 22P03, 22003, 22007, 22021: no such value.

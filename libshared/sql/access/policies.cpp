@@ -212,7 +212,7 @@ class Securer {
     const std::string alias = fmt::format("visible_{}", ++names_);
     if (same_name(alias, changed_)) cannot("table " + table.name, "a policy needs the name " + alias);
     RowTests tests = tests_of(table, "select", false, alias, text.rights);
-    if (s.text.substr(s.tokens[source.name].end()).starts_with(locked_mark))
+    if (is_locked_source(s, source.name))
       std::ranges::move(tests_of(table, "update", false, alias, text.rights), std::back_inserter(tests));
     const bool merges = !text.stored && harmless.surround(source);
     return fmt::format("SELECT * FROM main.{} AS {} WHERE {}{}", quote_name(table.name), alias, all_met(tests),

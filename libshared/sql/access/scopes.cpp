@@ -6,6 +6,7 @@
 
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/function_traits.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -36,13 +37,12 @@ SqlResult<void> check_scope_of_call(const Rights& rights, const Schema& schema, 
 }
 
 /// Stored names; some may be those of other things. A name outside public is recognized anywhere.
-std::vector<std::string> relations_in_definition(const Schema& schema, const ParsedStatement& s) {
+std::vector<std::string> relations_in_definition(const Schema& schema, const ParsedStatement& s, const DefinitionNames& named) {
   std::vector<std::string> names;
   for (const SourceName& source : sources_of(s)) names.push_back(s.name(source.name));
-  for (size_t i = 1; i < s.tokens.size(); ++i) {
-    const bool is_target = s.is(i - 1, "INTO") || s.is(i - 1, "UPDATE") || s.is(i - 1, "REFERENCES");
-    if (is_target || (s.is_identifier(i) && scope_of(schema, s.name(i)) != public_schema)) names.push_back(s.name(i));
-  }
+  names.insert(names.end(), named.targets.begin(), named.targets.end());
+  for (const std::string& name : named.others)
+    if (scope_of(schema, name) != public_schema) names.push_back(name);
   names.emplace_back(stored_name_of_object(schema, object_changed_by(s, schema)));
   return names;
 }
@@ -99,24 +99,21 @@ SqlResult<void> check_scope(const Rights& rights, const Schema& schema, std::str
 }
 
 SqlResult<void> check_scopes_of_calls(const Rights& rights, const Schema& schema, const ParsedStatement& s) {
-  SqlResult<void> may;
-  for (size_t i = 0; may && i + 3 < s.tokens.size(); ++i) {
-    if (!s.symbol(i + 1, "(") || !s.is_name(i)) continue;
-    const std::string function = to_lower(s.name(i));
-    const bool is_literal = s.tokens[i + 2].kind == TokenKind::string && (s.symbol(i + 3, ",") || s.symbol(i + 3, ")"));
-    if (function.starts_with("pg_call")) {
-      may = check_scope_of_call(rights, schema, is_literal ? std::optional{s.name(i + 2)} : std::nullopt);
-    } else if (is_literal && (function == "nextval" || function == "setval" || function == "currval")) {
-      if (const auto found = find_sequence(schema, s.name(i + 2)))
-        may = check_scope(rights, schema, found->table->name, Right::usage);
-    }
+  for (const NamingCall& call : naming_calls(s)) {
+    const auto name = call.name ? std::optional{s.name(*call.name)} : std::nullopt;
+    SqlResult<void> may;
+    if (is_routine_call(call.function)) may = check_scope_of_call(rights, schema, name);
+    if (const auto found = call.names_sequence && name ? find_sequence(schema, *name) : std::nullopt)
+      may = check_scope(rights, schema, found->table->name, Right::usage);
+    if (!may) return may;
   }
-  return may;
+  return {};
 }
 
 SqlResult<void> check_scopes_of_definition(const Rights& rights, const Schema& schema, const ParsedStatement& s,
                                            bool is_temporary) {
-  for (const std::string& name : relations_in_definition(schema, s)) {
+  const DefinitionNames named = DefinitionNames::of(s);
+  for (const std::string& name : relations_in_definition(schema, s, named)) {
     if (schema.find_table(name) == nullptr && schema.find_object(name) == nullptr) continue;
     if (auto may = check_scope(rights, schema, name, Right::usage); !may) return may;
   }
@@ -128,9 +125,8 @@ SqlResult<void> check_scopes_of_definition(const Rights& rights, const Schema& s
   }
   const std::string name = s.head.object.empty() ? "" : s.head.object.back();
   if (creates) return check_scope(rights, schema, name, Right::create);
-  const size_t last = s.tokens.size() - 1;
-  const bool moves = s.is(last - 2, "RENAME") && s.is(last - 1, "TO") && scope_of(schema, s.name(last)) != scope_of(schema, name);
-  return moves ? check_scope(rights, schema, s.name(last), Right::create) : SqlResult<void>{};
+  const bool moves = named.renamed_to && scope_of(schema, *named.renamed_to) != scope_of(schema, name);
+  return moves ? check_scope(rights, schema, *named.renamed_to, Right::create) : SqlResult<void>{};
 }
 
 SqlResult<void> may_call(const Rights& rights, const Schema& schema, std::string_view function) {

@@ -32,6 +32,7 @@ struct StatementEffects {
   bool calls_routine = false;
   bool calls_volatile_routine = false;
   bool routines_use_rows = true;  // false: the volatile ones certainly use no relation
+  bool locks_rows = false;        // it says FOR UPDATE or a weaker form, which only PostgreSQL's dialect has
 };
 
 }  // namespace ddb::sql

@@ -1,8 +1,44 @@
 #include "sql/parse/possible_names.hpp"
 
+#include <algorithm>
+
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::sql {
+
+namespace {
+
+bool continues_name(char c) {
+  return (lower(c) >= 'a' && lower(c) <= 'z') || is_digit(c) || c == '_' || static_cast<unsigned char>(c) >= 0x80;
+}
+
+/// The word or quoted name that the text begins with, which it then loses with the spaces behind it. Empty: there is none.
+std::string take_leading_name(std::string_view& text) {
+  const bool is_quoted = text.starts_with('"');
+  const size_t size =
+      is_quoted ? Lexer{text}.next().size : static_cast<size_t>(std::ranges::find_if_not(text, continues_name) - text.begin());
+  std::string name = to_lower(is_quoted && size > 1 ? unquote(text.substr(0, size)) : std::string{text.substr(0, size)});
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n", size), text.size()));
+  return name;
+}
+
+}  // namespace
+
+/// Without knowing where strings end, any quote may begin a name.
+std::set<PossibleName> possible_names(std::string_view source) {
+  std::set<PossibleName> all;
+  for_each_name(source, [&](std::string_view name) { all.insert({"", to_lower(name)}); });
+  for (size_t at = 0; at < source.size(); ++at) {
+    if (source[at] != '"' && (!continues_name(source[at]) || (at > 0 && continues_name(source[at - 1])))) continue;
+    std::string_view rest = source.substr(at);
+    const std::string first = take_leading_name(rest);
+    all.insert({"", first});
+    if (!rest.starts_with('.')) continue;
+    rest.remove_prefix(std::min(rest.find_first_not_of(" \t\r\n", 1), rest.size()));
+    all.insert({first, take_leading_name(rest)});
+  }
+  return all;
+}
 
 void for_each_name(std::string_view sql, const std::function<void(std::string_view)>& visit) {
   Lexer lexer{sql};
@@ -23,6 +59,15 @@ bool may_name(std::string_view sql, std::string_view name) {
   };
   const char first = lower(name.front());
   return occurs_with(first) || (first >= 'a' && first <= 'z' && occurs_with(static_cast<char>(first - 'a' + 'A')));
+}
+
+bool may_have_name(std::string_view sql, std::string_view name) {
+  const auto is_of_word = [](char c) { return (lower(c) >= 'a' && lower(c) <= 'z') || is_digit(c) || c == '_'; };
+  const std::string text = to_lower(sql);
+  const std::string word = to_lower({name.begin(), std::ranges::find_if_not(name, is_of_word)});  // no quoting changes it
+  for (size_t at = text.find(word); at != std::string::npos && !word.empty(); at = text.find(word, at + 1))
+    if ((at == 0 || !is_of_word(text[at - 1])) && !is_of_word(text[at + word.size()])) return true;
+  return word.empty();
 }
 
 }  // namespace ddb::sql

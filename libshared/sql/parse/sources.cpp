@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sql/parse/function_traits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sql {
@@ -73,6 +74,29 @@ std::vector<SourceName> sources_of(const ParsedStatement& s) {
       found.push_back({node.span.first, node.token});
   std::ranges::sort(found, {}, &SourceName::name);
   return found;
+}
+
+std::vector<NamingCall> naming_calls(const ParsedStatement& s) {
+  std::vector<NamingCall> found;
+  for (size_t i = 0; i + 3 < s.tokens.size(); ++i) {
+    if (!s.symbol(i + 1, "(") || !s.is_name(i)) continue;
+    std::string function = to_lower(s.name(i));
+    const bool names_sequence = writes_sequence(function) || function == "currval";
+    if (!names_sequence && !is_routine_call(function) && function != "pg_immutable") continue;
+    const bool is_literal = s.tokens[i + 2].kind == TokenKind::string && s.is_any(i + 3, {",", ")"});
+    found.push_back({std::move(function), is_literal ? std::optional{i + 2} : std::nullopt, names_sequence});
+  }
+  return found;
+}
+
+DefinitionNames DefinitionNames::of(const ParsedStatement& s) {
+  DefinitionNames out;
+  for (size_t i = 1; i < s.tokens.size(); ++i) {
+    if (s.is_any(i - 1, {"INTO", "UPDATE", "REFERENCES"})) out.targets.push_back(s.name(i));
+    else if (s.is_identifier(i)) out.others.push_back(s.name(i));
+  }
+  if (const size_t last = s.tokens.size() - 1; s.is(last - 2, "RENAME") && s.is(last - 1, "TO")) out.renamed_to = s.name(last);
+  return out;
 }
 
 std::vector<RowReference> row_references(const ParsedStatement& s, TokenSpan span) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,25 @@ struct SourceName {
 
 /// Of the whole statement, sub-queries included, from left to right; and what DELETE is FROM. Without a tree, other words may be among them.
 std::vector<SourceName> sources_of(const ParsedStatement& s);
+
+/// A call whose first argument names a user's function or a sequence.
+struct NamingCall {
+  std::string function;         // in lower case
+  std::optional<size_t> name;   // the token of that argument; nullopt: it is computed
+  bool names_sequence = false;  // nextval(), setval() or currval()
+};
+
+/// From left to right. Rights are checked by them, so it also finds those in a statement without a tree, such as CREATE INDEX.
+std::vector<NamingCall> naming_calls(const ParsedStatement& s);
+
+/// The names in a definition. Some may be keywords, or those of other things.
+struct DefinitionNames {
+  std::vector<std::string> targets = {};  // that its statements change, or its foreign keys refer to
+  std::vector<std::string> others = {};
+  std::optional<std::string> renamed_to = {};
+
+  static DefinitionNames of(const ParsedStatement& s);
+};
 
 /// NEW.x or OLD.x in a trigger.
 struct RowReference {

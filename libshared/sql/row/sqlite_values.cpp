@@ -99,6 +99,10 @@ struct ShowValue {
 
 std::string shown(const codec::Value& value) { return std::visit(ShowValue{}, value); }
 
+std::string shown_without_quotes(const std::string& literal) {
+  return literal.starts_with('\'') ? literal.substr(1, literal.size() - 2) : literal;
+}
+
 std::string_view collation_name(Collation collation) {
   switch (collation) {
     case Collation::binary: return "BINARY";

@@ -26,6 +26,8 @@ void set_result(sqlite3_context* context, const codec::ValueView& value);
 
 /// As errors name it: 5, 'text', x'00'.
 std::string shown(const codec::Value& value);
+/// Of what shown() has returned: 5, text, x'00'.
+std::string shown_without_quotes(const std::string& literal);
 
 /// "a INTEGER, b TEXT COLLATE NOCASE": columns for sqlite3_declare_vtab, with the table's affinities and collations.
 std::string declared_columns(const Table& table);

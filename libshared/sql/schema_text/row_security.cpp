@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "sql/schema_text/marks.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {
@@ -81,5 +82,9 @@ RowSecurity RowSecurity::of(const Schema& schema, std::string_view table) {
   return {.enabled = !security_notes(schema, table, SecurityNote::Kind::enabled).empty(),
           .forced = !security_notes(schema, table, SecurityNote::Kind::forced).empty()};
 }
+
+std::string locked_clause() { return " " + std::string{locked_mark}; }
+
+bool is_locked_source(const ParsedStatement& s, size_t name) { return has_mark(gap_behind(s, name), locked_mark); }
 
 }  // namespace ddb::sql

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
@@ -53,7 +54,9 @@ struct Policy {
 std::vector<Policy> policies_of(const Schema& schema, std::string_view table);
 
 /// Behind the name of a table in FROM: its rows are read FOR UPDATE or FOR SHARE, so they also have to meet the policies for UPDATE.
-constexpr std::string_view locked_mark = " /* locked */";
+std::string locked_clause();
+/// True if that stands between the name at this token and its alias.
+bool is_locked_source(const ParsedStatement& s, size_t name);
 
 struct RowSecurity {
   bool enabled = false;

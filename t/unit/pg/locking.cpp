@@ -1,6 +1,8 @@
 // SELECT ... FOR UPDATE SKIP LOCKED and NOWAIT, between two clients.
 #include <doctest/doctest.h>
 
+#include "pg/translate/long_list.hpp"
+#include "pg/translate/query_reader.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;
@@ -197,4 +199,37 @@ TEST_CASE("a block that imports a snapshot reads what the exporting one reads") 
   CHECK(two.sql("ROLLBACK; BEGIN ISOLATION LEVEL READ COMMITTED; " + import).contains("E 0A000 "));
   for (const std::string id : {"", "-1s", "9000000000000000000"})
     CHECK(two.sql(("ROLLBACK; " + begin + "; SET TRANSACTION SNAPSHOT '").append(id) + "'").contains("E 22023 "));
+}
+
+TEST_CASE("under ddb.strict a transaction that only reads cannot lock rows through a view") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (a int); CREATE VIEW v AS SELECT a FROM t FOR UPDATE; CREATE VIEW w AS SELECT a FROM v"));
+  CHECK(does(talk, "BEGIN READ ONLY; SELECT a FROM w; COMMIT"));
+  CHECK(does(talk, "SET ddb.strict = on; SELECT a FROM w"));
+  CHECK(talk.sql("BEGIN READ ONLY; SELECT a FROM w").contains("E 25006"));
+}
+
+TEST_CASE("rows that an array of keys names are locked as they are read") {
+  TwoWorkers workers;
+  auto& [one, two] = workers;
+  const std::string text = "SELECT id FROM job WHERE id = ANY (ARRAY[1, 3]) FOR UPDATE";
+  CHECK(read_query({.text = text, .schema = *one.memory.catalog->schema()}).value().locking.empty());
+  REQUIRE(does(one, "BEGIN; " + text));
+  CHECK(rows(two, "SELECT id FROM job FOR UPDATE SKIP LOCKED") == "2");
+}
+
+TEST_CASE("SKIP LOCKED with a list that is translated in parts has the queries that one tree gives") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (a int)"));
+  const auto schema = talk.memory.catalog->schema();
+  std::string text = "SELECT a FROM t WHERE a IN (0";
+  for (int i = 1; i < 20'100; ++i) text += i == 20'050 ? ", $1" : ", " + std::to_string(i);
+  text += ") FOR UPDATE SKIP LOCKED";
+  const auto translated = [&](std::string_view part) { return read_query({.text = part, .schema = *schema}); };
+  const auto texts = [](const queries::Written& written) {
+    return written.sql + print(*written.locking.at(0).candidates).sql + print(*written.locking.at(0).check).sql;
+  };
+  const queries::Written joined = write_long_list(text, translated).value().value();
+  CHECK((texts(joined) == texts(translated(text).value())));
+  CHECK(joined.parameter_count == 1);
 }

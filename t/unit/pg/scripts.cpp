@@ -83,6 +83,9 @@ TEST_CASE("script: NULLS NOT DISTINCT, xmax, default partitions, names of constr
   run_script("keys");
 }
 TEST_CASE("script: values at the edges of aggregates, LIMIT, numerics, times, arrays and JSON") { run_script("edges"); }
+TEST_CASE("script: nested arrays, NULLs and stored forms of domains") { run_script("domain-values"); }
+TEST_CASE("script: ON CONFLICT finds an index by its expressions and conditions") { run_script("conflict-targets"); }
+TEST_CASE("script: under the collation C only the letters of ASCII have a case") { run_script("ascii-case"); }
 TEST_CASE("script: infinite numerics") { run_script("infinity"); }
 TEST_CASE("script: records without named columns") { run_script("records"); }
 TEST_CASE("script: passwords, keyed hashes and random bytes") { run_script("crypto"); }

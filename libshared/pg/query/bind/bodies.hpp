@@ -3,6 +3,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 #include "pg/query/bind/context.hpp"
 #include "pg/query/tree/callee.hpp"
@@ -18,6 +19,10 @@ struct BodyEffects {
   BodyEffects& operator|=(const BodyEffects& other);
 };
 
+/// Returns the function and all that it may call. Indexes store them in this order.
+std::vector<Callee> with_callees(const Context& context, Callee callee);
+/// False if the function certainly does not read the variable with this name, which is in lower case.
+bool may_read_variable(const Callee& callee, const std::string& name);
 /// Of the function and of all that it may call.
 BodyEffects body_effects(const Context& context, const Callee& callee);
 

@@ -79,6 +79,13 @@ InsertedColumns inserted_columns(const Node& insert, const sql::Table& table, si
   return out;
 }
 
+/// True if a literal needs no conversion for a column of this kind, as most in a long INSERT.
+bool is_stored_as_written(const Node& item, const Kind& kind) {
+  if (kind.type == oid::int4 || kind.type == oid::int8) return bool{item["ival"]};
+  if (kind.type != oid::text && kind.type != oid::varchar) return false;
+  return item["sval"] && (kind.modifier < 0 || std::ssize(item["sval"].text()) <= kind.modifier - 4);
+}
+
 /// Columns that get their DEFAULT in every row are left out.
 void bind_inserted_values(Binder& binder, const Node& insert, Change& change, const Scope& changed) {
   const sql::Table& table = *change.table;
@@ -94,7 +101,13 @@ void bind_inserted_values(Binder& binder, const Node& insert, Change& change, co
   }
   if (kept.empty()) return;
   Scope scope{.outer = changed.outer, .takes_rows = lists.size() == 1};
+  std::vector<Kind> plain_kinds(columns.size());  // of the columns that take any value of their type
+  for (const size_t place : kept)
+    if (!binder.in_definition && sql::identity_of(*columns[place]) == sql::Identity::none)
+      if (!insert["cols"].at(place)["indirection"]) plain_kinds[place] = stored_kind(table, *columns[place]);
   const auto bind_item = [&](const Node& item, size_t place) {
+    if (const Kind& kind = plain_kinds[place]; is_stored_as_written(item, kind))
+      return (is_integer(kind.type) ? number_constant : text_constant)(std::string{item.at(0).text()}, kind.type);
     const sql::Column& column = *columns[place];
     if (is_default(item)) return default_for(table, column, Change::Verb::insert, item.offset());
     Value value = binder.expression(item, scope);

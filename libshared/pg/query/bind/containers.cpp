@@ -13,6 +13,7 @@
 #include "pg/query/tree/walk.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/domains.hpp"
 #include "pg/type/name_resolver.hpp"
 
 namespace ddb::pg::queries {
@@ -33,6 +34,19 @@ Value bind_index(Binder& binder, const Node& node, Scope& scope, int32_t absent 
   return node ? bind_as(binder, oid::int4, node, scope) : integer_constant(absent);
 }
 
+/// Returns the type of an array's elements if that is a domain over an array.
+std::optional<Kind> inner_array_kind(const sql::Schema& schema, const Kind& array) {
+  const sql::SchemaObject* const domain = TypeDomains::of(schema, array.type, array.domain).inner_arrays;
+  if (domain == nullptr) return std::nullopt;
+  return Kind{.type = type_written(schema, sql::quote_name(domain->name)).oid, .domain = domain->name};
+}
+
+/// Arrays that have a domain become elements, and no further dimension.
+Value array_of_inner_arrays(Binder& binder, std::vector<Value> items, const Kind& inner) {
+  for (Value& item : items) item = convert(binder, convert(binder, std::move(item), inner.type), oid::text);
+  return node(Op::array, {.type = domain_array_type(inner.type), .nullable = false, .domain = inner.domain}, std::move(items));
+}
+
 Value bind_subscript(Binder& binder, Value value, const Node& indices, Scope& scope, bool last) {
   const Node& index = indices["uidx"];
   const uint32_t type = value.type();
@@ -43,8 +57,11 @@ Value bind_subscript(Binder& binder, Value value, const Node& indices, Scope& sc
                            {value, bind_as(binder, type == oid::hstore ? oid::text : oid::int4, index, scope)});
   if (value.type() == dynamic || is_string(value.type())) value = convert(binder, std::move(value), oid::text_array);
   if (!is_array(value.type())) stop("42804", fmt::format("cannot subscript type {}", words_of(value.type())), value.offset);
-  if (!indices["is_slice"])
-    return resolve_implied(binder, last ? "element" : "inner_array", {value, bind_index(binder, index, scope)});
+  if (!indices["is_slice"]) {
+    const Value part = resolve_implied(binder, last ? "element" : "inner_array", {value, bind_index(binder, index, scope)});
+    const auto inner = last ? inner_array_kind(binder.context.schema, value.kind) : std::nullopt;
+    return inner ? with_kind(convert(binder, part, inner->type), *inner) : part;
+  }
   return resolve_implied(
       binder, "slice",
       {value, bind_index(binder, indices["lidx"], scope, INT32_MIN), bind_index(binder, index, scope, INT32_MAX)});
@@ -106,6 +123,10 @@ Value array_of(Binder& binder, std::vector<Value> items, const Kind* wanted) {
   const Kind kind = wanted == nullptr ? common(binder, items)
                     : nested          ? *wanted
                                       : Kind{.type = type_of(wanted->type).element, .modifier = wanted->modifier};
+  if (const auto inner = wanted != nullptr ? inner_array_kind(binder.context.schema, *wanted) : std::nullopt)
+    return array_of_inner_arrays(binder, std::move(items), *inner);
+  if (wanted == nullptr && nested && !TypeDomains::of(binder.context.schema, kind.type, kind.domain).own.empty())
+    return array_of_inner_arrays(binder, std::move(items), kind);
   for (Value& item : items)
     item = wanted == nullptr ? convert(binder, std::move(item), kind.type) : cast(binder, std::move(item), kind);
   Value out = node(Op::array, array_kind(kind), std::move(items));

@@ -48,6 +48,7 @@ struct Context {
   bool view = false;                          // the query is stored, and other clients may run it
   bool awaits_tables = false;                 // a relation that does not exist may come later, with columns of any type (TY3)
   bool strict = false;                        // ddb.strict
+  bool keeps_tree = false;                    // in Written::tree
   Stored stored = Stored::no;
   std::span<const std::string> path = {};  // the schemas that are searched for names; empty: public, and nothing temporary
   std::string_view alias_prefix = {};      // of all aliases, if it becomes a part of another statement
@@ -55,6 +56,8 @@ struct Context {
   std::function<std::vector<NamedKind>(const sql::View&)> columns_of_view = {};
   std::function<SqlResult<Tree>(const sql::View&)> query_of_view = {};          // where columns_of_view is set
   std::function<sql::StatementEffects(const sql::View&)> effects_of_view = {};  // the same; of its query
+  /// Returns SELECT and an expression of an index of this table, as its maker wrote it.
+  std::function<SqlResult<Tree>(std::string_view stored, const sql::Table&)> query_of_expression = {};
   /// Returns the columns of a rewritten query, or none if SQLite refuses it. Without this, only the schema and the table of functions tell what there is.
   std::function<std::vector<sql::ColumnInfo>(const Select&)> describe = {};
   std::function<std::vector<Callee>(const Node& names)> routines = {};  // users' functions that this name may mean

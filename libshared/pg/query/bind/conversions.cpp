@@ -218,7 +218,7 @@ Value convert(Binder& binder, Value value, uint32_t type) {
 }
 
 Value cast(Binder& binder, Value value, const Kind& type) {
-  const Kind kind{.type = type.type, .modifier = type.modifier, .collation = type.collation};
+  const Kind kind{.type = type.type, .modifier = type.modifier, .collation = type.collation, .ascii_case = type.ascii_case};
   if (is_bits(type.type) && is_integer(value.type())) return conversion(value, kind, Coercion::cast);
   if (value.type() == oid::unknown && value.op == Op::parameter && !is_read_by_cast(type.type) && !is_made(type.type)) {
     // PL/pgSQL converts its variables by such casts, so the value may be of any type.
@@ -230,7 +230,7 @@ Value cast(Binder& binder, Value value, const Kind& type) {
   if (changes_type && value.op == Op::conversion && value.type() == type.type)
     value.number = static_cast<int32_t>(Coercion::cast);
   value.kind.domain.clear();
-  if ((type.modifier < 0 && type.collation.empty()) || value.form == Form::null) return value;
+  if ((type.modifier < 0 && type.collation.empty() && !type.ascii_case) || value.form == Form::null) return value;
   return conversion(value, kind, Coercion::cast);
 }
 

@@ -40,12 +40,11 @@ std::shared_ptr<const Tree> domain_tree(const sql::Schema& schema, const sql::Sc
 Kind domain_kind(Binder& binder, const sql::SchemaObject& domain, const Node& type) {
   const auto tree = domain_tree(binder.context.schema, domain, type.offset());
   Kind kind = declared_kind(binder, tree->root()["typeName"]);
-  if (const Node& collation = tree->root()["collClause"])
-    kind.collation = language_collation(collation["collname"].back().text());
-  if (type["arrayBounds"]) {
-    if (is_array(kind.type)) unsupported("an array of a domain over an array", type.offset());
-    kind = {.type = array_kind(kind).type, .modifier = kind.modifier};
-  }
+  if (const std::string_view name = tree->root()["collClause"]["collname"].back().text(); !name.empty())
+    kind.collation = language_collation(name), kind.ascii_case = has_ascii_case(name);
+  if (type["arrayBounds"])
+    kind = is_array(kind.type) ? Kind{.type = domain_array_type(kind.type)}
+                               : Kind{.type = array_kind(kind).type, .modifier = kind.modifier};
   kind.domain = domain.name;
   return kind;
 }
@@ -204,7 +203,7 @@ Value assigned(Binder& binder, Value value, const Kind& type) {
   if (!keeps) value = stored(binder, std::move(value), type, {.name = "value", .type = {}, .default_sql = {}, .missing = {}});
   else if (to == oid::bpchar && value.kind.modifier >= 4) value = called("rpad", value, to, {value.kind.modifier - 4});
   value.kind.domain.clear();
-  value.kind.collation = type.collation, value.kind.explicit_collation = false;
+  copy_collation(value.kind, type), value.kind.explicit_collation = false;
   return constrained(binder, as_one_value(std::move(value)), type, std::string_view::npos);
 }
 

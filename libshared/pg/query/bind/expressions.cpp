@@ -68,7 +68,8 @@ Value bind_collation(Binder& binder, const Node& node, Scope& scope) {
   Kind kind = value.kind;
   kind.explicit_collation = true;
   kind.collation = language_collation(name);
-  const bool by_bytes = name == "default" || name == "C" || name == "POSIX" || name == "ucs_basic" || name == "C.utf8";
+  kind.ascii_case = has_ascii_case(name);
+  const bool by_bytes = kind.ascii_case || name == "default" || name == "C.utf8";
   if (!by_bytes && (kind.collation.empty() || !LanguageOrder::open(kind.collation)))
     stop("42704", fmt::format("collation \"{}\" for encoding \"UTF8\" does not exist", name), node.offset());
   const Form form = value.form == Form::column ? Form::column : Form::computed;

@@ -30,6 +30,7 @@ Effects effects_through(const sql::View& view, const Context& context) {
   Effects out{.volatility = all.volatility};
   if (all.calls_volatile_routine) out |= Trait::volatile_call;
   if (all.writes) out |= Trait::write;
+  if (all.locks_rows) out |= Trait::view_lock;
   return out;
 }
 
@@ -58,6 +59,11 @@ void find_stored(const Context& context, std::string_view space, From& from, Sou
     from.shape = From::Shape::sequence;
     from.columns = {{"last_value", {.type = oid::int8}}, {"log_cnt", {.type = oid::int8}}, {"is_called", {.type = oid::boolean}}};
   } else {
+    const sql::SchemaObject* const other = context.strict ? context.schema.find_object(from.name) : nullptr;
+    if (other != nullptr && other->kind() == sql::ObjectKind::composite)
+      stop("42809", "\"" + name + "\" is a composite type", from.offset);
+    if (other != nullptr && !context.schema.views.contains(other->id))  // only SQLite takes it for a view
+      stop("42P01", "relation \"" + name + "\" does not exist", from.offset);
     if (from.table == nullptr) from.name = name, from.space = space == "public" || space == "pg_catalog" ? "" : space;
     from.columns = context.described(From{.name = from.name, .space = from.space});
     source.has_hidden = true;

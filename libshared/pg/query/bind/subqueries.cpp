@@ -145,7 +145,11 @@ Value bind_any_of_array(Binder& binder, const Node& node, Scope& scope) {
   // Literals without a type would be texts, which no other type can be compared with.
   if (std::ranges::any_of(items, [](const Value& item) { return item.type() != oid::unknown; }))
     for (Value& item : items) item = convert(binder, std::move(item), type);
-  if (test.is_in()) return among(binder, test.left, std::move(items), test.all);
+  if (test.is_in()) {
+    Value out = among(binder, test.left, std::move(items), test.all);
+    if (out.op == Op::among) out.number = 1;
+    return out;
+  }
   return once(binder, test.left, [&](const Value& left) {
     for (Value& item : items) item = apply_operator(binder, test.symbol, left, std::move(item), test.offset);
     return test.all ? conjunction(items) : disjunction(items);

@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "pg/query/bind/assignments.hpp"
 #include "pg/query/bind/changed_relation.hpp"
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/tree/build.hpp"
 #include "pg/query/tree/null_keys.hpp"
-#include "sql/schema_text/old_definitions.hpp"
+#include "pg/query/tree/walk.hpp"
+#include "sql/schema_text/stored_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg::queries {
@@ -32,29 +35,103 @@ Upsert upsert_by_constraint(const sql::Table& table, std::string_view name, size
   stop("42704", fmt::format("constraint \"{}\" for table \"{}\" does not exist", name, table.name), offset);
 }
 
-/// Stored expressions are in SQLite's words and are not compared, so only one index with expressions may come into question.
-Upsert upsert_by_keys(const sql::Table& table, const Node& target, const Scope& scope) {
-  Upsert by_names;
-  std::vector<uint32_t> columns;
-  for (const Node& part : target["indexElems"]) {
-    const sql::Column* const column = part["name"] ? &changed_column(table, part, scope) : nullptr;
-    columns.push_back(column != nullptr ? column->id : sql::expression_column);
-    if (column != nullptr) by_names.keys.push_back(column_value({}, column->name));
-  }
+/// The keys of an index or of a conflict target, and the operands of the AND of its WHERE. What cannot be bound is a NULL.
+struct ArbiterParts {
+  std::vector<Value> keys = {};
+  std::vector<Value> conditions = {};
+};
+
+/// Dumps write out the casts between strings, which change no value.
+Value without_string_casts(const Value& value) {
+  const auto is_characters = [](const Value& one) { return one.type() == oid::text || one.type() == oid::varchar; };
+  if (value.op == Op::conversion && value.kind.modifier < 0 && is_characters(value) && is_characters(value.operands[0]))
+    return without_string_casts(value.operands[0]);
+  Value out = mapped(value, {.value = without_string_casts});
+  if (out.op == Op::conversion) out.number = static_cast<int32_t>(Coercion::cast);
+  if (is_characters(out)) out.kind.type = oid::text;
+  return out;
+}
+
+/// It may be in SQLite's dialect, which only SQLite has to understand.
+Value bind_arbiter_part(const std::function<Value()>& bind) try { return without_string_casts(bind()); } catch (const Refusal&) {
+  return null_value();
+}
+
+Value key_column(const sql::Table& table, const sql::Column& column) { return column_value(table.name, column.name); }
+
+ArbiterParts bind_conflict_target(Binder& binder, const sql::Table& table, const Node& target, Scope& scope) {
+  const auto bind = [&](const Node& node) {
+    const auto expression = [&] { return binder.expression(node, scope); };
+    return binder.context.strict ? without_string_casts(expression()) : bind_arbiter_part(expression);
+  };
+  const auto parameters = binder.parameters;
+  ArbiterParts out;
+  for (const Node& part : target["indexElems"])
+    out.keys.push_back(part["name"] ? key_column(table, changed_column(table, part, scope)) : bind(part["expr"]));
+  if (const Node& where = target["whereClause"]) out.conditions = conjuncts(bind(where));
+  binder.parameters = parameters;  // the index's own expressions take the place of these
   target.skip();
-  const bool has_expression = by_names.keys.size() < columns.size(), partial = bool{target["whereClause"]};
-  std::vector<const sql::Index*> candidates;
-  for (const sql::Index& index : table.indexes) {
-    if (!index.unique || (!partial && !index.where.empty())) continue;
-    std::vector<uint32_t> keys;
-    for (const sql::KeyColumn& key : declared_keys(table, index)) keys.push_back(key.column);
-    if (!has_expression && has_equal_nulls(index) && std::ranges::is_permutation(keys, columns)) return upsert_by(table, index);
-    if (index.where.empty() != partial && keys == columns) candidates.push_back(&index);
+  return out;
+}
+
+ArbiterParts bind_unique_index(Binder& binder, const sql::Table& table, const sql::Index& index, Scope& scope) {
+  const auto bind = [&](const std::string& stored) {
+    const auto tree = binder.context.query_of_expression(stored, table);
+    if (!tree) return null_value();
+    return bind_arbiter_part(
+        [&] { return binder.view_expression(tree->root()["targetList"].at(0)["val"], scope, stored.size()); });
+  };
+  ArbiterParts out;
+  for (const sql::KeyColumn& key : declared_keys(table, index)) {
+    const sql::Column* const column = table.column(key.column);
+    out.keys.push_back(column != nullptr ? key_column(table, *column) : bind(key.expression));
   }
-  if (!has_expression && (!partial || candidates.empty())) return by_names;
-  if (candidates.size() != 1)
-    stop("42P10", "there is no single unique index that matches the ON CONFLICT specification", target.offset());
-  return upsert_by(table, *candidates.front());
+  if (!index.where.empty()) out.conditions = conjuncts(bind(index.where));
+  return out;
+}
+
+bool is_column_key(const Value& key) { return key.op == Op::column; }
+
+std::set<std::string> columns_of_key(const Value& key) {
+  std::set<std::string> out;
+  walk(key, {.value = [&](const Value& one) { return is_column_key(one) ? (out.insert(one.name), false) : true; }});
+  return out;
+}
+
+bool is_same_part(const Value& a, const Value& b) { return a.op != Op::null && same(a, b); }
+
+/// `strict`: only what cannot be compared may be the same. Otherwise so may any expressions of the same columns, as releases took them.
+bool may_be_same_key(const Value& a, const Value& b, bool strict) {
+  if (is_column_key(a) || is_column_key(b)) return same(a, b);
+  return a.op == Op::null || b.op == Op::null || (strict ? same(a, b) : columns_of_key(a) == columns_of_key(b));
+}
+
+/// Chooses the unique index that has the target's keys in any order, and whose conditions the target has too. Not all that implies a
+/// condition is recognized, so a single index that may be meant is taken as well.
+Upsert upsert_by_keys(Binder& binder, const sql::Table& table, const Node& target, Scope& scope) {
+  const ArbiterParts wanted = bind_conflict_target(binder, table, target, scope);
+  const bool has_expression = !std::ranges::all_of(wanted.keys, is_column_key), partial = !wanted.conditions.empty();
+  const auto is_implied = [&](const Value& condition) {
+    return std::ranges::any_of(wanted.conditions, [&](const Value& one) { return is_same_part(one, condition); });
+  };
+  const auto may_be_same = [&](const Value& a, const Value& b) { return may_be_same_key(a, b, binder.context.strict); };
+  const sql::Index* certain = nullptr;
+  std::vector<const sql::Index*> possible;
+  for (const sql::Index& index : table.indexes) {
+    if (!index.unique || (!partial && (!index.where.empty() || (!has_expression && !has_equal_nulls(index))))) continue;
+    const ArbiterParts own = bind_unique_index(binder, table, index, scope);
+    if (std::ranges::is_permutation(own.keys, wanted.keys, is_same_part) && std::ranges::all_of(own.conditions, is_implied)) {
+      if (certain == nullptr || (!certain->where.empty() && index.where.empty())) certain = &index;  // it has all rows
+    } else if (index.where.empty() != partial && std::ranges::equal(own.keys, wanted.keys, may_be_same)) {
+      possible.push_back(&index);
+    }
+  }
+  if (certain != nullptr || possible.size() == 1) return upsert_by(table, certain != nullptr ? *certain : *possible.front());
+  if (has_expression || !possible.empty())
+    stop("42P10", "there is no unique or exclusion constraint matching the ON CONFLICT specification", target.offset());
+  Upsert by_names;
+  for (const Value& key : wanted.keys) by_names.keys.push_back(column_value({}, key.name));
+  return by_names;
 }
 
 }  // namespace
@@ -65,7 +142,7 @@ Upsert bind_upsert(Binder& binder, const Node& clause, const sql::Table& table, 
     unsupported("this ON CONFLICT of a view", clause.offset(), "insert into its table");
   Upsert out = !target             ? Upsert{}
                : target["conname"] ? upsert_by_constraint(table, target["conname"].text(), target.offset(), binder.context.strict)
-                                   : upsert_by_keys(table, target, scope);
+                                   : upsert_by_keys(binder, table, target, scope);
   if (clause["action"].text() == "ONCONFLICT_NOTHING") return out;
   Source& excluded = scope.sources.emplace_back(source_of(table, excluded_source));
   // PostgreSQL finds a name without a table ambiguous; to SQLite it is the stored row's.

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "pg/parse/scan.hpp"
+#include "pg/query/bind/bodies.hpp"
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/declared_types.hpp"
@@ -176,7 +176,7 @@ std::optional<Value> inlined(Binder& binder, const Callee& callee, const std::ve
     value.reset();
   }
   binder.inlining.pop_back();
-  if (value) value->kind.collation = result.collation, value->kind.explicit_collation = result.explicit_collation;
+  if (value) copy_collation(value->kind, result);
   if (!value || lacking.empty()) return value;
   return node(Op::choice, result, {disjunction(std::move(lacking)), null_value(result), *value});
 }
@@ -377,22 +377,6 @@ Select bind_procedure_call(Binder& binder, const Node& node) {
     binder.variables->outputs.push_back(std::move(name));
   }
   return out;
-}
-
-std::vector<Callee> with_callees(const Context& context, Callee callee) {
-  std::vector all{std::move(callee)};
-  for (std::vector<std::string> bodies{all.front().body}; !bodies.empty();) {
-    const std::string body = std::move(bodies.back());
-    bodies.pop_back();
-    for (const std::string_view name : called_names(body)) {
-      const auto call = kept_tree(fmt::format("SELECT {}()", name));
-      const Node* const names = call == nullptr ? nullptr : &call->root()["targetList"].at(0)["val"]["funcname"];
-      for (Callee& other : names != nullptr && *names ? context.routines(*names) : std::vector<Callee>{})
-        if (std::ranges::count(all, other.definition, &Callee::definition) == 0)
-          bodies.push_back(all.emplace_back(std::move(other)).body);
-    }
-  }
-  return all;
 }
 
 }  // namespace ddb::pg::queries

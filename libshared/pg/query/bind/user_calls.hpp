@@ -24,7 +24,5 @@ std::optional<UserCall> bind_user_call(Binder& binder, const Node& call, Scope& 
 Value finished(Binder& binder, const UserCall& aggregate, Value state);
 /// Binds a CALL as a query of one row, which has the OUT arguments. It has a FROM only if there are any.
 Select bind_procedure_call(Binder& binder, const Node& node);
-/// Returns the function and all that it may call.
-std::vector<Callee> with_callees(const Context& context, Callee callee);
 
 }  // namespace ddb::pg::queries

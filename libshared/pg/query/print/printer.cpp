@@ -91,6 +91,8 @@ class Printer {
     return std::exchange(out_, {});
   }
 
+  Printed of_list(std::span<const Value> items) { return list("", items), of(); }
+
   PrintedPart part(const Select& select, size_t place) {
     head(select, place);
     return {.head = of().sql, .body = of(*select.with[place].query).sql};
@@ -138,6 +140,7 @@ class Printer {
       case Op::parameter:
         out_.parameters = std::max(out_.parameters, static_cast<size_t>(value.number));
         return put("?", std::to_string(value.number));
+      case Op::items: out_.parameters = std::max(out_.parameters, static_cast<size_t>(value.number)); return put(value.literal);
       case Op::column: return qualifier(value), put(sql_name(value.name));
       case Op::star: return qualifier(value), put("*");
       case Op::keyword: return put(value.name);
@@ -260,7 +263,10 @@ class Printer {
     clause(" HAVING ", select.having);
   }
 
-  void add(const std::vector<Value>& row) { list("(", row), put(")"); }
+  void add(const std::vector<Value>& row) {
+    if (row.size() == 1 && row.front().op == Op::items) put(row.front());
+    else list("(", row), put(")");
+  }
 
   void compound(const std::vector<Term>& terms) {
     for (const Term& term : terms) {
@@ -309,7 +315,7 @@ class Printer {
         break;
       default:
         if (!from.space.empty()) put(sql_name(from.space), ".");
-        put(sql_name(from.name), from.checks_policies ? sql::locked_mark : "");
+        put(sql_name(from.name), from.checks_policies ? sql::locked_clause() : "");
     }
     const bool has_label =
         from.shape <= From::Shape::common && from.id == from.name && from.space.empty() && !from.checks_policies;
@@ -367,6 +373,11 @@ Printed print(const Select& statement, const Slots& slots, bool is_view) {
 std::string print(const Value& value) { return Printer{}.of(value).sql; }
 
 std::string print_operand(const Value& value) { return Printer{}.of(Tight{value}).sql; }
+
+Value printed_items(std::span<const Value> items) {
+  Printed list = Printer{}.of_list(items);
+  return {.op = Op::items, .number = static_cast<int32_t>(list.parameters), .literal = std::move(list.sql)};
+}
 
 std::string sql_name(std::string_view name) {
   const bool truth = sql::equal_nocase(name, "true") || sql::equal_nocase(name, "false");  // which are no keywords to SQLite

@@ -26,6 +26,8 @@ Printed print(const Select& statement, const Slots& slots = {}, bool is_view = f
 std::string print(const Value& value);
 /// In parentheses if it has an operator.
 std::string print_operand(const Value& value);
+/// Returns one node of Op::items in place of these values, which takes far less memory. Rows of VALUES are given as tuples.
+Value printed_items(std::span<const Value> items);
 /// In quotes where SQLite needs them.
 std::string sql_name(std::string_view name);
 

@@ -67,20 +67,24 @@ Value with_prefix_range(Value matches, const Value& text, const Value& pattern) 
   return conjunction({matches, infix(text, Operator::greater_equal, start), infix(text, Operator::less, behind_prefix(start))});
 }
 
-/// True if its explicit collation knows only the letters of ASCII.
+/// True if the collation of a bound call knows only the letters of ASCII.
 bool has_ascii_collation(const Value& bound) {
-  if (bound.op == Op::collation) return bound.name == "C" || bound.name == "POSIX" || bound.name == "ucs_basic";
-  return bound.kind.explicit_collation && std::ranges::any_of(bound.operands, has_ascii_collation);
+  Kind derived;
+  for (const Value& operand : bound.operands) derive_collation(derived, operand.kind);
+  return derived.ascii_case;
 }
 
 /// SQLite's own lower() and upper() are those of such a collation.
 Value body_by_collation(const Value& bound, std::vector<Value> passed) {
   const std::string_view name = bound.signature->name;
-  if ((name != "lower" && name != "upper" && name != "~~*") || std::ranges::none_of(bound.operands, has_ascii_collation))
-    return std::move(function_body(*bound.signature, passed).front());
+  const auto usual = [&]() -> Value { return std::move(function_body(*bound.signature, passed).front()); };
+  if ((name != "lower" && name != "upper" && name != "~~*") || !has_ascii_collation(bound)) return usual();
   if (name != "~~*") return call(name, oid::text, std::move(passed));
+  std::vector<Value> conditions;
+  if (passed[0].op == Op::column && !bound.varies()) conditions.push_back(usual());  // an index of trigrams finds these
   for (Value& text : passed) text = called("lower", text, oid::text);
-  return call("pg_like", oid::boolean, std::move(passed));
+  conditions.push_back(call("pg_like", oid::boolean, std::move(passed)));
+  return conjunction(std::move(conditions));
 }
 
 /// The field of extract() tells the scale.
@@ -131,6 +135,7 @@ Value rewrite_function(Rewriter& rewriter, const Value& bound, std::vector<Value
   if (signature.name == "to_json" && !arguments[0].kind.nullable) return as_json(rewriter, std::move(arguments[0]));
   Value out = result_of(signature, arguments, body_by_collation(bound, passed_to(rewriter, signature, arguments)));
   if (signature.is_implied) out.kind.nullable = bound.kind.nullable;
+  if (signature.name == "pg_domain") out.kind.nullable = arguments[0].kind.nullable && arguments.size() < 4;  // NOT NULL
   if (bound.symbol == Operator::logical_not) return negated(out);
   if (signature.name == "~~" && arguments.size() == 2) return with_prefix_range(std::move(out), arguments[0], arguments[1]);
   if (signature.name == "extract") return with_scale_of_field(out, field_named(arguments[0].literal), arguments[1].type());

@@ -13,6 +13,7 @@
 #include "pg/type/defaults.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/default_text.hpp"
 
 namespace ddb::pg::queries {
 
@@ -36,10 +37,16 @@ bool has_star(const Select& select) {
   return !select.terms.empty() && has_star(*select.terms.front().query);
 }
 
+/// A plain list has no results of its own: each value already has the form of its column.
+Select rewrite_inserted_list(Rewriter& rewriter, Select list) {
+  for (std::vector<Value>& row : list.rows)
+    for (Value& value : row)
+      if (value.op > Op::blob || rewriter.context.is_stored()) value = rewriter.value(value);
+  return list;
+}
+
 void rewrite_inserted_rows(Rewriter& rewriter, Change& change) {
-  // A plain list has no results of its own: each value already has the form of its column.
-  const Mapper each{.value = [&](const Value& value) { return rewriter.value(value); }};
-  Select rows = change.rows->targets.empty() ? mapped(*change.rows, each) : rewriter.query(*change.rows);
+  Select rows = change.rows->targets.empty() ? rewrite_inserted_list(rewriter, *change.rows) : rewriter.query(*change.rows);
   // SQLite would take ON CONFLICT for the ON of a join.
   if (change.upsert && !rows.limit && rows.shape != Select::Shape::values) rows.limit = integer_constant(-1);
   // In a trigger both tables may get more columns.
@@ -122,8 +129,8 @@ Value rewrite_default(const Rewriter& rewriter, const Value& bound) {
   if (bound.draws_key()) return stored_expression(nextval_text(sql::key_sequence_name(schema, table)), bound.kind);
   if (column.default_sql.empty()) return null_value(bound.kind);
   if (std::string moment = own_moment(column); !moment.empty()) return stored_expression(std::move(moment), bound.kind);
-  const std::string literal = sql::unquote(column.default_sql);
-  const auto typed = sql::quote_text(literal) == column.default_sql ? typed_default(column.type, literal) : std::nullopt;
+  const auto literal = sql::DefaultLiteral::decode(column.default_sql);
+  const auto typed = literal.kind == sql::DefaultLiteral::Kind::text ? typed_default(column.type, literal.text) : std::nullopt;
   return stored_expression(typed ? *typed : sql::runnable_default(table, column), bound.kind);
 }
 

@@ -41,7 +41,9 @@ Value stored_numeric(Value value, const Kind& kind) {
   if (value.form == Form::constant)
     return constant_of(value_at(stored_number(*Decimal::of(value.literal), digits >> 16, digits & 0x7ff), value.offset),
                        oid::numeric);
-  return called("pg_stored", checked(value), oid::numeric, {digits >> 16, digits & 0x7ff});
+  Value number = called("pg_stored", checked(value), oid::numeric, {digits >> 16, digits & 0x7ff});
+  number.kind.exact = false, number.kind.modifier = kind.modifier;
+  return number;
 }
 
 Value in_precision_of_time(Value value, int32_t places) {
@@ -129,7 +131,9 @@ Value assigned_to_column(const Rewriter& rewriter, Value value, const Kind& kind
   if (type == oid::unknown || from == dynamic) return as_number(std::move(value));  // SQLite stores anything there
   // Such a column has all digits of a double, and keeps those that were written.
   if (from == oid::float4 && sql::equal_nocase(declared, "real")) return called("pg_real", value, type);
-  return fitted_to_column(rewriter, convert(rewriter, std::move(value), type), kind, declared);
+  Value out = fitted_to_column(rewriter, convert(rewriter, std::move(value), type), kind, declared);
+  if (type == oid::bpchar) out.kind.modifier = kind.modifier;  // which stands for its spaces (TY1)
+  return out;
 }
 
 }  // namespace

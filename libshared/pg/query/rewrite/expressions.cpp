@@ -136,8 +136,7 @@ Value rewrite_comparison(const Rewriter& rewriter, Operator symbol, Value& left,
 /// Passes on what only the binder knows.
 void keep_meaning(Value& value, const Value& bound) {
   if (bound.kind.fields) value.kind.fields = bound.kind.fields;
-  if (is_collatable(bound.type()))
-    value.kind.collation = bound.kind.collation, value.kind.explicit_collation = bound.kind.explicit_collation;
+  if (is_collatable(bound.type())) copy_collation(value.kind, bound.kind);
   value.kind.domain = bound.kind.domain;
   value.own.traits |= bound.own.traits, value.effects.traits |= bound.own.traits;
   value.offset = bound.offset;

@@ -29,15 +29,15 @@ bool has_slot(const auto& tree, int32_t number) {
   return any_node(tree, [&](const Value& one) { return one.op == Op::slot && one.slot() == number; });
 }
 
-/// Whether a bound condition has `column = ...`.
+/// Whether a bound condition has `column = ...` or `column = ANY (array)`.
 bool fixes_column(const Value& condition, const Value& column) {
   const auto is_it = [&](const Value& side) {
     const Value& one = side.op == Op::conversion ? side.operands[0] : side;
     return one.op == Op::column && one.source == column.source && (one.name == column.name || one.is_hidden());
   };
   return any_node(condition, [&](const Value& one) {
-    const bool compares = one.op == Op::comparison || (one.op == Op::quantified && !one.query);
-    return compares && one.symbol == Operator::equal && is_it(one.operands[0]);
+    const bool compares = one.op == Op::comparison || (one.op == Op::quantified && !one.query) || one.lists_array();
+    return compares && (one.symbol == Operator::equal || one.symbol == Operator::in) && is_it(one.operands[0]);
   });
 }
 

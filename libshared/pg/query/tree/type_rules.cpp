@@ -23,7 +23,8 @@ Kind kind_of(std::string_view declared, bool nullable) {
     const Kind kind{.type = checked_type(declared) == oid::unknown ? uint32_t{oid::unknown} : type.oid,
                     .modifier = type.modifier,
                     .exact = type.exact,
-                    .collation = type.collation};
+                    .collation = type.collation,
+                    .ascii_case = !type.ascii_collation.empty()};
     found = known.emplace(declared, kind).first;
   }
   Kind out = found->second;
@@ -127,16 +128,18 @@ Kind element_kind(const Kind& array) {
           .exact = type == oid::numeric,
           .collation = array.collation,
           .explicit_collation = array.explicit_collation,
+          .ascii_case = array.ascii_case,
           .fields = array.fields,
           .domain = array.domain};
 }
 
+/// It has no domain: nothing checks the elements that an expression puts together.
 Kind array_kind(const Kind& element) {
   return {.type = is_array(element.type) ? element.type : array_type_in_expression(element.type).oid,
           .collation = element.collation,
           .explicit_collation = element.explicit_collation,
-          .fields = element.fields,
-          .domain = element.domain};
+          .ascii_case = element.ascii_case,
+          .fields = element.fields};
 }
 
 Kind record_kind(std::vector<NamedKind> fields, bool nullable) {
@@ -227,10 +230,15 @@ bool is_collatable(uint32_t type) {
   return is_string(type) || (!is_number(type) && type != oid::boolean && is_string(type_of(type).element));
 }
 
+void copy_collation(Kind& result, const Kind& from) {
+  result.collation = from.collation;
+  result.explicit_collation = from.explicit_collation;
+  result.ascii_case = from.ascii_case;
+}
+
 void derive_collation(Kind& result, const Kind& operand) {
   if (result.explicit_collation || (!operand.explicit_collation && !result.collation.empty())) return;
-  result.collation = operand.collation;
-  result.explicit_collation = operand.explicit_collation;
+  if (operand.explicit_collation || operand.ascii_case || !operand.collation.empty()) copy_collation(result, operand);
 }
 
 }  // namespace ddb::pg::queries

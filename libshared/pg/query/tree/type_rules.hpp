@@ -40,6 +40,7 @@ struct Kind {
   uint64_t table = 0;               // whose column it is, as it stands there; zero: of none
   int16_t place = 0;                // among its columns, from 1
   bool explicit_collation = false;  // a COLLATE within this expression has chosen `collation`
+  bool ascii_case = false;          // its collation is "C" or the like, in which only the letters of ASCII have a case
   std::shared_ptr<const std::vector<NamedKind>> fields = {};  // of a record, or of those in an array
   std::string domain = {};  // its stored name, or that of an array's elements; empty: it has none
 };
@@ -131,6 +132,8 @@ bool is_read_by_cast(uint32_t type);
 
 /// True for strings and their arrays.
 bool is_collatable(uint32_t type);
+/// Gives `result` the collation of `from`, with its rank.
+void copy_collation(Kind& result, const Kind& from);
 /// Gives `result` the collation of one more of its operands: an explicit one comes before an implicit one, and that before the
 /// default (PostgreSQL 15, section 24.2.1). Of two with the same rank the first stays.
 void derive_collation(Kind& result, const Kind& operand);

@@ -15,8 +15,13 @@ Value leaf(Value value) {
   return value;
 }
 
-Value constant_leaf(Op op, std::string literal, uint32_t type) {
-  return leaf({.op = op, .form = Form::constant, .kind = {.type = type, .nullable = false}, .literal = std::move(literal)});
+Value constant_leaf(Op op, std::string&& literal, uint32_t type) {
+  const Effects effects{.size = static_cast<uint32_t>(1 + literal.size())};
+  return {.op = op,
+          .form = Form::constant,
+          .kind = {.type = type, .nullable = false},
+          .literal = std::move(literal),
+          .effects = effects};
 }
 
 }  // namespace

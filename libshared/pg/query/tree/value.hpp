@@ -52,12 +52,13 @@ enum class Op : uint8_t {
   exists,       // EXISTS (`query`)
   parentheses,  // that a stored format has; `number` 1: only around an operator
   stored,       // `literal`: a DEFAULT or a part of an index as the schema holds it, which nothing looks into
+  items,        // `literal`: a part of a long list, printed; `number`: the highest parameter in it
   slot,         // condition `number`, which is given when the statement runs; until then its operand, or true
 
   // With PostgreSQL's meaning.
   comparison,   // two operands with `symbol` between them; is and is_not for IS [NOT] DISTINCT FROM
   within,       // BETWEEN: value, low, high; `symbol` may be logical_not
-  among,        // the first operand is among the others; `symbol`: in or not_in
+  among,        // the first operand is among the others; `symbol`: in or not_in; `number` 1: they were an ARRAY
   is_null,      // `symbol`: is or is_not
   choice,       // CASE, with the operands and `number` of `cases`
   pick,         // one of its operands, by `name`: coalesce, greatest, least, or SQLite's ifnull, iif, min and max
@@ -158,6 +159,7 @@ enum class Trait : uint16_t {
   clock = 1 << 8,            // it reads the time
   session = 1 << 9,          // it depends on the session, such as on its time zone
   table_function = 1 << 10,  // one of table_functions.hpp
+  view_lock = 1 << 11,       // a view that says FOR UPDATE or a weaker form
 };
 
 struct Effects {
@@ -242,6 +244,8 @@ struct Value {
   bool is_optional() const { return number == 1; }
   /// True for the DEFAULT of a key that takes the next number of its sequence.
   bool draws_key() const { return number == 1; }
+  /// True for = ANY (ARRAY[...]).
+  bool lists_array() const { return op == Op::among && number == 1; }
   /// Of `let`, `held` and `slot`.
   int32_t slot() const { return number; }
   /// Of a user's call, for RT5; zero: it has none.

@@ -121,7 +121,9 @@ class Comparer {
     const auto facts = [](const Value& x) { return std::tie(x.op, x.symbol, x.name, x.signature); };
     const auto type = [](const Value& x) { return std::tie(x.kind.type, x.kind.modifier, x.kind.collation); };
     if (facts(a) != facts(b) || partner(a.source) != b.source || a.operands.size() != b.operands.size()) return false;
-    if (a.number != b.number && a.op != Op::user_call && !(a.op == Op::column && (a.is_hidden() || b.is_hidden()))) return false;
+    const bool ignores_number =
+        a.op == Op::user_call || a.op == Op::among || (a.op == Op::column && (a.is_hidden() || b.is_hidden()));
+    if (a.number != b.number && !ignores_number) return false;
     if ((a.operands.empty() && a.literal != b.literal) || (a.op >= Op::comparison && type(a) != type(b))) return false;
     if (a.callee != b.callee && (!a.callee || !b.callee || a.callee->stored_name() != b.callee->stored_name())) return false;
     if (a.clauses != b.clauses && (!a.clauses || !b.clauses || !same_clauses(*a.clauses, *b.clauses))) return false;

@@ -85,6 +85,23 @@ TEST_CASE("binary forms, and what has none") {
   CHECK(binary_of(oid::timetz, 1.5) == "0A000");
 }
 
+TEST_CASE("records in binary") {
+  const uint32_t type = type_of_composite("pair");
+  const std::vector<Field> parts{{.name = "a", .type = oid::int2}, {.name = "b", .type = oid::text}};
+  Bytes bytes;
+  REQUIRE(put_binary(bytes, type, std::string_view{"(7,)"}, parts));
+  CHECK(bytes == number(2, 4) + number(oid::int2, 4) + number(2, 4) + number(7, 2) + number(oid::text, 4) + number(UINT32_MAX, 4));
+  CHECK(take_value(bytes, type, Format::binary) == Value{std::string{"(7,)"}});
+  for (size_t size = 0; size < bytes.size(); ++size)
+    CHECK(state_of(take_value(bytes.substr(0, size), type, Format::binary)) == "22P03");
+  CHECK(binary_of(type, std::string_view{"(1,2,3)"}) == "22P03");
+  const auto nest = [&] { bytes = number(1, 4) + number(type, 4) + number(bytes.size(), 4) + bytes; };
+  nest();
+  CHECK(take_value(bytes, type, Format::binary) == Value{std::string{R"x(("(7,)"))x"}});
+  for (int i = 0; i < 100; ++i) nest();
+  CHECK(state_of(take_value(bytes, type, Format::binary)) == "54000");
+}
+
 TEST_CASE("parameters, in text and binary") {
   CHECK(take_value("12", oid::int4, Format::text) == Value{int64_t{12}});
   CHECK(take_value(" +12 ", oid::int8, Format::text) == Value{int64_t{12}});

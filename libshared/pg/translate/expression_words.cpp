@@ -1,4 +1,4 @@
-#include "pg/define/expression_words.hpp"
+#include "pg/translate/expression_words.hpp"
 
 #include <algorithm>
 #include <array>
@@ -10,6 +10,7 @@
 #include "pg/type/identifier.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::pg {
@@ -33,6 +34,34 @@ void number_columns(const Node& node, std::string_view text, const std::vector<c
   const Tokens tokens = scan(text.substr(node.offset()));
   edits.replace(node.offset(), node.offset() + tokens[2 * node["fields"].size() - 2].end(),
                 "$" + std::to_string(found - columns.begin() + 1));
+}
+
+/// LIKE's pattern for what GLOB's matches; nullopt: it has a set of characters.
+std::optional<std::string> like_pattern(std::string_view glob) {
+  std::string out;
+  for (size_t i = 0; i < glob.size(); ++i) {
+    const bool single = glob[i] == '[' && i + 2 < glob.size() && glob[i + 2] == ']' && glob[i + 1] != '^';
+    if (glob[i] == '[' && !single) return std::nullopt;
+    if (single) ++i;
+    if (!single && (glob[i] == '*' || glob[i] == '?')) {
+      out += glob[i] == '*' ? '%' : '_';
+      continue;
+    }
+    if (glob[i] == '%' || glob[i] == '_' || glob[i] == '\\') out += '\\';
+    out += glob[i];
+    if (single) ++i;
+  }
+  return out;
+}
+
+/// Returns the call of json_type() within the form of queries::json_type_name(); nullptr: the node is none.
+const sql::SyntaxNode* json_type_within(const sql::ParsedStatement& s, const sql::SyntaxNode* node) {
+  constexpr size_t renamings = 5;
+  const auto calls = [&](std::string_view name) { return node->is(sql::NodeKind::call) && s.is(node->token, name); };
+  for (size_t i = 0; i < renamings; ++i, node = node->children.front())
+    if (!calls("replace") || node->children.size() != 3) return nullptr;
+  const sql::SyntaxNode& first = *node->parent;
+  return calls("json_type") && s.cut(first[1].span) == "'text'" && s.cut(first[2].span) == "'string'" ? node : nullptr;
 }
 
 }  // namespace
@@ -72,6 +101,33 @@ std::optional<std::string> kept_words(std::string_view sql, const sql::Table& ta
       edits.replace(token.offset, token.end(), shown_identifier(columns[number - 1]->name));
   }
   return edits.apply();
+}
+
+std::string in_postgres_words(std::string_view expression, bool keeps_tree) {
+  constexpr std::string_view select = "SELECT ";  // without it, replace(...) would begin a statement
+  const std::string query = std::string{select}.append(expression);
+  const sql::ParsedStatement s = sql::parse_statement(query);
+  sql::Edits edits{query};
+  const auto replace = [&](size_t i, std::string text) { edits.replace(s.tokens[i].offset, s.tokens[i].end(), std::move(text)); };
+  for (const sql::SyntaxNode& node : s.tree().nodes()) {
+    const size_t word = node.token;
+    if (const sql::SyntaxNode* const inner = json_type_within(s, &node)) {
+      edits.replace(s.tokens[word].offset, s.tokens[inner->token].end(), "jsonb_typeof");
+      edits.replace(s.tokens[inner->span.last - 1].end(), s.tokens[node.span.last - 1].end(), "");
+    }
+    if (keeps_tree && node.is(sql::NodeKind::call) && s.is_any(word, {"char", "time"}))
+      replace(word, sql::quote_name(s.at(word)));
+    if (!node.is(sql::NodeKind::binary)) continue;
+    if (keeps_tree && s.symbol(word, "||")) replace(word, " " + std::string{sqlite_concatenation} + " ");
+    if (s.is(word, "LIKE")) replace(word, "ILIKE");
+    if (s.is(word, "REGEXP") && node.is_negated()) replace(word - 1, "!~");
+    if (s.is(word, "REGEXP")) replace(word, node.is_negated() ? "" : "~");
+    const size_t pattern = (node[1].is(sql::NodeKind::cast) ? node[1][0] : node[1]).span.first;
+    const bool has_pattern = s.is(word, "GLOB") && s.tokens[pattern].kind == sql::TokenKind::string;
+    if (const auto like = has_pattern ? like_pattern(s.name(pattern)) : std::nullopt)
+      replace(word, "LIKE"), replace(pattern, sql::quote_text(*like));
+  }
+  return shown_definition(edits.apply(select.size(), query.size()));
 }
 
 std::string with_default_source(std::string_view sql, std::string_view words) {

@@ -22,6 +22,13 @@ std::string with_words(std::string_view sql, std::string_view words, const sql::
 /// What the comment has, with the present names of the columns; nullopt: there is none.
 std::optional<std::string> kept_words(std::string_view sql, const sql::Table& table);
 
+/// SQLite's || binds more strongly than a product, as this operator of PostgreSQL's does.
+constexpr std::string_view sqlite_concatenation = "^";
+
+/// An expression that has no such comment, as PostgreSQL spells it: LIKE for GLOB, ILIKE for LIKE, ~ for REGEXP. GLOBs with sets of characters stay.
+/// `keeps_tree`: also what its grammar would read otherwise is replaced, such as || by sqlite_concatenation.
+std::string in_postgres_words(std::string_view expression, bool keeps_tree = false);
+
 /// What stands behind DEFAULT: the SQL in parentheses, with a comment that has the words.
 std::string with_default_source(std::string_view sql, std::string_view words);
 

@@ -1,0 +1,29 @@
+// What Column::default_sql holds if it is no expression. Any thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace ddb::sql {
+
+struct DefaultLiteral {
+  enum class Kind : uint8_t {
+    other,  // a finite number, an expression, or nothing
+    null,
+    truth,     // `text`: true or false
+    clock,     // `text`: CURRENT_TIMESTAMP or CURRENT_DATE
+    text,      // `text`: without its quotes
+    blob,      // `text`: in hexadecimal
+    infinity,  // `text`: Infinity or -Infinity
+  };
+  Kind kind = Kind::other;
+  std::string text = {};
+
+  static DefaultLiteral decode(std::string_view sql);
+};
+
+/// Returns Column::default_sql for what stands behind DEFAULT.
+std::string_view recorded_default(std::string_view clause);
+
+}  // namespace ddb::sql
