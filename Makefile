@@ -20,6 +20,8 @@ DROP_UNUSED := -ffunction-sections -Wl,--gc-sections
 ALL_CXXFLAGS := -std=c++23 -Ilibshared -DSQLITE_ENABLE_PREUPDATE_HOOK -MMD -MP -pthread $(SHAREABLE) $(PORTABLE) $(DROP_UNUSED) $(WARNINGS) $(WERROR) $(CXXFLAGS)
 # Abseil's assertions take half of a B-tree's time. Ours (DDB_ASSERT) stay in every build.
 ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-DNDEBUG)
+# On x86, g++ clears a struct with `rep stos`, which takes longer to start than a few stores take.
+ALL_CXXFLAGS += $(if $(findstring clang,$(CXX)),,$(if $(filter x86_64-%,$(shell $(CXX) -dumpmachine)),-mstringop-strategy=libcall))
 # With huge pages, the compiler has fewer page faults. Without the second setting, ccache ignores what has a precompiled header.
 COMPILE := GLIBC_TUNABLES=glibc.malloc.hugetlb=1 CCACHE_SLOPPINESS=pch_defines,time_macros $(shell command -v ccache) $(CXX)
 # By default, g++ spends a tenth of its time collecting garbage.
@@ -56,19 +58,20 @@ say = @printf '%-8s %s\n' $(1) $(2);
 endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
-CORE_DIRS  := base env codec check proto regional raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal runs lmdb net client server sql/parse sql/schema_text sql/tsearch sql/row sql/text sql/statistics sql/fragment sql/condition sql/schema sql/constraint sql/numbering sql/change sql/catalog sql/access sql/write sql/read sql/optimize sql/execute sql/session sql migrate cli gateway hrana shell backup bucket status console sqlite pg/type pg/parse pg/query/tree pg/query/bind pg/query/rewrite pg/query/print pg/query pg/translate pg/define pg/depend pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs move bench
+CORE_DIRS  := base env codec batch check proto regional raft mvcc replica range oracle txn policy keeper
+SHELL_DIRS := wal runs lmdb net client server sql/parse sql/schema_text sql/tsearch sql/row sql/text sql/statistics sql/fragment sql/condition sql/schema sql/constraint sql/numbering sql/change sql/catalog sql/access sql/write sql/read sql/optimize sql/report sql/execute sql/session sql migrate cli gateway hrana shell backup bucket status console sqlite pg/type pg/parse pg/query/tree pg/query/bind pg/query/rewrite pg/query/print pg/query pg/translate pg/define pg/depend pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs move bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base
 needs_env    := base env
 needs_codec  := base env codec
+needs_batch  := $(needs_codec) batch
 needs_check  := $(needs_codec) check
 needs_proto  := $(needs_codec) proto
 needs_regional := $(needs_proto) regional
 needs_raft   := $(needs_proto) raft
-needs_mvcc   := $(needs_codec) mvcc
-needs_replica := $(needs_raft) regional mvcc replica
+needs_mvcc   := $(needs_batch) mvcc
+needs_replica := $(needs_raft) regional batch mvcc replica
 needs_range  := $(needs_replica) range
 needs_oracle := $(needs_replica) oracle
 needs_txn    := $(needs_proto) txn
@@ -80,7 +83,7 @@ needs_lmdb   := $(needs_wal) runs lmdb
 needs_net    := $(needs_proto) net
 needs_client := $(needs_keeper) txn net client
 needs_server := $(needs_client) $(needs_range) $(needs_lmdb) oracle server
-needs_sql    := $(needs_policy) sql
+needs_sql    := $(needs_policy) batch sql
 needs_migrate := $(needs_sql) migrate
 needs_cli    := $(needs_net) cli
 needs_bench  := $(needs_check) bench
@@ -148,7 +151,7 @@ $(BUILD)/t/unit/%.hpp.gch: scripts/precompiled/%.hpp
 	$(call precompile,doctest/doctest.h)
 
 ifneq ($(SINGLY),all)
-uses_base    := env codec check regional raft mvcc wal runs cli bench
+uses_base    := env codec batch check regional raft mvcc wal runs cli bench
 uses_cluster := proto replica range oracle txn keeper net client server
 uses_gateway := gateway hrana shell backup bucket status console sqlite jobs
 $(call layers,$(uses_base)): $(BUILD)/precompiled/base.hpp.gch
@@ -161,6 +164,9 @@ $(call objects,$(uses_base:%=t/unit/%)): $(BUILD)/t/unit/base.hpp.gch
 $(call objects,$(uses_cluster:%=t/unit/%)): $(BUILD)/t/unit/cluster.hpp.gch
 $(call objects,$(addprefix t/unit/,$(uses_gateway) sql migrate pg move)): $(BUILD)/t/unit/gateway.hpp.gch
 endif
+
+# At -O2, g++ 12 leaves loops of unknown length as they are.
+$(call objects,libshared/batch): private ALL_CXXFLAGS += -ftree-vectorize
 
 $(BUILD)/libddbcore.a: $(call layers,$(CORE_DIRS))
 	$(Q)rm -f $@ && $(AR) rcs $@ $^

@@ -261,7 +261,7 @@ struct RestRound {
 /// 7: regional clocks
 /// 8: stores keep their rows in runs (LS10), and transaction records inline (P15)
 /// 9: the oracle's log has staged transactions (O4); roles have a metadata key each; the nodes' copy of a large schema does not list
-///    its keys (N7); increments store only changed metadata (J33); thresholds by key (F16)
+///    its keys (N7); increments store only changed metadata (J33); thresholds by key (F16); scans carry programs
 constexpr uint32_t program_level = 9;
 
 /// How much room a store's disk has (A7). Numbers are on the wire.

@@ -72,7 +72,8 @@ Coordinator::Coordinator(const Options& options)
       choosing_{options.read_ts && options.newest} {}
 
 Effects Coordinator::take() {
-  for (auto& [id, reply] : std::exchange(cache_hits_, {})) read_answered(id, std::move(reply));
+  if (!cache_hits_.empty())
+    for (auto& [id, reply] : std::exchange(cache_hits_, {})) read_answered(id, std::move(reply));
   Effects out = std::exchange(effects_, {});
   out.sends = calls_.take();
   return out;

@@ -19,7 +19,11 @@ void extend(env::KeySpan& span, const Bytes& end) {
 
 }  // namespace
 
-env::KeySpan span_of(BytesView key) { return {Bytes{key}, Bytes{key} + '\0'}; }
+env::KeySpan span_of(BytesView key) {
+  env::KeySpan span{Bytes{key}, Bytes{key}};
+  span.end.push_back('\0');
+  return span;
+}
 
 void SpanSet::add(env::KeySpan span) {
   DDB_ASSERT(span.end.empty() || span.start < span.end);

@@ -62,10 +62,12 @@ Result<void> AffectedRows::add_to(sqlite3* db) {
 
 void AffectedRows::begin(sql::TriggerPass pass) {
   is_dry_pass_ = pass == sql::TriggerPass::dry;
-  if (pass == sql::TriggerPass::begins) of_callers_.push_back(std::exchange(now_, {}));
+  if (pass == sql::TriggerPass::begins)
+    of_callers_.push_back(now_.empty() ? nullptr : std::make_unique<Known>(std::exchange(now_, {})));
   if (pass != sql::TriggerPass::ends) return;
   DDB_ASSERT(!of_callers_.empty());  // each end has its beginning
-  now_ = std::move(of_callers_.back());
+  if (of_callers_.back() != nullptr) now_ = std::move(*of_callers_.back());
+  else if (!now_.empty()) now_ = {};
   of_callers_.pop_back();
 }
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -28,10 +29,12 @@ class AffectedRows {
   struct Known {
     std::set<std::string> keys;
     std::map<std::pair<std::string, int64_t>, codec::Value> kept;
+
+    bool empty() const { return keys.empty() && kept.empty(); }
   };
   Known now_;
-  std::vector<Known> of_callers_;  // of the statements that this one is nested in
-  bool is_dry_pass_ = false;       // the statement only finds out which rows it needs, and will run again
+  std::vector<std::unique_ptr<Known>> of_callers_;  // of the statements that this one is nested in
+  bool is_dry_pass_ = false;                        // the statement only finds out which rows it needs, and will run again
 };
 
 }  // namespace ddb::pg

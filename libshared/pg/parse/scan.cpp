@@ -157,7 +157,12 @@ std::string_view Tokens::cut(size_t first, size_t end) const {
 }
 
 bool Tokens::is_any(size_t i, Words words) const {
-  return std::ranges::any_of(words, [&, size = (*this)[i].size](std::string_view word) { return word.size() == size && is(i, word); });
+  const std::string_view written = text(i);
+  if (written.empty()) return std::ranges::any_of(words, &std::string_view::empty);
+  const int first = written[0] | ' ';  // in either case
+  for (const std::string_view word : words)
+    if (word.size() == written.size() && (word[0] | ' ') == first && is(i, word)) return true;
+  return false;
 }
 
 Tokens scan(std::string_view text) {

@@ -37,7 +37,7 @@ SqlResult<Portal*> Portals::adopt(const std::string& name, const routines::OpenC
 
 void Portals::end_transaction() {
   cursors_->clear();
-  erase_where([](const auto& one) { return !one.second.hold; });
+  if (!portals_.empty()) erase_where([](const auto& one) { return !one.second.hold; });
 }
 
 void Portals::erase_where(const std::function<bool(const All::value_type&)>& goes) {

@@ -124,9 +124,9 @@ void SchemaView::roll_back() {
 /// An index that the open transaction has made is there for it, although nothing is read by it before the commit.
 std::shared_ptr<const sql::Schema> SchemaView::shown(std::shared_ptr<const sql::Schema> seen) {
   if (!connection_->in_transaction()) return seen;
-  const auto others = state_.surroundings.schema();
-  if (seen == others) return seen;
   if (seen == seen_) return shown_;
+  const auto others = state_.surroundings.schema();
+  if (seen == others) return seen_ = shown_ = std::move(seen);
   sql::Schema all = *seen;
   bool own = false;
   for (const auto& [id, table] : seen->tables) {

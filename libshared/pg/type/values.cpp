@@ -5,6 +5,7 @@
 #include <bit>
 #include <charconv>
 #include <cmath>
+#include <cstring>
 #include <functional>
 #include <limits>
 #include <optional>
@@ -51,7 +52,7 @@ std::unexpected<SqlError> no_binary(uint32_t type, const ValueView& value) {
 }
 
 SqlResult<Value> integer_of(std::string_view text, uint32_t type) {
-  std::string_view digits = trimmed(text);
+  std::string_view digits = !text.empty() && text.front() > ' ' && text.back() > ' ' ? text : trimmed(text);
   if (digits.starts_with('+') && !digits.starts_with("+-")) digits.remove_prefix(1);
   int64_t value = 0;
   const auto [end, error] = std::from_chars(digits.begin(), digits.end(), value);
@@ -264,7 +265,7 @@ SqlResult<Value> moment_of(std::optional<std::string> text) {
 uint64_t infinite_bits(uint32_t type) { return type == oid::date ? INT32_MAX : INT64_MAX; }
 
 SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
-  if (is_composite(type)) return refuse("0A000", "binary parameters of composite types are not supported", "send text");
+  if (is_composite(type)) return take_record(bytes);
   if (is_search(type)) return search_text_of_bytes(bytes, type);
   if (is_bits(type)) return unpacked_bits(bytes);
   if (is_geometric(type)) return written_by(&Shape::text, Shape::of_bytes(bytes, type));
@@ -432,7 +433,7 @@ std::string text_of_value(uint32_t type, const ValueView& value, const Zone& zon
   return out;
 }
 
-SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
+SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value, std::span<const Field> parts) {
   const auto* const stored = std::get_if<std::string_view>(&value);
   const std::string_view text = stored == nullptr ? "" : *stored;
   // Takes a number, which gets the type's size, or bytes, if there are any.
@@ -450,7 +451,7 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
   if (const auto real = !is_real(type) ? std::nullopt : text == "NaN" ? std::numeric_limits<double>::quiet_NaN() : real_in(value))
     return put(std::optional{type == oid::float8 ? std::bit_cast<uint64_t>(*real) : std::bit_cast<uint32_t>(static_cast<float>(*real))});
   if (is_moment(type) && (text == "infinity" || text == "-infinity")) return put(std::optional{infinite_bits(type) + (text.starts_with('-') ? 1 : 0)});
-  if (is_composite(type)) return refuse("0A000", "composite types have no binary form here", "ask for the text format, or cast to text");
+  if (is_composite(type) || (type == oid::record && !parts.empty())) return put_record(out, text, parts);
   if (is_bits(type) && stored != nullptr) return put(std::optional{packed_bits(text)});
   if (is_geometric(type)) return put(written_by(&Shape::bytes, Shape::of(text_of_value(type, value), type)));
   if (is_search(type) && stored != nullptr) {
@@ -489,7 +490,7 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value) {
     default: break;
   }
   const bool array = type_of(type).element != oid::unknown;
-  if (array && stored != nullptr) return put_array(out, type_of(type), text);
+  if (array && stored != nullptr) return put_array(out, type_of(type), text, parts);
   if (array || is_real(type) || is_search(type)) return no_binary(type, value);
   return put_text(out, type, value), SqlResult<void>{};
 }
@@ -516,7 +517,13 @@ SqlResult<Value> take_digits(BytesView bytes, Format format) {
 }
 
 size_t invalid_utf8(std::string_view text) {
-  for (size_t at = 0; at < text.size();) {
+  constexpr uint64_t ones = 0x0101010101010101, high_bits = ones << 7;
+  size_t at = 0;
+  for (uint64_t word = 0; at + sizeof word <= text.size(); at += sizeof word) {
+    std::memcpy(&word, text.data() + at, sizeof word);
+    if (((word | (word - ones)) & high_bits) != 0) break;  // a byte is zero, or not ASCII
+  }
+  while (at < text.size()) {
     const bool ascii = static_cast<signed char>(text[at]) > 0;
     const size_t size = ascii ? 1 : character_size(text.substr(at));
     if (size == 0) return at;

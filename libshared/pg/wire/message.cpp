@@ -225,6 +225,7 @@ Message& MessageReader::take() {
 
 Result<std::optional<Message>> MessageReader::next() {
   messages_[1 - front_].reset();
+  if (!front() && waiting() == 0) return std::nullopt;
   const auto there = decode();
   if (!there) return std::unexpected(there.error());
   return std::exchange(front(), {});

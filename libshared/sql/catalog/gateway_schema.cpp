@@ -233,7 +233,10 @@ std::shared_ptr<const Schema> GatewaySchema::seen_by(const std::string& named) c
 
 GatewaySchema::Pinned GatewaySchema::hold(Side side) {
   const uint64_t id = next_pin_++;
-  pins_.emplace(id, Pin{.version = schema_->version, .epoch = lease_.epoch()});
+  Pin& pin = pins_.try_emplace(pins_.end(), id)->second;
+  pin.version = schema_->version;
+  pin.epoch = lease_.epoch();
+  pin.touched.swap(spare_touched_);
   return {id, side, sides_.of(side)};
 }
 
@@ -303,7 +306,11 @@ void GatewaySchema::touch(uint64_t pin, uint64_t table) {
 
 void GatewaySchema::release(uint64_t pin) {
   const std::lock_guard lock{mutex_};
-  pins_.erase(pin);
+  const auto at = pins_.find(pin);
+  if (at == pins_.end()) return;
+  spare_touched_.swap(at->second.touched);
+  spare_touched_.clear();
+  pins_.erase(at);
 }
 
 bool GatewaySchema::has_pins() const {

@@ -148,6 +148,7 @@ class GatewaySchema {
   SchemaLevel level_;
   bool has_split_access_ = false;
   std::map<uint64_t, Pin> pins_;
+  std::vector<uint64_t> spare_touched_;  // empty; the next pin takes its memory
   std::map<uint64_t, uint64_t>
       changed_;                        // by table id: the version since which who touches it has something else to see or to do
   std::map<uint64_t, Freeze> frozen_;  // by table id: those that are frozen, or were lately

@@ -450,6 +450,7 @@ Result<void> ForeignKeyChecks::fetch_children(const LoadChildren& load) {
 }
 
 void ForeignKeyChecks::forget_children() {
+  if (expected_.empty() && fetched_.empty() && all_fetched_.empty()) return;
   expected_.clear();
   fetched_.clear();
   all_fetched_.clear();

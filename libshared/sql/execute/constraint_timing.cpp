@@ -62,7 +62,8 @@ Result<void> ConstraintTiming::check_new_keys(const WriteBuffer::Mark& mark) {
   const auto check = [this](std::vector<Bytes> keys) { return txn_->check_absent(unknown_keys(std::move(keys)), true); };
   WriteBuffer& buffer = txn_->buffer();
   if (auto spilled = buffer.has_spilled() ? buffer.check_spilled(mark, false, check) : Result<void>{}; !spilled) return spilled;
-  return check(buffer.unchecked_since(mark));
+  std::vector<Bytes> unchecked = buffer.unchecked_since(mark);
+  return unchecked.empty() ? Result<void>{} : check(std::move(unchecked));
 }
 
 /// Leaves out the keys that the statement has looked up already, and those with a generated rowid.

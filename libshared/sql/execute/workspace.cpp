@@ -49,6 +49,8 @@ Workspace::Workspace(Catalog& catalog, const SessionOptions& options, HiddenName
       internal_plans_{db(), planner_, tables_} {}
 
 Result<void> Workspace::open() {
+  // Each change on a stage copies its pages to the journal and back.
+  if (auto set = run("PRAGMA page_size = 2048"); !set) return set;
   // Deleted rows of a stage need no overwriting: the database is in memory.
   if (auto set = run("PRAGMA secure_delete = OFF"); !set) return set;
   add_function("random", 0, &random_, [](sqlite3_context* context, int, sqlite3_value**) {
