@@ -1,0 +1,32 @@
+#include "batch/call_cache.hpp"
+
+namespace ddb::batch {
+
+Result<Cell> CallCache::call(uint32_t function, std::span<const Cell> arguments) {
+  const auto put = [&](auto number) { key_.append(reinterpret_cast<const char*>(&number), sizeof number); };
+  key_.clear();
+  put(function);
+  for (const Cell& argument : arguments) {
+    key_ += static_cast<char>(argument.type);
+    key_ += static_cast<char>(argument.scale);
+    put(argument.type < Type::text ? argument.number : static_cast<int64_t>(argument.bytes.size()));
+    key_ += argument.bytes;
+  }
+  if (const auto found = results_.find(key_); found != results_.end()) return Cell::of(codec::to_view(found->second));
+
+  buffers_.resize(arguments.size());
+  views_.resize(arguments.size());
+  for (size_t i = 0; i < arguments.size(); ++i) views_[i] = arguments[i].view(buffers_[i]);
+  auto value = hook_(function, views_);
+  if (!value) return std::unexpected(std::move(value).error());
+  if (bytes_ > bytes_max) {
+    results_.clear();
+    bytes_ = 0;
+  }
+  const auto& entry = *results_.emplace(key_, *std::move(value)).first;
+  const Cell result = Cell::of(codec::to_view(entry.second));
+  bytes_ += sizeof entry + 3 * sizeof(void*) + key_.size() + result.bytes.size();
+  return result;
+}
+
+}  // namespace ddb::batch
