@@ -31,9 +31,18 @@ std::string ColumnBinder::name_of(const SyntaxNode& result) const {
   return value.is(NodeKind::column) ? s_.name(value.token) : "";
 }
 
+const Block& ColumnBinder::block_of(const SyntaxNode& select) const {
+  return *std::ranges::find(blocks_.all(), select.span.first, [](const Block& block) { return block.whole.first; });
+}
+
+const SyntaxNode* ColumnBinder::query_of(const Source& source) const {
+  const SyntaxNode& item = *s_.tree().at(source.item.first);
+  return (item.common_table != nullptr ? *item.common_table : item).child(NodeKind::query);
+}
+
 const ColumnBinder::Columns& ColumnBinder::columns_of(const Source& source) {
   const auto [known, is_new] = known_.try_emplace(source.item.first);
-  if (is_new && source.query != nullptr) known->second = results_of(source);
+  if (const SyntaxNode* const query = is_new ? query_of(source) : nullptr) known->second = named_results(source, *query);
   if (is_new && source.table != nullptr) {
     auto& columns = known->second.emplace();
     for (const Column& column : source.table->columns) columns.push_back({&source, column.name, traits_of_stored(column)});
@@ -41,20 +50,53 @@ const ColumnBinder::Columns& ColumnBinder::columns_of(const Source& source) {
   return known->second;
 }
 
-ColumnBinder::Columns ColumnBinder::results_of(const Source& source) {
-  std::vector<SourceColumn> columns;
+ColumnBinder::Columns ColumnBinder::named_results(const Source& source, const SyntaxNode& query) {
+  Columns columns = results_of(query);
+  const SyntaxNode* const given = query.parent->child(NodeKind::names);
+  if (!columns || (given != nullptr && given->children.size() != columns->size())) return std::nullopt;
   std::set<std::string> names{"true", "false"};  // SQLite gives these, and repeated ones, other names
-  const auto add = [&](const std::string& name, std::optional<ComparisonTraits> of_value) {
-    columns.push_back({&source, names.insert(to_lower(name)).second ? name : "", std::move(of_value)});
-  };
-  for (const SyntaxNode* const result : select_of(*source.query)[0].children) {
+  for (size_t i = 0; i < columns->size(); ++i) {
+    SourceColumn& column = (*columns)[i];
+    column.source = &source;
+    if (given != nullptr) column.name = s_.name((*given)[i].token);
+    if (!names.insert(to_lower(column.name)).second) column.name.clear();
+  }
+  return columns;
+}
+
+ColumnBinder::Columns ColumnBinder::results_of(const SyntaxNode& query) {
+  std::vector<const SyntaxNode*> arms;
+  for (const SyntaxNode* const part : query.children) {
+    if (part->is(NodeKind::select)) arms.push_back(part);
+    if (part->is(NodeKind::values)) arms.insert(arms.end(), part->children.begin(), part->children.end());
+  }
+  Columns columns = arms.empty() ? std::nullopt : results_of_arm(*arms.front());
+  if (!columns || columns->empty()) return std::nullopt;
+  for (size_t arm = 1; arm < arms.size(); ++arm) {
+    const Columns other = results_of_arm(*arms[arm]);
+    for (size_t i = 0; i < columns->size(); ++i)
+      if (!other || i >= other->size() || (*other)[i].traits != (*columns)[i].traits) (*columns)[i].traits.reset();
+  }
+  return columns;
+}
+
+/// `arm`: a SELECT, or a row of VALUES.
+ColumnBinder::Columns ColumnBinder::results_of_arm(const SyntaxNode& arm) {
+  std::vector<SourceColumn> columns;
+  if (!arm.is(NodeKind::select)) {
+    for (const SyntaxNode* const value : arm.children)
+      columns.push_back({nullptr, "column" + std::to_string(columns.size() + 1), traits({}, *value)});
+    return columns;
+  }
+  const Block& block = block_of(arm);
+  for (const SyntaxNode* const result : arm[0].children) {
     if (result->is(NodeKind::result)) {
-      add(name_of(*result), traits(*source.query, (*result)[0]));
+      columns.push_back({nullptr, name_of(*result), traits(block, (*result)[0])});
       continue;
     }
-    const auto starred = expand(*source.query, *result);
+    const auto starred = expand(block, *result);
     if (!starred) return std::nullopt;
-    for (const SourceColumn& column : *starred) add(column.name, column.traits);
+    columns.insert(columns.end(), starred->begin(), starred->end());
   }
   return columns;
 }
@@ -64,7 +106,7 @@ std::optional<std::vector<SourceColumn>> ColumnBinder::expand(const Block& block
   if (is_of_all && block.merges_columns) return std::nullopt;
   std::vector<SourceColumn> all;
   for (const Source& source : block.sources) {
-    const bool is_nested_join = source.label.empty() && source.query == nullptr;
+    const bool is_nested_join = source.label.empty() && query_of(source) == nullptr;
     if (!is_of_all && !is_nested_join && !same_name(source.label, s_.name(star.span.first))) continue;
     const Columns& columns = columns_of(source);
     if (!columns) return std::nullopt;
@@ -81,6 +123,9 @@ ColumnBinder::Binding ColumnBinder::bind(const Block& block, const SyntaxNode& c
   Binding binding{.is_certain = !may_be_merged || !block.sources.front().optional};
   for (const Source& source : block.sources) {
     if (!label.empty() && !same_name(label, source.label)) continue;
+    // The values of json_each() have subtypes, which no column of a table can pass on.
+    if (!label.empty() && source.is_list && !is_rowid_name(name) && !s_.is(s_.tree().at(source.item.first)->token, "json_each"))
+      return {SourceColumn{&source, name, ComparisonTraits{"BLOB"}}};
     const Columns& columns = columns_of(source);
     binding.is_certain &= columns.has_value();
     if (!columns || (may_be_merged && !binding.is_certain)) continue;
@@ -105,7 +150,10 @@ std::set<std::string> ColumnBinder::explicit_collations(const SyntaxNode& expres
 std::optional<ComparisonTraits> ColumnBinder::traits(const Block& block, const SyntaxNode& expression) {
   const SyntaxNode& node = expression.unwrapped();
   if (node.is(NodeKind::column)) return bind(block, node).column.value_or(SourceColumn{}).traits;
-  if (node.is(NodeKind::subquery)) return std::nullopt;
+  if (node.is(NodeKind::subquery)) {
+    const Columns results = results_of(node[0]);
+    return results && results->front().traits ? std::optional{ComparisonTraits{results->front().traits->type}} : std::nullopt;
+  }
   const bool is_plus = node.is(NodeKind::unary) && s_.symbol(node.token, "+");
   if (!is_plus && !node.is(NodeKind::cast) && !node.is(NodeKind::collate)) {
     const auto names = explicit_collations(node);

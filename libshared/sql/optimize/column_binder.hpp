@@ -15,6 +15,8 @@ namespace ddb::sql::optimize {
 struct ComparisonTraits {
   std::string type{};       // a declared type with its affinity; empty: it has none
   std::string collation{};  // empty: BINARY
+
+  bool operator==(const ComparisonTraits&) const = default;
 };
 
 struct SourceColumn {
@@ -31,9 +33,19 @@ class ColumnBinder {
     bool is_certain = true;  // false: a source whose columns are not known may have the name
   };
 
+  /// nullopt: they are not known.
+  using Columns = std::optional<std::vector<SourceColumn>>;
+
   ColumnBinder(const Syntax& s, const QueryBlocks& blocks) : s_{s}, blocks_{blocks} {}
 
   const SyntaxNode& select_of(const Block& block) const { return *s_.tree().at(block.whole.first); }
+  const Block& block_of(const SyntaxNode& select) const;
+  /// The query of a subquery or a part of WITH; nullptr: the source is something else.
+  const SyntaxNode* query_of(const Source& source) const;
+  const Columns& columns_of(const Source& source);
+  /// The result columns of a query. Those of a compound have traits only if all arms agree on them.
+  Columns results_of(const SyntaxNode& query);
+
   /// Among the block's own sources.
   Binding bind(const Block& block, const SyntaxNode& column);
   /// What * or t.* stands for; nullopt: that is not known.
@@ -50,10 +62,8 @@ class ColumnBinder {
   static const SyntaxNode& without_collation(const SyntaxNode& expression);
 
  private:
-  using Columns = std::optional<std::vector<SourceColumn>>;
-
-  const Columns& columns_of(const Source& source);
-  Columns results_of(const Source& source);
+  Columns results_of_arm(const SyntaxNode& arm);
+  Columns named_results(const Source& source, const SyntaxNode& query);
 
   const Syntax& s_;
   const QueryBlocks& blocks_;

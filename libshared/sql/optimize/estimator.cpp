@@ -63,6 +63,22 @@ void merge_hints(const TableHints& from, TableHints& into) {
 
 }  // namespace
 
+Constants::Measuring measuring_equal_share(std::shared_ptr<const Distribution> sampled, Affinity affinity) {
+  return [=](std::span<const ValueView> given) {
+    double sum = 0;
+    for (const ValueView& value : given) sum += sampled->equal_share(as_sampled(value, affinity, sampled->collation));
+    return ranked(std::min(sum, 1.0));
+  };
+}
+
+Constants::Measuring measuring_range_share(std::shared_ptr<const Distribution> sampled, Affinity affinity, bool has_lower,
+                                           bool has_upper) {
+  return [=](std::span<const ValueView> given) {
+    return ranked(sampled->range_share(has_lower ? as_sampled(given.front(), affinity, sampled->collation) : "",
+                                       has_upper ? as_sampled(given.back(), affinity, sampled->collation) : ""));
+  };
+}
+
 bool leads_key(const Table& table, uint32_t column, const std::set<uint32_t>& fixed) {
   return std::ranges::any_of(key_paths(table), [&](const KeyPath& path) {
     const auto part = std::ranges::find_if(
@@ -244,12 +260,7 @@ double Estimator::equal_share(const StoredColumn& column, const std::vector<Toke
     if (!resolver_.is_constant(value)) return average;
     texts.push_back(s_.cut(value));
   }
-  const auto measuring = [sampled, affinity = compared_affinity(column)](std::span<const ValueView> given) {
-    double sum = 0;
-    for (const ValueView& value : given) sum += sampled->equal_share(as_sampled(value, affinity, sampled->collation));
-    return ranked(std::min(sum, 1.0));
-  };
-  return constants_.measure(texts, measuring).value_or(average);
+  return constants_.measure(texts, measuring_equal_share(sampled, compared_affinity(column))).value_or(average);
 }
 
 double Estimator::list_share(const StoredColumn& column, TokenSpan list) {
@@ -278,10 +289,7 @@ double Estimator::range_share(const Bounds& bounds) {
     if (!sampled || !resolver_.is_constant(bound)) return guess;
     texts.push_back(s_.cut(bound));
   }
-  const auto measuring = [=, affinity = compared_affinity(bounds.column)](std::span<const ValueView> given) {
-    return ranked(sampled->range_share(has_lower ? as_sampled(given.front(), affinity, sampled->collation) : "",
-                                       has_upper ? as_sampled(given.back(), affinity, sampled->collation) : ""));
-  };
+  const auto measuring = measuring_range_share(sampled, compared_affinity(bounds.column), has_lower, has_upper);
   return constants_.measure(texts, measuring).value_or(guess);
 }
 

@@ -94,6 +94,12 @@ class Estimator {
   std::map<uint64_t, TableHints> hints_;
 };
 
+/// Measures the share of rows that equal one of the given values. `affinity`: of the sampled column.
+Constants::Measuring measuring_equal_share(std::shared_ptr<const Distribution> sampled, Affinity affinity);
+/// Measures the share of rows within the given bounds, of which the lower one comes first.
+Constants::Measuring measuring_range_share(std::shared_ptr<const Distribution> sampled, Affinity affinity, bool has_lower,
+                                           bool has_upper);
+
 /// Some key of the table has this column right behind columns of `fixed`.
 bool leads_key(const Table& table, uint32_t column, const std::set<uint32_t>& fixed = {});
 

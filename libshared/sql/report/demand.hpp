@@ -1,0 +1,13 @@
+// Finds out how much of a SELECT the queries around it read. A step always computes all of it (RP7).
+#pragma once
+
+#include "sql/report/planning.hpp"
+
+namespace ddb::sql::report {
+
+/// True if SQLite may move a condition of another query into the SELECT, or may stop reading before it has seen all rows.
+bool may_be_read_in_part(Planning& planning, const SyntaxNode& select);
+/// Returns the SELECT's only window if its function ranks the rows, and only those of rank 1 are read. Otherwise nullptr.
+const SyntaxNode* window_of_first_ranks(Planning& planning, const SyntaxNode& select);
+
+}  // namespace ddb::sql::report

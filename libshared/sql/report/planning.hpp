@@ -1,0 +1,25 @@
+// What all parts of the planner share while they work on one statement.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "sql/report/cardinality.hpp"
+#include "sql/report/name_resolver.hpp"
+#include "sql/report/scalar_compiler.hpp"
+
+namespace ddb::sql::report {
+
+struct Planning {
+  optimize::Rewrite& rewrite;
+  NameResolver names;
+  ScalarCompiler compiler;
+  Cardinality cardinality;
+  bool weighs_costs = true;
+  /// Plans the SELECTs within a closed node as steps of their own. Returns a query that is `head` followed by the node's text,
+  /// within the WITH clauses that it needs.
+  std::function<std::string(const std::string& head, const SyntaxNode& node)> detach{};
+  size_t sources = 0;  // bound so far; a part of WITH counts each time that it is read
+};
+
+}  // namespace ddb::sql::report
