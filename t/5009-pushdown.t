@@ -3,6 +3,7 @@
 test_seconds=600
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
+export DDB_TEST_BATCHES=off # 5070-batches.t counts theirs
 
 numbers="WITH RECURSIVE g(n) AS (VALUES (1) UNION ALL SELECT n + 1 FROM g WHERE n < 8000)"
 

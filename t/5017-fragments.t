@@ -4,6 +4,7 @@ test_seconds=1200
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
+export DDB_TEST_BATCHES=off # they would take most of these queries; 5070-batches.t has both together
 
 gateway() {
 	rm -f "gateway-$1.log" &&

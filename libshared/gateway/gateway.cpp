@@ -82,6 +82,7 @@ sql::CatalogOptions Gateway::catalog_options() {
   options.journal = &meta_;
   options.cluster_level = [this] { return client::ask_cluster_level(cluster_.oracle(), fibers_); };
   options.workers = workers_.get();
+  options.batch_counts = &batch_counts_;
   options.spawn = [this](std::function<void()> job) {
     fibers_.spawn([this, run = std::move(job)] {
       sql::TimeSlice slice{[this] { return yield(), true; }};  // a sample computes the expressions of indexes

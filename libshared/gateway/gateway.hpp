@@ -36,6 +36,8 @@ class Gateway {
   void use_fragments();
   /// Before open(): it draws rowids and numbers of sequences together with the server's other threads.
   void share_row_ids(sql::RowIds::Shared& shared) { shared_row_ids_ = &shared; }
+  /// Counts the queries of all its databases.
+  const sql::BatchCounts& batch_counts() const { return batch_counts_; }
 
   /// Runs `body` in a fiber, and the loop until it is done.
   Result<void> run(std::function<Result<void>()> body);
@@ -104,6 +106,7 @@ class Gateway {
   client::MetaClient oracle_meta_;
   sql::JournaledMeta meta_;
   std::unique_ptr<sql::FragmentWorkers> workers_;
+  sql::BatchCounts batch_counts_;
   sql::RowIds::Shared* shared_row_ids_ = nullptr;
   std::string address_;
   std::unique_ptr<OpenDatabase> main_;

@@ -465,6 +465,8 @@ class Daemon {
     gate_.add_to(out);
     gateway::add_session_metrics(out, sessions_);
     gateway::add_cluster_metrics(out, gateway_.figures());
+    out.counter("ddb_batch_queries_total", "Queries that have run in batches.", gateway_.batch_counts().finished);
+    out.counter("ddb_batch_declines_total", "Queries that began in batches, and had to run without them.", gateway_.batch_counts().declined);
     out.counter("ddb_fragments_total", "Fragments of queries and indexes that this gateway has computed.", fragments_.finished());
     out.gauge("ddb_fragments_running", "Fragments that it is computing.", static_cast<double>(fragments_.running()));
     out.counter("ddb_connections_refused_total", "Connections that were refused before a log-in.", refused_);

@@ -48,6 +48,7 @@ constexpr std::array known_settings{
     Known{"data_checksums", "on", Known::fixed},
     Known{"block_size", "8192", Known::fixed},
     Known{"ddb.as_of_system_time", "off"},
+    Known{"ddb.batches", "auto"},
     Known{"ddb.migration", ""},
     Known{"ddb.seen", "0"},
     Known{"ddb.strict", "off"},
@@ -153,6 +154,10 @@ std::optional<std::string> normal(std::string_view name, std::string_view value,
     double share = -1;
     const bool whole = std::from_chars(value.data(), value.data() + value.size(), share).ptr == value.data() + value.size();
     return whole && share >= 0 && share <= 1 ? std::optional{fmt::format("{}", share)} : std::nullopt;
+  }
+  if (name == "ddb.batches") {
+    const auto mode = sql::find_batch_mode(lower);
+    return mode ? std::optional{std::string{sql::batch_mode_name(*mode)}} : std::nullopt;
   }
   if (name == "datestyle") return date_style(lower, current);
   if (name == "session_replication_role") return is_one_of({"origin", "replica", "local"}) ? std::optional{lower} : std::nullopt;
@@ -316,6 +321,7 @@ const Settings::Parsed& Settings::parse() const {
   }
   const std::string_view style = value("datestyle");
   parsed_.zone.set_first(style.ends_with("DMY") ? Zone::First::day : style.ends_with("YMD") ? Zone::First::year : Zone::First::month);
+  parsed_.batches = sql::find_batch_mode(value("ddb.batches")).value_or(sql::BatchMode::automatic);
   parsed_.strict = value("ddb.strict") == "on";
   const std::string_view level = value("transaction_isolation");
   parsed_.isolation = level == "serializable"      ? env::Isolation::serializable

@@ -14,6 +14,7 @@
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/row/batch_mode.hpp"
 
 namespace ddb::pg {
 
@@ -56,6 +57,7 @@ class Settings {
     bool read_only = false;  // transaction_read_only
     bool standard_strings = true;
     bool strict = false;  // ddb.strict
+    sql::BatchMode batches = sql::BatchMode::automatic;
     // Milliseconds; zero: none.
     int64_t statement_timeout = 0;
     int64_t lock_timeout = 0;

@@ -38,6 +38,7 @@ sql::SessionOptions SqlConnection::common_options() {
   options.role = state_.login_role;
   options.policies = &policies_;
   options.fragment_context = &fragment_context_;
+  options.batch_mode = [this] { return state_.settings.parsed().batches; };
   if (state_.surroundings.log_ins != nullptr) options.audit = state_.surroundings.log_ins->audit_of(state_.login);
   options.extend_for = [](sqlite3* db, std::string_view sql) { TableFunctions{db}.add_for(sql); };
   return options;
@@ -50,6 +51,11 @@ SqlResult<void> SqlConnection::open() {
   options.assign_cascaded = queries::assigned_column;
   options.routines = routines_;
   options.in_read_only_transaction = [this] { return state_.settings.parsed().read_only; };
+  options.is_strict = [this] { return state_.settings.parsed().strict; };
+  options.stated_schema = [this](const std::string& stored) {
+    const auto* const all = state_.stated_schemas;
+    return all != nullptr && all->contains(stored) ? std::string_view{all->at(stored)} : std::string_view{};
+  };
   options.tells_decimals = true;
   options.converts_values = true;
   options.temporary_keys = true;

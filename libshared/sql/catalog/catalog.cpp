@@ -58,6 +58,11 @@ struct Catalog::Impl {
     if (wake) std::exchange(wake, nullptr)();
   }
 
+  void ask_cluster_level() {
+    if (const uint32_t level = options.cluster_level(); level > cluster_level) cluster_level = level;
+    has_asked_level = true;
+  }
+
   env::Meta& metadata;
   env::Kv& key_space;
   CatalogOptions options;
@@ -75,6 +80,9 @@ struct Catalog::Impl {
   Regrouper regrouper{{key_space, options.journal != nullptr ? *options.journal : metadata, gateway, changer, rowid_floors,
                        options.backfill_rows}};
   DroppedTables dropped;
+  std::atomic<uint32_t> cluster_level = 0;  // as last heard
+  std::atomic<bool> has_asked_level = false;
+  std::atomic<bool> wants_level = false;
   std::atomic<bool> ticking = false;
   std::atomic<bool> used = true;  // since the last rest()
   std::function<void()> wake;     // while it rests
@@ -210,6 +218,14 @@ Result<std::shared_ptr<const Schema>> Catalog::with_dropped(const std::shared_pt
 }
 
 FragmentWorkers* Catalog::workers() const { return impl_->options.workers; }
+BatchCounts* Catalog::batch_counts() const { return impl_->options.batch_counts; }
+
+bool Catalog::has_cluster_level(uint32_t level, bool may_wait) {
+  if (impl_->cluster_level >= level || !impl_->options.cluster_level) return true;
+  if (may_wait && !impl_->has_asked_level) impl_->ask_cluster_level();
+  else impl_->wants_level = true;
+  return impl_->cluster_level >= level;
+}
 
 void Catalog::note_emptied(Timestamp at, std::vector<uint64_t> tables) {
   if (impl_->options.journal != nullptr) (void)impl_->options.journal->note_emptied(at, std::move(tables));
@@ -309,6 +325,7 @@ Result<void> Catalog::tick() {
     done = impl_->drafts.sweep();
   }
   if (done) done = job_claims().release_unused();
+  if (done && impl_->wants_level.exchange(false)) impl_->ask_cluster_level();
   if (done) impl_->statistics.tick();
   impl_->ticking = false;
   return done;

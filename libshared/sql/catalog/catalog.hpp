@@ -69,6 +69,7 @@ struct WorkProgress {
 
 class FragmentWorkers;
 class JournaledMeta;
+struct BatchCounts;
 
 struct CatalogOptions {
   std::string gateway;  // unique among gateways; empty: drawn from the lease
@@ -97,6 +98,8 @@ struct CatalogOptions {
   Park park = {};
   /// Of a server with several threads. nullptr: this catalog has blocks of its own.
   RowIds::Shared* shared_row_ids = nullptr;
+  /// Outlives the catalog, whose sessions must share a thread then. nullptr: nobody counts.
+  BatchCounts* batch_counts = nullptr;
 };
 
 class Catalog;
@@ -264,6 +267,11 @@ class Catalog {
   Statistics& statistics();
   /// As the option.
   FragmentWorkers* workers() const;
+  /// Returns CatalogOptions::batch_counts.
+  BatchCounts* batch_counts() const;
+  /// True if the cluster is known to have reached this level (UP1). Only the first call that `may_wait` asks the oracle. After any
+  /// other false, tick() does. Without CatalogOptions::cluster_level there are no older programs, so it is always true.
+  bool has_cluster_level(uint32_t level, bool may_wait);
   DatabaseNumbers numbers();
 
   struct Impl;

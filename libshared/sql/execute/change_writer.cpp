@@ -6,6 +6,7 @@
 #include <memory_resource>
 
 #include "base/append.hpp"
+#include "sql/execute/batch_runner.hpp"
 #include "sql/execute/retry_policy.hpp"
 #include "sql/execute/row_by_row.hpp"
 #include "sql/execute/temporary_writer.hpp"
@@ -38,12 +39,14 @@ SqlResult<int64_t> ChangeWriter::change_rows(const BoundPlan& bound, OwnedRows& 
 SqlResult<Outcome> ChangeWriter::change_temporary(const BoundPlan& bound) { return TemporaryWriter{*this}.run(bound); }
 
 SqlResult<int64_t> ChangeWriter::on_stage(const BoundPlan& bound, OwnedRows& returned) {
-  const Query& source = bound.plan->source;
-  if (!source) return stage_.run(bound, returned);
+  if (!bound.plan->source) return stage_.run(bound, returned);
   auto into = preparer_.plan(bound.plan->row_text);
   if (!into) return std::unexpected(into.error());
+  const auto remainder = BatchRunner{*this, bound, env::LockMode::none}.run();
+  if (!remainder) return std::unexpected(remainder.error());
+  const Query& source = *remainder ? (*remainder)->plan->main : bound.plan->source;
   const ResetGuard guard{source};
-  stepper_.bind(source, bound);
+  stepper_.bind(source, *remainder ? **remainder : bound);
   // The end of a run on the stage would end a scan of a temporary table.
   if (bound.plan->reads_temporary) return insert_after_reading(source, {*into}, returned);
   return insert_while_reading(source, {*into}, returned);

@@ -116,7 +116,7 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink,
   auto outcome = with != nullptr ? run_part(*bound, locks, sink, *parts) : run_bound(*bound, locks, sink);
   if (reuses && txn_) plan.reuses_snapshot = txn_->reuses_snapshot();
   if (outcome && plan.kind == StatementKind::explain && !plan.calls && !queries_.is_suspended())
-    outcome->rows = queries_.explain_fragments(request);
+    outcome->rows = queries_.explain_parts(request);
   if (kept) work_.stages().keep_temporary(false);
   tables.lock_rows(env::LockMode::none);
   if (!queries_.is_suspended() && !is_nested) tables.end_statement();

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <atomic>
 
 #include "sql/parse/hidden_names.hpp"
@@ -11,24 +10,18 @@ namespace ddb::sql {
 
 FragmentPlan::Choice FragmentPlan::choose(const optimize::Connection& connection, const Plan& plan,
                                           std::span<const ValueView> parameters, optimize::SplitOptions options) {
-  constexpr size_t variants_max = 8;
   static std::atomic<uint64_t> outputs = 0;
-  constants_.bind(parameters);
-  for (const Variant& variant : variants_)
-    if (std::ranges::all_of(variant.guards, [&](const auto& guard) { return constants_.holds(guard); })) return variant.choice;
-  if (variants_.size() == variants_max) variants_.pop_back();
-  options.output = hidden_name(fmt::format("$fragments{}", ++outputs));
-  Choice choice = make(connection, plan, options);
-  variants_.push_front({constants_.take_guards(), choice});
-  return choice;
+  return choices_.find_or_make(connection, parameters, [&](const optimize::Knowledge& knowledge) {
+    options.output = hidden_name(fmt::format("$fragments{}", ++outputs));
+    return make(connection, knowledge, plan, options);
+  });
 }
 
-FragmentPlan::Choice FragmentPlan::make(const optimize::Connection& connection, const Plan& plan,
-                                        const optimize::SplitOptions& options) {
+FragmentPlan::Choice FragmentPlan::make(const optimize::Connection& connection, const optimize::Knowledge& knowledge,
+                                        const Plan& plan, const optimize::SplitOptions& options) {
   const auto refused = [](const Error& why) {
     return std::unexpected("SQLite refuses their text: " + without_drawn(why.message));
   };
-  const optimize::Knowledge knowledge{connection.names, connection.functions, constants_, statistics_};
   // ?1 IS NULL OR id = ?1 reads one row, and (j AND x) OR (j AND y) is a join.
   std::optional<optimize::Rewrite> rewrite{std::in_place, *plan.variants->editable_text(), knowledge};
   for (optimize::Rule* const rule : {optimize::fold_conditions, optimize::add_implied_conditions, optimize::turn_semi_joins}) {

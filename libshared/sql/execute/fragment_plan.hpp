@@ -2,11 +2,11 @@
 #pragma once
 
 #include <deque>
-#include <list>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "sql/execute/guarded_choices.hpp"
 #include "sql/execute/plan.hpp"
 #include "sql/fragment/output_table.hpp"
 #include "sql/optimize/plan_variants.hpp"
@@ -30,24 +30,18 @@ class FragmentPlan {
   };
   using Choice = optimize::Splittable<std::shared_ptr<Split>>;
 
-  FragmentPlan(sqlite3* db, optimize::StatisticsByTable statistics) : constants_{db}, statistics_{std::move(statistics)} {}
+  FragmentPlan(sqlite3* db, optimize::StatisticsByTable statistics) : choices_{db, std::move(statistics)} {}
 
-  const optimize::StatisticsByTable& statistics() const { return statistics_; }
+  const optimize::StatisticsByTable& statistics() const { return choices_.statistics(); }
   /// `plan` must have an editable text.
   Choice choose(const optimize::Connection& connection, const Plan& plan, std::span<const ValueView> parameters,
                 optimize::SplitOptions options);
 
  private:
-  struct Variant {
-    std::vector<optimize::Constants::Guard> guards;
-    Choice choice;
-  };
+  static Choice make(const optimize::Connection& connection, const optimize::Knowledge& knowledge, const Plan& plan,
+                     const optimize::SplitOptions& options);
 
-  Choice make(const optimize::Connection& connection, const Plan& plan, const optimize::SplitOptions& options);
-
-  optimize::Constants constants_;
-  const optimize::StatisticsByTable statistics_;
-  std::list<Variant> variants_;  // newest first
+  GuardedChoices<Choice> choices_;
 };
 
 }  // namespace ddb::sql

@@ -4,12 +4,14 @@
 
 #include "sql/optimize/key_queries.hpp"
 #include "sql/optimize/plan_variants.hpp"
+#include "sql/report/host_functions.hpp"
 
 namespace ddb::sql {
 
 Optimizer::Optimizer(sqlite3* db, ReadTables& tables, const Temporary& temporary, Statistics& statistics)
     : db_{db}, tables_{tables}, temporary_{temporary}, statistics_{statistics}, functions_{db} {
   optimize::add_prefix_function(db);
+  report::add_input_function(db);
   tables.key_queries().derive_by(
       [this](sqlite3_stmt* statement) { return optimize::derive_key_queries(statement, names(), functions_); });
 }
@@ -26,7 +28,7 @@ void Optimizer::choose(Plan& plan, const Run& run) {
   if (!plan.variants) {
     std::vector<Query*> queries{&plan.load, plan.source ? &plan.source : &plan.main};
     if (plan.totals) queries.push_back(&plan.totals->probe());
-    plan.variants = std::make_shared<optimize::PlanVariants>(connection, queries, plan.changes());
+    plan.variants = std::make_shared<optimize::PlanVariants>(connection, queries, plan.changes(), plan.report_query());
   }
   update_statistics(*plan.variants, run);
   plan.variants->choose(connection, run.parameters);

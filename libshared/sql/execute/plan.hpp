@@ -26,6 +26,7 @@
 
 namespace ddb::sql {
 
+class BatchPlan;
 class FragmentPlan;
 
 namespace optimize {
@@ -71,7 +72,9 @@ struct Plan {
   std::shared_ptr<optimize::PlanVariants> variants{};  // of its queries, from its first run on (optimizer.hpp)
   bool skips_totals = false;            // `main` now reads less than `totals` would
   std::shared_ptr<FragmentPlan> fragments{};  // once it has met a large table (fragment_runner.hpp)
-  bool is_part = false;                 // it is a fragment itself, or merges some
+  std::shared_ptr<BatchPlan> batches{};       // the same (batch_runner.hpp)
+  std::optional<uint64_t> examined_max{};     // rows, by any complete run of a SELECT
+  bool is_part = false;                 // it is a fragment itself, merges some, or belongs to a BatchPlan
   bool reuses_snapshot = false;         // P16 is safe for it, and it has read only by key so far
 
   // Stored functions and their triggers (write/routines.hpp).
@@ -93,6 +96,8 @@ struct Plan {
 
   bool is_busy() const;
   bool may_have_fragments() const { return kind == StatementKind::select && variants != nullptr && !is_part; }
+  /// The query that batches may replace: a SELECT, or the source of an INSERT. nullptr: it has none.
+  const Query* report_query() const { return source && !load ? &source : kind == StatementKind::select && !is_part ? &main : nullptr; }
   bool changes() const { return kind != StatementKind::select && kind != StatementKind::explain; }
   /// Of the rows that an UPDATE or DELETE finds (K5).
   env::LockMode lock_mode() const { return kind == StatementKind::erase ? env::LockMode::update : env::LockMode::no_key_update; }

@@ -2,8 +2,10 @@
 
 #include <sqlite3.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "sql/execute/batch_runner.hpp"
 #include "sql/execute/fragment_runner.hpp"
 #include "sql/read/route.hpp"
 
@@ -94,6 +96,18 @@ SqlResult<Outcome> QueryRunner::run_with_calls(const BoundPlan& whole, env::Lock
 }
 
 SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
+  Plan& plan = *bound.plan;
+  if (plan.variants == nullptr) return run_by_rows(bound, locks, sink);
+  const uint64_t& examined = settings_.lock_limits.counts.rows_examined;
+  const uint64_t before = examined;
+  const auto remainder = BatchRunner{*this, bound, locks}.run();
+  if (!remainder) return std::unexpected(remainder.error());
+  auto outcome = run_by_rows(*remainder ? **remainder : bound, locks, sink);
+  if (outcome && !is_suspended()) plan.examined_max = std::max(plan.examined_max.value_or(0), examined - before);
+  return outcome;
+}
+
+SqlResult<Outcome> QueryRunner::run_by_rows(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
   const Plan& plan = *bound.plan;
   const auto totals = read_totals(bound);
   if (!totals) return std::unexpected(totals.error());
@@ -102,7 +116,7 @@ SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode 
     // SQLite forgets an interrupt that came during a wait.
     if (auto goes_on = merge ? progress_.check_interrupt() : std::unexpected(merge.error()); !goes_on)
       return std::unexpected(goes_on.error());
-    if (*merge) return run_plain(**merge, locks, sink);
+    if (*merge) return run_by_rows(**merge, locks, sink);
   }
   const auto outcome_with = [&, rowid = counters_.values().last_insert_rowid](uint64_t rows) {
     return SqlResult<Outcome>{Outcome{{plan.kind, plan.tag, rows, 0, rowid}}};
@@ -130,19 +144,20 @@ SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode 
   return outcome_with(count);
 }
 
-OwnedRows QueryRunner::explain_fragments(const Request& request) {
+OwnedRows QueryRunner::explain_parts(const Request& request) {
   const ParsedStatement s = parse_statement(request.sql);
   const size_t query = s.head.explained;
-  if (catalog_.workers() == nullptr || !s.head.explains_plan || s.tokens.size() <= query) return {};
+  if (!s.head.explains_plan || s.tokens.size() <= query) return {};
   const auto bound = preparer_.bind({s.text.substr(s.tokens[query].offset), request.parameters});
   if (!bound) return {};
   RouteLog log;
-  FragmentRunner{*this, *bound, request.options.locks}.explain(log);
+  const env::LockMode locks = request.options.locks;
+  if (!BatchRunner{*this, *bound, locks}.explain(log)) FragmentRunner{*this, *bound, locks}.explain(log);
   if (bound->plan->totals && work_.uses(Mechanism::fragment_costs) && !log.fragments.empty()) {
     log.fragments.clear();
     log.unsplit = "the nodes add it up, unless they meet floats or too many groups";
   }
-  return fragment_plan_rows(log);
+  return added_plan_rows(log);
 }
 
 SqlResult<uint64_t> QueryRunner::read_by_key(ByKey& plan, const Bytes& key, RowSink& sink) {

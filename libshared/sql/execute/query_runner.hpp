@@ -33,7 +33,7 @@ class QueryRunner : private ExecutionContext {
   /// Has the ranges compute the plan's totals, and returns the query that merges them; nullptr: the plan needs the rows themselves.
   SqlResult<const Query*> read_totals(const BoundPlan& bound);
   /// Returns the rows that follow those of SQLite if the request is an EXPLAIN QUERY PLAN.
-  OwnedRows explain_fragments(const Request& request);
+  OwnedRows explain_parts(const Request& request);
 
   /// Lets the query that runs next suspend itself whenever `rows` is full. Returns a copy of the parameters to run it with.
   std::span<const Parameter> open_cursor(const std::shared_ptr<PausingRows>& rows, std::span<const Parameter> parameters);
@@ -52,6 +52,7 @@ class QueryRunner : private ExecutionContext {
   SqlResult<Outcome> run_with_calls(const BoundPlan& whole, env::LockMode locks, RowSink& sink);
   SqlResult<Outcome> run_held_back(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
   SqlResult<Outcome> run_plain(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
+  SqlResult<Outcome> run_by_rows(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
   SqlResult<uint64_t> read_by_key(ByKey& plan, const Bytes& key, RowSink& sink);
   SqlResult<bool> stream(const Query& query, RowSink& sink, uint64_t& count, PausingRows* pausing);
   std::optional<FirstRead> first_read(const BoundPlan& bound);

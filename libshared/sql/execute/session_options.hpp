@@ -11,6 +11,7 @@
 #include "sql/parse/access.hpp"
 #include "sql/parse/answer.hpp"
 #include "sql/parse/statement_options.hpp"
+#include "sql/row/batch_mode.hpp"
 
 struct sqlite3;
 
@@ -66,6 +67,8 @@ struct SessionOptions {
   bool read_only = false;
   /// True while the client's transaction is READ ONLY, so that nextval() and setval() fail wherever they are called.
   std::function<bool()> in_read_only_transaction = {};
+  /// Returns the protocol's own setting, which decides while PRAGMA batches is auto.
+  std::function<BatchMode()> batch_mode = {};
   /// Statements say themselves how decimal numbers compare; else see parse/decimal_results.hpp.
   bool tells_decimals = false;
   /// Statements convert the values that they store themselves; else see write/typed_values.hpp.
@@ -84,8 +87,12 @@ struct SessionOptions {
   std::function<Result<Catalog*>()> open_roles = {};
   /// Opens a database by its name, for GRANT ... ON DATABASE. May suspend the caller. nullptr: every name means this one.
   std::function<Result<std::shared_ptr<Catalog>>(const std::string& name)> open_database = {};
-  /// Called after a commit has renamed a role, or has dropped it if `to` is empty, for what is kept by its name. May suspend the caller.
-  std::function<Result<void>(const std::string& from, const std::string& to)> rename_role = {};
+  /// Called after a commit has renamed a role, or has dropped it if `to` is empty, for what earlier releases find by its name. May suspend the caller.
+  std::function<Result<void>(const Role& before, const std::string& to)> rename_role = {};
+  /// True while the client wants PostgreSQL's refusals of what earlier releases have allowed (ddb.strict).
+  std::function<bool()> is_strict = {};
+  /// Returns the schema that the running statement has named for a new or renamed object, by its stored name; empty: it has named none.
+  std::function<std::string_view(const std::string& stored)> stated_schema = {};
   /// The database was a SQLite file, so PRAGMA foreign_keys needs no rights (SE17).
   bool is_adopted = false;
   RowWatcher* watcher = nullptr;     // outlives the session

@@ -18,6 +18,7 @@ struct SessionSettings {
   bool is_read_committed() const { return isolation == env::Isolation::read_committed; }
   /// True if all foreign keys wait for the commit, whether they are deferrable or not.
   bool defers_all_foreign_keys() const { return defer_foreign_keys || options.unique_check == UniqueCheck::at_commit; }
+  BatchMode batch_mode() const { return batches == BatchMode::automatic && options.batch_mode ? options.batch_mode() : batches; }
   /// PRAGMA foreign_keys, as set by this role.
   void set_foreign_keys(bool on, uint64_t role) {
     foreign_keys = asked_for_foreign_keys = on;
@@ -34,9 +35,10 @@ struct SessionSettings {
   LockLimits lock_limits;
   std::string migration;  // that the client was written for; empty: it does not say
   bool foreign_keys;
-  bool asked_for_foreign_keys = false;      // the client has set it to ON
-  uint64_t keys_waived_by = everybody;      // the role that has turned foreign keys off (SE17)
-  uint64_t triggers_waived_by = everybody;  // the role that has turned triggers off
+  bool asked_for_foreign_keys = false;       // the client has set it to ON
+  uint64_t keys_waived_by = everybody;       // the role that has turned foreign keys off (SE17)
+  uint64_t triggers_waived_by = everybody;   // the role that has turned triggers off
+  BatchMode batches = BatchMode::automatic;  // PRAGMA batches
   bool query_only = false;
   bool defer_foreign_keys = false;  // until the transaction ends
 };

@@ -1,5 +1,6 @@
 #include "sql/fragment/output_table.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "codec/row.hpp"
@@ -10,6 +11,7 @@ namespace ddb::sql {
 
 struct OutputTable::Contents {
   std::string columns;
+  double rows;
   std::weak_ptr<FragmentOutput> output{};
 };
 
@@ -22,9 +24,9 @@ struct OutputModule : FallibleTable {
     declaration = "CREATE TABLE x(" + table->contents->columns + ")";
     return table;
   }
-  static int best_index(sqlite3_index_info& info) {
-    info.estimatedRows = 10'000;
-    info.estimatedCost = 10'000;
+  int best_index(sqlite3_index_info& info) const {
+    info.estimatedCost = std::clamp(contents->rows, 1.0, 1e12);
+    info.estimatedRows = static_cast<int64_t>(info.estimatedCost);
     return SQLITE_OK;
   }
 
@@ -70,8 +72,8 @@ class OutputCursor : public sqlite3_vtab_cursor {
 
 }  // namespace
 
-OutputTable::OutputTable(sqlite3* db, std::string name, std::string columns)
-    : db_{db}, name_{std::move(name)}, contents_{std::make_unique<Contents>(Contents{std::move(columns)})} {
+OutputTable::OutputTable(sqlite3* db, std::string name, std::string columns, double rows)
+    : db_{db}, name_{std::move(name)}, contents_{std::make_unique<Contents>(Contents{std::move(columns), rows})} {
   sqlite3_create_module_v2(db_, name_.c_str(), &table_module<OutputModule, OutputCursor>, contents_.get(), nullptr);
 }
 

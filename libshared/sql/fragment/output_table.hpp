@@ -1,4 +1,4 @@
-// The virtual table from which a merging query reads the rows of its fragments.
+// The virtual table from which a merging query reads the rows of its fragments, or of its batches.
 #pragma once
 
 #include <memory>
@@ -13,8 +13,8 @@ namespace ddb::sql {
 /// An eponymous table of one connection, for as long as this object lives. Its rows come fragment by fragment, in their order.
 class OutputTable {
  public:
-  /// `columns`: as CREATE TABLE has them.
-  OutputTable(sqlite3* db, std::string name, std::string columns);
+  /// `columns`: as CREATE TABLE has them. `rows`: an estimate for SQLite's planner.
+  OutputTable(sqlite3* db, std::string name, std::string columns, double rows = 10'000);
   ~OutputTable();
   OutputTable(const OutputTable&) = delete;
   OutputTable& operator=(const OutputTable&) = delete;

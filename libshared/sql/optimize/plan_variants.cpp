@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "sql/optimize/long_reads.hpp"
+
 namespace ddb::sql::optimize {
 
 namespace {
@@ -19,6 +21,7 @@ class RulePipeline {
       : knowledge_{knowledge}, rewrite_{std::in_place, std::move(text), knowledge} {}
 
   Rewrite* operator->() { return &*rewrite_; }
+  Rewrite& operator*() { return *rewrite_; }
 
   /// True: it has changed the text. `nested`: also to blocks in parentheses.
   bool apply(Rule& rule, bool nested = true) {
@@ -53,8 +56,8 @@ bool hides_truth_values(const Table* table) {
 
 }  // namespace
 
-PlanVariants::PlanVariants(const Connection& connection, const std::vector<Query*>& queries, bool changes)
-    : changes_{changes}, constants_{connection.db} {
+PlanVariants::PlanVariants(const Connection& connection, const std::vector<Query*>& queries, bool changes, const Query* report)
+    : changes_{changes}, report_{report}, constants_{connection.db} {
   for (Query* const query : queries)
     if (*query) add_slot(connection, *query);
 }
@@ -140,6 +143,8 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
     variant.reads_extremes |= apply(Mechanism::extremes, read_extremes);
     has_hints |= text->estimator.add_hints(hints, on.has(Mechanism::limits));  // the next rules only repeat what is known by now
     if (slots_.back().joins_stage && !slot.joins_stage) loaded_rows = text->estimator.of(text->blocks.all().back()).rows();
+    const bool are_small = needs_statistics_ && statistics_.empty();
+    if (slot.query == report_ && !are_small) variant.has_long_reads = may_have_long_reads(*text);
     apply(Mechanism::expressions, name_expressions);
     apply(Mechanism::limits, bound_partial_order);
     apply(Mechanism::null_order, name_sort_keys);

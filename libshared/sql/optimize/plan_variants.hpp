@@ -23,7 +23,8 @@ struct Connection {
 class PlanVariants {
  public:
   /// `queries`: all that the statement runs, prepared as they were written; they must outlive this. `changes`: it changes rows.
-  PlanVariants(const Connection& connection, const std::vector<Query*>& queries, bool changes);
+  /// `report`: the one among them that may run in batches; nullptr: none.
+  PlanVariants(const Connection& connection, const std::vector<Query*>& queries, bool changes, const Query* report);
 
   /// Those that it reads, also through views. None: there is nothing to choose.
   const std::vector<const Table*>& tables() const { return tables_; }
@@ -42,6 +43,8 @@ class PlanVariants {
   std::shared_ptr<const PlanHints> hints(const Query& query) const;
   /// The chosen variant reads its min() or max() from an index.
   bool reads_extremes() const { return !variants_.empty() && variants_.front().reads_extremes; }
+  /// True if may_have_long_reads() holds for the chosen variant of `report`.
+  bool has_long_reads() const { return !variants_.empty() && variants_.front().has_long_reads; }
 
  private:
   struct Slot {
@@ -56,6 +59,7 @@ class PlanVariants {
     std::vector<Query> queries;  // by slot; none: the statement's own serve. While it is chosen, these are the statement's own
     std::vector<std::shared_ptr<const PlanHints>> hints;  // by slot
     bool reads_extremes = false;
+    bool has_long_reads = false;
   };
 
   void add_slot(const Connection& connection, Query& query);
@@ -64,6 +68,7 @@ class PlanVariants {
   void swap_queries();
 
   const bool changes_;
+  const Query* const report_;
   Constants constants_;
   std::vector<Slot> slots_;
   std::vector<const Table*> tables_;

@@ -269,6 +269,8 @@ void ReadTables::use_reader(Reader* reader, Timestamp as_of) {
   if (has_read) impl_->context.forget();
 }
 
+Result<void> ReadTables::check_readable(const Table& table) const { return impl_->context.check_readable(table); }
+
 /// Caches do not know which writes they have seen.
 const WriteBuffer::Past* ReadTables::read_as_of(const WriteBuffer::Past* snapshot) {
   ReadContext& context = impl_->context;

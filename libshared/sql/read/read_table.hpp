@@ -65,6 +65,9 @@ class ReadTables {
   /// `as_of`: the past time that it reads at, if it does.
   void use_reader(Reader* reader, Timestamp as_of = {});
 
+  /// refused: the reader is of a time at which the table was not as it is now.
+  Result<void> check_readable(const Table& table) const;
+
   /// SN1: cursors see the transaction's writes as of `snapshot`; nullptr: as of now. Returns the previous one. No cursor may be open.
   const WriteBuffer::Past* read_as_of(const WriteBuffer::Past* snapshot);
 

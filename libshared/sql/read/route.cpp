@@ -1,6 +1,7 @@
 #include "sql/read/route.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>
@@ -133,11 +134,34 @@ std::vector<Value> fragment_cells(const RouteFragment& one) {
   return {one.table, fmt::format("fragment {} of {} by {}", one.number, one.count, one.column), one.pushed, Value{}, text_or_null(one.result.gateway)};
 }
 
+std::vector<Value> operator_cells(const RouteOperator& one) {
+  return {Value{"batches"}, std::string(2 * one.depth, ' ') + one.name, text_or_null(one.pushed), Value{}, Value{}};
+}
+
+Value reasons_of(const RouteLog& log) {
+  std::vector<std::string> reasons;
+  for (const std::string& why : log.unbatched) reasons.push_back("no batches: " + why);
+  if (!log.unsplit.empty()) reasons.push_back("no fragments: " + log.unsplit);
+  return text_or_null(fmt::format("{}", fmt::join(reasons, "; ")));
+}
+
 }  // namespace
 
-RouteRows fragment_plan_rows(const RouteLog& log) {
+RouteRows added_plan_rows(const RouteLog& log) {
   RouteRows rows;
-  const auto add = [&](std::string detail) { rows.push_back({count(INT32_MAX - rows.size()), count(0), count(0), std::move(detail)}); };
+  const auto add = [&](std::string detail, uint64_t parent = 0) {
+    const uint64_t id = INT32_MAX - rows.size();
+    rows.push_back({count(id), count(parent), count(0), std::move(detail)});
+    return id;
+  };
+  std::vector<uint64_t> parents;  // by depth
+  for (const RouteOperator& one : log.batches) {
+    parents.resize(one.depth + 1);
+    if (one.depth == 0) parents.front() = add("BATCHES");
+    const std::string path = one.pushed.empty() ? one.name : one.name + " (" + one.pushed + ")";
+    parents.push_back(add(PathLabel{path, one.estimate}.text(), parents.back()));
+  }
+  for (const std::string& why : log.unbatched) add("NO BATCHES: " + why);
   for (const RouteFragment& one : log.fragments)
     if (one.number == 1) add(fmt::format("{} FRAGMENTS OF {} BY {}: {}", one.count, one.table, one.column, one.pushed));
   if (!log.unsplit.empty()) add("NO FRAGMENTS: " + log.unsplit);
@@ -230,6 +254,7 @@ Result<RouteRows> route_rows(env::Kv& kv, const Schema& schema, const RouteLog& 
     }
     if (named.empty()) add(nullptr);
   }
+  std::ranges::transform(log.batches, std::back_inserter(rows), operator_cells);
   std::ranges::transform(log.fragments, std::back_inserter(rows), fragment_cells);
   return rows;
 }
@@ -251,7 +276,8 @@ Result<RouteRows> analyzed_rows(env::Kv& kv, const Schema& schema, const RouteLo
     env::RangePlace answerer{.range = answers.range, .span = {}, .node = {}, .address = answers.address};
     if (answerer.address.empty() && place != places->end()) answerer.address = place->address;
     std::ranges::move(range_cells(&answerer), std::back_inserter(row));
-    for (const uint64_t figure : {answers.requests, answers.rows, answers.bytes}) row.push_back(count(figure));
+    const bool has_pages = answers.rows == 0 && answers.bytes > 0 && !log.batches.empty();  // the scan's operator has their rows
+    row.insert(row.end(), {count(answers.requests), has_pages ? Value{} : count(answers.rows), count(answers.bytes)});
     row.emplace_back();
     row.push_back(text_or_null(answers.reason));
     row.push_back(is_first && access.estimate ? count(*access.estimate) : Value{});
@@ -271,7 +297,12 @@ Result<RouteRows> analyzed_rows(env::Kv& kv, const Schema& schema, const RouteLo
     total.bytes += one.result.bytes;
     total.examined += one.result.examined;
   }
-  const Value reason = log.unsplit.empty() ? Value{} : "no fragments: " + log.unsplit;
+  for (const RouteOperator& one : log.batches) {
+    auto& row = rows.emplace_back(operator_cells(one));
+    row.insert(row.end(), {{}, count(one.rows), {}, {}, {}, count(one.estimate), {}, {}, {}});
+    if (!one.pushed.empty()) total.rows += one.rows;
+  }
+  const Value reason = reasons_of(log);
   rows.push_back({Value{"total"}, Value{}, Value{}, Value{}, Value{}, count(total.requests), count(total.rows), count(total.bytes), Value{ms}, reason,
                   Value{}, Value{}, count(total.examined), count(log.round_trips)});
   return rows;

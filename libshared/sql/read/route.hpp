@@ -53,6 +53,15 @@ struct RouteFragment {
   Result result{};  // once it has run
 };
 
+/// An operator of a plan that runs in batches. Its inputs follow it.
+struct RouteOperator {
+  size_t depth = 0;    // zero: the root of a step
+  std::string name{};  // "scan sale", "left join"
+  std::string pushed{};  // what the nodes do for a scan; empty for other operators
+  uint64_t estimate = 0;  // rows
+  uint64_t rows = 0;      // that it has returned; of a scan, that the nodes have sent
+};
+
 /// What a statement's cursors tell while they run.
 struct RouteLog {
   static constexpr size_t spans_max = 1000;  // of one access
@@ -64,6 +73,8 @@ struct RouteLog {
   uint64_t round_trips = 0;  // sequential ones, of the whole statement
   std::vector<RouteFragment> fragments;
   std::string unsplit;  // why a query of a large table has none
+  std::vector<RouteOperator> batches;
+  std::vector<std::string> unbatched;  // why a query of many rows, or a part of it, does not run in batches
 
   void note(const Table& table, const ReadPlan& plan, const std::vector<KeyPiece>& pieces, bool totals);
   /// After note(), or in its place if the statement had the rows in memory.
@@ -84,8 +95,8 @@ using RouteRows = std::vector<std::vector<codec::Value>>;
 std::vector<ColumnInfo> route_columns(bool analyze);
 /// A row per access and range. `kv` knows the ranges.
 Result<RouteRows> route_rows(env::Kv& kv, const Schema& schema, const RouteLog& log);
-/// The rows that EXPLAIN QUERY PLAN has for fragments, after SQLite's own.
-RouteRows fragment_plan_rows(const RouteLog& log);
+/// The rows that EXPLAIN QUERY PLAN has for batches and fragments, after SQLite's own.
+RouteRows added_plan_rows(const RouteLog& log);
 /// A row per table or index and range that was asked, then their total. `ms`: how long all of it took.
 Result<RouteRows> analyzed_rows(env::Kv& kv, const Schema& schema, const RouteLog& log, double ms);
 

@@ -91,4 +91,18 @@ SqlResult<Outcome> pragma_mechanisms(const ParsedStatement& s, Executor& executo
   return pragma_outcome(s, {});
 }
 
+SqlResult<Outcome> pragma_batches(const ParsedStatement& s, Executor& executor) {
+  const PragmaHead& pragma = s.head.pragma;
+  if (!pragma.assigns) {
+    Outcome outcome = pragma_outcome(s, {{pragma.name, ""}});
+    outcome.rows.push_back({std::string{batch_mode_name(executor.settings().batch_mode())}});
+    return outcome;
+  }
+  const auto mode = find_batch_mode(pragma.value);
+  if (!mode)
+    return std::unexpected(to_sql_error({Code::usage, "batches cannot be " + pragma.value, "choose auto, off or force", {}}));
+  executor.settings().batches = *mode;
+  return pragma_outcome(s, {});
+}
+
 }  // namespace ddb::sql

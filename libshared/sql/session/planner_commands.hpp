@@ -1,4 +1,4 @@
-// Statements about the planner: ANALYZE, PRAGMA statistics and PRAGMA disabled_mechanisms.
+// Statements about the planner: ANALYZE, and the PRAGMAs statistics, disabled_mechanisms and batches.
 #pragma once
 
 #include "sql/execute/executor.hpp"
@@ -13,5 +13,8 @@ SqlResult<Outcome> pragma_statistics(const ParsedStatement& s, Executor& executo
 
 /// Shows or sets the names of the session's disabled mechanisms, with commas between them. usage: a name is unknown.
 SqlResult<Outcome> pragma_mechanisms(const ParsedStatement& s, Executor& executor);
+
+/// Shows or sets the session's BatchMode. usage: the name is unknown.
+SqlResult<Outcome> pragma_batches(const ParsedStatement& s, Executor& executor);
 
 }  // namespace ddb::sql

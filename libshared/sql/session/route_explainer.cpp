@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "sql/execute/batch_runner.hpp"
 #include "sql/execute/fragment_runner.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/read/table_cache.hpp"
@@ -74,6 +75,7 @@ SqlResult<RouteRows> RouteExplainer::predict(const Request& request) {
 SqlResult<void> RouteExplainer::run_dry(const Request& request, RouteLog& log) {
   work_.tables().take_error();
   const auto bound = preparer_.bind(request);
+  if (bound && BatchRunner{executor_.context(), *bound, env::LockMode::none}.explain(log)) return {};
   const auto totals = bound ? executor_.queries().read_totals(*bound) : std::unexpected(bound.error());
   if (!totals) return std::unexpected(totals.error());
   const Plan& plan = *bound->plan;

@@ -126,6 +126,7 @@ TEST_CASE("optimizer: scans send few rows for DISTINCT and for a short join with
   const std::string join = "SELECT count(mail) FROM loan l LEFT JOIN member m ON town = l.id + 45 WHERE l.id <= 300";
   CHECK(run(client, join) == "320\n");
   CHECK(Analyzed{client, join}.figure("rows") < 1000);
+  REQUIRE(run(client, "PRAGMA batches = off") == "");
   const Analyzed late{client,
                       "SELECT l.note FROM loan l CROSS JOIN member m ON m.id = l.member WHERE town = 9 AND "
                       "NOT EXISTS (SELECT 1 FROM loan o WHERE o.lent = l.lent AND o.id > l.id)"};

@@ -201,7 +201,7 @@ TEST_CASE("fragments: what only this session knows keeps a query local (FR2, FR3
 TEST_CASE("fragments: only large work is shared") {
   SharedDatabase database;
   const auto session = database.session();
-  REQUIRE(script(*session, numbers_table(80'000)) == "");
+  REQUIRE(script(*session, numbers_table(80'000) + "PRAGMA batches = off") == "");
   CHECK(Analyzed{*session, "SELECT n, sum(id * 2) FROM t GROUP BY n"}.figure("rows") < 4 * 10);
   CHECK(fragments_of(*session, "SELECT id FROM t ORDER BY n * id LIMIT 3") == "3 FRAGMENTS OF t BY id: where and first rows");
   CHECK(fragments_of(*session, "SELECT id FROM t WHERE s LIKE '%77%'") == "3 FRAGMENTS OF t BY id: where");

@@ -1,0 +1,60 @@
+#include "sql/optimize/long_reads.hpp"
+
+#include <algorithm>
+
+#include "sql/read/read_plan.hpp"
+
+namespace ddb::sql::optimize {
+
+namespace {
+
+/// The rows that the best key leaves to be read, without the help of a join.
+double rows_by_best_key(const Estimator& estimator, const Relation& relation) {
+  double least = relation.rows;
+  for (const KeyPath& path : key_paths(*relation.source->table)) {
+    double rows = relation.rows;
+    for (const KeyColumn& part : path.parts) {
+      const auto share = relation.shares.find(part.column);
+      if (share == relation.shares.end() && !relation.fixed.contains(part.column)) break;
+      rows *= share != relation.shares.end() ? share->second : estimator.average_share({relation.source, part.column});
+      if (relation.ranges.contains(part.column)) break;
+    }
+    least = std::min(least, rows);
+  }
+  return least;
+}
+
+bool stops_at_limit(const Resolver& resolver, const Block& block, const Estimate& estimate) {
+  if (block.limit.empty() || block.order.empty()) return !block.limit.empty();
+  const auto column = resolver.sorted_column(block, block.order.front().expression);
+  return column && leads_key(column->table(), column->id, estimate.of(column->source).fixed);
+}
+
+bool has_long_read(Rewrite& rewrite, const Block& block) {
+  constexpr double lookup_rows_max = 100;
+  const Estimate& estimate = rewrite.estimator.of(block);
+  if (estimate.relations.empty()) return false;
+  const bool groups = block.distinct || rewrite.resolver.aggregates(block);
+  if (!groups && stops_at_limit(rewrite.resolver, block, estimate)) return false;
+  const Relation& first = estimate.relations.front();
+  if (!groups && estimate.relations.size() == 1 && block.where.empty() && block.limit.empty() && first.share() == 1) return false;
+  if (!estimate.sampled) return groups || !first.shares.contains(first.source->table->key_columns().front().column);
+  bool has_scan = false, has_lookup = false;
+  for (const Relation& relation : estimate.relations) {
+    if (relation.rows < long_read_rows) continue;
+    const double rows = rows_by_best_key(rewrite.estimator, relation);
+    has_scan |= rows >= long_read_rows;
+    has_lookup |= rows < lookup_rows_max && !relation.optional;
+  }
+  return has_scan && (!has_lookup || estimate.rows() >= long_read_rows);
+}
+
+}  // namespace
+
+bool may_have_long_reads(Rewrite& rewrite) {
+  return std::ranges::any_of(rewrite.blocks.all(), [&](const Block& block) {
+    return (block.reader == nullptr || !rewrite.resolver.is_mergeable(block)) && has_long_read(rewrite, block);
+  });
+}
+
+}  // namespace ddb::sql::optimize
