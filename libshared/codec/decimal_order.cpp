@@ -147,9 +147,30 @@ std::optional<std::string> size_of_order(BytesView order) {
   return (before == 0 ? "0" : digits.substr(0, before)) + "." + digits.substr(before);
 }
 
+/// The digits before the point, if the text is as PostgreSQL prints a number without a sign; otherwise 0.
+size_t plain_whole_digits(std::string_view text) {
+  size_t point = text.size();
+  for (size_t i = 0; i < text.size(); ++i) {
+    if (is_digit(text[i])) continue;
+    if (text[i] != '.' || point < i) return 0;
+    point = i;
+  }
+  return text.size() > exponent_max || (point > 1 && text.front() == '0') ? 0 : point;
+}
+
+/// Sorts need no keys for such texts, whose bytes are in order. 0: only their numbers can tell.
+int compare_plain(std::string_view a, std::string_view b) {
+  const size_t sign = a.starts_with('-') && b.starts_with('-') ? 1 : 0;
+  const size_t x = plain_whole_digits(a.substr(sign)), y = plain_whole_digits(b.substr(sign));
+  if (x == 0 || y == 0) return 0;
+  const auto order = x != y ? x <=> y : a.substr(0, b.size()) <=> b.substr(0, a.size());
+  return order == 0 ? 0 : (order < 0) == (sign == 0) ? -1 : 1;
+}
+
 }  // namespace
 
 int compare_decimals(std::string_view a, std::string_view b) {
+  if (const int order = compare_plain(a, b); order != 0 || a == b) return order;
   const Number x = number_of(a), y = number_of(b);
   if (x.kind != y.kind) return x.kind < y.kind ? -1 : 1;
   if (x.kind == Kind::other) return a.compare(b);

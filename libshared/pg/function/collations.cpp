@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "pg/function/call.hpp"
+#include "pg/function/memoized_order.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/type_order.hpp"
@@ -38,6 +39,27 @@ class LabelOrder {
   Enumeration labels_;
 };
 
+/// An order that may have labels, whose places change with the schema.
+class SchemaOrder {
+ public:
+  SchemaOrder(const char* name, Environment& environment)
+      : environment_{environment}, order_{std::make_unique<TypeOrder>(name, LabelOrder{environment})} {}
+
+  std::strong_ordering compare(std::string_view a, std::string_view b) {
+    if (a == b) return std::strong_ordering::equal;
+    if (const auto schema = environment_.schema(); schema != of_) {
+      order_.forget_keys();
+      of_ = schema;
+    }
+    return order_.compare(a, b);
+  }
+
+ private:
+  Environment& environment_;
+  std::shared_ptr<const sql::Schema> of_;
+  MemoizedOrder order_;
+};
+
 /// Compares arrays of texts by the order of a language. Its name is that of the language's, and "[]".
 struct LanguageArrayOrder {
   std::unique_ptr<LanguageOrder> elements;
@@ -58,18 +80,22 @@ void add_owned_order(sqlite3* db, const char* name, std::unique_ptr<Order> order
     (void)order.release();
 }
 
+void add_type_order(sqlite3* db, const char* name) {
+  add_owned_order(db, name, std::make_unique<MemoizedOrder>(std::make_unique<TypeOrder>(name)));
+}
+
 /// What SQLite has come upon and does not know yet.
 void add_needed_order(void* environment, sqlite3* db, int, const char* name) {
   auto* const session = static_cast<Environment*>(environment);
   const bool may_have_labels = std::string_view{name}.starts_with("pg_record") || std::string_view{name}.starts_with("pg_enum_");
-  if (may_have_labels && session != nullptr) add_owned_order(db, name, std::make_unique<TypeOrder>(name, LabelOrder{*session}));
+  if (may_have_labels && session != nullptr) add_owned_order(db, name, std::make_unique<SchemaOrder>(name, *session));
   else add_named_order(db, name);
 }
 
 }  // namespace
 
 void add_orders(sqlite3* db) {
-  for (const char* const name : TypeOrder::simple_names()) add_owned_order(db, name, std::make_unique<TypeOrder>(name));
+  for (const char* const name : TypeOrder::simple_names()) add_type_order(db, name);
 }
 
 int add_orders_on_demand(sqlite3* db, Environment* environment) {
@@ -81,7 +107,7 @@ Equality equality_of(std::string_view order) {
 }
 
 void add_named_order(sqlite3* db, const char* name) try {
-  if (std::string_view{name}.starts_with("pg_record")) return add_owned_order(db, name, std::make_unique<TypeOrder>(name));
+  if (std::string_view{name}.starts_with("pg_record")) return add_type_order(db, name);
   std::string_view language = name;
   const bool of_arrays = language.ends_with("[]");
   language.remove_suffix(of_arrays ? 2 : 0);
