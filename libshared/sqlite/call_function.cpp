@@ -5,6 +5,7 @@
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/report/replaced_names.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/write/dry_pass.hpp"
 #include "sqlite/call.hpp"
@@ -111,6 +112,7 @@ int add(Connection& connection, const char* name, int arguments, int encoding, c
   connection.mirror().forget();
   const std::string own_name = name != nullptr ? name : "";
   connection.function_names.insert(sql::to_lower(own_name));
+  sql::report::declare_replaced(own_name);
   if ((encoding & SQLITE_DETERMINISTIC) == 0) sql::declare_volatile(own_name);
   connection.beside.adopted().share(sql::to_lower(own_name) + "/" + std::to_string(arguments), [=](sqlite3* db) {
     Connection& attachment = *Connection::find(db);
@@ -149,6 +151,7 @@ int add(Connection& connection, const char* name, int encoding, const Collation&
   own.sqlite3_create_collation_v2(connection.outer(), name, encoding, collation.app, collation.compare, nullptr);
   const std::string own_name = name != nullptr ? name : "";
   sql::declare_collation(own_name);
+  sql::report::declare_replaced(own_name);
   connection.beside.adopted().share(sql::to_lower(own_name), [=](sqlite3* db) {
     call::sqlite3_create_collation(db, own_name.c_str(), encoding, collation.app, collation.compare);
   });

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <utility>
+#include <vector>
 
 #include "pg/function/call.hpp"
 
@@ -14,6 +15,13 @@ struct Aggregate {
   Function::Entry step, inverse;
   void (*value)(sqlite3_context*);
   void (*final)(sqlite3_context*);
+  Kernel kernel = nullptr;
+
+  constexpr Aggregate in_batches(Kernel how) const {
+    Aggregate out = *this;
+    out.kernel = how;
+    return out;
+  }
 };
 
 /// The aggregates of one State, which each group makes when it first needs it.
@@ -60,5 +68,6 @@ class AggregateOf {
 using AggregateList = std::initializer_list<Aggregate>;
 extern const AggregateList sorted_aggregates, json_aggregates, numeric_aggregates, real_aggregates, statistics_aggregates,
     query_aggregates;
+std::vector<AggregateList> aggregate_lists();
 
 }  // namespace ddb::pg

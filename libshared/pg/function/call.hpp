@@ -25,6 +25,11 @@
 #include "sql/tsearch/missing_library.hpp"
 #include "sql/write/dry_pass.hpp"
 
+namespace ddb::sql::report {
+struct KernelCall;
+struct Scalar;
+}  // namespace ddb::sql::report
+
 namespace ddb::pg {
 
 using codec::ValueView;
@@ -209,6 +214,9 @@ enum class Needs : uint8_t {
   session,  // the schema or the client: other connections do not have it
 };
 
+/// What batches compute in the place of a function (kernels.hpp). nullptr: they have SQLite call it.
+using Kernel = std::optional<sql::report::Scalar> (*)(const sql::report::KernelCall&);
+
 /// A body under the name by which SQL calls it.
 struct Function {
   using Entry = void (*)(sqlite3_context*, int, sqlite3_value**);
@@ -223,6 +231,12 @@ struct Function {
     out.steady = true;
     return out;
   }
+  /// For all functions of this name.
+  constexpr Function in_batches(Kernel how) const {
+    Function out = *this;
+    out.kernel = how;
+    return out;
+  }
   constexpr Function needing(Needs what) const {
     Function out = *this;
     out.needs = what;
@@ -232,6 +246,7 @@ struct Function {
   const char* name;
   int arguments;  // -1: any number
   Entry entry;
+  Kernel kernel = nullptr;
   Needs needs = Needs::nothing;
   bool steady = false;  // equal arguments give equal results within a statement, so a constant's is computed once
 };

@@ -6,6 +6,7 @@
 #include "codec/archive.hpp"
 #include "gateway/fragment_server.hpp"
 #include "pg/function/call.hpp"
+#include "pg/function/kernels.hpp"
 #include "pg/query/tree/table_functions.hpp"
 #include "sql/parse/function_traits.hpp"
 
@@ -85,6 +86,8 @@ std::optional<bool> FragmentContext::is_portable(std::string_view function) cons
   const auto found = std::ranges::find(all, function, &Function::name);
   return found == all.end() ? std::nullopt : std::optional{runs_in_fragments(*found)};
 }
+
+const sql::report::KernelLibrary& FragmentContext::kernels() const { return kernels::library; }
 
 Bytes FragmentContext::save() const {
   SavedSession saved{environment_.user, environment_.login, environment_.database, environment_.transaction_microseconds};

@@ -19,6 +19,7 @@ class FragmentContext final : public sql::FragmentContext {
 
   std::optional<bool> is_portable(std::string_view function) const override;
   Bytes save() const override;
+  const sql::report::KernelLibrary& kernels() const override;
 
  private:
   const Environment& environment_;

@@ -13,6 +13,7 @@
 #include "pg/catalog/environment.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/function/aggregate.hpp"
+#include "pg/function/kernels.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/table_functions.hpp"
@@ -565,8 +566,10 @@ constinit const AggregateList own_aggregates{
     AggregateOf<std::optional<bool>>::make<add_truth<std::logical_and<>>, give_truth>("bool_and"),
     AggregateOf<std::optional<bool>>::make<add_truth<std::logical_and<>>, give_truth>("every"),
     AggregateOf<std::optional<bool>>::make<add_truth<std::logical_or<>>, give_truth>("bool_or"),
-    AggregateOf<IntervalSum>::make<interval_step<false>, interval_value<false>, interval_step<true>>("pg_sum"),
-    AggregateOf<IntervalSum>::make<interval_step<false>, interval_value<true>, interval_step<true>>("pg_avg"),
+    AggregateOf<IntervalSum>::make<interval_step<false>, interval_value<false>, interval_step<true>>("pg_sum").in_batches(
+        kernels::with<kernels::interval_sum, false>),
+    AggregateOf<IntervalSum>::make<interval_step<false>, interval_value<true>, interval_step<true>>("pg_avg").in_batches(
+        kernels::with<kernels::interval_sum, true>),
 };
 
 constinit const FunctionList of_values{
@@ -729,11 +732,15 @@ Result<void> add_functions(sqlite3* db, Environment* environment) {
   return {};
 }
 
+std::vector<AggregateList> aggregate_lists() {
+  return {own_aggregates,  sorted_aggregates,     json_aggregates, numeric_aggregates,
+          real_aggregates, statistics_aggregates, query_aggregates};
+}
+
 int add_aggregates_and_orders(sqlite3* db) {
   add_orders(db);
   int rc = add_rows_aggregate(db);
-  for (const AggregateList group : {own_aggregates, sorted_aggregates, json_aggregates, numeric_aggregates, real_aggregates,
-                                    statistics_aggregates, query_aggregates})
+  for (const AggregateList group : aggregate_lists())
     for (const Aggregate& one : group)
       if (rc == SQLITE_OK)
         rc = sqlite3_create_window_function(db, one.name, one.arguments, SQLITE_UTF8, nullptr, one.step, one.final, one.value,

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "codec/decimal_order.hpp"
 #include "pg/function/aggregate.hpp"
+#include "pg/function/kernels.hpp"
 #include "pg/type/address.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/money.hpp"
@@ -388,8 +389,7 @@ void spread_step(Spread& spread, const Call& call) {
     spread.squares = spread.squares.plus(number->times(change));
   }
 }
-template <bool sample, bool root>
-void spread_value(Spread& spread, const Call& call) {
+void give_spread(const Spread& spread, const Call& call, bool sample, bool root) {
   const int64_t count = spread.count;
   if (count == 0 || (sample && count == 1)) return;
   if (spread.not_finite > 0) return call.give(no_number);
@@ -401,8 +401,17 @@ void spread_value(Spread& spread, const Call& call) {
   spread.real ? call.give_value(std::strtod(text.c_str(), nullptr)) : call.give(text);
 }
 template <bool sample, bool root>
+void spread_value(Spread& spread, const Call& call) {
+  give_spread(spread, call, sample, root);
+}
+/// For the kernel, which computes the sums.
+void spread_of_sums(const Call& call, const Decimal& sum, const Decimal& squares, int64_t count, bool sample, bool root) {
+  if (count > 0) give_spread({sum, squares, count}, call, sample, root);
+}
+template <bool sample, bool root>
 constexpr Aggregate spread(const char* name) {
-  return AggregateOf<Spread>::make<spread_step<1>, spread_value<sample, root>, spread_step<-1>>(name);
+  return AggregateOf<Spread>::make<spread_step<1>, spread_value<sample, root>, spread_step<-1>>(name).in_batches(
+      kernels::with<kernels::spread, sample, root>);
 }
 
 constexpr int packed_scale_bits = 5;
@@ -549,35 +558,46 @@ constinit const FunctionList numeric_functions{
     Function{"pg_address_plus", strict<moved_address<1>>},
     Function{"pg_address_minus", strict<moved_address<-1>>},
     Function{"pg_address_distance", strict<address_distance>},
-    Function{"pg_numeric", -1, entry<to_numeric>}.steadily(),
+    Function{"pg_numeric", -1, entry<to_numeric>}.steadily().in_batches(kernels::to_numeric),
     Function{"pg_frame_key", 1, strict<frame_key>},
     Function{"pg_cents", 1, strict<cents_of_argument>},
     Function{"pg_of_cents", 1, strict<rounded_money>},
-    Function{"pg_number", 1, entry<to_number>}.steadily(),
+    Function{"pg_number", 1, entry<to_number>}.steadily().in_batches(kernels::operation_kernel<batch::Op::to_number>),
     Function{"pg_number_beside", 2, entry<to_number_beside>}.steadily(),
     Function{"pg_numeric_order", 1, entry<numeric_order>},
+    Function{"pg_spread", 5, strict<spread_of_sums>},
     Function{"pg_stored", 3, entry<to_stored>},
     Function{"pg_numeric_packed", -1, entry<packed_numeric>},
-    Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, extended<add_decimals, limit_of<std::plus<>>>>>},
-    Function{"pg_numeric_subtract",
-             entry<small_first<&SmallDecimal::minus, extended<subtract_decimals, limit_of<std::minus<>>>>>},
-    Function{"pg_numeric_multiply", entry<small_first<&SmallDecimal::times, extended<multiply, limit_of<std::multiplies<>>>>>},
-    Function{"pg_numeric_divide", entry<extended<by_divisor<divide>, limit_of_quotient>>},
-    Function{"pg_numeric_greatest", -1, entry<numeric_extreme<true>>},
-    Function{"pg_numeric_least", -1, entry<numeric_extreme<false>>},
+    Function{"pg_numeric_add", entry<small_first<&SmallDecimal::plus, extended<add_decimals, limit_of<std::plus<>>>>>}.in_batches(
+        kernels::operation_kernel<batch::Op::decimal_add>),
+    Function{"pg_numeric_subtract", entry<small_first<&SmallDecimal::minus, extended<subtract_decimals, limit_of<std::minus<>>>>>}
+        .in_batches(kernels::operation_kernel<batch::Op::decimal_subtract>),
+    Function{"pg_numeric_multiply", entry<small_first<&SmallDecimal::times, extended<multiply, limit_of<std::multiplies<>>>>>}
+        .in_batches(kernels::operation_kernel<batch::Op::decimal_multiply>),
+    Function{"pg_numeric_divide", entry<extended<by_divisor<divide>, limit_of_quotient>>}.in_batches(
+        kernels::operation_kernel<batch::Op::decimal_divide>),
+    Function{"pg_numeric_greatest", -1, entry<numeric_extreme<true>>}.in_batches(
+        kernels::with<kernels::extreme, batch::Op::greater, codec::Collation::decimal>),
+    Function{"pg_numeric_least", -1, entry<numeric_extreme<false>>}.in_batches(
+        kernels::with<kernels::extreme, batch::Op::less, codec::Collation::decimal>),
     Function{"pg_numeric_modulo", entry<numeric_modulo>},
-    Function{"pg_numeric_round", entry<extended<to_places<&Decimal::rounded>, limit_of_rounding>>},
-    Function{"pg_numeric_trunc", entry<extended<to_places<&Decimal::cut>, limit_of_rounding>>},
-    Function{"pg_numeric_floor", entry<extended<floor_of, limit_of_rounding>>},
-    Function{"pg_numeric_ceil", entry<extended<ceiling_of, limit_of_rounding>>},
-    Function{"pg_numeric_abs", entry<extended<absolute_of, limit_of_size>>},
+    Function{"pg_numeric_round", entry<extended<to_places<&Decimal::rounded>, limit_of_rounding>>}.in_batches(
+        kernels::with<kernels::to_places, batch::Op::decimal_round>),
+    Function{"pg_numeric_trunc", entry<extended<to_places<&Decimal::cut>, limit_of_rounding>>}.in_batches(
+        kernels::with<kernels::to_places, batch::Op::decimal_truncate>),
+    Function{"pg_numeric_floor", entry<extended<floor_of, limit_of_rounding>>}.in_batches(
+        kernels::with<kernels::whole_numeric, false>),
+    Function{"pg_numeric_ceil", entry<extended<ceiling_of, limit_of_rounding>>}.in_batches(
+        kernels::with<kernels::whole_numeric, true>),
+    Function{"pg_numeric_abs", entry<extended<absolute_of, limit_of_size>>}.in_batches(
+        kernels::operation_kernel<batch::Op::decimal_absolute>),
     Function{"pg_numeric_sign", entry<extended<sign_of, limit_of_sign>>},
     Function{"pg_numeric_sqrt", entry<extended<square_root, limit_of_root>>},
     Function{"pg_numeric_power", strict<numeric_power>},
     Function{"pg_numeric_exp", strict<extended<decimal_exp, limit_of_exp>>},
     Function{"pg_numeric_ln", strict<extended<decimal_ln, limit_of_ln>>},
     Function{"pg_numeric_log", strict<numeric_log>},
-    Function{"pg_divide", strict<plain_quotient>},
+    Function{"pg_divide", strict<plain_quotient>}.in_batches(kernels::operation_kernel<batch::Op::divide>),
     Function{"div", strict<extended<by_divisor<whole_quotient>, limit_of_quotient>>},
     Function{"gcd", strict<integer_common<false>>},
     Function{"lcm", strict<integer_common<true>>},
@@ -591,12 +611,12 @@ constinit const FunctionList numeric_functions{
     Function{"min_scale", strict<scale<true>>},
     Function{"trim_scale", strict<extended<trim_scale, limit_of_rounding>>},
     Function{"width_bucket", 4, strict<width_bucket>},
-    Function{"pg_modulo", strict<modulo>},
-    Function{"pg_int2", 1, entry<to_integer<oid::int2>>}.steadily(),
-    Function{"pg_int4", 1, entry<to_integer<oid::int4>>}.steadily(),
-    Function{"pg_int8", 1, entry<to_integer<oid::int8>>}.steadily(),
+    Function{"pg_modulo", strict<modulo>}.in_batches(kernels::operation_kernel<batch::Op::remainder>),
+    Function{"pg_int2", 1, entry<to_integer<oid::int2>>}.steadily().in_batches(kernels::with<kernels::to_integer, 16>),
+    Function{"pg_int4", 1, entry<to_integer<oid::int4>>}.steadily().in_batches(kernels::with<kernels::to_integer, 32>),
+    Function{"pg_int8", 1, entry<to_integer<oid::int8>>}.steadily().in_batches(kernels::with<kernels::to_integer, 64>),
     Function{"pg_float4", 1, strict<to_real<oid::float4>>},
-    Function{"pg_float8", 1, strict<to_real<oid::float8>>},
+    Function{"pg_float8", 1, strict<to_real<oid::float8>>}.in_batches(kernels::to_float8),
 };
 constinit const AggregateList numeric_aggregates{
     spread<true, true>("stddev"),
@@ -609,9 +629,12 @@ constinit const AggregateList numeric_aggregates{
     AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_or<>>, bits_value>("bit_or"),
     AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_xor<>>, bits_value>("bit_xor"),
     AggregateOf<MoneySum>::make<money_step<1>, money_result, money_step<-1>>("pg_money_sum"),
-    AggregateOf<IntegerTotal>::make<integer_step<1>, integer_total, integer_step<-1>>("pg_integer_sum"),
-    AggregateOf<Total>::make<total_step<false>, total_value<false>, total_step<true>>("pg_numeric_sum", -1),
-    AggregateOf<Total>::make<total_step<false>, total_value<true>, total_step<true>>("pg_numeric_avg", -1),
+    AggregateOf<IntegerTotal>::make<integer_step<1>, integer_total, integer_step<-1>>("pg_integer_sum")
+        .in_batches(kernels::aggregate_kernel<batch::AggregateFunction::integer_sum>),
+    AggregateOf<Total>::make<total_step<false>, total_value<false>, total_step<true>>("pg_numeric_sum", -1)
+        .in_batches(kernels::aggregate_kernel<batch::AggregateFunction::decimal_sum>),
+    AggregateOf<Total>::make<total_step<false>, total_value<true>, total_step<true>>("pg_numeric_avg", -1)
+        .in_batches(kernels::numeric_average),
 };
 
 }  // namespace ddb::pg

@@ -5,6 +5,7 @@
 
 #include "base/text.hpp"
 #include "pg/function/call.hpp"
+#include "pg/function/kernels.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/json.hpp"
@@ -148,11 +149,11 @@ constinit const FunctionList answer_functions{
     Function{"pg_upper", strict<upper_letters>},
     Function{"pg_initcap", strict<capital_letters>},
     Function{"initcap", 1, strict<capital_letters>},
-    Function{"pg_substr", strict<substring_of>},
+    Function{"pg_substr", strict<substring_of>}.in_batches(sql::report::substring_kernel),
     Function{"pg_overlay", strict<overlay>},
-    Function{"pg_like", 2, strict<like_case>},
+    Function{"pg_like", 2, strict<like_case>}.in_batches(kernels::with<kernels::like, batch::PatternKind::like>),
     Function{"pg_like", 3, strict<like_case>},
-    Function{"pg_ilike", 2, strict<like_nocase>},
+    Function{"pg_ilike", 2, strict<like_nocase>}.in_batches(kernels::with<kernels::like, batch::PatternKind::ilike>),
     Function{"pg_ilike", 3, strict<like_nocase>},
     Function{"pg_truth", 1, strict<truth>},
     Function{"pg_letter", 1, strict<letter>},

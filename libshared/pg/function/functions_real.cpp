@@ -6,6 +6,7 @@
 #include <numbers>
 
 #include "pg/function/aggregate.hpp"
+#include "pg/function/kernels.hpp"
 
 namespace ddb::pg {
 
@@ -130,17 +131,20 @@ void real_frame_value(RealFrame& frame, const Call& call) {
 }  // namespace
 
 constinit const FunctionList real_functions{
-    Function{"pg_real_add", entry<of_reals<std::plus<double>>>},
-    Function{"pg_real_subtract", entry<of_reals<std::minus<double>>>},
-    Function{"pg_real_multiply", entry<of_reals<std::multiplies<double>>>},
-    Function{"pg_real_divide", entry<of_reals<std::divides<double>>>},
+    Function{"pg_real_add", entry<of_reals<std::plus<double>>>}.in_batches(kernels::with<kernels::on_reals, batch::Op::add>),
+    Function{"pg_real_subtract", entry<of_reals<std::minus<double>>>}.in_batches(
+        kernels::with<kernels::on_reals, batch::Op::subtract>),
+    Function{"pg_real_multiply", entry<of_reals<std::multiplies<double>>>}.in_batches(
+        kernels::with<kernels::on_reals, batch::Op::multiply>),
+    Function{"pg_real_divide", entry<of_reals<std::divides<double>>>}.in_batches(
+        kernels::with<kernels::on_reals, batch::Op::divide>),
     Function{"cot", entry<cotangent>},
     Function{"cbrt", entry<of_one<std::cbrt>>},
     Function{"pg_real_negate", entry<negate>},
-    Function{"pg_real_abs", entry<of_one<std::fabs>>},
-    Function{"pg_real_ceil", entry<of_one<std::ceil>>},
+    Function{"pg_real_abs", entry<of_one<std::fabs>>}.in_batches(kernels::with<kernels::on_reals, batch::Op::absolute>),
+    Function{"pg_real_ceil", entry<of_one<std::ceil>>}.in_batches(kernels::with<kernels::on_reals, batch::Op::ceiling>),
     Function{"pg_real_ceiling", 1, entry<of_one<std::ceil>>},
-    Function{"pg_real_floor", entry<of_one<std::floor>>},
+    Function{"pg_real_floor", entry<of_one<std::floor>>}.in_batches(kernels::with<kernels::on_reals, batch::Op::floor>),
     Function{"pg_real_trunc", entry<of_one<std::trunc>>},
     Function{"pg_real_sign", entry<of_one<sign>>},
     Function{"pg_round", entry<of_one<std::nearbyint>>},
@@ -167,8 +171,10 @@ constinit const FunctionList real_functions{
     Function{"pg_real_radians", entry<of_one<to_radians, false>>},
 };
 constinit const AggregateList real_aggregates{
-    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<false>, real_total_step<true>>("pg_real_sum"),
-    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<true>, real_total_step<true>>("pg_real_avg"),
+    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<false>, real_total_step<true>>("pg_real_sum")
+        .in_batches(kernels::aggregate_kernel<batch::AggregateFunction::real_sum>),
+    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<true>, real_total_step<true>>("pg_real_avg")
+        .in_batches(sql::report::real_average_kernel),
     AggregateOf<RealFrame>::make<enter_real_frame, real_frame_value<false>, leave_real_frame>("pg_real_sum_over"),
     AggregateOf<RealFrame>::make<enter_real_frame, real_frame_value<true>, leave_real_frame>("pg_real_avg_over"),
 };

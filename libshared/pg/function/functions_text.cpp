@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "codec/key.hpp"
 #include "pg/function/call.hpp"
+#include "pg/function/kernels.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/numeric.hpp"
@@ -204,22 +205,24 @@ void random(const Call& call) {
 }  // namespace
 
 constinit const FunctionList text_functions{
-    Function{"greatest", -1, entry<extreme<true>>},
-    Function{"least", -1, entry<extreme<false>>},
+    Function{"greatest", -1, entry<extreme<true>>}.in_batches(
+        kernels::with<kernels::extreme, batch::Op::greater, codec::Collation::binary>),
+    Function{"least", -1, entry<extreme<false>>}.in_batches(
+        kernels::with<kernels::extreme, batch::Op::less, codec::Collation::binary>),
     Function{"pg_greatest", -1, entry<extreme_by<true>>},
     Function{"pg_least", -1, entry<extreme_by<false>>},
     Function{"concat", entry<concat>},
     Function{"concat_ws", entry<concat_ws>},
-    Function{"pg_left", strict<left>},
+    Function{"pg_left", strict<left>}.in_batches(kernels::left),
     Function{"pg_right", strict<right>},
     Function{"lpad", strict<pad<true>>},
-    Function{"rpad", strict<pad<false>>},
+    Function{"rpad", strict<pad<false>>}.in_batches(kernels::right_pad),
     Function{"repeat", strict<repeat>},
     Function{"reverse", strict<reverse>},
     Function{"split_part", strict<split_part>},
     Function{"pg_position", 2, strict<place<1>>},
-    Function{"strpos", strict<place<0>>},
-    Function{"char_length", strict<characters_in>},
+    Function{"strpos", strict<place<0>>}.in_batches(kernels::operation_kernel<batch::Op::position>),
+    Function{"char_length", strict<characters_in>}.in_batches(kernels::operation_kernel<batch::Op::length>),
     Function{"character_length", strict<characters_in>},
     Function{"octet_length", strict<octet_length>},
     Function{"starts_with", strict<starts_with>},

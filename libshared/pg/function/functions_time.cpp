@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "pg/function/call.hpp"
+#include "pg/function/kernels.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/field.hpp"
@@ -378,6 +379,16 @@ SqlResult<std::string> make_timestamp(const Call& call, int64_t year, int64_t mo
 
 Interval to_interval(const Interval& read) { return read; }
 
+/// For kernels: 0 gives the months, 1 the days, 2 the microseconds, and 3 the length in microseconds, by which intervals compare.
+SqlResult<int64_t> stored_interval_part(const Call& call, const Interval& interval, int64_t which) {
+  const long double length = length_of(interval);
+  if (call.type(0) != SQLITE_TEXT || std::abs(length) >= 0x1p63L)
+    return refuse(SqlState::datetime_field_overflow, "interval out of range");
+  if (which == 3) return static_cast<int64_t>(length);
+  return which == 0 ? interval.months : which == 1 ? interval.days : interval.microseconds;
+}
+Interval interval_from_stored(int64_t months, int64_t days, int64_t microseconds) { return {months, days, microseconds}; }
+
 /// Whether a column's values have a zone, by what tables declare for the name; nullopt: that does not tell.
 std::optional<bool> column_has_zone(const Call& call, int i) {
   std::optional<bool> found;
@@ -443,11 +454,14 @@ std::string cut_zone(const Call& call, const std::string& text) {
 constinit const FunctionList time_functions{
     Function{"timezone", 2, strict<in_zone>},
     Function{"pg_interval_divide", strict<interval_quotient>},
-    Function{"pg_date", entry<cast_moment<oid::date>>}.steadily(),
+    Function{"pg_date", entry<cast_moment<oid::date>>}.steadily().in_batches(
+        kernels::with<kernels::cast_moment, kernels::Form::date>),
     Function{"pg_time", 1, entry<cast_moment<oid::time>>}.steadily(),
     Function{"pg_timetz", 1, entry<cast_moment<oid::timetz>>}.steadily(),
-    Function{"pg_timestamp", 1, entry<cast_moment<oid::timestamp>>}.steadily(),
-    Function{"pg_timestamptz", 1, entry<cast_moment<oid::timestamptz>>}.steadily(),
+    Function{"pg_timestamp", 1, entry<cast_moment<oid::timestamp>>}.steadily().in_batches(
+        kernels::with<kernels::cast_moment, kernels::Form::timestamp>),
+    Function{"pg_timestamptz", 1, entry<cast_moment<oid::timestamptz>>}.steadily().in_batches(
+        kernels::with<kernels::cast_moment, kernels::Form::timestamptz>),
     Function{"pg_moment", 2, entry<moment_among>},
     Function{"pg_without_zone", 1, strict<cut_zone>}.steadily(),
     Function{"pg_ranked", 1, strict<with_rank>},
@@ -460,19 +474,21 @@ constinit const FunctionList time_functions{
     Function{"make_date", strict<make_date>},
     Function{"make_timestamp", strict<make_timestamp<false>>},
     Function{"make_timestamptz", strict<make_timestamp<true>>},
-    Function{"pg_timezone", -1, entry<at_time_zone>},
-    Function{"date_part", 2, entry<date_part<false>>},
-    Function{"pg_extract", entry<date_part<true>>},
-    Function{"date_trunc", 2, entry<date_trunc>},
+    Function{"pg_timezone", -1, entry<at_time_zone>}.in_batches(kernels::at_time_zone),
+    Function{"date_part", 2, entry<date_part<false>>}.in_batches(kernels::real_date_part),
+    Function{"pg_extract", entry<date_part<true>>}.in_batches(kernels::date_part),
+    Function{"date_trunc", 2, entry<date_trunc>}.in_batches(kernels::date_trunc),
     Function{"date_trunc", 3, strict<date_trunc>},
     Function{"date_bin", strict<date_bin>},
     Function{"pg_overlaps", strict<overlaps>},
     Function{"isfinite", strict<is_finite>},
     Function{"make_time", strict<make_time>},
-    Function{"to_char", entry<to_char>},
+    Function{"to_char", entry<to_char>}.in_batches(kernels::to_char),
     Function{"to_timestamp", 1, entry<moment_of_seconds>},
-    Function{"pg_plus", strict<moment_sum<false>>},
-    Function{"pg_minus", strict<moment_sum<true>>},
+    Function{"pg_plus", strict<moment_sum<false>>}.in_batches(kernels::with<kernels::moment_sum, false>),
+    Function{"pg_minus", strict<moment_sum<true>>}.in_batches(kernels::with<kernels::moment_sum, true>),
+    Function{"pg_interval_part", 2, strict<stored_interval_part>},
+    Function{"pg_interval_of", 3, strict<interval_from_stored>},
     Function{"pg_times", strict<interval_times>},
     Function{"pg_interval", 1, entry<to_interval>}.steadily(),
 };

@@ -494,6 +494,17 @@ std::string time_by_pattern(const ShownTime& time, std::string_view format) {
   return time_pattern::written(time, time_pattern::nodes_of(format));
 }
 
+std::string_view finest_field(std::string_view format) {
+  constexpr std::array<std::string_view, 4> fields{"month", "day", "hour", ""};
+  size_t finest = 0;
+  for (const auto& node : time_pattern::nodes_of(format)) {
+    if (node.is_text() || node.is("YYYY") || node.is("Q") || node.is("MM") || node.is("MON") || node.is("MONTH")) continue;
+    const bool is_of_day = (node.traits & (time_pattern::gregorian | time_pattern::iso)) != 0;
+    finest = std::max<size_t>(finest, is_of_day ? 1 : node.is("HH24") || node.is("HH12") || node.is("AM") ? 2 : 3);
+  }
+  return fields[finest];
+}
+
 SqlResult<std::string> interval_by_pattern(const Interval& interval, std::string_view format) {
   const auto nodes = time_pattern::nodes_of(format);
   if (has_trait(nodes, time_pattern::dated))

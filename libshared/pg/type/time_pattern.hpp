@@ -28,4 +28,7 @@ struct ReadMoment {
 /// 22007: it is not as the pattern says; 22008, 22009: out of range; 0A000: the year is, or the pattern is one for to_char() only.
 SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_view format);
 
+/// The largest of "month", "day" and "hour" within which all wall times give the same text in any zone; empty: none of them.
+std::string_view finest_field(std::string_view format);
+
 }  // namespace ddb::pg

@@ -86,6 +86,12 @@ int64_t Zone::to_moment(int64_t wall) const {
   return wall + (absl::ToUnixSeconds(found) - year_2000 - seconds) * second;
 }
 
+std::optional<int64_t> Zone::next_change(int64_t moment) const {
+  absl::TimeZone::CivilTransition change;
+  if (!zone_.NextTransition(absl::FromUnixSeconds(floor_seconds(moment) + year_2000), &change)) return std::nullopt;
+  return (absl::ToUnixSeconds(zone_.At(change.to).trans) - year_2000) * second;
+}
+
 std::string Zone::offset(int64_t moment) const { return offset_text(at(moment).offset); }
 
 std::string Zone::time_with_offset(int64_t moment) const { return time_text(clock_at(to_wall(moment))) + offset(moment); }

@@ -23,6 +23,8 @@ class Zone {
   int64_t to_wall(int64_t moment) const;
   /// Of what a clock shows twice the later; what it leaves out, as if it had not been changed yet.
   int64_t to_moment(int64_t wall) const;
+  /// The first later moment at which the offset may change; nullopt: it never does.
+  std::optional<int64_t> next_change(int64_t moment) const;
   /// "+01", "+05:30": what it is ahead of UTC then.
   std::string offset(int64_t moment) const;
   std::string time_with_offset(int64_t moment) const;  // as a timetz

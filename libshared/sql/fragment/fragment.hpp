@@ -15,6 +15,9 @@
 namespace ddb::sql {
 
 class FragmentOutput;
+namespace report {
+struct KernelLibrary;
+}
 
 /// A query. Its output has one pair for each row: an empty key, and the cells as codec::encode_row() writes them.
 struct QueryFragment {
@@ -72,6 +75,8 @@ class FragmentContext {
   /// Whether another gateway computes the same with the saved state. `function` is in lower case. nullopt: it is none of these.
   virtual std::optional<bool> is_portable(std::string_view function) const = 0;
   virtual Bytes save() const = 0;
+  /// What batches compute in the place of these functions.
+  virtual const report::KernelLibrary& kernels() const = 0;
 };
 
 /// The gateways that run fragments. Calls may suspend the caller.
