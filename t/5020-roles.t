@@ -124,7 +124,7 @@ test_expect_success 'a connection limit holds' '
 test_expect_success 'many roles get a key each; they log in with their settings, and come back from a backup' '
 	ddb-backup full --rate 0 saved && seq 64 | sed "s/.*/CREATE USER u&;/" | sql boss boss && ddb-oracle get schema/access/common &&
 	sql boss boss -c "ALTER ROLE u7 PASSWORD '\''u'\''" -c "GRANT ALL ON t TO u7" -c "ALTER ROLE u7 SET default_transaction_read_only = on" \
-		-c "ALTER ROLE u7 RENAME TO seven" && ddb-oracle get pg/defaults/seven && test "$(sql seven u -c "SHOW transaction_read_only")" = on &&
+		-c "ALTER ROLE u7 RENAME TO seven" && test "$(sql seven u -c "SHOW transaction_read_only")" = on &&
 	! remote seven u -c "DELETE FROM t" 2>err && grep "read.\?only" err &&
 	ddb-backup incr --rate 0 saved && ddb-backup restore --data restored saved && ddb-route --data restored -c "SET ROLE seven; SELECT * FROM t"
 '

@@ -24,6 +24,7 @@
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
 #include "codec/database_keys.hpp"
+#include "gateway/session_defaults.hpp"
 #include "policy/place_rules.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/databases.hpp"
@@ -336,6 +337,7 @@ class Restorer {
       const auto table = target.ids.id(std::strtoull(mark.key.c_str() + numbers_prefix.size(), nullptr, 10));
       if (table) ops.push_back({fmt::format("{}{}", numbers_prefix, *table), mark.value, {}, {}});
     }
+    const bool keeps_roles = target.saved.number == 0 && scope_ != Scope::tables && scope_ != Scope::everything;
     for (const proto::MetaKey& listed : proto::meta_list) {
       const bool is_plain = listed.gives == proto::Gives::nothing && !listed.name.starts_with(proto::schema_prefix);
       if (scope_ == Scope::tables || !is_plain || listed.backup != proto::Backup::saved || listed.whose != proto::Whose::database)
@@ -344,8 +346,14 @@ class Restorer {
       const auto saved = MetaOfDatabase{definitions, target.saved.number}.get().range(listed.name, end);
       if (!saved) return std::unexpected(saved.error());
       ops.push_back({Bytes{listed.name}, std::nullopt, end, {}});
+      if (keeps_roles && listed.name.starts_with(gateway::session_defaults_key)) continue;
       for (const env::MetaEntry& entry : saved->entries) ops.push_back({entry.key, entry.value, {}, {}});
     }
+    if (!keeps_roles) return ops;
+    const auto roles = read_roles(connection_.meta());
+    const auto settings = roles ? gateway::restored_defaults(definitions, *roles) : std::unexpected(roles.error());
+    if (!settings) return std::unexpected(settings.error());
+    ops.insert(ops.end(), settings->begin(), settings->end());
     return ops;
   }
 

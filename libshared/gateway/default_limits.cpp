@@ -47,7 +47,7 @@ Result<void> DefaultLimits::read(const Login& login, Instant now) {
   return {};
 }
 
-Result<SessionLimits> DefaultLimits::of(const std::string& database, const std::string& role, Instant now) {
+Result<SessionLimits> DefaultLimits::of(const std::string& database, const DefaultsRole& role, Instant now) {
   if (watch_) std::exchange(watch_, nullptr)([this] { ++changes_; });
   const Login login{database, role};
   const auto is_current = [&] { return cached_.contains(login) && cached_.at(login).as_of == changes_; };

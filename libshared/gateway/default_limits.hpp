@@ -27,10 +27,10 @@ class DefaultLimits {
   DefaultLimits(env::Meta& meta, std::function<void(std::function<void()>)> watch) : meta_{meta}, watch_{std::move(watch)} {}
 
   /// An empty `database` is the main one, with the settings of all its names. May suspend the caller. Errors: as read_defaults().
-  Result<SessionLimits> of(const std::string& database, const std::string& role, Instant now);
+  Result<SessionLimits> of(const std::string& database, const DefaultsRole& role, Instant now);
 
  private:
-  using Login = std::pair<std::string, std::string>;  // database and role
+  using Login = std::pair<std::string, DefaultsRole>;  // with its database
   struct Cached {
     std::vector<SessionDefaults::Setting> settings;
     uint64_t as_of = 0;  // changes_, when the read began

@@ -79,7 +79,7 @@ PgDeleter::Login login_of(uint64_t owner, const sql::Schema& main, const sql::Jo
                           const std::vector<gateway::SessionDefaults>& defaults) {
   const sql::Role* const role = main.access ? main.access->find(owner) : nullptr;
   const std::string user = role != nullptr ? role->name : nameless, database = job.database.empty() ? nameless : job.database;
-  return {owner, user, database, gateway::settings_of(defaults, database, user)};
+  return {owner, user, database, gateway::settings_of(defaults, database, gateway::DefaultsRole::named(user, main.access.get()))};
 }
 
 bool has_rule_of(const sql::Job& job, const sql::Schema& schema) {

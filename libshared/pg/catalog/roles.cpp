@@ -111,8 +111,11 @@ void pg_db_role_setting(Rows& out, const Schema&) {
   const auto all = environment.cluster == nullptr ? Result<std::vector<SessionDefaults>>{} : read_defaults(*environment.cluster);
   auto databases = databases_of(environment);
   databases[""] = 0;
+  const sql::Access& access = roles_of(environment);
   for (const SessionDefaults& one : all ? *all : std::vector<SessionDefaults>{}) {
-    const auto role = one.role.empty() ? 0 : role_number(environment, one.role);
+    const sql::Role* const bound = access.find(one.role_id);
+    if (bound == nullptr && one.role_id != sql::everybody) continue;
+    const auto role = one.role.empty() ? 0 : role_number(environment, bound != nullptr ? bound->name : one.role);
     Array settings;
     for (const auto& [name, value] : one.settings) settings.emplace_back(std::string{name}.append("=").append(value));
     if (role && databases.contains(one.database)) out.add({databases.at(one.database), role, settings});

@@ -70,7 +70,7 @@ void ClusterDefiner::drop_database(const DatabaseCommand& command) {
   const auto forget = [&](std::vector<SessionDefaults>& known) {
     std::erase_if(known, [&](const SessionDefaults& one) { return one.database == command.name; });
   };
-  if (state().environment.cluster != nullptr) must(gateway::change_defaults(*state().environment.cluster, {}, forget));
+  if (state().environment.cluster != nullptr) must(gateway::change_defaults(*state().environment.cluster, std::nullopt, forget));
 }
 
 bool ClusterDefiner::exists(const std::string& database) const {
@@ -177,7 +177,7 @@ std::string ClusterDefiner::limit_size(const DefaultsCommand& command, const std
                        alone);
 }
 
-/// Settings are kept by the role's name, so a transaction stores them after its commit, under the name that the role has then.
+/// Settings are no part of a schema, so a transaction stores them after its commit.
 void ClusterDefiner::edit_defaults(const DefaultsCommand& command, const std::function<void(SessionDefaults&)>& change,
                                    bool alone) {
   const auto roles = state().roles();
@@ -186,9 +186,9 @@ void ClusterDefiner::edit_defaults(const DefaultsCommand& command, const std::fu
     const auto now = state().roles();
     const sql::Role* const role = now ? now->find(id) : nullptr;
     if (role == nullptr && id != sql::everybody) return {};
-    const std::string& name = role != nullptr ? role->name : command.role;
-    return gateway::change_defaults(*state().environment.cluster, {name}, [&](std::vector<SessionDefaults>& known) {
-      change(defaults_for(known, command.database, name));
+    const gateway::DefaultsRole whose{role != nullptr ? role->name : command.role, id};
+    return gateway::change_defaults(*state().environment.cluster, whose, [&](std::vector<SessionDefaults>& known) {
+      change(defaults_for(known, command.database, whose));
     });
   };
   if (is_own(alone)) return must(store());

@@ -176,9 +176,10 @@ SqlResult<void> Login::begin_with_defaults(std::vector<std::string>& refused) {
       asked_.contains("ddb.strict") ? Result<bool>{false} : proto::is_strict_cluster(*state_.environment.cluster);
   if (!is_strict) return std::unexpected(sql::to_sql_error(is_strict.error()));
   if (auto set = *is_strict ? state_.settings.begin_with("ddb.strict", "on") : SqlResult<void>{}; !set) return set;
-  const auto all = gateway::read_defaults(*state_.environment.cluster, state_.environment.user);
+  const auto role = gateway::DefaultsRole::named(state_.environment.user, state_.roles().get());
+  const auto all = gateway::read_defaults(*state_.environment.cluster, role);
   if (!all) return std::unexpected(sql::to_sql_error(all.error()));
-  for (const auto& [name, value] : settings_of(*all, state_.environment.database, state_.environment.user)) {
+  for (const auto& [name, value] : settings_of(*all, state_.environment.database, role)) {
     if (asked_.contains(sql::to_lower(name))) continue;
     if (const auto set = state_.settings.begin_with(name, value); !set) refused.push_back(set.error().error.message);
     if (sql::same_name(name, "session_replication_role") && value == "replica")
