@@ -131,11 +131,34 @@ std::vector<access_edit::ReplaceRole> AccessDraft::former_names() const {
   return all;
 }
 
-Result<std::vector<RoleDependents>> AccessDraft::dependents_elsewhere(const Role& role) {
+Result<std::vector<RoleDependents>> AccessDraft::dependents_elsewhere(const Role& role, bool fences) {
   DDB_ASSERT(main_ != nullptr);
   std::set<uint64_t> skipped{home_.number()};
   for (const auto& database : other_databases()) skipped.insert(database->number());
-  return stored_dependents_of(role, main_->meta(), skipped);
+  return stored_dependents_of(role, main_->meta(), {std::move(skipped), counts_privileges(nullptr), fences});
+}
+
+bool AccessDraft::drops_roles() const {
+  return std::ranges::any_of(former_names(), [](const access_edit::ReplaceRole& role) { return !role.after; });
+}
+
+Result<void> AccessDraft::check_dropped_roles() {
+  for (const access_edit::ReplaceRole& role : former_names()) {
+    if (role.after) continue;
+    const auto found = dependents_elsewhere(*role.before, true);
+    if (!found) return std::unexpected(found.error());
+    if (!found->empty()) return check_unused(*role.before, found->front());
+  }
+  return {};
+}
+
+Result<void> AccessDraft::check_roles_exist(const Catalog& database, const AccessChange& change) {
+  if (main_ == nullptr || main_ == &database || change.roles.empty()) return {};
+  const auto newest = main_->newest_schema();
+  if (!newest) return std::unexpected(newest.error());
+  for (const auto& [id, name] : change.roles)
+    if (access_of(**newest)->find(id) == nullptr) return std::unexpected(no_such_role(name));
+  return {};
 }
 
 Result<void> AccessDraft::check_roles(Catalog& database, const Schema& after, const Access& grants, const Access& all_roles) {
@@ -143,11 +166,8 @@ Result<void> AccessDraft::check_roles(Catalog& database, const Schema& after, co
   for (const access_edit::ReplaceRole& role : former_names()) {
     if (role.after) continue;
     dropped.insert(role.before->id);
-    // The other databases take long to read, and nobody waits for the session's own at this point.
-    auto found = &database == &home_ ? dependents_elsewhere(*role.before) : std::vector<RoleDependents>{};
-    if (!found) return std::unexpected(found.error());
-    found->push_back(dependents_of(*role.before, after, grants));
-    if (auto unused = check_unused(*role.before, found->front()); !unused) return unused;
+    const RoleDependents found = dependents_of(*role.before, after, grants, counts_privileges(&database));
+    if (auto unused = check_unused(*role.before, found); !unused) return unused;
   }
   for (const Step& step : steps_)
     for (const auto& [id, name] : step.change.roles)

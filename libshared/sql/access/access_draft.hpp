@@ -21,8 +21,9 @@ namespace ddb::sql {
 /// Not thread-safe. Calls that return a Result may suspend the caller, and fail with the errors of env::Meta and apply_change().
 class AccessDraft {
  public:
-  /// `home`: the session's database. `open_main` opens the one that has the roles.
-  AccessDraft(Catalog& home, std::function<Result<Catalog*>()> open_main) : home_{home}, open_main_{std::move(open_main)} {}
+  /// `home`: the session's database. `open_main` opens the one that has the roles. `is_strict`: as in SessionOptions.
+  AccessDraft(Catalog& home, std::function<Result<Catalog*>()> open_main, std::function<bool()> is_strict)
+      : home_{home}, open_main_{std::move(open_main)}, is_strict_{std::move(is_strict)} {}
 
   /// Returns a database's rights of this moment (SE10), with the transaction's changes. Never nullptr.
   Result<std::shared_ptr<const Access>> of(Catalog& database) { return steps_.empty() ? database.access() : renewed(database); }
@@ -39,7 +40,14 @@ class AccessDraft {
   /// of new policies.
   Result<AccessChange> implied_by(const Schema& before, const Schema& after, const Access& grants, uint64_t maker);
   /// Returns what depends on a role in the databases that the transaction has not changed, other than the session's.
-  Result<std::vector<RoleDependents>> dependents_elsewhere(const Role& role);
+  Result<std::vector<RoleDependents>> dependents_elsewhere(const Role& role, bool fences = false);
+  /// Whether privileges in a database keep a role from being dropped: in the session's own, and in all for a strict client.
+  bool counts_privileges(const Catalog* database) const { return database == &home_ || (is_strict_ && is_strict_()); }
+  /// SE20, once the commit is announced. 2BP01: another database needs a role that the transaction drops.
+  Result<void> check_dropped_roles();
+  bool drops_roles() const;
+  /// SE20, for a change that is published without a transaction. 42704: a role that it uses is gone.
+  Result<void> check_roles_exist(const Catalog& database, const AccessChange& change);
 
   bool empty() const { return steps_.empty(); }
   /// A point to come back to; zero is the beginning.
@@ -70,6 +78,7 @@ class AccessDraft {
 
   Catalog& home_;
   const std::function<Result<Catalog*>()> open_main_;
+  const std::function<bool()> is_strict_;
   Catalog* main_ = nullptr;  // once roles() has opened it
   std::vector<Step> steps_;
   std::map<Catalog*, Overlay<Access>> overlays_;

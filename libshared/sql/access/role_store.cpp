@@ -6,12 +6,15 @@
 #include <span>
 #include <utility>
 
+#include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "proto/meta_keys.hpp"
 #include "sql/access/policy_roles.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/catalog/databases.hpp"
+#include "sql/catalog/drafts.hpp"
 #include "sql/catalog/schema_store.hpp"
+#include "sql/catalog/stored_access.hpp"
 
 namespace ddb::sql {
 
@@ -20,18 +23,48 @@ namespace {
 constexpr const char* next_role_key = "next_role";
 constexpr BytesView stored_triggers_prefix = "schema/trigger/";
 
+/// SE20: makes each change of the database's schema that has begun start again, by writing its head anew. Returns the record of one
+/// that is already announced, and so cannot be stopped.
+Result<std::optional<DraftRecord>> fence_changes(env::Meta& database) {
+  for (;;) {
+    const auto found = database.range(proto::schema_head_key, {});
+    const auto head = found ? decode_schema(found->entries) : std::unexpected(found.error());
+    if (!head) return std::unexpected(head.error());
+    if (!head->committing.empty()) {
+      const auto draft = database.range(head->committing, {});
+      if (draft && draft->entries.empty()) return std::nullopt;
+      auto record = draft ? codec::decode<DraftRecord>(draft->entries.front().value) : std::unexpected(draft.error());
+      if (!record) return std::unexpected(record.error());
+      return *std::move(record);
+    }
+    const auto gateways = database.range(proto::gateway_prefix, prefix_end(proto::gateway_prefix));
+    if (!gateways) return std::unexpected(gateways.error());
+    if (found->entries.empty() || gateways->entries.empty()) return std::nullopt;
+    const env::MetaEntry& entry = found->entries.front();
+    const auto written = database.txn({{entry.key, entry.mod_revision}}, {{entry.key, entry.value, {}, {}}});
+    if (written && written->succeeded) return std::nullopt;
+    if (!written && written.error().code != Code::unknown_outcome) return std::unexpected(written.error());
+  }
+}
+
 /// Entries of dropped objects stay, so only the whole schema tells whether one counts.
-Result<RoleDependents> load_dependents(const Role& role, env::Meta& database) {
+Result<RoleDependents> load_dependents(const Role& role, env::Meta& database, const DependentsSearch& search) {
+  const auto announced = search.fences && DDB_KEEPS("SE20") ? fence_changes(database) : std::nullopt;
+  if (!announced) return std::unexpected(announced.error());
   const auto access = load_access(database);
   if (!access) return std::unexpected(access.error());
   const Access none, &grants = *access ? **access : none;
   const bool is_mentioned =
       std::ranges::count(grants.owners, role.id, &Owner::role) + std::ranges::count(grants.grants, role.id, &Grant::role) > 0;
-  const BytesView prefix = is_mentioned ? BytesView{proto::schema_prefix} : stored_triggers_prefix;
+  const BytesView prefix = is_mentioned || *announced ? BytesView{proto::schema_prefix} : stored_triggers_prefix;
   const auto keys = database.range(prefix, prefix_end(prefix));
   const auto stored = keys ? decode_schema(keys->entries) : std::unexpected(keys.error());
   if (!stored) return std::unexpected(stored.error());
-  return dependents_of(role, stored->schema, grants);
+  RoleDependents found = dependents_of(role, stored->schema, grants, search.counts_privileges);
+  if (!*announced || !found.objects.empty()) return found;
+  const auto next = committed_schema(stored->schema, **announced);
+  if (!next) return std::unexpected(next.error());
+  return dependents_of(role, *next, *access_of(*next), search.counts_privileges);
 }
 
 }  // namespace
@@ -50,7 +83,7 @@ Result<uint64_t> draw_role_id(env::Meta& cluster, const Access& roles) {
   }
 }
 
-RoleDependents dependents_of(const Role& role, const Schema& schema, const Access& grants) {
+RoleDependents dependents_of(const Role& role, const Schema& schema, const Access& grants, bool counts_privileges) {
   RoleDependents out;
   const auto add = [&](const char* relation, uint64_t id) {
     if (const std::string object = describe_object(schema, id); !object.empty()) out.objects.push_back(relation + object);
@@ -62,7 +95,8 @@ RoleDependents dependents_of(const Role& role, const Schema& schema, const Acces
   for (const Owner& owner : grants.owners)
     if (owner.role == role.id) add("owner of ", owner.object);
   for (const Grant& grant : grants.grants)
-    if (grant.role == role.id && !is_on_dropped_column(grant)) add("privileges for ", grant.object);
+    if (grant.role == role.id && (counts_privileges || grant.grantable != 0) && !is_on_dropped_column(grant))
+      add("privileges for ", grant.object);
   const Access alone{.roles = {role}};
   for (const Policy& policy : policies_for_roles(schema)) {
     if (std::ranges::count(role_ids_of(policy, grants, alone), std::optional{role.id}) == 0) continue;
@@ -72,15 +106,14 @@ RoleDependents dependents_of(const Role& role, const Schema& schema, const Acces
   return out;
 }
 
-Result<std::vector<RoleDependents>> stored_dependents_of(const Role& role, env::Meta& cluster,
-                                                         const std::set<uint64_t>& skipped) {
+Result<std::vector<RoleDependents>> stored_dependents_of(const Role& role, env::Meta& cluster, const DependentsSearch& search) {
   const auto databases = Databases{cluster}.list();
   if (!databases) return std::unexpected(databases.error());
   std::vector<RoleDependents> out;
   for (const NamedDatabase& database : *databases) {
-    if (database.record.kind != DatabaseKind::own || skipped.contains(database.record.number)) continue;
+    if (database.record.kind != DatabaseKind::own || search.skipped.contains(database.record.number)) continue;
     DatabaseMeta own{cluster, database.record.number};
-    auto found = load_dependents(role, own);
+    auto found = load_dependents(role, own, search);
     if (!found && found.error().code != Code::not_found) return std::unexpected(found.error());
     if (!found || found->objects.empty()) continue;
     found->database = database.name;

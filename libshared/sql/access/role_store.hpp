@@ -2,6 +2,10 @@
 //
 //   metadata key   value
 //   next_role      the lowest id that no transaction has drawn; Access::next_role counts only those that have committed
+//
+// SE20. DROP ROLE is announced in the main database (SC12) before it reads the others, and stops their changes that have begun. Such a
+//       change looks for its roles after it has read the version that it replaces, and waits for what is announced. So one of the two
+//       sees the other. Otherwise both could commit, and leave an object whose owner is gone.
 #pragma once
 
 #include <cstdint>
@@ -23,11 +27,17 @@ struct RoleDependents {
   std::vector<std::string> objects{};  // "owner of table t"
   bool has_policies = false;
 };
-RoleDependents dependents_of(const Role& role, const Schema& schema, const Access& grants);
+/// Without `counts_privileges`, it ignores those that the role cannot pass on. They may stay behind, because its id never returns.
+RoleDependents dependents_of(const Role& role, const Schema& schema, const Access& grants, bool counts_privileges);
 
-/// The same for each database that has any, as committed, except the main one and the numbers in `skipped`. It opens none of
-/// them, and reads the tables only of those that mention the role. Errors: as SchemaStore::load().
-Result<std::vector<RoleDependents>> stored_dependents_of(const Role& role, env::Meta& cluster, const std::set<uint64_t>& skipped);
+struct DependentsSearch {
+  std::set<uint64_t> skipped{};  // numbers of databases
+  bool counts_privileges = true;
+  bool fences = false;  // the role's end is announced (SE20)
+};
+/// The same for each database that has any, except the main one. It opens none of them, and reads the tables only of those that
+/// mention the role. Errors: as SchemaStore::load().
+Result<std::vector<RoleDependents>> stored_dependents_of(const Role& role, env::Meta& cluster, const DependentsSearch& search);
 
 /// 2BP01, unless there are no dependents.
 Result<void> check_unused(const Role& role, const RoleDependents& dependents);

@@ -99,7 +99,7 @@ class Privileges {
   SessionSettings& settings_;
   Workspace& work_;
   const CurrentTransaction& txn_;
-  AccessDraft draft_{catalog_, [this] { return role_catalog(); }};
+  AccessDraft draft_{catalog_, [this] { return role_catalog(); }, settings_.options.is_strict};
   uint64_t role_ = everybody;
   std::optional<uint64_t> defined_;  // of while_defining()
   Rights rights_;

@@ -76,8 +76,9 @@ Draft::EditAccess TransactionControl::access_edit_for(Catalog& database) {
 SqlResult<void> TransactionControl::commit_with_definitions() {
   const auto others = privileges_.draft().other_databases();
   Draft& draft = *txn_.draft();
-  const bool freezes = needs_freeze(draft.base(), *draft.schema(), txn_->used());  // SC15
-  const bool needs_marker = txn_->writes_shared() || txn_.depends_on_reads() || freezes || txn_.is_named() || !others.empty();
+  const bool freezes = needs_freeze(draft.base(), *draft.schema(), txn_->used());     // SC15
+  const bool concerns_others = !others.empty() || privileges_.draft().drops_roles();  // SC23, SE20
+  const bool needs_marker = txn_->writes_shared() || txn_.depends_on_reads() || freezes || txn_.is_named() || concerns_others;
   // A11: DROP TABLE does not erase its rows, though its foreign keys may write others. Erasing a marker that never exists says that it makes room.
   const auto is_dropped = [&](const auto& table) { return !draft.schema()->tables.contains(table.first); };
   if (txn_->writes_shared() && std::ranges::any_of(draft.base().tables, is_dropped))
@@ -106,13 +107,14 @@ SqlResult<void> TransactionControl::commit_with_definitions() {
   end(true);
   const auto& rename = settings_.options.rename_role;
   for (const auto& role : renamed)
-    if (const auto moved = rename ? rename(role.before->name, role.after ? role.after->name : "") : Result<void>{}; !moved)
+    if (const auto moved = rename ? rename(*role.before, role.after ? role.after->name : "") : Result<void>{}; !moved)
       unfinished_ = moved.error().message;
   if (const auto followed = joint.follow(); !followed) unfinished_ = followed.error().message;
   return {};
 }
 
 Result<void> TransactionControl::commit_rows_with(std::vector<env::Write> markers) {
+  if (auto unused = privileges_.draft().check_dropped_roles(); !unused) return unused;
   auto pin = catalog_.pin(settings_.migration);
   if (!pin) return std::unexpected(pin.error());
   auto done = txn_->renew(*std::move(pin));

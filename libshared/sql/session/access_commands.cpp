@@ -100,7 +100,8 @@ Result<AccessChange> AccessCommands::bind(const AccessRequest& parsed, const Cat
 Result<void> AccessCommands::change_at_once(const AccessRequest& parsed, Catalog& database) {
   return database.change_access([&](const Schema& now, Access& access) {
     const auto bound = bind(parsed, database, now, access_of(now));
-    return bound ? apply_change(*bound, access) : std::unexpected(bound.error());
+    const auto there = bound ? draft_.check_roles_exist(database, *bound) : std::unexpected(bound.error());
+    return there ? apply_change(*bound, access) : there;
   });
 }
 
@@ -152,8 +153,8 @@ Result<void> AccessCommands::prepare_to_lose_name(const Role& role, bool is_drop
     const auto schema = schema_of(*database);
     AccessChange binding;
     if (!is_dropped) bind_policies(*schema, **grants, **roles, binding);
-    auto done =
-        is_dropped ? check_unused(role, dependents_of(role, *schema, **grants)) : privileges_.add(database, std::move(binding));
+    auto done = is_dropped ? check_unused(role, dependents_of(role, *schema, **grants, draft_.counts_privileges(database.get())))
+                           : privileges_.add(database, std::move(binding));
     if (!done) return done;
   }
   return is_dropped && !elsewhere->empty() ? check_unused(role, elsewhere->front()) : Result<void>{};
@@ -183,9 +184,15 @@ Result<void> AccessCommands::leave_policies(uint64_t role) {
 Result<void> AccessCommands::give_database(uint64_t role, const std::string& name) {
   const auto database = open_database(name);
   if (!database) return std::unexpected(database.error());
-  const AccessChange gift{{Owner{the_database, role}}};
+  const auto roles = privileges_.roles();
+  if (!roles) return std::unexpected(roles.error());
+  AccessChange gift{{Owner{the_database, role}}};
+  if (const Role* const owner = (*roles)->find(role)) gift.roles.emplace(role, owner->name);
   if (!block_.is_open())
-    return (*database)->change_access([&](const Schema&, Access& access) { return apply_change(gift, access); });
+    return (*database)->change_access([&](const Schema&, Access& access) {
+      const auto there = draft_.check_roles_exist(**database, gift);
+      return there ? apply_change(gift, access) : there;
+    });
   block_.log().give_up();
   const auto begun = control_.begin(block_.as_of());
   return begun ? privileges_.add(*database, gift) : begun;

@@ -128,3 +128,41 @@ TEST_CASE("SC23: a role, a table and a row commit together, at whichever request
   }
   CHECK(recovered > 0);
 }
+
+TEST_CASE("SE20: a role is not both dropped and given a table, at whichever request the other statement runs") {
+  const std::string gives = "ALTER TABLE t OWNER TO ada";
+  for (const std::string& gift : {gives, "BEGIN; INSERT INTO t VALUES (1);" + gives + "; COMMIT"}) {
+    for (const bool drop_is_outer : {false, true}) {
+      for (int request = 0, left = -1; left < 0; ++request) {
+        INFO(gift, ", ", drop_is_outer, ", ", request);
+        TwoDatabases both;
+        const auto step = [&](bool drops) { return drops ? script(*both.main, "DROP ROLE ada") : script(*both.first, gift); };
+        left = request;
+        both.cluster.meta.on_request = [&](const char*) {
+          if (left-- == 0) step(!drop_is_outer);
+          return Result<void>{};
+        };
+        step(drop_is_outer);
+        both.cluster.meta.on_request = {};
+        const auto shop = both.shop->newest_schema().value();
+        CHECK((both.role("ada") != nullptr || sql::access_of(*shop)->owners.empty()));
+      }
+    }
+  }
+}
+
+TEST_CASE_FIXTURE(TwoDatabases, "privileges in another database keep a role only for a strict client, and reach no later role") {
+  CHECK(script(*first, "GRANT SELECT ON t TO ada; GRANT INSERT ON t TO bob WITH GRANT OPTION") == "");
+  CHECK(test::error_of(*cluster.session({.is_strict = [] { return true; }}), "DROP ROLE ada").sqlstate == "2BP01");
+  CHECK(test::error_of(*main, "DROP ROLE bob").sqlstate == "2BP01");
+  CHECK(script(*main, "DROP ROLE ada; CREATE ROLE ada") == "");
+  CHECK_FALSE(run(*first, "PRAGMA rights").contains("SELECT"));
+  CHECK(script(*first, "SET ROLE ada; SELECT * FROM t") == "Error: permission denied for table t\n");
+}
+
+TEST_CASE_FIXTURE(TwoDatabases, "CREATE TABLE AS fills a table on which its creator has no INSERT") {
+  CHECK(script(*first,
+               "GRANT CREATE ON SCHEMA public TO ada; SET ROLE ada; ALTER DEFAULT PRIVILEGES REVOKE INSERT ON TABLES FROM ada;"
+               "CREATE TABLE u AS SELECT 1; SELECT * FROM u") == "1\n");
+  CHECK(run(*first, "INSERT INTO u VALUES (2)") == "Error: permission denied for table u\n");
+}
