@@ -4,6 +4,7 @@
 #include <set>
 
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/declared_columns.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"

@@ -348,7 +348,7 @@ void Planner::fit_read_tables(const ParsedStatement& s, Edits& edits) const {
   replace_not_indexed(s, *schema_, edits);
   keep_row_lists_whole(s, *schema_, edits, temporary_.used());
   keep_explicit_collations(s, edits);
-  avoid_sqlite_bugs(s, *schema_, edits, names_of(temporary_));
+  avoid_sqlite_bugs(s, *schema_, edits, {options_.converts_values, names_of(temporary_), db_});
   VolatileCalls{db_, *schema_, s}.mark_comparisons(edits);
   if (has_decimals_ && !options_.tells_decimals) compare_as_numbers(s, [&](std::string_view column) { return is_decimal(s, column); }, edits);
 }

@@ -10,6 +10,7 @@
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sqlite_bugs.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::sql::optimize {
 
@@ -47,7 +48,7 @@ std::optional<std::string> query_of_view(const View& view, const QueryBlocks& st
   replace_not_indexed(s, schema, edits);
   keep_row_lists_whole(s, schema, edits);
   keep_explicit_collations(s, edits);
-  avoid_sqlite_bugs(s, schema, edits);
+  avoid_sqlite_bugs(s, schema, edits, {is_translated(sql)});
   VolatileCalls{db, schema, s}.mark_comparisons(edits);
   if (const size_t list = s.find({0, as}, {"("}); list < as) {
     const QueryBlocks blocks{s, statement.names()};

@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "sql/parse/declared_columns.hpp"
+#include "sql/parse/sqlite_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sql {
@@ -26,6 +28,8 @@ struct BugSite {
   const SyntaxNode& node;
   const Schema& schema;
   const IsTemporary& is_temporary;
+  DeclaredColumns& declared;
+  bool is_translated;
 
   bool has(const SyntaxNode& within, const std::function<bool(const SyntaxNode&)>& test) const {
     return s.tree().may_have(within.span, test);
@@ -48,27 +52,16 @@ struct BugSite {
     while (at != nullptr && !at->is(kind)) at = at->parent;
     return at;
   }
-  BugSite beside(const SyntaxNode& other) const { return {s, other, schema, is_temporary}; }
-  /// The columns of this name in the stored tables of a FROM, which may be null.
+  BugSite beside(const SyntaxNode& other) const { return {s, other, schema, is_temporary, declared, is_translated}; }
+  /// The columns of this name in the sources of a FROM, which may be null.
   std::vector<const Column*> columns_in(const SyntaxNode* from, std::string_view name) const {
     std::vector<const Column*> found;
     for (size_t i = 0; from != nullptr && i < from->children.size(); i += 2)
-      if (const Table* const one = table((*from)[i][0]); one != nullptr && one->find_column(name) != nullptr)
-        found.push_back(one->find_column(name));
+      if (const Column* const one = declared.find((*from)[i][0], name)) found.push_back(one);
     return found;
   }
-  /// The stored column that the node names; nullptr: it names none, or that is not known.
-  const Column* column() const {
-    if (!node.is(NodeKind::column)) return nullptr;
-    if (node.token > node.span.first) {
-      const SyntaxNode* const source = source_named_at(s, node.token - 2);
-      const Table* const own = source != nullptr ? table((*source)[0]) : nullptr;
-      return own != nullptr ? own->find_column(s.name(node.token)) : nullptr;
-    }
-    const SyntaxNode* const select = enclosing(NodeKind::select);
-    const auto found = columns_in(select != nullptr ? select->child(NodeKind::from) : nullptr, s.name(node.token));
-    return found.empty() ? nullptr : found.front();
-  }
+  /// The column that the node names; nullptr: it names none, or that is not known.
+  const Column* column() const { return node.is(NodeKind::column) ? declared.named_by(node) : nullptr; }
   /// True if the column certainly belongs to no source of this SELECT around it.
   bool is_from_outside(const SyntaxNode& select) const {
     if (node.token > node.span.first) {
@@ -111,22 +104,29 @@ bool compare_alike(const Column& one, const Column& other) {
          one.collation == other.collation;
 }
 
-/// A subquery has the value of its first row and the affinity of its last arm. A CAST of the value itself would convert it.
-void compare_as(const BugSite& at, const Column& column, Edits& edits) {
-  const std::string type = column.affinity == Affinity::blob ? "BLOB" : column.affinity == Affinity::text ? "TEXT" : "NUMERIC";
-  at.wrap(at.node, "((SELECT ", " UNION ALL SELECT CAST(NULL AS " + type + "))" + declared_collation(&column) + ")", edits);
+std::string null_with(Affinity affinity) {
+  static constexpr const char* types[]{"BLOB", "TEXT", "NUMERIC", "INTEGER", "REAL"};
+  return std::string{"CAST(NULL AS "} + types[std::to_underlying(affinity)] + ")";
 }
 
-/// Makes a subquery of the node, a table or function in FROM.
+/// A subquery has the value of its first row and the affinity of its last arm. A CAST of the value itself would convert it.
+void compare_as(const BugSite& at, const Column& column, Edits& edits) {
+  const std::string last = null_with(std::min(column.affinity, Affinity::numeric));
+  at.wrap(at.node, "((SELECT ", " UNION ALL SELECT " + last + ")" + declared_collation(&column) + ")", edits);
+}
+
+/// Makes a subquery of the node, a table, function or subquery in FROM.
 void nest_source(const BugSite& at, const std::string& clauses, Edits& edits) {
-  const bool has_alias = at.node.parent->token != SyntaxNode::no_token;
+  const bool has_alias = at.node.parent->token != SyntaxNode::no_token || at.node.is(NodeKind::subquery);
   at.wrap(at.node, "(SELECT * FROM ", clauses + (has_alias ? ")" : ") AS " + quote_name(at.s.name(at.node.token))), edits);
 }
 
-/// An expression that fails, for a form without a remedy.
-std::string refusal_of_form(const std::string& form) {
-  return "raise_error('SQLite " + std::string{sqlite3_libversion()} + " answers " + form + " wrongly: use SQLite 3.54', '0A000')";
+std::string wrong_answer_to(const std::string& form) {
+  return "SQLite " + std::string{sqlite3_libversion()} + " answers " + form + " wrongly: use SQLite 3.54";
 }
+
+/// An expression that fails, for a form without a remedy.
+std::string refusal_of_form(const std::string& form) { return "raise_error('" + wrong_answer_to(form) + "', '0A000')"; }
 
 // Joins.
 
@@ -199,33 +199,26 @@ bool is_natural(const BugSite& at, const SyntaxNode& source) {
   return join_of(source) != nullptr && at.s.contains(join_of(source)->span, "NATURAL");
 }
 
-/// Whether USING or NATURAL joins the source by a column of this name, if it has one.
-bool joins_by(const BugSite& at, const SyntaxNode& source, std::string_view name) {
-  const SyntaxNode* const names = source.child(NodeKind::names);
-  if (names == nullptr) return is_natural(at, source);
-  return std::ranges::any_of(names->children, [&](const SyntaxNode* one) { return same_name(at.s.name(one->token), name); });
-}
-
 /// A column that a FULL JOIN has merged is a coalesce() without affinity and collation. Only such a name can be in two tables.
 bool is_compared_merged_column(const BugSite& at) {
   const SyntaxNode* const select = at.node.token == at.node.span.first ? at.enclosing(NodeKind::select) : nullptr;
   const SyntaxNode* const from = select != nullptr ? select->child(NodeKind::from) : nullptr;
   return from != nullptr &&
          std::ranges::any_of(from->children, [](const SyntaxNode* one) { return one->keeps_left && one->keeps_right; }) &&
-         at.is_compared() && at.columns_in(from, at.s.name(at.node.token)).size() > 1;
+         at.is_compared() && at.columns_in(from, at.s.name(at.node.token)).size() > 1 && !compare_alike(*at.column(), Column{});
 }
 
 void compare_as_declared(const BugSite& at, Edits& edits) { compare_as(at, *at.column(), edits); }
 
 /// Beside any RIGHT JOIN, so is the left side of a second USING.
 bool joins_unlike_merged_column(const BugSite& at) {
+  if (at.node.parent == nullptr || !at.node.parent->is(NodeKind::source)) return false;
   const SyntaxNode &source = *at.node.parent, &from = *source.parent;
-  const bool may_be =
-      source.is(NodeKind::source) && has_right_join(from) && from.children.size() > 4 && source.span.first >= from[4].span.first;
-  const Table* const own = may_be ? at.table(at.node) : nullptr;
-  return own != nullptr && std::ranges::any_of(own->columns, [&](const Column& column) {
+  const bool may_be = has_right_join(from) && from.children.size() > 4 && source.span.first >= from[4].span.first;
+  return may_be && std::ranges::any_of(at.declared.of(at.node), [&](const Column& column) {
            const auto all = at.columns_in(&from, column.name);
-           return all.size() > 2 && joins_by(at, source, column.name) && !compare_alike(*all.front(), column);
+           return all.size() > 2 && joins_by(at.s, source, column.name) && !compare_alike(*all.front(), column) &&
+                  !compare_alike(*all.front(), Column{});
          });
 }
 
@@ -245,7 +238,7 @@ bool is_optional_temporary_before_using(const BugSite& at) {
       return false;
     const SyntaxNode* const names = later->child(NodeKind::names);
     const auto is_merged = [&](const SyntaxNode* name) {
-      return source.child(NodeKind::names) != nullptr && joins_by(at, source, at.s.name(name->token));
+      return source.child(NodeKind::names) != nullptr && joins_by(at.s, source, at.s.name(name->token));
     };
     return names != nullptr ? !std::ranges::all_of(names->children, is_merged) : is_natural(at, *later);
   };
@@ -352,13 +345,173 @@ void refuse_aggregate(const BugSite& at, Edits& edits) {
   at.wrap(at.node, " ifnull(" + refusal_of_form("an aggregate of an outer query within FROM") + ", ", ")", edits);
 }
 
-/// Only its lower 32 bits would count.
-bool is_huge_position(const BugSite& at) {
-  return at.s.tokens[at.node.token].kind == TokenKind::integer && at.s.tokens[at.node.token].size >= 10 &&
-         at.calls(*at.node.parent, {"substr", "substring", "round"}) && at.node.parent->children.front() != &at.node;
+// Positions, of which only the lower 32 bits would count.
+
+constexpr int64_t position_max = 1'000'000'000;  // no text or array is longer
+constexpr size_t position_digits = 10;
+
+/// The JSON path with position_max in the place of each larger index.
+std::string with_short_indexes(std::string_view path) {
+  std::string out;
+  const bool digits_are_index = sqlite3_libversion_number() < 3'045'000;  // behind ->; later they may be a label
+  bool is_in_label = false;
+  for (size_t at = 0; at < path.size(); ++at) {
+    is_in_label = is_in_label != (path[at] == '"');
+    const bool begins_index = !is_in_label && ((at == 0 && digits_are_index) || out.ends_with('[') || out.ends_with("[#-"));
+    const size_t end = begins_index ? std::min(path.find_first_not_of("0123456789", at), path.size()) : at;
+    const bool is_long = end > at && end - std::min(path.find_first_not_of('0', at), end) >= position_digits;
+    if (is_long) out += std::to_string(position_max), at = end - 1;
+    else out += path[at];
+  }
+  return out;
 }
 
-void clamp_position(const BugSite& at, Edits& edits) { at.wrap(at.node, " min(1000000000, ", ")", edits); }
+void give_position(sqlite3_context* context, int, sqlite3_value** arguments) {
+  if (sqlite3_value_type(arguments[0]) == SQLITE_NULL) return;
+  sqlite3_result_int64(context, std::clamp<int64_t>(sqlite3_value_int64(arguments[0]), -position_max, position_max));
+}
+
+/// With a length, a start far outside of the text may still reach into it.
+void give_start(sqlite3_context* context, int count, sqlite3_value** arguments) {
+  const int64_t start = sqlite3_value_int64(arguments[0]);
+  if (start >= INT32_MIN && start <= INT32_MAX) return give_position(context, count, arguments);
+  set_error(context, {SqlState::feature_not_supported, wrong_answer_to("substr() from a position beyond 32 bits")});
+}
+
+void give_path(sqlite3_context* context, int count, sqlite3_value** arguments) {
+  if (sqlite3_value_type(arguments[0]) == SQLITE_INTEGER) return give_position(context, count, arguments);
+  if (sqlite3_value_type(arguments[0]) != SQLITE_TEXT) return sqlite3_result_value(context, arguments[0]);
+  const std::string path = with_short_indexes(reinterpret_cast<const char*>(sqlite3_value_text(arguments[0])));
+  sqlite3_result_text64(context, path.data(), path.size(), SQLITE_TRANSIENT, SQLITE_UTF8);
+}
+
+bool is_short_position(const BugSite& at, const SyntaxNode& position) {
+  const SyntaxNode& value = position.unwrapped();
+  if (value.is(NodeKind::literal)) {
+    const Token& token = at.s.tokens[value.token];
+    if (token.kind != TokenKind::string) return token.kind == TokenKind::integer && token.size < position_digits;
+    return with_short_indexes(at.s.name(value.token)) == at.s.name(value.token);
+  }
+  const bool adds = (value.is(NodeKind::unary) || value.is(NodeKind::binary)) && at.s.is_any(value.token, {"+", "-"});
+  if (!adds) return at.calls(value, {"instr", "length"});
+  return std::ranges::all_of(value.children, [&](const SyntaxNode* one) { return is_short_position(at, *one); });
+}
+
+/// The function that has to bound this operand of the node; empty: it needs none.
+std::string_view bound_of_operand(const BugSite& at, size_t place) {
+  const auto is = [&](std::initializer_list<std::string_view> names) { return at.s.is_any(at.node.token, names); };
+  std::string_view function;
+  if (is({"substr", "substring", "round"})) function = place == 1 && at.node.children.size() == 3 ? "$start" : "$position";
+  if (is({"->", "->>", "json_extract", "json_remove", "json_type", "json_array_length", "json_each", "json_tree", "jsonb_extract",
+          "jsonb_remove"}) ||
+      (place % 2 == 1 && is({"json_set", "json_insert", "json_replace", "jsonb_set", "jsonb_insert", "jsonb_replace"})))
+    function = "$path";
+  const SyntaxNode& operand = at.node[place];
+  return function.empty() || !operand.is_expression() || is_short_position(at, operand) ? "" : function;
+}
+
+/// It only names an index, by the same words.
+bool is_in_conflict_target(const BugSite& at) {
+  const SyntaxNode& clause = at.node.clause();
+  if (clause.is(NodeKind::where)) return at.s.is(clause.span.last, "DO");
+  return clause.is(NodeKind::sort_term) && at.s.is(clause.parent->span.first - 2, "CONFLICT");
+}
+
+bool may_take_huge_position(const BugSite& at) {
+  for (size_t place = 1; !at.is_translated && place < at.node.children.size(); ++place)
+    if (!bound_of_operand(at, place).empty()) return !is_in_conflict_target(at);
+  return false;
+}
+
+bool may_round_to_huge_position(const BugSite& at) { return at.calls(at.node, {"round"}) && may_take_huge_position(at); }
+
+/// The call opens behind the token before the operand, and so before the operand's own rewrites.
+void bound_positions(const BugSite& at, Edits& edits) {
+  for (size_t place = 1; place < at.node.children.size(); ++place) {
+    const std::string_view function = bound_of_operand(at, place);
+    if (function.empty()) continue;
+    const TokenSpan operand = at.node[place].span;
+    const Token& before = at.s.tokens[operand.first - 1];
+    edits.replace(before.offset, before.end(),
+                  std::string{at.s.cut({operand.first - 1, operand.first})} + quote_name(function) + "(");
+    edits.insert(at.s.tokens[operand.last - 1].end(), ")");
+  }
+}
+
+// Compound queries.
+
+bool are_unlike(Affinity one, Affinity other) { return std::min(one, Affinity::numeric) != std::min(other, Affinity::numeric); }
+
+/// Whether an expression may give values that this affinity would turn from texts into numbers, or the other way.
+bool may_be_converted(const BugSite& at, const SyntaxNode& expression, Affinity by) {
+  const SyntaxNode& value = expression.unwrapped();
+  const bool if_number = by == Affinity::text, if_text = !if_number;
+  const auto any_from = [&](size_t first) {
+    return std::any_of(value.children.begin() + static_cast<ptrdiff_t>(std::min(first, value.children.size())),
+                       value.children.end(), [&](const SyntaxNode* one) {
+                         const bool is_value = value.is(NodeKind::cases) ? one->is(NodeKind::outcome) : one->is_expression();
+                         return is_value && may_be_converted(at, *one, by);
+                       });
+  };
+  switch (value.kind) {
+    case NodeKind::literal: {
+      const TokenKind kind = at.s.tokens[value.token].kind;
+      if (kind == TokenKind::string) return if_text;
+      return kind == TokenKind::parameter || (if_number && !at.s.is(value.token, "NULL"));
+    }
+    case NodeKind::call:
+      if (at.calls(value, {"coalesce", "ifnull", "nullif", "min", "max", "iif"}))
+        return any_from(at.calls(value, {"iif"}) ? 1 : 0);
+      if (at.calls(value, {"count", "sum", "total", "avg", "abs", "round", "length"})) return if_number;
+      return if_text || !at.calls(value, {"lower", "upper", "trim", "substr", "printf", "group_concat"});
+    case NodeKind::cases:
+    case NodeKind::outcome:
+    case NodeKind::collate: return any_from(0);
+    case NodeKind::unary: return at.s.symbol(value.token, "+") ? any_from(0) : if_number;
+    case NodeKind::binary: return at.s.is_any(value.token, {"||", "->"}) ? if_text : if_number || at.s.symbol(value.token, "->>");
+    case NodeKind::column:
+    case NodeKind::cast:
+    case NodeKind::subquery: return are_unlike(at.declared.of_expression(value).affinity, by);
+    default: return if_number;
+  }
+}
+
+bool may_convert_arm(const BugSite& at, const SyntaxNode& arm, size_t place, Affinity by) {
+  if (arm.is(NodeKind::values))
+    return std::ranges::any_of(arm.children, [&](const SyntaxNode* row) {
+      return place < row->children.size() && may_be_converted(at, (*row)[place], by);
+    });
+  if (!arm.is(NodeKind::select)) return false;
+  if (arm[0].child(NodeKind::star) == nullptr)
+    return place < arm[0].children.size() && may_be_converted(at, arm[0][place][0], by);
+  const std::span<const Column> own = at.declared.of(arm);
+  return place < own.size() && are_unlike(own[place].affinity, by);
+}
+
+/// SQLite applies the affinity of the first arm to the values of all, so that '02' becomes 2. The remedy is an arm without rows before
+/// them, which has none in such columns. Empty: the node needs none.
+std::string untyped_first_arm(const BugSite& at) {
+  const SyntaxNode* const around = at.node.parent;
+  const std::span arms = std::span{at.node.children}.subspan(at.node.child(NodeKind::with) != nullptr ? 1 : 0);
+  const bool is_compound = arms.size() > 1 && (arms[1]->is(NodeKind::select) || arms[1]->is(NodeKind::values));
+  if (at.is_translated || !is_compound || around == nullptr || around->is(NodeKind::change)) return {};
+  if (around->is(NodeKind::subquery) && (around->parent == nullptr || !around->parent->is(NodeKind::source))) return {};
+  std::string results;
+  bool converts = false;
+  for (size_t place = 0; const Column& column : at.declared.of(*arms.front())) {
+    if (column.collation != Collation::binary && declared_collation(&column).empty()) return {};  // its name is not known
+    const auto differs = [&](const SyntaxNode* arm) { return may_convert_arm(at, *arm, place, column.affinity); };
+    const bool has_none = column.affinity == Affinity::blob, loses = !has_none && std::ranges::any_of(arms.subspan(1), differs);
+    converts |= loses;
+    results += place++ == 0 ? " SELECT " : ", ";
+    results += has_none ? "NULL" : null_with(loses ? Affinity::blob : column.affinity);
+    results += declared_collation(&column) + " AS " + quote_name(column.name);
+  }
+  return converts ? results + " WHERE 0 UNION ALL " : "";
+}
+
+bool mixes_types(const BugSite& at) { return !untyped_first_arm(at).empty(); }
+void add_untyped_arm(const BugSite& at, Edits& edits) { edits.insert(at.s.tokens[at.node.token].offset, untyped_first_arm(at)); }
 
 // Collations.
 
@@ -431,34 +584,56 @@ const SyntaxNode* returned_from(const BugSite& at) {
 
 bool is_returned_null_test(const BugSite& at) { return returned_from(at) != nullptr && is_tested_for_null(at); }
 
-bool is_returned_as_first_column(const BugSite& at) {
+/// nullptr: the node is no such column.
+const Column* returned_column(const BugSite& at) {
   const SyntaxNode* const target = returned_from(at);
-  const Table* const table = target != nullptr ? at.table(*target) : nullptr;
-  const Column* const own = table != nullptr ? table->find_column(at.s.name(at.node.token)) : nullptr;
-  if (own == nullptr || is_tested_for_null(at)) return false;
-  const Column& first = table->columns.front();
-  const SyntaxNode& user = at.user();
-  if (user.is(NodeKind::result)) return first.affinity == Affinity::real && own->affinity != Affinity::real;
+  return target != nullptr && !is_tested_for_null(at) ? at.declared.find(*target, at.s.name(at.node.token)) : nullptr;
+}
+
+bool is_real(const Column& column) { return column.affinity == Affinity::real; }
+
+bool is_returned_as_first_column(const BugSite& at) {
+  const Column* const own = returned_column(at);
+  if (own == nullptr) return false;
+  const Column& first = at.declared.of(*returned_from(at)).front();
+  if (at.user().is(NodeKind::result)) return is_real(first) && !is_real(*own);
   return at.is_compared() && !compare_alike(*own, first);
 }
 
 void restate_declaration(const BugSite& at, Edits& edits) {
   if (at.user().is(NodeKind::result)) return hide_declaration(at, edits);
-  compare_as(at, *at.table(*returned_from(at))->find_column(at.s.name(at.node.token)), edits);
+  compare_as(at, *returned_column(at), edits);
 }
 
-bool returns_all_as_real(const BugSite& at) {
-  const Table* const table =
-      at.node.parent->parent->is(NodeKind::change) ? at.table(*at.node.parent->parent->child(NodeKind::target)) : nullptr;
-  return table != nullptr && table->columns.front().affinity == Affinity::real;
+/// A REAL that is whole is stored as an integer, and would be returned so.
+bool is_returned_real(const BugSite& at) {
+  const Column* const own = at.is_translated ? nullptr : returned_column(at);
+  return own != nullptr && is_real(*own) && at.enclosing(NodeKind::select) == nullptr &&
+         (at.user().is(NodeKind::result) || !at.is_compared());
+}
+
+bool is_real_in_returned_expression(const BugSite& at) { return is_returned_real(at) && !at.user().is(NodeKind::result); }
+
+/// With the column and a parenthesis behind it, this is its value as a REAL. Texts and blobs sort behind all numbers.
+std::string before_real(const std::string& column) { return " iif(+" + column + " < '', " + column + " * 1.0, "; }
+
+void return_as_real(const BugSite& at, Edits& edits) {
+  at.wrap(at.node, before_real(quote_name(at.s.name(at.node.token))), ")", edits);
+}
+
+bool returns_all_with_real(const BugSite& at) {
+  const SyntaxNode& change = *at.node.parent->parent;
+  return change.is(NodeKind::change) && std::ranges::any_of(at.declared.of(*change.child(NodeKind::target)), is_real);
 }
 
 void list_columns(const BugSite& at, Edits& edits) {
+  const std::span<const Column> all = at.declared.of(*at.node.parent->parent->child(NodeKind::target));
   std::string list;
-  for (const Column& column : at.table(*at.node.parent->parent->child(NodeKind::target))->columns) {
+  for (const Column& column : all) {
     const std::string name = quote_name(column.name);
     list += list.empty() ? " " : ", ";
-    if (column.affinity != Affinity::real) list.append("ifnull(").append(name).append(", NULL) AS ");
+    if (is_real(all.front()) && !is_real(column)) list.append("ifnull(").append(name).append(", NULL) AS ");
+    if (!is_real(all.front()) && is_real(column)) list.append(before_real(name)).append(name).append(") AS ");
     list += name;
   }
   edits.replace(at.s.tokens[at.node.span.last - 1].offset, at.s.tokens[at.node.span.last - 1].end(), list);
@@ -529,13 +704,21 @@ constexpr SqliteBug sqlite_bugs[] = {
     {"NOT NULL holds for no row", 40, 46, 0, NodeKind::column, is_null_test_beside_aggregate, hide_declaration},
     {"RETURNING borrows NOT NULL", 40, 45, 0, NodeKind::column, is_returned_null_test, hide_declaration},
     {"RETURNING borrows a type", 40, 45, 0, NodeKind::column, is_returned_as_first_column, restate_declaration},
-    {"RETURNING * borrows REAL", 40, 45, 0, NodeKind::star, returns_all_as_real, list_columns},
+    {"RETURNING * borrows REAL", 40, 45, 0, NodeKind::star, returns_all_with_real, list_columns},
+    {"RETURNING shows a whole REAL as an integer", 40, 45, 0, NodeKind::column, is_returned_real, return_as_real},
+    {"RETURNING shows a whole REAL as an integer", 45, any_minor, 0, NodeKind::column, is_real_in_returned_expression,
+     return_as_real},
+    {"a compound converts to its first type", 40, 41, 0, NodeKind::query, mixes_types, add_untyped_arm},
     {"a merged column has no type", 40, 54, 0, NodeKind::column, is_compared_merged_column, compare_as_declared},
     {"a second USING has no type", 40, 51, 0, NodeKind::table, joins_unlike_merged_column, refuse_using},
+    {"a second USING has no type", 40, 51, 0, NodeKind::subquery, joins_unlike_merged_column, refuse_using},
     {"USING matches a missing row", 40, 51, 0, NodeKind::table, is_optional_temporary_before_using, materialize_table},
     {"a partial index proves a later ON", 40, 51, 0, NodeKind::on, is_on_behind_right_joined_temporary, hide_filters},
     {"an outer aggregate is read early", 40, 45, 0, NodeKind::call, is_outer_aggregate_in_from, refuse_aggregate},
-    {"a position has 32 bits", 40, 51, 0, NodeKind::literal, is_huge_position, clamp_position},
+    {"a position has 32 bits", 40, 54, 0, NodeKind::call, may_take_huge_position, bound_positions},
+    {"a position has 32 bits", 40, 54, 0, NodeKind::binary, may_take_huge_position, bound_positions},
+    {"a position has 32 bits", 40, 54, 0, NodeKind::table_call, may_take_huge_position, bound_positions},
+    {"a position has 32 bits", 54, any_minor, 0, NodeKind::call, may_round_to_huge_position, bound_positions},
     {"a row loses its collations", 40, 54, 0, NodeKind::column, is_collated_beside_row_subquery, state_collation},
     {"a row with NULL ignores those of a list", 40, 54, 0, NodeKind::literal, is_in_collated_list, state_collation_of_list},
     {"OR merges two collations", 40, 54, 0, NodeKind::disjunction, compares_both_ways, add_third_operand},
@@ -561,10 +744,19 @@ const PresentBugs& present_bugs() {
   return *all;
 }
 
+bool may_compute_position(const ParsedStatement& s) {
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    const TokenKind kind = s.tokens[i].kind;
+    if (s.tokens[i].size < 2 || kind == TokenKind::string || kind == TokenKind::integer || kind == TokenKind::parameter) continue;
+    if (s.is_any(i, {"->", "->>", "substr", "substring", "round"}) || equal_nocase(s.at(i).substr(0, 4), "json")) return true;
+  }
+  return false;
+}
+
 /// The keywords spare long lists of VALUES their tree.
 bool may_have_bug(const ParsedStatement& s) {
-  const bool has_keyword =
-      s.contains(s.all(), "SELECT") || s.contains(s.all(), "JOIN") || !s.head.dml.returning.empty() || !s.head.dml.set.empty();
+  const bool has_keyword = s.contains(s.all(), "SELECT") || s.contains(s.all(), "JOIN") || !s.head.dml.returning.empty() ||
+                           !s.head.dml.set.empty() || may_compute_position(s);
   return has_keyword && s.tree().root() != nullptr && !s.tree().root()->is_expression();
 }
 
@@ -574,9 +766,10 @@ Optimizations unsafe_optimizations(const ParsedStatement& s, const Schema& schem
   const std::vector<SqliteBug>& bugs = present_bugs().unoptimized;
   if (bugs.empty() || !may_have_bug(s)) return 0;
   Optimizations unsafe = 0;
+  DeclaredColumns declared{s, schema, nullptr};
   for (const SyntaxNode& node : s.tree().nodes())
     for (const SqliteBug& bug : bugs)
-      if (node.is(bug.kind) && bug.has_form({s, node, schema, is_temporary})) unsafe |= bug.optimizations;
+      if (node.is(bug.kind) && bug.has_form({s, node, schema, is_temporary, declared, false})) unsafe |= bug.optimizations;
   return unsafe;
 }
 
@@ -587,12 +780,13 @@ void turn_off(sqlite3* db, Optimizations unsafe) {
   sqlite3_test_control(SQLITE_TESTCTRL_OPTIMIZATIONS, db, present_bugs().never_safe | unsafe);
 }
 
-void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Edits& edits, const IsTemporary& is_temporary) {
+void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Edits& edits, const StatementOrigin& origin) {
   const std::vector<SqliteBug>& bugs = present_bugs().rewritten;
   if (bugs.empty() || !may_have_bug(s)) return;
+  DeclaredColumns declared{s, schema, origin.is_temporary ? origin.db : nullptr};
   size_t rewritten_end = 0;  // of the last such node
   for (const SyntaxNode& node : s.tree().nodes()) {
-    const BugSite at{s, node, schema, is_temporary};
+    const BugSite at{s, node, schema, origin.is_temporary, declared, origin.is_translated};
     for (const SqliteBug& bug : bugs) {
       if (!node.is(bug.kind) || !bug.has_form(at)) continue;
       bug.rewrite(at, edits);
@@ -601,6 +795,16 @@ void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Edits& ed
     if (node.is(NodeKind::result) && node.token == SyntaxNode::no_token && rewritten_end > node.span.first)
       at.wrap(node, "", " AS " + quote_name(node[0].is(NodeKind::column) ? s.name(node[0].token) : s.cut(node.span)), edits);
   }
+}
+
+void add_remedy_functions(sqlite3* db) {
+  const auto add = [&](const char* name, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
+    constexpr int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
+    sqlite3_create_function_v2(db, name, 1, flags, nullptr, function, nullptr, nullptr, nullptr);
+  };
+  add("$position", give_position);
+  add("$start", give_start);
+  add("$path", give_path);
 }
 
 std::vector<std::string_view> known_sqlite_bugs() {

@@ -6,7 +6,7 @@
 //   it is off for statements with the form       the session does so before it prepares or runs one (MisleadingForms)
 //   the form is written in another way           in statements, views and triggers, as SQLite gets them
 //
-// t/unit/sql/sqlite_bugs.cpp has a case for each line, and ddb-sql(7) lists what remains. Any thread.
+// t/unit/sql/sqlite_bugs.cpp has a case for each line, and ddb-sql(7) names the refused forms. Any thread.
 #pragma once
 
 #include <cstdint>
@@ -31,8 +31,16 @@ Optimizations unsafe_optimizations(const ParsedStatement& s, const Schema& schem
 Optimizations refusing_optimizations();
 /// From now on the connection prepares statements without these, and without those that are never safe.
 void turn_off(sqlite3* db, Optimizations unsafe);
+/// Where a statement, view or trigger comes from.
+struct StatementOrigin {
+  bool is_translated = false;  // from PostgreSQL's dialect, whose types exclude some of the forms
+  IsTemporary is_temporary = {};
+  sqlite3* db = nullptr;  // has the temporary objects, if there are any
+};
 /// Rewrites the forms that the running SQLite answers wrongly. Results keep their names.
-void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Edits& edits, const IsTemporary& is_temporary = {});
+void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Edits& edits, const StatementOrigin& origin = {});
+/// Adds the functions that those rewrites call. They are never stored.
+void add_remedy_functions(sqlite3* db);
 
 /// The names of all lines, for tests.
 std::vector<std::string_view> known_sqlite_bugs();

@@ -16,6 +16,7 @@
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/expression_text.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/write/routines.hpp"
 
@@ -195,7 +196,7 @@ std::string DeclaredRelations::text_of(const View& view) const {
   replace_not_indexed(s, schema, edits);
   keep_row_lists_whole(s, schema, edits);
   keep_explicit_collations(s, edits);
-  avoid_sqlite_bugs(s, schema, edits);
+  avoid_sqlite_bugs(s, schema, edits, {is_translated(sql)});
   VolatileCalls{context_.db, schema, s}.mark_comparisons(edits);
   return edits.apply();
 }

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "codec/decimal_order.hpp"
 #include "sql/parse/long_call.hpp"
+#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/row/hashes.hpp"
 #include "sql/row/ranges.hpp"
@@ -137,6 +138,7 @@ void add_functions(sqlite3* db) {
         set_error(context, {state, std::string{count > 0 ? text_of(arguments[0]) : ""}});
       },
       nullptr, nullptr, nullptr);
+  add_remedy_functions(db);
   add("pg_ahead", 1, nullptr,
       [](sqlite3_context* context, int, sqlite3_value** arguments) { sqlite3_result_value(context, arguments[0]); });
   // RT4. A session with an interpreter replaces these.

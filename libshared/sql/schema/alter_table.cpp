@@ -6,6 +6,7 @@
 #include <array>
 #include <set>
 
+#include "sql/parse/declared_columns.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/sql_error.hpp"

@@ -30,8 +30,6 @@ constexpr int stored_depth_max = PrivateDb::expression_depth_max - 20;
 /// Together, this many statements on a loaded shadow cost about as much as loading it again.
 constexpr int statements_before_unload = 32;
 
-bool contains(std::string_view lower, std::string_view part) { return lower.find(part) != std::string_view::npos; }
-
 Result<void> insert_row(sqlite3* db, const Table& table, const Row& row) {
   std::string names;
   std::string marks;
@@ -75,16 +73,6 @@ bool adds_constraint(const ParsedStatement& s) {
 }
 
 }  // namespace
-
-Affinity affinity_of_type(std::string_view type) {
-  std::string lower{type};
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
-  if (contains(lower, "int")) return Affinity::integer;
-  if (contains(lower, "char") || contains(lower, "clob") || contains(lower, "text")) return Affinity::text;
-  if (lower.empty() || contains(lower, "blob")) return Affinity::blob;
-  if (contains(lower, "real") || contains(lower, "floa") || contains(lower, "doub")) return Affinity::real;
-  return Affinity::numeric;
-}
 
 struct ShadowCatalog::Impl {
   std::unique_ptr<PrivateDb> db;  // null: it is not loaded

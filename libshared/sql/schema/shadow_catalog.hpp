@@ -63,7 +63,4 @@ class ShadowCatalog {
   std::unique_ptr<Impl> impl_;
 };
 
-/// SQLite's rules for a declared type (Datatypes In SQLite, section 3.1).
-Affinity affinity_of_type(std::string_view type);
-
 }  // namespace ddb::sql

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "sql/condition/partial_index.hpp"
+#include "sql/parse/declared_columns.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"

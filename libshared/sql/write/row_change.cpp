@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "sql/parse/assignments.hpp"
+#include "sql/parse/declared_columns.hpp"
 #include "sql/parse/effects.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"

@@ -16,8 +16,7 @@ namespace {
 struct BugCase {
   std::string_view bug;
   std::string query, rows;
-  std::string before = {};          // @ stands for TEMP, or for nothing
-  bool needs_declarations = false;  // those of temporary tables are not known
+  std::string before = {};  // @ stands for TEMP, or for nothing
   bool may_refuse = false;
 };
 
@@ -82,7 +81,7 @@ std::vector<BugCase> bug_cases() {
       {"RETURNING borrows NOT NULL", "DELETE FROM pot WHERE id > 1 RETURNING size IS NULL", "0 1"},
       {"RETURNING borrows a type",
        "INSERT INTO kept VALUES (0.5, 4, '05') RETURNING n, code = '5', code = 'X' OR kept.code = '05'", "4|0|1",
-       "CREATE TABLE kept (share REAL, n INT, code TEXT)"},
+       "CREATE @ TABLE kept (share REAL, n INT, code TEXT)"},
       {"WHERE sees its own change", "SELECT id FROM pot", "2 3",
        "DELETE FROM pot WHERE size = 10 OR id = (SELECT min(id) FROM pot)"},
       {"WHERE sees its own change", "SELECT id FROM pot", "3",
@@ -92,12 +91,12 @@ std::vector<BugCase> bug_cases() {
       {"RETURNING borrows a type",
        "INSERT INTO kept VALUES ('a', 10, '2031-05-06') RETURNING n > '9', (SELECT n > 9 FROM kept k LIMIT 0) IS NULL, (SELECT n "
        "> 9), day > '2031-01-01'",
-       "1|1|1|1", "CREATE TABLE kept (code TEXT, n INT, day DATE)"},
+       "1|1|1|1", "CREATE @ TABLE kept (code TEXT, n INT, day DATE)"},
       {"RETURNING * borrows REAL", "INSERT INTO kept VALUES (1, 9007199254740993) RETURNING *", "1.0|9007199254740993",
-       "CREATE TABLE kept (share REAL, n INT)"},
-      {"a merged column has no type", "SELECT id FROM pot FULL JOIN lid USING (id) WHERE id = '7'", "7", "", true},
+       "CREATE @ TABLE kept (share REAL, n INT)"},
+      {"a merged column has no type", "SELECT id FROM pot FULL JOIN lid USING (id) WHERE id = '7'", "7"},
       {"a second USING has no type",
-       "SELECT count(*) FROM lid LEFT JOIN lid b USING (color) RIGHT JOIN pot USING (color) WHERE lid.id", "2", "", true, true},
+       "SELECT count(*) FROM lid LEFT JOIN lid b USING (color) RIGHT JOIN pot USING (color) WHERE lid.id", "2", "", true},
       {"USING matches a missing row", "SELECT quote(pot.id) FROM (SELECT 1) LEFT JOIN box ON true LEFT JOIN pot USING (size)",
        "NULL", "CREATE @ TABLE box (size INT NOT NULL)"},
       {"a partial index proves a later ON",
@@ -105,13 +104,39 @@ std::vector<BugCase> bug_cases() {
        "CREATE INDEX large ON lid (pot) WHERE pot > 5"},
       {"an outer aggregate is read early",
        "SELECT (SELECT count(i) + (SELECT total) FROM (SELECT sum(p.size) AS total, l.id AS i FROM lid l)) FROM pot p", "33", "",
-       false, true},
+       true},
       {"a position has 32 bits", "SELECT substr('kettle', 2, 4294967297)", "ettle"},
-      {"a row loses its collations", "SELECT id FROM lid WHERE (SELECT 'RED', 1) >= (color, 1)", "7 8", "", true},
+      {"a position has 32 bits", "SELECT substr(color, 2, (id << 32) + 1), round(1.25, id << 32) FROM pot WHERE id = 1",
+       "ed|1.25"},
+      {"a position has 32 bits", "SELECT substr(color, id << 32, 2 - (id << 32)) FROM pot WHERE id = 1", "ed", "", true},
+      {"a position has 32 bits",
+       "SELECT quote('[5]' ->> (id << 32)), quote(json_extract('[5]', '$[#-4294967297]')), json_set('[5]', '$[' || (id << 32) || "
+       "']', 6), "
+       "json_extract('{\"[4294967296]\": 7}', '$.\"[4294967296]\"') FROM pot WHERE id = 1",
+       "NULL|NULL|[5]|7"},
+      {"a position has 32 bits",
+       "INSERT INTO kept VALUES ('ab', 1), ('ac', 1), (substr('xyz', 1, 1 << 32), 1) "
+       "ON CONFLICT (substr(s, 1, n)) WHERE round(1, n) DO NOTHING; SELECT s FROM kept",
+       "ab xyz", "CREATE @ TABLE kept (s, n); CREATE UNIQUE INDEX head ON kept (substr(s, 1, n)) WHERE round(1, n)"},
+      {"RETURNING shows a whole REAL as an integer",
+       "INSERT INTO kept VALUES (1, 2), (2, 'x') RETURNING share, ifnull(share, 0), *", "2.0|2.0|1|2.0 x|x|2|x",
+       "CREATE @ TABLE kept (n INT, share REAL)"},
+      {"a compound converts to its first type",
+       "SELECT quote(q.size) FROM lid CROSS JOIN (SELECT size, id FROM pot UNION SELECT color, id FROM pot) q WHERE lid.id = 7 "
+       "AND q.id = '2' ORDER BY 1",
+       "'05' 20"},
+      {"a compound converts to its first type",
+       "WITH q AS MATERIALIZED (SELECT * FROM shade UNION ALL VALUES (7)) SELECT quote(c) FROM q WHERE c = 'RED' OR c = 7",
+       "'red' 7", "CREATE @ VIEW shade (c) AS SELECT color FROM lid"},
+      {"a merged column has no type",
+       "WITH p AS (SELECT * FROM pot) SELECT id FROM p FULL JOIN (SELECT id FROM lid) USING (id) WHERE id = '7'", "7"},
+      {"a row loses its collations", "SELECT id FROM shade WHERE (SELECT 'RED', 1) >= (c, 1)", "7 8",
+       "CREATE @ VIEW shade AS SELECT id, color AS c FROM lid"},
+      {"a row loses its collations", "SELECT id FROM lid WHERE (SELECT 'RED', 1) >= (color, 1)", "7 8"},
       {"a row with NULL ignores those of a list", "SELECT quote((NULL, 'RED') IN (SELECT id, color FROM lid WHERE id = 7))",
-       "NULL", "", true},
+       "NULL"},
       {"OR merges two collations", "SELECT l.id FROM lid l, pot p WHERE p.id = 3 AND (p.color > l.color OR l.color = p.color)",
-       "8", "", true},
+       "8"},
       {"a trigger of an upsert reads a freed value", "SELECT count(*) FROM pot", "3",
        "CREATE TABLE page (n INT UNIQUE, body TEXT); CREATE @ TABLE copy AS SELECT l.id AS n, printf('%.8000c', l.id) AS body "
        "FROM lid l CROSS JOIN pot; "
@@ -139,7 +164,6 @@ TEST_CASE("SQLite's bugs: each has a case") {
 TEST_CASE("SQLite's bugs reach no statement, view or trigger, of stored or temporary tables") {
   for (const BugCase& one : bug_cases()) {
     for (const std::string temp : {"", "TEMP"}) {
-      if (one.needs_declarations && !temp.empty()) continue;
       INFO(temp, " ", one.query);
       test::Database db;
       const auto session = db.session();
