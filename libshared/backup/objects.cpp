@@ -3,17 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <memory>
+#include <set>
 
+#include "sql/execute/restore.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
-#include "sql/schema_text/old_definitions.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::backup {
 
@@ -52,25 +54,15 @@ Result<sql::Table> renamed_table(const sql::Schema& saved, sql::Table table, con
   return renamed->tables.begin()->second;
 }
 
-/// Whether the name stands in the text as a whole word, also in a string. Both in lower case.
-bool mentions(std::string_view text, std::string_view name) {
-  const auto is_word = [&](size_t at) {
-    return at < text.size() && (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_');
-  };
-  for (size_t at = name.empty() ? text.npos : text.find(name); at != text.npos; at = text.find(name, at + 1)) {
-    if ((at == 0 || !is_word(at - 1)) && (name.ends_with('.') || !is_word(at + name.size()))) return true;
-  }
-  return false;
-}
-
-/// Collects objects, and then what their descriptors name. Only a source without references is searched for names, such as the body of a
-/// function, which PostgreSQL does not bind either.
+/// Collects objects, and then what their descriptors name. A source without references, such as the body of a function, which PostgreSQL
+/// does not bind either, needs whatever its names can mean.
 class Closure {
  public:
   explicit Closure(const sql::Schema& saved) : saved_{saved} { chosen_.schema.next_id = saved.next_id; }
 
   void add(const sql::Table& table) {
     if (!chosen_.schema.tables.emplace(table.id, table)) return;
+    const sql::Restore within{home_, table.identity.schema};
     need_namespace_of(table.identity);
     for (const sql::Column& column : table.columns) {
       const sql::ParsedStatement type = sql::parse_statement(column.type);  // a user's type follows a word for its kind
@@ -86,12 +78,17 @@ class Closure {
   void add(const sql::SchemaObject& view) {
     if (chosen_.schema.objects().contains(view.id)) return;
     chosen_.schema.put(view);
+    const sql::Restore within{home_, view.identity.schema};
     need_namespace_of(view.identity);
+    add_uses(descriptor_of(view).uses);
     std::visit([&](const auto& object) { this->add_uses(object); }, descriptor_of(view).object);
   }
 
   void add(const sql::Trigger& trigger) {
-    if (chosen_.schema.triggers.emplace(trigger.id, trigger).second) add_source(trigger.sql);
+    if (!chosen_.schema.triggers.emplace(trigger.id, trigger).second) return;
+    const sql::Restore within{home_, trigger.identity.schema};
+    add_uses(descriptor_of(trigger).uses);
+    add_source(trigger.sql);
   }
 
   /// Its triggers, the query of a materialized view, and partitions.
@@ -146,11 +143,20 @@ class Closure {
   }
 
   void add_source(const std::string& source) {
-    const std::string text = sql::to_lower(source);
-    for (const auto& [id, view] : saved_.objects())
-      if (mentions(text, sql::to_lower(is_routine(view) ? sql::without_arguments(view.name) : view.name))) need(view);
+    const std::set<sql::PossibleName> names = sql::possible_names(source);
+    const auto is_named = [&](const auto& object) {
+      const sql::ObjectIdentity& identity = object.identity;
+      const bool is_on_path = identity.schema == "public" || identity.schema == home_;
+      return names.contains({is_on_path ? "" : sql::to_lower(identity.schema), sql::to_lower(identity.name)}) ||
+             names.contains({"", sql::to_lower(object.name)});
+    };
+    for (const sql::PossibleName& one : names)
+      if (!one.qualifier.empty()) need_namespace_of({.schema = one.qualifier});
+    for (const sql::ObjectMap* const objects : {&saved_.views, &saved_.types, &saved_.routines})
+      for (const auto& [id, object] : *objects)
+        if (is_named(object)) need(object);
     for (const auto& [id, table] : saved_.tables)
-      if (sql::Sequence::of(table) && mentions(text, sql::to_lower(table.name))) need(table);
+      if (sql::Sequence::of(table) && is_named(table)) need(table);
   }
 
   void need_namespace_of(const sql::ObjectIdentity& object) {
@@ -177,6 +183,7 @@ class Closure {
 
   const sql::Schema& saved_;
   ChosenObjects chosen_;
+  std::string home_;  // the schema of the object whose uses are being added
 };
 
 /// A copy without its policies would show all rows to those who have rights on it.

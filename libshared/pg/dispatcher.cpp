@@ -6,6 +6,7 @@
 #include "pg/execute/statement_traits.hpp"
 #include "pg/protocol/copy_out.hpp"
 #include "pg/type/types.hpp"
+#include "sql/execute/restore.hpp"
 #include "sql/schema/alter_table.hpp"
 
 namespace ddb::pg {
@@ -39,6 +40,8 @@ SqlResult<void> Dispatcher::ready_to_run(const Statement& statement) {
 }
 
 Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  const auto& own = statement.stated_schemas;  // the steps of a definition have none
+  const sql::Restore stated{state.stated_schemas, own.empty() ? state.stated_schemas : &own};
   const auto run = [&] { return dispatch(statement, parameters, rows, alone); };
   auto tag = is_definition(statement) ? connection.policies().needing_all_rows(run) : run();
   if (auto followed = tag ? connection.follow_role(transaction.is_open()) : SqlResult<void>{}; !followed)
@@ -70,7 +73,7 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
           [&](const SetCommand& command) { return settings.set(command, alone); },
           [&](const SetTransactionCommand& command) { return settings.set_transaction(command); },
           [&](const ConstraintsCommand& command) { return settings.set_constraints(command); },
-          [&](const ResetCommand& command) { return settings.reset(command); },
+          [&](const ResetCommand& command) { return settings.reset(command, alone); },
           [&](const ShowCommand& command) { return settings.show(command, rows); },
           [&](const DiscardCommand& command) { return discard(command); },
           [&](const ListenCommand& command) {

@@ -39,8 +39,6 @@ EXISTING = {
     "schema": f"SELECT quote_ident(nspname) FROM pg_namespace WHERE {OWN_SCHEMAS}",
     "made_schema": f"SELECT quote_ident(nspname) FROM pg_namespace WHERE {OWN_SCHEMAS} AND nspname <> 'public'",
     "table": f"{RELATION} WHERE relkind = 'r'",
-    # In ddb the sequence of a key gets another name than in PostgreSQL if its table is a twin (sql/schema/twin_names.hpp).
-    "plain_table": f"{RELATION} WHERE relkind = 'r' AND relname NOT LIKE 'serial_'",
     "view": f"{RELATION} WHERE relkind = 'v'",
     "relation": f"{RELATION} WHERE relkind <> 'S'",
     "sequence": f"{RELATION} WHERE relkind = 'S'",
@@ -51,9 +49,10 @@ EXISTING["other"] = EXISTING["role"]
 
 NEW_ROLE = "CREATE ROLE {new_role}"
 NEW_SCHEMA = "CREATE SCHEMA {new_schema}; GRANT ALL ON SCHEMA {new_schema} TO PUBLIC"
-NEW_TABLE = "CREATE TABLE {schema}.{new} (id int PRIMARY KEY, n int, pad int); INSERT INTO {schema}.{new} VALUES (1, 1), (2, 2)"
-NEW_SERIAL = "CREATE TABLE {schema}.serial{number} (id serial PRIMARY KEY, n int, pad int)"
-FIRST = ["GRANT ALL ON SCHEMA public TO PUBLIC", NEW_SCHEMA, NEW_SERIAL] + 3 * [NEW_ROLE, NEW_TABLE]
+NEW_TABLE = (
+    "CREATE TABLE {schema}.{new} (id serial PRIMARY KEY, n int, pad int); INSERT INTO {schema}.{new} (n) VALUES (1), (2), (3)"
+)
+FIRST = ["GRANT ALL ON SCHEMA public TO PUBLIC", NEW_SCHEMA] + 3 * [NEW_ROLE, NEW_TABLE]
 STEPS = [
     NEW_ROLE,
     "CREATE ROLE {new_role} IN ROLE {role}",
@@ -70,10 +69,9 @@ STEPS = [
     "ALTER SCHEMA {made_schema} OWNER TO {role}",
     "DROP SCHEMA {made_schema} CASCADE",
     NEW_TABLE,
-    NEW_SERIAL,
     "CREATE SEQUENCE {schema}.{new}",
     "SET LOCAL ROLE {role}; " + NEW_TABLE + "; RESET ROLE",
-    "ALTER TABLE {plain_table} RENAME TO {new}",
+    "ALTER TABLE {table} RENAME TO {new}",
     "ALTER TABLE {table} SET SCHEMA {schema}",
     "ALTER TABLE {table} ALTER pad TYPE bigint USING n + 1",
     "ALTER TABLE {table} DROP pad; ALTER TABLE {table} ADD pad int",

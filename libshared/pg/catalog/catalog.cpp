@@ -5,13 +5,13 @@
 
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/define/column_default.hpp"
-#include "pg/define/expression_words.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/translate/folding.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
@@ -130,6 +130,7 @@ void take_type_of_column(SequenceView& one) {
   const sql::Column& column = one.table->columns[one.position - 1];
   const uint32_t type = declared_type(declaration_of(*one.table, column)).oid;
   one.identity = sql::identity_of(column);
+  if (one.oid > sequence_oids && sql::key_sequence_of(*one.table).bytes != 0) return;
   if ((type != oid::int4 && type != oid::int2) || one.type != oid::int8 || one.sequence.increment < 0) return;
   one.type = type;
   one.sequence.max = std::min<int64_t>(one.sequence.max, type == oid::int4 ? INT32_MAX : INT16_MAX);
@@ -177,16 +178,11 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
   for (const auto& [id, table] : schema.tables) {
     const sql::Column* key = table.column(table.rowid_alias);
     if (const auto sequence = sql::Sequence::of(table)) {
-      out.push_back({.oid = oid_of(id),
-                     .name = table.name,
-                     .sequence = *sequence,
-                     .type = sequence->bytes == 2   ? oid::int2
-                             : sequence->bytes == 4 ? oid::int4
-                                                    : oid::int8});
+      out.push_back({.oid = oid_of(id), .name = table.name, .sequence = *sequence});
     } else if (key != nullptr && id < temporary_ids) {
       out.push_back({.oid = oid_of(id) + sequence_oids,
                      .name = sql::key_sequence_name(schema, table),
-                     .sequence = {},
+                     .sequence = sql::counting_of_key(table),
                      .table = &table,
                      .position = table.position(key->id) + 1});
     }
@@ -199,8 +195,10 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
       if (at != out.end() && at->table == nullptr) at->table = &table, at->position = i + 1;
     }
   }
-  for (SequenceView& one : out)
+  for (SequenceView& one : out) {
+    one.type = one.sequence.bytes == 2 ? oid::int2 : one.sequence.bytes == 4 ? oid::int4 : oid::int8;
     if (one.table != nullptr && (one.sequence.owned || one.oid > sequence_oids)) take_type_of_column(one);
+  }
   return out;
 }
 

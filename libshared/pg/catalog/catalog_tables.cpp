@@ -270,6 +270,8 @@ void pg_description(Rows& out, const Schema& schema) {
         out.add({oid_of(id), oid_of_class, position, said});
     for (const IndexView& index : indexes_of(table))
       if (!index.comment.empty()) out.add({index.oid, oid_of_class, 0, index.comment});
+    if (table.rowid_alias != 0 && !sql::key_sequence_of(table).comment.empty())
+      out.add({oid_of(id) + sequence_oids, oid_of_class, 0, sql::key_sequence_of(table).comment});
   }
   for (const auto& [id, view] : schema.objects()) {
     const std::string& comment = descriptor_of(view).comment;
@@ -402,6 +404,8 @@ std::map<int64_t, std::string> relations_named_in(const sql::View& view, const S
 
 std::string object_description(const sql::Schema& schema, std::string_view catalog, int64_t oid) {
   const SystemRelation* const relation = find_system_relation(catalog);
+  const sql::Table* const keyed = catalog.empty() || catalog == "pg_class" ? table_of_oid(schema, oid) : nullptr;
+  if (keyed != nullptr && oid == oid_of(keyed->id) + sequence_oids) return sql::key_sequence_of(*keyed).comment;
   for (const auto& [id, view] : schema.objects()) {
     const std::string& comment = descriptor_of(view).comment;
     const bool may_be_it = !comment.empty() && (oid_of(id) == oid || made_type(schema, view.name));  // a type has its own number

@@ -58,7 +58,9 @@ void pg_sequences(Rows& out, const Schema& schema) {
   const std::vector<SequenceView> sequences = sequences_in(schema);
   std::string names;
   for (const SequenceView& one : sequences) names += (names.empty() ? "(" : "), (") + sql::quote_text(sql::quote_name(one.name));
-  const auto last = sql::Query::prepare(out.db, "SELECT sequence_last_value(column1) FROM (VALUES " + names + "))");
+  const auto last = sql::Query::prepare(
+      out.db,
+      "SELECT iif(sequence_uncalled_value(column1) IS NULL, sequence_last_value(column1), NULL) FROM (VALUES " + names + "))");
   for (bool has_last = last.has_value(); const SequenceView& one : sequences) {
     const sql::Table* const own = one.oid > sequence_oids ? one.table : schema.find_table(one.name);
     const auto& [start, increment, min, max, cycle, owned, cache, bytes] = one.sequence;

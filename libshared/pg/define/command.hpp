@@ -14,6 +14,7 @@
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/error.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -132,7 +133,8 @@ struct SequenceCommand {
   bool conditional = false;  // IF EXISTS, IF NOT EXISTS
   ScriptCommand script;
   std::string new_name = {};
-  bool restarts = false;  // it sets the counter
+  bool restarts = false;                              // it sets the counter
+  std::optional<sql::KeySequence> key_sequence = {};  // what that of a key becomes, before the script runs
 };
 /// ENABLE or DISABLE TRIGGER ALL, or USER: to PostgreSQL foreign keys are triggers, too.
 struct DisableTriggers {
@@ -159,7 +161,8 @@ struct AlterCommand {
     bool cascades = false;                  // to what needs the dropped column
     bool deferrable = false;                // `index` is, and so it is not unique to SQLite
     bool adds_column = false;
-    bool relaxes_column = false;  // DROP DEFAULT or DROP NOT NULL
+    bool relaxes_column = false;                        // DROP DEFAULT or DROP NOT NULL
+    std::optional<sql::KeySequence> key_sequence = {};  // in place of `sql`: what the sequence of the table's key becomes
   };
   std::string table;
   bool if_exists = false;

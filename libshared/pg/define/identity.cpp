@@ -10,6 +10,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/type/defaults.hpp"
+#include "sql/schema_text/default_text.hpp"
 
 namespace ddb::pg::define {
 
@@ -30,8 +31,7 @@ void TableChanges::set_default(const std::string& name, const std::string& value
   pass("ALTER COLUMN " + plain_name(name) + (value.empty() ? " DROP DEFAULT" : " SET DEFAULT " + value)).relaxes_column =
       value.empty();
   for (sql::Column& column : table.columns)
-    if (sql::same_name(column.name, name))
-      column.default_sql = value.starts_with('(') ? value.substr(1, value.size() - 2) : value;
+    if (sql::same_name(column.name, name)) column.default_sql = sql::recorded_default(value);
 }
 
 void TableChanges::end_numbering(std::vector<std::string> statements) {
@@ -54,7 +54,7 @@ void TableChanges::change_default(const Text& text, const Node& node, Part part)
   if (!node["def"]) return set_default(name, "");
   const Expression given{text, node["def"], {text.behind(part.begin, "DEFAULT"), part.end}};
   const std::string value = default_value(given, column == nullptr ? "" : std::string{declaration_of(table, *column)});
-  if (is_key && value != "NULL") {  // SQLite would ignore it
+  if (is_key && sql::DefaultLiteral::decode(value).kind != sql::DefaultLiteral::Kind::null) {  // SQLite would ignore it
     const std::string drawn = sql::drawn_by({.name = name, .type = {}, .default_sql = value, .missing = {}});
     const auto found = drawn.empty() ? std::nullopt : sql::find_sequence(schema_, drawn);
     if (found && found->table->id == table.id) return set_default(name, "");
@@ -74,12 +74,19 @@ void TableChanges::change_identity(const Text& text, const Node& node) {
   if (column == nullptr) stop_column("42703", table, name, "does not exist");
   const bool is_identity = sql::identity_of(*column) != sql::Identity::none, is_key = column->id == table.rowid_alias;
   const SequenceOptions options = SequenceOptions::of(text, kind == "AT_AddIdentity" ? given["options"] : given);
+  const auto change_record = [&](const sql::FoundSequence& sequence) {
+    if (auto record = options.changed_record(sequence))
+      command_.actions.push_back({.sql = {}, .column = {}, .key_sequence = std::move(record)});
+  };
   if (kind == "AT_AddIdentity") {
     if (is_identity) stop_column("55000", table, name, "is already an identity column");
     const sql::Sequence sequence = identity_sequence(options, declared_type(declaration_of(table, *column)).oid);
     const std::string called = options.name.empty() ? free_sequence_name(schema_, table.name, name) : options.name;
     const bool keeps_name = is_key && (options.name.empty() || options.name == sql::key_sequence_name(schema_, table));
-    if (keeps_name && counts_as_key(sequence)) return set_default(name, drawing_default("", identity_in(given)));
+    if (keeps_name && counts_as_key(sequence)) {
+      change_record({&table, sequence});
+      return set_default(name, drawing_default("", identity_in(given)));
+    }
     if (is_key) end_numbering(without_numbering(table));
     run({sequence.create_text(called)});
     return set_default(name, drawing_default(called, identity_in(given)));
@@ -98,6 +105,7 @@ void TableChanges::change_identity(const Text& text, const Node& node) {
   if (const auto generated = options.values.find("generated"); generated != options.values.end())
     set_default(name, drawing_default(is_key ? "" : found->table->name,
                                       generated->second == 1 ? sql::Identity::always : sql::Identity::by_default));
+  change_record(*found);
   run(options.changes(schema_, *found));
 }
 

@@ -133,6 +133,7 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   const std::string wanted =
       unused_spelling(text.schema(), moves ? text.new_name(root["newschema"].text(), place_of(text.schema(), name).name, false)
                                            : beside(text.schema(), name, root["newname"].text()));
+  text.reading().state_schema(wanted, place_of(text.schema(), moves ? wanted : name).schema);
   if (moves && wanted == name) return NoCommand{tag};
   if (kind == "VIEW" || (kind == "TABLE" && view != nullptr)) return as_command({tag, name, {RenameObject{wanted}}, conditional});
   if (kind == "INDEX" && text.schema().find_table_of_index(name) == nullptr)
@@ -155,11 +156,12 @@ Command truncate_tables(const Text& text, const Node& root) {
   return out;
 }
 
-/// Only those on tables, columns and indexes are kept.
+/// Those on constraints, triggers and the like are not kept.
 Command comment_on(const Text& text, const Node& root) {
   const std::string kind = object_kind(root["objtype"]);
   root.skip();
   const Node& names = root["object"];
+  if (kind == "SEQUENCE") return comment_on_sequence(text.schema(), text.named(names), root["comment"].text());
   const std::string said = root["comment"] ? sql::quote_text(root["comment"].text()) : "NULL";
   const sql::Table* const indexed = kind == "INDEX" ? text.schema().find_table_of_index(text.named(names)) : nullptr;
   if (indexed != nullptr && indexed->id < temporary_ids && text.schema().find_view(indexed->name) == nullptr)

@@ -70,7 +70,8 @@ std::string schema_for_new(std::string_view space, const Reading& reading) {
 }
 
 std::string created_name(std::string_view space, std::string_view name, const Reading& reading) {
-  return sql::stored_name_of(reading.schema, {schema_for_new(space, reading), name});
+  const std::string chosen = schema_for_new(space, reading);
+  return reading.state_schema(sql::stored_name_of(reading.schema, {chosen, name}), chosen);
 }
 
 std::string changed_name(const Node& node, const std::string& stored, const Reading& reading) {
@@ -79,8 +80,8 @@ std::string changed_name(const Node& node, const std::string& stored, const Read
     stop("0A000", "cannot move objects into or out of temporary and system schemas");
   const std::string space = schema_for_new(node["newschema"] ? node["newschema"].text() : place.schema, reading);
   const Place wanted{space, node["newschema"] ? place.name : node["newname"].text()};
-  return reading.schema.find_routine(stored) != nullptr ? sql::stored_name_of_routine(reading.schema, wanted)
-                                                        : sql::stored_name_of(reading.schema, wanted);
+  const auto stored_name = reading.schema.find_routine(stored) != nullptr ? sql::stored_name_of_routine : sql::stored_name_of;
+  return reading.state_schema(stored_name(reading.schema, wanted), space);
 }
 
 std::string created_name(const Node& names, const Reading& reading) {

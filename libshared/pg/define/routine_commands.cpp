@@ -50,7 +50,7 @@ Command create_routine(const Node& node, const Reading& reading) {
   sql::Edits edits{text};
   const Node& names = node[node.is("DefineStmt") ? "defnames" : "funcname"];
   const std::string space = schema_for_new(names.at(names.size() - 2).text(), reading);
-  const std::string name = sql::stored_name_of_routine(reading.schema, {space, names.back().text()});
+  const std::string name = reading.state_schema(sql::stored_name_of_routine(reading.schema, {space, names.back().text()}), space);
   store_name(token_behind(text, 0, node["replace"] ? 4 : 2), name, reading, edits);
   fix_names(node[node.is("DefineStmt") ? "args" : "parameters"], reading, edits);
   const bool table = node["parameters"].back()["mode"].text() == "FUNC_PARAM_TABLE";  // whose type stands there only

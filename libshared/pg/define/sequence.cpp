@@ -23,7 +23,7 @@ int64_t option_number(const Text& text, const Node& option) {
   stop("42601", "a sequence has integers there, not \"" + digits + "\"", option.offset());
 }
 
-int64_t highest_in(int64_t bytes) { return bytes == 2 ? INT16_MAX : bytes == 4 ? INT32_MAX : INT64_MAX; }
+using sql::highest_in;
 
 void check_sequence(const sql::Sequence& one) {
   if (one.increment == 0) stop("22023", "INCREMENT must not be zero");
@@ -41,9 +41,19 @@ std::string altered_column(const sql::Table& table, const sql::Column& column) {
   return fmt::format("ALTER TABLE {} ALTER COLUMN {} ", sql::quote_name(table.name), sql::quote_name(column.name));
 }
 
+uint32_t type_of_key(const sql::Table& table) { return declared_type(declaration_of(table, numbering_key(table))).oid; }
+
 /// What the catalogs show for such a key.
 sql::Sequence sequence_of_key(const sql::Table& table) {
-  return identity_sequence({}, declared_type(declaration_of(table, numbering_key(table))).oid);
+  const sql::KeySequence& record = sql::key_sequence_of(table);
+  sql::Sequence out = identity_sequence({}, type_of_key(table));
+  if (record.bytes != 0) out.bytes = record.bytes, out.max = highest_in(record.bytes);
+  out.cache = record.cache;
+  return out;
+}
+
+std::string comment_statement(const std::string& sequence, std::string_view comment) {
+  return fmt::format("ALTER TABLE {} COMMENT {}", sql::quote_name(sequence), comment.empty() ? "NULL" : sql::quote_text(comment));
 }
 
 }  // namespace
@@ -66,6 +76,8 @@ std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql:
   std::vector<std::string> out = without_numbering(table);
   // The first DEFAULT says where the grants go when the table is rewritten.
   out.insert(out.begin(), {sequence.value_or(sequence_of_key(table)).create_text(made), go_on(before), draw_from(made)});
+  if (const std::string& comment = sql::key_sequence_of(table).comment; !comment.empty())
+    out.push_back(comment_statement(made, comment));
   out.insert(out.end(),
              {go_on(made),  // rows may have come meanwhile
               fmt::format("ALTER TABLE {} RENAME TO {}", sql::quote_name(made), sql::quote_name(name)), draw_from(name)});
@@ -128,6 +140,15 @@ std::vector<std::string> SequenceOptions::changes(const sql::Schema& schema, con
   return out;
 }
 
+std::optional<sql::KeySequence> SequenceOptions::changed_record(const sql::FoundSequence& found) const {
+  if (!found.of_key() || found.table->id >= sql::temporary_ids) return std::nullopt;
+  const sql::Sequence wanted = sequence(sequence_of_key(*found.table));
+  sql::KeySequence record = sql::key_sequence_of(*found.table);
+  record.bytes = wanted.bytes == type_of(type_of_key(*found.table)).size ? 0 : wanted.bytes;
+  record.cache = cache_of_key(wanted);
+  return counts_as_key(wanted) && record != sql::key_sequence_of(*found.table) ? std::optional{record} : std::nullopt;
+}
+
 sql::Sequence identity_sequence(SequenceOptions options, uint32_t type) {
   options.values["as"] = type == oid::int2 ? 2 : type == oid::int4 ? 4 : 8;
   options.values["owned_by"] = 1;
@@ -184,9 +205,20 @@ SequenceCommand sequence_command(const Text& text, const Node& root) {
   if (!found && text.schema().find_table(name) != nullptr) stop("42809", fmt::format("\"{}\" is not a sequence", name));
   if (!found && !conditional) stop("42P01", fmt::format("relation \"{}\" does not exist", name));
   if (!found) return {name, false, conditional, {"ALTER SEQUENCE", {}}};
-  return {name,        false,
-          conditional, {"ALTER SEQUENCE", options.changes(text.schema(), *found)},
-          {},          options.values.contains("restart")};
+  return {.sequence = name,
+          .conditional = conditional,
+          .script = {"ALTER SEQUENCE", options.changes(text.schema(), *found)},
+          .restarts = options.values.contains("restart"),
+          .key_sequence = options.changed_record(*found)};
+}
+
+Command comment_on_sequence(const sql::Schema& schema, const std::string& name, std::string_view comment) {
+  const auto found = sql::find_sequence(schema, sql::quote_name(name));
+  if (!found || found->table->id >= sql::temporary_ids) return NoCommand{"COMMENT"};
+  if (!found->of_key()) return ScriptCommand{"COMMENT", {comment_statement(found->table->name, comment)}};
+  sql::KeySequence record = sql::key_sequence_of(*found->table);
+  record.comment = comment;
+  return SequenceCommand{.sequence = name, .script = {"COMMENT", {}}, .key_sequence = std::move(record)};
 }
 
 std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::FoundSequence& found, const std::string& name) {

@@ -23,12 +23,16 @@ struct SequenceOptions {
   sql::Sequence sequence(const std::optional<sql::Sequence>& before = {}) const;
   /// Statements that do so to one that is there, and restart it.
   std::vector<std::string> changes(const sql::Schema& schema, const sql::FoundSequence& found) const;
+  /// What they make of the record of a key's sequence, before those statements; nullopt: it stays, or there is none.
+  std::optional<sql::KeySequence> changed_record(const sql::FoundSequence& found) const;
 };
 
 /// Of an identity column of this type.
 sql::Sequence identity_sequence(SequenceOptions options, uint32_t type);
 /// As an INTEGER PRIMARY KEY does without a sequence: by one from 1, to the end of its type.
 bool counts_as_key(const sql::Sequence& sequence);
+/// For sql::KeySequence. CACHE 1, which pg_dump says of every sequence, is as good as none.
+inline int64_t cache_of_key(const sql::Sequence& sequence) { return sequence.cache > 1 ? sequence.cache : 0; }
 /// What stands behind DEFAULT. `sequence`: empty for such a key.
 std::string drawing_default(const std::string& sequence, sql::Identity identity);
 /// The one that an identity column or such a key draws from; nullopt: none.
@@ -45,6 +49,8 @@ constexpr std::string_view dropped_key_default = "NULL";
 
 /// Of a CreateSeqStmt or an AlterSeqStmt.
 SequenceCommand sequence_command(const Text& text, const Node& root);
+/// An empty comment removes it.
+Command comment_on_sequence(const sql::Schema& schema, const std::string& name, std::string_view comment);
 /// Statements that rename it, and the DEFAULTs that draw from it.
 std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::FoundSequence& found, const std::string& name);
 

@@ -1,6 +1,7 @@
 // A statement that a client has given: its text, what it has become, and what it takes and returns.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -52,6 +53,7 @@ struct Statement {
   Origin origin = {};
   std::vector<std::string> warnings = {};  // for the client, whenever it succeeds
   std::shared_ptr<const Described> described = {};
+  std::map<std::string, std::string> stated_schemas = {};  // of the objects that it creates or renames, by their stored names
 
   const std::string& sql() const { return written.sql; }
   bool is_sql() const { return std::holds_alternative<SqlCommand>(command); }

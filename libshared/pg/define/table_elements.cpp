@@ -198,8 +198,9 @@ class ElementWriter {
     if (sequence.empty() && numbered && cuts_names_ && !is_temporary()) sequence = strict_sequence_name(column.name);
     if (sequence.empty()) sequence = serial && !counts ? serial_sequence_name(column.name) : identity_sequence_name(column.name);
     std::string out = plain_name(column.name) + " " + (column.domain.empty() ? "" : sql::domain_clause(column.domain));
-    if (counts && numbered && !is_temporary() && sequence != sequence_name(table_.name, column.name))
-      out += sql::key_sequence_clause(sequence);
+    if (counts && numbered && !is_temporary())
+      out += sql::key_sequence_clause(
+          {.name = sequence == sequence_name(table_.name, column.name) ? "" : sequence, .cache = cache_of_key(drawn)});
     if (counts) out += "INTEGER" + (type == oid::int8 ? "" : key_mark(type == oid::int2 ? oid::int2 : oid::int4));
     else
       out += serial ? (type == oid::int8   ? "BIGINT"
@@ -232,7 +233,10 @@ class ElementWriter {
   }
   std::string strict_sequence_name(const std::string& column) const {
     const auto is_taken = [&](const std::string& name) {
-      return schema_.find_table(name) != nullptr || sql::find_sequence(schema_, sql::quote_name(name)).has_value();
+      if (schema_.find_table(name) != nullptr) return true;
+      const auto found = sql::find_sequence(schema_, sql::quote_name(name));
+      if (!found || !found->of_key()) return found.has_value();
+      return place_of(schema_, sql::key_sequence_name(schema_, *found->table)) == place_of(schema_, name);
     };
     const std::string usual = sequence_name(table_.name, column), cut = cut_generated_name(schema_, table_.name, usual, is_taken);
     return cut.empty() ? free_name(usual, is_taken) : cut;

@@ -59,11 +59,14 @@ size_t Text::item_end(size_t offset) const {
 
 std::string Text::new_name(std::string_view space, std::string_view name, bool temporary) const {
   if (temporary) return temporary_name(name);
-  if (space.empty()) return sql::stored_name_of(schema(), {reading_.path ? creation_schema(*reading_.path) : "public", name});
+  const auto within = [&](std::string_view one) {
+    return reading_.state_schema(sql::stored_name_of(schema(), {one, name}), one);
+  };
+  if (space.empty()) return within(reading_.path ? creation_schema(*reading_.path) : "public");
   const bool exists = find_namespace(schema(), space) != nullptr;
   if (!exists && space != "public" && space != "main")
     stop(SqlState::invalid_schema_name, fmt::format("schema \"{}\" does not exist", space));
-  return sql::stored_name_of(schema(), {exists ? space : "public", name});
+  return within(exists ? space : "public");
 }
 
 std::string Text::new_name(const Node& relation, bool conditional) const {
@@ -79,8 +82,9 @@ std::string Text::new_name(const Node& relation, bool conditional) const {
       schema().find_table(name) != nullptr && existing("", name) == name)
     return std::string{name};
   const bool exact = sql::unquote(at(token_at(behind_name(relation.offset())) - 1)) == name;
-  return reading_.strict || (exact && !conditional) ? unused_spelling(schema(), stored)
-                                                    : sql::twin_or_same(schema(), std::move(stored));
+  const bool may_be_twin = reading_.strict || (exact && !conditional);
+  return reading_.state_schema(may_be_twin ? unused_spelling(schema(), stored) : sql::twin_or_same(schema(), stored),
+                               place_of(schema(), stored).schema);
 }
 
 std::string Text::named(const Node& names, size_t behind) const {

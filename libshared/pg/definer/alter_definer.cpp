@@ -26,6 +26,7 @@
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/old_definitions.hpp"
 #include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
@@ -69,13 +70,16 @@ std::vector<depend::Change> changes_by(const AlterCommand::Action& action, const
   return out;
 }
 
-/// The name that the sequence of the table's key keeps through a rename; empty: the action does not concern it.
-std::string kept_sequence_name(const AlterCommand::Action& action, const sql::Schema& schema, const sql::Table* table) {
+/// The sequence of the table's key, with the name that it keeps through a rename; nullopt: the action does not concern it.
+std::optional<sql::KeySequence> kept_sequence(const AlterCommand::Action& action, const sql::Schema& schema,
+                                              const sql::Table* table) {
   const sql::Column* const key = table == nullptr || action.renamed_to.empty() ? nullptr : table->column(table->rowid_alias);
-  if (key == nullptr || table->text || sql::Sequence::of(*table) || sql::is_twin(table->name)) return {};
-  const std::string name = sql::key_sequence_name(schema, *table);
-  if (action.renamed.empty()) return define::beside(schema, action.renamed_to, place_of(schema, name).name);
-  return sql::same_name(action.renamed, key->name) ? name : "";
+  if (key == nullptr || table->text || sql::Sequence::of(*table)) return std::nullopt;
+  if (!action.renamed.empty() && !sql::same_name(action.renamed, key->name)) return std::nullopt;
+  sql::KeySequence kept = sql::key_sequence_of(*table);
+  kept.name = sql::key_sequence_name(schema, *table);
+  if (action.renamed.empty()) kept.name = define::beside(schema, action.renamed_to, sql::name_within(*table, kept.name));
+  return kept;
 }
 
 /// Statements that write the table anew with the key; none: SQL has to do it, which also words what is wrong.
@@ -126,14 +130,14 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
     while (count < rest.size() && !rest.front().retyped.empty() && !rest[count].retyped.empty()) ++count;
     const AlterCommand::Action& first = rest.front();
     if (!first.renamed.empty() || !first.constraint.empty()) store_constraint_names(command.table, first.renamed);
-    const std::string sequence = kept_sequence_name(first, *schema(), schema()->find_table(command.table));
-    if (!sequence.empty()) begin();
+    const auto sequence = kept_sequence(first, *schema(), schema()->find_table(command.table));
+    if (sequence) begin();
     PlannedChange change{*this, changes_by(first, schema()->find_table(command.table))};
     change.run([&] {
       for (const AlterCommand::Action& action : rest.first(count))
         act(command, action, own && triggers.empty() && command.actions.size() == 1);
     });
-    if (!sequence.empty()) name_key_sequence(first.renamed.empty() ? first.renamed_to : command.table, sequence);
+    if (sequence) store_key_sequence(first.renamed.empty() ? first.renamed_to : command.table, *sequence);
     rest = rest.subspan(count);
   }
   routines_.give_triggers(triggers);
@@ -144,6 +148,7 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
 /// `sole`: it is all that the statement does.
 void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& action, bool sole) {
   if (action.trigger_switch) return switch_triggers(command.table, *action.trigger_switch);
+  if (action.key_sequence) return begin(), store_key_sequence(command.table, *action.key_sequence);
   const std::string &column = action.column, &called = action.constraint, &dropped = action.dropped, &new_name = action.new_name,
                     &makes = action.index;
   const bool temporary = command.table.starts_with(temporary_prefix);

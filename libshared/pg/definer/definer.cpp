@@ -150,13 +150,15 @@ void Definer::restate_exactly(const std::vector<sql::Restatement>& restatements)
   schemas_.doubt_temporaries();
 }
 
-void Definer::name_key_sequence(const std::string& name, const std::string& sequence) {
+void Definer::store_key_sequence(const std::string& name, sql::KeySequence sequence) {
   const auto stored = schema();
   const sql::Table* const found = stored->find_table(name);
   if (found == nullptr || found->rowid_alias == 0) stop("40001", "table " + name + " has been changed meanwhile");
   const sql::Table& table = *found;
   const std::string& key = table.column(table.rowid_alias)->name;
-  std::string text = sql::with_key_sequence(table.sql, key, sequence == sequence_name(table.name, key) ? "" : sequence);
+  check_owner(table, "table");
+  if (sequence.name == sequence_name(table.name, key)) sequence.name.clear();
+  std::string text = sql::with_key_sequence(table.sql, key, sequence);
   if (text != table.sql) restate({{table.id, std::move(text)}});
 }
 

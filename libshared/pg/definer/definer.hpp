@@ -89,8 +89,8 @@ class Definer {
   /// A constraint that was given no name is called after its columns and its place. Stores those names if they would change when
   /// another constraint is dropped, or this column is renamed.
   void store_constraint_names(const std::string& table, std::string_view column = {});
-  /// Names the sequence of the table's INTEGER PRIMARY KEY. The caller has checked the role's rights.
-  void name_key_sequence(const std::string& table, const std::string& sequence);
+  /// Replaces the record of the sequence of the table's INTEGER PRIMARY KEY, in the open transaction. 42501: the role is not its owner.
+  void store_key_sequence(const std::string& table, sql::KeySequence sequence);
 
   /// Waits for other definitions of a table (SC13). `alone`: one statement follows, which needs no transaction around it.
   void lock(const std::string& name, bool alone = false);

@@ -16,6 +16,7 @@
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/old_definitions.hpp"
 #include "sql/schema_text/view_text.hpp"
 
 namespace ddb::pg {
@@ -169,7 +170,14 @@ std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span
   if (!command.insertion.empty()) {
     const auto insertion = must(unplaced(planner().read_own(command.insertion)));
     NoRows none;
-    const auto filled = executor().execute_sql(*insertion, parameters, none, {.fills_new_table = !transaction().in_block()});
+    SqlResult<sql::StatementResult> filled;
+    const auto fill = [&](uint64_t) {
+      filled = executor().execute_sql(*insertion, parameters, none, {.fills_new_table = !transaction().in_block()});
+    };
+    const auto with_table = schema();
+    const sql::Table* const made = with_table->find_table(command.table);
+    if (made == nullptr) fill(sql::everybody);      // a temporary one
+    else must(session().as_owner(made->id, fill));  // default privileges may have revoked the creator's INSERT
     tag = fmt::format("SELECT {}", must(unplaced(filled)).changes);
   }
   if (own) commit();
@@ -292,11 +300,13 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
   const auto schema = this->schema();
   const sql::Table& table = *sql::find_sequence(*schema, sql::quote_name(name))->table;
   const std::string usual = sequence_name(table.name, table.column(table.rowid_alias)->name);
-  if (command.new_name == usual)
+  std::optional<sql::KeySequence> record = command.key_sequence;
+  if (command.new_name == usual) record.emplace(sql::key_sequence_of(table)).name = usual;
+  if (record)
     return atomically(alone, [&] {
       check_owner(table, "table");
       lock(table.name);
-      name_key_sequence(table.name, usual);
+      store_key_sequence(table.name, *record);
       execute(command.script.statements);
       return command.script.tag;
     });

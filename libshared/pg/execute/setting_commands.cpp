@@ -28,6 +28,7 @@ std::string shown_setting(const Settings& settings, const std::string& name) {
 }
 
 Tag SettingCommands::set(const SetCommand& command, bool alone) {
+  if (!alone) transaction_.before_setting(command.name);
   if (command.local && !alone) must(transaction_.begin_implicit());
   if (command.local && !transaction_.is_open())
     notices_.notice(Severity::warning, "25P01", "SET LOCAL can only be used in transaction blocks");
@@ -58,7 +59,8 @@ Tag SettingCommands::set_constraints(const ConstraintsCommand& command) {
   return "SET CONSTRAINTS";
 }
 
-Tag SettingCommands::reset(const ResetCommand& command) {
+Tag SettingCommands::reset(const ResetCommand& command, bool alone) {
+  if (!alone) transaction_.before_setting(command.name);
   if (sql::equal_nocase(command.name, "all")) settings_.reset_all("role");
   else must(settings_.reset(command.name));
   return "RESET";

@@ -20,7 +20,7 @@ class SettingCommands {
   Tag set(const SetCommand& command, bool alone);
   Tag set_transaction(const SetTransactionCommand& command);
   Tag set_constraints(const ConstraintsCommand& command);
-  Tag reset(const ResetCommand& command);
+  Tag reset(const ResetCommand& command, bool alone);
   Tag show(const ShowCommand& command, Receiver& rows);
 
  private:

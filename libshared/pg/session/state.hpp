@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -56,6 +57,8 @@ struct SessionState {
   uint64_t login_role = sql::everybody;  // SET ROLE changes only environment.role
   std::optional<uint64_t> replica_by;    // the role that answers for session_replication_role (SE17); nullopt: the present one
   bool timed_out = false;                // the running statement has exceeded statement_timeout
+  /// Statement::stated_schemas of the running definition; nullptr: none runs.
+  const std::map<std::string, std::string>* stated_schemas = nullptr;
 };
 
 }  // namespace ddb::pg

@@ -67,7 +67,19 @@ sql::SqlResult<sql::StatementResult> Transaction::commit_session() {
   return committed;
 }
 
+void Transaction::before_setting(std::string_view name) {
+  if (is_open() || early_settings_) return;
+  if (state_.settings.parsed().strict || sql::equal_nocase(name, "role")) early_settings_ = state_.settings.mark();
+}
+
+void Transaction::end_early_settings(bool committed) {
+  if (!early_settings_) return;
+  if (!committed) state_.settings.undo_to(early_settings_);
+  early_settings_.reset();
+}
+
 SqlResult<void> Transaction::end_implicit() {
+  if (!is_open()) end_early_settings(true);
   if (!is_implicit()) return {};
   enter(Phase::idle);
   auto committed = commit_session();
@@ -91,6 +103,7 @@ void Transaction::forget_transaction(bool committed) {
   enter(Phase::idle);
   on_end_();
   effects_.end_transaction(committed);
+  end_early_settings(committed);
   if (!committed) schemas_.roll_back();
   (void)connection_.isolate();  // no transaction is open: it cannot refuse
 }
@@ -109,6 +122,9 @@ void Transaction::fail() {
   } else if (is_implicit()) {
     connection_->rollback();
     forget_transaction(false);
+  } else if (early_settings_) {
+    end_early_settings(false);
+    (void)connection_.isolate();
   }
 }
 
@@ -155,7 +171,7 @@ Tag Transaction::end(const EndCommand& command) {
   const bool commit = command.commit && !has_failed();
   if (!in_block()) {
     notices_.notice(Severity::warning, "25P01", "there is no transaction in progress");
-    if (!is_implicit()) return commit ? "COMMIT" : "ROLLBACK";
+    if (!is_implicit()) return end_early_settings(commit), commit ? "COMMIT" : "ROLLBACK";
   }
   const bool chains = command.chain && in_block();
   const auto same = chains ? TransactionModes{state_.settings.parsed().read_only, *state_.settings.get("transaction_isolation"),

@@ -50,6 +50,9 @@ class Transaction {
   SqlResult<void> begin_implicit(const TransactionModes& modes = {});
   /// Commits; does nothing unless the transaction is the implicit one.
   SqlResult<void> end_implicit();
+  /// Makes a SET or RESET among several statements a part of their transaction, without beginning that: the setting may decide how it
+  /// begins. Unless ddb.strict is on, it does so only for the role.
+  void before_setting(std::string_view name);
   Tag begin(const BeginCommand& command);
   Tag end(const EndCommand& command);
   /// SET TRANSACTION.
@@ -78,6 +81,7 @@ class Transaction {
   SqlResult<void> start_block(const TransactionModes& modes);
   SqlResult<sql::StatementResult> commit_session();
   void mind_changed_settings();
+  void end_early_settings(bool committed);
   void forget_transaction(bool committed);
 
   SessionState& state_;
@@ -88,6 +92,7 @@ class Transaction {
   Effects effects_;
   Phase phase_ = Phase::idle;
   std::optional<uint64_t> ran_version_;  // of the settings, as of the first query or change
+  Settings::Mark early_settings_;        // as before_setting() has found them; nullptr: there is nothing to undo
   std::function<void()> on_end_ = [] {};
 };
 

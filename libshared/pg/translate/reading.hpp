@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -45,7 +46,14 @@ struct Reading {
   sql::Rights rights = {};                    // of the role, if `strict`
   std::string_view database = {};             // its name; empty: unknown
   bool spells_casts = false;                  // binding writes the implicit casts of arguments into calls of users' functions
+  /// Receives Statement::stated_schemas; nullptr: nobody wants them.
+  std::map<std::string, std::string>* stated_schemas = nullptr;
 
+  /// Notes the schema in which the statement puts an object, and returns the object's stored name.
+  std::string state_schema(std::string stored, std::string_view space) const {
+    if (stated_schemas != nullptr) (*stated_schemas)[stored] = space;
+    return stored;
+  }
   /// Of an expression or a statement within a definition: see queries::translate_part(), whose Refusal this throws.
   queries::Translation part(const Node& node, queries::Site site, queries::Stored stored) const;
   /// Calls `write` with the context that this stands for. A Refusal becomes the error.

@@ -8,6 +8,8 @@
 #include "sql/schema/group_layout.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/old_definitions.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -29,7 +31,7 @@ bool any_expressions(const Table& table, const auto& holds) {
 }
 
 bool calls_text_search(const ExpressionUses& uses) {
-  return std::ranges::any_of(uses.functions, [](const std::string& name) {
+  return std::ranges::any_of(std::views::keys(uses.functions), [](const std::string& name) {
     return name.ends_with("to_tsvector") || name == "setweight" || name == "tsvector_concat" || name.starts_with("ts_match_");
   });
 }
@@ -108,17 +110,43 @@ bool takes_level_13(const Table& table) {
     return std::ranges::count(key, Collation::of_type, &KeyColumn::collation) > 0;
   };
   const auto has_exact_range = [](const ExpressionUses& uses) {
-    return std::ranges::any_of(
-        uses.functions, [](const std::string& name) { return name.starts_with("pg_exact_range") || name == "pg_without_zeros"; });
+    return std::ranges::any_of(std::views::keys(uses.functions), [](const std::string& name) {
+      return name.starts_with("pg_exact_range") || name == "pg_without_zeros";
+    });
   };
   return any_expressions(table, has_exact_range) ||
          std::ranges::count(table.columns, Collation::of_program, &Column::collation) > 0 || has_type_order(table.primary_key) ||
          std::ranges::any_of(table.indexes, has_type_order, &Index::columns) || std::ranges::any_of(table.second, takes_level_13);
 }
 
+/// The functions that release 0.4.0 lacks, each from this number of arguments on. scripts/check-upgrade compares the two programs.
+constexpr std::pair<const char*, size_t> functions_of_level_14[]{
+    {"pg_let", 0}, {"pg_hold", 0}, {"pg_held", 0}, {"pg_typed", 0}, {"pg__range", 3}, {"sequence_uncalled_value", 0},
+    {"pg_interval_of", 0}, {"pg_interval_part", 0}, {"pg_spread", 0}};
+
+bool computes_at_level_14(const ExpressionUses& uses) {
+  const auto is_called = [&](const auto& function) {
+    const auto found = uses.functions.find(function.first);
+    return found != uses.functions.end() && found->second >= function.second;
+  };
+  const auto orders_arrays = [](const std::string& name) { return name.ends_with("[]"); };
+  return std::ranges::any_of(functions_of_level_14, is_called) || std::ranges::any_of(uses.collations, orders_arrays) ||
+         uses.routines.contains("pg_check_parts") || uses.routines.contains("pg_session_call");
+}
+
+bool any_computes_at_level_14(const auto& tables, const auto& views, const auto& triggers) {
+  const auto computes = [](const auto& object) { return computes_at_level_14(descriptor_of(object).uses); };
+  const auto has_such = [](const Table& table) { return any_expressions(table, computes_at_level_14); };
+  return std::ranges::any_of(tables, has_such) || std::ranges::any_of(views, computes) || std::ranges::any_of(triggers, computes);
+}
+
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
+  using std::views::values;
+  if (any_computes_at_level_14(values(schema.tables), values(schema.views), values(schema.triggers))) return {14, "0.5.0"};
+  for (const OpenMigration& open : schema.open)
+    if (any_computes_at_level_14(open.next.tables, open.next.objects, open.next.triggers)) return {14, "0.5.0"};
   if (has_twin_of_other_schema(schema.tables) || has_twin_of_other_schema(schema.objects())) return {14, "0.5.0"};
   if (std::ranges::any_of(schema.triggers, [](const auto& entry) { return descriptor_of(entry.second).is_disabled; }))
     return {14, "0.5.0"};

@@ -43,6 +43,7 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///  14  roles and rights have a key each (stored_access.hpp). That depends on the stored form, so SchemaStore adds it.
 ///      Or the database has a size limit, or Access::restricts_owners(): an earlier program would ignore it, and lose it
 ///      Or a schema leaves names in public, or a name implies another kind (old_definitions.hpp): an earlier program would infer wrongly
+///      Or a definition uses a function, a built-in routine or an order of arrays that 0.4.0 lacks: as in 6
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

@@ -7,6 +7,7 @@
 #include "sql/row/index_entries.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema_text/identities.hpp"
 
 namespace ddb::sql {
 
@@ -88,8 +89,10 @@ SqlResult<void> SchemaEditor::define(std::string_view ddl) {
   if (txn_)
     return edit([&](Draft& draft) { return draft.execute(ddl, [&](const Table& table) { return any_row(*txn_, table); }); });
   const auto done = catalog_.execute(ddl, [this](const Schema& before, Schema& after) -> Result<void> {
+    if (auto placed = check_stated_schemas(before, after, settings_.options.stated_schema); !placed) return placed;
     const auto change = privileges_.draft().implied_by(before, after, *access_of(before), privileges_.role());
     if (!change || change->edits.empty()) return change ? Result<void>{} : std::unexpected(change.error());
+    if (auto there = privileges_.draft().check_roles_exist(catalog_, *change); !there) return there;
     Access access = *access_of(before);
     auto applied = apply_change(*change, access);
     set_access(after, std::move(access));
@@ -114,6 +117,7 @@ SqlResult<void> SchemaEditor::edit(const std::function<Result<void>(Draft& draft
   const auto before = txn_.present_schema();
   if (auto changed = change(draft); !changed) return std::unexpected(to_sql_error(changed.error()));
   auto done = with_sqlstate(work_.install(draft.schema()));
+  if (done) done = with_sqlstate(check_stated_schemas(*before, *draft.schema(), settings_.options.stated_schema));
   if (done) done = DraftIndexes{*this}.add_new(*before);
   if (done) done = with_sqlstate(privileges_.own_new_objects(*before, *draft.schema()));
   if (done) return done;

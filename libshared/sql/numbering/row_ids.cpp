@@ -67,7 +67,7 @@ struct RowIds::Blocks {
   uint64_t turn_of(const Sequence& sequence) const { return turns + sequence.own_turns; }
   /// How many ids to lease next. Zero: no more than is needed now.
   uint64_t size_for(const Sequence& sequence, const Course& course) const {
-    if (!takes_turns && !course.is_ordered) return sequence.block;
+    if (!takes_turns && !course.is_ordered) return course.last == INT16_MAX ? block_min : sequence.block;  // a smallint has none to waste
     const uint64_t for_turn = sequence.turn == turn_of(sequence) && sequence.in_turn >= single_in_turn ? sequence.in_turn : 0;
     const uint64_t for_row = sequence.in_row >= single_in_row ? sequence.in_row / row_per_block : 0;
     return std::min(std::max(for_turn, for_row), block_max);
@@ -108,8 +108,6 @@ Result<int64_t> RowIds::next(uint64_t table, bool autoincrement) {
   const std::lock_guard lock{blocks_->mutex};
   return draw(random_);
 }
-
-Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course) { return next(table, course, true); }
 
 Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course, bool autoincrement) {
   uint64_t turn = UINT64_MAX;  // in which the call began: later ones do not concern it
@@ -225,13 +223,15 @@ Result<void> RowIds::set(uint64_t table, uint64_t next) {
 }
 
 /// The others are left alone if none of them can have a block, as when a dump is loaded.
-Result<void> RowIds::restart(uint64_t table, uint64_t next) {
+Result<void> RowIds::restart(uint64_t table, uint64_t next, bool is_called) {
   std::unique_lock lock{blocks_->mutex};
   const Sequence before = blocks_->sequences[table];
   lock.unlock();
-  auto put = before.alone_since <= before.recalled ? put_mark(table, next, {{mark_key(table), before.mark}}, {}) : Revision{};
+  const env::MetaOp record{.key = restart_key(table), .value = is_called ? Bytes{} : codec::encode(next), .end = {}, .lease = {}};
+  const std::vector<env::MetaOp> when_alone(is_called ? 0 : 1, record);
+  auto put = before.alone_since <= before.recalled ? put_mark(table, next, {{mark_key(table), before.mark}}, when_alone) : Revision{};
   if (put && *put) return {};
-  if (put) put = put_mark(table, next, {}, {{.key = restart_key(table), .value = Bytes{}, .end = {}, .lease = {}}});
+  if (put) put = put_mark(table, next, {}, {record});
   if (!put) return std::unexpected(put.error());
   if (auto recalled = recall_ ? recall_() : Result<void>{}; !recalled) return recalled;
   lock.lock();
@@ -239,7 +239,20 @@ Result<void> RowIds::restart(uint64_t table, uint64_t next) {
   return {};
 }
 
-Result<void> RowIds::observe(uint64_t table, int64_t rowid, bool autoincrement) {
+/// Whoever draws after a restart leases a block first, and so writes the mark again.
+Result<std::optional<uint64_t>> RowIds::uncalled(uint64_t table) {
+  const auto record = meta_.range(restart_key(table), {});
+  if (!record) return std::unexpected(record.error());
+  if (record->entries.empty() || record->entries.front().value.empty()) return std::nullopt;
+  const auto mark = meta_.range(mark_key(table), {});
+  if (!mark) return std::unexpected(mark.error());
+  if (mark->entries.empty() || mark->entries.front().mod_revision != record->entries.front().mod_revision) return std::nullopt;
+  const auto first = codec::decode<uint64_t>(record->entries.front().value);
+  if (!first) return std::unexpected(first.error());
+  return *first;
+}
+
+Result<void> RowIds::observe(uint64_t table, int64_t rowid, bool autoincrement, uint64_t ahead_max) {
   if (rowid < 1) return {};
   const auto taken = static_cast<uint64_t>(rowid);
   if (autoincrement)
@@ -253,7 +266,7 @@ Result<void> RowIds::observe(uint64_t table, int64_t rowid, bool autoincrement) 
       sequence.next = std::max(sequence.next, taken + 1);
       return {};
     }
-    const uint64_t block = blocks_->size_for(sequence, {});
+    const uint64_t block = std::min(blocks_->size_for(sequence, {}), ahead_max);
     lock.unlock();
     if (is_leased) {
       if (auto caught_up = catch_up(table, false); !caught_up) return caught_up;

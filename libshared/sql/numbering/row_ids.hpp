@@ -6,7 +6,7 @@
 //
 //   metadata key              value
 //   rowid/<table>             the mark: the first id that nobody has leased
-//   rowid_floor/<table>/set   nothing; its revision is that of the last restart that concerned other gateways
+//   rowid_floor/<table>/set   empty, or the first id of an uncalled restart. Written by those, and by all that concern other gateways
 //
 // The threads of a server are gateways to the cluster, but draw from the same blocks, so their ids rise together.
 //
@@ -68,16 +68,20 @@ class RowIds {
   /// gateway: then the write says exists, and the caller asks again. When 2^63-1 is reached: a random one in
   /// [1, 2^62], as SQLite does, or, for AUTOINCREMENT, store_full ("database or disk is full").
   Result<int64_t> next(uint64_t table, bool autoincrement);
-  /// The next number on a course; nullopt: they are used up.
-  Result<std::optional<int64_t>> next(uint64_t table, const Course& course);
+  /// The next number on a course; nullopt: they are used up. `autoincrement`: it is noted as given.
+  Result<std::optional<int64_t>> next(uint64_t table, const Course& course, bool autoincrement = true);
   /// The next one is this, in [1, 2^63], be it one that was given before. Other gateways use up their blocks first.
   Result<void> set(uint64_t table, uint64_t next);
   /// As set(), but no gateway draws from an earlier block once it has returned. Also fails as Recall.
-  Result<void> restart(uint64_t table, uint64_t next);
+  /// `is_called`: as setval()'s; the number before `next` counts as given.
+  Result<void> restart(uint64_t table, uint64_t next, bool is_called = true);
+  /// The `next` of the last restart, if that was not called and nobody has drawn since. Two metadata requests at most.
+  Result<std::optional<uint64_t>> uncalled(uint64_t table);
   /// Another gateway may have restarted any sequence. Makes no request.
   void doubt_blocks();
   /// A row brings its own id: later ones come after it. Cheap below the leased block's end. Ids below 1 do not count.
-  Result<void> observe(uint64_t table, int64_t rowid, bool autoincrement);
+  /// It leases at most `ahead_max` further ids.
+  Result<void> observe(uint64_t table, int64_t rowid, bool autoincrement, uint64_t ahead_max = block_max);
   /// The calls of observe() here, with ids from 1 on, if no row of the table has ever got its id otherwise: by next(), or at another gateway.
   /// Else zero. One metadata request at most.
   Result<uint64_t> sole_observations(uint64_t table);
@@ -120,7 +124,6 @@ class RowIds {
   Result<void> catch_up(uint64_t table, bool in_turn);
   /// Sets the mark, in one transaction with `ops`. Returns its revision, or zero if a comparison has failed.
   Result<Revision> put_mark(uint64_t table, uint64_t next, std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops);
-  Result<std::optional<int64_t>> next(uint64_t table, const Course& course, bool autoincrement);
   /// Has numbers below `end` noted.
   Result<void> note(uint64_t table, uint64_t end);
   /// Leases a block from the higher of the shared mark and `at_least`; or another thread has leased one: look again.

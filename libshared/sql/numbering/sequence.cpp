@@ -44,30 +44,87 @@ std::string drawn_at(const ParsedStatement& s, const SyntaxNode& node) {
 }
 
 std::string usual_key_sequence(const Table& table) { return table.name + "_" + table.column(table.rowid_alias)->name + "_seq"; }
-const std::string& kept_key_sequence(const Table& table) { return descriptor_of(table).column(table.column(table.rowid_alias)->name).sequence; }
 
-/// Among keys, the usual name of one that has no other comes first, then a kept name, and then the usual name of the rest.
+/// Tables that are not typed may hold larger keys than they declare.
+int64_t bytes_of_key(const Table& table) {
+  const TableDescriptor& declared = descriptor_of(table);
+  return !declared.is_typed || declared.rowid_type.empty() ? 8 : declared.rowid_type == "int2" ? 2 : 4;
+}
+
+Error sequence_used_up(std::string_view name, const Sequence& sequence) {
+  const bool up = sequence.increment > 0;
+  return {SqlState::sequence_generator_limit_exceeded, std::string{"reached "} + (up ? "maximum" : "minimum") + " value of sequence \"" +
+                                                           std::string{name} + "\" (" + std::to_string(up ? sequence.max : sequence.min) + ")"};
+}
+
+/// How else than by its plain spelling a name means a sequence, the best first.
+/// The usual name of a key that has kept another is an alias, for releases before 0.4.0.
+enum class SequenceMatch : uint8_t { kept, table_in_other_case, usual_in_other_case, kept_in_other_case, alias, none };
+
+SequenceMatch match_of_key(const Schema& schema, const Table& table, const std::string& stored) {
+  const std::string &kept = key_sequence_of(table).name, usual = usual_key_sequence(table);
+  if (kept.empty()) return same_name(stored, usual) ? SequenceMatch::usual_in_other_case : SequenceMatch::none;
+  const bool is_exact = implied_place(schema, stored) == ObjectPlace{table.identity.schema, name_within(table, kept)};
+  if ((is_exact || same_name(stored, kept)) && stored_spelling(schema, stored) != stored)
+    return is_exact ? SequenceMatch::kept : SequenceMatch::kept_in_other_case;
+  return same_name(stored, usual) ? SequenceMatch::alias : SequenceMatch::none;
+}
+
 std::optional<FoundSequence> sequence_called(const Schema& schema, const std::string& name) {
-  const std::string bare = twin_or_same(schema, name);
-  if (const Table* table = schema.find_table(bare)) {
-    if (const auto sequence = Sequence::of(*table)) return FoundSequence{table, *sequence};
+  const std::string stored = twin_or_same(schema, name);
+  std::optional<FoundSequence> found;
+  if (const Table* table = schema.find_table(stored)) {
+    if (const auto sequence = Sequence::of(*table)) found = FoundSequence{table, *sequence};
   }
-  std::optional<FoundSequence> usual;
-  for (const auto& [id, table] : schema.tables) {
-    if (table.rowid_alias == 0 || !same_name(bare, usual_key_sequence(table))) continue;
-    usual = FoundSequence{&table, {}};
-    if (kept_key_sequence(table).empty()) return usual;
-  }
-  if (name.empty() || !stored_spelling(schema, name).empty()) return usual;
+  if (found && found->table->name == stored) return found;
   for (const auto& [id, table] : schema.tables)
-    if (table.rowid_alias != 0 && same_name(name, kept_key_sequence(table))) return FoundSequence{&table, {}};
-  return usual;
+    if (table.rowid_alias != 0 && stored.starts_with(table.name) && stored == usual_key_sequence(table) && key_sequence_of(table).name.empty())
+      return FoundSequence{&table, counting_of_key(table)};
+  SequenceMatch best = found ? SequenceMatch::table_in_other_case : SequenceMatch::none;
+  for (const auto& [id, table] : schema.tables) {
+    const SequenceMatch match = table.rowid_alias == 0 ? SequenceMatch::none : match_of_key(schema, table, stored);
+    if (match < best) best = match, found = FoundSequence{&table, counting_of_key(table)};
+  }
+  return found;
+}
+
+std::string name_of_sequence(const Schema& schema, const FoundSequence& found) {
+  return found.of_key() ? key_sequence_name(schema, *found.table) : found.table->name;
 }
 
 }  // namespace
 
+const KeySequence& key_sequence_of(const Table& table) { return descriptor_of(table).column(table.column(table.rowid_alias)->name).sequence; }
+
+Sequence counting_of_key(const Table& table) {
+  const KeySequence& record = key_sequence_of(table);
+  const int64_t bytes = record.bytes != 0 ? record.bytes : bytes_of_key(table);
+  return {.max = highest_in(bytes), .cache = record.cache, .bytes = bytes};
+}
+
+int64_t last_drawn_rowid(const Table& table) {
+  return table.rowid_alias == 0 ? INT64_MAX : std::min(counting_of_key(table).max, highest_in(bytes_of_key(table)));
+}
+
+Result<bool> has_outgrown_type(RowIds& ids, const Table& table) {
+  if (!has_key_sequence(table) || key_sequence_of(table).bytes != 0) return false;
+  const auto last = ids.last(table.id);
+  if (!last) return std::unexpected(last.error());
+  return last->value_or(0) > last_drawn_rowid(table);
+}
+
+Error rowids_used_up(const Table& table) {
+  const Sequence sequence = counting_of_key(table);
+  const std::string& kept = key_sequence_of(table).name;
+  Error error = sequence.bytes > bytes_of_key(table)
+                    ? Error{SqlState::numeric_value_out_of_range, bytes_of_key(table) == 2 ? "smallint out of range" : "integer out of range"}
+                    : sequence_used_up(name_within(table, kept.empty() ? usual_key_sequence(table) : kept), sequence);
+  error.hint = "give the key the type bigint, or move its sequence to free numbers with setval()";
+  return error;
+}
+
 std::string key_sequence_name(const Schema& schema, const Table& table) {
-  const std::string& kept = kept_key_sequence(table);
+  const std::string& kept = key_sequence_of(table).name;
   const auto found = kept.empty() ? std::nullopt : sequence_called(schema, kept);
   return found && found->table->id == table.id ? kept : usual_key_sequence(table);
 }
@@ -149,10 +206,10 @@ struct SequenceFunctions::Calls {
     if (!any_null(count, arguments)) give(context, self(context).current(name(arguments[0])));
   }
   static void last(sqlite3_context* context, int, sqlite3_value**) { give(context, self(context).last()); }
-  /// NULL: none was ever drawn.
-  static void given(sqlite3_context* context, int count, sqlite3_value** arguments) {
+  template <auto read>
+  static void state(sqlite3_context* context, int count, sqlite3_value** arguments) {
     if (any_null(count, arguments)) return;
-    const auto found = self(context).given(name(arguments[0]));
+    const auto found = (self(context).*read)(name(arguments[0]));
     if (!found || *found) give(context, found ? Result<int64_t>{**found} : std::unexpected(found.error()));
   }
   static void set(sqlite3_context* context, int count, sqlite3_value** arguments) {
@@ -169,7 +226,8 @@ SequenceFunctions::SequenceFunctions(sqlite3* db, RowIds& ids, RandomNumbers& re
   add("nextval", 1, Calls::next);
   add("currval", 1, Calls::current);
   add("lastval", 0, Calls::last);
-  add("sequence_last_value", 1, Calls::given);
+  add("sequence_last_value", 1, Calls::state<&SequenceFunctions::given>);
+  add("sequence_uncalled_value", 1, Calls::state<&SequenceFunctions::uncalled>);
   add("setval", 2, Calls::set);
   add("setval", 3, Calls::set);
 }
@@ -206,10 +264,10 @@ Result<int64_t> SequenceFunctions::next(std::string_view name) {
     const auto drawn = ids_.next(id, course);
     if (!drawn) return std::unexpected(drawn.error());
     if (*drawn) return **drawn;
-    const bool up = found->sequence.increment > 0;
-    return fail(SqlState::sequence_generator_limit_exceeded, std::string{"reached "} + (up ? "maximum" : "minimum") + " value of sequence \"" +
-                                  found->table->name + "\" (" + std::to_string(up ? found->sequence.max : found->sequence.min) +
-                                  ")");
+    const auto goes_on = has_outgrown_type(ids_, *found->table);
+    if (!goes_on) return std::unexpected(goes_on.error());
+    if (*goes_on) return ids_.next(id, true);
+    return std::unexpected(sequence_used_up(name_of_sequence(*schema_, *found), found->sequence));
   };
   const auto number = repeated_.next(id, [&] { return drawn_.draw(id, fresh); });
   if (!number) return number;
@@ -241,18 +299,27 @@ Result<std::optional<int64_t>> SequenceFunctions::given(std::string_view name) {
   return found->sequence.value(std::max(**last + 1 - step, int64_t{1}));
 }
 
+Result<std::optional<int64_t>> SequenceFunctions::uncalled(std::string_view name) {
+  const auto found = find_sequence(*schema_, name);
+  if (!found) return no_sequence(name);
+  const auto first = ids_.uncalled(found->table->id);
+  if (!first) return std::unexpected(first.error());
+  if (!*first) return std::nullopt;
+  return found->sequence.value(static_cast<int64_t>(**first));
+}
+
 Result<int64_t> SequenceFunctions::set(std::string_view name, int64_t value, bool called) {
   const auto found = find_sequence(*schema_, name);
   if (!found) return no_sequence(name);
   const Sequence& sequence = found->sequence;
   if (const auto may = may_ ? may_(*found->table, Use::set) : Result<void>{}; !may) return std::unexpected(may.error());
-  if (value < sequence.min || value > sequence.max) {
+  if (value < sequence.min || (value > sequence.max && !has_outgrown_type(ids_, *found->table).value_or(false))) {
     return fail(SqlState::numeric_value_out_of_range, "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" +
-                                  found->table->name + "\" (" + std::to_string(sequence.min) + ".." +
+                                  name_of_sequence(*schema_, *found) + "\" (" + std::to_string(sequence.min) + ".." +
                                   std::to_string(sequence.max) + ")");
   }
   const uint64_t number = number_of(sequence, value);
-  if (auto done = ids_.restart(found->table->id, called ? number + course_of(sequence).step : number); !done)
+  if (auto done = ids_.restart(found->table->id, called ? number + course_of(sequence).step : number, called); !done)
     return std::unexpected(done.error());
   ++drawn_.sets;
   if (called) drawn_.note(found->table->id, static_cast<int64_t>(number));

@@ -15,6 +15,7 @@
 #include "sql/numbering/row_ids.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/schema_text/sequence_text.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 struct sqlite3;
 
@@ -35,6 +36,15 @@ struct FoundSequence {
 };
 /// True if the table is no sequence, and has a key that numbers its rows.
 inline bool has_key_sequence(const Table& table) { return table.rowid_alias != 0 && !Sequence::of(table); }
+/// Of a table with such a key: the record of its sequence, and how that counts.
+const KeySequence& key_sequence_of(const Table& table);
+Sequence counting_of_key(const Table& table);
+/// The last rowid that any table may draw: the end of its key's type, or of that of the key's sequence.
+int64_t last_drawn_rowid(const Table& table);
+/// Whether the counter is beyond that, where earlier releases did not stop it. Then it goes on. One metadata request at most.
+Result<bool> has_outgrown_type(RowIds& ids, const Table& table);
+/// 2200H or 22003, once that one is drawn.
+Error rowids_used_up(const Table& table);
 std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name);
 /// The name that catalogs show for the sequence of the table's INTEGER PRIMARY KEY. One that it has kept through a rename lasts until another
 /// object takes it. t_c_seq with the present names finds it too, as in releases before 0.4.0.
@@ -99,6 +109,8 @@ class SequenceFunctions {
   Result<int64_t> last() const;
   /// The highest that may have been given, by any session; nullopt: none ever was.
   Result<std::optional<int64_t>> given(std::string_view name);
+  /// The value that a restart or setval(..., false) has set, until somebody draws it; else nullopt.
+  Result<std::optional<int64_t>> uncalled(std::string_view name);
   Result<int64_t> set(std::string_view name, int64_t value, bool called);
 
   RowIds& ids_;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sql/schema_text/table_descriptor.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -86,7 +88,8 @@ std::string stored_spelling(const Schema& schema, std::string_view name) {
   if (!name.ends_with("_seq") || !is_twin(name)) return {};
   for (const auto& [id, table] : schema.tables) {  // of an INTEGER PRIMARY KEY: see find_sequence()
     const Column* const key = name.starts_with(table.name) ? table.column(table.rowid_alias) : nullptr;
-    if (key != nullptr && name == table.name + "_" + key->name + "_seq") return std::string{name};
+    if (key == nullptr || name != table.name + "_" + key->name + "_seq") continue;
+    if (descriptor_of(table).column(key->name).sequence.name.empty()) return std::string{name};
   }
   return {};
 }

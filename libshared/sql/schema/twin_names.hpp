@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "sql/parse/schema.hpp"
-#include "sql/schema_text/old_definitions.hpp"
+#include "sql/schema_text/stored_names.hpp"
 
 namespace ddb::sql {
 

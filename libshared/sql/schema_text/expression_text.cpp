@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <utility>
+
 #include "sql/schema_text/marks.hpp"
 
 namespace ddb::sql {
@@ -41,9 +44,24 @@ std::string ordered_labels(std::span<const std::string> labels) {
 
 ExpressionUses ExpressionUses::decode(const ParsedStatement& create, size_t first) {
   ExpressionUses out;
-  for (size_t i = first; i + 2 < create.tokens.size(); ++i) {
-    if (!create.is_identifier(i) || !create.symbol(i + 1, "(") || create.is(i - 1, "REFERENCES")) continue;
-    const std::string& name = *out.functions.insert(to_lower(create.name(i))).first;
+  struct OpenList {
+    size_t* most = nullptr;  // in `functions`; nullptr: it is no call
+    size_t items = 1;
+  };
+  std::vector<OpenList> open;
+  size_t* called = nullptr;  // by the token before
+  for (size_t i = first; i < create.tokens.size(); ++i) {
+    if (create.symbol(i, "(")) open.push_back({std::exchange(called, nullptr), create.symbol(i + 1, ")") ? 0U : 1U});
+    if (create.symbol(i, ",") && !open.empty()) ++open.back().items;
+    if (create.symbol(i, ")") && !open.empty()) {
+      if (size_t* const most = open.back().most) *most = std::max(*most, open.back().items);
+      open.pop_back();
+    }
+    if (create.is(i - 1, "COLLATE")) out.collations.insert(to_lower(create.name(i)));
+    const bool calls = create.is_identifier(i) && create.symbol(i + 1, "(") && !create.is(i - 1, "REFERENCES");
+    if (!calls || i + 2 == create.tokens.size()) continue;
+    const std::string name = to_lower(create.name(i));
+    called = &out.functions[name];
     if (name == "pg_call" || name == "pg_call_stable" || name == "pg_immutable") out.routines.insert(create.name(i + 2));
   }
   for (const std::string_view comment : comments_in(create.text)) {

@@ -4,6 +4,7 @@
 //   DEFAULT (pg_call('f()', '') /* default: f() */)
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -32,9 +33,11 @@ bool is_translated(std::string_view sql);
 /// Without labels it has an empty text.
 std::string ordered_labels(std::span<const std::string> labels);
 
-/// Of all expressions of a table or an index together.
+/// Of all expressions of one definition together.
 struct ExpressionUses {
-  std::set<std::string> functions = {};   // built in, in lower case; also other words before a parenthesis
+  /// Built in, in lower case, each with the most arguments that it gets; also other words before a parenthesis.
+  std::map<std::string, size_t> functions = {};
+  std::set<std::string> collations = {};  // in lower case
   std::set<std::string> routines = {};    // the stored names of users' functions
   std::vector<std::string> sources = {};  // also of DEFAULTs
   bool is_translated = false;             // as above

@@ -9,6 +9,7 @@
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/old_definitions.hpp"
 #include "sql/schema_text/sequence_text.hpp"
+#include "sql/schema_text/stored_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -116,6 +117,23 @@ std::string misplaced_object(const Schema& schema) {
   return {};
 }
 
+Result<void> check_stated_schemas(const Schema& before, const Schema& after, const StatedSchema& stated) {
+  Result<void> fits;
+  const auto check = [&](const auto& object, const std::string& stored) {
+    const std::string_view wanted = stated(stored);
+    if (wanted.empty() || wanted == temporary_schema || same_name(wanted, object.identity.schema)) return;
+    if (before.find_table(object.name) != nullptr || before.find_object(object.name) != nullptr) return;
+    if (wanted != "public" && after.find_namespace(wanted) == nullptr)
+      fits = fail(SqlState::invalid_schema_name, "schema \"" + std::string{wanted} + "\" does not exist");
+    else fits = fail(SqlState::serialization_failure, "another transaction has created a schema", "run the statement again");
+  };
+  if (!stated) return fits;
+  for (const auto& [id, table] : after.tables) check(table, table.name);
+  for (const ObjectMap* const objects : {&after.views, &after.types, &after.routines})
+    for (const auto& [id, object] : *objects) check(object, std::string{bare_stored_name(object)});
+  return fits;
+}
+
 std::string new_namespace(const Schema& schema, const std::string& name) {
   std::vector<std::string> outside;
   const auto add = [&](std::string_view stored) {
@@ -124,7 +142,7 @@ std::string new_namespace(const Schema& schema, const std::string& name) {
   for (const auto& [id, table] : schema.tables) {
     add(table.name);
     for (const Index& index : table.indexes) add(index.name);
-    for (const TableDescriptor::Column& column : descriptor_of(table).columns) add(column.sequence);
+    for (const TableDescriptor::Column& column : descriptor_of(table).columns) add(column.sequence.name);
   }
   for (const auto& [id, object] : schema.objects()) add(bare_stored_name(object));
   return with_names_outside(NamespaceDescriptor{name}.encode(), outside);

@@ -17,7 +17,7 @@ constexpr std::string_view mark_end = " */";
 constexpr std::string_view comment_begin = "/* comment: ";  // also of an index
 constexpr std::string_view typed_mark = "/* pg types */";
 constexpr std::string_view domain_begin = "/* domain ";
-constexpr std::string_view key_sequence_begin = "/* sequence: ";
+constexpr std::string_view key_sequence_begin = "/* sequence: ", key_sequence_comment_begin = "/* sequence comment: ";
 constexpr std::string_view expiry_begin = "/* ddb expire after ";
 constexpr std::string_view identity_always_mark = "/* identity always */", identity_by_default_mark = "/* identity */";
 constexpr std::string_view sequence_cache_begin = "/* cache ", sequence_bytes_begin = "/* bytes ";
@@ -46,6 +46,9 @@ constexpr std::string_view view_source_begin = "/* query: ", view_binding_begin 
 constexpr std::string_view definer_mark = "/* as owner */";
 constexpr std::string_view trigger_state_begin = "/* trigger ";
 constexpr std::string_view trigger_source_begin = "/* ";
+
+// Of a table in FROM.
+constexpr std::string_view locked_mark = "/* locked */";
 
 /// The block comments of SQL, or of a part of it that begins outside of a token. What literals, names and line comments hold is none.
 std::vector<std::string_view> comments_in(std::string_view sql);

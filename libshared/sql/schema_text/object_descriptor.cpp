@@ -181,6 +181,7 @@ ObjectDescriptor ObjectDescriptor::decode(std::string_view name, std::string_vie
   if (other) other->kind = kind;
   ObjectDescriptor out = other ? *std::move(other) : ObjectDescriptor{std::move(view)};
   out.comment = comment_behind(s, token_before_query(s));
+  out.uses = ExpressionUses::decode(s, token_before_query(s) + 1);
   return out;
 }
 

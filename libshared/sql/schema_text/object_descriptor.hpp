@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/expression_text.hpp"
 #include "sql/schema_text/module_table.hpp"
 #include "sql/schema_text/view_text.hpp"
 
@@ -106,6 +107,7 @@ struct ObjectDescriptor {
       object;
   ObjectKind kind = ObjectKind::view;
   std::string comment = {};  // of COMMENT ON
+  ExpressionUses uses = {};  // of the query that SQLite runs
 
   /// Of any CREATE VIEW, as `kind`, or else as the kind that it states or implies. One that does not fit is an ordinary view.
   static ObjectDescriptor decode(std::string_view name, std::string_view create, ObjectKind kind = ObjectKind::unstated);

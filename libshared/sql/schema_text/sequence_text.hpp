@@ -11,6 +11,9 @@
 
 namespace ddb::sql {
 
+/// The largest value of an integer type of this size.
+constexpr int64_t highest_in(int64_t bytes) { return bytes == 2 ? INT16_MAX : bytes == 4 ? INT32_MAX : INT64_MAX; }
+
 struct Sequence {
   int64_t start = 1;      // in [min, max]
   int64_t increment = 1;  // not zero

@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
 
 #include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/create_text.hpp"
@@ -11,6 +14,27 @@
 namespace ddb::sql {
 
 namespace {
+
+KeySequence key_sequence_in(std::string_view gap) {
+  const auto text = [&](std::string_view begin) { return mark_text(gap, begin).value_or(""); };
+  const auto number = [](std::string_view digits) {
+    int64_t value = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), value);
+    return value;
+  };
+  if (gap.size() < mark_end.size()) return {};
+  return {unescaped_from_mark(text(key_sequence_begin)), number(text(sequence_bytes_begin)), number(text(sequence_cache_begin)),
+          unescaped_from_mark(text(key_sequence_comment_begin))};
+}
+
+/// Each mark with its text, which is empty if it is not needed.
+std::array<std::pair<std::string_view, std::string>, 4> key_sequence_marks(const KeySequence& sequence) {
+  const auto stated = [](int64_t number) { return number == 0 ? "" : std::to_string(number); };
+  return {{{key_sequence_begin, sequence.name},
+           {sequence_bytes_begin, stated(sequence.bytes)},
+           {sequence_cache_begin, stated(sequence.cache)},
+           {key_sequence_comment_begin, sequence.comment}}};
+}
 
 /// Reads the elements of CREATE TABLE, each from left to right.
 class TableDecoder {
@@ -67,7 +91,7 @@ class TableDecoder {
   void read_column(TokenSpan element) {
     const std::string domain = unquote(mark_text(gap_behind(s_, at_), domain_begin).value_or(""));
     out_.columns.push_back({.name = take_name(), .comment = comment_behind(s_, element.first), .domain = domain});
-    out_.columns.back().sequence = unescaped_from_mark(mark_text(gap_behind(s_, element.first), key_sequence_begin).value_or(""));
+    out_.columns.back().sequence = key_sequence_in(gap_behind(s_, element.first));
     const auto text = mark_text(s_.cut(element), expiry_begin);
     if (!text) return;
     if (auto rule = parse_expiry_rule(*text)) out_.expiry.emplace_back(*std::move(rule)).column = out_.columns.back().name;
@@ -223,13 +247,20 @@ std::string_view find_domain_clause(const ParsedStatement& create, std::string_v
   return rest.substr(0, rest.find_first_not_of(' ', mark.size()));
 }
 
-std::string key_sequence_clause(std::string_view sequence) {
-  return fmt::format("{}{}{} ", key_sequence_begin, escaped_for_mark(sequence), mark_end);
+std::string key_sequence_clause(const KeySequence& sequence) {
+  std::string out;
+  for (const auto& [begin, text] : key_sequence_marks(sequence))
+    if (!text.empty()) out += fmt::format("{}{}{} ", begin, escaped_for_mark(text), mark_end);
+  return out;
 }
 
-std::string with_key_sequence(std::string_view create, std::string_view column, std::string_view sequence) {
-  const ParsedStatement s = parse_statement(create);
-  return with_mark_behind(s, column_definition(s, column).first, key_sequence_begin, sequence);
+std::string with_key_sequence(std::string_view create, std::string_view column, const KeySequence& sequence) {
+  std::string out{create};
+  for (const auto& [begin, text] : key_sequence_marks(sequence)) {
+    const ParsedStatement s = parse_statement(out);
+    out = with_mark_behind(s, column_definition(s, column).first, begin, text);
+  }
+  return out;
 }
 
 std::string rowid_type_clause(std::string_view type) { return fmt::format(" CONSTRAINT {} NOT NULL", type); }

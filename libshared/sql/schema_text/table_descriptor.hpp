@@ -20,14 +20,23 @@ namespace ddb::sql {
 
 enum class KeyAction : uint8_t { no_action, restrict_, set_null, set_default, cascade };
 
+/// The sequence of an INTEGER PRIMARY KEY. Its counter is that of the table's rowids, so it counts by one from 1, to the end of its type.
+struct KeySequence {
+  std::string name = {};  // stored; empty: t_c_seq, after the table and the column
+  int64_t bytes = 0;      // of its type; zero: it has the column's
+  int64_t cache = 0;      // zero: not stated
+  std::string comment = {};
+
+  bool operator==(const KeySequence&) const = default;
+};
+
 struct TableDescriptor {
   struct Column {
     std::string name = {};
     std::string comment = {};
     std::string domain = {};      // its stored name; empty: none, or an earlier release has declared the column
     std::string generation = {};  // what it is generated from, in parentheses
-    std::string sequence =
-        {};  // of an INTEGER PRIMARY KEY: the name that its sequence had before the table or column was renamed
+    KeySequence sequence = {};    // if it is the INTEGER PRIMARY KEY
   };
 
   struct Constraint {
@@ -96,10 +105,10 @@ std::string with_domain(std::string_view create, std::string_view column, std::s
 std::string with_second_not_null(std::string_view create, std::string_view column);
 /// The domain_clause() of a column, as a part of the statement's text; empty: it has none.
 std::string_view find_domain_clause(const ParsedStatement& create, std::string_view column);
-/// The CREATE TABLE with this TableDescriptor::Column::sequence, which may be empty.
-std::string with_key_sequence(std::string_view create, std::string_view column, std::string_view sequence);
+/// The CREATE TABLE with this TableDescriptor::Column::sequence.
+std::string with_key_sequence(std::string_view create, std::string_view column, const KeySequence& sequence);
 /// The same as what follows the name of a new column.
-std::string key_sequence_clause(std::string_view sequence);
+std::string key_sequence_clause(const KeySequence& sequence);
 /// What follows INTEGER for TableDescriptor::rowid_type.
 std::string rowid_type_clause(std::string_view type);
 /// What follows REFERENCES and the parent for ForeignKey::full.

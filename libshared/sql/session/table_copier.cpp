@@ -28,7 +28,10 @@ Executed TableCopier::create_as(const ParsedStatement& s) {
   const auto create = definition_for_query(s);
   if (!create) return std::unexpected(create.error());
   if (auto defined = executor_.schema_editor().define(*create); !defined) return std::unexpected(defined.error());
-  return undo_on_failure(s, mark, fill(fmt::format("INSERT INTO main.{} {}", quote_name(head.table), s.cut(head.select))));
+  SqlResult<void> filled;
+  const std::string insert = fmt::format("INSERT INTO main.{} {}", quote_name(head.table), s.cut(head.select));
+  privileges_.while_defining(work_.schema()->find_table(head.table)->id, [&] { filled = fill(insert); });
+  return undo_on_failure(s, mark, filled);
 }
 
 /// SQLite writes it for a temporary table of the same name.

@@ -11,6 +11,18 @@ IndexEntry rowid_claim(const Table& table, int64_t rowid) {
   return claim;
 }
 
+StageRowids::OfTable::OfTable(const Table* of) : table{of}, course{.last = static_cast<uint64_t>(last_drawn_rowid(*of))} {}
+
+Result<int64_t> StageRowids::OfTable::next(RowIds& ids) {
+  if (course.last == Course{}.last) return ids.next(table->id, table->autoincrement);
+  const auto given = ids.next(table->id, course, table->autoincrement);
+  if (given && *given) return **given;
+  const auto goes_on = given ? has_outgrown_type(ids, *table) : std::unexpected(given.error());
+  if (!goes_on || !*goes_on) return std::unexpected(goes_on ? rowids_used_up(*table) : goes_on.error());
+  course = {};
+  return ids.next(table->id, table->autoincrement);
+}
+
 StageRowids::OfTable& StageRowids::of(const Table& table) { return tables_.try_emplace(table.id, &table).first->second; }
 
 void StageRowids::begin_statement() {
@@ -69,7 +81,7 @@ Result<void> StageRowids::fill(OfTable& own, size_t count) {
   if (has_other_key && own.fresh.empty()) {
     if (auto may = used_.before_drawing(*own.table); !may) return std::unexpected(may.error());
   }
-  const auto fresh = [&] { return row_ids_.next(own.table->id, own.table->autoincrement); };
+  const auto fresh = [&] { return own.next(row_ids_); };
   while (own.reserved.size() < count) {
     const auto earlier = watcher_ != nullptr ? watcher_->earlier_rowid(own.table->id) : std::nullopt;
     // A watcher remembers rowids itself, and two records of them would give one twice.

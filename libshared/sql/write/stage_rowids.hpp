@@ -58,9 +58,12 @@ class StageRowids {
     bool is_earlier;  // an earlier attempt has drawn it
   };
   struct OfTable {
-    explicit OfTable(const Table* of) : table{of} {}
+    explicit OfTable(const Table* of);
+    /// Returns an unused rowid. Fails as RowIds::next(), and with rowids_used_up().
+    Result<int64_t> next(RowIds& ids);
 
     const Table* table;
+    Course course;                   // ends with the key's type
     std::optional<int64_t> drawn;    // the rowid drawn last
     std::optional<int64_t> brought;  // the highest one that a row brought, not told to row_ids_ yet
     std::optional<int64_t> sole;     // that the row which is written has drawn: see begin_row()

@@ -9,11 +9,21 @@
 #include "proto/changes.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/write/transaction.hpp"
 
 namespace ddb::sql {
 
 namespace {
+
+/// No block may reach beyond the key's type, or take much of a smallint's numbers.
+uint64_t ids_to_lease_behind(const Table& table, int64_t rowid) {
+  const auto is_near = [&](int64_t end) { return rowid <= end && rowid > end - int64_t{RowIds::block_max}; };
+  if (!is_near(INT16_MAX) && !is_near(INT32_MAX)) return RowIds::block_max;
+  const std::string_view type = descriptor_of(table).rowid_type;
+  const int64_t end = type == "int2" ? INT16_MAX : INT32_MAX;
+  return type.empty() || !is_near(end) ? RowIds::block_max : std::min(static_cast<uint64_t>(end - rowid), RowIds::block_min);
+}
 
 constexpr size_t rowid_tables_max = 16;
 constexpr uint64_t rowid_guard_index = INT64_MAX;  // no index has this id
@@ -124,7 +134,7 @@ void UsedRowids::add(const Table& table, int64_t rowid) {
 Result<void> UsedRowids::observe(const Table& table, int64_t rowid) {
   const auto found = tables_.empty() || rowid < 1 ? tables_.end() : tables_.find(row_prefix(table));
   if (found != tables_.end()) ++found->second.observed;
-  return row_ids_.observe(table.id, rowid, table.autoincrement);
+  return row_ids_.observe(table.id, rowid, table.autoincrement, ids_to_lease_behind(table, rowid));
 }
 
 Result<void> UsedRowids::before_drawing(const Table& table) {

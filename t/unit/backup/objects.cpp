@@ -23,3 +23,19 @@ TEST_CASE("a restored table brings what it uses, and nothing that only a comment
   for (const auto& [id, view] : chosen->schema.objects()) names += view.name + " ";
   CHECK(names == "shop. shop.mood pair years twice(int) ");
 }
+
+TEST_CASE("the body of a restored function brings what its names mean, however they are spelled") {
+  const auto shadow = sql::ShadowCatalog::open({});
+  REQUIRE(shadow);
+  const sql::EnumDescriptor type{{"a"}};
+  const sql::RoutineDescriptor routine{R"(CREATE FUNCTION f() AS $$SELECT '"', 'a'::mood, 'a'::"Zoo" . "odd kind"$$)"};
+  for (const std::string& ddl :
+       {sql::NamespaceDescriptor{"shop"}.encode(), sql::NamespaceDescriptor{"Zoo"}.encode(), type.encode("shop.mood"),
+        type.encode("Zoo.mood"), type.encode("Zoo.odd kind"), routine.encode("shop.f()")})
+    REQUIRE((*shadow)->execute(ddl));
+  const auto chosen = backup::choose_objects((*shadow)->schema(), {"shop.f()"}, "", "now");
+  REQUIRE(chosen);
+  std::string names;
+  for (const auto& [id, object] : chosen->schema.objects()) names += object.name + ", ";
+  CHECK(names == "shop., Zoo., shop.mood, Zoo.odd kind, shop.f(), ");
+}

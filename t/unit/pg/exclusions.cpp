@@ -42,6 +42,25 @@ TEST_CASE("EXCLUDE holds for sessions of SQLite's dialect, however they write a 
   CHECK(state_of("(5,10)").empty());
 }
 
+TEST_CASE("SC11: what release 0.4.0 cannot compute takes level 14") {
+  const auto takes_14 = [](const std::string& definition) {
+    Talk talk;
+    REQUIRE(does(talk,
+                 "CREATE DOMAIN small AS int CHECK (VALUE < 9); CREATE TYPE span AS RANGE (subtype = float8);"
+                 "CREATE TABLE t (id serial PRIMARY KEY, s text); CREATE " +
+                     definition));
+    return sql::level_of(*talk.memory.catalog->schema()).number == 14;
+  };
+  CHECK(takes_14("VIEW v AS SELECT (random() * 9)::int::small"));
+  CHECK(takes_14("VIEW v AS SELECT s::span[] FROM t"));
+  CHECK(takes_14("VIEW v AS SELECT id FROM t ORDER BY ARRAY[s COLLATE \"de-x-icu\"]"));
+  CHECK(takes_14("VIEW v AS TABLE t_id_seq"));
+  CHECK(takes_14("TABLE u (a small[])"));
+  CHECK(takes_14("TABLE u (a text CHECK (a = current_setting('app.tenant')))"));
+  CHECK_FALSE(takes_14("VIEW v AS SELECT s::int[], id::small, random(), 'pg_let(1, 2)' FROM t"));
+  CHECK_FALSE(takes_14("TABLE u (a span[], b uuid DEFAULT gen_random_uuid(), c int DEFAULT floor(random() * 9), d small)"));
+}
+
 TEST_CASE("SC11: what earlier releases would misread or not enforce takes level 8") {
   const auto level_after = [](const char* definition) {
     Talk talk;

@@ -219,3 +219,15 @@ TEST_CASE("a trigger of a temporary table can be replaced and dropped") {
   REQUIRE(does(talk, "DROP TRIGGER a ON t"));
   CHECK(rows(talk, "INSERT INTO t VALUES ('own') RETURNING n") == "own");
 }
+
+TEST_CASE("a serial key wastes few numbers and stops with its type, unless an earlier release has counted past that") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (id smallserial PRIMARY KEY, n int); INSERT INTO t (n) SELECT generate_series(1, 1000)"));
+  const uint64_t table = talk.memory.catalog->schema()->find_table("t")->id;
+  sql::RowIds elsewhere{talk.memory.meta, talk.memory.kv, 1};
+  CHECK(elsewhere.last(table).value() == 1024);
+  CHECK(rows(talk, "INSERT INTO t VALUES (32766); INSERT INTO t (n) VALUES (1) RETURNING id") == "32767");
+  CHECK(rows(talk, "INSERT INTO t (n) VALUES (1)").starts_with("E 2200H"));
+  REQUIRE(elsewhere.set(table, 40'000));
+  CHECK(rows(talk, "INSERT INTO t (n) VALUES (1); SELECT nextval('t_id_seq')") == "40001");
+}

@@ -60,12 +60,14 @@ From read_transition_table(const From& bound) {
 From read_sequence(const From& bound) {
   const std::string name = sql::quote_name(bound.name);
   const Value last = call("sequence_last_value", oid::int8, {name});
-  return subquery_source({.targets = {{"last_value", call("coalesce", oid::int8, {last, column_value("", "seqstart")})},
-                                      {"log_cnt", integer_constant(0)},
-                                      {"is_called", null_test(last, true)}},
-                          .from = {From{.name = "pg_sequence"}},
-                          .where = infix(column_value("", "seqrelid"), Operator::equal, call("pg_regclass", regclass, {name}))},
-                         bound.id);
+  const Value uncalled = call("sequence_uncalled_value", oid::int8, {name});
+  const Value value = call("coalesce", oid::int8, {uncalled, last, column_value("", "seqstart")});
+  const Value given = call("iif", oid::int8, {null_test(uncalled, false), last, null_value(last.kind)});
+  return subquery_source(
+      {.targets = {{"last_value", value}, {"log_cnt", integer_constant(0)}, {"is_called", null_test(given, true)}},
+       .from = {From{.name = "pg_sequence"}},
+       .where = infix(column_value("", "seqrelid"), Operator::equal, call("pg_regclass", regclass, {name}))},
+      bound.id);
 }
 
 From read_sqlite_function(Rewriter& rewriter, From function) {

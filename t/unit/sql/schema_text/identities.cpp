@@ -7,6 +7,7 @@
 #include "sql/schema/schema_merge.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "unit/sql/database.hpp"
 
 using namespace ddb;
 using namespace ddb::sql;
@@ -63,4 +64,19 @@ TEST_CASE("identities: a transaction conflicts with another that changes what it
   };
   CHECK(merges(R"(CREATE TABLE "other.2024" (a))"));
   CHECK(!merges(R"(CREATE TABLE "audit.2024" (a))"));
+}
+
+TEST_CASE("identities: an object is not made in another schema than its statement has named") {
+  test::Database db;
+  std::string_view named = "shop";
+  const auto session = db.session({.stated_schema = [&](const std::string&) { return named; }});
+  SUBCASE("alone") {}
+  SUBCASE("in a transaction") { REQUIRE(session->execute("BEGIN")); }
+  const std::string create = R"(CREATE TABLE "shop.item" (a))";
+  CHECK(test::error_of(*session, create).sqlstate == "3F000");
+  REQUIRE(session->execute(NamespaceDescriptor{"shop"}.encode()));
+  named = "public";
+  CHECK(test::error_of(*session, create).sqlstate == "40001");
+  named = "shop";
+  CHECK(session->execute(create));
 }
