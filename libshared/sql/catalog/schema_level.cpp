@@ -121,7 +121,8 @@ bool takes_level_13(const Table& table) {
 
 /// The functions that release 0.4.0 lacks, each from this number of arguments on. scripts/check-upgrade compares the two programs.
 constexpr std::pair<const char*, size_t> functions_of_level_14[]{
-    {"pg_let", 0}, {"pg_hold", 0}, {"pg_held", 0}, {"pg_typed", 0}, {"pg__range", 3}, {"sequence_uncalled_value", 0},
+    {"pg_let", 0},         {"pg_hold", 0},          {"pg_held", 0},
+    {"pg_typed", 0},       {"pg__range", 3},        {"sequence_uncalled_value", 0},
     {"pg_interval_of", 0}, {"pg_interval_part", 0}, {"pg_spread", 0}};
 
 bool computes_at_level_14(const ExpressionUses& uses) {
