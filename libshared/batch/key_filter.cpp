@@ -17,10 +17,6 @@ constexpr uint64_t bitmap_bytes_per_key = 8;
 constexpr size_t bloom_base_bytes = 1 << 10;
 constexpr size_t bloom_bytes_per_key = 2;
 
-KeyWords hashed_words(const Vector& values, codec::Collation collation) {
-  return key_words(values, {collation}, [](BytesView text) { return static_cast<int64_t>(hash_bytes(text)); });
-}
-
 /// The bits of one key: two in each of two adjacent bytes, so a test reads one cache line.
 struct BloomBits {
   BloomBits(const KeyWords& keys, uint32_t row, size_t bytes) {
@@ -39,7 +35,7 @@ struct BloomBits {
 std::optional<KeyFilter> KeyFilter::of(const Vector& keys, codec::Collation order) {
   const size_t count = keys.dictionary ? std::min(keys.size, keys.dictionary->size()) : keys.size;
   if (count > bytes_max && keys.type != Type::integer) return std::nullopt;
-  const KeyWords words = hashed_words(keys, order);
+  const KeyWords words = key_words(keys, {order});
   Rows rows;
   bool are_integers = true;
   int64_t low = INT64_MAX, high = INT64_MIN;
@@ -76,7 +72,7 @@ std::optional<KeyFilter> KeyFilter::of(const Vector& keys, codec::Collation orde
 void KeyFilter::apply(const Vector& values, Rows& rows) const {
   DDB_ASSERT(values.size == rows.size());
   if (bits.size() < (base ? 1U : 2U)) return rows.clear();
-  const KeyWords words = hashed_words(values, collation);
+  const KeyWords words = key_words(values, {collation});
   const BytesView bytes = bits;
   size_t kept = 0;
   if (base) {

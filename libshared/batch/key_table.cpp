@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/prefetch.hpp"
 
 namespace ddb::batch {
 
@@ -16,7 +17,7 @@ constexpr uint64_t key_array_spread = 16;
 /// Rows between the prefetch of a slot and its use.
 constexpr size_t slot_prefetch_distance = 16;
 
-uint32_t hash_tuple(const uint64_t* tuple, size_t width) {
+inline uint32_t hash_tuple(const uint64_t* tuple, size_t width) {
   uint64_t hash = tuple[width - 1];
   for (size_t i = 0; i + 1 < width; ++i) hash = hash_word(hash + tuple[i]);
   return static_cast<uint32_t>(hash);
@@ -44,6 +45,56 @@ void append_key_digits(const Vector& column, std::span<uint32_t> numbers) {
   else append(column.integers.get(), static_cast<uint32_t>(column.low));
 }
 
+/// Gives rows the same number, below keys.size, only if they have the same key. `numbers` must be zeros.
+/// Returns the first row with each number, or none if the encodings allow too many keys.
+Rows sample_few_keys(const Chunk& keys, std::span<uint32_t> numbers) {
+  uint64_t possible = 1;
+  for (const Vector& column : keys.columns) possible = std::min<uint64_t>(possible * possible_values(column), UINT32_MAX);
+  if (possible > keys.size / 2) return {};
+  for (const Vector& column : keys.columns) append_key_digits(column, numbers);
+  Rows samples(possible), is_sampled(possible);
+  size_t count = 0;
+  for (uint32_t row = 0; row < numbers.size() && count < possible; ++row) {
+    if (is_sampled[numbers[row]] != 0) continue;
+    is_sampled[numbers[row]] = 1;
+    samples[count++] = row;
+  }
+  samples.resize(count);
+  return samples;
+}
+
+/// Sets the flag of each row that is encoded otherwise than the one before it. Returns true if that leaves a third unset.
+bool flag_key_changes(const Chunk& keys, std::span<uint32_t> flags) {
+  const auto flag = [flags](const auto* items) {
+    if (items == nullptr) return;
+    for (size_t row = 1; row < flags.size(); ++row) flags[row] |= uint32_t{items[row] != items[row - 1]};
+  };
+  for (const Vector& column : keys.columns) {
+    if (column.reals) return false;
+    flag(column.nulls.get());
+    flag(column.scales.get());
+    flag(column.codes.get());
+    flag(column.integers.get());
+  }
+  flags[0] = 1;
+  return 3 * static_cast<size_t>(std::ranges::count(flags, 0U)) >= flags.size();
+}
+
+/// Like sample_few_keys(), for keys that repeat in consecutive rows, as the first columns of a primary key do.
+Rows sample_runs(const Chunk& keys, std::span<uint32_t> numbers) {
+  constexpr uint32_t trial_rows = 64;
+  if (!flag_key_changes(keys, numbers.first(std::min(keys.size, trial_rows))) || !flag_key_changes(keys, numbers)) return {};
+  Rows samples(keys.size);
+  uint32_t count = 0;
+  for (uint32_t row = 0; row < numbers.size(); ++row) {
+    samples[count] = row;
+    count += numbers[row];
+    numbers[row] = count - 1;
+  }
+  samples.resize(count);
+  return samples;
+}
+
 }  // namespace
 
 template <class Predicate>
@@ -58,8 +109,13 @@ uint32_t KeyTable::Index::find_or_add(uint32_t hash, uint32_t new_id, Predicate 
 
 void KeyTable::Index::reserve(size_t count) {
   if (2 * count < slots_.size()) return;
-  for (const Slot& slot : std::exchange(slots_, std::vector<Slot>(std::bit_ceil(2 * count + 16))))
-    if (slot.id != no_row) find_or_add(slot.hash, slot.id, [](uint32_t) { return false; });
+  std::vector<Slot> old = std::exchange(slots_, std::vector<Slot>(std::bit_ceil(2 * count + 16)));
+  size_t used = 0;
+  for (const Slot slot : old) {  // without a branch, which would be mispredicted for every other slot
+    old[used] = slot;
+    used += size_t{slot.id != no_row};
+  }
+  for (const Slot& slot : std::span{old}.first(used)) find_or_add(slot.hash, slot.id, [](uint32_t) { return false; });
 }
 
 KeyTable::KeyTable(std::vector<Equality> columns)
@@ -87,18 +143,11 @@ void KeyTable::look_up(const Chunk& keys, Rows& ids, Rows* added) {
     if (std::exchange(size_, 1) == 0) added->push_back(0);
     return;
   }
-  uint64_t possible = 1;
-  for (const Vector& column : keys.columns) possible = std::min<uint64_t>(possible * possible_values(column), UINT32_MAX);
-  if (possible > keys.size / 2) return look_up_each(keys, ids, added);
-
-  for (const Vector& column : keys.columns) append_key_digits(column, ids);
-  Rows id_of_number(possible, no_row), samples, sample_ids;
-  for (uint32_t row = 0; row < ids.size() && samples.size() < possible; ++row) {
-    if (id_of_number[ids[row]] != no_row) continue;
-    id_of_number[ids[row]] = 0;
-    samples.push_back(row);
-  }
+  Rows samples = sample_few_keys(keys, ids), sample_ids;
+  if (samples.empty()) samples = sample_runs(keys, ids);
+  if (samples.empty()) return look_up_each(keys, ids, added);
   look_up_each(gather(keys, samples), sample_ids, added);
+  Rows id_of_number(keys.size);
   for (size_t i = 0; i < samples.size(); ++i) id_of_number[ids[samples[i]]] = sample_ids[i];
   for (uint32_t& id : ids) id = id_of_number[id];
   if (added != nullptr)
@@ -107,12 +156,16 @@ void KeyTable::look_up(const Chunk& keys, Rows& ids, Rows* added) {
 
 void KeyTable::look_up_each(const Chunk& keys, Rows& ids, Rows* added) {
   std::vector<KeyWords> words;
-  for (size_t i = 0; i < columns_.size(); ++i)
-    words.push_back(key_words(keys.columns[i], columns_[i], [&](BytesView text) { return text_id(text, added != nullptr); }));
+  const InternTexts to_ids = [&](std::span<const BytesView> texts, std::span<uint64_t> hashes) {
+    intern(texts, hashes, added != nullptr);
+  };
+  for (size_t i = 0; i < columns_.size(); ++i) words.push_back(key_words(keys.columns[i], columns_[i], to_ids));
   if (added != nullptr && words.size() == 1) choose_layout(words[0], keys.size);
   ids.resize(keys.size);
-  if (array_.empty()) look_up_in_index(words, ids, added);
-  else look_up_in_array(words[0], ids, added);
+  if (!array_.empty()) look_up_in_array(words[0], ids, added);
+  else if (width_ == 2) look_up_in_index<2>(words, ids, added);
+  else if (width_ == 3) look_up_in_index<3>(words, ids, added);
+  else look_up_in_index<0>(words, ids, added);
 }
 
 void KeyTable::look_up_in_array(const KeyWords& keys, Rows& ids, Rows* added) {
@@ -143,8 +196,10 @@ void KeyTable::look_up_in_array(const KeyWords& keys, Rows& ids, Rows* added) {
   }
 }
 
+/// A `known_width` other than 0 lets the compiler unroll the loops over a tuple.
+template <size_t known_width>
 void KeyTable::look_up_in_index(std::span<const KeyWords> keys, Rows& ids, Rows* added) {
-  const size_t count = ids.size(), width = width_;
+  const size_t count = ids.size(), width = known_width != 0 ? known_width : width_;
   std::vector<uint64_t> tuples(count * width);
   for (size_t i = 0; i < keys.size(); ++i) {
     for (uint32_t row = 0; row < count; ++row) {
@@ -160,23 +215,38 @@ void KeyTable::look_up_in_index(std::span<const KeyWords> keys, Rows& ids, Rows*
     index_.prefetch(hashes[row + slot_prefetch_distance]);
     const uint64_t* const tuple = &tuples[row * width];
     ids[row] = index_.find_or_add(hashes[row], added != nullptr ? size_ : no_row, [&](uint32_t id) {
-      size_t same = 0;
-      while (same < width && tuple[same] == tuples_[id * width + same]) ++same;
-      return same == width;
+      uint64_t difference = 0;
+      for (size_t i = 0; i < width; ++i) difference |= tuple[i] ^ tuples_[id * width + i];
+      return difference == 0;
     });
     if (ids[row] != size_) continue;
     ++size_;
-    tuples_.insert(tuples_.end(), tuple, tuple + width);
+    for (size_t i = 0; i < width; ++i) tuples_.push_back(tuple[i]);
     added->push_back(static_cast<uint32_t>(row));
   }
 }
 
-/// Returns no_row, which no tuple has, for an unknown text that it does not add.
-uint32_t KeyTable::text_id(BytesView text, bool adds) {
-  text_index_.reserve(texts_.size() + 1);
-  const uint32_t id = text_index_.find_or_add(static_cast<uint32_t>(hash_bytes(text)), adds ? texts_.size() : no_row,
-                                              [&](uint32_t known) { return texts_.bytes(known) == text; });
-  return id == texts_.size() ? texts_.add(Cell::of_text(text)) : id;
+/// An unknown text that it does not add gets no_row, which no tuple has.
+/// Slot, offset and bytes are three cache misses in a row. Each has a loop of its own, in which those of many texts overlap.
+void KeyTable::intern(std::span<const BytesView> texts, std::span<uint64_t> words, bool adds) {
+  text_index_.reserve(texts_.size() + (adds ? texts.size() : 0));
+  Rows likely(texts.size());
+  for (size_t i = 0; i < texts.size(); ++i) {
+    text_index_.prefetch(static_cast<uint32_t>(words[std::min(i + slot_prefetch_distance, texts.size() - 1)]));
+    likely[i] = text_index_.find_or_add(static_cast<uint32_t>(words[i]), no_row, [](uint32_t) { return true; });
+  }
+  for (const uint32_t id : likely) {
+    const BytesView known = id != no_row ? texts_.bytes(id) : BytesView{};
+    prefetch_memory(known.data());
+    prefetch_memory(known.data() + known.size());
+  }
+  for (size_t i = 0; i < texts.size(); ++i) {
+    const auto is_text_of = [&](uint32_t id) { return texts_.bytes(id) == texts[i]; };
+    const bool is_settled = likely[i] != no_row ? is_text_of(likely[i]) : !adds;
+    words[i] = is_settled ? likely[i]
+                          : text_index_.find_or_add(static_cast<uint32_t>(words[i]), adds ? texts_.size() : no_row, is_text_of);
+    if (words[i] == texts_.size()) texts_.add(Cell::of_text(texts[i]));
+  }
 }
 
 /// Afterwards the array covers these keys, or is empty. Its margins make it grow geometrically, which bounds the rebuilding.

@@ -11,8 +11,8 @@ namespace ddb::batch {
 
 /// Gives each distinct key an id: 0, 1, 2 ... in order of first appearance. NULL equals NULL, and keys of no columns are all equal.
 ///
-/// Texts are interned, so all keys are tuples of words. Two cases need no hashing: a chunk that can have only a few keys looks each up
-/// once, and keys of one column whose words lie close together index an array.
+/// Texts are interned, so all keys are tuples of words. A chunk that can have only a few keys, or has runs of them, looks each up
+/// once. Keys of one column whose words lie close together index an array instead of a hash table.
 class KeyTable {
  public:
   explicit KeyTable(std::vector<Equality> columns);
@@ -49,9 +49,10 @@ class KeyTable {
   void look_up(const Chunk& keys, Rows& ids, Rows* added);
   void look_up_each(const Chunk& keys, Rows& ids, Rows* added);
   void look_up_in_array(const KeyWords& keys, Rows& ids, Rows* added);
+  template <size_t known_width>
   void look_up_in_index(std::span<const KeyWords> keys, Rows& ids, Rows* added);
 
-  uint32_t text_id(BytesView text, bool adds);
+  void intern(std::span<const BytesView> texts, std::span<uint64_t> words, bool adds);
   void choose_layout(const KeyWords& keys, uint32_t count);
 
   std::vector<Equality> columns_;

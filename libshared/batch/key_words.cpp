@@ -3,7 +3,9 @@
 #include <bit>
 #include <cmath>
 #include <cstring>
+#include <deque>
 #include <utility>
+#include <vector>
 
 #include "codec/decimal_order.hpp"
 
@@ -12,6 +14,7 @@ namespace ddb::batch {
 namespace {
 
 constexpr uint8_t decimal_tag(int scale) { return static_cast<uint8_t>(32 + scale); }
+constexpr bool is_tag_of_bytes(uint8_t tag) { return Type{tag} == Type::text || Type{tag} == Type::blob; }
 
 /// Returns the same text for all that are equal by the collation. It may point into `storage`.
 BytesView folded_key(BytesView text, codec::Collation collation, Bytes& storage) {
@@ -58,44 +61,66 @@ KeyWords words_of_integers(const Vector& values, uint8_t tag) {
   return out;
 }
 
-}  // namespace
-
-KeyWords key_words(const Vector& values, Equality equality, const std::function<int64_t(BytesView)>& word_of) {
-  if (values.type == Type::integer || is_moment(values.type)) return words_of_integers(values, std::to_underlying(values.type));
-  if (values.type == Type::decimal && !values.scales && (values.scale == 0 || equality.collation != codec::Collation::decimal))
-    return words_of_integers(values, decimal_tag(values.scale));
-
+KeyWords words_of_cells(const Vector& values, Equality equality, const InternTexts& intern) {
   KeyWords out;
   int64_t* const words = allocate(out.words, values.size);
   uint8_t* const tags = allocate(out.tags, values.size);
-  const bool repeats_codes = values.dictionary && values.dictionary->size() / 4 < values.size;
-  Rows first_with_code(repeats_codes ? values.dictionary->size() : 0, no_row);
-  Bytes storage;
+  const bool has_plain_texts = values.type == Type::text && equality.collation == codec::Collation::binary;
+  std::vector<BytesView> texts;
+  texts.reserve(values.size);
+  std::deque<Bytes> folded(1);
   for (uint32_t row = 0; row < values.size; ++row) {
-    if (repeats_codes && !values.is_null(row)) {
-      uint32_t& first = first_with_code[values.codes[row]];
-      if (first != no_row) {
-        words[row] = words[first];
-        tags[row] = tags[first];
-        continue;
-      }
-      first = row;
+    const BytesView plain = has_plain_texts && !values.is_null(row) ? values.dictionary->bytes(values.codes[row]) : BytesView{};
+    if (plain.size() > sizeof(TextBuffer) || (!plain.empty() && plain.front() > '9')) {  // it cannot be parsed
+      tags[row] = std::to_underlying(Type::text);
+      texts.push_back(plain);
+      continue;
     }
-    const Cell cell = canonical_key(values.cell(row), equality, storage);
-    words[row] = cell.type == Type::text || cell.type == Type::blob ? word_of(cell.bytes) : cell.number;
+    if (!folded.back().empty()) folded.emplace_back();
+    const Cell cell = canonical_key(values.cell(row), equality, folded.back());
+    words[row] = cell.number;
     tags[row] = cell.type == Type::decimal ? decimal_tag(cell.scale) : std::to_underlying(cell.type);
+    if (is_tag_of_bytes(tags[row])) texts.push_back(cell.bytes);
   }
+  if (texts.empty()) return out;
+  std::vector<uint64_t> text_words(texts.size());
+  for (size_t i = 0; i < texts.size(); ++i) text_words[i] = hash_bytes(texts[i]);
+  if (intern) intern(texts, text_words);
+  for (size_t row = 0, next = 0; row < values.size; ++row)
+    if (is_tag_of_bytes(tags[row])) words[row] = static_cast<int64_t>(text_words[next++]);
   return out;
 }
 
+}  // namespace
+
+KeyWords key_words(const Vector& values, Equality equality, const InternTexts& intern) {
+  if (values.type == Type::integer || is_moment(values.type)) return words_of_integers(values, std::to_underlying(values.type));
+  if (values.type == Type::decimal && !values.scales && (values.scale == 0 || equality.collation != codec::Collation::decimal))
+    return words_of_integers(values, decimal_tag(values.scale));
+  if (!values.dictionary || values.dictionary->size() >= values.size) return words_of_cells(values, equality, intern);
+
+  const Repeats repeats = find_repeats(values);
+  const KeyWords each = words_of_cells(gather(values, repeats.firsts), equality, intern);
+  const uint32_t* const places = repeats.places.data();
+  return {make_array<int64_t>(values.size, [places, words = each.words.get()](size_t row) { return words[places[row]]; }),
+          make_array<uint8_t>(values.size, [places, tags = each.tags.get()](size_t row) { return tags[places[row]]; })};
+}
+
 uint64_t hash_bytes(BytesView bytes) {
+  constexpr size_t word_bytes = sizeof(uint64_t);
+  const auto word_at = [&](size_t at) {
+    uint64_t word = 0;
+    std::memcpy(&word, bytes.data() + at, word_bytes);
+    return std::endian::native == std::endian::little ? word : std::byteswap(word);
+  };
   uint64_t hash = bytes.size();
-  for (uint64_t word = 0; bytes.size() >= sizeof word; bytes.remove_prefix(sizeof word)) {
-    std::memcpy(&word, bytes.data(), sizeof word);
-    hash = hash_word(hash + (std::endian::native == std::endian::little ? word : std::byteswap(word)));
+  if (bytes.size() < word_bytes) {
+    for (const char byte : bytes) hash = hash << 8 | static_cast<uint8_t>(byte);
+    return hash_word(hash);
   }
-  for (const char byte : bytes) hash = std::rotl(hash, 8) ^ static_cast<uint8_t>(byte);
-  return hash_word(hash);
+  for (size_t at = 0; at + word_bytes < bytes.size(); at += word_bytes)
+    hash = std::rotl((hash + word_at(at)) * 0x9e3779b97f4a7c15, 29);
+  return hash_word(hash + word_at(bytes.size() - word_bytes));
 }
 
 }  // namespace ddb::batch

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <span>
 
 #include "base/field_list.hpp"
 #include "batch/vector.hpp"
@@ -27,8 +28,11 @@ struct KeyWords {
   uint8_t tag(uint32_t row) const { return tags ? tags[row] : common_tag; }
 };
 
-/// `word_of` gives the word of a blob, or of a text that the collation has folded.
-KeyWords key_words(const Vector& values, Equality equality, const std::function<int64_t(BytesView)>& word_of);
+/// Replaces the hash of each blob, or text that the collation has folded, by another word. It gets all at once, so that it can prefetch.
+using InternTexts = std::function<void(std::span<const BytesView> texts, std::span<uint64_t> words)>;
+
+/// Without `intern` the word of a text is its hash, so different texts may look equal.
+KeyWords key_words(const Vector& values, Equality equality, const InternTexts& intern = {});
 
 /// Key filters carry these hashes, of tags and words, between programs: never change any of them.
 constexpr uint64_t hash_word(uint64_t word) {

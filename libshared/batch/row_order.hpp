@@ -20,6 +20,8 @@ class RowOrder {
     if (reals_ != nullptr) return int{reals_[a] > reals_[b]} - int{reals_[a] < reals_[b]};
     return compare(values_->cell(a), values_->cell(b), collation_);
   }
+  /// Integers in the order of the rows, or nullptr.
+  const int64_t* integers() const { return integers_; }
 
  private:
   const Vector* values_;

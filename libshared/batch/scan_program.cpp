@@ -28,8 +28,9 @@ bool is_valid_scan(const ScanProgram& scan) {
   const size_t steps = scan.program.steps.size();
   if (scan.aggregation && (!scan.projection.empty() || scan.limit || !is_valid_aggregation(*scan.aggregation, steps)))
     return false;
+  const auto is_valid_column = [&](const codec::SelectColumn& one) { return !one.part || *one.part < scan.key.size(); };
   return scan.key.size() <= ScanProgram::items_max && (!scan.filter || *scan.filter < steps) &&
-         is_valid_list(scan.columns, [&](const codec::SelectColumn& one) { return !one.part || *one.part < scan.key.size(); }) &&
+         is_valid_list(scan.columns, is_valid_column) && is_valid_list(scan.spare_columns, is_valid_column) &&
          is_valid_list(scan.key_filters,
                        [&](const ScanKeyFilter& one) { return one.expression < steps && is_built_in(one.filter.collation); }) &&
          is_valid_list(scan.projection, [&](uint32_t expression) { return expression < steps; }) &&

@@ -38,11 +38,13 @@ struct ScanProgram {
   /// With it, each request returns only its first rows in `order`, which names columns of the projection.
   std::optional<uint64_t> limit{};
   std::vector<SortKey> order{};
+  /// Further columns of the table, which a node may cache while it reads the rows anyway. They never change the answer.
+  std::vector<codec::SelectColumn> spare_columns{};
 
   static constexpr auto fields() {
     return FieldList<&ScanProgram::key, &ScanProgram::columns, &ScanProgram::program, &ScanProgram::filter,
                      &ScanProgram::key_filters, &ScanProgram::aggregation, &ScanProgram::projection, &ScanProgram::limit,
-                     &ScanProgram::order>{};
+                     &ScanProgram::order, &ScanProgram::spare_columns>{};
   }
 };
 

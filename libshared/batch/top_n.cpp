@@ -22,9 +22,18 @@ class ChunkOrder {
   ChunkOrder(const Chunk& chunk, std::span<const SortKey> keys) {
     for (const SortKey& key : keys)
       terms_.push_back({key, chunk.columns[key.column].nulls.get(), {chunk.columns[key.column], key.collation}});
+    if (keys.empty() || terms_[0].nulls != nullptr) return;
+    leading_ = terms_[0].values.integers();
+    descends_ = keys[0].descending;
   }
 
   bool is_before(uint32_t a, uint32_t b) const {
+    return leading_ != nullptr && leading_[a] != leading_[b] ? (leading_[a] < leading_[b]) != descends_
+                                                             : is_before_by_terms(a, b);
+  }
+
+ private:
+  [[gnu::noinline]] bool is_before_by_terms(uint32_t a, uint32_t b) const {
     for (const Term& term : terms_) {
       const auto is_null = [&](uint32_t row) { return term.nulls != nullptr && term.nulls[row] != 0; };
       if (const int order = order_by_key(term.key, is_null(a), is_null(b), [&] { return term.values(a, b); })) return order < 0;
@@ -32,13 +41,14 @@ class ChunkOrder {
     return a < b;
   }
 
- private:
   struct Term {
     SortKey key;
     const uint8_t* nulls;
     RowOrder values;
   };
   std::vector<Term> terms_;
+  const int64_t* leading_ = nullptr;  // the first key, if it is that simple
+  bool descends_ = false;
 };
 
 /// Keeps the first `limit` of the rows, and sorts them.
@@ -81,10 +91,10 @@ Rows TopN::rows_before_cutoff(const Chunk& chunk) const {
   const ChunkOrder order{chunk, order_};
   Rows rows;
   uint32_t best_loser = no_row, worst_winner = no_row;
-  for (uint32_t row = 0; row < chunk.size; ++row) {
+  for (uint32_t row = 0, size = chunk.size; row < size; ++row) {
     if (best_loser != no_row && !order.is_before(row, best_loser)) continue;
     if (worst_winner == no_row || !order.is_before(row, worst_winner)) (is_before_cutoff(row) ? worst_winner : best_loser) = row;
-    if (best_loser != row) rows.push_back(row);
+    if (best_loser != row) rows.push_back(uint32_t{row});
   }
   return rows;
 }

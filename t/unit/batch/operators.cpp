@@ -26,7 +26,7 @@ int order_of(const codec::Value& a, const codec::Value& b, Collation collation) 
 }
 Collation some_collation(Random& random) { return static_cast<Collation>(random.below(4)); }
 
-/// In the first `mixed` columns, a few values are of any kind.
+/// In the first `mixed` columns, a few values are of any kind. The first two may have runs.
 Table some_table(Random& random, const std::vector<Kind>& columns, size_t rows, size_t mixed) {
   Table table(rows);
   for (size_t i = 0; i < columns.size(); ++i) {
@@ -34,6 +34,9 @@ Table some_table(Random& random, const std::vector<Kind>& columns, size_t rows, 
     for (size_t row = 0; row < rows; ++row)
       table[row].push_back(i < mixed && random.one_in(40) ? some_value(random, Kind::any) : column[row]);
   }
+  if (random.one_in(4))
+    for (size_t row = 1; row < rows; ++row)
+      if (!random.one_in(3)) std::copy_n(table[row - 1].begin(), 2, table[row].begin());
   return table;
 }
 

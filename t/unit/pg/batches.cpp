@@ -147,10 +147,7 @@ uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t que
   uint64_t finished = 0;
   for (uint64_t i = 0; i < queries; ++i) {
     if (i % 10 == 9) run("{change}");
-    if (i == queries * 3 / 4) {
-      for (const std::string& statement : pieces(grammar.expand("{policies}"), "; ")) REQUIRE(does(postgres, statement));
-      run("SET ROLE clerk");
-    }
+    if (i == queries * 3 / 4) run("{policies}");
     const bool is_exact = i % 2 == 0;
     const std::string query = grammar.expand(is_exact ? "{exact}" : "{loose}");
     const std::string own_write = grammar.expand(i % 15 == 14 ? "BEGIN; {change}" : "");
